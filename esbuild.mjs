@@ -24,7 +24,7 @@ const products = {
   uninstall: 'extension/uninstall.ts',
   sqlite: SQLITE,
   names: 'node_modules/any-ascii/any-ascii.js',
-  'english-words': 'core/search/english-words.ts',
+  'english-words': 'core/reading/search/english-words.ts',
 };
 
 /** Entry points of the CLI, by output name. `ctx.js` loads the other two on demand. */
@@ -71,7 +71,7 @@ async function buildDiagrams(outdir, plugins) {
   const [worker, webview] = await Promise.all(
     ['worker-main.ts', 'webview-main.ts'].map((name) =>
       esbuild.build({
-        entryPoints: [`core/diagrams/${name}`],
+        entryPoints: [`core/reading/diagrams/${name}`],
         bundle: true,
         format: 'iife',
         target: BROWSERS,

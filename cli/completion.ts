@@ -2,8 +2,8 @@
 
 import type { Command } from 'commander';
 import { HubError } from '../core/base/errors';
-import { ENTRY_TYPES } from '../core/entry/entry';
-import { ENTRY_KINDS } from '../core/entry/entry-kind';
+import { ENTRY_TYPES } from '../core/model/entry/entry';
+import { ENTRY_KINDS } from '../core/model/entry/entry-kind';
 import type { CommandContext } from './commands/command-context';
 import { loadHubBundle } from './common/bundles';
 import { addCommand } from './common/output';

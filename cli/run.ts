@@ -5,7 +5,7 @@
 
 import type { Command } from 'commander';
 import type { ProgramIo } from '../core/base/program-io';
-import { type CommandGroups, printError, createProgram, groupCommands } from '../core/command-line/program';
+import { type CommandGroups, printError, createProgram, groupCommands } from '../core/machine/command-line/program';
 import { warnIfHomeIsRelative } from '../core/machine/files/home-warning';
 import { createProcessIo } from '../core/machine/terminal/process-io';
 import type { CommandContext } from './commands/command-context';

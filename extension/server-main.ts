@@ -21,10 +21,10 @@ import {
 } from 'vscode-languageserver/node';
 import { getErrorMessage, HubError } from '../core/base/errors';
 import { waitUntilSafeToExit } from '../core/machine/terminal/exit-guard';
-import { diagnose } from '../core/markdown/diagnose';
-import { formatLocalDate, formatLocalDay } from '../core/markdown/draft';
-import type { ContextDocument } from '../core/markdown/model';
-import { parseContext } from '../core/markdown/parse';
+import { diagnose } from '../core/model/context-files/diagnose';
+import { formatLocalDate, formatLocalDay } from '../core/model/context-files/draft';
+import type { ContextDocument } from '../core/model/context-files/model';
+import { parseContext } from '../core/model/context-files/parse';
 import { getCitationHover, getCitationDefinitions } from './language/citation-features';
 import { classifyContextFile, getScanType, type ContextFileKind } from './language/context-file';
 import {

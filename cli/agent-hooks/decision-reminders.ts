@@ -2,15 +2,15 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { formatReminder } from '../../core/agent/reminder-message';
 import { CodeLinks } from '../../core/client/catalog/code-links';
 import { readChange, findAboutLinks, dropChangedEntries } from '../../core/client/review/change-decisions';
 import { resolveReaderProject } from '../../core/client/setup/reader-project';
-import { groupByEntry, MAX_CHANGE_DECISIONS } from '../../core/code-links/file-links';
-import { buildCommitDiffArgs } from '../../core/git/diff';
-import { readHeadCommit, findBaselinesSince, findCommitAt } from '../../core/git/recent-commits';
-import { mayHaveAbout } from '../../core/text/markers';
-import { type EntryView, isReliable } from '../../core/view/entry-view';
+import { formatReminder } from '../../core/integrations/agent/reminder-message';
+import { buildCommitDiffArgs } from '../../core/machine/git/diff';
+import { readHeadCommit, findBaselinesSince, findCommitAt } from '../../core/machine/git/recent-commits';
+import { mayHaveAbout } from '../../core/model/fields/markers';
+import { groupByEntry, MAX_CHANGE_DECISIONS } from '../../core/reading/code-links/file-links';
+import { type EntryView, isReliable } from '../../core/reading/view/entry-view';
 import { isChangedSince } from './changed-since';
 import { type HookContext, openHookCatalog } from './hook-context';
 

@@ -1,9 +1,9 @@
 /** Reads what an agent passes to a hook, and works out which agent it is. Field names differ between agents. */
 
 import { fileURLToPath } from 'node:url';
-import { removeSubagentStart } from '../../core/agent/session-start';
 import type { ProgramIo } from '../../core/base/program-io';
 import { tryParseJson } from '../../core/base/try-parse-json';
+import { removeSubagentStart } from '../../core/integrations/agent/session-start';
 import type { Env } from '../../core/machine/files/platform';
 import { getHookKind, type HookFormat, type HookKind, type HookOptions } from './hook-options';
 

@@ -1,8 +1,13 @@
 /** Chooses what the prompt hook offers from local entries, rules, guidelines and other projects' entries. */
 
 import path from 'node:path';
-import { GUIDELINE_FILES, splitGuidelines } from '../../core/agent/guideline-passages';
-import { formatPractice, isOtherProjectConvention } from '../../core/agent/practice';
+import { decodeTextFile } from '../../core/base/decode';
+import { HubError } from '../../core/base/errors';
+import type { Catalog } from '../../core/client/catalog/catalog';
+import { readWorkingTreeFile } from '../../core/client/rules/working-tree';
+import { resolveReaderProject } from '../../core/client/setup/reader-project';
+import { GUIDELINE_FILES, splitGuidelines } from '../../core/integrations/agent/guideline-passages';
+import { formatPractice, isOtherProjectConvention } from '../../core/integrations/agent/practice';
 import {
   type PromptCandidate,
   type PromptQuery,
@@ -10,18 +15,13 @@ import {
   toSubject,
   isOnSubject,
   isOneWordTitle,
-} from '../../core/agent/prompt-matching';
-import { HubError } from '../../core/base/errors';
-import type { Catalog } from '../../core/client/catalog/catalog';
-import { readWorkingTreeFile } from '../../core/client/rules/working-tree';
-import { resolveReaderProject } from '../../core/client/setup/reader-project';
-import { entryKey } from '../../core/entry/entry';
-import { formatNewerVersionTag, type ShareFields } from '../../core/entry/share-notes';
-import { toSingleLine } from '../../core/entry/untrusted-text';
-import { isDerivedId } from '../../core/markdown/model';
-import { decodeTextFile } from '../../core/rules/base/decode';
-import { parseRecordContent } from '../../core/text/record-content';
-import { type EntryView, isReliable, isInCheckout } from '../../core/view/entry-view';
+} from '../../core/integrations/agent/prompt-matching';
+import { isDerivedId } from '../../core/model/context-files/model';
+import { entryKey } from '../../core/model/entry/entry';
+import { formatNewerVersionTag, type ShareFields } from '../../core/model/entry/share-notes';
+import { toSingleLine } from '../../core/model/entry/untrusted-text';
+import { parseRecordContent } from '../../core/model/fields/record-content';
+import { type EntryView, isReliable, isInCheckout } from '../../core/reading/view/entry-view';
 import { type HookContext, openHookCatalog } from './hook-context';
 
 interface Candidate extends PromptCandidate {

@@ -2,11 +2,11 @@
 
 import { checkRepository, type RepositoryCheck } from '../../core/client/rules/check-repository';
 import { readWorkingTreeFile } from '../../core/client/rules/working-tree';
-import { listCommitFiles } from '../../core/git/commit-log';
-import { readTrimmedFile } from '../../core/git/committed-files';
-import { listPickedCommits, listStashes } from '../../core/git/recent-commits';
-import { findRepositoryRoot } from '../../core/git/repository';
-import { resolveRevision } from '../../core/git/revisions';
+import { listCommitFiles } from '../../core/machine/git/commit-log';
+import { readTrimmedFile } from '../../core/machine/git/committed-files';
+import { listPickedCommits, listStashes } from '../../core/machine/git/recent-commits';
+import { findRepositoryRoot } from '../../core/machine/git/repository';
+import { resolveRevision } from '../../core/machine/git/revisions';
 import { MAX_CHECKED_FILE_BYTES } from '../../core/rules/base/limits';
 
 export interface RestoredWork {

@@ -4,15 +4,20 @@
  */
 
 import path from 'node:path';
-import { CORRECTION_HINT, extractQuery, formatRelevantEntries, isCorrection } from '../../core/agent/prompt-matching';
-import { isStopMessage } from '../../core/agent/stop-message';
 import { getErrorMessage } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { findFirstProject } from '../../core/client/records/find-project';
 import { requireRuleRoot } from '../../core/client/rules/rule-projects';
-import { findGitCommonDir, findRepositoryRoot } from '../../core/git/repository';
+import {
+  CORRECTION_HINT,
+  extractQuery,
+  formatRelevantEntries,
+  isCorrection,
+} from '../../core/integrations/agent/prompt-matching';
+import { isStopMessage } from '../../core/integrations/agent/stop-message';
 import { type Env, userHome } from '../../core/machine/files/platform';
+import { findGitCommonDir, findRepositoryRoot } from '../../core/machine/git/repository';
 import { findCommittedProject } from '../common/committed-project';
 import { sanitizeLine } from '../common/output';
 import { claimHookEvent } from './duplicate-hooks';

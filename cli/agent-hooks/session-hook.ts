@@ -1,17 +1,17 @@
 /** The hooks that run when a session or a subagent starts. */
 
 import * as z from 'zod';
+import type { Catalog } from '../../core/client/catalog/catalog';
+import type { ProjectPaths } from '../../core/client/project/project-directory';
+import { hasRuleFiles } from '../../core/client/rules/has-rule-files';
 import {
   formatSessionStart,
   selectNewestDecisions,
   formatSubagentStart,
   NEWS_TYPES,
-} from '../../core/agent/session-start';
-import type { Catalog } from '../../core/client/catalog/catalog';
-import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { hasRuleFiles } from '../../core/client/rules/has-rule-files';
-import { cursorSchema } from '../../core/protocol/schemas';
-import { isReliable } from '../../core/view/entry-view';
+} from '../../core/integrations/agent/session-start';
+import { cursorSchema } from '../../core/model/protocol/schemas';
+import { isReliable } from '../../core/reading/view/entry-view';
 import { syncBeforeRead } from '../common/sync-before-read';
 import { type HookContext, openHookCatalog } from './hook-context';
 import {

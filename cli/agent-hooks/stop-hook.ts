@@ -5,16 +5,16 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { formatBinaryMessage, formatIgnoreMessage } from '../../core/agent/notice-message';
-import { formatStopMessage } from '../../core/agent/stop-message';
-import { formatWeakeningMessage } from '../../core/agent/weakening-message';
 import { hasRuleFiles } from '../../core/client/rules/has-rule-files';
 import { findWorkspaceRoot, listEnclosingProjects, listNestedProjects } from '../../core/client/rules/rule-projects';
-import { isFolderIgnored } from '../../core/git/changes';
-import { findGitDir, findRepositoryRoot } from '../../core/git/repository';
-import { listOtherWorktrees } from '../../core/git/worktrees';
+import { formatBinaryMessage, formatIgnoreMessage } from '../../core/integrations/agent/notice-message';
+import { formatStopMessage } from '../../core/integrations/agent/stop-message';
+import { formatWeakeningMessage } from '../../core/integrations/agent/weakening-message';
 import { userHome } from '../../core/machine/files/platform';
 import { toRelativePath } from '../../core/machine/files/relative-path';
+import { isFolderIgnored } from '../../core/machine/git/changes';
+import { findGitDir, findRepositoryRoot } from '../../core/machine/git/repository';
+import { listOtherWorktrees } from '../../core/machine/git/worktrees';
 import type { HookContext } from './hook-context';
 import type { AgentTurn } from './hook-state';
 

@@ -1,16 +1,16 @@
 /** Finds the rule violations that an agent added during its turn, whether or not it has committed them. */
 
 import path from 'node:path';
-import type { AddedIgnore } from '../../core/agent/notice-message';
 import { groupBy } from '../../core/base/group-by';
 import { LOOKS_BINARY_MESSAGE } from '../../core/client/rules/changed-texts';
 import { checkRepository, type RepositoryCheck } from '../../core/client/rules/check-repository';
 import type { WeakenedRule } from '../../core/client/rules/check-rule-changes';
 import { rebaseCheck, rebaseWeakenedRule } from '../../core/client/rules/merge-checks';
-import { type LoggedCommit, readCommitLog } from '../../core/git/commit-log';
-import { findBaselinesSince, findCommitAt, listStashes, readHeadCommit } from '../../core/git/recent-commits';
+import type { AddedIgnore } from '../../core/integrations/agent/notice-message';
 import { toRelativePath } from '../../core/machine/files/relative-path';
 import { sha256Hex } from '../../core/machine/files/sha256';
+import { type LoggedCommit, readCommitLog } from '../../core/machine/git/commit-log';
+import { findBaselinesSince, findCommitAt, listStashes, readHeadCommit } from '../../core/machine/git/recent-commits';
 import type { CommitViolation, FileViolation } from '../../core/rules/evaluate-change';
 import type { RuleProblem } from '../../core/rules/formats/model';
 import { isChangedSince } from './changed-since';

@@ -4,12 +4,12 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
-import { toSingleLine } from '../../core/entry/untrusted-text';
-import { isPartialClone } from '../../core/git/baselines';
-import { buildGitEnvironment } from '../../core/git/environment';
-import { hasGitSucceeded, isShallowClone, requireGit, runGitWithLimits } from '../../core/git/process';
-import { addGitSettings, getGitAuthSettings } from '../../core/git/token-settings';
 import type { Env } from '../../core/machine/files/platform';
+import { isPartialClone } from '../../core/machine/git/baselines';
+import { buildGitEnvironment } from '../../core/machine/git/environment';
+import { hasGitSucceeded, isShallowClone, requireGit, runGitWithLimits } from '../../core/machine/git/process';
+import { addGitSettings, getGitAuthSettings } from '../../core/machine/git/token-settings';
+import { toSingleLine } from '../../core/model/entry/untrusted-text';
 import type { CodeHost } from './code-host';
 
 const TIMEOUT_MS = 15 * 60_000;

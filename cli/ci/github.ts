@@ -3,8 +3,8 @@
 import * as z from 'zod';
 import { HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
-import { toSingleLine } from '../../core/entry/untrusted-text';
 import { ApiClient } from '../../core/machine/api-client';
+import { toSingleLine } from '../../core/model/entry/untrusted-text';
 import { createActionsHost, convertRestPull, isPullBetween, readRestLogin, restPullSchema } from './actions-host';
 import { readActionsRun } from './actions-runner';
 import { readCiVariable, requireCiVariable } from './ci-variables';

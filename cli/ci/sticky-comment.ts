@@ -1,6 +1,6 @@
 /** Keeps a single comment on a pull request up to date. */
 
-import { defuseForHost } from '../../core/ci/host-markdown';
+import { defuseForHost } from '../../core/integrations/ci/host-markdown';
 import type { CodeHost } from './code-host';
 
 /** Whether two texts are the same, apart from the whitespace that hosts change when they store a text. */

@@ -4,7 +4,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import type { ProgramIo } from '../../core/base/program-io';
 import { toRelativePath } from '../../core/machine/files/relative-path';
-import { splitLineSuffix } from '../../core/markdown/about-paths';
+import { splitLineSuffix } from '../../core/model/context-files/about-paths';
 import { createNoticePrinter } from '../common/output';
 
 /** Keeps a path as it was typed, unless only the current folder has it. Warns about one that doesn't exist. */

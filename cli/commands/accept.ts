@@ -2,7 +2,7 @@
 
 import type { Command } from 'commander';
 import type { StepResult } from '../../core/client/operations/change';
-import { ACCEPTANCE_LABELS } from '../../core/entry/stage-notes';
+import { ACCEPTANCE_LABELS } from '../../core/model/entry/stage-notes';
 import { IDENTIFIER_HELP } from '../common/entry-options';
 import { addCommand, type JsonFlag, printResult, sanitizeTitle } from '../common/output';
 import type { CommandContext } from './command-context';

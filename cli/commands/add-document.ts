@@ -1,15 +1,15 @@
 /** What `ctx add … --file` does for a document besides reading it: its links move with it, and doubts are reported. */
 
 import path from 'node:path';
-import type { ParsedDocument } from '../../core/authoring/entry-document';
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { shellCommand } from '../../core/base/shell-quote';
 import type { AddedItem, NewEntry } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
-import { getStateLabel } from '../../core/entry/stage';
-import { getDeclaredStage } from '../../core/entry/status';
+import type { ParsedDocument } from '../../core/documents/authoring/entry-document';
 import { findPathWithin } from '../../core/machine/files/relative-path';
+import { getStateLabel } from '../../core/model/entry/stage';
+import { getDeclaredStage } from '../../core/model/entry/status';
 import { createNoticePrinter, sanitizeLine } from '../common/output';
 import { type AddFlags, findDocumentFile } from './add-input';
 

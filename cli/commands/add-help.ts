@@ -1,8 +1,8 @@
 /** The help of `ctx add`, and the options that differ between the types of entry. */
 
-import type { EntryType } from '../../core/entry/entry';
-import { hasHeadingEntries } from '../../core/markdown/parse';
-import { renderField } from '../../core/text/labels';
+import { hasHeadingEntries } from '../../core/model/context-files/parse';
+import type { EntryType } from '../../core/model/entry/entry';
+import { renderField } from '../../core/model/fields/labels';
 
 interface TypeHelp {
   readonly description: string;

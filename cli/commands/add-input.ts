@@ -2,16 +2,16 @@
 
 import fsp from 'node:fs/promises';
 import path from 'node:path';
-import type { ParsedDocument } from '../../core/authoring/entry-document';
+import { detectBomEncoding } from '../../core/base/decode';
 import { HubError, getErrorMessage } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import type { NewEntry } from '../../core/client/operations/change';
-import type { EntryType } from '../../core/entry/entry';
-import { getTypeInfo } from '../../core/entry/entry-types';
+import type { ParsedDocument } from '../../core/documents/authoring/entry-document';
 import { toFileError } from '../../core/machine/files/file-errors';
 import type { InputFlags } from '../../core/machine/terminal/prompts';
-import type { Draft } from '../../core/markdown/model';
-import { detectBomEncoding } from '../../core/rules/base/decode';
+import type { Draft } from '../../core/model/context-files/model';
+import type { EntryType } from '../../core/model/entry/entry';
+import { getTypeInfo } from '../../core/model/entry/entry-types';
 import { createNoticePrinter, sanitizeLine } from '../common/output';
 
 /**
@@ -117,7 +117,7 @@ async function readInputFile(
   if (markdownSource === undefined) return {};
   const text = await readFileOrStdin(markdownSource, io);
   // The readers of documents are slow to load.
-  const { parseNewBody, parseNewDocument } = await import('../../core/authoring/entry-document');
+  const { parseNewBody, parseNewDocument } = await import('../../core/documents/authoring/entry-document');
   const documentFile = findDocumentFile({ file }, io)?.replaceAll(path.sep, '/');
   if (title === undefined || title === '-') return parseNewDocument(type, text, documentFile);
   return parseNewBody(type, text, documentFile);

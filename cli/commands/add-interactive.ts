@@ -1,18 +1,18 @@
 /** Gets the text of a new entry from the user: with questions, or in their editor. */
 
-import { type NewText, parseNewDocument, renderTemplate } from '../../core/authoring/entry-document';
 import { HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { shellQuote } from '../../core/base/shell-quote';
 import type { NewEntry } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
-import { getTypeInfo } from '../../core/entry/entry-types';
+import { type NewText, parseNewDocument, renderTemplate } from '../../core/documents/authoring/entry-document';
+import { isWholeDocument } from '../../core/documents/records/writing/whole-document';
 import type { Prompter } from '../../core/machine/terminal/prompter';
-import { hasExplanation } from '../../core/markdown/completeness';
-import { readDraftParts } from '../../core/markdown/draft';
-import { isPlaceholder } from '../../core/markdown/fields';
-import { isWholeDocument } from '../../core/records/writing/whole-document';
-import { capitalize } from '../../core/text/labels';
+import { hasExplanation } from '../../core/model/context-files/completeness';
+import { readDraftParts } from '../../core/model/context-files/draft';
+import { isPlaceholder } from '../../core/model/context-files/fields';
+import { getTypeInfo } from '../../core/model/entry/entry-types';
+import { capitalize } from '../../core/model/fields/labels';
 import { editText, writeDraftFile } from '../common/draft-file';
 import { createNoticePrinter, sanitizeLine } from '../common/output';
 import type { AddFlags } from './add-input';

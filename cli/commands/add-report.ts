@@ -3,11 +3,11 @@
 import path from 'node:path';
 import type { ProgramIo } from '../../core/base/program-io';
 import type { AddedItem, ChangeResult } from '../../core/client/operations/change';
-import type { EntryType } from '../../core/entry/entry';
-import { formatEntryName } from '../../core/entry/entry-name';
-import { getDeclaredStage } from '../../core/entry/status';
-import { toTitleLine } from '../../core/entry/untrusted-text';
-import type { EntryView } from '../../core/view/entry-view';
+import type { EntryType } from '../../core/model/entry/entry';
+import { formatEntryName } from '../../core/model/entry/entry-name';
+import { getDeclaredStage } from '../../core/model/entry/status';
+import { toTitleLine } from '../../core/model/entry/untrusted-text';
+import type { EntryView } from '../../core/reading/view/entry-view';
 import { formatJsonOutput, sanitizeLine, sanitizeTitle } from '../common/output';
 import { reportSuperseded } from './share-report';
 

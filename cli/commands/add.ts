@@ -1,7 +1,6 @@
 /** `ctx add`: writes an entry to its file and optionally shares it. The local write is never rolled back. */
 
 import { Option, type Command } from 'commander';
-import type { ParsedDocument } from '../../core/authoring/entry-document';
 import { ERROR_CODE_INFO, getErrorMessage, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { shellCommand } from '../../core/base/shell-quote';
@@ -15,15 +14,16 @@ import type { Checkout } from '../../core/client/operations/checkout';
 import { chooseProjectRoot, type ProjectPaths, projectPaths } from '../../core/client/project/project-directory';
 import { findReadableProject } from '../../core/client/records/find-project';
 import { readConnection } from '../../core/client/state/connection-file';
-import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
-import type { EntryReference } from '../../core/lifecycle/references';
+import type { ParsedDocument } from '../../core/documents/authoring/entry-document';
 import type { Prompter } from '../../core/machine/terminal/prompter';
 import { createPrompter } from '../../core/machine/terminal/prompts';
-import { hasExplanation } from '../../core/markdown/completeness';
-import { COLOR_CODES_NOTICE, losesColorCodes, readDraftParts } from '../../core/markdown/draft';
-import { isPlaceholder } from '../../core/markdown/fields';
-import { capitalize } from '../../core/text/labels';
-import type { EntryView } from '../../core/view/entry-view';
+import { hasExplanation } from '../../core/model/context-files/completeness';
+import { COLOR_CODES_NOTICE, losesColorCodes, readDraftParts } from '../../core/model/context-files/draft';
+import { isPlaceholder } from '../../core/model/context-files/fields';
+import { ENTRY_TYPES, type EntryType } from '../../core/model/entry/entry';
+import { capitalize } from '../../core/model/fields/labels';
+import type { EntryReference } from '../../core/model/lifecycle/references';
+import type { EntryView } from '../../core/reading/view/entry-view';
 import { openCommandCheckout } from '../common/open-checkout';
 import { addCommand, collectValues, createNoticePrinter, sanitizeLine } from '../common/output';
 import { warnIfIgnored } from '../common/warn-if-ignored';

@@ -1,5 +1,9 @@
 /** Runs `ctx agent`: collects the known entries, selects those that fit the budget, and prints them. */
 
+import { HubError } from '../../core/base/errors';
+import type { ProgramIo } from '../../core/base/program-io';
+import type { Catalog } from '../../core/client/catalog/catalog';
+import { findReadableProject } from '../../core/client/records/find-project';
 import {
   buildAgentPacket,
   BYTES_PER_TOKEN,
@@ -9,19 +13,15 @@ import {
   type PacketRequest,
   rankLocalEntries,
   rankSharedEntries,
-} from '../../core/agent/context-packet';
-import { HubError } from '../../core/base/errors';
-import type { ProgramIo } from '../../core/base/program-io';
-import type { Catalog } from '../../core/client/catalog/catalog';
-import { findReadableProject } from '../../core/client/records/find-project';
-import { utf8Length } from '../../core/entry/entry';
-import { getStage } from '../../core/entry/stage';
-import { buildDiffArgs, listDiffFiles, sampleDiffLines } from '../../core/git/diff';
-import { searchWithNewerVersions } from '../../core/search/newer-versions';
-import { parseStrictQuery, type Query, extractTopic } from '../../core/search/search';
-import { removeQuestions } from '../../core/text/edit';
-import { toReleasedText, pickLifecycleFields, toNewerVersionJson } from '../../core/view/entry-json';
-import type { EntryView } from '../../core/view/entry-view';
+} from '../../core/integrations/agent/context-packet';
+import { buildDiffArgs, listDiffFiles, sampleDiffLines } from '../../core/machine/git/diff';
+import { utf8Length } from '../../core/model/entry/entry';
+import { getStage } from '../../core/model/entry/stage';
+import { removeQuestions } from '../../core/model/fields/edit';
+import { searchWithNewerVersions } from '../../core/reading/search/newer-versions';
+import { parseStrictQuery, type Query, extractTopic } from '../../core/reading/search/search';
+import { toReleasedText, pickLifecycleFields, toNewerVersionJson } from '../../core/reading/view/entry-json';
+import type { EntryView } from '../../core/reading/view/entry-view';
 import { openCatalog } from '../common/open-catalog';
 import { printResult, type JsonFlag, sanitizeLine } from '../common/output';
 import { syncBeforeRead, warnIfNeverConnected } from '../common/sync-before-read';

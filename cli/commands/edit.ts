@@ -2,7 +2,6 @@
 
 import path from 'node:path';
 import type { Command } from 'commander';
-import { fromEntryDocument, toEntryDocument } from '../../core/authoring/entry-document';
 import { HubError, onHubError } from '../../core/base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../core/base/limits';
 import type { ProgramIo } from '../../core/base/program-io';
@@ -10,15 +9,16 @@ import type { ChangeResult, ShareOutcome } from '../../core/client/operations/ch
 import type { Checkout } from '../../core/client/operations/checkout';
 import { isQueuedFromElsewhere, type ProjectItem } from '../../core/client/share-states/project-item';
 import { requireConnection } from '../../core/client/state/connection-file';
-import { getEntryKind } from '../../core/entry/entry-kind';
-import { formatRetractionAdvice } from '../../core/entry/shared-versions';
-import { getStateLabel } from '../../core/entry/stage';
-import { getDeclaredStage } from '../../core/entry/status';
+import { fromEntryDocument, toEntryDocument } from '../../core/documents/authoring/entry-document';
 import { readRegularFile } from '../../core/machine/files/regular-file';
 import type { Prompter } from '../../core/machine/terminal/prompter';
 import { createPrompter, type InputFlags } from '../../core/machine/terminal/prompts';
-import { COLOR_CODES_NOTICE, hasColorCodes } from '../../core/markdown/draft';
-import { toLf } from '../../core/markdown/fields';
+import { COLOR_CODES_NOTICE, hasColorCodes } from '../../core/model/context-files/draft';
+import { toLf } from '../../core/model/context-files/fields';
+import { getEntryKind } from '../../core/model/entry/entry-kind';
+import { formatRetractionAdvice } from '../../core/model/entry/shared-versions';
+import { getStateLabel } from '../../core/model/entry/stage';
+import { getDeclaredStage } from '../../core/model/entry/status';
 import { editFile, editText } from '../common/draft-file';
 import { offerToClearFlags } from '../common/flag-offer';
 import { offerToJoin } from '../common/join-offer';

@@ -20,14 +20,14 @@ import {
   requireHubProject,
   resolveReaderProject,
 } from '../../core/client/setup/reader-project';
-import { ENTRY_KINDS } from '../../core/entry/entry-kind';
-import { mentionsUser } from '../../core/entry/mentions';
-import { isChangedRule } from '../../core/entry/read-mark';
-import { formatTimeAgo } from '../../core/entry/stage-notes';
-import { formatLocalDay } from '../../core/markdown/draft';
-import { toReleasedText, toFeedJson, toFlagJson } from '../../core/view/entry-json';
-import type { EntryQuery } from '../../core/view/entry-query';
-import type { ReceivedView } from '../../core/view/entry-view';
+import { formatLocalDay } from '../../core/model/context-files/draft';
+import { ENTRY_KINDS } from '../../core/model/entry/entry-kind';
+import { mentionsUser } from '../../core/model/entry/mentions';
+import { isChangedRule } from '../../core/model/entry/read-mark';
+import { formatTimeAgo } from '../../core/model/entry/stage-notes';
+import { toReleasedText, toFeedJson, toFlagJson } from '../../core/reading/view/entry-json';
+import type { EntryQuery } from '../../core/reading/view/entry-query';
+import type { ReceivedView } from '../../core/reading/view/entry-view';
 import { findCommandName } from '../common/command-names';
 import { addFilterOptions, type FilterOptions, parseKindArgument, parseEntryQuery } from '../common/entry-options';
 import { describeEmptyFilter } from '../common/entry-output';

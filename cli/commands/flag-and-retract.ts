@@ -10,14 +10,14 @@ import {
   describeRepeats,
   REMAINING_COPIES_NOTICE,
 } from '../../core/client/operations/find-quoting-entries';
-import { isFlagKind } from '../../core/entry/entry';
-import { formatEntryName } from '../../core/entry/entry-name';
-import { getRuleEntryId } from '../../core/entry/rule-id';
-import { getFirstNumber } from '../../core/entry/shared-versions';
-import { toSafeName } from '../../core/entry/untrusted-text';
 import { parseIdentifier } from '../../core/machine/lookup/find-entry';
 import { promptConfirm } from '../../core/machine/terminal/process-io';
-import { getShortName, getNewestSequence } from '../../core/view/entry-view';
+import { isFlagKind } from '../../core/model/entry/entry';
+import { formatEntryName } from '../../core/model/entry/entry-name';
+import { getRuleEntryId } from '../../core/model/entry/rule-id';
+import { getFirstNumber } from '../../core/model/entry/shared-versions';
+import { toSafeName } from '../../core/model/entry/untrusted-text';
+import { getShortName, getNewestSequence } from '../../core/reading/view/entry-view';
 import { IDENTIFIER_HELP } from '../common/entry-options';
 import { addCommand, printResult, type JsonFlag, pluralize, sanitizeLine } from '../common/output';
 import type { CommandContext } from './command-context';

@@ -6,12 +6,12 @@ import path from 'node:path';
 import { HubError } from '../../core/base/errors';
 import { findDuplicateIds } from '../../core/client/project/duplicate-ids';
 import { CONFLICT_EXIT_CODE } from '../../core/client/project/merge-driver-setup';
-import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
-import { getTypeInfo } from '../../core/entry/entry-types';
-import { mergeByLines } from '../../core/git/merge-driver';
-import { requireGit } from '../../core/git/process';
-import { mergeContext, type MergeLines } from '../../core/markdown/merge';
-import { parseContext } from '../../core/markdown/parse';
+import { mergeByLines } from '../../core/machine/git/merge-driver';
+import { requireGit } from '../../core/machine/git/process';
+import { mergeContext, type MergeLines } from '../../core/model/context-files/merge';
+import { parseContext } from '../../core/model/context-files/parse';
+import { ENTRY_TYPES, type EntryType } from '../../core/model/entry/entry';
+import { getTypeInfo } from '../../core/model/entry/entry-types';
 
 const readText = (file: string): string => fs.readFileSync(file, 'utf8');
 

@@ -16,12 +16,12 @@ import {
   type ProjectPaths,
 } from '../../core/client/project/project-directory';
 import { readProjectName } from '../../core/client/state/connection-file';
-import { ENTRY_TYPES } from '../../core/entry/entry';
-import { getTypeInfo } from '../../core/entry/entry-types';
 import { userHome } from '../../core/machine/files/platform';
 import { promptConfirm } from '../../core/machine/terminal/process-io';
-import { formatLocalDate } from '../../core/markdown/draft';
-import { renderDraft } from '../../core/markdown/render';
+import { formatLocalDate } from '../../core/model/context-files/draft';
+import { renderDraft } from '../../core/model/context-files/render';
+import { ENTRY_TYPES } from '../../core/model/entry/entry';
+import { getTypeInfo } from '../../core/model/entry/entry-types';
 import { openCommandCheckout } from '../common/open-checkout';
 import {
   formatJsonOutput,

@@ -8,11 +8,11 @@ import { shellCommand } from '../../core/base/shell-quote';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { isProjectFileCommitted } from '../../core/client/project/project-file';
 import { readJoinedHubs } from '../../core/client/state/joined-hubs';
-import { PROJECT_FILE } from '../../core/git/project-settings';
+import { PROJECT_FILE } from '../../core/machine/git/project-settings';
 import { defaultDataDir } from '../../core/machine/local-hub/default-data-dir';
 import { mayInheritHost } from '../../core/machine/local-hub/private-hub';
 import { createPrompter, type InputFlags } from '../../core/machine/terminal/prompts';
-import { isLoopbackHost } from '../../core/protocol/hub-address';
+import { isLoopbackHost } from '../../core/model/protocol/hub-address';
 import { sanitizeLine } from '../common/output';
 
 const { exit: USAGE_EXIT_CODE } = ERROR_CODE_INFO.usage;

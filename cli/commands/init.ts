@@ -24,8 +24,8 @@ import {
   usesRepositoryToken,
   wasConnectedWithAnotherKey,
 } from '../../core/client/state/connection-file';
-import { requireCheckedOut } from '../../core/git/sparse-checkout';
 import { userHome } from '../../core/machine/files/platform';
+import { requireCheckedOut } from '../../core/machine/git/sparse-checkout';
 import { type InputFlags } from '../../core/machine/terminal/prompts';
 import { formatEntryRows } from '../common/entry-output';
 import { openCatalog } from '../common/open-catalog';

@@ -11,8 +11,8 @@ import {
   type MoveTarget,
 } from '../../core/client/setup/move-hub';
 import { createPrompter, type InputFlags } from '../../core/machine/terminal/prompts';
-import { formatPublicAddress } from '../../core/protocol/public-address';
-import { CERTIFICATE_AUTHORITY } from '../../core/protocol/token';
+import { formatPublicAddress } from '../../core/model/protocol/public-address';
+import { CERTIFICATE_AUTHORITY } from '../../core/model/protocol/token';
 import { createNoticePrinter, pluralize, sanitizeLine } from '../common/output';
 
 export interface MoveFlags extends InputFlags {

@@ -8,7 +8,7 @@ import type { JoinedHub } from '../../core/client/state/joined-hubs';
 import { fetchSignInSettings } from '../../core/client/transport/sign-in-request';
 import { hasDesktop, openLink } from '../../core/machine/terminal/browser';
 import { readInputLines } from '../../core/machine/terminal/process-io';
-import type { PublicAddress } from '../../core/protocol/public-address';
+import type { PublicAddress } from '../../core/model/protocol/public-address';
 import { sanitizeLine } from '../common/output';
 
 export interface BrowserFlags {

@@ -7,10 +7,10 @@ import { joinWithInvitation, joinWithToken } from '../../core/client/setup/join'
 import type { MoveResult, MoveTarget } from '../../core/client/setup/move-hub';
 import type { JoinedHub } from '../../core/client/state/joined-hubs';
 import { promptSecret } from '../../core/machine/terminal/process-io';
-import { parseHubAddress } from '../../core/protocol/hub-address';
-import { parseAccessString, parseInvitation, rejectBrowserLink } from '../../core/protocol/invitation';
-import { extractJoinText } from '../../core/protocol/invitation-link';
-import { parsePublicAddress } from '../../core/protocol/public-address';
+import { parseHubAddress } from '../../core/model/protocol/hub-address';
+import { parseAccessString, parseInvitation, rejectBrowserLink } from '../../core/model/protocol/invitation';
+import { extractJoinText } from '../../core/model/protocol/invitation-link';
+import { parsePublicAddress } from '../../core/model/protocol/public-address';
 import { addCommand, createNoticePrinter, printResult, sanitizeLine } from '../common/output';
 import type { CommandContext } from './command-context';
 import { formatMovedProjects, type MoveFlags, moveProjects, moveToJson, printMoveWarnings } from './join-move';

@@ -9,20 +9,20 @@ import { describeUnreadEntryFiles } from '../../core/client/project/entry-files'
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { findReadableProject } from '../../core/client/records/find-project';
 import { requireReadableProject } from '../../core/client/setup/reader-project';
-import { isEntryType } from '../../core/entry/entry';
-import { ENTRY_KINDS, type EntryKind } from '../../core/entry/entry-kind';
-import { formatWarning, getWarnings, renderSharedEntry } from '../../core/entry/entry-warnings';
-import { describeOmittedNotes, type EntryNotes, formatNote } from '../../core/entry/notes';
-import { getShareNote, renderNewerVersion } from '../../core/entry/share-notes';
-import { getStageNotes, listCredits } from '../../core/entry/stage-notes';
-import { formatFlag, toPlainTitle, wrapInFence } from '../../core/entry/untrusted-text';
-import { RELEASED_WORDING } from '../../core/entry/wording';
 import { parseIdentifier, getRequestedVersion } from '../../core/machine/lookup/find-entry';
-import { buildEntryLink, formatEntryLink } from '../../core/protocol/entry-link';
-import { toReadableText } from '../../core/text/record-content';
-import { toEntryJson, toNotesJson } from '../../core/view/entry-json';
-import { sortNewestFirst, listActiveFilters } from '../../core/view/entry-query';
-import { type EntryView, getNewestSequence, isInCheckout } from '../../core/view/entry-view';
+import { isEntryType } from '../../core/model/entry/entry';
+import { ENTRY_KINDS, type EntryKind } from '../../core/model/entry/entry-kind';
+import { formatWarning, getWarnings, renderSharedEntry } from '../../core/model/entry/entry-warnings';
+import { describeOmittedNotes, type EntryNotes, formatNote } from '../../core/model/entry/notes';
+import { getShareNote, renderNewerVersion } from '../../core/model/entry/share-notes';
+import { getStageNotes, listCredits } from '../../core/model/entry/stage-notes';
+import { formatFlag, toPlainTitle, wrapInFence } from '../../core/model/entry/untrusted-text';
+import { RELEASED_WORDING } from '../../core/model/entry/wording';
+import { toReadableText } from '../../core/model/fields/record-content';
+import { buildEntryLink, formatEntryLink } from '../../core/model/protocol/entry-link';
+import { toEntryJson, toNotesJson } from '../../core/reading/view/entry-json';
+import { sortNewestFirst, listActiveFilters } from '../../core/reading/view/entry-query';
+import { type EntryView, getNewestSequence, isInCheckout } from '../../core/reading/view/entry-view';
 import { findCommandName } from '../common/command-names';
 import {
   addFilterOptions,

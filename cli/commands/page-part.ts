@@ -1,12 +1,12 @@
 /** Picks the part of a guide or a record that `ctx show` prints for a `#heading` or a `:line`. */
 
 import { shellCommand } from '../../core/base/shell-quote';
-import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
-import type { PagePlace } from '../../core/guides/guide';
-import { parseSectionReference } from '../../core/page/section-reference';
-import { findSection, listSections, meansHeading, type Section } from '../../core/page/sections';
-import { getRecordBody, replaceDocument } from '../../core/text/record-content';
-import type { EntryView } from '../../core/view/entry-view';
+import type { PagePlace } from '../../core/documents/guides/guide';
+import { escapeLine, toSingleLine } from '../../core/model/entry/untrusted-text';
+import { getRecordBody, replaceDocument } from '../../core/model/fields/record-content';
+import { parseSectionReference } from '../../core/reading/page/section-reference';
+import { findSection, listSections, meansHeading, type Section } from '../../core/reading/page/sections';
+import type { EntryView } from '../../core/reading/view/entry-view';
 
 const MAX_SUGGESTED_SECTIONS = 12;
 

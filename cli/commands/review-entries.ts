@@ -13,32 +13,32 @@ import { findChangeDecisions, findObsoleteCitations } from '../../core/client/re
 import { checkLog, checkLogChange } from '../../core/client/review/check-log';
 import { reviewDiff, reviewProject, addFlagFindings, findUnmergedFindings } from '../../core/client/review/review';
 import { addUnmergedWork } from '../../core/client/review/unmerged-work';
-import { formatChangeDecisions, formatLogFindings } from '../../core/code-links/change-comment';
-import type { LinkedEntry, ChangeLink } from '../../core/code-links/file-links';
-import { toLinkedJson } from '../../core/code-links/link-json';
-import { describeChangeLinks, formatLabeledTitle } from '../../core/code-links/link-text';
 import {
   decodeSpreadsheet,
   parseSpreadsheet,
   type SheetLayout,
   type SheetRecord,
-} from '../../core/command-line/spreadsheet';
-import { isEntryId } from '../../core/entry/entry';
-import { getWarnings, formatWarning } from '../../core/entry/entry-warnings';
-import { getRuleEntryId } from '../../core/entry/rule-id';
-import { getStateLabel } from '../../core/entry/stage';
-import { toTitleLine } from '../../core/entry/untrusted-text';
-import { chooseWording, RELEASED_WORDING, type Wording, WORDING } from '../../core/entry/wording';
-import { buildDiffArgs } from '../../core/git/diff';
+} from '../../core/machine/command-line/spreadsheet';
 import { rethrowFileError } from '../../core/machine/files/file-errors';
-import { formatDiffReview } from '../../core/review/diff-relevance';
-import type { ReviewFinding } from '../../core/review/findings';
-import { describeLogFinding, type LogFinding } from '../../core/review/log-findings';
-import { extractSentences } from '../../core/search/excerpts';
-import { capitalize } from '../../core/text/labels';
-import { getField } from '../../core/text/parse';
-import { toEntryJson } from '../../core/view/entry-json';
-import { type EntryView, getShortName } from '../../core/view/entry-view';
+import { buildDiffArgs } from '../../core/machine/git/diff';
+import { isEntryId } from '../../core/model/entry/entry';
+import { getWarnings, formatWarning } from '../../core/model/entry/entry-warnings';
+import { getRuleEntryId } from '../../core/model/entry/rule-id';
+import { getStateLabel } from '../../core/model/entry/stage';
+import { toTitleLine } from '../../core/model/entry/untrusted-text';
+import { chooseWording, RELEASED_WORDING, type Wording, WORDING } from '../../core/model/entry/wording';
+import { capitalize } from '../../core/model/fields/labels';
+import { getField } from '../../core/model/fields/parse';
+import { formatChangeDecisions, formatLogFindings } from '../../core/reading/code-links/change-comment';
+import type { LinkedEntry, ChangeLink } from '../../core/reading/code-links/file-links';
+import { toLinkedJson } from '../../core/reading/code-links/link-json';
+import { describeChangeLinks, formatLabeledTitle } from '../../core/reading/code-links/link-text';
+import { formatDiffReview } from '../../core/reading/review/diff-relevance';
+import type { ReviewFinding } from '../../core/reading/review/findings';
+import { describeLogFinding, type LogFinding } from '../../core/reading/review/log-findings';
+import { extractSentences } from '../../core/reading/search/excerpts';
+import { toEntryJson } from '../../core/reading/view/entry-json';
+import { type EntryView, getShortName } from '../../core/reading/view/entry-view';
 import { findCommandName } from '../common/command-names';
 import { parseLimit } from '../common/entry-options';
 import { formatFlagAnswers } from '../common/flag-report';

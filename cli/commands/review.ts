@@ -1,7 +1,7 @@
 /** Defines `ctx review`, its subcommands and `ctx retire`. The implementation is loaded on demand. */
 
 import type { Command } from 'commander';
-import { groupCommands } from '../../core/command-line/program';
+import { groupCommands } from '../../core/machine/command-line/program';
 import { addCommand, type JsonFlag } from '../common/output';
 import type { CommandContext } from './command-context';
 import type { ReviewOptions } from './review-entries';

@@ -7,8 +7,8 @@ import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { resolveReaderProject } from '../../core/client/setup/reader-project';
 import { CONSENT_COMMANDS } from '../../core/client/state/query-consent';
 import type { InputFlags } from '../../core/machine/terminal/prompts';
-import { isSemanticQuery } from '../../core/search/meaning';
-import type { EntryQuery } from '../../core/view/entry-query';
+import { isSemanticQuery } from '../../core/reading/search/meaning';
+import type { EntryQuery } from '../../core/reading/view/entry-query';
 import { requestQueryAccess } from '../common/query-consent';
 
 /** How much longer than a keyword search the user waits. */

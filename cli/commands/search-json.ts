@@ -1,15 +1,15 @@
 /** Formats the results of `ctx search` for programs. */
 
-import { entryKey } from '../../core/entry/entry';
-import { listCorrections } from '../../core/entry/search-corrections';
-import type { SearchAnswer } from '../../core/search/answer';
-import { isGuideHit } from '../../core/search/guide-hits';
-import { findGuidePassage } from '../../core/search/guide-passage';
-import { toPassageText } from '../../core/search/passage';
-import type { Hit } from '../../core/search/rank';
-import { findBestLine } from '../../core/search/snippet';
-import { toEntryJson } from '../../core/view/entry-json';
-import type { EntryView } from '../../core/view/entry-view';
+import { entryKey } from '../../core/model/entry/entry';
+import { listCorrections } from '../../core/model/entry/search-corrections';
+import type { SearchAnswer } from '../../core/reading/search/answer';
+import { isGuideHit } from '../../core/reading/search/guide-hits';
+import { findGuidePassage } from '../../core/reading/search/guide-passage';
+import { toPassageText } from '../../core/reading/search/passage';
+import type { Hit } from '../../core/reading/search/rank';
+import { findBestLine } from '../../core/reading/search/snippet';
+import { toEntryJson } from '../../core/reading/view/entry-json';
+import type { EntryView } from '../../core/reading/view/entry-view';
 
 type Answer = SearchAnswer<EntryView>;
 

@@ -3,18 +3,18 @@
 import { stripVTControlCharacters } from 'node:util';
 import type { ProgramIo } from '../../core/base/program-io';
 import type { Catalog } from '../../core/client/catalog/catalog';
-import { formatWarning, getWarnings } from '../../core/entry/entry-warnings';
-import { escapeLine, toSingleLine, toTitleLine } from '../../core/entry/untrusted-text';
-import { type GuideView, listGuideDetails } from '../../core/guides/guide';
-import { DEPRECATED_LABEL, describeFacts } from '../../core/guides/guide-facts';
-import { findExcerpts, listEntryLines } from '../../core/search/entry-passage';
-import { isGuideHit, listEntryHits, type MixedHit } from '../../core/search/guide-hits';
-import { findGuidePassage } from '../../core/search/guide-passage';
-import { DETAILED_RESULTS, listPassageLines } from '../../core/search/passage';
-import type { PassageLine } from '../../core/search/passage-lines';
-import type { Hit } from '../../core/search/rank';
-import type { EntryQuery } from '../../core/view/entry-query';
-import { type EntryView, isInCheckout } from '../../core/view/entry-view';
+import { type GuideView, listGuideDetails } from '../../core/documents/guides/guide';
+import { DEPRECATED_LABEL, describeFacts } from '../../core/documents/guides/guide-facts';
+import { formatWarning, getWarnings } from '../../core/model/entry/entry-warnings';
+import { escapeLine, toSingleLine, toTitleLine } from '../../core/model/entry/untrusted-text';
+import { findExcerpts, listEntryLines } from '../../core/reading/search/entry-passage';
+import { isGuideHit, listEntryHits, type MixedHit } from '../../core/reading/search/guide-hits';
+import { findGuidePassage } from '../../core/reading/search/guide-passage';
+import { DETAILED_RESULTS, listPassageLines } from '../../core/reading/search/passage';
+import type { PassageLine } from '../../core/reading/search/passage-lines';
+import type { Hit } from '../../core/reading/search/rank';
+import type { EntryQuery } from '../../core/reading/view/entry-query';
+import { type EntryView, isInCheckout } from '../../core/reading/view/entry-view';
 import { formatEntryRows, formatLabels, getCheckbox } from '../common/entry-output';
 import {
   fitToWidth,

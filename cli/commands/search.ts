@@ -5,12 +5,12 @@ import { HubError } from '../../core/base/errors';
 import { checkProjectName } from '../../core/client/catalog/catalog';
 import { HubGuideSearch } from '../../core/client/catalog/hub-guides';
 import { requireSearchScope } from '../../core/client/setup/reader-project';
-import { ENTRY_KINDS } from '../../core/entry/entry-kind';
-import { describeCorrections } from '../../core/entry/search-corrections';
-import { describeExpiredDrafts } from '../../core/search/expired-drafts';
-import { parseAllWordsQuery, parseQuery } from '../../core/search/search';
-import { describeWeakMatch } from '../../core/search/weak-match';
-import { allowsGuides } from '../../core/view/entry-query';
+import { ENTRY_KINDS } from '../../core/model/entry/entry-kind';
+import { describeCorrections } from '../../core/model/entry/search-corrections';
+import { describeExpiredDrafts } from '../../core/reading/search/expired-drafts';
+import { parseAllWordsQuery, parseQuery } from '../../core/reading/search/search';
+import { describeWeakMatch } from '../../core/reading/search/weak-match';
+import { allowsGuides } from '../../core/reading/view/entry-query';
 import {
   addFilterOptions,
   addSourceOptions,

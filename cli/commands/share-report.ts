@@ -14,8 +14,8 @@ import {
   type ShareOutcome,
 } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
-import { formatDraftNote } from '../../core/entry/stage-notes';
-import { chooseWording, type Wording } from '../../core/entry/wording';
+import { formatDraftNote } from '../../core/model/entry/stage-notes';
+import { chooseWording, type Wording } from '../../core/model/entry/wording';
 import { createNoticePrinter, sanitizeLine, sanitizeTitle } from '../common/output';
 
 export function shareOutcomeToJson(outcome: ShareOutcome): object {

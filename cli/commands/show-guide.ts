@@ -1,6 +1,5 @@
 /** `ctx show` for a guide. */
 
-import type { RequestedGuide } from '../../core/agent/guide-results';
 import type { ProgramIo } from '../../core/base/program-io';
 import type { Catalog } from '../../core/client/catalog/catalog';
 import {
@@ -11,10 +10,11 @@ import {
   loadHubPages,
 } from '../../core/client/catalog/guide-pages';
 import { readQueryAccess } from '../../core/client/catalog/query-access';
-import { describeLaterVersion, NO_PAGES, toSearchableText } from '../../core/guides/guide';
-import { DEPRECATED_NOTICE } from '../../core/guides/guide-facts';
-import { toDocumentLine, toFileLine } from '../../core/guides/line-map';
-import type { GuideFacts } from '../../core/protocol/guide-search';
+import { describeLaterVersion, NO_PAGES, toSearchableText } from '../../core/documents/guides/guide';
+import { DEPRECATED_NOTICE } from '../../core/documents/guides/guide-facts';
+import { toDocumentLine, toFileLine } from '../../core/documents/guides/line-map';
+import type { RequestedGuide } from '../../core/integrations/agent/guide-results';
+import type { GuideFacts } from '../../core/model/protocol/guide-search';
 import { createNoticePrinter, formatFieldLines, type JsonFlag, printResult, sanitizeBlock } from '../common/output';
 import { requestQueryAccess } from '../common/query-consent';
 import type { PagePart } from './page-part';
@@ -31,7 +31,7 @@ async function selectGuidePart({ id, title, document, lineMap, line, heading }: 
 }
 
 async function formatHubGuide(guide: RequestedGuide): Promise<string> {
-  const { formatFullGuide } = await import('../../core/agent/guide-results');
+  const { formatFullGuide } = await import('../../core/integrations/agent/guide-results');
   return formatFullGuide({ ...guide, line: undefined, heading: undefined });
 }
 

@@ -15,26 +15,26 @@ import {
   type LocalPathTargets,
 } from '../../core/client/catalog/local-paths';
 import { readQueryAccess } from '../../core/client/catalog/query-access';
-import { getTitle, type StoredEntry } from '../../core/entry/entry';
-import { formatKindAndName } from '../../core/entry/entry-name';
-import { getDisplayedBody } from '../../core/entry/entry-tokens';
-import { formatWarning, getWarnings } from '../../core/entry/entry-warnings';
+import { type GuideView, listGuideDetails, type ProjectPages } from '../../core/documents/guides/guide';
+import { toPlaceId } from '../../core/documents/guides/guide-link';
+import { printPaged } from '../../core/machine/terminal/pager';
+import { isRevisionId } from '../../core/model/context-files/model';
+import { getTitle, type StoredEntry } from '../../core/model/entry/entry';
+import { formatKindAndName } from '../../core/model/entry/entry-name';
+import { getDisplayedBody } from '../../core/model/entry/entry-tokens';
+import { formatWarning, getWarnings } from '../../core/model/entry/entry-warnings';
 import {
   describeNote,
   describeOmittedNotes,
   type EntryNotes,
   formatNoteText,
   getNoteDay,
-} from '../../core/entry/notes';
-import { getStateLabel } from '../../core/entry/stage';
-import { isDocument, listCredits } from '../../core/entry/stage-notes';
-import { formatAuthor, toPlainTitle } from '../../core/entry/untrusted-text';
-import { type GuideView, listGuideDetails, type ProjectPages } from '../../core/guides/guide';
-import { toPlaceId } from '../../core/guides/guide-link';
-import { printPaged } from '../../core/machine/terminal/pager';
-import { isRevisionId } from '../../core/markdown/model';
-import { parseRecordContent } from '../../core/text/record-content';
-import { type EntryView, getEntryNumber, getShortName } from '../../core/view/entry-view';
+} from '../../core/model/entry/notes';
+import { getStateLabel } from '../../core/model/entry/stage';
+import { isDocument, listCredits } from '../../core/model/entry/stage-notes';
+import { formatAuthor, toPlainTitle } from '../../core/model/entry/untrusted-text';
+import { parseRecordContent } from '../../core/model/fields/record-content';
+import { type EntryView, getEntryNumber, getShortName } from '../../core/reading/view/entry-view';
 import { findCommandName, loadCommandNames } from '../common/command-names';
 import { sanitizeLine } from '../common/output';
 import { indentLines, renderTerminalMarkdown, renderTerminalTitle } from '../common/terminal-markdown';

@@ -3,10 +3,10 @@
 import { type Command, Option } from 'commander';
 import { HubError } from '../../core/base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../core/base/limits';
-import { formatEntryName } from '../../core/entry/entry-name';
-import { formatDraftName } from '../../core/entry/stage-notes';
-import { chooseWording } from '../../core/entry/wording';
-import { describeRecord } from '../../core/view/entry-view';
+import { formatEntryName } from '../../core/model/entry/entry-name';
+import { formatDraftName } from '../../core/model/entry/stage-notes';
+import { chooseWording } from '../../core/model/entry/wording';
+import { describeRecord } from '../../core/reading/view/entry-view';
 import { IDENTIFIER_HELP } from '../common/entry-options';
 import { addCommand, type JsonFlag, pluralize, printResult, sanitizeLine, sanitizeTitle } from '../common/output';
 import type { CommandContext } from './command-context';

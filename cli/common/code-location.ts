@@ -5,12 +5,12 @@ import path from 'node:path';
 import { HubError } from '../../core/base/errors';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { findReadableProject } from '../../core/client/records/find-project';
-import type { LineRange } from '../../core/code-links/follow-lines';
-import { toSingleLine } from '../../core/entry/untrusted-text';
 import { withFileErrors } from '../../core/machine/files/file-errors';
 import type { Env } from '../../core/machine/files/platform';
 import { toRelativePath } from '../../core/machine/files/relative-path';
-import { splitLineSuffix } from '../../core/markdown/about-paths';
+import { splitLineSuffix } from '../../core/model/context-files/about-paths';
+import { toSingleLine } from '../../core/model/entry/untrusted-text';
+import type { LineRange } from '../../core/reading/code-links/follow-lines';
 
 export interface CodeLocation {
   /** The nearest project around the file. */

@@ -2,7 +2,7 @@
 
 import { onHubError } from '../../core/base/errors';
 import type { Catalog } from '../../core/client/catalog/catalog';
-import { type EntryView, getEntryNumber, getNewestSequence, getShortName } from '../../core/view/entry-view';
+import { type EntryView, getEntryNumber, getNewestSequence, getShortName } from '../../core/reading/view/entry-view';
 
 const getNumberOrId = (entry: EntryView): string => String(getEntryNumber(entry) ?? entry.id);
 

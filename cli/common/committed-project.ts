@@ -3,10 +3,10 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { type ProjectPaths, projectPaths } from '../../core/client/project/project-directory';
-import { keepLiteralPaths } from '../../core/git/committed-files';
-import { findRepositoryRoot } from '../../core/git/repository';
-import { findBranchPoint } from '../../core/git/revisions';
 import { toRelativePath } from '../../core/machine/files/relative-path';
+import { keepLiteralPaths } from '../../core/machine/git/committed-files';
+import { findRepositoryRoot } from '../../core/machine/git/repository';
+import { findBranchPoint } from '../../core/machine/git/revisions';
 import { RULES_CONFIG_FILE, RULES_DIR } from '../../core/rules/formats/model';
 
 /**

@@ -3,14 +3,14 @@
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
+import { detectBomEncoding, normalizeNewlines } from '../../core/base/decode';
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
-import { readGitEditor } from '../../core/git/config';
 import { withFileErrors } from '../../core/machine/files/file-errors';
+import { readGitEditor } from '../../core/machine/git/config';
 import type { Prompter } from '../../core/machine/terminal/prompter';
 import { hasKeyboard, type InputFlags } from '../../core/machine/terminal/prompts';
 import { type Editor, findEditor, runEditor } from '../../core/machine/terminal/text-editor';
-import { detectBomEncoding, normalizeNewlines } from '../../core/rules/base/decode';
 import { sanitizeBlock, sanitizeLine } from './output';
 
 const DRAFT_PREFIX = 'ctx-draft-';

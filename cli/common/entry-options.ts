@@ -3,13 +3,13 @@
 import { Option, type Command } from 'commander';
 import { HubError } from '../../core/base/errors';
 import type { RuleMode } from '../../core/client/catalog/catalog';
-import { ENTRY_TYPES, type EntryType, isEntryType, isProjectName } from '../../core/entry/entry';
-import { type EntryKind, toEntryType } from '../../core/entry/entry-kind';
-import { type Stage, STAGES } from '../../core/entry/stage';
-import { parseStanding } from '../../core/entry/standing';
 import { parseProjectFilter } from '../../core/machine/lookup/typed-names';
-import { classifyStatusText } from '../../core/text/status';
-import type { EntryQuery } from '../../core/view/entry-query';
+import { ENTRY_TYPES, type EntryType, isEntryType, isProjectName } from '../../core/model/entry/entry';
+import { type EntryKind, toEntryType } from '../../core/model/entry/entry-kind';
+import { type Stage, STAGES } from '../../core/model/entry/stage';
+import { parseStanding } from '../../core/model/entry/standing';
+import { classifyStatusText } from '../../core/model/fields/status';
+import type { EntryQuery } from '../../core/reading/view/entry-query';
 import { type JsonFlag, sanitizeLine } from './output';
 import { parseSinceTime } from './parse-since';
 

@@ -4,8 +4,8 @@ import { onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import type { ShareOutcome } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
-import { formatFlag } from '../../core/entry/untrusted-text';
 import { createPrompter, type InputFlags } from '../../core/machine/terminal/prompts';
+import { formatFlag } from '../../core/model/entry/untrusted-text';
 import { createNoticePrinter, sanitizeTitle } from './output';
 
 export async function offerToClearFlags(

@@ -1,10 +1,10 @@
 /** Shows flags to the owner of the flagged entries, with the commands that answer them. */
 
 import type { Catalog, OpenFlag } from '../../core/client/catalog/catalog';
-import type { EntryKind } from '../../core/entry/entry-kind';
-import { formatEntryName } from '../../core/entry/entry-name';
-import { describeOmittedNotes, formatUndatedNote } from '../../core/entry/notes';
-import { toSingleLine, toTitleLine } from '../../core/entry/untrusted-text';
+import type { EntryKind } from '../../core/model/entry/entry-kind';
+import { formatEntryName } from '../../core/model/entry/entry-name';
+import { describeOmittedNotes, formatUndatedNote } from '../../core/model/entry/notes';
+import { toSingleLine, toTitleLine } from '../../core/model/entry/untrusted-text';
 import { findCommandName } from './command-names';
 import { type TerminalStyle, wrapBelowRow } from './terminal-style';
 

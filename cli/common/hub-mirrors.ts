@@ -7,10 +7,10 @@ import { getDefaultProjectName, type ProjectPaths } from '../../core/client/proj
 import { requireConnection } from '../../core/client/state/connection-file';
 import { openProjectSession } from '../../core/client/transport/address-failover';
 import { withSession } from '../../core/client/transport/hub-session';
-import { hasShallowHistory, listRepositoryIds } from '../../core/git/file-history';
 import type { Env } from '../../core/machine/files/platform';
+import { hasShallowHistory, listRepositoryIds } from '../../core/machine/git/file-history';
 import { getWaitMs } from '../../core/machine/wait-setting';
-import type { MirrorInfo } from '../../core/protocol/mirror';
+import type { MirrorInfo } from '../../core/model/protocol/mirror';
 
 const TIMEOUT_MS = 1_000;
 

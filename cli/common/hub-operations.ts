@@ -7,7 +7,7 @@ import { SyncClient } from '../../core/client/cache/sync-client';
 import { assertNotTracked } from '../../core/client/project/hub-directory';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { showProgress } from '../../core/machine/terminal/process-io';
-import { LEADERLESS_WARNING, type SyncSnapshot } from '../../core/sync/sync-state';
+import { LEADERLESS_WARNING, type SyncSnapshot } from '../../core/model/sync/sync-state';
 
 export interface CacheFreshness {
   readonly isCurrent: boolean;

@@ -4,7 +4,7 @@ import type { ProgramIo } from '../../core/base/program-io';
 import type { Plan } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
 import { createPrompter, type InputFlags } from '../../core/machine/terminal/prompts';
-import { describeLeftOutSections } from '../../core/markdown/section-notes';
+import { describeLeftOutSections } from '../../core/model/context-files/section-notes';
 import { sanitizeLine } from './output';
 
 /** @returns the plan to apply. An entry that the user doesn't join is rejected, with advice. */

@@ -9,8 +9,8 @@ import {
   openCheckout,
 } from '../../core/client/operations/checkout';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { escapeLine } from '../../core/entry/untrusted-text';
-import type { AskGit } from '../../core/git/answers';
+import type { AskGit } from '../../core/machine/git/answers';
+import { escapeLine } from '../../core/model/entry/untrusted-text';
 import { toCheckoutOptions } from './checkout-options';
 import { createNoticePrinter } from './output';
 

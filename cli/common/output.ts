@@ -4,8 +4,8 @@
  */
 
 import type { ProgramIo } from '../../core/base/program-io';
-import { escapeLine, escapeInvisible } from '../../core/entry/untrusted-text';
-import { findSecret } from '../../core/protocol/secret-scanner';
+import { escapeLine, escapeInvisible } from '../../core/model/entry/untrusted-text';
+import { findSecret } from '../../core/model/protocol/secret-scanner';
 
 export {
   addCommand,
@@ -13,7 +13,7 @@ export {
   printResult,
   formatJsonOutput,
   type JsonFlag,
-} from '../../core/command-line/program';
+} from '../../core/machine/command-line/program';
 export { pluralize } from '../../core/base/units';
 
 /** Escapes untrusted text, such as an entry or file name, for display on one line. */

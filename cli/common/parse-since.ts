@@ -2,8 +2,8 @@
 
 import { HubError } from '../../core/base/errors';
 import { DAY_MS, HOUR_MS } from '../../core/base/units';
-import { isCalendarDay, isTimestamp } from '../../core/entry/entry';
-import { escapeLine } from '../../core/entry/untrusted-text';
+import { isCalendarDay, isTimestamp } from '../../core/model/entry/entry';
+import { escapeLine } from '../../core/model/entry/untrusted-text';
 
 /** A bare `m` is left out, because it could mean minutes or months. */
 const UNITS: readonly (readonly [pattern: RegExp, ms: number])[] = [

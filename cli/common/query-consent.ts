@@ -9,8 +9,8 @@ import {
   type QueryPurpose,
   saveConsent,
 } from '../../core/client/state/query-consent';
-import { escapeLine } from '../../core/entry/untrusted-text';
 import type { InputFlags } from '../../core/machine/terminal/prompts';
+import { escapeLine } from '../../core/model/entry/untrusted-text';
 
 /** Like `readQueryAccess`, but a user who hasn't decided is asked, if there is a terminal. */
 export async function requestQueryAccess(

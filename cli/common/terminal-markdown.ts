@@ -5,16 +5,16 @@
  */
 
 import type { Token, Tokens } from 'marked';
-import { decodeText, replaceSymbols } from '../../core/entry/text-symbols';
-import { MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
-import { escapeInvisible } from '../../core/entry/untrusted-text';
-import { type AnyToken, type NoteToken } from '../../core/lexer/base/tokens';
-import { type ElementToken, nestElements } from '../../core/lexer/html-tokens';
-import { lexLine, lexPage } from '../../core/lexer/lex-page';
-import { toPlainBlocks } from '../../core/lexer/plain-blocks';
-import { getShownText, isWrittenAsLink, printEscape } from '../../core/lexer/shown-text';
-import type { Destination } from '../../core/page/links';
-import { readLabelKey } from '../../core/text/labels';
+import { decodeText, replaceSymbols } from '../../core/model/entry/text-symbols';
+import { MAX_MARKDOWN_DEPTH } from '../../core/model/entry/untrusted-markdown';
+import { escapeInvisible } from '../../core/model/entry/untrusted-text';
+import { readLabelKey } from '../../core/model/fields/labels';
+import { type AnyToken, type NoteToken } from '../../core/reading/lexer/base/tokens';
+import { type ElementToken, nestElements } from '../../core/reading/lexer/html-tokens';
+import { lexLine, lexPage } from '../../core/reading/lexer/lex-page';
+import { toPlainBlocks } from '../../core/reading/lexer/plain-blocks';
+import { getShownText, isWrittenAsLink, printEscape } from '../../core/reading/lexer/shown-text';
+import type { Destination } from '../../core/reading/page/links';
 import { type Color, measureWidth, paint, type RowPart, type TerminalStyle, wrapParts } from './terminal-style';
 
 /** Deeply nested text overflows instead of shrinking to one word per line. */

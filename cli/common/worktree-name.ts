@@ -3,9 +3,9 @@
 import path from 'node:path';
 import { shellCommand } from '../../core/base/shell-quote';
 import { getDefaultProjectName, type ProjectPaths } from '../../core/client/project/project-directory';
-import { toProjectName } from '../../core/entry/entry';
-import { findRepositoryRoot } from '../../core/git/repository';
-import { findWorktreeLayout, listOtherWorktrees } from '../../core/git/worktrees';
+import { findRepositoryRoot } from '../../core/machine/git/repository';
+import { findWorktreeLayout, listOtherWorktrees } from '../../core/machine/git/worktrees';
+import { toProjectName } from '../../core/model/entry/entry';
 
 export function explainWorktreeName({ root }: ProjectPaths, project: string) {
   const layout = findWorktreeLayout(root);

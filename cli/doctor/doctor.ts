@@ -9,7 +9,7 @@ import { findProject } from '../../core/client/project/project-directory';
 import { findReadableProject, findRepository } from '../../core/client/records/find-project';
 import { readConnection } from '../../core/client/state/connection-file';
 import { userHome } from '../../core/machine/files/platform';
-import { type PublicAddress, requirePublicAddress } from '../../core/protocol/public-address';
+import { type PublicAddress, requirePublicAddress } from '../../core/model/protocol/public-address';
 import { addCommand, printResult, type JsonFlag, sanitizeLine } from '../common/output';
 import { listThemeFiles } from '../import/theme-files';
 import { checkAgents } from './agent-checks';

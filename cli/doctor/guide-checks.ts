@@ -3,7 +3,12 @@
 import type { ProgramIo } from '../../core/base/program-io';
 import { readGuideReport } from '../../core/client/guides/guide-report';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { countByFolder, formatFolderCounts, formatOmissions, SETTINGS_ADVICE } from '../../core/guides/page-summary';
+import {
+  countByFolder,
+  formatFolderCounts,
+  formatOmissions,
+  SETTINGS_ADVICE,
+} from '../../core/documents/guides/page-summary';
 import { createProgressPrinter } from '../common/open-catalog';
 import { sanitizeLine } from '../common/output';
 import { type CheckResults, okResult, warningResult } from './check-result';

@@ -20,15 +20,15 @@ import { listAddresses, saveAdvertisedAddresses } from '../../core/client/transp
 import { STEP_ADVICE } from '../../core/client/transport/connect';
 import { type HubSession, withSession, openSession } from '../../core/client/transport/hub-session';
 import { openWithRenewal } from '../../core/client/transport/sign-in-renewal';
-import { isClockSkewed } from '../../core/entry/clock-skew';
-import { describeMirrorState } from '../../core/entry/mirror-notes';
-import { escapeLine } from '../../core/entry/untrusted-text';
 import { findLocalHub, localAddress } from '../../core/machine/local-hub/control-client';
 import { defaultDataDir } from '../../core/machine/local-hub/default-data-dir';
 import { LOCKOUT_ALERT, readLocalStatus } from '../../core/machine/local-hub/private-hub';
-import type { Cursor } from '../../core/protocol/log-line';
-import type { PublicAddress } from '../../core/protocol/public-address';
-import type { StatusInfo } from '../../core/protocol/responses';
+import { isClockSkewed } from '../../core/model/entry/clock-skew';
+import { describeMirrorState } from '../../core/model/entry/mirror-notes';
+import { escapeLine } from '../../core/model/entry/untrusted-text';
+import type { Cursor } from '../../core/model/protocol/log-line';
+import type { PublicAddress } from '../../core/model/protocol/public-address';
+import type { StatusInfo } from '../../core/model/protocol/responses';
 import { sanitizeLine } from '../common/output';
 import { explainWorktreeName } from '../common/worktree-name';
 import {

@@ -19,12 +19,12 @@ import { readProjectEntryStates } from '../../core/client/share-states/project-s
 import { isMirrored, readProjectName } from '../../core/client/state/connection-file';
 import { findHubFolder } from '../../core/client/state/hub-folder';
 import { KEY_BYTES, userKeyPath } from '../../core/client/state/signed-file';
-import { ENTRY_TYPES } from '../../core/entry/entry';
-import { findBranchProblem } from '../../core/git/branch-problems';
-import { formatStaleSource } from '../../core/import/stale-source';
+import { formatStaleSource } from '../../core/integrations/import/stale-source';
 import { ABSOLUTE_HOME_ADVICE, describeRelativeHome } from '../../core/machine/files/home-warning';
 import { ctxHome, isMarkedReadOnly, isOpenToOthers } from '../../core/machine/files/platform';
-import { diagnose } from '../../core/markdown/diagnose';
+import { findBranchProblem } from '../../core/machine/git/branch-problems';
+import { diagnose } from '../../core/model/context-files/diagnose';
+import { ENTRY_TYPES } from '../../core/model/entry/entry';
 import { RULES_CONFIG_FILE } from '../../core/rules/formats/model';
 import { findCtxOnPath, canWrite } from '../agent-setup/path-check';
 import { pluralize, sanitizeLine } from '../common/output';

@@ -5,7 +5,7 @@ import { HubError } from '../../core/base/errors';
 import { getScopeParameters } from '../../core/client/setup/browser-sign-in';
 import { describeProviderError, discoverProvider, fetchFromProvider } from '../../core/machine/openid-provider';
 import { isInvalidGrant, requestTokens } from '../../core/machine/token-request';
-import type { ProviderSettings } from '../../core/protocol/sign-in';
+import type { ProviderSettings } from '../../core/model/protocol/sign-in';
 import { sanitizeLine } from '../common/output';
 import {
   type CheckResult,

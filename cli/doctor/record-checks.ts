@@ -3,13 +3,13 @@
 import path from 'node:path';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { loadRecords } from '../../core/client/records/load-records';
-import { PROJECT_FILE } from '../../core/git/project-settings';
+import { isUnreadableDocument } from '../../core/documents/records/paths';
+import { listSeries } from '../../core/documents/records/series';
+import { parseSettings } from '../../core/documents/records/settings';
 import type { Env } from '../../core/machine/files/platform';
 import { readRegularFile } from '../../core/machine/files/regular-file';
-import { isUnreadableDocument } from '../../core/records/paths';
-import { listSeries } from '../../core/records/series';
-import { parseSettings } from '../../core/records/settings';
-import { findDuplicateNumbers } from '../../core/review/log-findings';
+import { PROJECT_FILE } from '../../core/machine/git/project-settings';
+import { findDuplicateNumbers } from '../../core/reading/review/log-findings';
 import { pluralize, sanitizeLine } from '../common/output';
 import { type CheckResult, type CheckResults, okResult, warningResult } from './check-result';
 

@@ -7,7 +7,7 @@ import { formatUtcTime } from '../../core/base/units';
 import { readJoinedHubs } from '../../core/client/state/joined-hubs';
 import { fetchSignInSettings } from '../../core/client/transport/sign-in-request';
 import { asHubError } from '../../core/machine/files/file-errors';
-import { formatPublicAddress, type PublicAddress } from '../../core/protocol/public-address';
+import { formatPublicAddress, type PublicAddress } from '../../core/model/protocol/public-address';
 import { sanitizeLine } from '../common/output';
 import { type CheckResults, errorResult, okResult, skippedResult, warningResult } from './check-result';
 

@@ -8,7 +8,7 @@ import type { ImportedEntry, ImportResult } from '../../core/client/operations/i
 import { readVersionIds, type VersionIds } from '../../core/client/outbox/outbox-view';
 import { isCommittedAfter } from '../../core/client/share-states/version-base';
 import type { HubFolder } from '../../core/client/state/hub-folder';
-import { readLastCommit } from '../../core/git/file-history';
+import { readLastCommit } from '../../core/machine/git/file-history';
 import { reimport } from './stale-imports';
 
 /**

@@ -5,18 +5,18 @@ import path from 'node:path';
 import { getErrorMessage } from '../../core/base/errors';
 import { instructionEdit } from '../../core/client/agent-files/instruction-block';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { readFirstCommitDates } from '../../core/git/file-history';
+import { isImportable } from '../../core/documents/records/formats/source-locations';
+import { decodeSource } from '../../core/documents/records/formats/source-text';
 import {
   convertSources,
   listUndatedSources,
   type ParsedSource,
   type ParsedSources,
   parseSource,
-} from '../../core/import/convert-sources';
+} from '../../core/integrations/import/convert-sources';
 import { readRegularFile } from '../../core/machine/files/regular-file';
 import { sha256 } from '../../core/machine/files/sha256';
-import { isImportable } from '../../core/records/formats/source-locations';
-import { decodeSource } from '../../core/records/formats/source-text';
+import { readFirstCommitDates } from '../../core/machine/git/file-history';
 import { getCommittedPath, type SourceFile } from './source-files';
 
 async function readSource(

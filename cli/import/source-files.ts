@@ -12,23 +12,23 @@ import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { listFilesRecursively, listSearchedFiles, searchFolder } from '../../core/client/project/searched-files';
 import { readOnDemand, readRecordBytes } from '../../core/client/records/record-bytes';
 import { followTextLinks } from '../../core/client/rules/instruction-source';
-import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
-import { listIgnoredPaths } from '../../core/git/file-history';
-import { PROJECT_FILE } from '../../core/git/project-settings';
-import { isDefaultLocation } from '../../core/import/default-locations';
-import { rethrowFileError } from '../../core/machine/files/file-errors';
-import { listDirectory } from '../../core/machine/files/regular-file';
-import { toRelativePath } from '../../core/machine/files/relative-path';
-import { findHiddenTextProblems } from '../../core/markdown/diagnose';
-import { compareStrings } from '../../core/markdown/fields';
 import {
   getAgentRuleFolder,
   isAgentInstructions,
   isGuidelineFile,
   isUnsupportedFormat,
   isImportable,
-} from '../../core/records/formats/source-locations';
-import { readRecords } from '../../core/records/read-records';
+} from '../../core/documents/records/formats/source-locations';
+import { readRecords } from '../../core/documents/records/read-records';
+import { isDefaultLocation } from '../../core/integrations/import/default-locations';
+import { rethrowFileError } from '../../core/machine/files/file-errors';
+import { listDirectory } from '../../core/machine/files/regular-file';
+import { toRelativePath } from '../../core/machine/files/relative-path';
+import { listIgnoredPaths } from '../../core/machine/git/file-history';
+import { PROJECT_FILE } from '../../core/machine/git/project-settings';
+import { findHiddenTextProblems } from '../../core/model/context-files/diagnose';
+import { compareStrings } from '../../core/model/context-files/fields';
+import { ENTRY_TYPES, type EntryType } from '../../core/model/entry/entry';
 import { listThemeFiles } from './theme-files';
 
 interface FoundFile {

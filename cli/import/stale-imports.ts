@@ -6,10 +6,10 @@ import type { ImportResult } from '../../core/client/operations/import-entries';
 import { readImportHistory } from '../../core/client/project/import-history';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import type { ProjectStates } from '../../core/client/share-states/project-states';
-import type { StaleSource } from '../../core/import/stale-source';
-import { formatLocalDate } from '../../core/markdown/draft';
-import { compareStrings } from '../../core/markdown/fields';
-import { isGuidelineFile } from '../../core/records/formats/source-locations';
+import { isGuidelineFile } from '../../core/documents/records/formats/source-locations';
+import type { StaleSource } from '../../core/integrations/import/stale-source';
+import { formatLocalDate } from '../../core/model/context-files/draft';
+import { compareStrings } from '../../core/model/context-files/fields';
 
 const NOTHING_IMPORTED: ImportResult = {
   entries: [],

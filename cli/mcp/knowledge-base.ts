@@ -11,9 +11,9 @@ import {
   describeMissingConnection,
 } from '../../core/client/setup/reader-project';
 import { readProjectName } from '../../core/client/state/connection-file';
-import { escapeLine } from '../../core/entry/untrusted-text';
 import { type Env, userHome } from '../../core/machine/files/platform';
-import { LEADERLESS_WARNING } from '../../core/sync/sync-state';
+import { escapeLine } from '../../core/model/entry/untrusted-text';
+import { LEADERLESS_WARNING } from '../../core/model/sync/sync-state';
 import type { CacheFreshness } from '../common/hub-operations';
 import { describeCacheAge } from '../common/sync-before-read';
 

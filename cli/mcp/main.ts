@@ -1,7 +1,7 @@
 /** Entry point of the `mcp.js` bundle, a Model Context Protocol server over stdio. */
 
 // Import this module before the MCP SDK. Otherwise, the bundled SDK would use zod before zod is configured.
-import '../../core/protocol/schemas';
+import '../../core/model/protocol/schemas';
 import { serveStdio } from '@modelcontextprotocol/server/stdio';
 import type { ProgramIo } from '../../core/base/program-io';
 import { preloadCatalog } from '../../core/client/catalog/catalog';

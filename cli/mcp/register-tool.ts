@@ -2,15 +2,15 @@
 
 import type { McpServer, StandardSchemaWithJSON, ToolAnnotations } from '@modelcontextprotocol/server';
 import * as z from 'zod';
-import { toInputSchema, type ToolInput } from '../../core/agent/tool-definitions';
-import { toToolResult } from '../../core/agent/tool-results';
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { AGENT_POLICY } from '../../core/client/operations/change';
 import { type Checkout, openCheckout } from '../../core/client/operations/checkout';
 import { findReadableProject } from '../../core/client/records/find-project';
+import { toInputSchema, type ToolInput } from '../../core/integrations/agent/tool-definitions';
+import { toToolResult } from '../../core/integrations/agent/tool-results';
 import { getRequestedVersion } from '../../core/machine/lookup/find-entry';
-import type { EntryView } from '../../core/view/entry-view';
+import type { EntryView } from '../../core/reading/view/entry-view';
 import { toCheckoutOptions } from '../common/checkout-options';
 import type { KnowledgeBase } from './knowledge-base';
 

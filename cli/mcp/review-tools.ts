@@ -1,23 +1,23 @@
 /** MCP tools for reviewing and updating local entries. */
 
 import * as z from 'zod';
-import { READ_ONLY } from '../../core/agent/tool-definitions';
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import type { EntryUpdate, StepResult, Verdict } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
 import { reviewProject } from '../../core/client/review/review';
-import { utf8Length } from '../../core/entry/entry';
-import { compareNewestFirst } from '../../core/entry/entry-time';
-import { getShareNote } from '../../core/entry/share-notes';
-import { formatBranch, formatDraftName, NO_DRAFTS_NOTICE } from '../../core/entry/stage-notes';
-import { isRetiredButNotSuperseded, getDeclaredStage } from '../../core/entry/status';
-import { escapeLine, wrapInFence, renderFencedEntry, toSingleLine } from '../../core/entry/untrusted-text';
-import { RELEASED_WORDING } from '../../core/entry/wording';
-import { COLOR_CODES_NOTICE, hasColorCodes } from '../../core/markdown/draft';
-import { findSecret } from '../../core/protocol/secret-scanner';
-import { removeQuestions } from '../../core/text/edit';
-import { getField } from '../../core/text/parse';
+import { READ_ONLY } from '../../core/integrations/agent/tool-definitions';
+import { COLOR_CODES_NOTICE, hasColorCodes } from '../../core/model/context-files/draft';
+import { utf8Length } from '../../core/model/entry/entry';
+import { compareNewestFirst } from '../../core/model/entry/entry-time';
+import { getShareNote } from '../../core/model/entry/share-notes';
+import { formatBranch, formatDraftName, NO_DRAFTS_NOTICE } from '../../core/model/entry/stage-notes';
+import { isRetiredButNotSuperseded, getDeclaredStage } from '../../core/model/entry/status';
+import { escapeLine, wrapInFence, renderFencedEntry, toSingleLine } from '../../core/model/entry/untrusted-text';
+import { RELEASED_WORDING } from '../../core/model/entry/wording';
+import { removeQuestions } from '../../core/model/fields/edit';
+import { getField } from '../../core/model/fields/parse';
+import { findSecret } from '../../core/model/protocol/secret-scanner';
 import type { KnowledgeBase } from './knowledge-base';
 import { openAgentCheckout, requireMatch, type ToolArgs, requireEntry } from './register-tool';
 

@@ -2,14 +2,6 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import type { RequestedGuide } from '../../core/agent/guide-results';
-import type { READ_INPUT, SEARCH_INPUT } from '../../core/agent/tool-definitions';
-import {
-  formatFullEntries,
-  formatNothingFound,
-  formatSearchAnswer,
-  NO_SUCH_ENTRY,
-} from '../../core/agent/tool-results';
 import { HubError, onHubError } from '../../core/base/errors';
 import { type Catalog, checkProjectName } from '../../core/client/catalog/catalog';
 import { findFileEntries } from '../../core/client/catalog/code-links';
@@ -17,18 +9,26 @@ import { HubGuideSearch } from '../../core/client/catalog/hub-guides';
 import { type QueryAccess, readQueryAccess } from '../../core/client/catalog/query-access';
 import { AGENT_POLICY } from '../../core/client/operations/change';
 import { readCodeText } from '../../core/client/project/code-file';
-import { describeLinks } from '../../core/code-links/link-text';
-import { isRuleReference } from '../../core/entry/rule-id';
+import type { RequestedGuide } from '../../core/integrations/agent/guide-results';
+import type { READ_INPUT, SEARCH_INPUT } from '../../core/integrations/agent/tool-definitions';
+import {
+  formatFullEntries,
+  formatNothingFound,
+  formatSearchAnswer,
+  NO_SUCH_ENTRY,
+} from '../../core/integrations/agent/tool-results';
 import { parseAgentSearch } from '../../core/machine/lookup/agent-search';
 import { getRequestedVersion } from '../../core/machine/lookup/find-entry';
-import { parseGuideId, parseSectionReference } from '../../core/page/section-reference';
-import { SHORT_ANSWER_RESULTS } from '../../core/search/answer';
-import { extractSentences } from '../../core/search/excerpts';
-import { describeExpiredDrafts } from '../../core/search/expired-drafts';
-import { listEntryHits, type MixedHit } from '../../core/search/guide-hits';
-import { parseQuery } from '../../core/search/search';
-import { type EntryQuery, createEntryTest } from '../../core/view/entry-query';
-import type { EntryView } from '../../core/view/entry-view';
+import { isRuleReference } from '../../core/model/entry/rule-id';
+import { describeLinks } from '../../core/reading/code-links/link-text';
+import { parseGuideId, parseSectionReference } from '../../core/reading/page/section-reference';
+import { SHORT_ANSWER_RESULTS } from '../../core/reading/search/answer';
+import { extractSentences } from '../../core/reading/search/excerpts';
+import { describeExpiredDrafts } from '../../core/reading/search/expired-drafts';
+import { listEntryHits, type MixedHit } from '../../core/reading/search/guide-hits';
+import { parseQuery } from '../../core/reading/search/search';
+import { type EntryQuery, createEntryTest } from '../../core/reading/view/entry-query';
+import type { EntryView } from '../../core/reading/view/entry-view';
 import { resolveCodeLocation } from '../common/code-location';
 import type { KnowledgeBase } from './knowledge-base';
 import type { ToolArgs } from './register-tool';

@@ -5,9 +5,6 @@
 import path from 'node:path';
 import { McpServer } from '@modelcontextprotocol/server';
 import * as z from 'zod';
-import { DRAFT_SUMMARY, formatDraftProcedure } from '../../core/agent/draft-procedure';
-import { READ_INPUT, READ_ONLY, READ_TOOL, SEARCH_INPUT, SEARCH_TOOL } from '../../core/agent/tool-definitions';
-import { formatRecentEntries } from '../../core/agent/tool-results';
 import { HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { DAY_MS } from '../../core/base/units';
@@ -21,16 +18,25 @@ import type { Checkout } from '../../core/client/operations/checkout';
 import { findGuidelineSources } from '../../core/client/project/guideline-sources';
 import { findIgnoredFiles } from '../../core/client/project/ignored-files';
 import { findProject } from '../../core/client/project/project-directory';
-import { ENTRY_TYPES, FLAG_KINDS } from '../../core/entry/entry';
-import { getTypeInfo } from '../../core/entry/entry-types';
-import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
-import { findRepositoryRoot } from '../../core/git/repository';
-import type { EntryReference } from '../../core/lifecycle/references';
+import { DRAFT_SUMMARY, formatDraftProcedure } from '../../core/integrations/agent/draft-procedure';
+import {
+  READ_INPUT,
+  READ_ONLY,
+  READ_TOOL,
+  SEARCH_INPUT,
+  SEARCH_TOOL,
+} from '../../core/integrations/agent/tool-definitions';
+import { formatRecentEntries } from '../../core/integrations/agent/tool-results';
 import { asHubError } from '../../core/machine/files/file-errors';
 import { userHome } from '../../core/machine/files/platform';
-import { COLOR_CODES_NOTICE, losesColorCodes } from '../../core/markdown/draft';
-import { sortNewestFirst } from '../../core/view/entry-query';
-import type { EntryView } from '../../core/view/entry-view';
+import { findRepositoryRoot } from '../../core/machine/git/repository';
+import { COLOR_CODES_NOTICE, losesColorCodes } from '../../core/model/context-files/draft';
+import { ENTRY_TYPES, FLAG_KINDS } from '../../core/model/entry/entry';
+import { getTypeInfo } from '../../core/model/entry/entry-types';
+import { escapeLine, toSingleLine } from '../../core/model/entry/untrusted-text';
+import type { EntryReference } from '../../core/model/lifecycle/references';
+import { sortNewestFirst } from '../../core/reading/view/entry-query';
+import type { EntryView } from '../../core/reading/view/entry-view';
 import { createBackgroundSync } from '../common/sync-before-read';
 import { KnowledgeBase } from './knowledge-base';
 import { createProjectResolver } from './project-folder';

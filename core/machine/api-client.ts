@@ -5,7 +5,7 @@ import * as z from 'zod';
 import { type ErrorCode, getErrorMessage, HubError } from '../base/errors';
 import { tryParseJson } from '../base/try-parse-json';
 import { pluralize } from '../base/units';
-import { toSingleLine } from '../entry/untrusted-text';
+import { toSingleLine } from '../model/entry/untrusted-text';
 import { hasUnknownCa, UNKNOWN_CA_ADVICE } from './tls-pinning';
 import { fetchUrl } from './web-request';
 

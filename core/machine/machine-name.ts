@@ -1,7 +1,7 @@
 /** Names this machine. */
 
 import os from 'node:os';
-import { isProjectName, sanitizeName } from '../entry/entry';
+import { isProjectName, sanitizeName } from '../model/entry/entry';
 
 /** Returns the name that distinguishes this machine from the user's other machines. */
 export function getMachineName(): string {

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { formatToken, type TokenKind } from '../protocol/token';
+import { formatToken, type TokenKind } from '../model/protocol/token';
 import { sha256Hex } from './files/sha256';
 
 /** Creates a token. Only `text` contains the secret. A client that re-registers can keep its old ID. */

@@ -2,9 +2,9 @@
 
 import type { Configuration } from 'openid-client';
 import { getErrorMessage, HubError } from '../base/errors';
-import { escapeLine } from '../entry/untrusted-text';
-import { isLoopbackHost } from '../protocol/hub-address';
-import type { OpenIdClient } from '../protocol/sign-in';
+import { escapeLine } from '../model/entry/untrusted-text';
+import { isLoopbackHost } from '../model/protocol/hub-address';
+import type { OpenIdClient } from '../model/protocol/sign-in';
 import { hasUnknownCa, UNKNOWN_CA_ADVICE } from './tls-pinning';
 import { fetchUrl } from './web-request';
 

@@ -6,7 +6,7 @@
 import { once } from 'node:events';
 import net from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { HubAddress } from '../protocol/hub-address';
+import type { HubAddress } from '../model/protocol/hub-address';
 import { raceAbort } from './deadline';
 import { getErrno } from './files/file-errors';
 import type { ProxySetting } from './proxy-settings';

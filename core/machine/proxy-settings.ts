@@ -1,7 +1,7 @@
 /** Finds the proxy for an address, in the variables that curl and Git use or in VS Code's settings. */
 
 import net from 'node:net';
-import { isLoopbackHost, type HubAddress } from '../protocol/hub-address';
+import { isLoopbackHost, type HubAddress } from '../model/protocol/hub-address';
 import type { Env } from './files/platform';
 import { parseUrlWithLogin, type UrlWithLogin } from './url-with-login';
 

@@ -8,8 +8,8 @@ import net from 'node:net';
 import type { Duplex } from 'node:stream';
 import tls from 'node:tls';
 import { HubError } from '../base/errors';
-import type { HubAddress } from '../protocol/hub-address';
-import { CERTIFICATE_AUTHORITY, type Trust } from '../protocol/token';
+import type { HubAddress } from '../model/protocol/hub-address';
+import { CERTIFICATE_AUTHORITY, type Trust } from '../model/protocol/token';
 import { raceAbort } from './deadline';
 
 export const MIN_TLS_VERSION = 'TLSv1.2'; // Older versions are insecure (RFC 8996).

@@ -1,9 +1,9 @@
 /** Applies the fixes of violations to a text, and leaves every other character as it is. */
 
 import { groupBy } from '../base/group-by';
-import type { TextSpan } from '../syntax/lexer';
 import type { RuleViolation } from './check';
 import type { LineEdit } from './checks/check-kind';
+import type { TextSpan } from './syntax/lexer';
 
 type FixableViolation = Pick<RuleViolation, 'line' | 'lineText' | 'edits'>;
 

@@ -1,12 +1,11 @@
 /** Finds rule violations in a file's text. The CLI, agent hooks and the language server all use this module. */
 
+import { normalizeNewlines } from '../base/decode';
 import { groupBy } from '../base/group-by';
 import { lazy } from '../base/lazy';
 import { createTextNumbering } from '../base/number-texts';
-import { toSingleLine } from '../entry/untrusted-text';
-import { hasGeneratedCodeHeader } from '../syntax/generated-code';
+import { toSingleLine } from '../model/entry/untrusted-text';
 import { AGENT_BLOCK_BEGIN, AGENT_BLOCK_END, isInstructionFile } from './base/agent-block';
-import { normalizeNewlines } from './base/decode';
 import type { Check, FileCheck, LineEdit, LineMatch, ScannedFile, WholeFileFinding } from './checks/check-kind';
 import { createIncrementalSearch, createPatternSearch, type PatternSearch } from './checks/pattern-search';
 import { getFileChecks, hasPatterns, refersToRule, type Rule } from './formats/model';
@@ -14,6 +13,7 @@ import { findIgnoreComments, IGNORE_MARKER, type IgnoreComment } from './ignore-
 import { type FileFindings, findAddedFindings } from './new-lines';
 import { createFileRegions, type SkipCounts, type SkipReason } from './patterns/skip';
 import { getRulesForPath, type RuleSet } from './rule-set';
+import { hasGeneratedCodeHeader } from './syntax/generated-code';
 
 export interface CheckedText {
   /** Relative to the project, with forward slashes. */

@@ -1,7 +1,7 @@
 /** Turns a fixed text back into a file's bytes, and makes sure that only the fixed parts change. */
 
 import { HubError } from '../base/errors';
-import { toSingleLine } from '../entry/untrusted-text';
+import { toSingleLine } from '../model/entry/untrusted-text';
 import type { TextFix } from './apply-fixes';
 import { createLegacyDecoder, decodeSourceText, detectSourceEncoding, UNKNOWN_ENCODING } from './base/source-text';
 

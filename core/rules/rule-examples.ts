@@ -1,8 +1,7 @@
 /** Tests a rule's examples. An example is a snippet, or else a commit message or a path, depending on the checks. */
 
-import { toSingleLine } from '../entry/untrusted-text';
-import { getLanguageName } from '../syntax/lexer';
-import { normalizeNewlines } from './base/decode';
+import { normalizeNewlines } from '../base/decode';
+import { toSingleLine } from '../model/entry/untrusted-text';
 import { type CheckedText, checkText } from './check';
 import type { PathChange } from './checks/change-check';
 import {
@@ -17,6 +16,7 @@ import { CHANGE_TYPES } from './checks/forbid-change-check';
 import { hasPatterns, type Rule, type RuleProblem } from './formats/model';
 import { expandBraces } from './patterns/globs';
 import { createRuleSet } from './rule-set';
+import { getLanguageName } from './syntax/lexer';
 
 /** One file for each common style of comment, for globs that don't reveal a language. */
 const DEFAULT_PATHS = ['example.ts', 'example.py', 'example.rs', 'example.sql', 'example.html'];

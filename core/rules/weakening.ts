@@ -1,6 +1,6 @@
 /** Compares a project's rules before and after a change, to find the ways in which the change weakens its own check. */
 
-import { toSingleLine } from '../entry/untrusted-text';
+import { toSingleLine } from '../model/entry/untrusted-text';
 import type { CheckDefinition } from './checks/check-base';
 import { CHECK_KINDS, getBaseKind } from './checks/check-kinds';
 import type { RuleException, RulesConfig } from './formats/config';

@@ -3,9 +3,9 @@
 import * as vscode from 'vscode';
 import { groupBy } from '../../core/base/group-by';
 import { MAX_CODE_BYTES } from '../../core/client/project/code-file';
-import { formatWarning } from '../../core/entry/entry-warnings';
-import { getStateLabel } from '../../core/entry/stage';
-import { findCommentsAndStrings } from '../../core/syntax/lexer';
+import { formatWarning } from '../../core/model/entry/entry-warnings';
+import { getStateLabel } from '../../core/model/entry/stage';
+import { findCommentsAndStrings } from '../../core/rules/syntax/lexer';
 import { withoutIcons } from '../common/safe-text';
 import { describeCitedEntry } from '../language/citation-hints';
 import type { WorkspaceProjects } from '../project/projects';

@@ -3,9 +3,9 @@
 import * as vscode from 'vscode';
 import { getAt } from '../../core/base/get-at';
 import { groupBy } from '../../core/base/group-by';
-import type { Citation } from '../../core/code-links/citations';
-import { type FileLink, keepObsoleteCitations } from '../../core/code-links/file-links';
-import { formatCitedTitle } from '../../core/code-links/link-text';
+import type { Citation } from '../../core/reading/code-links/citations';
+import { type FileLink, keepObsoleteCitations } from '../../core/reading/code-links/file-links';
+import { formatCitedTitle } from '../../core/reading/code-links/link-text';
 import { type DocumentLinks, isShownInCode } from './document-links';
 
 /** The pause in typing after which a document is read again. */

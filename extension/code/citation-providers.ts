@@ -1,9 +1,9 @@
 /** Hovers and Go to Definition for citations. Unlike the language server's, they can open an entry's page. */
 
 import * as vscode from 'vscode';
-import { findCitations } from '../../core/code-links/citations';
-import { toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
-import type { EntryView } from '../../core/view/entry-view';
+import { toPlainTitle, toSingleLine } from '../../core/model/entry/untrusted-text';
+import { findCitations } from '../../core/reading/code-links/citations';
+import type { EntryView } from '../../core/reading/view/entry-view';
 import { escapeMarkdown } from '../feed/entry-markdown';
 import { describeCitedEntry, isAtCitation, findDefinition } from '../language/citation-hints';
 import type { Project } from '../project/project';

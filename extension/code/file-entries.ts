@@ -1,13 +1,13 @@
 /** Shows the titles of the entries that are about a file above its first line, or above the lines that they name. */
 
 import * as vscode from 'vscode';
-import { groupByEntry } from '../../core/code-links/file-links';
-import { describeLinks, formatLabeledTitle } from '../../core/code-links/link-text';
-import { getTypeInfo } from '../../core/entry/entry-types';
-import { getStateLabel } from '../../core/entry/stage';
-import { toPlainTitle } from '../../core/entry/untrusted-text';
-import { extractSentences } from '../../core/search/excerpts';
-import type { EntryView } from '../../core/view/entry-view';
+import { getTypeInfo } from '../../core/model/entry/entry-types';
+import { getStateLabel } from '../../core/model/entry/stage';
+import { toPlainTitle } from '../../core/model/entry/untrusted-text';
+import { groupByEntry } from '../../core/reading/code-links/file-links';
+import { describeLinks, formatLabeledTitle } from '../../core/reading/code-links/link-text';
+import { extractSentences } from '../../core/reading/search/excerpts';
+import type { EntryView } from '../../core/reading/view/entry-view';
 import { toQuickPickText, withoutIcons } from '../common/safe-text';
 import { showInfo } from '../common/vscode-helpers';
 import type { SelectedEntry } from '../feed/entry-actions';

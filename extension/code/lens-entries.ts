@@ -1,8 +1,8 @@
 /** Decides which entries a file's lenses name, and in which order. Does not import `vscode`. */
 
 import { groupBy } from '../../core/base/group-by';
-import { type FileLink, groupByEntry, isCode } from '../../core/code-links/file-links';
-import type { EntryView } from '../../core/view/entry-view';
+import { type FileLink, groupByEntry, isCode } from '../../core/reading/code-links/file-links';
+import type { EntryView } from '../../core/reading/view/entry-view';
 
 const isCitation = ({ kind }: FileLink): boolean => kind === 'citation';
 

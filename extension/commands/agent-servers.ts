@@ -3,9 +3,9 @@
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
 import { findRepository } from '../../core/client/records/find-project';
-import { toProjectName } from '../../core/entry/entry';
 import { userHome } from '../../core/machine/files/platform';
 import { getEditorProxyVariables } from '../../core/machine/proxy-settings';
+import { toProjectName } from '../../core/model/entry/entry';
 import { getEditorGitVariables } from '../common/editor-git';
 import type { HubService } from '../hub/hub-service';
 import type { Project } from '../project/project';

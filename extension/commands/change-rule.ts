@@ -2,9 +2,9 @@
 
 import * as vscode from 'vscode';
 import { HubError } from '../../core/base/errors';
-import { toRuleEntryId } from '../../core/entry/rule-id';
-import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { sha256Hex } from '../../core/machine/files/sha256';
+import { toRuleEntryId } from '../../core/model/entry/rule-id';
+import { toPlainTitle } from '../../core/model/entry/untrusted-text';
 import { toMessageText } from '../common/safe-text';
 import { showSuccess, showWarning } from '../common/vscode-helpers';
 import { TURN_OFF_COMMAND } from '../language/rules/editor-protocol';

@@ -1,7 +1,7 @@
 /** Maps each command ID to its handler and preconditions. */
 
 import * as vscode from 'vscode';
-import type { EntryType } from '../../core/entry/entry';
+import type { EntryType } from '../../core/model/entry/entry';
 import { parseFieldArguments } from '../common/field-prompts';
 import { pressShiftEnter } from '../common/text-prompt';
 import { type CommandHandler, showInfo } from '../common/vscode-helpers';

@@ -2,8 +2,8 @@
 
 import * as vscode from 'vscode';
 import type { EntryHistory } from '../../core/client/catalog/catalog';
-import { toPlainTitle } from '../../core/entry/untrusted-text';
-import { describeVersionChange } from '../../core/lifecycle/version-history';
+import { toPlainTitle } from '../../core/model/entry/untrusted-text';
+import { describeVersionChange } from '../../core/model/lifecycle/version-history';
 import { showPassingNotice } from '../common/passing-notice';
 import { toExcerpt, toQuickPickText, withoutIcons } from '../common/safe-text';
 import { toStableCommand } from '../common/stable-command';

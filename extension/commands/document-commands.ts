@@ -1,12 +1,12 @@
 /** Share, Keep Without Sharing and Discard for an entry's own document. Only the first two write to the project. */
 
 import * as vscode from 'vscode';
-import { fromEntryDocument, parseNewDocument, toEntryDocument } from '../../core/authoring/entry-document';
 import { getErrorMessage, HubError, onHubError } from '../../core/base/errors';
 import type { ShareOutcome } from '../../core/client/operations/change';
-import { toPlainTitle } from '../../core/entry/untrusted-text';
-import { COLOR_CODES_NOTICE, hasColorCodes, readDraftParts } from '../../core/markdown/draft';
-import { toLf } from '../../core/markdown/fields';
+import { fromEntryDocument, parseNewDocument, toEntryDocument } from '../../core/documents/authoring/entry-document';
+import { COLOR_CODES_NOTICE, hasColorCodes, readDraftParts } from '../../core/model/context-files/draft';
+import { toLf } from '../../core/model/context-files/fields';
+import { toPlainTitle } from '../../core/model/entry/untrusted-text';
 import { showUntilEdited } from '../common/passing-notice';
 import { toMessageText } from '../common/safe-text';
 import { saveDocument } from '../common/save-document';

@@ -6,15 +6,15 @@ import { catchUp } from '../../core/client/cache/catch-up';
 import { findLinkedProject, loadLinkedHub } from '../../core/client/catalog/entry-links';
 import { createGuideLink } from '../../core/client/catalog/guide-pages';
 import { projectPaths } from '../../core/client/project/project-directory';
-import { getTitle } from '../../core/entry/entry';
-import { toPlainTitle } from '../../core/entry/untrusted-text';
-import { type ParsedGuideLink, parseGuideLink } from '../../core/guides/guide-link';
+import { type ParsedGuideLink, parseGuideLink } from '../../core/documents/guides/guide-link';
+import { getTitle } from '../../core/model/entry/entry';
+import { toPlainTitle } from '../../core/model/entry/untrusted-text';
 import {
   describeRenumberedLink,
   encodeLinkPart,
   formatEntryLink,
   parseEntryLink,
-} from '../../core/protocol/entry-link';
+} from '../../core/model/protocol/entry-link';
 import { toMessageText } from '../common/safe-text';
 import { showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
 import type { SelectedEntry } from '../feed/entry-actions';

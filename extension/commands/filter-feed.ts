@@ -1,8 +1,8 @@
 /** Commands that choose what the feed shows. */
 
 import * as vscode from 'vscode';
-import type { EntryName } from '../../core/entry/entry';
-import { ENTRY_KINDS, getKindInfo } from '../../core/entry/entry-kind';
+import type { EntryName } from '../../core/model/entry/entry';
+import { ENTRY_KINDS, getKindInfo } from '../../core/model/entry/entry-kind';
 import { pickMany } from '../common/pick-many';
 import { type FeedFilter, SHOW_ALL } from '../feed/feed-filter';
 import type { App } from './app';

@@ -3,9 +3,9 @@
 import * as vscode from 'vscode';
 import { HubError } from '../../core/base/errors';
 import { MAX_REASON_LENGTH } from '../../core/base/limits';
-import { type EntryName, type FlagChange, type FlagKind, getPersonName } from '../../core/entry/entry';
-import { toPlainTitle, toSafeName } from '../../core/entry/untrusted-text';
-import { findSecret } from '../../core/protocol/secret-scanner';
+import { type EntryName, type FlagChange, type FlagKind, getPersonName } from '../../core/model/entry/entry';
+import { toPlainTitle, toSafeName } from '../../core/model/entry/untrusted-text';
+import { findSecret } from '../../core/model/protocol/secret-scanner';
 import { pickStep } from '../common/pick-step';
 import { toQuickPickText } from '../common/safe-text';
 import { askText, SavedText } from '../common/text-prompt';

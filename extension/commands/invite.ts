@@ -3,10 +3,10 @@
 import * as vscode from 'vscode';
 import { formatUtcTime } from '../../core/base/units';
 import { enableOneFilePerEntry, ONE_FILE_OFFER, takeOneFileOffer } from '../../core/client/project/entry-files';
-import { sanitizeName } from '../../core/entry/entry';
 import { transliterate } from '../../core/machine/lookup/typed-names';
-import { formatInvitationMessage } from '../../core/protocol/invitation-link';
-import { isPersonName, RESERVED_NAMES } from '../../core/protocol/roles';
+import { sanitizeName } from '../../core/model/entry/entry';
+import { formatInvitationMessage } from '../../core/model/protocol/invitation-link';
+import { isPersonName, RESERVED_NAMES } from '../../core/model/protocol/roles';
 import { queueNotification } from '../common/notification-queue';
 import { showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
 import type { Project } from '../project/project';

@@ -2,7 +2,7 @@
 
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
-import { getSharedContent } from '../../core/markdown/parse';
+import { getSharedContent } from '../../core/model/context-files/parse';
 import { MAX_RULE_TITLE_LENGTH } from '../../core/rules/base/limits';
 import { toMessageText } from '../common/safe-text';
 import { showInfo, showSuccess } from '../common/vscode-helpers';

@@ -2,12 +2,12 @@
 
 import fs from 'node:fs';
 import * as vscode from 'vscode';
-import { toEntryDocument } from '../../core/authoring/entry-document';
 import type { Change, ChangeResult } from '../../core/client/operations/change';
-import { ACCEPTANCE_LABELS, formatDraftName } from '../../core/entry/stage-notes';
-import { toPlainTitle } from '../../core/entry/untrusted-text';
-import { WORDING } from '../../core/entry/wording';
-import { hasHeadingEntries } from '../../core/markdown/parse';
+import { toEntryDocument } from '../../core/documents/authoring/entry-document';
+import { hasHeadingEntries } from '../../core/model/context-files/parse';
+import { ACCEPTANCE_LABELS, formatDraftName } from '../../core/model/entry/stage-notes';
+import { toPlainTitle } from '../../core/model/entry/untrusted-text';
+import { WORDING } from '../../core/model/entry/wording';
 import { toMessageText } from '../common/safe-text';
 import { askText, SavedText } from '../common/text-prompt';
 import { DISMISS_ACTION, showConfirmation, showInfo, showSuccess } from '../common/vscode-helpers';

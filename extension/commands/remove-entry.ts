@@ -1,9 +1,9 @@
 /** Remove, which offers each way to remove one of the project's entries that applies, with its effect. */
 
 import * as vscode from 'vscode';
-import { getEntryKind } from '../../core/entry/entry-kind';
-import { getStage } from '../../core/entry/stage';
-import { toPlainTitle } from '../../core/entry/untrusted-text';
+import { getEntryKind } from '../../core/model/entry/entry-kind';
+import { getStage } from '../../core/model/entry/stage';
+import { toPlainTitle } from '../../core/model/entry/untrusted-text';
 import { pickStep, type StepItem } from '../common/pick-step';
 import { showInfo } from '../common/vscode-helpers';
 import { canWithdraw, isPublishedByMirror, listStageActions, type SelectedEntry } from '../feed/entry-actions';

@@ -2,7 +2,7 @@
 
 import * as vscode from 'vscode';
 import type { Change } from '../../core/client/operations/change';
-import { toPlainTitle } from '../../core/entry/untrusted-text';
+import { toPlainTitle } from '../../core/model/entry/untrusted-text';
 import { toMessageText } from '../common/safe-text';
 import type { UnsharedRow } from '../feed/needs-you-items';
 import { type App, requireTrust } from './app';

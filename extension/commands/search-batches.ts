@@ -1,6 +1,6 @@
 /** Builds the initial query and the result batches for the search quick pick. Does not import `vscode`. */
 
-import { parseAllWordsQuery, parseQuery, type Query } from '../../core/search/search';
+import { parseAllWordsQuery, parseQuery, type Query } from '../../core/reading/search/search';
 
 export const MAX_SEARCH_HITS = 50;
 const MAX_QUERY_LENGTH = 200;

@@ -3,7 +3,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type * as vscode from 'vscode';
 import type { HubGuideSearch } from '../../core/client/catalog/hub-guides';
-import { parseQuery } from '../../core/search/search';
+import { parseQuery } from '../../core/reading/search/search';
 import type { Project } from '../project/project';
 import type { App } from './app';
 import { prepareGuideSearches, toggleGuideSearch } from './guide-search';

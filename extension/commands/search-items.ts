@@ -1,18 +1,18 @@
 /** The rows and the title of the search quick pick. */
 
 import * as vscode from 'vscode';
-import { getKindInfo } from '../../core/entry/entry-kind';
-import { formatWarning, getWarnings, listLabels } from '../../core/entry/entry-warnings';
-import { describeCorrections } from '../../core/entry/search-corrections';
-import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
-import type { GuideView } from '../../core/guides/guide';
-import { DEPRECATED_LABEL, describeFacts } from '../../core/guides/guide-facts';
-import { summarizeHit } from '../../core/search/entry-passage';
-import { isGuideHit, type MixedHit } from '../../core/search/guide-hits';
-import { findGuidePassage } from '../../core/search/guide-passage';
-import type { Hit } from '../../core/search/search';
-import { findMissingWords } from '../../core/search/weak-match';
-import { type EntryView, getShortName } from '../../core/view/entry-view';
+import type { GuideView } from '../../core/documents/guides/guide';
+import { DEPRECATED_LABEL, describeFacts } from '../../core/documents/guides/guide-facts';
+import { getKindInfo } from '../../core/model/entry/entry-kind';
+import { formatWarning, getWarnings, listLabels } from '../../core/model/entry/entry-warnings';
+import { describeCorrections } from '../../core/model/entry/search-corrections';
+import { escapeLine, toSingleLine } from '../../core/model/entry/untrusted-text';
+import { summarizeHit } from '../../core/reading/search/entry-passage';
+import { isGuideHit, type MixedHit } from '../../core/reading/search/guide-hits';
+import { findGuidePassage } from '../../core/reading/search/guide-passage';
+import type { Hit } from '../../core/reading/search/search';
+import { findMissingWords } from '../../core/reading/search/weak-match';
+import { type EntryView, getShortName } from '../../core/reading/view/entry-view';
 import { toQuickPickText, withoutIcons } from '../common/safe-text';
 import { ENTRY_PAGE_EDITOR, entryUri, RULE_PAGE_EDITOR } from '../feed/entry-uri';
 import { GUIDE_PAGE_EDITOR, guideUri } from '../feed/guide-uri';

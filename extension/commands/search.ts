@@ -1,7 +1,7 @@
 /** The search quick pick. It searches as the user types, using the same ranking as `ctx search`. */
 
 import * as vscode from 'vscode';
-import { describeExpiredDrafts } from '../../core/search/expired-drafts';
+import { describeExpiredDrafts } from '../../core/reading/search/expired-drafts';
 import { showInfo } from '../common/vscode-helpers';
 import { CONNECT_ACTIONS } from '../share/sharing';
 import type { App } from './app';

@@ -6,7 +6,7 @@ import { requestSimilar, type SimilarResponse } from '../../core/client/catalog/
 import { updateConnection } from '../../core/client/state/connection-file';
 import { forgetConsent } from '../../core/client/state/query-consent';
 import { hashHostName } from '../../core/machine/host-name-hash';
-import { isSemanticQuery } from '../../core/search/meaning';
+import { isSemanticQuery } from '../../core/reading/search/meaning';
 import { showConfirmation, showInfo, showSuccess } from '../common/vscode-helpers';
 import type { Project } from '../project/project';
 import { readAccess } from '../project/query-access';

@@ -1,8 +1,8 @@
 /** The Share command, which offers to share whatever the user has open, or to write a new entry. */
 
 import * as vscode from 'vscode';
-import type { EntryType } from '../../core/entry/entry';
-import { getTypeInfo } from '../../core/entry/entry-types';
+import type { EntryType } from '../../core/model/entry/entry';
+import { getTypeInfo } from '../../core/model/entry/entry-types';
 import { pickAndContinue, type TakeEarlyText } from '../common/early-text';
 import { toQuickPickText } from '../common/safe-text';
 import { awaitsShare } from '../feed/entry-page';

@@ -2,11 +2,11 @@
 
 import * as vscode from 'vscode';
 import { groupBy } from '../../core/base/group-by';
-import { getTitle } from '../../core/entry/entry';
-import { getKindInfo, getPreviewText } from '../../core/entry/entry-kind';
-import { toPlainTitle } from '../../core/entry/untrusted-text';
-import { removeField } from '../../core/text/edit';
-import { getField } from '../../core/text/parse';
+import { getTitle } from '../../core/model/entry/entry';
+import { getKindInfo, getPreviewText } from '../../core/model/entry/entry-kind';
+import { toPlainTitle } from '../../core/model/entry/untrusted-text';
+import { removeField } from '../../core/model/fields/edit';
+import { getField } from '../../core/model/fields/parse';
 import { pickMany } from '../common/pick-many';
 import { toExcerpt, toQuickPickText, withoutIcons } from '../common/safe-text';
 import { showSuccess, showWarning } from '../common/vscode-helpers';

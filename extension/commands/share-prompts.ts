@@ -2,11 +2,11 @@
 
 import * as vscode from 'vscode';
 import type { ShareOutcome } from '../../core/client/operations/change';
-import type { EntryType } from '../../core/entry/entry';
-import { getTypeInfo } from '../../core/entry/entry-types';
-import { toPlainTitle } from '../../core/entry/untrusted-text';
-import { isPlaceholder } from '../../core/markdown/fields';
-import { hasHeadingEntries } from '../../core/markdown/parse';
+import { isPlaceholder } from '../../core/model/context-files/fields';
+import { hasHeadingEntries } from '../../core/model/context-files/parse';
+import type { EntryType } from '../../core/model/entry/entry';
+import { getTypeInfo } from '../../core/model/entry/entry-types';
+import { toPlainTitle } from '../../core/model/entry/untrusted-text';
 import type { TakeEarlyText } from '../common/early-text';
 import { FIELD_STEPS, getQuestion } from '../common/field-prompts';
 import { askText, canBindShiftEnter, type PromptAnswer } from '../common/text-prompt';

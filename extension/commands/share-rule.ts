@@ -2,7 +2,7 @@
 
 import * as vscode from 'vscode';
 import { type Question, toError } from '../../core/client/operations/change';
-import { getTitle } from '../../core/entry/entry';
+import { getTitle } from '../../core/model/entry/entry';
 import { saveDocument } from '../common/save-document';
 import { showInfo, showSuccess } from '../common/vscode-helpers';
 import { formatShareName, getCurrentState } from '../language/share-states';

@@ -1,8 +1,8 @@
 /** Shares an entry that ctx has just written from prompts or from a document, and reports the result. */
 
 import type { ShareOutcome } from '../../core/client/operations/change';
-import type { EntryType } from '../../core/entry/entry';
-import { toPlainTitle } from '../../core/entry/untrusted-text';
+import type { EntryType } from '../../core/model/entry/entry';
+import { toPlainTitle } from '../../core/model/entry/untrusted-text';
 import { createAction, showInfo, showSuccess } from '../common/vscode-helpers';
 import type { SelectedEntry } from '../feed/entry-actions';
 import type { Project } from '../project/project';

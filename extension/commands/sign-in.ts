@@ -4,7 +4,7 @@ import * as vscode from 'vscode';
 import { type BrowserRequest, requireProvider, signInWithBrowser } from '../../core/client/setup/browser-sign-in';
 import type { JoinedHub } from '../../core/client/state/joined-hubs';
 import { fetchSignInSettings } from '../../core/client/transport/sign-in-request';
-import type { PublicAddress } from '../../core/protocol/public-address';
+import type { PublicAddress } from '../../core/model/protocol/public-address';
 import { toMessageText } from '../common/safe-text';
 import { showConfirmation, showSuccess } from '../common/vscode-helpers';
 

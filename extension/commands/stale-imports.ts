@@ -5,7 +5,7 @@ import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
 import { pluralize } from '../../core/base/units';
 import { getImportHistoryPath, readImportHistory } from '../../core/client/project/import-history';
-import { formatStaleSource, type StaleSource } from '../../core/import/stale-source';
+import { formatStaleSource, type StaleSource } from '../../core/integrations/import/stale-source';
 import { toStableCommand } from '../common/stable-command';
 import { showInfo, showSuccess, showWarning, watchFolder } from '../common/vscode-helpers';
 import type { Project } from '../project/project';

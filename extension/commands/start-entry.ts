@@ -1,10 +1,10 @@
 /** Starts an entry that the user finishes in the editor: in its own document, or as the project's next ADR. */
 
-import { renderNewDocument } from '../../core/authoring/entry-document';
-import type { EntryType } from '../../core/entry/entry';
-import { toPlainTitle } from '../../core/entry/untrusted-text';
-import type { Draft } from '../../core/markdown/model';
-import type { EntryView } from '../../core/view/entry-view';
+import { renderNewDocument } from '../../core/documents/authoring/entry-document';
+import type { Draft } from '../../core/model/context-files/model';
+import type { EntryType } from '../../core/model/entry/entry';
+import { toPlainTitle } from '../../core/model/entry/untrusted-text';
+import type { EntryView } from '../../core/reading/view/entry-view';
 import { getQuestion } from '../common/field-prompts';
 import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';

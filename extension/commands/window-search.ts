@@ -3,10 +3,10 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import type { AnswerOptions } from '../../core/client/catalog/catalog';
-import { entryKey } from '../../core/entry/entry';
-import { isGuideHit, type MixedHit } from '../../core/search/guide-hits';
-import type { Query } from '../../core/search/search';
-import type { EntryView } from '../../core/view/entry-view';
+import { entryKey } from '../../core/model/entry/entry';
+import { isGuideHit, type MixedHit } from '../../core/reading/search/guide-hits';
+import type { Query } from '../../core/reading/search/search';
+import type { EntryView } from '../../core/reading/view/entry-view';
 import type { CatalogListeners, Project } from '../project/project';
 import { MAX_SEARCH_HITS } from './search-batches';
 

@@ -5,7 +5,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import * as vscode from 'vscode';
-import { findGitOnPath, GIT_VARIABLE, isUsableGit } from '../../core/git/process';
+import { findGitOnPath, GIT_VARIABLE, isUsableGit } from '../../core/machine/git/process';
 
 /** How long activation waits for VS Code's search. A later result still applies. */
 const SEARCH_TIMEOUT_MS = 5_000;

@@ -1,6 +1,6 @@
 /** The prompts for each entry type, in order. This module has no side effects. */
 
-import type { EntryType } from '../../core/entry/entry';
+import type { EntryType } from '../../core/model/entry/entry';
 
 /** `name` is `title` or a lowercase field name. */
 type FieldStep = readonly [name: string, prompt: string, example?: string];

@@ -1,8 +1,8 @@
 /** Sanitizes entry text for the VS Code UI by removing invisible characters, command links and Markdown formatting. */
 
-import { toSingleLine, toPlainTitle } from '../../core/entry/untrusted-text';
-import { removeTitleCopy } from '../../core/text/edit';
-import { MAX_CONVERTED_CHARS, toPlainLine, toPlainText } from '../../core/text/plain';
+import { toSingleLine, toPlainTitle } from '../../core/model/entry/untrusted-text';
+import { removeTitleCopy } from '../../core/model/fields/edit';
+import { MAX_CONVERTED_CHARS, toPlainLine, toPlainText } from '../../core/model/fields/plain';
 
 /**
  * Converts text to a single line and disables `[text](command:…)` links, which would otherwise be clickable in

@@ -5,13 +5,13 @@ import { onHubError } from '../../core/base/errors';
 import type { Catalog } from '../../core/client/catalog/catalog';
 import { CodeLinks } from '../../core/client/catalog/code-links';
 import { readCodeText } from '../../core/client/project/code-file';
-import { buildSeriesPattern, findCitations, toCitedName } from '../../core/code-links/citations';
-import { isCode } from '../../core/code-links/file-links';
-import { createMentionTest } from '../../core/code-links/mentions';
-import { listMatchingFiles } from '../../core/git/grep';
-import { findRepositoryRoot } from '../../core/git/repository';
-import { parseLabel } from '../../core/records/number';
-import type { EntryView } from '../../core/view/entry-view';
+import { parseLabel } from '../../core/documents/records/number';
+import { listMatchingFiles } from '../../core/machine/git/grep';
+import { findRepositoryRoot } from '../../core/machine/git/repository';
+import { buildSeriesPattern, findCitations, toCitedName } from '../../core/reading/code-links/citations';
+import { isCode } from '../../core/reading/code-links/file-links';
+import { createMentionTest } from '../../core/reading/code-links/mentions';
+import type { EntryView } from '../../core/reading/view/entry-view';
 
 export interface CitingFile {
   /** Relative to the project, with forward slashes. */

@@ -2,8 +2,8 @@
 
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
-import { getTypeInfo } from '../../core/entry/entry-types';
-import { toPlainTitle } from '../../core/entry/untrusted-text';
+import { getTypeInfo } from '../../core/model/entry/entry-types';
+import { toPlainTitle } from '../../core/model/entry/untrusted-text';
 import { coalesce } from '../common/coalesce';
 import { toStableCommand } from '../common/stable-command';
 import type { WorkspaceProjects } from '../project/projects';

@@ -1,10 +1,10 @@
 /** Decides what the user can do with an entry, for its row, its hover and its page. Does not import `vscode`. */
 
-import { type EntryName, type Flag, getPersonName } from '../../core/entry/entry';
-import { hasDraftChange } from '../../core/entry/stage';
-import { isRepositoryClient } from '../../core/entry/untrusted-text';
-import { findReplacedReferences } from '../../core/lifecycle/references';
-import type { EntryView } from '../../core/view/entry-view';
+import { type EntryName, type Flag, getPersonName } from '../../core/model/entry/entry';
+import { hasDraftChange } from '../../core/model/entry/stage';
+import { isRepositoryClient } from '../../core/model/entry/untrusted-text';
+import { findReplacedReferences } from '../../core/model/lifecycle/references';
+import type { EntryView } from '../../core/reading/view/entry-view';
 import type { SavedShare } from '../language/share-states';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';

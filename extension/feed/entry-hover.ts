@@ -1,9 +1,9 @@
 /** The hover on an entry's row. */
 
 import * as vscode from 'vscode';
-import { getEntryKind, getPreviewText } from '../../core/entry/entry-kind';
-import { toSingleLine } from '../../core/entry/untrusted-text';
-import { toSummaryContent } from '../../core/text/record-content';
+import { getEntryKind, getPreviewText } from '../../core/model/entry/entry-kind';
+import { toSingleLine } from '../../core/model/entry/untrusted-text';
+import { toSummaryContent } from '../../core/model/fields/record-content';
 import type { WorkspaceProjects } from '../project/projects';
 import type { SelectedEntry } from './entry-actions';
 import { readEntry } from './entry-reader';

@@ -2,16 +2,16 @@
 
 import * as vscode from 'vscode';
 import { describeFlagAnswer } from '../../core/client/catalog/user-feed';
-import { formatLabeledTitle } from '../../core/code-links/link-text';
-import { getKindInfo } from '../../core/entry/entry-kind';
-import { type EntryWarning, getWarnings, listLabels } from '../../core/entry/entry-warnings';
-import { getBehindLabel } from '../../core/entry/share-notes';
-import { getStateLabel, hasDraftChange } from '../../core/entry/stage';
-import { getStageNotes } from '../../core/entry/stage-notes';
-import { escapeLine, toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
-import { capitalize } from '../../core/text/labels';
-import type { ReceivedView } from '../../core/view/entry-view';
-import { findRetirementReason } from '../../core/view/retirement-reason';
+import { getKindInfo } from '../../core/model/entry/entry-kind';
+import { type EntryWarning, getWarnings, listLabels } from '../../core/model/entry/entry-warnings';
+import { getBehindLabel } from '../../core/model/entry/share-notes';
+import { getStateLabel, hasDraftChange } from '../../core/model/entry/stage';
+import { getStageNotes } from '../../core/model/entry/stage-notes';
+import { escapeLine, toPlainTitle, toSingleLine } from '../../core/model/entry/untrusted-text';
+import { capitalize } from '../../core/model/fields/labels';
+import { formatLabeledTitle } from '../../core/reading/code-links/link-text';
+import type { ReceivedView } from '../../core/reading/view/entry-view';
+import { findRetirementReason } from '../../core/reading/view/retirement-reason';
 import { getBadgeUri } from '../common/row-badges';
 import { toStableCommand } from '../common/stable-command';
 import type { WorkspaceProjects } from '../project/projects';

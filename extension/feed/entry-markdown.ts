@@ -5,17 +5,17 @@
  */
 
 import { Lexer, type Token, type Tokens } from 'marked';
-import type { EntryName } from '../../core/entry/entry';
-import { hidesDestination } from '../../core/entry/link-labels';
-import { decodeText } from '../../core/entry/text-symbols';
-import { toSafeLink, MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
-import { wrapInFence, escapeLine, toPlainTitle } from '../../core/entry/untrusted-text';
-import type { NoteToken } from '../../core/lexer/base/tokens';
-import { lexPage } from '../../core/lexer/lex-page';
-import { type EntryReference, splitAtReferences } from '../../core/lifecycle/references';
-import { splitFields } from '../../core/page/field-tokens';
-import type { Field } from '../../core/text/fields';
-import { renderLabel } from '../../core/text/labels';
+import type { EntryName } from '../../core/model/entry/entry';
+import { hidesDestination } from '../../core/model/entry/link-labels';
+import { decodeText } from '../../core/model/entry/text-symbols';
+import { toSafeLink, MAX_MARKDOWN_DEPTH } from '../../core/model/entry/untrusted-markdown';
+import { wrapInFence, escapeLine, toPlainTitle } from '../../core/model/entry/untrusted-text';
+import type { Field } from '../../core/model/fields/fields';
+import { renderLabel } from '../../core/model/fields/labels';
+import { type EntryReference, splitAtReferences } from '../../core/model/lifecycle/references';
+import type { NoteToken } from '../../core/reading/lexer/base/tokens';
+import { lexPage } from '../../core/reading/lexer/lex-page';
+import { splitFields } from '../../core/reading/page/field-tokens';
 
 /** An entry that the rendered entry refers to. */
 export type LinkedEntry = EntryName & { readonly title: string; readonly number?: number | undefined };

@@ -1,13 +1,13 @@
 /** Renders the page of an entry or a guide as HTML. Does not import `vscode`. */
 
-import { wrapInFence, toPlainTitle } from '../../core/entry/untrusted-text';
-import type { PagePlace } from '../../core/guides/guide';
-import { splitAtReferences } from '../../core/lifecycle/references';
-import { buildPage } from '../../core/page/build-page';
-import { buildAnchor, type TextLinks } from '../../core/page/links';
-import { buildOutlineItem } from '../../core/page/outline';
-import { escapeHtml, printHtml } from '../../core/page/print-html';
-import type { CodeBlock, PageNode } from '../../core/page/tree';
+import type { PagePlace } from '../../core/documents/guides/guide';
+import { wrapInFence, toPlainTitle } from '../../core/model/entry/untrusted-text';
+import { splitAtReferences } from '../../core/model/lifecycle/references';
+import { buildPage } from '../../core/reading/page/build-page';
+import { buildAnchor, type TextLinks } from '../../core/reading/page/links';
+import { buildOutlineItem } from '../../core/reading/page/outline';
+import { escapeHtml, printHtml } from '../../core/reading/page/print-html';
+import type { CodeBlock, PageNode } from '../../core/reading/page/tree';
 import { getCodeLanguage, type EntryLinks } from './entry-markdown';
 import { createMarked } from './page-html';
 import type { PageParts } from './page-markdown';
@@ -34,7 +34,7 @@ export type Highlighter = (fence: string) => PromiseLike<string | undefined>;
 /** Each block takes a round trip to another extension. */
 const MAX_HIGHLIGHTED_BLOCKS = 100;
 
-/** `core/diagrams/webview-main.ts` replaces these blocks. No text can write one, because its tags lose their classes. */
+/** `core/reading/diagrams/webview-main.ts` replaces these blocks. No text can write one, because its tags lose their classes. */
 const DIAGRAM_START = '<pre><code class="language-mermaid">';
 
 export const hasDiagram = (html: string): boolean => html.includes(DIAGRAM_START);

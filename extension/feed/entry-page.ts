@@ -3,10 +3,10 @@
 import path from 'node:path';
 import { onHubError } from '../../core/base/errors';
 import type { Catalog, EntryHistory } from '../../core/client/catalog/catalog';
-import type { EntryName } from '../../core/entry/entry';
-import type { Version } from '../../core/lifecycle/lifecycle';
-import { listBaseVersions } from '../../core/lifecycle/version-history';
-import type { FileEntry } from '../../core/view/entry-view';
+import type { EntryName } from '../../core/model/entry/entry';
+import type { Version } from '../../core/model/lifecycle/lifecycle';
+import { listBaseVersions } from '../../core/model/lifecycle/version-history';
+import type { FileEntry } from '../../core/reading/view/entry-view';
 import type { SavedShare } from '../language/share-states';
 import type { Project } from '../project/project';
 import { findRecord, type ProjectRecord } from '../project/read-records';

@@ -7,7 +7,7 @@ import { loadCheckoutPages, loadHubPages } from '../../core/client/catalog/guide
 import { READ_WAIT_MS } from '../../core/client/catalog/hub-guides';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { readConnection } from '../../core/client/state/connection-file';
-import type { ProjectPages } from '../../core/guides/guide';
+import type { ProjectPages } from '../../core/documents/guides/guide';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
 import { readAccess } from '../project/query-access';

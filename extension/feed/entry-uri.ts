@@ -2,8 +2,8 @@
 
 import * as vscode from 'vscode';
 import { tryParseJson } from '../../core/base/try-parse-json';
-import { type EntryName, isEntryType } from '../../core/entry/entry';
-import { getEntryKind } from '../../core/entry/entry-kind';
+import { type EntryName, isEntryType } from '../../core/model/entry/entry';
+import { getEntryKind } from '../../core/model/entry/entry-kind';
 import { toTabName } from '../common/safe-text';
 import type { SelectedEntry, SourceId } from './entry-actions';
 

@@ -2,11 +2,11 @@
 
 import * as vscode from 'vscode';
 import { getLocalId } from '../../core/client/project/local-entries';
-import type { EntryName } from '../../core/entry/entry';
-import { type EntryWarning, formatWarning, getWarnings } from '../../core/entry/entry-warnings';
-import { getDeclaredStage } from '../../core/entry/status';
-import { parseContext } from '../../core/markdown/parse';
-import { getField } from '../../core/text/parse';
+import { parseContext } from '../../core/model/context-files/parse';
+import type { EntryName } from '../../core/model/entry/entry';
+import { type EntryWarning, formatWarning, getWarnings } from '../../core/model/entry/entry-warnings';
+import { getDeclaredStage } from '../../core/model/entry/status';
+import { getField } from '../../core/model/fields/parse';
 import { withoutIcons } from '../common/safe-text';
 import { toStableCommand } from '../common/stable-command';
 import { throttle } from '../common/throttle';

@@ -15,8 +15,8 @@ import {
   markReadUpTo,
   undoMarking,
 } from '../../core/client/catalog/user-feed';
-import { entryKey, type EntryName } from '../../core/entry/entry';
-import { type ArrivedEntry, EVERYTHING_READ, type ReadMark } from '../../core/entry/read-mark';
+import { entryKey, type EntryName } from '../../core/model/entry/entry';
+import { type ArrivedEntry, EVERYTHING_READ, type ReadMark } from '../../core/model/entry/read-mark';
 import { coalesce } from '../common/coalesce';
 import { toMessageText } from '../common/safe-text';
 import { throttle } from '../common/throttle';

@@ -1,9 +1,9 @@
 /** Words what has happened to an entry, for its row and its hover. This module has no side effects. */
 
-import { getStateLabel, type LifecycleFields } from '../../core/entry/stage';
-import { getStageNotes } from '../../core/entry/stage-notes';
-import { capitalize } from '../../core/text/labels';
-import type { EntryView } from '../../core/view/entry-view';
+import { getStateLabel, type LifecycleFields } from '../../core/model/entry/stage';
+import { getStageNotes } from '../../core/model/entry/stage-notes';
+import { capitalize } from '../../core/model/fields/labels';
+import type { EntryView } from '../../core/reading/view/entry-view';
 
 type FeedEntry = LifecycleFields & Pick<EntryView, 'type' | 'content' | 'news'>;
 

@@ -1,6 +1,6 @@
 /** What the user wants the feed to show. This module has no side effects. */
 
-import { type EntryKind, getKindInfo } from '../../core/entry/entry-kind';
+import { type EntryKind, getKindInfo } from '../../core/model/entry/entry-kind';
 
 export interface FeedFilter {
   readonly unreadOnly: boolean;

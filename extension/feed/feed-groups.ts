@@ -1,7 +1,7 @@
 /** Sorts the feed into groups such as "Today in shop", for both the loader and the model. This module has no side effects. */
 
 import { groupBy } from '../../core/base/group-by';
-import type { ArrivedEntry } from '../../core/entry/read-mark';
+import type { ArrivedEntry } from '../../core/model/entry/read-mark';
 import { createPeriodFinder, type Period, PERIODS } from './relative-time';
 
 /** A row's place in the feed. */

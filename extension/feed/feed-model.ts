@@ -5,7 +5,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type { FlagAnswer } from '../../core/client/catalog/catalog';
-import { entryKey, type EntryName } from '../../core/entry/entry';
+import { entryKey, type EntryName } from '../../core/model/entry/entry';
 import {
   ANONYMOUS_READER,
   type ArrivedEntry,
@@ -18,9 +18,9 @@ import {
   isOwnShare,
   mergeReadMarks,
   type ReadMark,
-} from '../../core/entry/read-mark';
-import { getImportKey } from '../../core/lifecycle/news';
-import type { ReceivedView } from '../../core/view/entry-view';
+} from '../../core/model/entry/read-mark';
+import { getImportKey } from '../../core/model/lifecycle/news';
+import type { ReceivedView } from '../../core/reading/view/entry-view';
 import { MAX_UNREAD_COUNT } from '../project/connection-status';
 import type { SourceId } from './entry-actions';
 import { type FeedFilter, SHOW_ALL } from './feed-filter';

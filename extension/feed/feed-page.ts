@@ -1,16 +1,16 @@
 /** Loads the part of one project's feed that is on the screen, and what is unread. Does not import `vscode`. */
 
 import type { Catalog, Backlog, Feed } from '../../core/client/catalog/catalog';
-import { entryKey } from '../../core/entry/entry';
+import { entryKey } from '../../core/model/entry/entry';
 import {
   type ArrivedEntry,
   type ReadMark,
   type FeedReader,
   createUnreadTest,
   getFeedSequence,
-} from '../../core/entry/read-mark';
-import { getImportKey } from '../../core/lifecycle/news';
-import type { ReceivedView } from '../../core/view/entry-view';
+} from '../../core/model/entry/read-mark';
+import { getImportKey } from '../../core/model/lifecycle/news';
+import type { ReceivedView } from '../../core/reading/view/entry-view';
 import { MAX_UNREAD_COUNT } from '../project/connection-status';
 import type { FeedFilter } from './feed-filter';
 import {

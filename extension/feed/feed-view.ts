@@ -3,8 +3,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
 import { pluralize } from '../../core/base/units';
-import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
-import { getImportKey } from '../../core/lifecycle/news';
+import { escapeLine, toSingleLine } from '../../core/model/entry/untrusted-text';
+import { getImportKey } from '../../core/model/lifecycle/news';
 import { getCountUri, MAX_BADGE_COUNT } from '../common/row-badges';
 import { throttle } from '../common/throttle';
 import { getSetting, setContext } from '../common/vscode-helpers';

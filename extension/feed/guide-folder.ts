@@ -2,9 +2,9 @@
 
 import * as vscode from 'vscode';
 import { compareNaturally } from '../../core/base/compare-naturally';
-import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
-import { type GuideName, NO_PAGES } from '../../core/guides/guide';
-import { DEPRECATED_LABEL } from '../../core/guides/guide-facts';
+import { type GuideName, NO_PAGES } from '../../core/documents/guides/guide';
+import { DEPRECATED_LABEL } from '../../core/documents/guides/guide-facts';
+import { escapeLine, toSingleLine } from '../../core/model/entry/untrusted-text';
 import { toMessageText, withoutIcons } from '../common/safe-text';
 import { showInfo } from '../common/vscode-helpers';
 import type { WorkspaceProjects } from '../project/projects';

@@ -2,7 +2,7 @@
 
 import * as vscode from 'vscode';
 import { tryParseJson } from '../../core/base/try-parse-json';
-import type { GuideView, PagePlace } from '../../core/guides/guide';
+import type { GuideView, PagePlace } from '../../core/documents/guides/guide';
 import { toTabName } from '../common/safe-text';
 import type { SourceId } from './entry-actions';
 import { setPlace } from './page-places';

@@ -2,8 +2,8 @@
 
 import { listHubImages, readHubImage } from '../../core/client/catalog/hub-guides';
 import type { QueryAccess } from '../../core/client/catalog/query-access';
-import type { PageImage, TextLinks } from '../../core/page/links';
-import type { ImagePage, ListedImage } from '../../core/protocol/images';
+import type { ImagePage, ListedImage } from '../../core/model/protocol/images';
+import type { PageImage, TextLinks } from '../../core/reading/page/links';
 import { MAX_PAGE_IMAGE_BYTES } from './page-images';
 import { SlowLookup } from './slow-lookup';
 

@@ -2,7 +2,7 @@
 
 import * as vscode from 'vscode';
 import { pluralize } from '../../core/base/units';
-import { escapeLine } from '../../core/entry/untrusted-text';
+import { escapeLine } from '../../core/model/entry/untrusted-text';
 import type { ImportRow } from './feed-model';
 import { formatShortAge } from './relative-time';
 

@@ -1,11 +1,11 @@
 /** Finds what an edit has changed, for the entry's card on the What's New page. Does not import `vscode`. */
 
 import type { Catalog } from '../../core/client/catalog/catalog';
-import { entryKey } from '../../core/entry/entry';
-import type { ReadMark } from '../../core/entry/read-mark';
-import { isDraft, type Version } from '../../core/lifecycle/lifecycle';
-import { parseRecordContent } from '../../core/text/record-content';
-import type { ReceivedView } from '../../core/view/entry-view';
+import { entryKey } from '../../core/model/entry/entry';
+import type { ReadMark } from '../../core/model/entry/read-mark';
+import { parseRecordContent } from '../../core/model/fields/record-content';
+import { isDraft, type Version } from '../../core/model/lifecycle/lifecycle';
+import type { ReceivedView } from '../../core/reading/view/entry-view';
 import { renderBriefDiff } from './diff-html';
 import { findHistory, findVersionChange } from './entry-page';
 import type { ListedChange } from './entry-page-html';

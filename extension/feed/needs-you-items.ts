@@ -3,12 +3,12 @@
 import * as vscode from 'vscode';
 import { pluralize } from '../../core/base/units';
 import type { OwnDraft } from '../../core/client/operations/checkout';
-import { type EntryName, getPersonName } from '../../core/entry/entry';
-import { type EntryKind, getKindInfo, getEntryKind } from '../../core/entry/entry-kind';
-import type { ShareState } from '../../core/entry/share-state';
-import { formatBranchSuffix, formatDraftState } from '../../core/entry/stage-notes';
-import { getDeclaredStage } from '../../core/entry/status';
-import { toPlainTitle, toSafeName } from '../../core/entry/untrusted-text';
+import { type EntryName, getPersonName } from '../../core/model/entry/entry';
+import { type EntryKind, getKindInfo, getEntryKind } from '../../core/model/entry/entry-kind';
+import type { ShareState } from '../../core/model/entry/share-state';
+import { formatBranchSuffix, formatDraftState } from '../../core/model/entry/stage-notes';
+import { getDeclaredStage } from '../../core/model/entry/status';
+import { toPlainTitle, toSafeName } from '../../core/model/entry/untrusted-text';
 import type { Project } from '../project/project';
 import type { UnsharedEntry } from '../share/unshared-entries';
 import type { SourceId } from './entry-actions';

@@ -2,7 +2,7 @@
 
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
-import type { EntryView } from '../../core/view/entry-view';
+import type { EntryView } from '../../core/reading/view/entry-view';
 import { coalesce } from '../common/coalesce';
 import type { WorkspaceProjects } from '../project/projects';
 import { findRecordInFile } from '../project/record-in-file';

@@ -2,9 +2,9 @@
 
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
-import { escapeHtml } from '../../core/page/print-html';
-import { findSection, listSections } from '../../core/page/sections';
-import { toAnchorId } from '../../core/page/tree';
+import { escapeHtml } from '../../core/reading/page/print-html';
+import { findSection, listSections } from '../../core/reading/page/sections';
+import { toAnchorId } from '../../core/reading/page/tree';
 import { coalesce } from '../common/coalesce';
 import { toTabName } from '../common/safe-text';
 import { throttle } from '../common/throttle';

@@ -3,8 +3,8 @@
 import { randomUUID } from 'node:crypto';
 import { Marked } from 'marked';
 import type { WebviewPanel } from 'vscode';
-import { escapeInvisible, escapeLine } from '../../core/entry/untrusted-text';
-import { escapeHtml } from '../../core/page/print-html';
+import { escapeInvisible, escapeLine } from '../../core/model/entry/untrusted-text';
+import { escapeHtml } from '../../core/reading/page/print-html';
 import { sanitizeInlineMarkdown, sanitizeMarkdown } from './entry-markdown';
 import { ENTRY_PAGE_STYLE } from './entry-page-style';
 

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { HubError, onHubError } from '../../core/base/errors';
 import { withFileErrors } from '../../core/machine/files/file-errors';
 import { readChecked } from '../../core/machine/files/regular-file';
-import type { PageImage } from '../../core/page/links';
+import type { PageImage } from '../../core/reading/page/links';
 
 /** For all images on a page together. One that is shown twice counts twice. */
 export const MAX_PAGE_IMAGE_BYTES = 16 * 1024 ** 2;

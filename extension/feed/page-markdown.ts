@@ -1,31 +1,41 @@
 /** Lays out the page of an entry or a guide, and an entry's hover, so that each says everything once. This module has no side effects. */
 
 import { pluralize } from '../../core/base/units';
-import { formatLabeledTitle } from '../../core/code-links/link-text';
-import { getTitle, type StoredEntry } from '../../core/entry/entry';
-import { getEntryKind } from '../../core/entry/entry-kind';
-import { formatKindAndName } from '../../core/entry/entry-name';
-import { getDisplayedBody } from '../../core/entry/entry-tokens';
-import { type EntryReports, type EntryWarning, getWarnings } from '../../core/entry/entry-warnings';
-import { describeNote, describeOmittedNotes, type EntryNotes, formatNoteText, type Note } from '../../core/entry/notes';
-import { getShareNote, type ShareFields } from '../../core/entry/share-notes';
-import { getStage, getStateLabel, type RelatedEntry } from '../../core/entry/stage';
-import { formatDraftName, getStageNotes, listCredits } from '../../core/entry/stage-notes';
-import { findFinishedState } from '../../core/entry/status';
-import { escapeInvisible, escapeLine } from '../../core/entry/untrusted-text';
-import { describeLaterVersion, type GuideView, listGuideDetails } from '../../core/guides/guide';
-import { DEPRECATED_NOTICE } from '../../core/guides/guide-facts';
-import { toDocumentLine } from '../../core/guides/line-map';
-import { findSuccessorReference } from '../../core/lifecycle/references';
-import { describeVersionChange, type VersionChange, type VersionHistory } from '../../core/lifecycle/version-history';
-import { repositoryClientName } from '../../core/protocol/roles';
-import { extractSentences } from '../../core/search/excerpts';
-import { omitFields } from '../../core/text/edit';
-import type { Field } from '../../core/text/fields';
-import { capitalize, renderLabel } from '../../core/text/labels';
-import { getField, parseEntryText } from '../../core/text/parse';
-import { listPageFields, parseRecordContent, splitDocument } from '../../core/text/record-content';
-import { findRetirementReason } from '../../core/view/retirement-reason';
+import { describeLaterVersion, type GuideView, listGuideDetails } from '../../core/documents/guides/guide';
+import { DEPRECATED_NOTICE } from '../../core/documents/guides/guide-facts';
+import { toDocumentLine } from '../../core/documents/guides/line-map';
+import { getTitle, type StoredEntry } from '../../core/model/entry/entry';
+import { getEntryKind } from '../../core/model/entry/entry-kind';
+import { formatKindAndName } from '../../core/model/entry/entry-name';
+import { getDisplayedBody } from '../../core/model/entry/entry-tokens';
+import { type EntryReports, type EntryWarning, getWarnings } from '../../core/model/entry/entry-warnings';
+import {
+  describeNote,
+  describeOmittedNotes,
+  type EntryNotes,
+  formatNoteText,
+  type Note,
+} from '../../core/model/entry/notes';
+import { getShareNote, type ShareFields } from '../../core/model/entry/share-notes';
+import { getStage, getStateLabel, type RelatedEntry } from '../../core/model/entry/stage';
+import { formatDraftName, getStageNotes, listCredits } from '../../core/model/entry/stage-notes';
+import { findFinishedState } from '../../core/model/entry/status';
+import { escapeInvisible, escapeLine } from '../../core/model/entry/untrusted-text';
+import { omitFields } from '../../core/model/fields/edit';
+import type { Field } from '../../core/model/fields/fields';
+import { capitalize, renderLabel } from '../../core/model/fields/labels';
+import { getField, parseEntryText } from '../../core/model/fields/parse';
+import { listPageFields, parseRecordContent, splitDocument } from '../../core/model/fields/record-content';
+import { findSuccessorReference } from '../../core/model/lifecycle/references';
+import {
+  describeVersionChange,
+  type VersionChange,
+  type VersionHistory,
+} from '../../core/model/lifecycle/version-history';
+import { repositoryClientName } from '../../core/model/protocol/roles';
+import { formatLabeledTitle } from '../../core/reading/code-links/link-text';
+import { extractSentences } from '../../core/reading/search/excerpts';
+import { findRetirementReason } from '../../core/reading/view/retirement-reason';
 import {
   type EntryLinks,
   escapeMarkdown,

@@ -2,7 +2,7 @@
 
 import { randomUUID } from 'node:crypto';
 import * as vscode from 'vscode';
-import type { PagePlace } from '../../core/guides/guide';
+import type { PagePlace } from '../../core/documents/guides/guide';
 
 export interface RequestedPlace extends PagePlace {
   /** Differs for each request, because the reader may have scrolled away since the last. */

@@ -2,10 +2,10 @@
 
 import { pluralize } from '../../core/base/units';
 import type { RelatedEntries } from '../../core/client/catalog/catalog';
-import { formatLabeledTitle } from '../../core/code-links/link-text';
-import { getStateLabel } from '../../core/entry/stage';
-import { escapeLine, toPlainTitle } from '../../core/entry/untrusted-text';
-import type { ChainLink } from '../../core/lifecycle/replacement-chain';
+import { getStateLabel } from '../../core/model/entry/stage';
+import { escapeLine, toPlainTitle } from '../../core/model/entry/untrusted-text';
+import type { ChainLink } from '../../core/model/lifecycle/replacement-chain';
+import { formatLabeledTitle } from '../../core/reading/code-links/link-text';
 import type { CitingFile, CitingFiles } from './citing-files';
 import { type EntryLinks, escapeMarkdown, renderTitleLink, toLink } from './entry-markdown';
 

@@ -1,12 +1,12 @@
 /** Turns the targets of an entry's or a guide's paths and citations into the links on its page. */
 
 import type { LocalPathTargets } from '../../core/client/catalog/local-paths';
-import { CitedRecords } from '../../core/code-links/cited-records';
-import { isExternalNumber } from '../../core/code-links/mentions';
-import { getTitle } from '../../core/entry/entry';
-import { toPlainTitle } from '../../core/entry/untrusted-text';
-import type { LinkTarget, TextLinks } from '../../core/page/links';
-import type { EntryView } from '../../core/view/entry-view';
+import { getTitle } from '../../core/model/entry/entry';
+import { toPlainTitle } from '../../core/model/entry/untrusted-text';
+import { CitedRecords } from '../../core/reading/code-links/cited-records';
+import { isExternalNumber } from '../../core/reading/code-links/mentions';
+import type { LinkTarget, TextLinks } from '../../core/reading/page/links';
+import type { EntryView } from '../../core/reading/view/entry-view';
 import type { Project } from '../project/project';
 import type { SourceId } from './entry-actions';
 import { createImageReader } from './page-images';

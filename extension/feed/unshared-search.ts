@@ -3,8 +3,8 @@
 import type * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
 import { isLeftToMirror } from '../../core/client/share-states/project-item';
-import { formatDraftState } from '../../core/entry/stage-notes';
-import { parseEntryText } from '../../core/text/parse';
+import { formatDraftState } from '../../core/model/entry/stage-notes';
+import { parseEntryText } from '../../core/model/fields/parse';
 import { coalesce } from '../common/coalesce';
 import { throttle } from '../common/throttle';
 import { openEditorCheckout } from '../project/open-checkout';

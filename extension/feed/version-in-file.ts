@@ -1,12 +1,12 @@
 /** Shows how a file would look with another version of one of its entries. This module has no side effects. */
 
-import { renderIdComment } from '../../core/markdown/comments';
-import { splitContent } from '../../core/markdown/draft';
-import { applySplice, detectLineEnding } from '../../core/markdown/insert';
-import { getBodyIndent } from '../../core/markdown/metadata-fields';
-import type { ContextEntry } from '../../core/markdown/model';
-import { hasHeadingEntries } from '../../core/markdown/parse';
-import { parseRecordContent } from '../../core/text/record-content';
+import { renderIdComment } from '../../core/model/context-files/comments';
+import { splitContent } from '../../core/model/context-files/draft';
+import { applySplice, detectLineEnding } from '../../core/model/context-files/insert';
+import { getBodyIndent } from '../../core/model/context-files/metadata-fields';
+import type { ContextEntry } from '../../core/model/context-files/model';
+import { hasHeadingEntries } from '../../core/model/context-files/parse';
+import { parseRecordContent } from '../../core/model/fields/record-content';
 
 /** Keeps what isn't shared, such as the date, the ID and the tags, so that only the texts differ. */
 export function putVersionInFile(fileText: string, entry: ContextEntry, content: string): string {

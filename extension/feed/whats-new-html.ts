@@ -1,6 +1,6 @@
 /** Lays out the What's New page. Does not import `vscode`. */
 
-import { escapeHtml } from '../../core/page/print-html';
+import { escapeHtml } from '../../core/reading/page/print-html';
 import { formatCount, formatUnreadCount } from '../project/connection-status';
 import { FOR_YOU_PAGE_SIZE, type ForYouView } from './for-you-list';
 import { textToHtml } from './page-html';

@@ -4,7 +4,7 @@
  */
 
 import { groupBy } from '../../core/base/group-by';
-import { getFeedSequence } from '../../core/entry/read-mark';
+import { getFeedSequence } from '../../core/model/entry/read-mark';
 import type { SourceId } from './entry-actions';
 import type { CountedEntry } from './feed-model';
 

@@ -25,7 +25,7 @@ import {
 } from '../../core/machine/local-hub/private-hub';
 import { findMissingFlags, readSavedStart, type SavedStart } from '../../core/machine/local-hub/saved-start';
 import { getEditorProxyVariables } from '../../core/machine/proxy-settings';
-import { parseHubAddress } from '../../core/protocol/hub-address';
+import { parseHubAddress } from '../../core/model/protocol/hub-address';
 import { copyBundles, recordStartedHub } from './bundle-copy';
 import { findStandaloneNode } from './standalone-node';
 

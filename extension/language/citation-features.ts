@@ -9,11 +9,11 @@ import { CodeLinks } from '../../core/client/catalog/code-links';
 import { findReadableProject } from '../../core/client/records/find-project';
 import { resolveReaderProject } from '../../core/client/setup/reader-project';
 import { readProjectName } from '../../core/client/state/connection-file';
-import { splitLines, findCitations } from '../../core/code-links/citations';
-import { createCandidateTest } from '../../core/code-links/file-links';
-import { formatWarning } from '../../core/entry/entry-warnings';
-import { toSingleLine } from '../../core/entry/untrusted-text';
 import { toRelativePath } from '../../core/machine/files/relative-path';
+import { formatWarning } from '../../core/model/entry/entry-warnings';
+import { toSingleLine } from '../../core/model/entry/untrusted-text';
+import { splitLines, findCitations } from '../../core/reading/code-links/citations';
+import { createCandidateTest } from '../../core/reading/code-links/file-links';
 import { isAtCitation, describeCitedEntry, findDefinition } from './citation-hints';
 import { getDocumentPath } from './rules/document-projects';
 

@@ -3,14 +3,14 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import type { Catalog } from '../../core/client/catalog/catalog';
-import type { Citation } from '../../core/code-links/citations';
-import { getKindInfo } from '../../core/entry/entry-kind';
-import { type EntryWarning, getWarnings } from '../../core/entry/entry-warnings';
-import { getStateLabel } from '../../core/entry/stage';
-import { listCredits } from '../../core/entry/stage-notes';
-import { toSafeName, toSingleLine, toPlainTitle } from '../../core/entry/untrusted-text';
-import { extractSentences } from '../../core/search/excerpts';
-import type { EntryView } from '../../core/view/entry-view';
+import { getKindInfo } from '../../core/model/entry/entry-kind';
+import { type EntryWarning, getWarnings } from '../../core/model/entry/entry-warnings';
+import { getStateLabel } from '../../core/model/entry/stage';
+import { listCredits } from '../../core/model/entry/stage-notes';
+import { toSafeName, toSingleLine, toPlainTitle } from '../../core/model/entry/untrusted-text';
+import type { Citation } from '../../core/reading/code-links/citations';
+import { extractSentences } from '../../core/reading/search/excerpts';
+import type { EntryView } from '../../core/reading/view/entry-view';
 
 export interface CitationHint {
   readonly title: string;

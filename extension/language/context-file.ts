@@ -2,8 +2,8 @@
 
 import { relative } from 'node:path';
 import { isEntryFileName } from '../../core/client/project/project-directory';
-import type { EntryType } from '../../core/entry/entry';
-import { ENTRY_TYPES, getTypeInfo } from '../../core/entry/entry-types';
+import type { EntryType } from '../../core/model/entry/entry';
+import { ENTRY_TYPES, getTypeInfo } from '../../core/model/entry/entry-types';
 
 export interface ContextFileKind {
   /** The folder that contains `.context`. */

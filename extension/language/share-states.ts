@@ -1,10 +1,10 @@
 /** The share state of local entries, which the extension sends to the language server after each change. */
 
-import type { EntryType } from '../../core/entry/entry';
-import { formatEntryName } from '../../core/entry/entry-name';
-import { formatVersionName, getBehindLabel, getShareNote } from '../../core/entry/share-notes';
-import { getUnsavedState, type NewerVersion, type ShareState } from '../../core/entry/share-state';
-import { formatDraftNote } from '../../core/entry/stage-notes';
+import type { EntryType } from '../../core/model/entry/entry';
+import { formatEntryName } from '../../core/model/entry/entry-name';
+import { formatVersionName, getBehindLabel, getShareNote } from '../../core/model/entry/share-notes';
+import { getUnsavedState, type NewerVersion, type ShareState } from '../../core/model/entry/share-state';
+import { formatDraftNote } from '../../core/model/entry/stage-notes';
 
 /** The state of an entry or rule as it is saved. It is plain data, so it can cross processes. */
 export interface SavedShare {

@@ -1,10 +1,10 @@
 /** Entry templates, as snippets with a tab stop for each missing value. This module has no side effects. */
 
-import { getTypeInfo } from '../../core/entry/entry-types';
-import { isPlaceholder } from '../../core/markdown/fields';
-import type { ContextEntry, Draft, Splice } from '../../core/markdown/model';
-import { renderField } from '../../core/text/labels';
-import { STATUS_MARKER } from '../../core/text/markers';
+import { isPlaceholder } from '../../core/model/context-files/fields';
+import type { ContextEntry, Draft, Splice } from '../../core/model/context-files/model';
+import { getTypeInfo } from '../../core/model/entry/entry-types';
+import { renderField } from '../../core/model/fields/labels';
+import { STATUS_MARKER } from '../../core/model/fields/markers';
 import { FIELD_STEPS } from '../common/field-prompts';
 
 /** Private-use characters that mark the position of a field's tab stop. These characters don't occur in real files. */

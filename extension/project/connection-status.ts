@@ -1,8 +1,8 @@
 /** A project's connection status, and how the feed and status bar describe it. This module has no side effects. */
 
-import type { EntryType } from '../../core/entry/entry';
-import type { Trust } from '../../core/protocol/token';
-import type { SyncSnapshot } from '../../core/sync/sync-state';
+import type { EntryType } from '../../core/model/entry/entry';
+import type { Trust } from '../../core/model/protocol/token';
+import type { SyncSnapshot } from '../../core/model/sync/sync-state';
 
 /** Counting stops here, because each unread entry has to be read from the cache. */
 export const MAX_UNREAD_COUNT = 10_000;

@@ -3,10 +3,10 @@
 import { compareNaturally } from '../../core/base/compare-naturally';
 import type { Catalog } from '../../core/client/catalog/catalog';
 import { checkRecords } from '../../core/client/records/load-records';
-import { getFolderStatus, getName, getParent, isInFolder } from '../../core/records/paths';
-import { type DecisionRecord, getRecordStage } from '../../core/records/record';
-import { classifyStatusText } from '../../core/text/status';
-import type { EntryView } from '../../core/view/entry-view';
+import { getFolderStatus, getName, getParent, isInFolder } from '../../core/documents/records/paths';
+import { type DecisionRecord, getRecordStage } from '../../core/documents/records/record';
+import { classifyStatusText } from '../../core/model/fields/status';
+import type { EntryView } from '../../core/reading/view/entry-view';
 
 type RecordAction = 'share' | 'accept' | 'restore' | 'replace' | 'retire';
 

@@ -5,9 +5,9 @@ import { viewOutbox } from '../../core/client/outbox/outbox-view';
 import type { ProjectItem } from '../../core/client/share-states/project-item';
 import { readProjectName } from '../../core/client/state/connection-file';
 import type { HubFolder } from '../../core/client/state/hub-folder';
-import { getFirstNumber } from '../../core/entry/shared-versions';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import { describeRecord } from '../../core/view/entry-view';
+import { getFirstNumber } from '../../core/model/entry/shared-versions';
+import { describeRecord } from '../../core/reading/view/entry-view';
 import type { SavedShare, SavedShares } from '../language/share-states';
 
 export interface Shares {

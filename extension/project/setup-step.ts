@@ -3,8 +3,8 @@
 import * as vscode from 'vscode';
 import { readProjectFile } from '../../core/client/project/project-file';
 import { readJoinedHubs } from '../../core/client/state/joined-hubs';
-import { readMainRemoteUrl } from '../../core/git/default-branch';
-import { findRepositoryRoot } from '../../core/git/repository';
+import { readMainRemoteUrl } from '../../core/machine/git/default-branch';
+import { findRepositoryRoot } from '../../core/machine/git/repository';
 import { coalesce } from '../common/coalesce';
 import { setContext } from '../common/vscode-helpers';
 import type { HubService } from '../hub/hub-service';

@@ -2,8 +2,8 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
-import { getTypeInfo } from '../../core/entry/entry-types';
-import { escapeLine } from '../../core/entry/untrusted-text';
+import { getTypeInfo } from '../../core/model/entry/entry-types';
+import { escapeLine } from '../../core/model/entry/untrusted-text';
 import {
   getLag,
   describePhase,

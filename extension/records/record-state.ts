@@ -1,10 +1,10 @@
 /** Says how far a record has come on its way to other projects. This module has no side effects. */
 
-import { HELD_LABELS } from '../../core/entry/held-files';
-import type { ShareState } from '../../core/entry/share-state';
-import { getStateLabel, type LifecycleFields } from '../../core/entry/stage';
-import { toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
-import { capitalize } from '../../core/text/labels';
+import { HELD_LABELS } from '../../core/model/entry/held-files';
+import type { ShareState } from '../../core/model/entry/share-state';
+import { getStateLabel, type LifecycleFields } from '../../core/model/entry/stage';
+import { toPlainTitle, toSingleLine } from '../../core/model/entry/untrusted-text';
+import { capitalize } from '../../core/model/fields/labels';
 import type { ProjectRecord } from '../project/read-records';
 
 export interface RecordState {

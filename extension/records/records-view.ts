@@ -2,10 +2,10 @@
 
 import * as vscode from 'vscode';
 import { groupBy } from '../../core/base/group-by';
-import { formatLabeledTitle } from '../../core/code-links/link-text';
-import { HELD_LABELS } from '../../core/entry/held-files';
-import { getStateLabel } from '../../core/entry/stage';
-import { escapeLine, toPlainTitle } from '../../core/entry/untrusted-text';
+import { HELD_LABELS } from '../../core/model/entry/held-files';
+import { getStateLabel } from '../../core/model/entry/stage';
+import { escapeLine, toPlainTitle } from '../../core/model/entry/untrusted-text';
+import { formatLabeledTitle } from '../../core/reading/code-links/link-text';
 import { getBadgeUri } from '../common/row-badges';
 import { canWithdraw, type SelectedEntry } from '../feed/entry-actions';
 import { addHover } from '../feed/entry-hover';

@@ -1,7 +1,7 @@
 /** Describes an update for review, in plain text. */
 
 import { pluralize } from '../../core/base/units';
-import { formatAuthor, formatFlag, toSingleLine } from '../../core/entry/untrusted-text';
+import { formatAuthor, formatFlag, toSingleLine } from '../../core/model/entry/untrusted-text';
 import {
   isUnreviewedUpdate,
   listUpdateWarnings,

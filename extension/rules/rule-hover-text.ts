@@ -1,6 +1,6 @@
 /** The formatted part of a violation's hover. All of a rule's text is untrusted. Does not import `vscode`. */
 
-import { escapeInvisible, toPlainTitle } from '../../core/entry/untrusted-text';
+import { escapeInvisible, toPlainTitle } from '../../core/model/entry/untrusted-text';
 import { MAX_RULE_TITLE_LENGTH } from '../../core/rules/base/limits';
 import { sanitizeMarkdown } from '../feed/entry-markdown';
 import type { RuleDetails } from './rule-info';

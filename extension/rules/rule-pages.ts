@@ -3,9 +3,9 @@
 import * as vscode from 'vscode';
 import { getErrorMessage, HubError } from '../../core/base/errors';
 import { tryParseJson } from '../../core/base/try-parse-json';
-import { getWarnings } from '../../core/entry/entry-warnings';
-import { formatAuthor } from '../../core/entry/untrusted-text';
-import { getPersonName } from '../../core/protocol/roles';
+import { getWarnings } from '../../core/model/entry/entry-warnings';
+import { formatAuthor } from '../../core/model/entry/untrusted-text';
+import { getPersonName } from '../../core/model/protocol/roles';
 import { coalesce } from '../common/coalesce';
 import { findHistory } from '../feed/entry-page';
 import { findReader } from '../feed/entry-reader';

@@ -2,8 +2,8 @@
 
 import * as vscode from 'vscode';
 import { pluralize } from '../../core/base/units';
-import { getKindInfo } from '../../core/entry/entry-kind';
-import { escapeInvisible, toPlainTitle, toSingleLine, wrapInFence } from '../../core/entry/untrusted-text';
+import { getKindInfo } from '../../core/model/entry/entry-kind';
+import { escapeInvisible, toPlainTitle, toSingleLine, wrapInFence } from '../../core/model/entry/untrusted-text';
 import { getCountUri } from '../common/row-badges';
 import { toStableCommand } from '../common/stable-command';
 import type { RuleDetails } from './rule-info';

@@ -2,8 +2,8 @@
 
 import path from 'node:path';
 import * as vscode from 'vscode';
-import type { ShareState } from '../../core/entry/share-state';
-import { toSingleLine } from '../../core/entry/untrusted-text';
+import type { ShareState } from '../../core/model/entry/share-state';
+import { toSingleLine } from '../../core/model/entry/untrusted-text';
 import { MAIN_INSTRUCTION_FILE } from '../../core/rules/base/agent-block';
 import type { RuleProblem } from '../../core/rules/formats/model';
 import { UNSHARED_URI } from '../common/row-badges';

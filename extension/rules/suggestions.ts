@@ -1,15 +1,15 @@
 /** Suggests the name, globs, pattern and text of a new rule. This module has no side effects. */
 
 import path from 'node:path';
-import { getTitle } from '../../core/entry/entry';
-import { toSingleLine, removeInvisible } from '../../core/entry/untrusted-text';
-import { removeHeadingContext } from '../../core/import/guideline-headings';
-import { listAboutPaths } from '../../core/markdown/about-paths';
+import { removeHeadingContext } from '../../core/integrations/import/guideline-headings';
+import { listAboutPaths } from '../../core/model/context-files/about-paths';
+import { getTitle } from '../../core/model/entry/entry';
+import { toSingleLine, removeInvisible } from '../../core/model/entry/untrusted-text';
+import { removeField } from '../../core/model/fields/edit';
+import { METADATA_FIELD_NAMES, renderField } from '../../core/model/fields/labels';
 import { MAX_RULE_TITLE_LENGTH } from '../../core/rules/base/limits';
 import type { RuleDefinition } from '../../core/rules/formats/format-rule';
 import { toRuleName } from '../../core/rules/formats/model';
-import { removeField } from '../../core/text/edit';
-import { METADATA_FIELD_NAMES, renderField } from '../../core/text/labels';
 
 const MAX_NAME_WORDS = 5;
 const MAX_NAME_LENGTH = 40;

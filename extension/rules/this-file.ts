@@ -3,7 +3,7 @@
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { pluralize } from '../../core/base/units';
-import { toSingleLine } from '../../core/entry/untrusted-text';
+import { toSingleLine } from '../../core/model/entry/untrusted-text';
 import { setContext } from '../common/vscode-helpers';
 import { getLinkedRule } from '../language/rule-links';
 import type { ActiveFile } from './active-file';

@@ -4,9 +4,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { getErrorMessage } from '../../core/base/errors';
 import { type FetchContext, withReaderSession } from '../../core/client/follow/hub-source';
 import type { HubSession } from '../../core/client/transport/hub-session';
-import type { StoredEntry } from '../../core/entry/entry';
-import { isRuleEntryId } from '../../core/entry/rule-id';
-import { pickBackoffMs, HEALTHY_AFTER_MS } from '../../core/sync/reconnect-backoff';
+import type { StoredEntry } from '../../core/model/entry/entry';
+import { isRuleEntryId } from '../../core/model/entry/rule-id';
+import { pickBackoffMs, HEALTHY_AFTER_MS } from '../../core/model/sync/reconnect-backoff';
 
 export interface SourceListener {
   /** Called when a project's rules may have changed, which includes every time the connection is established. */

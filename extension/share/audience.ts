@@ -1,8 +1,8 @@
 /** Says who will get a change, before it is shared. */
 
 import type { Plan } from '../../core/client/operations/change';
-import type { EntryType } from '../../core/entry/entry';
-import { formatDraftNote } from '../../core/entry/stage-notes';
+import type { EntryType } from '../../core/model/entry/entry';
+import { formatDraftNote } from '../../core/model/entry/stage-notes';
 import type { HubService } from '../hub/hub-service';
 import type { ConnectionInfo } from '../project/connection-status';
 import { openEditorCheckout } from '../project/open-checkout';

@@ -1,7 +1,7 @@
 /** Asks what to do if an entry has changed in its file while the user was editing its document. */
 
 import * as vscode from 'vscode';
-import { toPlainTitle } from '../../core/entry/untrusted-text';
+import { toPlainTitle } from '../../core/model/entry/untrusted-text';
 import { toMessageText, toTabName } from '../common/safe-text';
 
 const SCHEME = 'ctx-hub-in-file';

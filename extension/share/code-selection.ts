@@ -1,12 +1,12 @@
 /** Adds selected code to a draft, along with its language, path and lines. This module has no side effects. */
 
-import { wrapInFence } from '../../core/entry/untrusted-text';
-import { findConflicts } from '../../core/markdown/conflict-markers';
-import { toLf } from '../../core/markdown/fields';
-import { addMetadataFields } from '../../core/markdown/metadata-fields';
-import type { Draft } from '../../core/markdown/model';
-import { hasHeadingEntries } from '../../core/markdown/parse';
-import { renderLabel } from '../../core/text/labels';
+import { findConflicts } from '../../core/model/context-files/conflict-markers';
+import { toLf } from '../../core/model/context-files/fields';
+import { addMetadataFields } from '../../core/model/context-files/metadata-fields';
+import type { Draft } from '../../core/model/context-files/model';
+import { hasHeadingEntries } from '../../core/model/context-files/parse';
+import { wrapInFence } from '../../core/model/entry/untrusted-text';
+import { renderLabel } from '../../core/model/fields/labels';
 
 interface SelectedText {
   readonly text: string;

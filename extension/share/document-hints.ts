@@ -1,12 +1,12 @@
 /** Shows the prompts' questions on the empty lines of a new entry's document, until the user has answered them. */
 
 import * as vscode from 'vscode';
-import { parseNewDocument } from '../../core/authoring/entry-document';
 import { getErrorMessage } from '../../core/base/errors';
-import type { EntryType } from '../../core/entry/entry';
-import { hasExplanation } from '../../core/markdown/completeness';
-import { readDraftParts } from '../../core/markdown/draft';
-import { toLf } from '../../core/markdown/fields';
+import { parseNewDocument } from '../../core/documents/authoring/entry-document';
+import { hasExplanation } from '../../core/model/context-files/completeness';
+import { readDraftParts } from '../../core/model/context-files/draft';
+import { toLf } from '../../core/model/context-files/fields';
+import type { EntryType } from '../../core/model/entry/entry';
 import { getQuestion } from '../common/field-prompts';
 import type { EntryDocuments } from './entry-documents';
 

@@ -2,7 +2,7 @@
 
 import * as vscode from 'vscode';
 import { onHubError } from '../../core/base/errors';
-import { toPlainTitle } from '../../core/entry/untrusted-text';
+import { toPlainTitle } from '../../core/model/entry/untrusted-text';
 import { withoutIcons } from '../common/safe-text';
 import { toStableCommand } from '../common/stable-command';
 import type { HubService } from '../hub/hub-service';

@@ -4,7 +4,7 @@
  */
 
 import * as vscode from 'vscode';
-import { isPlaceholder } from '../../core/markdown/fields';
+import { isPlaceholder } from '../../core/model/context-files/fields';
 import { EarlyText, type TakeEarlyText } from '../common/early-text';
 import { setContext } from '../common/vscode-helpers';
 import type { SavedEntry } from './saved-entry';

@@ -2,8 +2,8 @@
 
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { parseNewDocument } from '../../core/authoring/entry-document';
 import { getErrorMessage } from '../../core/base/errors';
+import { parseNewDocument } from '../../core/documents/authoring/entry-document';
 import { saveDocument } from '../common/save-document';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';

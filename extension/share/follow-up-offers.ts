@@ -2,8 +2,8 @@
 
 import type { ChangeResult, ShareOutcome } from '../../core/client/operations/change';
 import { readVersionIds } from '../../core/client/outbox/outbox-view';
-import { isRetiredButNotSuperseded } from '../../core/entry/status';
-import { formatFlag, toPlainTitle } from '../../core/entry/untrusted-text';
+import { isRetiredButNotSuperseded } from '../../core/model/entry/status';
+import { formatFlag, toPlainTitle } from '../../core/model/entry/untrusted-text';
 import { showInfo, showSuccess } from '../common/vscode-helpers';
 import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';

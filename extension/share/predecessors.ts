@@ -2,9 +2,9 @@
 
 import type { ShareOutcome } from '../../core/client/operations/change';
 import type { ProjectItem } from '../../core/client/share-states/project-item';
-import { toPlainTitle } from '../../core/entry/untrusted-text';
-import { findReplacedReferences, formatReference } from '../../core/lifecycle/references';
-import type { EntryView } from '../../core/view/entry-view';
+import { toPlainTitle } from '../../core/model/entry/untrusted-text';
+import { findReplacedReferences, formatReference } from '../../core/model/lifecycle/references';
+import type { EntryView } from '../../core/reading/view/entry-view';
 import { pickMany } from '../common/pick-many';
 import { toQuickPickText } from '../common/safe-text';
 import { showInfo, showSuccess } from '../common/vscode-helpers';

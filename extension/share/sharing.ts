@@ -16,10 +16,10 @@ import {
   type Step,
 } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
-import { mustOmitTitle } from '../../core/entry/entry-name';
-import { formatDraftNote } from '../../core/entry/stage-notes';
-import { toPlainTitle } from '../../core/entry/untrusted-text';
-import { identifyHub } from '../../core/protocol/token';
+import { mustOmitTitle } from '../../core/model/entry/entry-name';
+import { formatDraftNote } from '../../core/model/entry/stage-notes';
+import { toPlainTitle } from '../../core/model/entry/untrusted-text';
+import { identifyHub } from '../../core/model/protocol/token';
 import { type NoticeCause, showPassingNotice } from '../common/passing-notice';
 import { toMessageText } from '../common/safe-text';
 import { toStableCommand } from '../common/stable-command';

@@ -1,12 +1,12 @@
 /** Finds what an entry still needs before it can be shared. This module has no side effects. */
 
-import { readBodyFields } from '../../core/markdown/body-fields';
-import { hasExplanation, omitGroupLabels } from '../../core/markdown/completeness';
-import { parseContent } from '../../core/markdown/draft';
-import { isPlaceholder } from '../../core/markdown/fields';
-import type { ContextEntry, Draft, Splice } from '../../core/markdown/model';
-import type { Field } from '../../core/text/fields';
-import { toFieldKey } from '../../core/text/labels';
+import { readBodyFields } from '../../core/model/context-files/body-fields';
+import { hasExplanation, omitGroupLabels } from '../../core/model/context-files/completeness';
+import { parseContent } from '../../core/model/context-files/draft';
+import { isPlaceholder } from '../../core/model/context-files/fields';
+import type { ContextEntry, Draft, Splice } from '../../core/model/context-files/model';
+import type { Field } from '../../core/model/fields/fields';
+import { toFieldKey } from '../../core/model/fields/labels';
 import { FIELD_STEPS, QUESTIONS_PROMPT } from '../common/field-prompts';
 
 /** @returns the text that a template puts in the field, or undefined if no template has the field */

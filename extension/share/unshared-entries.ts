@@ -3,8 +3,8 @@
 import { isOwnBusiness, type ProjectItem } from '../../core/client/share-states/project-item';
 import { isNewAndCurrent, readProjectStates } from '../../core/client/share-states/project-states';
 import type { HubFolder } from '../../core/client/state/hub-folder';
-import { type EntryKind, getEntryKind } from '../../core/entry/entry-kind';
-import { hasHeadingEntries } from '../../core/markdown/parse';
+import { hasHeadingEntries } from '../../core/model/context-files/parse';
+import { type EntryKind, getEntryKind } from '../../core/model/entry/entry-kind';
 import { isUnfinished } from './unfinished-entry';
 
 export interface UnsharedEntry extends ProjectItem {

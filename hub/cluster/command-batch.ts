@@ -6,10 +6,10 @@
 
 import * as z from 'zod';
 import { HubError, toWireCode } from '../../core/base/errors';
-import { isTimestamp } from '../../core/entry/entry';
-import { LF, decodeJsonString } from '../../core/protocol/log-line';
-import { fromWireError, toWireError, wireErrorSchema } from '../../core/protocol/responses';
-import { parseWithSchema } from '../../core/protocol/schemas';
+import { isTimestamp } from '../../core/model/entry/entry';
+import { LF, decodeJsonString } from '../../core/model/protocol/log-line';
+import { fromWireError, toWireError, wireErrorSchema } from '../../core/model/protocol/responses';
+import { parseWithSchema } from '../../core/model/protocol/schemas';
 import {
   type AcceptedEntry,
   type Command,

@@ -1,6 +1,6 @@
 /** Regularly finds out what the cluster has committed, and tells {@link Freshness} how much of that this node has. */
 
-import { changesFlag } from '../../core/entry/entry';
+import { changesFlag } from '../../core/model/entry/entry';
 import type { Freshness, Moment } from '../engine/freshness';
 import type { ClientDirectory } from '../state/client-directory';
 import type { Command } from '../state/commands';

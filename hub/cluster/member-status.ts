@@ -1,7 +1,7 @@
 /** The status that nodes report about themselves, and the per-node rows shown to operators. */
 
 import * as z from 'zod';
-import { parseWithSchema } from '../../core/protocol/schemas';
+import { parseWithSchema } from '../../core/model/protocol/schemas';
 import { NO_NODE } from './raft/message';
 
 export const memberSchema = z.object({ id: z.int().min(1), uid: z.string(), address: z.string() });

@@ -3,9 +3,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import * as z from 'zod';
 import { HubError, getErrorMessage } from '../../core/base/errors';
-import { checkPublishedEntry, type PublishedEntry } from '../../core/entry/entry';
-import { type Cursor, isRedactedLine } from '../../core/protocol/log-line';
-import { parseWithSchema } from '../../core/protocol/schemas';
+import { checkPublishedEntry, type PublishedEntry } from '../../core/model/entry/entry';
+import { type Cursor, isRedactedLine } from '../../core/model/protocol/log-line';
+import { parseWithSchema } from '../../core/model/protocol/schemas';
 import type { LogLine } from '../state/hub-state';
 import { ChainChecker } from '../store/integrity/hash-chain';
 import { StoredLine } from '../store/log-reader';

@@ -6,8 +6,8 @@
 import { EventEmitter } from 'node:events';
 import * as z from 'zod';
 import { HubError } from '../../core/base/errors';
-import type { Cursor } from '../../core/protocol/log-line';
-import { cursorSchema, parseWithSchema } from '../../core/protocol/schemas';
+import type { Cursor } from '../../core/model/protocol/log-line';
+import { cursorSchema, parseWithSchema } from '../../core/model/protocol/schemas';
 import type { ClientTable } from '../state/client-table';
 import { type CommandResult, getEntryKeys } from '../state/commands';
 import { endedSessionSchema } from '../state/ended-sessions';

@@ -3,12 +3,12 @@
 import type { Command } from 'commander';
 import * as z from 'zod';
 import { HubError } from '../../core/base/errors';
-import { ENTRY_TYPES, isEntryType, isProjectName } from '../../core/entry/entry';
 import { requestLocalHub } from '../../core/machine/local-hub/control-client';
 import { normalizeProjectName } from '../../core/machine/lookup/typed-names';
-import { formatReadLimits } from '../../core/protocol/read-access';
-import { type ClientInfo, unconfirmedFields } from '../../core/protocol/responses';
-import { accessSchema } from '../../core/protocol/schemas';
+import { ENTRY_TYPES, isEntryType, isProjectName } from '../../core/model/entry/entry';
+import { formatReadLimits } from '../../core/model/protocol/read-access';
+import { type ClientInfo, unconfirmedFields } from '../../core/model/protocol/responses';
+import { accessSchema } from '../../core/model/protocol/schemas';
 import {
   addHubCommand,
   type HubCommandContext,

@@ -5,7 +5,7 @@ import type { Command } from 'commander';
 import { HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { type DepartedHub, findDepartedHub } from '../../core/client/state/departed-hub';
-import { addCommand as begin, printResult as print } from '../../core/command-line/program';
+import { addCommand as begin, printResult as print } from '../../core/machine/command-line/program';
 import { type ProgressReporter, showProgress } from '../../core/machine/terminal/process-io';
 import { assertNotClusterNode } from '../cluster/node-data';
 import { resolveDataDir } from '../config/config';

@@ -13,8 +13,8 @@ import { findJoinedHub } from '../../core/client/state/joined-hubs';
 import { type HubSession, withSession, openSession, type RequestBody } from '../../core/client/transport/hub-session';
 import { readSmallFile } from '../../core/machine/files/regular-file';
 import { requestLocalHub, findLocalHub, createNotRunningError } from '../../core/machine/local-hub/control-client';
-import { parseHubAddress } from '../../core/protocol/hub-address';
-import { type HubResponse, parseServerMessage } from '../../core/protocol/responses';
+import { parseHubAddress } from '../../core/model/protocol/hub-address';
+import { type HubResponse, parseServerMessage } from '../../core/model/protocol/responses';
 import type { CommandFlags, CommandRun } from './command-helpers';
 
 export type HubFlags<Texts extends string = never, Switches extends string = never> = CommandFlags<

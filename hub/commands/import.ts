@@ -10,10 +10,10 @@ import * as z from 'zod';
 import { HubError } from '../../core/base/errors';
 import { MAX_BATCH_ENTRIES } from '../../core/base/limits';
 import { pluralize } from '../../core/base/units';
-import { entryKey, type StampedEntry, getTitle } from '../../core/entry/entry';
-import { escapeLine, escapeInvisible } from '../../core/entry/untrusted-text';
 import { requestLocalHub, findLocalHub } from '../../core/machine/local-hub/control-client';
-import { stampedFields } from '../../core/protocol/requests';
+import { entryKey, type StampedEntry, getTitle } from '../../core/model/entry/entry';
+import { escapeLine, escapeInvisible } from '../../core/model/entry/untrusted-text';
+import { stampedFields } from '../../core/model/protocol/requests';
 import { readRejectedLines, rejectedPath } from '../cluster/discarded-entries';
 import { type ImportOutcome, importOutcomeSchema, importEntries } from '../engine/propose-entries';
 import {

@@ -1,8 +1,8 @@
 /** Reads the list of users for `ctx hub invite --from`. */
 
 import { HubError } from '../../core/base/errors';
-import { decodeSpreadsheet, parseSpreadsheet, type SheetLayout } from '../../core/command-line/spreadsheet';
-import { isPersonName, isRole } from '../../core/protocol/roles';
+import { decodeSpreadsheet, parseSpreadsheet, type SheetLayout } from '../../core/machine/command-line/spreadsheet';
+import { isPersonName, isRole } from '../../core/model/protocol/roles';
 
 const MAX_INVITEES = 1_000;
 

@@ -2,7 +2,7 @@
 
 import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
 import { requireProjectName } from '../../core/client/project/project-name';
-import { escapeLine } from '../../core/entry/untrusted-text';
+import { escapeLine } from '../../core/model/entry/untrusted-text';
 import type { HeldEntry, PassReport } from '../mirror/messages';
 import type { MirrorStatus } from '../mirror/mirror-service';
 import { nameRunner } from '../mirror/sharing/silent-nodes';

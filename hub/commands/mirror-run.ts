@@ -2,9 +2,9 @@
 
 import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
 import { DAY_MS, pluralize } from '../../core/base/units';
-import { chooseWording } from '../../core/entry/wording';
 import { requestLocalHub } from '../../core/machine/local-hub/control-client';
 import { promptConfirm } from '../../core/machine/terminal/process-io';
+import { chooseWording } from '../../core/model/entry/wording';
 import type { MirrorStatus } from '../mirror/mirror-service';
 import type { MirrorList } from '../mirror/organization/organization-actions';
 import type { CommandFlags, CommandRun } from './command-helpers';

@@ -2,11 +2,11 @@
 
 import { shellCommand } from '../../core/base/shell-quote';
 import { formatUtcTime, pluralize, shortenCommit } from '../../core/base/units';
-import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
-import type { Wording } from '../../core/entry/wording';
-import { hasLogin, hideLogins } from '../../core/git/remote-url';
-import { formatFolderCounts, formatOmissions as formatPageOmissions } from '../../core/guides/page-summary';
-import { canBeAdded } from '../../core/guides/reasons';
+import { formatFolderCounts, formatOmissions as formatPageOmissions } from '../../core/documents/guides/page-summary';
+import { canBeAdded } from '../../core/documents/guides/reasons';
+import { hasLogin, hideLogins } from '../../core/machine/git/remote-url';
+import { escapeLine, toSingleLine } from '../../core/model/entry/untrusted-text';
+import type { Wording } from '../../core/model/entry/wording';
 import type { MirrorSettings } from '../data-dir/mirror-list';
 import type { CallFailure, FileProblem, GuideReport, PassReport } from '../mirror/messages';
 import type { MirrorStatus } from '../mirror/mirror-service';

@@ -5,7 +5,7 @@ import type { ProgramIo } from '../../core/base/program-io';
 import { findLocalHub } from '../../core/machine/local-hub/control-client';
 import { readLocalStatus } from '../../core/machine/local-hub/private-hub';
 import { showProgress } from '../../core/machine/terminal/process-io';
-import type { SemanticStatus } from '../../core/protocol/responses';
+import type { SemanticStatus } from '../../core/model/protocol/responses';
 import type { ModelSource } from '../semantic/model-files';
 
 const POLL_MS = 200;

@@ -2,9 +2,9 @@
 
 import { shellCommand } from '../../core/base/shell-quote';
 import { formatUtcTime, pluralize } from '../../core/base/units';
-import { toSingleLine } from '../../core/entry/untrusted-text';
-import type { Wording } from '../../core/entry/wording';
-import { formatOmissions } from '../../core/guides/page-summary';
+import { formatOmissions } from '../../core/documents/guides/page-summary';
+import { toSingleLine } from '../../core/model/entry/untrusted-text';
+import type { Wording } from '../../core/model/entry/wording';
 import { hasFormerGuides } from '../data-dir/mirror-list';
 import type { Organization } from '../data-dir/organization-list';
 import type { MirrorStatus } from '../mirror/mirror-service';

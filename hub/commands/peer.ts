@@ -5,7 +5,7 @@ import * as z from 'zod';
 import { HubError } from '../../core/base/errors';
 import { shellQuote } from '../../core/base/shell-quote';
 import { requestLocalHub } from '../../core/machine/local-hub/control-client';
-import { parseHubAddress } from '../../core/protocol/hub-address';
+import { parseHubAddress } from '../../core/model/protocol/hub-address';
 import { type PeerRow, peersResponseSchema } from '../cluster/member-status';
 import { type DataExtent, readDataExtent, recoverCluster } from '../cluster/quorum-recovery';
 import { nodeDisk } from '../data-dir/disk';

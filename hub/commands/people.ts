@@ -5,18 +5,18 @@ import type { Command } from 'commander';
 import { HubError } from '../../core/base/errors';
 import { shellQuote } from '../../core/base/shell-quote';
 import { pluralize, formatUtcTime } from '../../core/base/units';
-import { formatJsonOutput } from '../../core/command-line/program';
-import { isProjectName } from '../../core/entry/entry';
-import { escapeLine } from '../../core/entry/untrusted-text';
+import { formatJsonOutput } from '../../core/machine/command-line/program';
 import { readSmallFileBytes } from '../../core/machine/files/regular-file';
 import { normalizeProjectName } from '../../core/machine/lookup/typed-names';
 import { mintToken } from '../../core/machine/mint-token';
-import { parseHubAddress } from '../../core/protocol/hub-address';
-import { formatAccessString, parseInvitation } from '../../core/protocol/invitation';
-import { buildInvitationLink } from '../../core/protocol/invitation-link';
-import { formatReadLimits } from '../../core/protocol/read-access';
-import type { Request } from '../../core/protocol/requests';
-import type { HubResponse, AuditLine, PersonInfo } from '../../core/protocol/responses';
+import { isProjectName } from '../../core/model/entry/entry';
+import { escapeLine } from '../../core/model/entry/untrusted-text';
+import { parseHubAddress } from '../../core/model/protocol/hub-address';
+import { formatAccessString, parseInvitation } from '../../core/model/protocol/invitation';
+import { buildInvitationLink } from '../../core/model/protocol/invitation-link';
+import { formatReadLimits } from '../../core/model/protocol/read-access';
+import type { Request } from '../../core/model/protocol/requests';
+import type { HubResponse, AuditLine, PersonInfo } from '../../core/model/protocol/responses';
 import {
   isRole,
   parseRepositoryInvitee,
@@ -24,8 +24,8 @@ import {
   type Role,
   ROLES,
   isPersonName,
-} from '../../core/protocol/roles';
-import { CERTIFICATE_AUTHORITY } from '../../core/protocol/token';
+} from '../../core/model/protocol/roles';
+import { CERTIFICATE_AUTHORITY } from '../../core/model/protocol/token';
 import { parseDuration } from '../config/cluster-config';
 import { addHubCommand, type HubCommandContext, type CommandRun, formatTable } from './command-helpers';
 import { requestHub, type HubFlags, addRemoteFlags } from './hub-request';

@@ -9,11 +9,11 @@ import {
   describeQuotingEntries,
   describeRepeats,
 } from '../../core/client/operations/find-quoting-entries';
-import { entryKey, isEntryId, isTimestamp } from '../../core/entry/entry';
-import { escapeLine, toSafeName } from '../../core/entry/untrusted-text';
 import { normalizeProjectName } from '../../core/machine/lookup/typed-names';
-import type { MarkRequest } from '../../core/protocol/requests';
-import type { MarkReport } from '../../core/protocol/responses';
+import { entryKey, isEntryId, isTimestamp } from '../../core/model/entry/entry';
+import { escapeLine, toSafeName } from '../../core/model/entry/untrusted-text';
+import type { MarkRequest } from '../../core/model/protocol/requests';
+import type { MarkReport } from '../../core/model/protocol/responses';
 import { resolveDataDir } from '../config/config';
 import { dataFiles } from '../data-dir/data-directory';
 import { nodeDisk } from '../data-dir/disk';

@@ -4,11 +4,11 @@ import type { Stats } from 'node:fs';
 import * as z from 'zod';
 import { HubError } from '../../core/base/errors';
 import { tryParseJson } from '../../core/base/try-parse-json';
-import { decodeSpreadsheet } from '../../core/command-line/spreadsheet';
-import { escapeLine } from '../../core/entry/untrusted-text';
+import { decodeSpreadsheet } from '../../core/machine/command-line/spreadsheet';
 import { withFileErrors } from '../../core/machine/files/file-errors';
 import { readChecked } from '../../core/machine/files/regular-file';
-import type { LinkHost, RepositoryLink } from '../../core/protocol/repository-link';
+import { escapeLine } from '../../core/model/entry/untrusted-text';
+import type { LinkHost, RepositoryLink } from '../../core/model/protocol/repository-link';
 
 const MAX_REPOSITORIES = 1_000;
 /** GitHub describes a repository in about 6 kB, and UTF-16 doubles that. */

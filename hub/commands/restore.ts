@@ -9,7 +9,7 @@ import type { Command } from 'commander';
 import { HubError } from '../../core/base/errors';
 import { shellQuote } from '../../core/base/shell-quote';
 import { pluralize } from '../../core/base/units';
-import { collectValues } from '../../core/command-line/program';
+import { collectValues } from '../../core/machine/command-line/program';
 import { formatStartCommand } from '../../core/machine/local-hub/control-client';
 import { findLastStart } from '../../core/machine/local-hub/hub-history';
 import { readSavedStart, savedStartPath } from '../../core/machine/local-hub/saved-start';

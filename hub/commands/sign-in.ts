@@ -2,8 +2,8 @@
 
 import type { Command } from 'commander';
 import { formatUtcTime } from '../../core/base/units';
-import { buildInvitationLink } from '../../core/protocol/invitation-link';
-import { requirePublicAddress } from '../../core/protocol/public-address';
+import { buildInvitationLink } from '../../core/model/protocol/invitation-link';
+import { requirePublicAddress } from '../../core/model/protocol/public-address';
 import { isLoopbackOnly } from '../network/advertised-addresses';
 import { addHubCommand, type CommandRun, type HubCommandContext } from './command-helpers';
 import { addRemoteFlags, type HubFlags, requestHub } from './hub-request';

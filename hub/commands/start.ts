@@ -8,7 +8,7 @@ import { getErrorMessage, HubError } from '../../core/base/errors';
 import { DEFAULT_PORT } from '../../core/base/limits';
 import type { ProgramIo } from '../../core/base/program-io';
 import { shellCommand, shellQuote } from '../../core/base/shell-quote';
-import { collectValues } from '../../core/command-line/program';
+import { collectValues } from '../../core/machine/command-line/program';
 import { isOpenToOthers, isProcessAlive, processStartTime } from '../../core/machine/files/platform';
 import { sendControlRequest, findLocalHub } from '../../core/machine/local-hub/control-client';
 import { getDevContainerWarning } from '../../core/machine/local-hub/dev-container';

@@ -14,7 +14,6 @@ import { readConnection } from '../../core/client/state/connection-file';
 import { findJoinedHub } from '../../core/client/state/joined-hubs';
 import { openProjectSession } from '../../core/client/transport/address-failover';
 import { type HubSession, withSession } from '../../core/client/transport/hub-session';
-import { toSingleLine } from '../../core/entry/untrusted-text';
 import { userHome } from '../../core/machine/files/platform';
 import {
   findLocalHub,
@@ -26,9 +25,10 @@ import {
 } from '../../core/machine/local-hub/control-client';
 import { readLocalStatus } from '../../core/machine/local-hub/private-hub';
 import { describeSocketError } from '../../core/machine/outgoing-connection';
-import { parseHubAddress } from '../../core/protocol/hub-address';
-import { parseStatus, type StatusInfo } from '../../core/protocol/responses';
-import { CERTIFICATE_AUTHORITY, splitTrust } from '../../core/protocol/token';
+import { toSingleLine } from '../../core/model/entry/untrusted-text';
+import { parseHubAddress } from '../../core/model/protocol/hub-address';
+import { parseStatus, type StatusInfo } from '../../core/model/protocol/responses';
+import { CERTIFICATE_AUTHORITY, splitTrust } from '../../core/model/protocol/token';
 import type { PeerRow } from '../cluster/member-status';
 import type { MirrorList } from '../mirror/organization/organization-actions';
 import { addHubCommand, type HubCommandContext, type CommandRun } from './command-helpers';

@@ -4,7 +4,7 @@ import type { Command } from 'commander';
 import * as z from 'zod';
 import { requestLocalHub } from '../../core/machine/local-hub/control-client';
 import { openInBrowser } from '../../core/machine/terminal/browser';
-import { getLocalWebUiAddress } from '../../core/protocol/web-api';
+import { getLocalWebUiAddress } from '../../core/model/protocol/web-api';
 import { resolveDataDir } from '../config/config';
 import { addHubCommand, type CommandRun, type HubCommandContext, DATA_DIR_FLAG } from './command-helpers';
 

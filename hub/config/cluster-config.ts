@@ -3,7 +3,7 @@
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';
 import { readSmallFile } from '../../core/machine/files/regular-file';
-import { isLoopbackHost, parseHubAddress } from '../../core/protocol/hub-address';
+import { isLoopbackHost, parseHubAddress } from '../../core/model/protocol/hub-address';
 
 export type ClusterFlags = Readonly<
   Partial<Record<'peers' | 'advertise' | 'clusterSecretFile' | 'raftKeepEntries' | 'maxAuthAge', string>>

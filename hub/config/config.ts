@@ -10,7 +10,7 @@ import type { ProgramIo } from '../../core/base/program-io';
 import { ctxHome } from '../../core/machine/files/platform';
 import { readSmallFile } from '../../core/machine/files/regular-file';
 import { flagToEnvName, isProtection } from '../../core/machine/local-hub/saved-start';
-import { parseHubAddress } from '../../core/protocol/hub-address';
+import { parseHubAddress } from '../../core/model/protocol/hub-address';
 import { type ClusterFlags, parseClusterConfig, parseMaxAuthAge, parseNodeAddress } from './cluster-config';
 import { requireDatabaseUrl } from './database-url';
 import { DEFAULT_SERVER_LIMITS, type ServerLimits } from './limits';

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { readSmallFile } from '../../core/machine/files/regular-file';
-import { isLoopbackHost } from '../../core/protocol/hub-address';
+import { isLoopbackHost } from '../../core/model/protocol/hub-address';
 
 export type DatabaseUrl = Readonly<ReturnType<typeof parseDatabaseUrl>>;
 export type DatabaseServer = Readonly<ReturnType<typeof parseServer>>;

@@ -1,13 +1,13 @@
 /** Validates the `--sso-…` flags, which let people sign in with the company's OpenID provider. */
 
 import path from 'node:path';
+import { decodeTextFile } from '../../core/base/decode';
 import { HubError } from '../../core/base/errors';
 import { readSmallFileBytes } from '../../core/machine/files/regular-file';
 import { requireIssuerUrl } from '../../core/machine/openid-provider';
-import { SSO_CALLBACK_PATH } from '../../core/protocol/browser-sign-in';
-import { DEFAULT_REDIRECT_URI, isLoopbackRedirect, type OpenIdClient } from '../../core/protocol/sign-in';
-import { WEB_UI_HOST } from '../../core/protocol/web-api';
-import { decodeTextFile } from '../../core/rules/base/decode';
+import { SSO_CALLBACK_PATH } from '../../core/model/protocol/browser-sign-in';
+import { DEFAULT_REDIRECT_URI, isLoopbackRedirect, type OpenIdClient } from '../../core/model/protocol/sign-in';
+import { WEB_UI_HOST } from '../../core/model/protocol/web-api';
 import { parseDuration } from './cluster-config';
 
 export type SsoFlags = Readonly<

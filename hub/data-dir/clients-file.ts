@@ -6,8 +6,8 @@
 import * as z from 'zod';
 import { HubError, onHubError } from '../../core/base/errors';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import { accessKey } from '../../core/protocol/read-access';
-import { describeSchemaError } from '../../core/protocol/schemas';
+import { accessKey } from '../../core/model/protocol/read-access';
+import { describeSchemaError } from '../../core/model/protocol/schemas';
 import {
   type ClientTable,
   NO_CLIENTS,

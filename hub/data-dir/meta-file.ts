@@ -5,7 +5,7 @@ import * as z from 'zod';
 import { HubError, getErrorMessage } from '../../core/base/errors';
 import { shellQuote } from '../../core/base/shell-quote';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import { cursorSchema, describeSchemaError } from '../../core/protocol/schemas';
+import { cursorSchema, describeSchemaError } from '../../core/model/protocol/schemas';
 import { type DataFiles, readHubId, assertNotOriginalHub, RepairableError } from './data-directory';
 import type { Disk } from './disk';
 import { readWholeFile, replaceWholeFile } from './durable-file';

@@ -1,8 +1,8 @@
 /** `mirrors.json`: the repositories that this hub process mirrors. */
 
 import * as z from 'zod';
-import { commitSchema } from '../../core/protocol/mirror';
-import { projectSchema } from '../../core/protocol/schemas';
+import { commitSchema } from '../../core/model/protocol/mirror';
+import { projectSchema } from '../../core/model/protocol/schemas';
 import { MIRROR_PREFIX } from '../state/shared-items';
 import { keptLinesSchema } from '../withholding/kept-lines';
 import type { ListFile } from './list-file';

@@ -1,9 +1,9 @@
 /** Tells a request to mark a guide from one for an entry. Both are named as `project/…`. */
 
 import path from 'node:path';
-import { parseGuideReference } from '../../core/guides/guide';
-import { isPage } from '../../core/guides/page-names';
-import type { MarkRequest } from '../../core/protocol/requests';
+import { parseGuideReference } from '../../core/documents/guides/guide';
+import { isPage } from '../../core/documents/guides/page-names';
+import type { MarkRequest } from '../../core/model/protocol/requests';
 import { type GuideMark, guideMarkSchema } from '../state/guide-holds';
 import type { LogEngine } from './log-engine';
 

@@ -5,7 +5,7 @@
 
 import { HubError } from '../../core/base/errors';
 import { HOUR_MS } from '../../core/base/units';
-import { changesFlag, entryKey, type StampedEntry } from '../../core/entry/entry';
+import { changesFlag, entryKey, type StampedEntry } from '../../core/model/entry/entry';
 import { type LogLine, parseMark, parseLineTail } from '../store/log-reader';
 import type { LogEngine } from './log-engine';
 

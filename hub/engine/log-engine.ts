@@ -1,7 +1,7 @@
 /** The engine interface. An engine orders commands, makes them durable and returns their results. */
 
 import type { HubError } from '../../core/base/errors';
-import { entryKey } from '../../core/entry/entry';
+import { entryKey } from '../../core/model/entry/entry';
 import type { Gap, Watermark } from '../data-dir/meta-file';
 import type { AlertCause } from '../monitoring/alerts';
 import type { ClientDirectory } from '../state/client-directory';

@@ -13,8 +13,8 @@ import {
   isEntryType,
   type Mark,
   type StoredEntry,
-} from '../../core/entry/entry';
-import { QUOTE_MARKERS, findQuotedKeys } from '../../core/lifecycle/references';
+} from '../../core/model/entry/entry';
+import { QUOTE_MARKERS, findQuotedKeys } from '../../core/model/lifecycle/references';
 import { type LogLine, type LogReader, readPages, parseLineTail, parseStoredEntry } from '../store/log-reader';
 
 /** The maximum number of quotations indexed per entry, which limits memory use. */

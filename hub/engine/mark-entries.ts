@@ -4,6 +4,8 @@ import { randomUUID } from 'node:crypto';
 import { HubError } from '../../core/base/errors';
 import { MAX_MARK_IDS } from '../../core/base/limits';
 import { shellCommand } from '../../core/base/shell-quote';
+import { formatLabel, parseLabel } from '../../core/documents/records/number';
+import { sha256Hex } from '../../core/machine/files/sha256';
 import {
   changesFlag,
   checkContent,
@@ -12,19 +14,17 @@ import {
   type Mark,
   normalizeContent,
   type StoredEntry,
-} from '../../core/entry/entry';
-import { RULE_ID_PREFIX, toRuleEntryId } from '../../core/entry/rule-id';
-import { isRepositoryClient } from '../../core/entry/untrusted-text';
-import { getQuoteKeys } from '../../core/lifecycle/references';
-import { sha256Hex } from '../../core/machine/files/sha256';
-import { isRedactedLine } from '../../core/protocol/log-line';
-import { canRead, type ReadFilter } from '../../core/protocol/read-access';
-import type { MarkRequest } from '../../core/protocol/requests';
-import type { MarkedEntry, MarkReport } from '../../core/protocol/responses';
-import { getPersonName } from '../../core/protocol/roles';
-import { formatLabel, parseLabel } from '../../core/records/number';
+} from '../../core/model/entry/entry';
+import { RULE_ID_PREFIX, toRuleEntryId } from '../../core/model/entry/rule-id';
+import { isRepositoryClient } from '../../core/model/entry/untrusted-text';
+import { parseRecordContent } from '../../core/model/fields/record-content';
+import { getQuoteKeys } from '../../core/model/lifecycle/references';
+import { isRedactedLine } from '../../core/model/protocol/log-line';
+import { canRead, type ReadFilter } from '../../core/model/protocol/read-access';
+import type { MarkRequest } from '../../core/model/protocol/requests';
+import type { MarkedEntry, MarkReport } from '../../core/model/protocol/responses';
+import { getPersonName } from '../../core/model/protocol/roles';
 import { isRuleName } from '../../core/rules/formats/model';
-import { parseRecordContent } from '../../core/text/record-content';
 import { createUnknownEntryError } from '../state/hub-state';
 import type { WithheldEntries } from '../store/import';
 import { type LogLine, readPages, StoredLine, parseLineTail, parseStoredEntry } from '../store/log-reader';

@@ -1,7 +1,7 @@
 /** Checks that all nodes of a hub run a version of ctx that can apply a command. */
 
 import { HubError } from '../../core/base/errors';
-import type { Hello } from '../../core/protocol/responses';
+import type { Hello } from '../../core/model/protocol/responses';
 import type { ClientTable } from '../state/client-table';
 import { type Command, DRAFT_VERSION, getCommandVersion, SHARING_VERSION } from '../state/commands';
 import { getSharingMode, MODE_KEY } from '../state/shared-items';

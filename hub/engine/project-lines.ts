@@ -2,7 +2,7 @@
 
 import { HubError } from '../../core/base/errors';
 import { SerialQueue } from '../../core/base/serial-queue';
-import { isFlagKind } from '../../core/entry/entry';
+import { isFlagKind } from '../../core/model/entry/entry';
 import { type LogLine, type LogReader, parseMark, readPages } from '../store/log-reader';
 
 const PAGE_BYTES = 64 * 1024;

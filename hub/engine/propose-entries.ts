@@ -6,9 +6,9 @@
 import * as z from 'zod';
 import { HubError } from '../../core/base/errors';
 import { MAX_BATCH_ENTRIES } from '../../core/base/limits';
-import { checkPublishedEntry, type PublishedEntry, type StampedEntry } from '../../core/entry/entry';
-import { encodeJsonString } from '../../core/protocol/log-line';
-import { stampedFields } from '../../core/protocol/requests';
+import { checkPublishedEntry, type PublishedEntry, type StampedEntry } from '../../core/model/entry/entry';
+import { encodeJsonString } from '../../core/model/protocol/log-line';
+import { stampedFields } from '../../core/model/protocol/requests';
 import type { AcceptedEntry, EntryResult } from '../state/commands';
 import { executeCommand, type LogEngine } from './log-engine';
 

@@ -6,7 +6,7 @@
 import { randomBytes } from 'node:crypto';
 import { HubError } from '../../core/base/errors';
 import { groupBy } from '../../core/base/group-by';
-import type { StoredEntry } from '../../core/entry/entry';
+import type { StoredEntry } from '../../core/model/entry/entry';
 import type { ClientTable } from '../state/client-table';
 import { HASH_LENGTH, type HashGroup } from '../state/erased-lines';
 import { parseStoredEntry } from '../store/log-reader';

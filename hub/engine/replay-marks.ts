@@ -2,9 +2,9 @@
 
 import * as z from 'zod';
 import { onHubError } from '../../core/base/errors';
-import { entryKey } from '../../core/entry/entry';
-import { markRequestFields } from '../../core/protocol/requests';
-import type { AuditLine } from '../../core/protocol/responses';
+import { entryKey } from '../../core/model/entry/entry';
+import { markRequestFields } from '../../core/model/protocol/requests';
+import type { AuditLine } from '../../core/model/protocol/responses';
 import { MARK_STATE } from '../monitoring/audit-log';
 import type { WithheldEntries } from '../store/import';
 import { parseLineTail } from '../store/log-reader';

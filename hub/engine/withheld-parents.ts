@@ -3,8 +3,8 @@
  * version supersedes that one, the reader would take the versions before and after the gap for two entries.
  */
 
-import { entryKey, isEntryType } from '../../core/entry/entry';
-import type { WithheldVersion } from '../../core/entry/version-chains';
+import { entryKey, isEntryType } from '../../core/model/entry/entry';
+import type { WithheldVersion } from '../../core/model/entry/version-chains';
 import { type LogLine, type LogReader, parseLineTail } from '../store/log-reader';
 
 /**

@@ -5,8 +5,8 @@
 
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
-import type { Guide } from '../../core/guides/guide';
-import type { TermTable } from '../../core/search/term-table';
+import type { Guide } from '../../core/documents/guides/guide';
+import type { TermTable } from '../../core/reading/search/term-table';
 
 /**
  * Increase this when the layout changes. Other formats then fail the checksum, and are rebuilt. For new search terms,

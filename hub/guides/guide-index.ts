@@ -5,15 +5,25 @@ import path from 'node:path';
 import { setImmediate as yieldToQueries } from 'node:timers/promises';
 import { getErrorMessage, HubError } from '../../core/base/errors';
 import { getAt } from '../../core/base/get-at';
-import { type Guide, type GuideView, type ProjectPages, toGuideName, toGuideView } from '../../core/guides/guide';
-import { withOverdue } from '../../core/guides/guide-facts';
+import {
+  type Guide,
+  type GuideView,
+  type ProjectPages,
+  toGuideName,
+  toGuideView,
+} from '../../core/documents/guides/guide';
+import { withOverdue } from '../../core/documents/guides/guide-facts';
 import { hashGuidePath } from '../../core/machine/files/guide-path-hash';
-import { compareStrings } from '../../core/markdown/fields';
-import type { GuideCoverage, GuideSearchRequest, PageSimilarity } from '../../core/protocol/guide-search';
-import { abridgeCandidates } from '../../core/search/abridge';
-import { type GuideCandidates, type GuideCorpus, selectGuideCandidates } from '../../core/search/guide-candidates';
-import { parseAllWordsQuery, parseQuery, QUOTED_PHRASE } from '../../core/search/query';
-import { countEntryTerms, TermTableBuilder } from '../../core/search/term-table';
+import { compareStrings } from '../../core/model/context-files/fields';
+import type { GuideCoverage, GuideSearchRequest, PageSimilarity } from '../../core/model/protocol/guide-search';
+import { abridgeCandidates } from '../../core/reading/search/abridge';
+import {
+  type GuideCandidates,
+  type GuideCorpus,
+  selectGuideCandidates,
+} from '../../core/reading/search/guide-candidates';
+import { parseAllWordsQuery, parseQuery, QUOTED_PHRASE } from '../../core/reading/search/query';
+import { countEntryTerms, TermTableBuilder } from '../../core/reading/search/term-table';
 import {
   type Chapter,
   encodeGuide,

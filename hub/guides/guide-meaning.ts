@@ -1,16 +1,16 @@
 /** Adds what the model thinks of a query to the guides that keywords have found. If it can't answer, they stand. */
 
 import { onHubError } from '../../core/base/errors';
-import type { GuideView } from '../../core/guides/guide';
-import type { GuideReadRequest, GuideSearchRequest, PageSimilarity } from '../../core/protocol/guide-search';
-import type { ReadFilter } from '../../core/protocol/read-access';
+import type { GuideView } from '../../core/documents/guides/guide';
+import type { GuideReadRequest, GuideSearchRequest, PageSimilarity } from '../../core/model/protocol/guide-search';
+import type { ReadFilter } from '../../core/model/protocol/read-access';
 import {
   formatGuideKeywordsOnly,
   type SimilarEntries,
   type SimilarFilter,
   STILL_INDEXING_NOTICE,
-} from '../../core/protocol/semantic-search';
-import { addSimilarities } from '../../core/search/guide-candidates';
+} from '../../core/model/protocol/semantic-search';
+import { addSimilarities } from '../../core/reading/search/guide-candidates';
 import type { FoundGuides } from './guide-index';
 
 export interface PageQuery extends Pick<GuideSearchRequest, 'checkout'> {

@@ -1,8 +1,8 @@
 /** Rules out guides for a phrase by their terms, because reading every guide of an organization takes seconds. */
 
-import type { GuideCorpus } from '../../core/search/guide-candidates';
-import { listPositions } from '../../core/search/rank';
-import { toWordTerm } from '../../core/search/terms';
+import type { GuideCorpus } from '../../core/reading/search/guide-candidates';
+import { listPositions } from '../../core/reading/search/rank';
+import { toWordTerm } from '../../core/reading/search/terms';
 
 /** The longest words are usually the rarest. */
 const MAX_WORDS = 4;

@@ -1,10 +1,10 @@
 /** The guides that one reader may see. Every route reads through this, so other guides affect no response. */
 
 import { HubError, onHubError } from '../../core/base/errors';
-import { type GuideView, NO_PAGES, type ProjectPages } from '../../core/guides/guide';
-import type { GuideCoverage, GuideReadRequest, GuideSearchRequest } from '../../core/protocol/guide-search';
-import type { ReadFilter } from '../../core/protocol/read-access';
-import type { SimilarEntries } from '../../core/protocol/semantic-search';
+import { type GuideView, NO_PAGES, type ProjectPages } from '../../core/documents/guides/guide';
+import type { GuideCoverage, GuideReadRequest, GuideSearchRequest } from '../../core/model/protocol/guide-search';
+import type { ReadFilter } from '../../core/model/protocol/read-access';
+import type { SimilarEntries } from '../../core/model/protocol/semantic-search';
 import type { ClientDirectory } from '../state/client-directory';
 import type { FoundGuides, RecentGuide } from './guide-index';
 import { addGuideMeaning, type GuideModel } from './guide-meaning';

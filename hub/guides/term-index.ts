@@ -4,8 +4,8 @@
  */
 
 import { getAt } from '../../core/base/get-at';
-import type { Postings } from '../../core/search/rank';
-import { COUNT_BITS, MAX_COUNT, type TermClassifier, type TermTable } from '../../core/search/term-table';
+import type { Postings } from '../../core/reading/search/rank';
+import { COUNT_BITS, MAX_COUNT, type TermClassifier, type TermTable } from '../../core/reading/search/term-table';
 
 /** A project's term table, ordered by term instead of by row. */
 interface ProjectTerms {

@@ -5,8 +5,14 @@
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createMcpHandler, McpServer } from '@modelcontextprotocol/server';
-import { toInputSchema, READ_INPUT, READ_TOOL, SEARCH_INPUT, SEARCH_TOOL } from '../../core/agent/tool-definitions';
-import { toToolResult } from '../../core/agent/tool-results';
+import {
+  toInputSchema,
+  READ_INPUT,
+  READ_TOOL,
+  SEARCH_INPUT,
+  SEARCH_TOOL,
+} from '../../core/integrations/agent/tool-definitions';
+import { toToolResult } from '../../core/integrations/agent/tool-results';
 import { type AgentSearch, parseAgentSearch } from '../../core/machine/lookup/agent-search';
 
 declare const CTX_VERSION: string;

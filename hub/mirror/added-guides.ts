@@ -1,7 +1,7 @@
 /** Applies `--add-guides` and `--drop-guides` to the paths that an operator has added to a mirror. */
 
 import { HubError } from '../../core/base/errors';
-import { toSingleLine } from '../../core/entry/untrusted-text';
+import { toSingleLine } from '../../core/model/entry/untrusted-text';
 import { parseProjectPath } from './address';
 
 export interface GuidePathChange {

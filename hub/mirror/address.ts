@@ -3,9 +3,9 @@
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';
 import { shellCommand } from '../../core/base/shell-quote';
-import { toSingleLine } from '../../core/entry/untrusted-text';
-import { hideLogins } from '../../core/git/remote-url';
-import { findSecret } from '../../core/protocol/secret-scanner';
+import { hideLogins } from '../../core/machine/git/remote-url';
+import { toSingleLine } from '../../core/model/entry/untrusted-text';
+import { findSecret } from '../../core/model/protocol/secret-scanner';
 import type { MirrorSettings } from '../data-dir/mirror-list';
 
 const MAX_ADDRESS_LENGTH = 1_000;

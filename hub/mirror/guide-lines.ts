@@ -1,6 +1,6 @@
 /** Remembers the lines of a hidden or redacted guide. */
 
-import type { GuideView } from '../../core/guides/guide';
+import type { GuideView } from '../../core/documents/guides/guide';
 import type { LogEngine } from '../engine/log-engine';
 import { getGroupKey, storeGroup, tryToRemember } from '../engine/remember-lines';
 import type { GuideHold, GuideMark, HoldDetails } from '../state/guide-holds';

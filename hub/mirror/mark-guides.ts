@@ -3,8 +3,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { type ErrorCode, HubError } from '../../core/base/errors';
 import { shellCommand } from '../../core/base/shell-quote';
-import { toSingleLine } from '../../core/entry/untrusted-text';
-import type { GuideMarkReport } from '../../core/protocol/responses';
+import { toSingleLine } from '../../core/model/entry/untrusted-text';
+import type { GuideMarkReport } from '../../core/model/protocol/responses';
 import type { StoredMirror } from '../data-dir/mirror-list';
 import { GUIDE_MARK } from '../monitoring/audit-log';
 import type { GuideMarker, MarkedGuide } from '../server/entry-marker';

@@ -1,10 +1,10 @@
 /** The calls that the hub makes to the mirror process, and their results. */
 
 import type { ErrorCode } from '../../core/base/errors';
-import type { PublishedEntry } from '../../core/entry/entry';
-import type { FolderCount, OmissionCount } from '../../core/guides/page-summary';
-import type { ImageFile, ListedImage } from '../../core/protocol/images';
-import type { ReaderNote } from '../../core/protocol/mirror';
+import type { FolderCount, OmissionCount } from '../../core/documents/guides/page-summary';
+import type { PublishedEntry } from '../../core/model/entry/entry';
+import type { ImageFile, ListedImage } from '../../core/model/protocol/images';
+import type { ReaderNote } from '../../core/model/protocol/mirror';
 import type { Baseline, MirrorSettings } from '../data-dir/mirror-list';
 import type { Chapter } from '../guides/guide-file';
 import type { GuideChanges } from '../guides/guide-index';

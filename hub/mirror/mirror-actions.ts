@@ -1,7 +1,7 @@
 /** The control actions behind `ctx hub mirror`. Only the hub's machine can call them. */
 
 import * as z from 'zod';
-import { parseWithSchema, projectSchema } from '../../core/protocol/schemas';
+import { parseWithSchema, projectSchema } from '../../core/model/protocol/schemas';
 import { mirrorSettingsSchema } from '../data-dir/mirror-list';
 import type { ControlAction } from '../server/http-routes';
 import { releaseJobHold } from '../server/job-holds';

@@ -3,8 +3,8 @@
 import path from 'node:path';
 import type { Logger } from 'pino';
 import { HubError, onHubError } from '../../core/base/errors';
-import { hideLogins } from '../../core/git/remote-url';
-import type { MirrorInfo } from '../../core/protocol/mirror';
+import { hideLogins } from '../../core/machine/git/remote-url';
+import type { MirrorInfo } from '../../core/model/protocol/mirror';
 import {
   hasFormerGuides,
   type Membership,

@@ -3,7 +3,7 @@
 import type { Logger } from 'pino';
 import { HubError } from '../../core/base/errors';
 import { HOUR_MS } from '../../core/base/units';
-import type { ReaderNote } from '../../core/protocol/mirror';
+import type { ReaderNote } from '../../core/model/protocol/mirror';
 import { pauseMirror, type StoredMirror } from '../data-dir/mirror-list';
 import { describeMirror, hasSameNotes, hasSameSharing } from '../state/mirrors';
 import type { SharedPass } from '../state/records';

@@ -2,8 +2,8 @@
 
 import * as z from 'zod';
 import { HubError } from '../../core/base/errors';
-import { isRepositoryClient } from '../../core/protocol/roles';
-import { projectSchema } from '../../core/protocol/schemas';
+import { isRepositoryClient } from '../../core/model/protocol/roles';
+import { projectSchema } from '../../core/model/protocol/schemas';
 import { hasFormerGuides, type Membership, type MirrorSettings, type StoredMirror } from '../data-dir/mirror-list';
 import type { ClientDirectory } from '../state/client-directory';
 import { changeGuidePaths, changesGuidePaths } from './added-guides';

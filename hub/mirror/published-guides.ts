@@ -3,9 +3,9 @@
 import { posix } from 'node:path';
 import { getErrorMessage } from '../../core/base/errors';
 import { SerialQueue } from '../../core/base/serial-queue';
-import { entryKey, isFlagKind, type StoredEntry } from '../../core/entry/entry';
-import type { GuideView } from '../../core/guides/guide';
-import { getSourcePath } from '../../core/text/parse';
+import type { GuideView } from '../../core/documents/guides/guide';
+import { entryKey, isFlagKind, type StoredEntry } from '../../core/model/entry/entry';
+import { getSourcePath } from '../../core/model/fields/parse';
 import type { MirrorSettings, StoredMirror } from '../data-dir/mirror-list';
 import type { GuideStore } from '../guides/guide-store';
 import type { HubContext } from '../server/hub-context';

@@ -4,8 +4,8 @@
  */
 
 import { onHubError } from '../../core/base/errors';
-import { entryKey } from '../../core/entry/entry';
-import type { ImageFile, ImagePage, ListedImage } from '../../core/protocol/images';
+import { entryKey } from '../../core/model/entry/entry';
+import type { ImageFile, ImagePage, ListedImage } from '../../core/model/protocol/images';
 import { storeHashes } from '../engine/remember-lines';
 import type { HubContext } from '../server/hub-context';
 import type { ImageSource } from '../server/image-routes';

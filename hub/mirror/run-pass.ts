@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { HubError, onHubError } from '../../core/base/errors';
 import { MAX_BATCH_ENTRIES, MAX_CONTENT_BYTES } from '../../core/base/limits';
 import { DAY_MS, HOUR_MS, pluralize } from '../../core/base/units';
-import type { PublishedEntry } from '../../core/entry/entry';
+import type { PublishedEntry } from '../../core/model/entry/entry';
 import type { Baseline, StoredMirror } from '../data-dir/mirror-list';
 import type { LineCounts } from '../engine/project-lines';
 import { handlePublish } from '../server/publish';

@@ -9,8 +9,8 @@ import path from 'node:path';
 import { HubError } from '../../core/base/errors';
 import { tryParseJson } from '../../core/base/try-parse-json';
 import { rethrowFileError, ignoreErrno } from '../../core/machine/files/file-errors';
-import type { AuditLine } from '../../core/protocol/responses';
-import { getPersonName } from '../../core/protocol/roles';
+import type { AuditLine } from '../../core/model/protocol/responses';
+import { getPersonName } from '../../core/model/protocol/roles';
 import { type WriteErrorHandler, LOG_FILES, RotatingFile } from './logger';
 
 type AuditFields = Readonly<Record<string, string | number>>;

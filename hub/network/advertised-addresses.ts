@@ -2,9 +2,9 @@
 
 import { X509Certificate } from 'node:crypto';
 import os from 'node:os';
-import { createHubAddress, isLoopbackHost, parseHubAddress } from '../../core/protocol/hub-address';
-import type { PublicAddress } from '../../core/protocol/public-address';
-import { CERTIFICATE_AUTHORITY } from '../../core/protocol/token';
+import { createHubAddress, isLoopbackHost, parseHubAddress } from '../../core/model/protocol/hub-address';
+import type { PublicAddress } from '../../core/model/protocol/public-address';
+import { CERTIFICATE_AUTHORITY } from '../../core/model/protocol/token';
 
 /** Matches container and VM interfaces, whose addresses aren't reachable from other machines. */
 const VIRTUAL_INTERFACE = /^(?:docker|br-|veth|virbr|cni|flannel|lxc|podman|vEthernet)/;

@@ -3,9 +3,9 @@
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import tls from 'node:tls';
-import { parseHubAddress } from '../../core/protocol/hub-address';
-import type { PublicAddress } from '../../core/protocol/public-address';
-import { CERTIFICATE_AUTHORITY } from '../../core/protocol/token';
+import { parseHubAddress } from '../../core/model/protocol/hub-address';
+import type { PublicAddress } from '../../core/model/protocol/public-address';
+import { CERTIFICATE_AUTHORITY } from '../../core/model/protocol/token';
 import { findCertifiedAddress, isLoopbackOnly } from './advertised-addresses';
 
 interface LinkOrigin {

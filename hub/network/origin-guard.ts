@@ -6,7 +6,7 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import net, { type Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import { WEB_UI_HOST } from '../../core/protocol/web-api';
+import { WEB_UI_HOST } from '../../core/model/protocol/web-api';
 
 export interface OriginGuard {
   /** Trusted proxies, which terminate TLS and forward the client's address. */

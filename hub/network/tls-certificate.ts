@@ -16,7 +16,7 @@ import { rethrowFileError, ignoreErrno, withFileErrors } from '../../core/machin
 import { PRIVATE_FILE_MODE, syncDirectory } from '../../core/machine/files/platform';
 import { readSmallFile } from '../../core/machine/files/regular-file';
 import { MIN_TLS_VERSION, EMPTY_CA_OPTIONS, computeKeyPin } from '../../core/machine/tls-pinning';
-import type { Trust } from '../../core/protocol/token';
+import type { Trust } from '../../core/model/protocol/token';
 import { UPGRADE_TIMEOUT_MS } from '../config/limits';
 import type { AlertCause } from '../monitoring/alerts';
 

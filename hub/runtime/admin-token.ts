@@ -8,7 +8,7 @@ import { HubError } from '../../core/base/errors';
 import { getErrno } from '../../core/machine/files/file-errors';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { mintToken } from '../../core/machine/mint-token';
-import { parseToken, splitTrust, type Trust, withTrust } from '../../core/protocol/token';
+import { parseToken, splitTrust, type Trust, withTrust } from '../../core/model/protocol/token';
 import { dataFiles } from '../data-dir/data-directory';
 import { readSecret, writeSecret } from '../network/tls-certificate';
 import type { StoredToken } from '../server/authenticator';

@@ -2,7 +2,7 @@
 
 import { SerialQueue } from '../../core/base/serial-queue';
 import { deriveInstanceId, removeHubFile } from '../../core/machine/local-hub/hub-file';
-import { createHubAddress } from '../../core/protocol/hub-address';
+import { createHubAddress } from '../../core/model/protocol/hub-address';
 import type { BootstrapView } from '../cluster/bootstrap';
 import { Authenticator } from '../server/authenticator';
 import { createHttpHandler } from '../server/http-routes';

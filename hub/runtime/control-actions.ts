@@ -2,9 +2,9 @@
 
 import * as z from 'zod';
 import { HubError } from '../../core/base/errors';
-import type { StampedEntry } from '../../core/entry/entry';
-import { parseRequest } from '../../core/protocol/requests';
-import { limitsSchema, parseWithSchema } from '../../core/protocol/schemas';
+import type { StampedEntry } from '../../core/model/entry/entry';
+import { parseRequest } from '../../core/model/protocol/requests';
+import { limitsSchema, parseWithSchema } from '../../core/model/protocol/schemas';
 import type { AdminRequest } from '../cluster/cluster-admin';
 import type { ClusterNode } from '../cluster/open';
 import { reportUnconfirmedNodes } from '../engine/log-engine';

@@ -4,7 +4,7 @@ import { getErrorMessage } from '../../core/base/errors';
 import { describeLockout, formatReopenAdvice, LOCKOUT_ALERT } from '../../core/machine/local-hub/private-hub';
 import { type SavedStart, writeSavedStart } from '../../core/machine/local-hub/saved-start';
 import { hasTeammates, loadRemoteUsers } from '../../core/machine/local-hub/teammates';
-import { isLoopbackHost } from '../../core/protocol/hub-address';
+import { isLoopbackHost } from '../../core/model/protocol/hub-address';
 import type { BackgroundStart } from '../config/background-start';
 import type { AlertCause } from '../monitoring/alerts';
 import { isLoopbackOnly } from '../network/advertised-addresses';

@@ -8,12 +8,12 @@ import { HEARTBEAT_INTERVAL_MS, MAX_BATCH_ENTRIES, MAX_CONTENT_BYTES, MAX_FRAME_
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { hashHostName } from '../../core/machine/host-name-hash';
 import { deriveInstanceId } from '../../core/machine/local-hub/hub-file';
-import { createHubAddress, parseHubAddress } from '../../core/protocol/hub-address';
-import type { PublicAddress } from '../../core/protocol/public-address';
-import { NO_ACCESS, type ReadFilter } from '../../core/protocol/read-access';
-import { type Hello, PROTOCOL_VERSION, type StatusInfo } from '../../core/protocol/responses';
-import { CERTIFICATE_AUTHORITY } from '../../core/protocol/token';
-import type { HubOverview } from '../../core/protocol/web-api';
+import { createHubAddress, parseHubAddress } from '../../core/model/protocol/hub-address';
+import type { PublicAddress } from '../../core/model/protocol/public-address';
+import { NO_ACCESS, type ReadFilter } from '../../core/model/protocol/read-access';
+import { type Hello, PROTOCOL_VERSION, type StatusInfo } from '../../core/model/protocol/responses';
+import { CERTIFICATE_AUTHORITY } from '../../core/model/protocol/token';
+import type { HubOverview } from '../../core/model/protocol/web-api';
 import type { HubConfig } from '../config/config';
 import { dataFiles } from '../data-dir/data-directory';
 import { readFreeBytes } from '../data-dir/disk';

@@ -6,7 +6,7 @@ import path from 'node:path';
 import type { Logger } from 'pino';
 import { type ErrorCode, HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
-import { formatJsonOutput, type JsonFlag } from '../../core/command-line/program';
+import { formatJsonOutput, type JsonFlag } from '../../core/machine/command-line/program';
 import { showProgress } from '../../core/machine/terminal/process-io';
 import type { BackgroundStart } from '../config/background-start';
 import type { HubConfig } from '../config/config';

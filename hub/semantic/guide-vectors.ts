@@ -3,12 +3,12 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { getAt } from '../../core/base/get-at';
-import { type Guide, isPlaceholderPage, isTableOfContents } from '../../core/guides/guide';
-import { toFileLine } from '../../core/guides/line-map';
+import { type Guide, isPlaceholderPage, isTableOfContents } from '../../core/documents/guides/guide';
+import { toFileLine } from '../../core/documents/guides/line-map';
 import { hashGuidePath } from '../../core/machine/files/guide-path-hash';
-import type { GuideReadRequest, PageSimilarity } from '../../core/protocol/guide-search';
-import { MAX_RELATED_HITS } from '../../core/search/meaning';
-import { listSectionTexts } from '../../core/search/section-texts';
+import type { GuideReadRequest, PageSimilarity } from '../../core/model/protocol/guide-search';
+import { MAX_RELATED_HITS } from '../../core/reading/search/meaning';
+import { listSectionTexts } from '../../core/reading/search/section-texts';
 import { decodeGuide, type GuideFile, readGuideFile } from '../guides/guide-file';
 import type { PageQuery, SimilarPages } from '../guides/guide-meaning';
 import { MAX_SCANNED_SECTIONS, type TextVectors } from './text-vectors';

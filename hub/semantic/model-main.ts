@@ -6,7 +6,7 @@
 import { EventEmitter, once } from 'node:events';
 import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises';
 import { HubError } from '../../core/base/errors';
-import type { StoredEntry } from '../../core/entry/entry';
+import type { StoredEntry } from '../../core/model/entry/entry';
 import { createEmbedder, type Embed } from './embedder';
 import { GuideVectors } from './guide-vectors';
 import { loadModelFiles } from './model-files';

@@ -1,7 +1,7 @@
 /** The messages between the hub and its model process. */
 
-import type { ReadFilter } from '../../core/protocol/read-access';
-import type { SimilarEntries, SimilarFilter } from '../../core/protocol/semantic-search';
+import type { ReadFilter } from '../../core/model/protocol/read-access';
+import type { SimilarEntries, SimilarFilter } from '../../core/model/protocol/semantic-search';
 import type { PageQuery, SimilarPages } from '../guides/guide-meaning';
 import type { ModelSource } from './model-files';
 

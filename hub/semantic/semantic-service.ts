@@ -5,13 +5,13 @@ import type { Logger } from 'pino';
 import { HubError, onHubError } from '../../core/base/errors';
 import { raceAbort, withTimeout } from '../../core/machine/deadline';
 import { listDirectory } from '../../core/machine/files/regular-file';
-import type { ReadFilter } from '../../core/protocol/read-access';
-import type { SemanticStatus } from '../../core/protocol/responses';
+import type { ReadFilter } from '../../core/model/protocol/read-access';
+import type { SemanticStatus } from '../../core/model/protocol/responses';
 import {
   MAX_SEMANTIC_QUERY_LENGTH,
   type SimilarEntries,
   type SimilarFilter,
-} from '../../core/protocol/semantic-search';
+} from '../../core/model/protocol/semantic-search';
 import type { GuideModel, PageQuery, SimilarPages } from '../guides/guide-meaning';
 import type { AlertCause } from '../monitoring/alerts';
 import { concatLines, type LogReader } from '../store/log-reader';

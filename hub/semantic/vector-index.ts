@@ -1,14 +1,14 @@
 /** The entries' vectors in memory, kept in step with the log. A query is compared with every entry that its reader can see. */
 
-import { entryKey, ENTRY_TYPES, type EntryType, type StoredEntry } from '../../core/entry/entry';
-import { type EntryKind, getEntryKind } from '../../core/entry/entry-kind';
-import { getUtcTimestamp } from '../../core/entry/entry-time';
-import { canRead, type ReadFilter } from '../../core/protocol/read-access';
-import type { SimilarEntries, SimilarEntry, SimilarFilter } from '../../core/protocol/semantic-search';
-import { listEmbeddingTexts } from '../../core/search/embedding-text';
-import { listSectionTexts } from '../../core/search/section-texts';
-import { classifyIncoming } from '../../core/sync/validate-incoming';
-import { parseRecordContent, splitDocument } from '../../core/text/record-content';
+import { entryKey, ENTRY_TYPES, type EntryType, type StoredEntry } from '../../core/model/entry/entry';
+import { type EntryKind, getEntryKind } from '../../core/model/entry/entry-kind';
+import { getUtcTimestamp } from '../../core/model/entry/entry-time';
+import { parseRecordContent, splitDocument } from '../../core/model/fields/record-content';
+import { canRead, type ReadFilter } from '../../core/model/protocol/read-access';
+import type { SimilarEntries, SimilarEntry, SimilarFilter } from '../../core/model/protocol/semantic-search';
+import { classifyIncoming } from '../../core/model/sync/validate-incoming';
+import { listEmbeddingTexts } from '../../core/reading/search/embedding-text';
+import { listSectionTexts } from '../../core/reading/search/section-texts';
 import { MAX_SCANNED_SECTIONS, type TextVectors } from './text-vectors';
 
 /** Enough for a page of related entries, and for the keyword matches that deserve to move up. */

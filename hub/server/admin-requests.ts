@@ -1,8 +1,8 @@
 /** Declares each admin request once: who may send it, what it costs and what handles it. */
 
-import { formatPublicAddress, type PublicAddress } from '../../core/protocol/public-address';
-import type { Request, RequestKind } from '../../core/protocol/requests';
-import type { Role } from '../../core/protocol/roles';
+import { formatPublicAddress, type PublicAddress } from '../../core/model/protocol/public-address';
+import type { Request, RequestKind } from '../../core/model/protocol/requests';
+import type { Role } from '../../core/model/protocol/roles';
 import { reportUnconfirmedNodes } from '../engine/log-engine';
 import type { ProviderKeys } from '../sign-in/provider-keys';
 import type { AuditReader } from './audit-reader';

@@ -1,11 +1,11 @@
 /** Registers, approves and revokes clients on behalf of sessions and local control. Every change is audited. */
 
 import { HubError, onHubError } from '../../core/base/errors';
-import { isClientName, isProjectName } from '../../core/entry/entry';
 import { mintToken } from '../../core/machine/mint-token';
-import { type ClientAccess, formatReadLimits } from '../../core/protocol/read-access';
-import type { AgentInfo } from '../../core/protocol/responses';
-import { getPersonName, repositoryClientName } from '../../core/protocol/roles';
+import { isClientName, isProjectName } from '../../core/model/entry/entry';
+import { type ClientAccess, formatReadLimits } from '../../core/model/protocol/read-access';
+import type { AgentInfo } from '../../core/model/protocol/responses';
+import { getPersonName, repositoryClientName } from '../../core/model/protocol/roles';
 import { executeCommand } from '../engine/log-engine';
 import { withGranted } from '../state/client-table';
 import { type AccessChange, PER_CLIENT_APPROVAL_VERSION } from '../state/commands';

@@ -5,7 +5,7 @@
 
 import { HubError, onHubError } from '../../core/base/errors';
 import { DAY_MS } from '../../core/base/units';
-import { getPersonName } from '../../core/protocol/roles';
+import { getPersonName } from '../../core/model/protocol/roles';
 import type { LogEngine } from '../engine/log-engine';
 import { type LogLine, readPages, parseLineTail } from '../store/log-reader';
 import { findLastBefore } from './line-filter';

@@ -1,10 +1,10 @@
 /** Handles mark requests from sessions, the web UI and local control, and records them in the audit log. */
 
 import { HubError, onHubError } from '../../core/base/errors';
-import { entryKey, type StoredEntry } from '../../core/entry/entry';
-import type { MarkRequest } from '../../core/protocol/requests';
-import type { GuideMarkReport, MarkReport } from '../../core/protocol/responses';
-import { checkReason } from '../../core/protocol/secret-scanner';
+import { entryKey, type StoredEntry } from '../../core/model/entry/entry';
+import type { MarkRequest } from '../../core/model/protocol/requests';
+import type { GuideMarkReport, MarkReport } from '../../core/model/protocol/responses';
+import { checkReason } from '../../core/model/protocol/secret-scanner';
 import { findGuideMark, parseGuideMark } from '../engine/guide-selection';
 import { isClientOf, markEntries, type MarkAuthor, OPERATOR } from '../engine/mark-entries';
 import { ALL_GUIDES, type GuideMark } from '../state/guide-holds';

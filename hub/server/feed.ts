@@ -6,7 +6,7 @@
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { HubError } from '../../core/base/errors';
-import type { Cursor } from '../../core/protocol/log-line';
+import type { Cursor } from '../../core/model/protocol/log-line';
 import {
   MAX_FEED_FRAME_BYTES,
   MAX_UNSENT_FEED_BYTES,

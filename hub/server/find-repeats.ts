@@ -1,8 +1,8 @@
 /** Finds the published entries and guides that still have lines of a text that was just erased or hidden. */
 
-import { entryKey } from '../../core/entry/entry';
-import { canRead, type ReadFilter } from '../../core/protocol/read-access';
-import type { Repeat } from '../../core/protocol/responses';
+import { entryKey } from '../../core/model/entry/entry';
+import { canRead, type ReadFilter } from '../../core/model/protocol/read-access';
+import type { Repeat } from '../../core/model/protocol/responses';
 import { parseStoredEntry } from '../store/log-reader';
 import { listAllPassages, reduceLine } from '../withholding/comparable-lines';
 import type { HubContext } from './hub-context';

@@ -2,8 +2,8 @@
 
 import * as z from 'zod';
 import { onHubError } from '../../core/base/errors';
-import type { GuideView } from '../../core/guides/guide';
-import { MAX_GUIDES } from '../../core/guides/limits';
+import type { GuideView } from '../../core/documents/guides/guide';
+import { MAX_GUIDES } from '../../core/documents/guides/limits';
 import {
   type GuideListResponse,
   type GuideReadResponse,
@@ -14,9 +14,13 @@ import {
   MAX_GUIDE_RESULTS,
   PATH_HASH_LENGTH,
   type WireGuide,
-} from '../../core/protocol/guide-search';
-import { parseWithSchema } from '../../core/protocol/schemas';
-import { formatKeywordsOnly, type SimilarEntries, STILL_INDEXING_NOTICE } from '../../core/protocol/semantic-search';
+} from '../../core/model/protocol/guide-search';
+import { parseWithSchema } from '../../core/model/protocol/schemas';
+import {
+  formatKeywordsOnly,
+  type SimilarEntries,
+  STILL_INDEXING_NOTICE,
+} from '../../core/model/protocol/semantic-search';
 import type { ReadableGuides } from '../guides/readable-guides';
 import { SIMILAR_FILTER } from './similar-request';
 

@@ -7,8 +7,8 @@ import http, { type IncomingMessage, type ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { HubError } from '../../core/base/errors';
-import { toWireError } from '../../core/protocol/responses';
-import { parseStrictJson } from '../../core/protocol/strict-json';
+import { toWireError } from '../../core/model/protocol/responses';
+import { parseStrictJson } from '../../core/model/protocol/strict-json';
 
 const REJECTIONS = {
   400: { code: 'invalid', message: 'Invalid request.' },

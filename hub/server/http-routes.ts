@@ -5,9 +5,9 @@
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { HubError } from '../../core/base/errors';
-import { IDENTITY_PATH } from '../../core/protocol/hub-identity';
-import type { Hello, StatusInfo } from '../../core/protocol/responses';
-import { JOB_SIGN_IN_PATH, SIGN_IN_PATH } from '../../core/protocol/sign-in';
+import { IDENTITY_PATH } from '../../core/model/protocol/hub-identity';
+import type { Hello, StatusInfo } from '../../core/model/protocol/responses';
+import { JOB_SIGN_IN_PATH, SIGN_IN_PATH } from '../../core/model/protocol/sign-in';
 import { MAX_CONTROL_BODY_BYTES } from '../config/limits';
 import { isFromThisMachine } from '../network/origin-guard';
 import type { Identity, SessionIdentity } from './authenticator';

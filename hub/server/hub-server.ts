@@ -8,7 +8,7 @@ import type { Logger } from 'pino';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { HubError, onHubError } from '../../core/base/errors';
 import { MAX_FRAME_BYTES } from '../../core/base/limits';
-import { SUBPROTOCOL } from '../../core/protocol/responses';
+import { SUBPROTOCOL } from '../../core/model/protocol/responses';
 import { isPeerPath, type PeerServer } from '../cluster/peers/peer-server';
 import {
   CLOSE_TIMEOUT_MS,

@@ -2,8 +2,12 @@
 
 import { createPublicKey, sign } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { formatIdentityStatement, type IdentityProof, identityRequestSchema } from '../../core/protocol/hub-identity';
-import { parseWithSchema } from '../../core/protocol/schemas';
+import {
+  formatIdentityStatement,
+  type IdentityProof,
+  identityRequestSchema,
+} from '../../core/model/protocol/hub-identity';
+import { parseWithSchema } from '../../core/model/protocol/schemas';
 import { allowOnly, readJsonBody, type Reply } from './http-responses';
 
 const MAX_BODY_BYTES = 1024;

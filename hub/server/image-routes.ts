@@ -5,9 +5,9 @@
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import * as z from 'zod';
-import type { ImageFile, ImagePage, ImageReadResponse, ListedImage } from '../../core/protocol/images';
-import { canRead, type ReadFilter } from '../../core/protocol/read-access';
-import { parseWithSchema } from '../../core/protocol/schemas';
+import type { ImageFile, ImagePage, ImageReadResponse, ListedImage } from '../../core/model/protocol/images';
+import { canRead, type ReadFilter } from '../../core/model/protocol/read-access';
+import { parseWithSchema } from '../../core/model/protocol/schemas';
 import type { ReadableGuides } from '../guides/readable-guides';
 import type { Reply } from './http-responses';
 

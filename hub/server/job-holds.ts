@@ -1,11 +1,11 @@
 /** Holds back what the share job sends if it has an erased or hidden line, until an operator releases it. */
 
 import { HubError, onHubError } from '../../core/base/errors';
-import { isAdoptionEntry } from '../../core/entry/adoption-id';
-import { entryKey, type PublishedEntry } from '../../core/entry/entry';
-import { isRuleVersion } from '../../core/entry/rule-id';
-import { JOB_TOOL } from '../../core/entry/stage';
 import { sha256Hex } from '../../core/machine/files/sha256';
+import { isAdoptionEntry } from '../../core/model/entry/adoption-id';
+import { entryKey, type PublishedEntry } from '../../core/model/entry/entry';
+import { isRuleVersion } from '../../core/model/entry/rule-id';
+import { JOB_TOOL } from '../../core/model/entry/stage';
 import { storeHashes } from '../engine/remember-lines';
 import { parseStoredEntry } from '../store/log-reader';
 import { listComparableLines } from '../withholding/comparable-lines';

@@ -7,8 +7,8 @@
  * cursors, so the reader starts over and receives the recovered entries.
  */
 
-import type { Cursor } from '../../core/protocol/log-line';
-import { canRead, type ReadFilter, toReadFilter, type ReadLimits } from '../../core/protocol/read-access';
+import type { Cursor } from '../../core/model/protocol/log-line';
+import { canRead, type ReadFilter, toReadFilter, type ReadLimits } from '../../core/model/protocol/read-access';
 import { type LogLine, type LogReader, parseMark, parseLineTail } from '../store/log-reader';
 
 export interface LineFilter {

@@ -1,8 +1,8 @@
 /** Reads the log in bounded ranges for listeners and `sync`, skipping corrupt parts. */
 
 import { HubError } from '../../core/base/errors';
-import type { WithheldVersion } from '../../core/entry/version-chains';
-import type { Cursor } from '../../core/protocol/log-line';
+import type { WithheldVersion } from '../../core/model/entry/version-chains';
+import type { Cursor } from '../../core/model/protocol/log-line';
 import type { HiddenEntries } from '../engine/hidden-entries';
 import { findWithheldParents } from '../engine/withheld-parents';
 import type { LogLine, LogReader } from '../store/log-reader';

@@ -1,8 +1,8 @@
 /** Starts, archives and ends the mirroring of a project, and records its passes. Only the hub's machine can call this. */
 
 import { randomBytes } from 'node:crypto';
-import type { MirrorSource, ReaderNote } from '../../core/protocol/mirror';
-import { isRepositoryClient } from '../../core/protocol/roles';
+import type { MirrorSource, ReaderNote } from '../../core/model/protocol/mirror';
+import { isRepositoryClient } from '../../core/model/protocol/roles';
 import { executeCommand } from '../engine/log-engine';
 import { hasSameNotes, hasSameSharing, PASS_RECORD_INTERVAL_MS } from '../state/mirrors';
 import type { ClientRecord, SharedPass } from '../state/records';

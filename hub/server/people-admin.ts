@@ -6,19 +6,24 @@ import { groupBy } from '../../core/base/group-by';
 import { shellQuote } from '../../core/base/shell-quote';
 import { DAY_MS } from '../../core/base/units';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import { parseHubAddress } from '../../core/protocol/hub-address';
+import { parseHubAddress } from '../../core/model/protocol/hub-address';
 import {
   formatAccessString,
   type Invitation,
   formatInvitation,
   deriveInvitationToken,
-} from '../../core/protocol/invitation';
-import { formatPublicAddress } from '../../core/protocol/public-address';
-import { isWithin, type ReadLimits } from '../../core/protocol/read-access';
-import type { Request } from '../../core/protocol/requests';
-import type { HubResponse, PersonInfo } from '../../core/protocol/responses';
-import { isPersonName, getPersonName, parseRepositoryInvitee, repositoryClientName } from '../../core/protocol/roles';
-import { CERTIFICATE_AUTHORITY } from '../../core/protocol/token';
+} from '../../core/model/protocol/invitation';
+import { formatPublicAddress } from '../../core/model/protocol/public-address';
+import { isWithin, type ReadLimits } from '../../core/model/protocol/read-access';
+import type { Request } from '../../core/model/protocol/requests';
+import type { HubResponse, PersonInfo } from '../../core/model/protocol/responses';
+import {
+  isPersonName,
+  getPersonName,
+  parseRepositoryInvitee,
+  repositoryClientName,
+} from '../../core/model/protocol/roles';
+import { CERTIFICATE_AUTHORITY } from '../../core/model/protocol/token';
 import { executeCommand } from '../engine/log-engine';
 import { isClientOf } from '../engine/mark-entries';
 import { findCertifiedAddress, isLoopbackOnly } from '../network/advertised-addresses';

@@ -1,8 +1,8 @@
 /** Decides who may send each request, in a session, from the web UI or over HTTP. */
 
 import { HubError } from '../../core/base/errors';
-import type { RequestKind } from '../../core/protocol/requests';
-import { includesRole } from '../../core/protocol/roles';
+import type { RequestKind } from '../../core/model/protocol/requests';
+import { includesRole } from '../../core/model/protocol/roles';
 import { type AccessRule, ADMIN_REQUESTS } from './admin-requests';
 import type { Credential, Identity, SessionIdentity } from './authenticator';
 

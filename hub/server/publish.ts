@@ -4,12 +4,12 @@
  */
 
 import { HubError, toWireCode } from '../../core/base/errors';
-import { isAdoptionEntry } from '../../core/entry/adoption-id';
-import type { PublishedEntry } from '../../core/entry/entry';
-import { ACCEPT_TOOL, isMergeTool } from '../../core/entry/stage';
-import { encodeJsonString } from '../../core/protocol/log-line';
-import { type PublishResult, toWireError } from '../../core/protocol/responses';
-import { checkForSecrets, type FoundSecret } from '../../core/protocol/secret-scanner';
+import { isAdoptionEntry } from '../../core/model/entry/adoption-id';
+import type { PublishedEntry } from '../../core/model/entry/entry';
+import { ACCEPT_TOOL, isMergeTool } from '../../core/model/entry/stage';
+import { encodeJsonString } from '../../core/model/protocol/log-line';
+import { type PublishResult, toWireError } from '../../core/model/protocol/responses';
+import { checkForSecrets, type FoundSecret } from '../../core/model/protocol/secret-scanner';
 import { proposeEntries } from '../engine/propose-entries';
 import type { AcceptedEntry, EntryResult } from '../state/commands';
 import { parseLineTail } from '../store/log-reader';

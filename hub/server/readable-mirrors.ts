@@ -1,9 +1,9 @@
 /** Tells a client which of the projects that it may read are mirrored or archived, and which of their files are held. */
 
-import { entryKey } from '../../core/entry/entry';
-import type { HeldFiles } from '../../core/entry/held-files';
-import type { MirrorInfo } from '../../core/protocol/mirror';
-import { canRead, type ReadFilter } from '../../core/protocol/read-access';
+import { entryKey } from '../../core/model/entry/entry';
+import type { HeldFiles } from '../../core/model/entry/held-files';
+import type { MirrorInfo } from '../../core/model/protocol/mirror';
+import { canRead, type ReadFilter } from '../../core/model/protocol/read-access';
 import type { ClientDirectory } from '../state/client-directory';
 import { describeMirror } from '../state/mirrors';
 import type { Authenticator, Identity } from './authenticator';

@@ -4,9 +4,9 @@
  */
 
 import { HubError } from '../../core/base/errors';
-import { REPOSITORY_CLIENT_PREFIX } from '../../core/entry/entry';
-import { isWithin, type ReadLimits } from '../../core/protocol/read-access';
-import { isRepositoryClient } from '../../core/protocol/roles';
+import { REPOSITORY_CLIENT_PREFIX } from '../../core/model/entry/entry';
+import { isWithin, type ReadLimits } from '../../core/model/protocol/read-access';
+import { isRepositoryClient } from '../../core/model/protocol/roles';
 import type { ClientDirectory } from '../state/client-directory';
 import type { ClientRecord } from '../state/records';
 import type { Identity } from './authenticator';

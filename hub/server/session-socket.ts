@@ -7,8 +7,8 @@ import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { WebSocket } from 'ws';
 import { HEARTBEAT_TIMEOUT_MS } from '../../core/base/limits';
-import type { WithheldVersion } from '../../core/entry/version-chains';
-import { COMMA, type Cursor } from '../../core/protocol/log-line';
+import type { WithheldVersion } from '../../core/model/entry/version-chains';
+import { COMMA, type Cursor } from '../../core/model/protocol/log-line';
 import { STALLED_LISTENER_MS } from '../config/limits';
 import type { LogLine } from '../store/log-reader';
 

@@ -6,12 +6,12 @@
 import { type ErrorCode, HubError, toWireCode } from '../../core/base/errors';
 import type { Clock } from '../../core/base/program-io';
 import { SerialQueue } from '../../core/base/serial-queue';
-import type { HeldFiles } from '../../core/entry/held-files';
-import type { Cursor } from '../../core/protocol/log-line';
-import { accessKey } from '../../core/protocol/read-access';
-import { parseRequest, type Request } from '../../core/protocol/requests';
-import { type HubResponse, type Hello, type StatusInfo, toWireError } from '../../core/protocol/responses';
-import { parseStrictJson } from '../../core/protocol/strict-json';
+import type { HeldFiles } from '../../core/model/entry/held-files';
+import type { Cursor } from '../../core/model/protocol/log-line';
+import { accessKey } from '../../core/model/protocol/read-access';
+import { parseRequest, type Request } from '../../core/model/protocol/requests';
+import { type HubResponse, type Hello, type StatusInfo, toWireError } from '../../core/model/protocol/responses';
+import { parseStrictJson } from '../../core/model/protocol/strict-json';
 import { MAX_PENDING_REQUEST_BYTES, MAX_PENDING_REQUESTS, MAX_UNSENT_RESPONSE_BYTES } from '../config/limits';
 import type { ProjectNote } from '../state/client-directory';
 import { type AdminContext, handleAdminRequest, type HubAdminRequest, isAdminRequest } from './admin-requests';

@@ -3,9 +3,9 @@
 import { randomBytes } from 'node:crypto';
 import { HubError } from '../../core/base/errors';
 import { requireIssuerUrl } from '../../core/machine/openid-provider';
-import type { RepositoryLink } from '../../core/protocol/repository-link';
-import { isRepositoryClient } from '../../core/protocol/roles';
-import { parseWithSchema } from '../../core/protocol/schemas';
+import type { RepositoryLink } from '../../core/model/protocol/repository-link';
+import { isRepositoryClient } from '../../core/model/protocol/roles';
+import { parseWithSchema } from '../../core/model/protocol/schemas';
 import { executeCommand } from '../engine/log-engine';
 import { SSO_OFF_ERROR } from '../sign-in/person-sign-in';
 import type { ProviderKeys } from '../sign-in/provider-keys';

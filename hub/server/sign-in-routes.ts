@@ -2,8 +2,8 @@
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { HubError } from '../../core/base/errors';
-import { parseWithSchema } from '../../core/protocol/schemas';
-import { JOB_SIGN_IN_PATH, jobSignInRequestSchema, signInRequestSchema } from '../../core/protocol/sign-in';
+import { parseWithSchema } from '../../core/model/protocol/schemas';
+import { JOB_SIGN_IN_PATH, jobSignInRequestSchema, signInRequestSchema } from '../../core/model/protocol/sign-in';
 import { getRemoteAddress } from '../network/origin-guard';
 import { signInJob } from '../sign-in/job-sign-in';
 import { getSignInSettings, signInPerson, SSO_OFF_ERROR } from '../sign-in/person-sign-in';

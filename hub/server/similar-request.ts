@@ -1,9 +1,9 @@
 /** The schemas of a request for similar entries. Clients load its types without zod, which is slow to load. */
 
 import * as z from 'zod';
-import { ENTRY_TYPES } from '../../core/entry/entry';
-import { ENTRY_KINDS } from '../../core/entry/entry-kind';
-import { MAX_SEMANTIC_QUERY_LENGTH } from '../../core/protocol/semantic-search';
+import { ENTRY_TYPES } from '../../core/model/entry/entry';
+import { ENTRY_KINDS } from '../../core/model/entry/entry-kind';
+import { MAX_SEMANTIC_QUERY_LENGTH } from '../../core/model/protocol/semantic-search';
 
 export const SIMILAR_FILTER = z.object({
   types: z.array(z.enum(ENTRY_TYPES)).optional(),

@@ -1,7 +1,7 @@
 /** Validates the name that an operator chooses for a user. */
 
 import { HubError } from '../../core/base/errors';
-import { isPersonName, RESERVED_NAMES } from '../../core/protocol/roles';
+import { isPersonName, RESERVED_NAMES } from '../../core/model/protocol/roles';
 
 export function checkUserName(name: string): void {
   if (RESERVED_NAMES.has(name)) {

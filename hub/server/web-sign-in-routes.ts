@@ -2,8 +2,8 @@
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { HubError, onHubError } from '../../core/base/errors';
-import { type SignedOut, type SignInOptions, SSO_START_PATH } from '../../core/protocol/browser-sign-in';
-import type { SignedIn } from '../../core/protocol/web-api';
+import { type SignedOut, type SignInOptions, SSO_START_PATH } from '../../core/model/protocol/browser-sign-in';
+import type { SignedIn } from '../../core/model/protocol/web-api';
 import { executeCommand } from '../engine/log-engine';
 import { getRemoteAddress, needsTabSession } from '../network/origin-guard';
 import { LINKS_DISABLED, redeemLink } from '../sign-in/browser-link';

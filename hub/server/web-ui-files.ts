@@ -5,7 +5,7 @@ import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { gzipSync, gzip } from 'node:zlib';
-import { escapeHtml } from '../../core/page/print-html';
+import { escapeHtml } from '../../core/reading/page/print-html';
 import { isFromBrowser } from './guard-page';
 import { allowOnly, rejectRequest, type Reply, sendText } from './http-responses';
 

@@ -5,22 +5,22 @@
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { HubError } from '../../core/base/errors';
-import { isEntryType, isProjectName } from '../../core/entry/entry';
-import { isEntryKind } from '../../core/entry/entry-kind';
 import { normalizeProjectName, parseProjectFilter } from '../../core/machine/lookup/typed-names';
-import { SIGN_IN_OPTIONS_PATH, SSO_CALLBACK_PATH, SSO_START_PATH } from '../../core/protocol/browser-sign-in';
+import { isEntryType, isProjectName } from '../../core/model/entry/entry';
+import { isEntryKind } from '../../core/model/entry/entry-kind';
+import { SIGN_IN_OPTIONS_PATH, SSO_CALLBACK_PATH, SSO_START_PATH } from '../../core/model/protocol/browser-sign-in';
 import {
   GUIDE_LIST_PATH,
   GUIDE_READ_PATH,
   HELD_GUIDE_NOTICE,
   GUIDE_SEARCH_PATH,
-} from '../../core/protocol/guide-search';
-import { IMAGE_PATH, IMAGE_READ_PATH, type ImagePage } from '../../core/protocol/images';
-import { formatPendingApproval } from '../../core/protocol/read-access';
-import { parseRequest } from '../../core/protocol/requests';
-import { getPersonName, isRepositoryClient } from '../../core/protocol/roles';
-import { parseWithSchema } from '../../core/protocol/schemas';
-import { SIMILAR_PATH, type SimilarFinder } from '../../core/protocol/semantic-search';
+} from '../../core/model/protocol/guide-search';
+import { IMAGE_PATH, IMAGE_READ_PATH, type ImagePage } from '../../core/model/protocol/images';
+import { formatPendingApproval } from '../../core/model/protocol/read-access';
+import { parseRequest } from '../../core/model/protocol/requests';
+import { getPersonName, isRepositoryClient } from '../../core/model/protocol/roles';
+import { parseWithSchema } from '../../core/model/protocol/schemas';
+import { SIMILAR_PATH, type SimilarFinder } from '../../core/model/protocol/semantic-search';
 import {
   BEHIND_HEADER,
   BEHIND_NOTICE,
@@ -31,7 +31,7 @@ import {
   type ProjectHome,
   type ProjectRow,
   type TextTargets,
-} from '../../core/protocol/web-api';
+} from '../../core/model/protocol/web-api';
 import type { ReadableGuides } from '../guides/readable-guides';
 import type { AgentQuery } from '../mcp/mcp-route';
 import { isSharedHostName, getRemoteAddress, needsTabSession } from '../network/origin-guard';

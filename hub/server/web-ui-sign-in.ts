@@ -11,7 +11,7 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
 import { DAY_MS } from '../../core/base/units';
-import { TAB_SESSION_HEADER, TAB_SESSION_PROTOCOL } from '../../core/protocol/web-api';
+import { TAB_SESSION_HEADER, TAB_SESSION_PROTOCOL } from '../../core/model/protocol/web-api';
 import { isSameOrigin } from '../network/origin-guard';
 import { type EndedSession, formatSessionOwner } from '../state/ended-sessions';
 import {

@@ -2,7 +2,7 @@
 
 import { randomBytes, timingSafeEqual } from 'node:crypto';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import { LINK_SECRET_PREFIX } from '../../core/protocol/browser-sign-in';
+import { LINK_SECRET_PREFIX } from '../../core/model/protocol/browser-sign-in';
 import { withJoined } from '../state/people';
 import type { InvitationRecord, MachineRecord } from '../state/records';
 import { proposeIfEffective, type SignInContext } from './sign-in-context';

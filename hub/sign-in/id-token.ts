@@ -2,8 +2,8 @@
 
 import type { JWTPayload, JWTVerifyGetKey } from 'jose';
 import { HubError } from '../../core/base/errors';
-import type { PublicAddress } from '../../core/protocol/public-address';
-import { CERTIFICATE_AUTHORITY } from '../../core/protocol/token';
+import type { PublicAddress } from '../../core/model/protocol/public-address';
+import { CERTIFICATE_AUTHORITY } from '../../core/model/protocol/token';
 import { quoteClaim, SignInError } from './sign-in-error';
 
 export type Claims = Readonly<JWTPayload>;

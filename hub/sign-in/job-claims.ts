@@ -3,8 +3,8 @@
  * and GitLab CI/CD. Anything that isn't listed here is refused.
  */
 
-import type { LinkHost, RepositoryLink } from '../../core/protocol/repository-link';
-import type { JobPurpose } from '../../core/protocol/sign-in';
+import type { LinkHost, RepositoryLink } from '../../core/model/protocol/repository-link';
+import type { JobPurpose } from '../../core/model/protocol/sign-in';
 import type { Claims } from './id-token';
 import { quoteClaim, SignInError } from './sign-in-error';
 

@@ -3,11 +3,11 @@
 import path from 'node:path';
 import { onHubError } from '../../core/base/errors';
 import { shellQuote } from '../../core/base/shell-quote';
-import { toProjectName } from '../../core/entry/entry';
-import { escapeLine } from '../../core/entry/untrusted-text';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import { AUDIENCE_PREFIX, formatPublicAddress, parsePublicAddress } from '../../core/protocol/public-address';
-import type { JobSignInRequest, SignedInJob } from '../../core/protocol/sign-in';
+import { toProjectName } from '../../core/model/entry/entry';
+import { escapeLine } from '../../core/model/entry/untrusted-text';
+import { AUDIENCE_PREFIX, formatPublicAddress, parsePublicAddress } from '../../core/model/protocol/public-address';
+import type { JobSignInRequest, SignedInJob } from '../../core/model/protocol/sign-in';
 import { isActiveLink, type LinkRecord, withJob } from '../state/links';
 import { type Claims, isOwnAddress, MAX_TOKEN_AGE_MS, readUnverifiedClaims, verifyIdToken } from './id-token';
 import { authorizeJob, readJobClaims } from './job-claims';

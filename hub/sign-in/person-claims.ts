@@ -1,7 +1,7 @@
 /** Checks the claims in a person's ID token (OpenID Connect Core, section 3.1.3.7), and the hub's admission rule. */
 
-import { toProjectName } from '../../core/entry/entry';
-import { isPersonName } from '../../core/protocol/roles';
+import { toProjectName } from '../../core/model/entry/entry';
+import { isPersonName } from '../../core/model/protocol/roles';
 import type { RequiredClaim, SsoConfig } from '../config/sso-config';
 import { type Account, accountSchema } from '../state/records';
 import type { Claims, VerifiedClaims } from './id-token';

@@ -3,9 +3,9 @@
 import { HubError, onHubError } from '../../core/base/errors';
 import { shellQuote } from '../../core/base/shell-quote';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import { deriveNonce, formatPublicAddress, parsePublicAddress } from '../../core/protocol/public-address';
-import { isPersonName } from '../../core/protocol/roles';
-import type { SignedInMachine, SignInRequest, SignInSettings } from '../../core/protocol/sign-in';
+import { deriveNonce, formatPublicAddress, parsePublicAddress } from '../../core/model/protocol/public-address';
+import { isPersonName } from '../../core/model/protocol/roles';
+import type { SignedInMachine, SignInRequest, SignInSettings } from '../../core/model/protocol/sign-in';
 import type { SsoConfig } from '../config/sso-config';
 import { withEnrolled, withRenewed } from '../state/identities';
 import { createBrowserMachine } from './browser-link';

@@ -7,7 +7,7 @@ import type { JSONWebKeySet, JWTVerifyGetKey } from 'jose';
 import type { Configuration } from 'openid-client';
 import { HubError, onHubError } from '../../core/base/errors';
 import { describeProviderError, discoverProvider, fetchFromProvider } from '../../core/machine/openid-provider';
-import type { OpenIdClient } from '../../core/protocol/sign-in';
+import type { OpenIdClient } from '../../core/model/protocol/sign-in';
 
 /** The minimum time between two fetches from one provider, whether or not they succeed. */
 const COOLDOWN_MS = 10_000;

@@ -1,7 +1,7 @@
 /** What the sign-in handlers need from a running hub. */
 
 import { HubError } from '../../core/base/errors';
-import type { PublicAddress } from '../../core/protocol/public-address';
+import type { PublicAddress } from '../../core/model/protocol/public-address';
 import { executeCommand, type LogEngine } from '../engine/log-engine';
 import type { AuditLog } from '../monitoring/audit-log';
 import type { ClientTable } from '../state/client-table';

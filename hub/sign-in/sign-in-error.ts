@@ -1,7 +1,7 @@
 /** The error for a sign-in that the hub rejects. */
 
 import { HubError } from '../../core/base/errors';
-import { escapeLine } from '../../core/entry/untrusted-text';
+import { escapeLine } from '../../core/model/entry/untrusted-text';
 
 /** The check that failed. The audit log counts rejections by this name. */
 export type SignInErrorReason =

@@ -1,7 +1,7 @@
 /** Looks up clients, users, machines and invitations in the latest committed client table. */
 
 import { groupBy } from '../../core/base/group-by';
-import type { ReaderNote } from '../../core/protocol/mirror';
+import type { ReaderNote } from '../../core/model/protocol/mirror';
 import type { ClientTable } from './client-table';
 import { coversSession, type EndedSession } from './ended-sessions';
 import { isActiveLink, LINK_DIGEST } from './links';

@@ -1,7 +1,7 @@
 /** The immutable table of registered clients and users. Every change returns a new version. */
 
 import { HubError } from '../../core/base/errors';
-import { normalizeAccess, type ClientAccess } from '../../core/protocol/read-access';
+import { normalizeAccess, type ClientAccess } from '../../core/model/protocol/read-access';
 import type { AccessChange, CommandFields } from './commands';
 import { type EndedSession, formatSessionOwner, mergeEndedSessions } from './ended-sessions';
 import { type HashGroup, mergeHashGroups } from './erased-lines';

@@ -1,13 +1,13 @@
 /** The commands that change hub state, and their results. A command carries everything a replica needs to apply it. */
 
 import * as z from 'zod';
-import { entryKey, isEntryId, isTimestamp, type StampedEntry } from '../../core/entry/entry';
-import { commitSchema, mirrorSourceSchema, readerNoteSchema } from '../../core/protocol/mirror';
-import { linkSchema } from '../../core/protocol/repository-link';
-import { stampedMarkSchema, stampedFields } from '../../core/protocol/requests';
-import { fromWireError, type DeepReadonly, wireErrorSchema } from '../../core/protocol/responses';
-import { repositoryClientName, ROLES } from '../../core/protocol/roles';
-import { accessSchema, limitsSchema, projectSchema } from '../../core/protocol/schemas';
+import { entryKey, isEntryId, isTimestamp, type StampedEntry } from '../../core/model/entry/entry';
+import { commitSchema, mirrorSourceSchema, readerNoteSchema } from '../../core/model/protocol/mirror';
+import { linkSchema } from '../../core/model/protocol/repository-link';
+import { stampedMarkSchema, stampedFields } from '../../core/model/protocol/requests';
+import { fromWireError, type DeepReadonly, wireErrorSchema } from '../../core/model/protocol/responses';
+import { repositoryClientName, ROLES } from '../../core/model/protocol/roles';
+import { accessSchema, limitsSchema, projectSchema } from '../../core/model/protocol/schemas';
 import { endedSessionSchema } from './ended-sessions';
 import { hashGroupSchema } from './erased-lines';
 import {

@@ -4,7 +4,7 @@
  */
 
 import * as z from 'zod';
-import { projectSchema } from '../../core/protocol/schemas';
+import { projectSchema } from '../../core/model/protocol/schemas';
 
 /** In base64url characters, which makes 48 bits. */
 export const HASH_LENGTH = 8;

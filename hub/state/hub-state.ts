@@ -10,10 +10,16 @@
  */
 
 import { HubError } from '../../core/base/errors';
-import { entryKey, type LineType } from '../../core/entry/entry';
 import { sha256 } from '../../core/machine/files/sha256';
-import { hashContent, type Cursor, encodeLine, encodeJsonString, type LineFields } from '../../core/protocol/log-line';
-import { isRepositoryClient } from '../../core/protocol/roles';
+import { entryKey, type LineType } from '../../core/model/entry/entry';
+import {
+  hashContent,
+  type Cursor,
+  encodeLine,
+  encodeJsonString,
+  type LineFields,
+} from '../../core/model/protocol/log-line';
+import { isRepositoryClient } from '../../core/model/protocol/roles';
 import { ClientDirectory } from './client-directory';
 import {
   withEndedSessions,

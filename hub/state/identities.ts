@@ -6,7 +6,7 @@
 import { HubError } from '../../core/base/errors';
 import { shellQuote } from '../../core/base/shell-quote';
 import { DAY_MS } from '../../core/base/units';
-import { getPersonName, RESERVED_NAMES } from '../../core/protocol/roles';
+import { getPersonName, RESERVED_NAMES } from '../../core/model/protocol/roles';
 import type { ClientTable } from './client-table';
 import type { CommandFields } from './commands';
 import { findFreeMachineName, withAdopted, withoutPerson, withPerson } from './people';

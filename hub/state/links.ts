@@ -4,8 +4,8 @@
  */
 
 import { HubError } from '../../core/base/errors';
-import { linkSchema, type RepositoryLink } from '../../core/protocol/repository-link';
-import { isRepositoryClient, repositoryClientName } from '../../core/protocol/roles';
+import { linkSchema, type RepositoryLink } from '../../core/model/protocol/repository-link';
+import { isRepositoryClient, repositoryClientName } from '../../core/model/protocol/roles';
 import type { ClientTable } from './client-table';
 import type { CommandFields } from './commands';
 import type { ClientRecord, JobRecord } from './records';

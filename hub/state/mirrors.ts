@@ -4,8 +4,8 @@
  */
 
 import { HubError } from '../../core/base/errors';
-import type { MirrorInfo, MirrorSource, ReaderNote } from '../../core/protocol/mirror';
-import { isRepositoryClient, repositoryClientName } from '../../core/protocol/roles';
+import type { MirrorInfo, MirrorSource, ReaderNote } from '../../core/model/protocol/mirror';
+import { isRepositoryClient, repositoryClientName } from '../../core/model/protocol/roles';
 import type { ClientTable } from './client-table';
 import type { CommandFields } from './commands';
 import { LINK_DIGEST } from './links';

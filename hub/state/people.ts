@@ -5,8 +5,8 @@
 
 import { HubError } from '../../core/base/errors';
 import { DAY_MS, formatUtcTime } from '../../core/base/units';
-import { intersectLimits } from '../../core/protocol/read-access';
-import { getPersonName, type Role } from '../../core/protocol/roles';
+import { intersectLimits } from '../../core/model/protocol/read-access';
+import { getPersonName, type Role } from '../../core/model/protocol/roles';
 import type { ClientTable } from './client-table';
 import type { CommandFields } from './commands';
 import type { ClientRecord, InvitationRecord, MachineRecord, PersonRecord } from './records';

@@ -1,13 +1,13 @@
 /** Schemas for the client, user, machine and invitation records stored in `clients.json`. */
 
 import * as z from 'zod';
-import { isClientName } from '../../core/entry/entry';
-import { mirrorSourceSchema, readerNoteSchema } from '../../core/protocol/mirror';
-import { linkSchema } from '../../core/protocol/repository-link';
-import type { DeepReadonly } from '../../core/protocol/responses';
-import { isPersonName, repositoryClientName, ROLES } from '../../core/protocol/roles';
-import { accessSchema, projectSchema } from '../../core/protocol/schemas';
-import { JOB_PURPOSES } from '../../core/protocol/sign-in';
+import { isClientName } from '../../core/model/entry/entry';
+import { mirrorSourceSchema, readerNoteSchema } from '../../core/model/protocol/mirror';
+import { linkSchema } from '../../core/model/protocol/repository-link';
+import type { DeepReadonly } from '../../core/model/protocol/responses';
+import { isPersonName, repositoryClientName, ROLES } from '../../core/model/protocol/roles';
+import { accessSchema, projectSchema } from '../../core/model/protocol/schemas';
+import { JOB_PURPOSES } from '../../core/model/protocol/sign-in';
 
 /** The public part of a token. */
 const tokenIdSchema = z.string().regex(/^[0-9a-f]{16}$/, 'must be 16 hex digits');

@@ -3,8 +3,8 @@
  * restrictive of its two access settings.
  */
 
-import { type ClientAccess, normalizeAccess } from '../../core/protocol/read-access';
-import { includesRole } from '../../core/protocol/roles';
+import { type ClientAccess, normalizeAccess } from '../../core/model/protocol/read-access';
+import { includesRole } from '../../core/model/protocol/roles';
 import { type AccessRow, applyRows, DISABLED_DIGEST, isPersonRow, type RowChanges, indexRowsById } from './access-rows';
 import type { ClientTable } from './client-table';
 import type { ClientRecord, InvitationRecord, MachineRecord, PersonRecord } from './records';

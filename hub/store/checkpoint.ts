@@ -3,8 +3,8 @@
 import { randomInt } from 'node:crypto';
 import * as z from 'zod';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import { LF } from '../../core/protocol/log-line';
-import { cursorSchema } from '../../core/protocol/schemas';
+import { LF } from '../../core/model/protocol/log-line';
+import { cursorSchema } from '../../core/model/protocol/schemas';
 import type { DataFiles } from '../data-dir/data-directory';
 import type { Disk } from '../data-dir/disk';
 import { readWholeFile, replaceWholeFile } from '../data-dir/durable-file';

@@ -3,6 +3,7 @@
 import fs from 'node:fs/promises';
 import * as z from 'zod';
 import { HubError, getErrorMessage } from '../../core/base/errors';
+import { sha256Hex } from '../../core/machine/files/sha256';
 import {
   checkMeta,
   ENTRY_TYPES,
@@ -12,11 +13,10 @@ import {
   normalizeContent,
   toProjectName,
   type StampedEntry,
-} from '../../core/entry/entry';
-import { sha256Hex } from '../../core/machine/files/sha256';
-import { LF } from '../../core/protocol/log-line';
-import { metaSchema, stampedFields } from '../../core/protocol/requests';
-import { describeSchemaError } from '../../core/protocol/schemas';
+} from '../../core/model/entry/entry';
+import { LF } from '../../core/model/protocol/log-line';
+import { metaSchema, stampedFields } from '../../core/model/protocol/requests';
+import { describeSchemaError } from '../../core/model/protocol/schemas';
 import { nodeDisk } from '../data-dir/disk';
 import { MAX_LINE_BYTES, readFileChunks, describeOversizedLine } from './integrity/read-chunks';
 import { parseMarks } from './log-reader';

@@ -3,7 +3,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { crc32 } from 'node:zlib';
 import { HubError, onHubError } from '../../core/base/errors';
-import { entryKey } from '../../core/entry/entry';
+import { entryKey } from '../../core/model/entry/entry';
 import {
   readAscii,
   CONTENT_HASH_CHARS,
@@ -11,7 +11,7 @@ import {
   isRedactedLine,
   SPACE,
   splitLine,
-} from '../../core/protocol/log-line';
+} from '../../core/model/protocol/log-line';
 import type { Meta } from '../data-dir/meta-file';
 import { type AlertCause, ALERTS, formatAlert } from '../monitoring/alerts';
 import type { IndexedEntry } from '../state/hub-state';

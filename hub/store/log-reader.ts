@@ -2,8 +2,8 @@
 
 import { HubError } from '../../core/base/errors';
 import { tryParseJson } from '../../core/base/try-parse-json';
-import { isMark, type LineType, type Mark, type StoredEntry } from '../../core/entry/entry';
-import { type Cursor, LF, type LineParts, readEntryName, splitLine } from '../../core/protocol/log-line';
+import { isMark, type LineType, type Mark, type StoredEntry } from '../../core/model/entry/entry';
+import { type Cursor, LF, type LineParts, readEntryName, splitLine } from '../../core/model/protocol/log-line';
 import type { LogLine } from '../state/hub-state';
 import { readDigest, readLineType } from './integrity/hash-chain';
 

@@ -3,7 +3,7 @@
  * contains no entry content.
  */
 
-import { entryKey, type Mark } from '../../core/entry/entry';
+import { entryKey, type Mark } from '../../core/model/entry/entry';
 import { type LogLine, parseMark, parseLineTail } from './log-reader';
 
 export interface MarkRecord extends Pick<Mark, 'origin' | 'ids'>, Pick<LogLine, 'id' | 'sequence'> {

@@ -1,7 +1,7 @@
 /** Opens a data directory. Initializes the directory if it is new, rejects inconsistent files, and recovers the log. */
 
 import { crc32 } from 'node:zlib';
-import { readEntryKey, splitLine } from '../../core/protocol/log-line';
+import { readEntryKey, splitLine } from '../../core/model/protocol/log-line';
 import { openClients, describeActiveClients } from '../data-dir/clients-file';
 import {
   type DataFiles,

@@ -6,7 +6,7 @@
  */
 
 import path from 'node:path';
-import type { Mark } from '../../core/entry/entry';
+import type { Mark } from '../../core/model/entry/entry';
 import {
   readAscii,
   CONTENT_HASH_CHARS,
@@ -16,7 +16,7 @@ import {
   type LineParts,
   readEntryName,
   SPACE,
-} from '../../core/protocol/log-line';
+} from '../../core/model/protocol/log-line';
 import type { DataFiles } from '../data-dir/data-directory';
 import type { Disk, DiskFile } from '../data-dir/disk';
 import {

@@ -1,6 +1,6 @@
 /** Gathers a hub's mirrors, organizations and holds for a backup or a restore, from all of its nodes. */
 
-import { hasLogin, hideLogins } from '../../core/git/remote-url';
+import { hasLogin, hideLogins } from '../../core/machine/git/remote-url';
 import type { Disk } from '../data-dir/disk';
 import { GUIDE_HOLDS } from '../data-dir/guide-holds';
 import { type ListFile, readListOrNothing, writeListFile } from '../data-dir/list-file';

@@ -1,7 +1,7 @@
 /** The running hub's store. Writes batches durably and reads the log. The engine must not append concurrently. */
 
 import { HubError, onHubError } from '../../core/base/errors';
-import type { Cursor } from '../../core/protocol/log-line';
+import type { Cursor } from '../../core/model/protocol/log-line';
 import { assertClientsNotEdited, writeClients } from '../data-dir/clients-file';
 import type { DataFiles } from '../data-dir/data-directory';
 import { type Disk, isDiskFull } from '../data-dir/disk';

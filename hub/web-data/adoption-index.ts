@@ -4,12 +4,13 @@
  */
 
 import { SerialQueue } from '../../core/base/serial-queue';
-import { isAdoptionEntry } from '../../core/entry/adoption-id';
-import type { EntryType, StoredEntry } from '../../core/entry/entry';
-import { isRuleVersion } from '../../core/entry/rule-id';
-import type { AdoptionQuery, AdoptionReport } from '../../core/protocol/adoption-api';
-import type { Cursor } from '../../core/protocol/log-line';
-import { canRead, type ReadFilter } from '../../core/protocol/read-access';
+import { isAdoptionEntry } from '../../core/model/entry/adoption-id';
+import type { EntryType, StoredEntry } from '../../core/model/entry/entry';
+import { isRuleVersion } from '../../core/model/entry/rule-id';
+import type { AdoptionQuery, AdoptionReport } from '../../core/model/protocol/adoption-api';
+import type { Cursor } from '../../core/model/protocol/log-line';
+import { canRead, type ReadFilter } from '../../core/model/protocol/read-access';
+import { isValidEntry } from '../../core/model/sync/validate-incoming';
 import { type Adoption, parseAdoptionEntry } from '../../core/rules/adoption/adoption-entry';
 import {
   type AdoptionInput,
@@ -17,7 +18,6 @@ import {
   buildAdoptionReport,
   selectAdoptionVersions,
 } from '../../core/rules/adoption/adoption-report';
-import { isValidEntry } from '../../core/sync/validate-incoming';
 import { type LogLine, type LogReader, parseLineTail, parseMark } from '../store/log-reader';
 
 const PAGE_BYTES = 512 * 1024;

@@ -4,24 +4,16 @@
  * full-text index as clients. The index runs in a worker thread (see hub/worker).
  */
 
-import type { RequestedGuide } from '../../core/agent/guide-results';
+import { HubError } from '../../core/base/errors';
+import type { ProjectPages } from '../../core/documents/guides/guide';
+import type { RequestedGuide } from '../../core/integrations/agent/guide-results';
 import {
   formatFullEntries,
   formatNothingFound,
   formatSearchAnswer,
   NO_SUCH_ENTRY,
   TELL_USER_HINT,
-} from '../../core/agent/tool-results';
-import { HubError } from '../../core/base/errors';
-import { ENTRY_TYPES, entryKey, type StoredEntry, getTitle } from '../../core/entry/entry';
-import { getEntryKind, getPreviewText } from '../../core/entry/entry-kind';
-import { getUtcTimestamp } from '../../core/entry/entry-time';
-import type { HeldFiles } from '../../core/entry/held-files';
-import { listCorrections } from '../../core/entry/search-corrections';
-import { getStage } from '../../core/entry/stage';
-import { toSingleLine, toTitleLine, escapeInvisible } from '../../core/entry/untrusted-text';
-import { skipWithheldVersions, type WithheldVersion } from '../../core/entry/version-chains';
-import type { ProjectPages } from '../../core/guides/guide';
+} from '../../core/integrations/agent/tool-results';
 import { selectSyncProgress, EntryCache } from '../../core/machine/cache-db/entry-cache';
 import { EntryReader } from '../../core/machine/cache-db/entry-reader';
 import { describeEntryText } from '../../core/machine/cache-db/path-targets';
@@ -35,11 +27,18 @@ import type { AgentSearch } from '../../core/machine/lookup/agent-search';
 import type { EntrySource } from '../../core/machine/lookup/entry-source';
 import { getRequestedVersion, lookUpEntries } from '../../core/machine/lookup/find-entry';
 import { findIdentifiedEntry } from '../../core/machine/lookup/identified-entry';
-import type { PageDocument } from '../../core/markdown/linked-paths';
-import { parseSectionReference } from '../../core/page/section-reference';
-import { describeUnsearched, type GuideCoverage, HELD_GUIDE_NOTICE } from '../../core/protocol/guide-search';
-import type { Cursor } from '../../core/protocol/log-line';
-import { canRead, type ReadFilter } from '../../core/protocol/read-access';
+import type { PageDocument } from '../../core/model/context-files/linked-paths';
+import { ENTRY_TYPES, entryKey, type StoredEntry, getTitle } from '../../core/model/entry/entry';
+import { getEntryKind, getPreviewText } from '../../core/model/entry/entry-kind';
+import { getUtcTimestamp } from '../../core/model/entry/entry-time';
+import type { HeldFiles } from '../../core/model/entry/held-files';
+import { listCorrections } from '../../core/model/entry/search-corrections';
+import { getStage } from '../../core/model/entry/stage';
+import { toSingleLine, toTitleLine, escapeInvisible } from '../../core/model/entry/untrusted-text';
+import { skipWithheldVersions, type WithheldVersion } from '../../core/model/entry/version-chains';
+import { describeUnsearched, type GuideCoverage, HELD_GUIDE_NOTICE } from '../../core/model/protocol/guide-search';
+import type { Cursor } from '../../core/model/protocol/log-line';
+import { canRead, type ReadFilter } from '../../core/model/protocol/read-access';
 import {
   MAX_SEARCH_RESULTS,
   type EntryLink,
@@ -51,7 +50,9 @@ import {
   type ProjectRow,
   type EntryDetail,
   type TextTargets,
-} from '../../core/protocol/web-api';
+} from '../../core/model/protocol/web-api';
+import { classifyIncoming } from '../../core/model/sync/validate-incoming';
+import { parseSectionReference } from '../../core/reading/page/section-reference';
 import {
   answerSearch,
   countWantedCandidates,
@@ -59,22 +60,21 @@ import {
   type SearchAnswer,
   type SearchCandidates,
   type SearchRequest,
-} from '../../core/search/answer';
-import { findExcerpts, toBriefLines } from '../../core/search/entry-passage';
-import { extractSummary, parseEntryFields } from '../../core/search/excerpts';
-import { describeExpiredDrafts } from '../../core/search/expired-drafts';
-import type { GuideCandidates } from '../../core/search/guide-candidates';
-import { listEntryHits } from '../../core/search/guide-hits';
-import type { Meaning } from '../../core/search/meaning';
-import { type Hit, highlightTerms, parseQuery, type Query } from '../../core/search/search';
-import { toSearchFilter } from '../../core/search/search-filter';
-import { describeUnknownProject } from '../../core/search/unknown-project';
-import { describeWeakMatch } from '../../core/search/weak-match';
-import { classifyIncoming } from '../../core/sync/validate-incoming';
-import { pickLifecycleFields, toReleasedText } from '../../core/view/entry-json';
-import { createEntryTest, type EntryQuery, type MixedQuery } from '../../core/view/entry-query';
-import type { ReceivedView, EntryView } from '../../core/view/entry-view';
-import { findRetirementReason } from '../../core/view/retirement-reason';
+} from '../../core/reading/search/answer';
+import { findExcerpts, toBriefLines } from '../../core/reading/search/entry-passage';
+import { extractSummary, parseEntryFields } from '../../core/reading/search/excerpts';
+import { describeExpiredDrafts } from '../../core/reading/search/expired-drafts';
+import type { GuideCandidates } from '../../core/reading/search/guide-candidates';
+import { listEntryHits } from '../../core/reading/search/guide-hits';
+import type { Meaning } from '../../core/reading/search/meaning';
+import { type Hit, highlightTerms, parseQuery, type Query } from '../../core/reading/search/search';
+import { toSearchFilter } from '../../core/reading/search/search-filter';
+import { describeUnknownProject } from '../../core/reading/search/unknown-project';
+import { describeWeakMatch } from '../../core/reading/search/weak-match';
+import { pickLifecycleFields, toReleasedText } from '../../core/reading/view/entry-json';
+import { createEntryTest, type EntryQuery, type MixedQuery } from '../../core/reading/view/entry-query';
+import type { ReceivedView, EntryView } from '../../core/reading/view/entry-view';
+import { findRetirementReason } from '../../core/reading/view/retirement-reason';
 import { toLinkedParts, toPageHistory, toPageNotes, toWarningRows } from './entry-reports';
 import { countGuides, toGuideRows } from './guide-rows';
 import {

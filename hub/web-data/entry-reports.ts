@@ -1,15 +1,15 @@
 /** Converts an entry's warnings, notes, references and history for the web UI, limited to what one reader may see. */
 
-import type { EntryType } from '../../core/entry/entry';
-import { type EntryReports, getWarnings } from '../../core/entry/entry-warnings';
-import { describeNote, formatNoteText, keepNewestNotes, type Note } from '../../core/entry/notes';
-import type { RelatedEntry } from '../../core/entry/stage';
-import { toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
-import { splitAtReferences } from '../../core/lifecycle/references';
-import { describeVersionChange, type VersionHistory } from '../../core/lifecycle/version-history';
 import type { Sqlite } from '../../core/machine/database/sqlite';
-import type { ReadFilter } from '../../core/protocol/read-access';
-import type { EntryDetail, EntryField, WarningRow } from '../../core/protocol/web-api';
+import type { EntryType } from '../../core/model/entry/entry';
+import { type EntryReports, getWarnings } from '../../core/model/entry/entry-warnings';
+import { describeNote, formatNoteText, keepNewestNotes, type Note } from '../../core/model/entry/notes';
+import type { RelatedEntry } from '../../core/model/entry/stage';
+import { toPlainTitle, toSingleLine } from '../../core/model/entry/untrusted-text';
+import { splitAtReferences } from '../../core/model/lifecycle/references';
+import { describeVersionChange, type VersionHistory } from '../../core/model/lifecycle/version-history';
+import type { ReadFilter } from '../../core/model/protocol/read-access';
+import type { EntryDetail, EntryField, WarningRow } from '../../core/model/protocol/web-api';
 import { selectReferencedEntry, toEntryLink } from './index-queries';
 
 export const toWarningRows = (sql: Sqlite, reports: EntryReports, reader: ReadFilter): readonly WarningRow[] =>

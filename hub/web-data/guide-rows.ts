@@ -1,14 +1,14 @@
 /** Presents guides in the web UI's search results. */
 
 import { groupBy } from '../../core/base/group-by';
-import { listCorrections } from '../../core/entry/search-corrections';
-import { toTitleLine } from '../../core/entry/untrusted-text';
-import { type EntryList, type GuideRow, MAX_SEARCH_RESULTS } from '../../core/protocol/web-api';
-import type { GuideCandidates } from '../../core/search/guide-candidates';
-import { isGuideHit, type MixedHit } from '../../core/search/guide-hits';
-import { findGuidePassage } from '../../core/search/guide-passage';
-import { highlightTerms } from '../../core/search/query';
-import type { Searchable } from '../../core/search/rank';
+import { listCorrections } from '../../core/model/entry/search-corrections';
+import { toTitleLine } from '../../core/model/entry/untrusted-text';
+import { type EntryList, type GuideRow, MAX_SEARCH_RESULTS } from '../../core/model/protocol/web-api';
+import type { GuideCandidates } from '../../core/reading/search/guide-candidates';
+import { isGuideHit, type MixedHit } from '../../core/reading/search/guide-hits';
+import { findGuidePassage } from '../../core/reading/search/guide-passage';
+import { highlightTerms } from '../../core/reading/search/query';
+import type { Searchable } from '../../core/reading/search/rank';
 
 /** Finding the passage of a long page takes several milliseconds. */
 const MAX_GUIDE_ROWS = 12;

@@ -6,14 +6,14 @@
 
 import { onHubError } from '../../core/base/errors';
 import { lazy } from '../../core/base/lazy';
-import type { PersonInfo } from '../../core/protocol/responses';
+import type { PersonInfo } from '../../core/model/protocol/responses';
 import {
   type HubNode,
   type HubOverview,
   type PersonRow,
   SAMPLE_INTERVAL_MS,
   MAX_SAMPLES,
-} from '../../core/protocol/web-api';
+} from '../../core/model/protocol/web-api';
 import type { PeerRow } from '../cluster/member-status';
 import type { LogReader } from '../store/log-reader';
 import { countRecentEntries } from './recent-counts';

@@ -4,21 +4,24 @@
 
 import { groupBy } from '../../core/base/group-by';
 import { DAY_MS } from '../../core/base/units';
-import { ENTRY_TYPES, type EntryType, type StoredEntry, getTitle } from '../../core/entry/entry';
-import { ENTRY_KINDS, type EntryKind, getEntryKind, toEntryType } from '../../core/entry/entry-kind';
-import { getUtcTimestamp } from '../../core/entry/entry-time';
-import { isRuleEntryId } from '../../core/entry/rule-id';
-import type { LifecycleFields } from '../../core/entry/stage';
-import { findFinishedState } from '../../core/entry/status';
-import { toTitleLine, toPlainTitle } from '../../core/entry/untrusted-text';
-import { insertReferenceTitles } from '../../core/lifecycle/references';
-import { NOT_A_RECORD_STATUS } from '../../core/lifecycle/verdicts';
 import type { EntryReader } from '../../core/machine/cache-db/entry-reader';
 import { BACKLOG_CONDITION, RECEIVED_TIME, REPEAT_CONDITION } from '../../core/machine/cache-db/feed-conditions';
 import { buildKindCondition, RULE_SEQUENCES } from '../../core/machine/cache-db/queries';
 import { parseStoredEntry } from '../../core/machine/cache-db/stored-line';
 import type { Sqlite, SqlValue } from '../../core/machine/database/sqlite';
-import type { ReadFilter } from '../../core/protocol/read-access';
+import { ENTRY_TYPES, type EntryType, type StoredEntry, getTitle } from '../../core/model/entry/entry';
+import { ENTRY_KINDS, type EntryKind, getEntryKind, toEntryType } from '../../core/model/entry/entry-kind';
+import { getUtcTimestamp } from '../../core/model/entry/entry-time';
+import { isRuleEntryId } from '../../core/model/entry/rule-id';
+import type { LifecycleFields } from '../../core/model/entry/stage';
+import { findFinishedState } from '../../core/model/entry/status';
+import { toTitleLine, toPlainTitle } from '../../core/model/entry/untrusted-text';
+import { STATUS_MARKER } from '../../core/model/fields/markers';
+import { getField } from '../../core/model/fields/parse';
+import { parseRecordContent } from '../../core/model/fields/record-content';
+import { insertReferenceTitles } from '../../core/model/lifecycle/references';
+import { NOT_A_RECORD_STATUS } from '../../core/model/lifecycle/verdicts';
+import type { ReadFilter } from '../../core/model/protocol/read-access';
 import {
   type EntryLink,
   type Overview,
@@ -26,13 +29,10 @@ import {
   type OverviewRow,
   PROJECT_WEEKS,
   type ProjectRow,
-} from '../../core/protocol/web-api';
-import { computeFindings } from '../../core/review/findings';
-import { STATUS_MARKER } from '../../core/text/markers';
-import { getField } from '../../core/text/parse';
-import { parseRecordContent } from '../../core/text/record-content';
-import type { EntryQuery } from '../../core/view/entry-query';
-import type { ReceivedView } from '../../core/view/entry-view';
+} from '../../core/model/protocol/web-api';
+import { computeFindings } from '../../core/reading/review/findings';
+import type { EntryQuery } from '../../core/reading/view/entry-query';
+import type { ReceivedView } from '../../core/reading/view/entry-view';
 
 /** Matches the entries that an earlier version of ctx took for records. They aren't listed. */
 const MISTAKEN_CONDITION = `instr(line, '\\n${STATUS_MARKER}${NOT_A_RECORD_STATUS}')`;

@@ -8,15 +8,15 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { HubError, onHubError } from '../../core/base/errors';
-import type { StoredEntry } from '../../core/entry/entry';
-import type { HeldFiles } from '../../core/entry/held-files';
-import type { GuideView, ProjectPages } from '../../core/guides/guide';
+import type { GuideView, ProjectPages } from '../../core/documents/guides/guide';
 import { describeGuideText } from '../../core/machine/cache-db/path-targets';
 import type { AgentSearch } from '../../core/machine/lookup/agent-search';
-import { describeGaps } from '../../core/protocol/guide-search';
-import type { Cursor } from '../../core/protocol/log-line';
-import { canRead, type ReadFilter } from '../../core/protocol/read-access';
-import type { SimilarFinder } from '../../core/protocol/semantic-search';
+import type { StoredEntry } from '../../core/model/entry/entry';
+import type { HeldFiles } from '../../core/model/entry/held-files';
+import { describeGaps } from '../../core/model/protocol/guide-search';
+import type { Cursor } from '../../core/model/protocol/log-line';
+import { canRead, type ReadFilter } from '../../core/model/protocol/read-access';
+import type { SimilarFinder } from '../../core/model/protocol/semantic-search';
 import {
   MAX_SEARCH_RESULTS,
   type EntryList,
@@ -27,9 +27,9 @@ import {
   type ProjectRow,
   type EntryDetail,
   type TextTargets,
-} from '../../core/protocol/web-api';
-import { isValidEntry } from '../../core/sync/validate-incoming';
-import { allowsGuides } from '../../core/view/entry-query';
+} from '../../core/model/protocol/web-api';
+import { isValidEntry } from '../../core/model/sync/validate-incoming';
+import { allowsGuides } from '../../core/reading/view/entry-query';
 import { readFreeBytes } from '../data-dir/disk';
 import { findWithheldParents } from '../engine/withheld-parents';
 import type { FoundGuides } from '../guides/guide-index';

@@ -3,20 +3,20 @@
 import { compareNaturally } from '../../core/base/compare-naturally';
 import { isIndexPage } from '../../core/base/index-page';
 import { lazy } from '../../core/base/lazy';
-import { Mentions } from '../../core/code-links/mentions';
-import type { StoredEntry } from '../../core/entry/entry';
-import { formatEntryName } from '../../core/entry/entry-name';
-import { parseFileVia } from '../../core/entry/file-via';
-import { toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
-import { listReplacementChain } from '../../core/lifecycle/replacement-chain';
 import type { EntryReader } from '../../core/machine/cache-db/entry-reader';
 import { toCachedEntry, CACHED_ENTRY_COLUMNS } from '../../core/machine/cache-db/queries';
 import type { Sqlite } from '../../core/machine/database/sqlite';
-import type { ReadFilter } from '../../core/protocol/read-access';
-import type { ChainRow, IndexRow, IndexRows } from '../../core/protocol/web-api';
-import { countOvertaking, toForgotten } from '../../core/review/log-findings';
-import { extractSentences } from '../../core/search/excerpts';
-import type { ReceivedView } from '../../core/view/entry-view';
+import type { StoredEntry } from '../../core/model/entry/entry';
+import { formatEntryName } from '../../core/model/entry/entry-name';
+import { parseFileVia } from '../../core/model/entry/file-via';
+import { toPlainTitle, toSingleLine } from '../../core/model/entry/untrusted-text';
+import { listReplacementChain } from '../../core/model/lifecycle/replacement-chain';
+import type { ReadFilter } from '../../core/model/protocol/read-access';
+import type { ChainRow, IndexRow, IndexRows } from '../../core/model/protocol/web-api';
+import { Mentions } from '../../core/reading/code-links/mentions';
+import { countOvertaking, toForgotten } from '../../core/reading/review/log-findings';
+import { extractSentences } from '../../core/reading/search/excerpts';
+import type { ReceivedView } from '../../core/reading/view/entry-view';
 import { CURRENT_CONDITION, READER_CTE, toLimitParams } from './index-queries';
 
 /** The index answers one query at a time, so a huge project must not hold up other readers. */

@@ -1,14 +1,13 @@
 /** Gets the guides for a request from the web UI or `/mcp`. */
 
 import { HubError, onHubError } from '../../core/base/errors';
-import { escapeInvisible, toTitleLine } from '../../core/entry/untrusted-text';
-import { type GuideView, type ProjectPages, NO_PAGES } from '../../core/guides/guide';
-import { withOverdue } from '../../core/guides/guide-facts';
-import { findWrapper, listFoldersAbove } from '../../core/guides/guide-folders';
-import { compareStrings } from '../../core/markdown/fields';
-import { toCodeHostUrl } from '../../core/markdown/linked-paths';
-import { parseGuideId } from '../../core/page/section-reference';
-import { describeUnsearched, type GuideReadRequest } from '../../core/protocol/guide-search';
+import { type GuideView, type ProjectPages, NO_PAGES } from '../../core/documents/guides/guide';
+import { withOverdue } from '../../core/documents/guides/guide-facts';
+import { findWrapper, listFoldersAbove } from '../../core/documents/guides/guide-folders';
+import { compareStrings } from '../../core/model/context-files/fields';
+import { toCodeHostUrl } from '../../core/model/context-files/linked-paths';
+import { escapeInvisible, toTitleLine } from '../../core/model/entry/untrusted-text';
+import { describeUnsearched, type GuideReadRequest } from '../../core/model/protocol/guide-search';
 import {
   type EntryList,
   type GuideDetail,
@@ -18,10 +17,11 @@ import {
   type ProjectHome,
   type TextTargets,
   type WebQuery,
-} from '../../core/protocol/web-api';
-import { countWantedCandidates } from '../../core/search/answer';
-import type { Meaning } from '../../core/search/meaning';
-import { allowsGuides, type EntryQuery } from '../../core/view/entry-query';
+} from '../../core/model/protocol/web-api';
+import { parseGuideId } from '../../core/reading/page/section-reference';
+import { countWantedCandidates } from '../../core/reading/search/answer';
+import type { Meaning } from '../../core/reading/search/meaning';
+import { allowsGuides, type EntryQuery } from '../../core/reading/view/entry-query';
 import type { FoundGuides } from '../guides/guide-index';
 import type { ReadableGuides } from '../guides/readable-guides';
 import type { GuideLookup } from './entry-index';

@@ -1,10 +1,14 @@
 /** Asks the model about a search from the web UI or `/mcp`. If it can't answer, the search continues with keywords. */
 
 import { onHubError } from '../../core/base/errors';
-import { formatKeywordsOnly, type SimilarFinder, STILL_INDEXING_NOTICE } from '../../core/protocol/semantic-search';
-import { isSemanticQuery, type Meaning } from '../../core/search/meaning';
-import { toSimilarFilter } from '../../core/search/search-filter';
-import type { EntryQuery } from '../../core/view/entry-query';
+import {
+  formatKeywordsOnly,
+  type SimilarFinder,
+  STILL_INDEXING_NOTICE,
+} from '../../core/model/protocol/semantic-search';
+import { isSemanticQuery, type Meaning } from '../../core/reading/search/meaning';
+import { toSimilarFilter } from '../../core/reading/search/search-filter';
+import type { EntryQuery } from '../../core/reading/view/entry-query';
 
 interface QueryMeaning {
   readonly meaning?: Meaning;

@@ -1,7 +1,7 @@
 /** Reads a shared rule's settings, so that the web UI can describe the rule in plain words. */
 
-import { escapeInvisible } from '../../core/entry/untrusted-text';
-import type { SharedRule } from '../../core/protocol/web-api';
+import { escapeInvisible } from '../../core/model/entry/untrusted-text';
+import type { SharedRule } from '../../core/model/protocol/web-api';
 import { parseRuleEntry } from '../../core/rules/formats/rule-entry';
 import { parseRuleFile } from '../../core/rules/formats/rule-file';
 import { toSummarizedRule } from '../../core/rules/formats/rule-summary';

@@ -1,13 +1,8 @@
 /** Finds what the web UI needs to render an entry or a guide: where its links lead, and a record's front matter. */
 
 import { blankFencedCode } from '../../core/base/code-fence';
-import { type Citation, findCitations, isExternalNumber } from '../../core/code-links/citations';
-import { CitedRecords } from '../../core/code-links/cited-records';
-import { splitIntoParts } from '../../core/code-links/mentions';
-import type { StoredEntry } from '../../core/entry/entry';
-import { escapeInvisible, toTitleLine } from '../../core/entry/untrusted-text';
-import type { ProjectPages } from '../../core/guides/guide';
-import { toFolderTitle } from '../../core/guides/guide-folders';
+import type { ProjectPages } from '../../core/documents/guides/guide';
+import { toFolderTitle } from '../../core/documents/guides/guide-folders';
 import type { EntryReader } from '../../core/machine/cache-db/entry-reader';
 import {
   describeEntryText,
@@ -17,13 +12,18 @@ import {
 } from '../../core/machine/cache-db/path-targets';
 import type { Sqlite } from '../../core/machine/database/sqlite';
 import { hashRecordPage } from '../../core/machine/files/record-page-hash';
-import type { PageDocument } from '../../core/markdown/linked-paths';
-import { canRead, type ReadFilter } from '../../core/protocol/read-access';
-import type { EntryDetail, TextTargets } from '../../core/protocol/web-api';
-import { SOURCE_MARKER, RECORD_MARKER } from '../../core/text/markers';
-import { getSourcePath } from '../../core/text/parse';
-import { parseRecordContent, splitDocument } from '../../core/text/record-content';
-import type { ReceivedView } from '../../core/view/entry-view';
+import type { PageDocument } from '../../core/model/context-files/linked-paths';
+import type { StoredEntry } from '../../core/model/entry/entry';
+import { escapeInvisible, toTitleLine } from '../../core/model/entry/untrusted-text';
+import { SOURCE_MARKER, RECORD_MARKER } from '../../core/model/fields/markers';
+import { getSourcePath } from '../../core/model/fields/parse';
+import { parseRecordContent, splitDocument } from '../../core/model/fields/record-content';
+import { canRead, type ReadFilter } from '../../core/model/protocol/read-access';
+import type { EntryDetail, TextTargets } from '../../core/model/protocol/web-api';
+import { type Citation, findCitations, isExternalNumber } from '../../core/reading/code-links/citations';
+import { CitedRecords } from '../../core/reading/code-links/cited-records';
+import { splitIntoParts } from '../../core/reading/code-links/mentions';
+import type { ReceivedView } from '../../core/reading/view/entry-view';
 import { CURRENT_CONDITION, READER_CTE, selectEntriesWhere, toEntryLink, toLimitParams } from './index-queries';
 
 /** Each citation costs a lookup, and the entry's text is untrusted. */

@@ -1,4 +1,4 @@
-/** Finds the entries that the timeline leaves out, or doesn't list at their newest version. See `core/lifecycle/news.ts`. */
+/** Finds the entries that the timeline leaves out, or doesn't list at their newest version. See `core/model/lifecycle/news.ts`. */
 
 import { HOUR_MS } from '../../core/base/units';
 import { REPEAT_CONDITION } from '../../core/machine/cache-db/feed-conditions';

@@ -1,8 +1,8 @@
 /** Converts the web UI's filters to the query that clients use. */
 
-import { toEntryType } from '../../core/entry/entry-kind';
-import type { WebQuery } from '../../core/protocol/web-api';
-import type { EntryQuery } from '../../core/view/entry-query';
+import { toEntryType } from '../../core/model/entry/entry-kind';
+import type { WebQuery } from '../../core/model/protocol/web-api';
+import type { EntryQuery } from '../../core/reading/view/entry-query';
 
 /** A program may send a day that doesn't exist, such as `9999-99-99` for an open end. It means the nearest one. */
 function toTime(text: string, time: string): Date {

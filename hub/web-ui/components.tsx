@@ -2,8 +2,8 @@
 
 import type { ComponentChildren, JSX, RenderableProps } from 'preact';
 import { DAY_MS } from '../../core/base/units';
-import { type EntryKind, getKindInfo } from '../../core/entry/entry-kind';
-import type { EntryLink, HighlightedText } from '../../core/protocol/web-api';
+import { type EntryKind, getKindInfo } from '../../core/model/entry/entry-kind';
+import type { EntryLink, HighlightedText } from '../../core/model/protocol/web-api';
 import { entryHref, navigate } from './state';
 
 const SHIELD = 'M8 1.5 2.5 3.5v4.3c0 3.2 2.2 5.6 5.5 6.7 3.3-1.1 5.5-3.5 5.5-6.7V3.5ZM5.6 8l1.7 1.7 3.1-3.4';

@@ -3,8 +3,8 @@
 import { signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
-import { buildGuideLink, formatGuideLink, toGuidePage } from '../../core/guides/guide-link';
-import { formatEntryLink, type LinkedHub } from '../../core/protocol/entry-link';
+import { buildGuideLink, formatGuideLink, toGuidePage } from '../../core/documents/guides/guide-link';
+import { formatEntryLink, type LinkedHub } from '../../core/model/protocol/entry-link';
 import { Icon } from './components';
 import * as state from './state';
 import { sectionHref } from './text-anchors';

@@ -3,8 +3,8 @@
 import { signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { DiagramWorker } from '../../core/diagrams/diagram-worker';
-import { showDiagram } from '../../core/diagrams/show-diagram';
+import { DiagramWorker } from '../../core/reading/diagrams/diagram-worker';
+import { showDiagram } from '../../core/reading/diagrams/show-diagram';
 
 /** The URL of the worker's script, from esbuild.mjs. */
 declare const CTX_DIAGRAMS_URL: string;

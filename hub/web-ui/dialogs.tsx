@@ -4,7 +4,7 @@ import { useSignal } from '@preact/signals';
 import type { ComponentChildren, JSX, RenderableProps, TargetedSubmitEvent } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { getErrorMessage } from '../../core/base/errors';
-import type { EntryDetail } from '../../core/protocol/web-api';
+import type { EntryDetail } from '../../core/model/protocol/web-api';
 import { formatEntryCount, Icon } from './components';
 import * as state from './state';
 

@@ -2,17 +2,22 @@
 
 import type { JSX } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { isFlagKind } from '../../core/entry/entry';
-import { formatKindAndName } from '../../core/entry/entry-name';
-import { describeCorrections } from '../../core/entry/search-corrections';
-import { listCredits } from '../../core/entry/stage-notes';
-import { formatAuthor } from '../../core/entry/untrusted-text';
-import { toGuidePage } from '../../core/guides/guide-link';
-import { buildEntryLink, describeRenumberedLink } from '../../core/protocol/entry-link';
-import { MAX_SEARCH_RESULTS, type EntryLink, type EntryDetail, type EntryList } from '../../core/protocol/web-api';
-import { capitalize } from '../../core/text/labels';
-import { renderField } from '../../core/text/labels';
-import { SOURCE_MARKER } from '../../core/text/markers';
+import { toGuidePage } from '../../core/documents/guides/guide-link';
+import { isFlagKind } from '../../core/model/entry/entry';
+import { formatKindAndName } from '../../core/model/entry/entry-name';
+import { describeCorrections } from '../../core/model/entry/search-corrections';
+import { listCredits } from '../../core/model/entry/stage-notes';
+import { formatAuthor } from '../../core/model/entry/untrusted-text';
+import { capitalize } from '../../core/model/fields/labels';
+import { renderField } from '../../core/model/fields/labels';
+import { SOURCE_MARKER } from '../../core/model/fields/markers';
+import { buildEntryLink, describeRenumberedLink } from '../../core/model/protocol/entry-link';
+import {
+  MAX_SEARCH_RESULTS,
+  type EntryLink,
+  type EntryDetail,
+  type EntryList,
+} from '../../core/model/protocol/web-api';
 import {
   EntryBrief,
   getWrittenTime,

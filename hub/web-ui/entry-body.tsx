@@ -3,8 +3,8 @@
 import { signal, useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
-import { omitImageData } from '../../core/entry/embedded-images';
-import type { EntryDetail, EntryField } from '../../core/protocol/web-api';
+import { omitImageData } from '../../core/model/entry/embedded-images';
+import type { EntryDetail, EntryField } from '../../core/model/protocol/web-api';
 import { TitleLink } from './components';
 import type * as TextModule from './entry-text';
 import { isReturning } from './place';

@@ -1,11 +1,11 @@
 /** A compact list of entries, each with its number, title, stage and date. */
 
 import type { JSX } from 'preact';
-import { formatEntryName } from '../../core/entry/entry-name';
-import { HELD_LABELS } from '../../core/entry/held-files';
-import { type Stage, getStateLabel } from '../../core/entry/stage';
-import type { ChainRow } from '../../core/protocol/web-api';
-import { capitalize } from '../../core/text/labels';
+import { formatEntryName } from '../../core/model/entry/entry-name';
+import { HELD_LABELS } from '../../core/model/entry/held-files';
+import { type Stage, getStateLabel } from '../../core/model/entry/stage';
+import { capitalize } from '../../core/model/fields/labels';
+import type { ChainRow } from '../../core/model/protocol/web-api';
 import { formatFullDay, Link } from './components';
 import { entryHref } from './state';
 

@@ -1,7 +1,7 @@
 /** An entry in the timeline or in search results. */
 
 import type { JSX } from 'preact';
-import type { EntryRow } from '../../core/protocol/web-api';
+import type { EntryRow } from '../../core/model/protocol/web-api';
 import { formatShortDate, getWrittenTime, Highlighted, Icon, KindIcon, Link, Passage } from './components';
 import { describeStage } from './stage-label';
 import * as state from './state';

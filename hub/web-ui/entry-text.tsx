@@ -3,8 +3,8 @@
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
-import { omitImageData } from '../../core/entry/embedded-images';
-import { buildPage } from '../../core/page/build-page';
+import { omitImageData } from '../../core/model/entry/embedded-images';
+import { buildPage } from '../../core/reading/page/build-page';
 import { Outline } from './outline';
 import { printPage } from './print-page';
 import { pageHref } from './state';

@@ -2,8 +2,8 @@
 
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
-import { getKindInfo } from '../../core/entry/entry-kind';
-import type { EntryList } from '../../core/protocol/web-api';
+import { getKindInfo } from '../../core/model/entry/entry-kind';
+import type { EntryList } from '../../core/model/protocol/web-api';
 import { Icon, Link, formatNumber } from './components';
 import * as state from './state';
 

@@ -1,10 +1,10 @@
 /** The page of a folder of guides, and the trail of folders above a page. */
 
 import type { JSX } from 'preact';
-import { escapeLine } from '../../core/entry/untrusted-text';
-import { listFoldersAbove, toFolderTitle } from '../../core/guides/guide-folders';
-import { toFolderPage } from '../../core/guides/guide-link';
-import { buildGuideTree } from '../../core/guides/guide-tree';
+import { listFoldersAbove, toFolderTitle } from '../../core/documents/guides/guide-folders';
+import { toFolderPage } from '../../core/documents/guides/guide-link';
+import { buildGuideTree } from '../../core/documents/guides/guide-tree';
+import { escapeLine } from '../../core/model/entry/untrusted-text';
 import { formatCount, Link } from './components';
 import { CopyLinkButton } from './copy-link';
 import { formatFolderName, GuideMenu, projectGuides, renderGuide } from './guide-tree';

@@ -3,12 +3,12 @@
 import { computed, signal, useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
-import { escapeLine } from '../../core/entry/untrusted-text';
-import { DEPRECATED_LABEL } from '../../core/guides/guide-facts';
-import { toFolderTitle } from '../../core/guides/guide-folders';
-import { toGuidePage } from '../../core/guides/guide-link';
-import { buildSiteTree, type GuideFolder, listInOrder } from '../../core/guides/guide-tree';
-import type { GuideLink } from '../../core/protocol/web-api';
+import { DEPRECATED_LABEL } from '../../core/documents/guides/guide-facts';
+import { toFolderTitle } from '../../core/documents/guides/guide-folders';
+import { toGuidePage } from '../../core/documents/guides/guide-link';
+import { buildSiteTree, type GuideFolder, listInOrder } from '../../core/documents/guides/guide-tree';
+import { escapeLine } from '../../core/model/entry/untrusted-text';
+import type { GuideLink } from '../../core/model/protocol/web-api';
 import { formatCount, Link } from './components';
 import * as state from './state';
 

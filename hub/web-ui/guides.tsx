@@ -1,12 +1,12 @@
 /** A mirrored guide as a search result, as a page, and as the start of its project's home page. */
 
 import type { JSX } from 'preact';
-import { describeMirrorState } from '../../core/entry/mirror-notes';
-import { escapeLine } from '../../core/entry/untrusted-text';
-import { DEPRECATED_LABEL, DEPRECATED_NOTICE, describeFacts } from '../../core/guides/guide-facts';
-import { toGuidePage } from '../../core/guides/guide-link';
-import { toDocumentLine } from '../../core/guides/line-map';
-import type { GuideDetail, GuideRow } from '../../core/protocol/web-api';
+import { DEPRECATED_LABEL, DEPRECATED_NOTICE, describeFacts } from '../../core/documents/guides/guide-facts';
+import { toGuidePage } from '../../core/documents/guides/guide-link';
+import { toDocumentLine } from '../../core/documents/guides/line-map';
+import { describeMirrorState } from '../../core/model/entry/mirror-notes';
+import { escapeLine } from '../../core/model/entry/untrusted-text';
+import type { GuideDetail, GuideRow } from '../../core/model/protocol/web-api';
 import { formatFullDay, formatShortDate, Highlighted, Icon, Link, Passage } from './components';
 import { CopyLinkButton } from './copy-link';
 import { MarkdownText } from './entry-body';

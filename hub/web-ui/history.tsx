@@ -1,9 +1,9 @@
 /** An entry's versions, and its replacements across projects, which its chain doesn't have. */
 
 import type { JSX } from 'preact';
-import type { RelatedEntry } from '../../core/entry/stage';
-import { toLatestVersionPath } from '../../core/protocol/entry-link';
-import type { EntryDetail } from '../../core/protocol/web-api';
+import type { RelatedEntry } from '../../core/model/entry/stage';
+import { toLatestVersionPath } from '../../core/model/protocol/entry-link';
+import type { EntryDetail } from '../../core/model/protocol/web-api';
 import { formatFullDay, Link } from './components';
 import * as state from './state';
 

@@ -3,7 +3,7 @@
 import { signal } from '@preact/signals';
 import type { JSX, RenderableProps } from 'preact';
 import { useEffect } from 'preact/hooks';
-import { type HubNode, type HubOverview, SAMPLE_INTERVAL_MS, MAX_SAMPLES } from '../../core/protocol/web-api';
+import { type HubNode, type HubOverview, SAMPLE_INTERVAL_MS, MAX_SAMPLES } from '../../core/model/protocol/web-api';
 import { formatEntryCount, formatNumber, formatCount, sumCounts, formatTime } from './components';
 import { PeopleSection } from './people';
 import * as state from './state';

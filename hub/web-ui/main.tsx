@@ -3,10 +3,10 @@
 import { signal } from '@preact/signals';
 import { type JSX, render } from 'preact';
 import { useEffect } from 'preact/hooks';
-import { LINK_SECRET_PREFIX, SIGN_IN_CODE } from '../../core/protocol/browser-sign-in';
-import { INVITATION_PATTERN, isInvitationTo } from '../../core/protocol/invitation-link';
-import { getPersonName } from '../../core/protocol/roles';
-import { BEHIND_NOTICE, WEB_UI_HOST } from '../../core/protocol/web-api';
+import { LINK_SECRET_PREFIX, SIGN_IN_CODE } from '../../core/model/protocol/browser-sign-in';
+import { INVITATION_PATTERN, isInvitationTo } from '../../core/model/protocol/invitation-link';
+import { getPersonName } from '../../core/model/protocol/roles';
+import { BEHIND_NOTICE, WEB_UI_HOST } from '../../core/model/protocol/web-api';
 import { Icon, Link, formatTime } from './components';
 import { copyLink } from './copy-link';
 import { CloseButton, Dialog } from './dialogs';

@@ -2,7 +2,7 @@
 
 import type { JSX } from 'preact';
 import { pluralize } from '../../core/base/units';
-import type { EntryDetail } from '../../core/protocol/web-api';
+import type { EntryDetail } from '../../core/model/protocol/web-api';
 import { formatFullDay, Icon } from './components';
 
 /** An operator needs a note's number to erase it. */

@@ -2,7 +2,7 @@
 
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
-import type { OverviewRow } from '../../core/protocol/web-api';
+import type { OverviewRow } from '../../core/model/protocol/web-api';
 import { EntryBrief, type EntryBriefProps, getWrittenTime, formatNumber, formatShortDate } from './components';
 import { CloseButton, Dialog } from './dialogs';
 import * as state from './state';

@@ -3,8 +3,8 @@
 import { useSignal } from '@preact/signals';
 import type { JSX, RenderableProps } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
-import { toAnchorId } from '../../core/page/tree';
-import { SECTION_PARAM } from '../../core/protocol/entry-link';
+import { SECTION_PARAM } from '../../core/model/protocol/entry-link';
+import { toAnchorId } from '../../core/reading/page/tree';
 import { openSection } from './state';
 
 /** A section is being read once its heading is this close to the top of the window. */

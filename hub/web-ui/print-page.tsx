@@ -1,7 +1,7 @@
 /** Prints a page tree with Preact. Raw HTML is never inserted. */
 
 import { type ComponentChildren, h } from 'preact';
-import { ANCHOR_PREFIX, type PageNode } from '../../core/page/tree';
+import { ANCHOR_PREFIX, type PageNode } from '../../core/reading/page/tree';
 import { colorCode } from './code-colors';
 import { Link } from './components';
 import { CopySectionButton } from './copy-link';

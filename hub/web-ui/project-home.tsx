@@ -3,10 +3,10 @@
 import type { JSX, TargetedSubmitEvent } from 'preact';
 import { useEffect, useLayoutEffect } from 'preact/hooks';
 import { groupBy } from '../../core/base/group-by';
-import { ENTRY_KINDS, getKindInfo } from '../../core/entry/entry-kind';
-import { describeMirrorState } from '../../core/entry/mirror-notes';
-import type { Stage } from '../../core/entry/stage';
-import type { IndexRow, ProjectHome } from '../../core/protocol/web-api';
+import { ENTRY_KINDS, getKindInfo } from '../../core/model/entry/entry-kind';
+import { describeMirrorState } from '../../core/model/entry/mirror-notes';
+import type { Stage } from '../../core/model/entry/stage';
+import type { IndexRow, ProjectHome } from '../../core/model/protocol/web-api';
 import { formatContents, formatEntryCount, formatNumber, Icon, Link } from './components';
 import { EntryIndex, getStageName } from './entry-index';
 import { GuideMenu, GuideTree } from './guide-tree';

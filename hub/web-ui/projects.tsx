@@ -3,9 +3,9 @@
 import { signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { DAY_MS } from '../../core/base/units';
-import { getKindInfo } from '../../core/entry/entry-kind';
-import { describeMirrorState } from '../../core/entry/mirror-notes';
-import type { ProjectRow } from '../../core/protocol/web-api';
+import { getKindInfo } from '../../core/model/entry/entry-kind';
+import { describeMirrorState } from '../../core/model/entry/mirror-notes';
+import type { ProjectRow } from '../../core/model/protocol/web-api';
 import {
   formatContents,
   formatEntryCount,

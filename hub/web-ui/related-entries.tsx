@@ -2,7 +2,7 @@
 
 import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
-import type { EntryDetail } from '../../core/protocol/web-api';
+import type { EntryDetail } from '../../core/model/protocol/web-api';
 import { EntryIndex } from './entry-index';
 import * as state from './state';
 

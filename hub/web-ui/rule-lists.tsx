@@ -2,7 +2,7 @@
 
 import type { JSX } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { ADOPTION_STATES, type AdoptionState, type ReportedException } from '../../core/protocol/adoption-api';
+import { ADOPTION_STATES, type AdoptionState, type ReportedException } from '../../core/model/protocol/adoption-api';
 import { ADOPTION_LABELS, ATTENTION_ORDER, describeExceptionScope } from '../../core/rules/adoption/adoption-wording';
 import { formatNumber, Icon, Link } from './components';
 import { navigate, rulesHref, rulesView } from './state';

@@ -2,8 +2,8 @@
 
 import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import type { SourceAdoption } from '../../core/protocol/adoption-api';
-import type { EntryDetail, SharedRule } from '../../core/protocol/web-api';
+import type { SourceAdoption } from '../../core/model/protocol/adoption-api';
+import type { EntryDetail, SharedRule } from '../../core/model/protocol/web-api';
 import { describeExceptionScope } from '../../core/rules/adoption/adoption-wording';
 import { type SummaryField, summarizeRule } from '../../core/rules/formats/summary-fields';
 import type { SummaryText } from '../../core/rules/patterns/pattern-summary';

@@ -2,7 +2,7 @@
 
 import type { ComponentChildren, JSX } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import type { AdoptionState, Follower, RuleAdoption, SourceAdoption } from '../../core/protocol/adoption-api';
+import type { AdoptionState, Follower, RuleAdoption, SourceAdoption } from '../../core/model/protocol/adoption-api';
 import {
   describeFollowerReport,
   describeFollowerState,

@@ -4,8 +4,8 @@ import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { shellQuote } from '../../core/base/shell-quote';
-import type { SignInOptions } from '../../core/protocol/browser-sign-in';
-import { buildInvitationLink } from '../../core/protocol/invitation-link';
+import type { SignInOptions } from '../../core/model/protocol/browser-sign-in';
+import { buildInvitationLink } from '../../core/model/protocol/invitation-link';
 import { CloseButton, Dialog } from './dialogs';
 import * as state from './state';
 

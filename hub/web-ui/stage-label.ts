@@ -1,7 +1,7 @@
 /** The web UI's word for an entry's state. */
 
-import { getStateLabel } from '../../core/entry/stage';
-import type { EntryLink } from '../../core/protocol/web-api';
+import { getStateLabel } from '../../core/model/entry/stage';
+import type { EntryLink } from '../../core/model/protocol/web-api';
 
 type StageFields = Pick<EntryLink, 'stage' | 'type' | 'rejection' | 'replaced' | 'finished'>;
 

@@ -2,17 +2,17 @@
 
 import { computed, type ReadonlySignal, signal } from '@preact/signals';
 import type { JSX } from 'preact';
-import { ENTRY_KINDS, type EntryKind } from '../../core/entry/entry-kind';
-import { toGuidePage } from '../../core/guides/guide-link';
-import { findFrontPage } from '../../core/guides/guide-tree';
-import { decodeHref } from '../../core/markdown/site-links';
-import type { AdoptionReport, SourceAdoption } from '../../core/protocol/adoption-api';
-import { SIGN_IN_OPTIONS_PATH, type SignedOut, type SignInOptions } from '../../core/protocol/browser-sign-in';
-import { ID_PARAM, LATEST_PARAM, SECTION_PARAM } from '../../core/protocol/entry-link';
-import type { Request } from '../../core/protocol/requests';
-import type { HubResponse } from '../../core/protocol/responses';
-import type * as page from '../../core/protocol/web-api';
-import { BEHIND_HEADER, TAB_SESSION_HEADER, TAB_SESSION_PROTOCOL } from '../../core/protocol/web-api';
+import { toGuidePage } from '../../core/documents/guides/guide-link';
+import { findFrontPage } from '../../core/documents/guides/guide-tree';
+import { decodeHref } from '../../core/model/context-files/site-links';
+import { ENTRY_KINDS, type EntryKind } from '../../core/model/entry/entry-kind';
+import type { AdoptionReport, SourceAdoption } from '../../core/model/protocol/adoption-api';
+import { SIGN_IN_OPTIONS_PATH, type SignedOut, type SignInOptions } from '../../core/model/protocol/browser-sign-in';
+import { ID_PARAM, LATEST_PARAM, SECTION_PARAM } from '../../core/model/protocol/entry-link';
+import type { Request } from '../../core/model/protocol/requests';
+import type { HubResponse } from '../../core/model/protocol/responses';
+import type * as page from '../../core/model/protocol/web-api';
+import { BEHIND_HEADER, TAB_SESSION_HEADER, TAB_SESSION_PROTOCOL } from '../../core/model/protocol/web-api';
 import { savePlace, stopReturning } from './place';
 
 /* Routing. Every UI state has its own URL. */

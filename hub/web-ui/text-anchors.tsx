@@ -2,8 +2,8 @@
 
 import type { JSX, RenderableProps } from 'preact';
 import { useEffect } from 'preact/hooks';
-import { toAnchorId } from '../../core/page/tree';
-import { SECTION_PARAM } from '../../core/protocol/entry-link';
+import { SECTION_PARAM } from '../../core/model/protocol/entry-link';
+import { toAnchorId } from '../../core/reading/page/tree';
 import { isReturning } from './place';
 import { isPageOpen, navigate, openSection, pageHref } from './state';
 

@@ -1,11 +1,11 @@
 /** Tells where the paths, citations and links in an entry or a guide lead in the web UI. */
 
-import { isExternalNumber } from '../../core/code-links/citations';
-import { toGuidePage } from '../../core/guides/guide-link';
-import { splitHref } from '../../core/markdown/site-links';
-import type { LinkTarget, TextLinks } from '../../core/page/links';
-import { IMAGE_PATH } from '../../core/protocol/images';
-import type { EntryDetail, EntryLink, GuideLink, TextTargets } from '../../core/protocol/web-api';
+import { toGuidePage } from '../../core/documents/guides/guide-link';
+import { splitHref } from '../../core/model/context-files/site-links';
+import { IMAGE_PATH } from '../../core/model/protocol/images';
+import type { EntryDetail, EntryLink, GuideLink, TextTargets } from '../../core/model/protocol/web-api';
+import { isExternalNumber } from '../../core/reading/code-links/citations';
+import type { LinkTarget, TextLinks } from '../../core/reading/page/links';
 import { entryPage } from './state';
 import { sectionHref } from './text-anchors';
 

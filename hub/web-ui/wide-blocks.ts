@@ -1,7 +1,7 @@
 /** Finds the tables and diagrams that don't fit into the text's column, so that the style sheet can give them more room. */
 
 import { useLayoutEffect } from 'preact/hooks';
-import type { PageNode } from '../../core/page/tree';
+import type { PageNode } from '../../core/reading/page/tree';
 
 /** A block keeps its mark, because with more room it would seem to fit. */
 function markIfCutOff(block: Element): void {

@@ -4,9 +4,9 @@
  */
 
 import { blankFencedCode } from '../../core/base/code-fence';
-import { REMOVED_STATUS } from '../../core/lifecycle/verdicts';
-import { isBookkeepingField, readLabelKey } from '../../core/text/labels';
-import { parseRecordContent, splitDocument } from '../../core/text/record-content';
+import { isBookkeepingField, readLabelKey } from '../../core/model/fields/labels';
+import { parseRecordContent, splitDocument } from '../../core/model/fields/record-content';
+import { REMOVED_STATUS } from '../../core/model/lifecycle/verdicts';
 import { listSentences } from './sentences';
 
 /** Shorter lines, such as "Accepted", occur in unrelated texts. Counting bytes suits Chinese and Japanese too. */

@@ -2,8 +2,8 @@
 
 import { groupBy } from '../../core/base/group-by';
 import { pluralize } from '../../core/base/units';
-import { formatLineNumbers } from '../../core/protocol/secret-scanner';
-import { capitalize } from '../../core/text/labels';
+import { capitalize } from '../../core/model/fields/labels';
+import { formatLineNumbers } from '../../core/model/protocol/secret-scanner';
 import type { Finding } from './find-holds';
 
 const MAX_SINGLE_LINES = 10;

@@ -9,8 +9,8 @@
  * - No message repeats the text of a finding, because that may be the secret.
  */
 
-import { findSecret, findSecrets } from '../../core/protocol/secret-scanner';
-import { parseRecordContent } from '../../core/text/record-content';
+import { parseRecordContent } from '../../core/model/fields/record-content';
+import { findSecret, findSecrets } from '../../core/model/protocol/secret-scanner';
 import { listPassages, type ComparableText } from './comparable-lines';
 import { createLineFinder } from './line-finder';
 import type { WithheldText } from './withheld-text';

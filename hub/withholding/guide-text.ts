@@ -1,6 +1,6 @@
 /** The text of a guide that the check for secrets and withheld lines sees. */
 
-import { type Guide, toSearchableText } from '../../core/guides/guide';
+import { type Guide, toSearchableText } from '../../core/documents/guides/guide';
 
 /** Includes the status and the owners, which readers get beside the document. An erased line may have had a label. */
 export function toCheckedText(guide: Guide): string {

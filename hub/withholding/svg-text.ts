@@ -1,6 +1,6 @@
 /** The text of an SVG image that the check for secrets and withheld lines sees. */
 
-import { decodeEntities } from '../../core/entry/text-symbols';
+import { decodeEntities } from '../../core/model/entry/text-symbols';
 
 /** Embedded fonts and bitmaps are random letters, some of which look like a key. */
 const EMBEDDED_DATA = /(?<=[;,]base64,|data:image\/\w{1,9},)[\w+/=]+/g;

@@ -2,7 +2,7 @@
 
 import { Catalog } from '../../core/client/catalog/catalog';
 import { projectPaths } from '../../core/client/project/project-directory';
-import { ANONYMOUS_READER } from '../../core/entry/read-mark';
+import { ANONYMOUS_READER } from '../../core/model/entry/read-mark';
 import { FeedModel } from '../../extension/feed/feed-model';
 import { loadFeedPage } from '../../extension/feed/feed-page';
 

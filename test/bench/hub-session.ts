@@ -1,6 +1,6 @@
 /** A minimal hub session that sends numbered requests, publishes entries and parses the JSON responses. */
 
-import type { Hello, PublishResult, ServerMessage } from '../../core/protocol/responses';
+import type { Hello, PublishResult, ServerMessage } from '../../core/model/protocol/responses';
 import { openHubSocket, type HubSocket } from './hub-socket';
 import { payload } from './payload';
 

@@ -5,7 +5,7 @@
  */
 
 import { randomBytes } from 'node:crypto';
-import { SUBPROTOCOL } from '../../core/protocol/responses';
+import { SUBPROTOCOL } from '../../core/model/protocol/responses';
 import { connectPeer, type PeerSocket } from './peers/socket';
 
 const HEADERS_END = '\r\n\r\n';

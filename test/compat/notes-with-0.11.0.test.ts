@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { openSession } from '../../core/client/transport/hub-session';
-import type { MarkRequest } from '../../core/protocol/requests';
-import type { EntryDetail } from '../../core/protocol/web-api';
+import type { MarkRequest } from '../../core/model/protocol/requests';
+import type { EntryDetail } from '../../core/model/protocol/web-api';
 import { filesWith } from '../support/files-with';
 import { hubCommand, published, publishEach } from '../support/hub-log';
 import { type HubProcess, registerClient, startHub } from '../support/hub-process';

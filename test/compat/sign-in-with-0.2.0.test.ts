@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { openSession } from '../../core/client/transport/hub-session';
-import { formatPublicAddress } from '../../core/protocol/public-address';
+import { formatPublicAddress } from '../../core/model/protocol/public-address';
 import { statusOf, whoLeads } from '../support/cluster-clients';
 import { freePorts, secretFileIn, startNode } from '../support/cluster-processes';
 import { expectHealthy } from '../support/hub-health';

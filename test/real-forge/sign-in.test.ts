@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import type { Browser } from 'playwright-core';
 import { readJoinedHubs } from '../../core/client/state/joined-hubs';
-import { DEFAULT_REDIRECT_URI } from '../../core/protocol/sign-in';
+import { DEFAULT_REDIRECT_URI } from '../../core/model/protocol/sign-in';
 import { CHROME, launchChrome } from '../support/chrome';
 import { type HubProcess, startHub } from '../support/hub-process';
 import { type Machine, newMachine } from '../support/people';

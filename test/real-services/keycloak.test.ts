@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { readJoinedHubs } from '../../core/client/state/joined-hubs';
-import { DEFAULT_REDIRECT_URI } from '../../core/protocol/sign-in';
+import { DEFAULT_REDIRECT_URI } from '../../core/model/protocol/sign-in';
 import { CHROME, launchChrome } from '../support/chrome';
 import { filesWith } from '../support/files-with';
 import { type HubProcess, startHub } from '../support/hub-process';

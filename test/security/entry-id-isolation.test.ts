@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { sha256 } from '../../core/machine/files/sha256';
-import { deriveId } from '../../core/markdown/model';
+import { deriveId } from '../../core/model/context-files/model';
 import { registerClient, startHub, type HubProcess } from '../support/hub-process';
 import { removeTempDirs } from '../support/processes';
 import { connect, logOf, newProject, succeeded } from '../support/projects';

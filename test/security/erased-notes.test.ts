@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import path from 'node:path';
-import type { EntryDetail } from '../../core/protocol/web-api';
+import type { EntryDetail } from '../../core/model/protocol/web-api';
 import { filesWith } from '../support/files-with';
 import { backupTarget, hubCommand, logEntries } from '../support/hub-log';
 import { type HubProcess, registerClient, startHub } from '../support/hub-process';

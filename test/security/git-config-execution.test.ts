@@ -110,6 +110,6 @@ describe('T25: the module that disables those programs', () => {
   it('is the only one that starts Git', () => {
     const startsGit = /(?:exec|spawn)\w*\(\s*['`]git\b|node:child_process[^]*\b(?:find|require)Git\(/;
     const files = listSourceFiles().filter((file) => startsGit.test(fs.readFileSync(file, 'utf8')));
-    assert.deepEqual(files, ['core/git/process.ts']);
+    assert.deepEqual(files, ['core/machine/git/process.ts']);
   });
 });

@@ -4,41 +4,41 @@
  */
 
 import assert from 'node:assert/strict';
-import { buildAgentPacket, rankSharedEntries } from '../../core/agent/context-packet';
-import { formatFullGuide } from '../../core/agent/guide-results';
-import { formatSearchAnswer } from '../../core/agent/tool-results';
-import { fromEntryDocument, parseNewDocument, toEntryDocument } from '../../core/authoring/entry-document';
-import { replaceRelativeLinks } from '../../core/authoring/relative-links';
 import { HubError } from '../../core/base/errors';
-import { checkContent, type EntryType, normalizeContent, getTitle } from '../../core/entry/entry';
-import { renderUntrustedEntry, toSingleLine } from '../../core/entry/untrusted-text';
-import { buildVersionChains } from '../../core/entry/version-chains';
-import { toGuideView } from '../../core/guides/guide';
-import { readPageMarks } from '../../core/guides/page-marks';
-import { parseGuide } from '../../core/guides/parse-guide';
-import { parseSource } from '../../core/import/convert-sources';
-import { parseImportFile } from '../../core/import/parse-file';
+import { fromEntryDocument, parseNewDocument, toEntryDocument } from '../../core/documents/authoring/entry-document';
+import { replaceRelativeLinks } from '../../core/documents/authoring/relative-links';
+import { toGuideView } from '../../core/documents/guides/guide';
+import { readPageMarks } from '../../core/documents/guides/page-marks';
+import { parseGuide } from '../../core/documents/guides/parse-guide';
+import { readRecordFile } from '../../core/documents/records/read-file';
+import { buildAgentPacket, rankSharedEntries } from '../../core/integrations/agent/context-packet';
+import { formatFullGuide } from '../../core/integrations/agent/guide-results';
+import { formatSearchAnswer } from '../../core/integrations/agent/tool-results';
+import { parseSource } from '../../core/integrations/import/convert-sources';
+import { parseImportFile } from '../../core/integrations/import/parse-file';
 import { describeGuideText, resolvePathTargets } from '../../core/machine/cache-db/path-targets';
-import { overrideBodyFields } from '../../core/markdown/body-fields';
-import { diagnose } from '../../core/markdown/diagnose';
-import { checkDraft, cleanDraft, parseContent } from '../../core/markdown/draft';
-import { isPlaceholder } from '../../core/markdown/fields';
-import type { Draft } from '../../core/markdown/model';
-import { nestDraft } from '../../core/markdown/nest-body';
-import { parseContext } from '../../core/markdown/parse';
-import { findSecret } from '../../core/protocol/secret-scanner';
-import { parseStrictJson } from '../../core/protocol/strict-json';
-import { readRecordFile } from '../../core/records/read-file';
-import { answerSearch, NO_ENTRIES } from '../../core/search/answer';
-import { findExcerpts, toBriefLines } from '../../core/search/entry-passage';
+import { overrideBodyFields } from '../../core/model/context-files/body-fields';
+import { diagnose } from '../../core/model/context-files/diagnose';
+import { checkDraft, cleanDraft, parseContent } from '../../core/model/context-files/draft';
+import { isPlaceholder } from '../../core/model/context-files/fields';
+import type { Draft } from '../../core/model/context-files/model';
+import { nestDraft } from '../../core/model/context-files/nest-body';
+import { parseContext } from '../../core/model/context-files/parse';
+import { checkContent, type EntryType, normalizeContent, getTitle } from '../../core/model/entry/entry';
+import { renderUntrustedEntry, toSingleLine } from '../../core/model/entry/untrusted-text';
+import { buildVersionChains } from '../../core/model/entry/version-chains';
+import { findSecret } from '../../core/model/protocol/secret-scanner';
+import { parseStrictJson } from '../../core/model/protocol/strict-json';
+import { answerSearch, NO_ENTRIES } from '../../core/reading/search/answer';
+import { findExcerpts, toBriefLines } from '../../core/reading/search/entry-passage';
 import {
   parseAllWordsQuery,
   parseQuery,
   type SearchableEntry,
   searchInMemory,
   extractTopic,
-} from '../../core/search/search';
-import { findBestLine } from '../../core/search/snippet';
+} from '../../core/reading/search/search';
+import { findBestLine } from '../../core/reading/search/snippet';
 import { insertEntry } from '../support/insert-entry';
 import { scaled } from '../support/scale';
 import { WORST_TEXTS } from '../support/worst-case-texts';

@@ -7,7 +7,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import fc from 'fast-check';
 import { MAX_CONTENT_BYTES, MAX_FRAME_BYTES } from '../../core/base/limits';
-import { encodePublish } from '../../core/protocol/responses';
+import { encodePublish } from '../../core/model/protocol/responses';
 import { registerClient, startHub, type HubProcess } from '../support/hub-process';
 import { removeTempDirs, until } from '../support/processes';
 import { rawSession, type Message, type RawSession } from '../support/raw-session';

@@ -11,7 +11,7 @@ import path from 'node:path';
 import tls from 'node:tls';
 import { WebSocket, WebSocketServer } from 'ws';
 import { getPeerKeyPin } from '../../core/machine/tls-pinning';
-import type { Trust } from '../../core/protocol/token';
+import type { Trust } from '../../core/model/protocol/token';
 import { encodeFrame, encodeMessage } from '../../hub/cluster/peers/frame';
 import {
   createNonce,

@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { openSession } from '../../core/client/transport/hub-session';
-import { parseToken, splitTrust } from '../../core/protocol/token';
+import { parseToken, splitTrust } from '../../core/model/protocol/token';
 import { expectDown, expectHealth, expectHealthy } from '../support/hub-health';
 import { registerClient, startHub } from '../support/hub-process';
 import { ctx, removeTempDirs, tempDir, until, userEnv, type Finished } from '../support/processes';

@@ -4,7 +4,7 @@
  */
 
 import assert from 'node:assert/strict';
-import { ENTRY_TYPES } from '../../core/entry/entry';
+import { ENTRY_TYPES } from '../../core/model/entry/entry';
 import { changeAccess, closeCode, idsIn, listedClients, listening, pushedIds, readable } from '../support/access';
 import { expectHealthy } from '../support/hub-health';
 import { hubCommand, publishEach } from '../support/hub-log';

@@ -1,8 +1,8 @@
 /** The adoption report reveals nothing that a user can't read, in the web UI and in the CLI. */
 
 import assert from 'node:assert/strict';
-import type { PublishedEntry } from '../../core/entry/entry';
-import type { AdoptionReport } from '../../core/protocol/adoption-api';
+import type { PublishedEntry } from '../../core/model/entry/entry';
+import type { AdoptionReport } from '../../core/model/protocol/adoption-api';
 import { changeAccess, listedClients } from '../support/access';
 import {
   createAdoption,

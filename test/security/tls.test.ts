@@ -13,7 +13,7 @@ import net from 'node:net';
 import path from 'node:path';
 import tls from 'node:tls';
 import { getPeerKeyPin } from '../../core/machine/tls-pinning';
-import { splitTrust } from '../../core/protocol/token';
+import { splitTrust } from '../../core/model/protocol/token';
 import type { AlertCause } from '../../hub/monitoring/alerts';
 import { watchCertificate } from '../../hub/runtime/health-checks';
 import { makeAuthority, makePair, type Authority } from '../support/certificates';

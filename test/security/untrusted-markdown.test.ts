@@ -6,8 +6,8 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { marked } from 'marked';
-import type { StoredEntry } from '../../core/entry/entry';
-import { renderUntrustedEntry, escapeInvisible } from '../../core/entry/untrusted-text';
+import type { StoredEntry } from '../../core/model/entry/entry';
+import { renderUntrustedEntry, escapeInvisible } from '../../core/model/entry/untrusted-text';
 import { toMessageText } from '../../extension/common/safe-text';
 import { NO_LINKS } from '../../extension/feed/entry-markdown';
 import { renderListedEntryHtml, renderPageHtml, type PageLinks } from '../../extension/feed/entry-page-html';

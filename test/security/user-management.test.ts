@@ -8,17 +8,17 @@ import { projectPaths } from '../../core/client/project/project-directory';
 import { requireConnection } from '../../core/client/state/connection-file';
 import { readJoinedHubs } from '../../core/client/state/joined-hubs';
 import { type HubSession, openSession } from '../../core/client/transport/hub-session';
-import type { MarkKind } from '../../core/entry/entry';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { readHubFile } from '../../core/machine/local-hub/hub-file';
+import type { MarkKind } from '../../core/model/entry/entry';
 import {
   INVITATION_CODE,
   formatInvitation,
   deriveInvitationToken,
   parseInvitation,
-} from '../../core/protocol/invitation';
-import type { PersonInfo } from '../../core/protocol/responses';
-import { formatToken, withTrust } from '../../core/protocol/token';
+} from '../../core/model/protocol/invitation';
+import type { PersonInfo } from '../../core/model/protocol/responses';
+import { formatToken, withTrust } from '../../core/model/protocol/token';
 import { onEachLayout } from '../support/deployments';
 import { filesWith } from '../support/files-with';
 import { hubCommand, publishEach, published } from '../support/hub-log';

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { openSession } from '../../core/client/transport/hub-session';
-import { normalizeContent } from '../../core/entry/entry';
+import { normalizeContent } from '../../core/model/entry/entry';
 import { cpuMsOf, TELLS_CPU_TIME } from '../support/cpu-time';
 import { published } from '../support/hub-log';
 import { registerClient, startHub } from '../support/hub-process';

@@ -1,7 +1,7 @@
 /** Helpers that change a token's read access with operator commands, and check that access through the hub protocol. */
 
 import assert from 'node:assert/strict';
-import type { ClientAccess } from '../../core/protocol/read-access';
+import type { ClientAccess } from '../../core/model/protocol/read-access';
 import { hubCommand } from './hub-log';
 import type { HubProcess } from './hub-process';
 import { until } from './processes';

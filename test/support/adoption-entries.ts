@@ -3,11 +3,11 @@
 import assert from 'node:assert/strict';
 import { MAX_BATCH_ENTRIES } from '../../core/base/limits';
 import { openSession } from '../../core/client/transport/hub-session';
-import { toAdoptionId } from '../../core/entry/adoption-id';
-import type { PublishedEntry } from '../../core/entry/entry';
-import { toRuleVersionId } from '../../core/entry/rule-id';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import type { ReportedException } from '../../core/protocol/adoption-api';
+import { toAdoptionId } from '../../core/model/entry/adoption-id';
+import type { PublishedEntry } from '../../core/model/entry/entry';
+import { toRuleVersionId } from '../../core/model/entry/rule-id';
+import type { ReportedException } from '../../core/model/protocol/adoption-api';
 import { type Adoption, formatAdoptionEntry } from '../../core/rules/adoption/adoption-entry';
 import { type HubProcess, registerClient } from './hub-process';
 

@@ -5,9 +5,9 @@
  */
 
 import fs from 'node:fs';
-import { DRAFT_SKILL, DRAFT_SKILL_NAME } from '../../core/agent/draft-procedure';
 import { AGENTS } from '../../core/client/agent-files/agent-configs';
 import { renderJsonConfig } from '../../core/client/agent-files/json-edit';
+import { DRAFT_SKILL, DRAFT_SKILL_NAME } from '../../core/integrations/agent/draft-procedure';
 
 const SCHEMAS = 'https://agent-plugins.org/schemas/1.0.0';
 const SKILL = 'skills/team-knowledge/SKILL.md';

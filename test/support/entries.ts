@@ -1,7 +1,7 @@
 /** Builds stamped entries and client records for tests. */
 
-import type { StampedEntry } from '../../core/entry/entry';
-import { encodeJsonString } from '../../core/protocol/log-line';
+import type { StampedEntry } from '../../core/model/entry/entry';
+import { encodeJsonString } from '../../core/model/protocol/log-line';
 import type { AcceptedEntry, Command } from '../../hub/state/commands';
 import type { ClientRecord } from '../../hub/state/records';
 

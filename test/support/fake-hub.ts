@@ -9,10 +9,16 @@ import https from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { WebSocketServer, type WebSocket } from 'ws';
 import { HubError, type WireCode } from '../../core/base/errors';
-import { entryKey, type EntryType, type Mark, type PublishedEntry, type StoredEntry } from '../../core/entry/entry';
-import { type Cursor, computeEmptyLogDigest } from '../../core/protocol/log-line';
-import { parseRequest, type Request } from '../../core/protocol/requests';
-import { toWireError, type PublishResult } from '../../core/protocol/responses';
+import {
+  entryKey,
+  type EntryType,
+  type Mark,
+  type PublishedEntry,
+  type StoredEntry,
+} from '../../core/model/entry/entry';
+import { type Cursor, computeEmptyLogDigest } from '../../core/model/protocol/log-line';
+import { parseRequest, type Request } from '../../core/model/protocol/requests';
+import { toWireError, type PublishResult } from '../../core/model/protocol/responses';
 import { TEST_KEY } from './certificates';
 import { lineText } from './line-text';
 import { sha256 } from './sha256';

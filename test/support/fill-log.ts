@@ -5,7 +5,7 @@
 
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
-import type { StampedEntry } from '../../core/entry/entry';
+import type { StampedEntry } from '../../core/model/entry/entry';
 import { type Disk, type DiskFile, nodeDisk } from '../../hub/data-dir/disk';
 import { openFileEngine } from '../../hub/engine/file-engine';
 import { publish } from './entries';

@@ -3,7 +3,7 @@
  * displays untrusted entries.
  */
 
-import { ENTRY_TYPES, type EntryType, type PublishedEntry } from '../../core/entry/entry';
+import { ENTRY_TYPES, type EntryType, type PublishedEntry } from '../../core/model/entry/entry';
 
 const TRICKS: readonly string[] = [
   // Text that closes a code fence, or opens one that swallows whatever follows.

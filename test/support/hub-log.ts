@@ -6,7 +6,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { openSession, type HubSession } from '../../core/client/transport/hub-session';
-import type { PublishedEntry, StoredEntry } from '../../core/entry/entry';
+import type { PublishedEntry, StoredEntry } from '../../core/model/entry/entry';
 import { nodeDisk } from '../../hub/data-dir/disk';
 import { openFileEngine } from '../../hub/engine/file-engine';
 import { faultyDisk } from '../integration/conformance/engine/faulty-disk';

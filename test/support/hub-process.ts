@@ -3,7 +3,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { openSession } from '../../core/client/transport/hub-session';
-import { splitTrust, withTrust } from '../../core/protocol/token';
+import { splitTrust, withTrust } from '../../core/model/protocol/token';
 import { ctx, start, tempDir, userEnv, type Finished, type Running } from './processes';
 
 export interface HubProcess {

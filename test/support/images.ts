@@ -1,8 +1,8 @@
 /** Makes images, and asks a hub for those of a page as the web UI does. */
 
 import { crc32, deflateSync } from 'node:zlib';
-import { IMAGE_PATH } from '../../core/protocol/images';
-import type { TextTargets } from '../../core/protocol/web-api';
+import { IMAGE_PATH } from '../../core/model/protocol/images';
+import type { TextTargets } from '../../core/model/protocol/web-api';
 import type { PageVisitor } from './web-ui-client';
 
 function toChunk(type: string, data: Buffer): Buffer {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { insertEntries } from '../../core/markdown/insert';
-import type { Draft, Splice } from '../../core/markdown/model';
+import { insertEntries } from '../../core/model/context-files/insert';
+import type { Draft, Splice } from '../../core/model/context-files/model';
 
 /** Returns the edit that adds one entry to a file's text. */
 export function insertEntry(text: string, draft: Draft): Splice {

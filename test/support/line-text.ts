@@ -6,7 +6,7 @@ import {
   type EncodedLine,
   type LineFields,
   type Sha256,
-} from '../../core/protocol/log-line';
+} from '../../core/model/protocol/log-line';
 
 export type TextFields = Omit<LineFields, 'content'> & { readonly content: string };
 

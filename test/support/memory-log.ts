@@ -1,7 +1,7 @@
 /** An in-memory log and fake sockets, which give a test control over all of the feed's dependencies. */
 
-import { ENTRY_TYPES } from '../../core/entry/entry';
-import { type Cursor, computeEmptyLogDigest } from '../../core/protocol/log-line';
+import { ENTRY_TYPES } from '../../core/model/entry/entry';
+import { type Cursor, computeEmptyLogDigest } from '../../core/model/protocol/log-line';
 import type { FeedSocket } from '../../hub/server/feed';
 import { type LogLine, type LogReader, StoredLine } from '../../hub/store/log-reader';
 import { lineText } from './line-text';

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { GUIDE_SEARCH_PATH, type GuideSearchResponse } from '../../core/protocol/guide-search';
+import { GUIDE_SEARCH_PATH, type GuideSearchResponse } from '../../core/model/protocol/guide-search';
 import { TAKEOVER_AFTER_MS } from '../../hub/mirror/sharing/silent-nodes';
 import { RemoteClock } from './clocks';
 import { freePorts, secretFileIn, startNode } from './cluster-processes';

@@ -2,11 +2,11 @@
 
 import assert from 'node:assert/strict';
 import { run } from '../../cli/run';
-import { getTitle, type PublishedEntry, type StoredEntry } from '../../core/entry/entry';
-import { buildVersionChains } from '../../core/entry/version-chains';
-import { isRemoval } from '../../core/lifecycle/verdicts';
 import { sha256 } from '../../core/machine/files/sha256';
-import { encodeJsonString, hashContent } from '../../core/protocol/log-line';
+import { getTitle, type PublishedEntry, type StoredEntry } from '../../core/model/entry/entry';
+import { buildVersionChains } from '../../core/model/entry/version-chains';
+import { isRemoval } from '../../core/model/lifecycle/verdicts';
+import { encodeJsonString, hashContent } from '../../core/model/protocol/log-line';
 import type { Baseline } from '../../hub/data-dir/mirror-list';
 import type { GuideCheck, PassPlan } from '../../hub/mirror/messages';
 import { planFromClone } from '../../hub/mirror/process/read-clone';

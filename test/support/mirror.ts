@@ -5,7 +5,7 @@ import { findProjectCache } from '../../core/client/cache/project-cache';
 import { getDefaultProjectName, projectPaths } from '../../core/client/project/project-directory';
 import { readConnection, writeConnection } from '../../core/client/state/connection-file';
 import { ensureHubFolder } from '../../core/client/state/hub-folder';
-import { ENTRY_TYPES, type StoredEntry } from '../../core/entry/entry';
+import { ENTRY_TYPES, type StoredEntry } from '../../core/model/entry/entry';
 import { TEST_KEY } from './certificates';
 
 type MirroredEntry = Omit<StoredEntry, 'received_at' | 'digest'>;

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { createContextFiles } from '../../core/client/project/context-file';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { findHubFolder } from '../../core/client/state/hub-folder';
-import type { StoredEntry } from '../../core/entry/entry';
+import type { StoredEntry } from '../../core/model/entry/entry';
 import type { HubProcess } from './hub-process';
 import { start, tempDir, userEnv, type Finished, type Running } from './processes';
 import { runCommand } from './run-command';

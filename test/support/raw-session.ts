@@ -1,8 +1,8 @@
 /** A raw WebSocket connection to a hub, for tests that send invalid or unusual messages. */
 
 import { WebSocket, type ClientOptions } from 'ws';
-import { SUBPROTOCOL } from '../../core/protocol/responses';
-import { splitTrust } from '../../core/protocol/token';
+import { SUBPROTOCOL } from '../../core/model/protocol/responses';
+import { splitTrust } from '../../core/model/protocol/token';
 
 /** A message from the hub, as parsed JSON. */
 export type Message = Readonly<Record<string, unknown>>;

@@ -1,7 +1,7 @@
 /** Builds the content in which a decision record travels. */
 
-import { formatRecordContent } from '../../core/records/content';
-import type { DecisionRecord } from '../../core/records/record';
+import { formatRecordContent } from '../../core/documents/records/content';
+import type { DecisionRecord } from '../../core/documents/records/record';
 
 const DEFAULTS: DecisionRecord = {
   path: 'docs/adr/0011-sessions.md',

@@ -1,7 +1,7 @@
 /** Reads decision records from files in memory. */
 
-import { type ReadOptions, readRecords } from '../../core/records/read-records';
-import type { RecordCollection } from '../../core/records/record';
+import { type ReadOptions, readRecords } from '../../core/documents/records/read-records';
+import type { RecordCollection } from '../../core/documents/records/record';
 
 /** A record without a date, which therefore comes from its first commit. */
 export const adr = (title: string, status = 'Accepted', decision = 'We switch in May.'): string =>

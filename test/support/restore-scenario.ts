@@ -8,11 +8,11 @@ import { type HubSession, openSession } from '../../core/client/transport/hub-se
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { requestLocalHub } from '../../core/machine/local-hub/control-client';
 import { mintToken } from '../../core/machine/mint-token';
-import { deriveInvitationToken, parseAccessString, parseInvitation } from '../../core/protocol/invitation';
-import type { ReadLimits } from '../../core/protocol/read-access';
-import type { HubResponse } from '../../core/protocol/responses';
-import { includesRole, type Role, ROLES } from '../../core/protocol/roles';
-import { formatToken, splitTrust, withTrust } from '../../core/protocol/token';
+import { deriveInvitationToken, parseAccessString, parseInvitation } from '../../core/model/protocol/invitation';
+import type { ReadLimits } from '../../core/model/protocol/read-access';
+import type { HubResponse } from '../../core/model/protocol/responses';
+import { includesRole, type Role, ROLES } from '../../core/model/protocol/roles';
+import { formatToken, splitTrust, withTrust } from '../../core/model/protocol/token';
 import { hubCommand, published } from './hub-log';
 import type { HubProcess } from './hub-process';
 import { tempDir } from './processes';

@@ -1,9 +1,9 @@
 /** Links repositories and signs people and jobs in on a real hub, and probes what each link and account can do. */
 
 import { HubError, onHubError } from '../../core/base/errors';
-import { formatPublicAddress } from '../../core/protocol/public-address';
-import type { HubResponse } from '../../core/protocol/responses';
-import { JOB_PURPOSES, type JobPurpose } from '../../core/protocol/sign-in';
+import { formatPublicAddress } from '../../core/model/protocol/public-address';
+import type { HubResponse } from '../../core/model/protocol/responses';
+import { JOB_PURPOSES, type JobPurpose } from '../../core/model/protocol/sign-in';
 import type { HubProcess } from './hub-process';
 import { probeToken, type Scenario, type Token } from './restore-scenario';
 import { buildEnrollment, buildJobRequest, gitHubClaims, personClaims, SAMPLE_LINK } from './sign-in/claims';

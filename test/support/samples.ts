@@ -2,7 +2,7 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import type { EntryType } from '../../core/entry/entry';
+import type { EntryType } from '../../core/model/entry/entry';
 
 export interface SampleFile {
   readonly name: string;

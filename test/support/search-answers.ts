@@ -1,13 +1,13 @@
 /** Runs a search over texts in memory, from its candidates to its answer. */
 
 import { getAt } from '../../core/base/get-at';
-import { type GuideView, toGuideView } from '../../core/guides/guide';
-import { parseGuide } from '../../core/guides/parse-guide';
-import { type Answerable, answerSearch, NO_ENTRIES, type SearchRequest } from '../../core/search/answer';
-import { selectGuideCandidates } from '../../core/search/guide-candidates';
-import type { Meaning } from '../../core/search/meaning';
-import { parseQuery } from '../../core/search/query';
-import { countEntryTerms, findPostings, TermTableBuilder } from '../../core/search/term-table';
+import { type GuideView, toGuideView } from '../../core/documents/guides/guide';
+import { parseGuide } from '../../core/documents/guides/parse-guide';
+import { type Answerable, answerSearch, NO_ENTRIES, type SearchRequest } from '../../core/reading/search/answer';
+import { selectGuideCandidates } from '../../core/reading/search/guide-candidates';
+import type { Meaning } from '../../core/reading/search/meaning';
+import { parseQuery } from '../../core/reading/search/query';
+import { countEntryTerms, findPostings, TermTableBuilder } from '../../core/reading/search/term-table';
 
 export function toGuide(path: string, text: string): GuideView {
   const guide = parseGuide(path, Buffer.from(text));

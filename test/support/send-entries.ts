@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { queueAndSend, type ShareOutcome } from '../../core/client/operations/queue-and-send';
-import type { PublishedEntry } from '../../core/entry/entry';
+import type { PublishedEntry } from '../../core/model/entry/entry';
 
 export const shareEntries = async (...args: Parameters<typeof queueAndSend>): Promise<readonly ShareOutcome[]> =>
   (await queueAndSend(...args)).outcomes;

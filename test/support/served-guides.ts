@@ -1,7 +1,7 @@
 /** Asks a hub which mirrored guides its readers get. */
 
 import assert from 'node:assert/strict';
-import type { EntryList } from '../../core/protocol/web-api';
+import type { EntryList } from '../../core/model/protocol/web-api';
 import { type HubProcess, registerClient } from './hub-process';
 import { type PageVisitor, visitPage } from './web-ui-client';
 

@@ -1,6 +1,6 @@
 /** Builds test entries in the format that clients send to a hub. */
 
-import type { PublishedEntry } from '../../core/entry/entry';
+import type { PublishedEntry } from '../../core/model/entry/entry';
 
 export const shared = (id: string, more: Partial<PublishedEntry> = {}): PublishedEntry => ({
   id,

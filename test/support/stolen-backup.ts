@@ -6,7 +6,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { sendHttpRequest } from '../../core/machine/local-hub/control-client';
-import { formatToken, parseToken, splitTrust, withTrust } from '../../core/protocol/token';
+import { formatToken, parseToken, splitTrust, withTrust } from '../../core/model/protocol/token';
 import type { Layout } from './deployments';
 import type { HubProcess } from './hub-process';
 import { until } from './processes';

@@ -14,7 +14,7 @@ import { Outbox } from '../../core/client/outbox/outbox';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { requireConnection, writeConnection } from '../../core/client/state/connection-file';
 import { ensureHubFolder } from '../../core/client/state/hub-folder';
-import type { StoredEntry } from '../../core/entry/entry';
+import type { StoredEntry } from '../../core/model/entry/entry';
 import { TEST_KEY } from './certificates';
 import { FakeHub } from './fake-hub';
 import { clone, commit, edit, git } from './git';

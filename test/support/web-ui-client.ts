@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readJoinedHubs } from '../../core/client/state/joined-hubs';
 import { openSession } from '../../core/client/transport/hub-session';
 import { requestLocalHub } from '../../core/machine/local-hub/control-client';
-import type { Trust } from '../../core/protocol/token';
+import type { Trust } from '../../core/model/protocol/token';
 import type { HubProcess } from './hub-process';
 import { operate } from './people';
 import { joinTeam } from './team';

@@ -3,9 +3,9 @@
 import fs from 'node:fs';
 import { HubError, onHubError } from '../../../core/base/errors';
 import { pluralize } from '../../../core/base/units';
-import { formatHostList, quoteForHost } from '../../../core/ci/host-markdown';
 import { findProject, projectPaths } from '../../../core/client/project/project-directory';
 import { findReadableProject } from '../../../core/client/records/find-project';
+import { formatHostList, quoteForHost } from '../../../core/integrations/ci/host-markdown';
 import { userHome } from '../../../core/machine/files/platform';
 import { MAX_RULES } from '../../../core/rules/base/limits';
 import { describeCommit } from '../../../core/rules/checks/commit-check';

@@ -5,31 +5,31 @@ import os from 'node:os';
 import path from 'node:path';
 import { HubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';
-import { getProjectSuffix } from '../../../core/ci/project-slug';
 import type { ProjectPaths } from '../../../core/client/project/project-directory';
 import { joinWithToken } from '../../../core/client/setup/join';
 import { findHubFolder } from '../../../core/client/state/hub-folder';
 import { sendSignInRequest, SIGN_IN_RETRY_MS } from '../../../core/client/transport/sign-in-request';
-import { printError } from '../../../core/command-line/program';
-import { PROJECT_FILE, readSavedBranchSetting } from '../../../core/git/project-settings';
-import { findRepositoryRoot } from '../../../core/git/repository';
+import { getProjectSuffix } from '../../../core/integrations/ci/project-slug';
+import { printError } from '../../../core/machine/command-line/program';
 import { toRelativePath } from '../../../core/machine/files/relative-path';
 import { sha256Hex } from '../../../core/machine/files/sha256';
+import { PROJECT_FILE, readSavedBranchSetting } from '../../../core/machine/git/project-settings';
+import { findRepositoryRoot } from '../../../core/machine/git/repository';
 import { mintToken } from '../../../core/machine/mint-token';
-import { type AccessString, parseAccessString } from '../../../core/protocol/invitation';
+import { type AccessString, parseAccessString } from '../../../core/model/protocol/invitation';
 import {
   AUDIENCE_PREFIX,
   formatPublicAddress,
   requirePublicAddress,
   type PublicAddress,
-} from '../../../core/protocol/public-address';
+} from '../../../core/model/protocol/public-address';
 import {
   type JobPurpose,
   JOB_SIGN_IN_PATH,
   JOB_TOKEN_KINDS,
   jobSignedInSchema,
   type JobSignInRequest,
-} from '../../../core/protocol/sign-in';
+} from '../../../core/model/protocol/sign-in';
 import { Checkout } from '../../ci/checkout';
 import { readCiVariable } from '../../ci/ci-variables';
 import type { CodeHost } from '../../ci/code-host';

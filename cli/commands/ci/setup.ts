@@ -5,7 +5,10 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../../core/base/errors';
 import { shellQuote } from '../../../core/base/shell-quote';
-import { getProjectSuffix, getShareSecretName } from '../../../core/ci/project-slug';
+import { requireValidConfig } from '../../../core/client/follow/update-sources';
+import { findProject, projectPaths } from '../../../core/client/project/project-directory';
+import { readConnection } from '../../../core/client/state/connection-file';
+import { getProjectSuffix, getShareSecretName } from '../../../core/integrations/ci/project-slug';
 import {
   addGitLabInclude,
   type CtxOrigin,
@@ -14,22 +17,19 @@ import {
   parseCtxOrigin,
   readEnabledFeatures,
   type WorkflowOptions,
-} from '../../../core/ci/workflow-files';
-import { requireValidConfig } from '../../../core/client/follow/update-sources';
-import { findProject, projectPaths } from '../../../core/client/project/project-directory';
-import { readConnection } from '../../../core/client/state/connection-file';
-import { guessHostKind } from '../../../core/git/code-host';
-import { findHostDefaultBranch, readCurrentBranch, readMainRemoteUrl } from '../../../core/git/default-branch';
-import { readHeadCommit } from '../../../core/git/recent-commits';
-import { parseRemoteUrl } from '../../../core/git/remote-url';
-import { findRepositoryRoot } from '../../../core/git/repository';
-import { requireCheckedOut } from '../../../core/git/sparse-checkout';
+} from '../../../core/integrations/ci/workflow-files';
 import { writeFileAtomic } from '../../../core/machine/files/atomic-file';
 import { withFileErrors } from '../../../core/machine/files/file-errors';
 import { userHome } from '../../../core/machine/files/platform';
 import { toRelativePath } from '../../../core/machine/files/relative-path';
 import { sha256Hex } from '../../../core/machine/files/sha256';
-import { formatPublicAddress, requirePublicAddress } from '../../../core/protocol/public-address';
+import { guessHostKind } from '../../../core/machine/git/code-host';
+import { findHostDefaultBranch, readCurrentBranch, readMainRemoteUrl } from '../../../core/machine/git/default-branch';
+import { readHeadCommit } from '../../../core/machine/git/recent-commits';
+import { parseRemoteUrl } from '../../../core/machine/git/remote-url';
+import { findRepositoryRoot } from '../../../core/machine/git/repository';
+import { requireCheckedOut } from '../../../core/machine/git/sparse-checkout';
+import { formatPublicAddress, requirePublicAddress } from '../../../core/model/protocol/public-address';
 import { type JsonFlag, printResult, sanitizeLine } from '../../common/output';
 import type { CommandContext } from '../command-context';
 import { requireSharingBranch } from './job';

@@ -1,7 +1,7 @@
 /** `ctx ci share` shares the default branch's entries and rules as the repository. */
 
 import { HubError } from '../../../core/base/errors';
-import { getShareSecretName } from '../../../core/ci/project-slug';
+import { getShareSecretName } from '../../../core/integrations/ci/project-slug';
 import type { CommandContext } from '../command-context';
 import { runShare } from '../connection/share';
 import {

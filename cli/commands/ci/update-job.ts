@@ -2,11 +2,15 @@
 
 import path from 'node:path';
 import { HubError } from '../../../core/base/errors';
-import { formatRuleChanges, formatUpdateTitle, type ProposedUpdate } from '../../../core/ci/update-description';
 import { requireValidConfig } from '../../../core/client/follow/update-sources';
 import { CONTEXT_DIR } from '../../../core/client/project/project-directory';
-import { addGitSettings, getGitAuthSettings } from '../../../core/git/token-settings';
+import {
+  formatRuleChanges,
+  formatUpdateTitle,
+  type ProposedUpdate,
+} from '../../../core/integrations/ci/update-description';
 import type { Env } from '../../../core/machine/files/platform';
+import { addGitSettings, getGitAuthSettings } from '../../../core/machine/git/token-settings';
 import { isInstructionFile } from '../../../core/rules/base/agent-block';
 import { readCiVariable } from '../../ci/ci-variables';
 import { commitUpdate, fetchUpdateBranch, fingerprintUpdate } from '../../ci/update-commit';

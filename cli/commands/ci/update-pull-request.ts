@@ -7,7 +7,7 @@ import {
   hasUpdateMarker,
   listReviewReasons,
   type ProposedUpdate,
-} from '../../../core/ci/update-description';
+} from '../../../core/integrations/ci/update-description';
 import type { PullRequest } from '../../ci/code-host';
 import { isSameHostText, syncStickyComment } from '../../ci/sticky-comment';
 import { fingerprintUpdate, type UpdateBranchTip } from '../../ci/update-commit';

@@ -5,9 +5,9 @@ import type { ProgramIo } from '../../../core/base/program-io';
 import type { ProjectPaths } from '../../../core/client/project/project-directory';
 import { findRepository } from '../../../core/client/records/find-project';
 import { isReadOnlyProject, resolveReaderProject } from '../../../core/client/setup/reader-project';
-import { describeMirrorState } from '../../../core/entry/mirror-notes';
 import { userHome } from '../../../core/machine/files/platform';
-import type { MirrorInfo } from '../../../core/protocol/mirror';
+import { describeMirrorState } from '../../../core/model/entry/mirror-notes';
+import type { MirrorInfo } from '../../../core/model/protocol/mirror';
 import { fetchMirrors, selectCloneMirrors } from '../../common/hub-mirrors';
 import { sanitizeLine } from '../../common/output';
 

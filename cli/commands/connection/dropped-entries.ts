@@ -4,8 +4,8 @@ import { shellCommand } from '../../../core/base/shell-quote';
 import { type DroppedEntry, listDroppedEntries } from '../../../core/client/outbox/outbox-view';
 import type { ProjectPaths } from '../../../core/client/project/project-directory';
 import { findHubFolder } from '../../../core/client/state/hub-folder';
-import { toPlainTitle } from '../../../core/entry/untrusted-text';
 import type { Env } from '../../../core/machine/files/platform';
+import { toPlainTitle } from '../../../core/model/entry/untrusted-text';
 import { sanitizeLine } from '../../common/output';
 
 export async function findDroppedEntries(paths: ProjectPaths, env: Env): Promise<readonly DroppedEntry[]> {

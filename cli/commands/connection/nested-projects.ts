@@ -3,10 +3,10 @@
 import type { ProgramIo } from '../../../core/base/program-io';
 import { findProject } from '../../../core/client/project/project-directory';
 import { findWorkspaceRoot } from '../../../core/client/rules/rule-projects';
-import { listNestedProjectRoots } from '../../../core/git/project-settings';
-import { findRepositoryRoot } from '../../../core/git/repository';
 import { userHome } from '../../../core/machine/files/platform';
 import { toRelativePath } from '../../../core/machine/files/relative-path';
+import { listNestedProjectRoots } from '../../../core/machine/git/project-settings';
+import { findRepositoryRoot } from '../../../core/machine/git/repository';
 import { createNoticePrinter, pluralize } from '../../common/output';
 
 const MAX_NAMED_PROJECTS = 5;

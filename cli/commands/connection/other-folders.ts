@@ -7,8 +7,8 @@ import type { ProjectPaths } from '../../../core/client/project/project-director
 import { listConnectedProjects } from '../../../core/client/state/connected-projects';
 import { type Connection, readConnection } from '../../../core/client/state/connection-file';
 import { findHubFolder } from '../../../core/client/state/hub-folder';
-import type { Wording } from '../../../core/entry/wording';
 import type { Env } from '../../../core/machine/files/platform';
+import type { Wording } from '../../../core/model/entry/wording';
 import { formatCommandInFolder } from '../../common/folder-command';
 import { pluralize, sanitizeLine } from '../../common/output';
 

@@ -16,13 +16,13 @@ import {
   readConnection,
   requireConnection,
 } from '../../../core/client/state/connection-file';
-import { groupCommands } from '../../../core/command-line/program';
-import { getClockSkewMs } from '../../../core/entry/clock-skew';
-import { type StoredEntry, getTitle } from '../../../core/entry/entry';
-import { formatAuthor, toTitleLine } from '../../../core/entry/untrusted-text';
-import { chooseWording } from '../../../core/entry/wording';
-import { parseToken } from '../../../core/protocol/token';
-import { LEADERLESS_WARNING, type SyncSnapshot } from '../../../core/sync/sync-state';
+import { groupCommands } from '../../../core/machine/command-line/program';
+import { getClockSkewMs } from '../../../core/model/entry/clock-skew';
+import { type StoredEntry, getTitle } from '../../../core/model/entry/entry';
+import { formatAuthor, toTitleLine } from '../../../core/model/entry/untrusted-text';
+import { chooseWording } from '../../../core/model/entry/wording';
+import { parseToken } from '../../../core/model/protocol/token';
+import { LEADERLESS_WARNING, type SyncSnapshot } from '../../../core/model/sync/sync-state';
 import { toCheckoutOptions } from '../../common/checkout-options';
 import { syncOnce, trySync } from '../../common/hub-operations';
 import { openCommandCheckout, sendFromWorktrees } from '../../common/open-checkout';

@@ -4,8 +4,8 @@ import type { ProgramIo } from '../../../core/base/program-io';
 import { findReadableProject, getFoundRecords } from '../../../core/client/records/find-project';
 import { NO_HUB_MESSAGE, resolveReaderProject } from '../../../core/client/setup/reader-project';
 import { readConnection } from '../../../core/client/state/connection-file';
-import { chooseWording } from '../../../core/entry/wording';
-import { isImportable } from '../../../core/records/formats/source-locations';
+import { isImportable } from '../../../core/documents/records/formats/source-locations';
+import { chooseWording } from '../../../core/model/entry/wording';
 import { formatJsonOutput, pluralize, sanitizeLine } from '../../common/output';
 
 /** @returns whether the status is complete, which it is for a user without a hub */

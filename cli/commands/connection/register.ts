@@ -23,14 +23,14 @@ import { type DepartedHub, explainDepartedHub, findDepartedHub } from '../../../
 import { ensureHubFolder } from '../../../core/client/state/hub-folder';
 import { findJoinedHub } from '../../../core/client/state/joined-hubs';
 import { findMainProject } from '../../../core/client/state/worktree-link';
-import { isClientName } from '../../../core/entry/entry';
 import type { Env } from '../../../core/machine/files/platform';
 import { readSmallFile } from '../../../core/machine/files/regular-file';
 import { findLocalHub, localAddress } from '../../../core/machine/local-hub/control-client';
 import { defaultDataDir } from '../../../core/machine/local-hub/default-data-dir';
 import { promptSecret } from '../../../core/machine/terminal/process-io';
-import { isLoopbackHost, parseHubAddress } from '../../../core/protocol/hub-address';
-import { requireToken } from '../../../core/protocol/token';
+import { isClientName } from '../../../core/model/entry/entry';
+import { isLoopbackHost, parseHubAddress } from '../../../core/model/protocol/hub-address';
+import { requireToken } from '../../../core/model/protocol/token';
 import { addCommand, printResult, createNoticePrinter, pluralize } from '../../common/output';
 import { explainWorktreeName } from '../../common/worktree-name';
 import { type CommandContext, requireCurrentProject } from '../command-context';

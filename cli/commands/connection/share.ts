@@ -14,18 +14,24 @@ import type { ProjectItem } from '../../../core/client/share-states/project-item
 import type { ProjectStates } from '../../../core/client/share-states/project-states';
 import { requireConnection } from '../../../core/client/state/connection-file';
 import { ensureHubFolder, type HubFolder } from '../../../core/client/state/hub-folder';
-import { parseEntryLines, isEntryId, isEntryType, type PublishedEntry, getTitle } from '../../../core/entry/entry';
-import type { EntryKind } from '../../../core/entry/entry-kind';
-import { isRuleEntryId, RULE_ID_PREFIX } from '../../../core/entry/rule-id';
-import { toStanding } from '../../../core/entry/standing';
-import { getDeclaredStage } from '../../../core/entry/status';
-import { formatStaleSource } from '../../../core/import/stale-source';
+import { formatStaleSource } from '../../../core/integrations/import/stale-source';
 import { rethrowFileError } from '../../../core/machine/files/file-errors';
 import { parseIdentifier } from '../../../core/machine/lookup/find-entry';
 import { showProgress } from '../../../core/machine/terminal/process-io';
 import { createPrompter, type InputFlags } from '../../../core/machine/terminal/prompts';
-import { hasColorCodes } from '../../../core/markdown/draft';
-import { parseRecordReferences } from '../../../core/view/record-reference';
+import { hasColorCodes } from '../../../core/model/context-files/draft';
+import {
+  parseEntryLines,
+  isEntryId,
+  isEntryType,
+  type PublishedEntry,
+  getTitle,
+} from '../../../core/model/entry/entry';
+import type { EntryKind } from '../../../core/model/entry/entry-kind';
+import { isRuleEntryId, RULE_ID_PREFIX } from '../../../core/model/entry/rule-id';
+import { toStanding } from '../../../core/model/entry/standing';
+import { getDeclaredStage } from '../../../core/model/entry/status';
+import { parseRecordReferences } from '../../../core/reading/view/record-reference';
 import { parseKind, parseType } from '../../common/entry-options';
 import { offerToClearFlags } from '../../common/flag-offer';
 import { trySync } from '../../common/hub-operations';

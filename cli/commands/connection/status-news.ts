@@ -11,9 +11,9 @@ import {
 import type { ProjectPaths } from '../../../core/client/project/project-directory';
 import { hasRuleFiles } from '../../../core/client/rules/has-rule-files';
 import { loadRulesConfig } from '../../../core/client/rules/rule-files';
-import { ENTRY_KINDS } from '../../../core/entry/entry-kind';
-import type { Wording } from '../../../core/entry/wording';
-import { toFlagJson } from '../../../core/view/entry-json';
+import { ENTRY_KINDS } from '../../../core/model/entry/entry-kind';
+import type { Wording } from '../../../core/model/entry/wording';
+import { toFlagJson } from '../../../core/reading/view/entry-json';
 import { formatOpenFlags } from '../../common/flag-report';
 import { openCatalog } from '../../common/open-catalog';
 import { createNoticePrinter, pluralize } from '../../common/output';

@@ -12,7 +12,7 @@ import {
 } from '../../../core/client/share-states/project-states';
 import { requireConnection } from '../../../core/client/state/connection-file';
 import { ensureHubFolder } from '../../../core/client/state/hub-folder';
-import { getEntryKind } from '../../../core/entry/entry-kind';
+import { getEntryKind } from '../../../core/model/entry/entry-kind';
 import { createNoticePrinter, pluralize } from '../../common/output';
 
 export interface UnsharedSummary {

@@ -9,7 +9,7 @@ import {
   type ReportedException,
   type RuleAdoption,
   type SourceAdoption,
-} from '../../../core/protocol/adoption-api';
+} from '../../../core/model/protocol/adoption-api';
 import {
   ADOPTION_LABELS,
   ATTENTION_ORDER,

@@ -3,7 +3,7 @@
 import { shellQuote } from '../../../core/base/shell-quote';
 import { pluralize } from '../../../core/base/units';
 import type { RepositoryCheck } from '../../../core/client/rules/check-repository';
-import { escapeInvisible, escapeLine, toSingleLine } from '../../../core/entry/untrusted-text';
+import { escapeInvisible, escapeLine, toSingleLine } from '../../../core/model/entry/untrusted-text';
 import { describeIgnoreProblem, type RuleIgnore, type RuleViolation } from '../../../core/rules/check';
 import { describeCommit, getCommitSubject } from '../../../core/rules/checks/commit-check';
 import { type BranchCommit, compareLocations, type FileViolation } from '../../../core/rules/evaluate-change';

@@ -1,12 +1,12 @@
 /** Tells an update of followed rules from a change that imitates one. Only the source itself can't be imitated. */
 
+import { decodeTextFile, normalizeNewlines } from '../../../core/base/decode';
 import type { ProgramIo } from '../../../core/base/program-io';
 import { prepareUpdate, type PreparedUpdate } from '../../../core/client/follow/update-sources';
 import { projectPaths } from '../../../core/client/project/project-directory';
 import type { ApparentUpdate, UpdateVerdict } from '../../../core/client/rules/check-rule-changes';
 import { readRuleBytes } from '../../../core/client/rules/rule-files';
 import { sha256Hex } from '../../../core/machine/files/sha256';
-import { decodeTextFile, normalizeNewlines } from '../../../core/rules/base/decode';
 import { MAX_FOLLOWED_FILE_BYTES } from '../../../core/rules/base/limits';
 import { formatFollowedFile, getFollowedFile } from '../../../core/rules/formats/followed-file';
 

@@ -1,9 +1,9 @@
 /** `ctx rules --draft` prints the procedure that turns a project's guidelines into rules. It needs no `.context`. */
 
-import { formatDraftProcedure } from '../../../core/agent/draft-procedure';
 import type { ProgramIo } from '../../../core/base/program-io';
 import { findGuidelineSources } from '../../../core/client/project/guideline-sources';
 import { chooseProjectRoot, findProject } from '../../../core/client/project/project-directory';
+import { formatDraftProcedure } from '../../../core/integrations/agent/draft-procedure';
 import { userHome } from '../../../core/machine/files/platform';
 import { type JsonFlag, printResult, sanitizeBlock } from '../../common/output';
 

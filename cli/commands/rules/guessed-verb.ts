@@ -6,7 +6,7 @@ import { HubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';
 import { findProject } from '../../../core/client/project/project-directory';
 import { loadProjectRules } from '../../../core/client/rules/load-rules';
-import { findGuessAdvice } from '../../../core/command-line/guesses';
+import { findGuessAdvice } from '../../../core/machine/command-line/guesses';
 import { userHome } from '../../../core/machine/files/platform';
 import { findTypoOf } from '../../../core/rules/base/misspellings';
 

@@ -4,9 +4,9 @@ import { HubError } from '../../../core/base/errors';
 import { findProject } from '../../../core/client/project/project-directory';
 import { loadProjectRules } from '../../../core/client/rules/load-rules';
 import { readProjectName } from '../../../core/client/state/connection-file';
-import { getRuleEntryId, getRuleKey, RULE_ID_PREFIX, toRuleEntryId } from '../../../core/entry/rule-id';
 import { userHome } from '../../../core/machine/files/platform';
 import { sha256Hex } from '../../../core/machine/files/sha256';
+import { getRuleEntryId, getRuleKey, RULE_ID_PREFIX, toRuleEntryId } from '../../../core/model/entry/rule-id';
 import { refersToRule } from '../../../core/rules/formats/model';
 import type { CommandContext } from '../command-context';
 

@@ -6,8 +6,8 @@ import type { ProgramIo } from '../../../core/base/program-io';
 import { type ShareOutcome, toError } from '../../../core/client/operations/change';
 import type { ProjectPaths } from '../../../core/client/project/project-directory';
 import { requireConnection } from '../../../core/client/state/connection-file';
-import { toRuleEntryId } from '../../../core/entry/rule-id';
 import { sha256Hex } from '../../../core/machine/files/sha256';
+import { toRuleEntryId } from '../../../core/model/entry/rule-id';
 import { openCommandCheckout } from '../../common/open-checkout';
 
 /** @throws HubError `not_shared` if the project isn't connected */

@@ -1,9 +1,9 @@
 /** Formats the changes made by a rule update. All text from a rule source is untrusted. */
 
 import { pluralize } from '../../../core/base/units';
-import type { SourceUpdateSummary } from '../../../core/ci/update-description';
 import type { PreparedUpdate } from '../../../core/client/follow/update-sources';
-import { formatAuthor, formatFlag } from '../../../core/entry/untrusted-text';
+import type { SourceUpdateSummary } from '../../../core/integrations/ci/update-description';
+import { formatAuthor, formatFlag } from '../../../core/model/entry/untrusted-text';
 import {
   isUnreviewedUpdate,
   listUpdateWarnings,

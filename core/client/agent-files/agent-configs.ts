@@ -1,6 +1,6 @@
 /** Each supported AI agent's configuration files and formats. To support another agent, add a row to the table. */
 
-import { DRAFT_SKILL, DRAFT_SKILL_NAME } from '../../agent/draft-procedure';
+import { DRAFT_SKILL, DRAFT_SKILL_NAME } from '../../integrations/agent/draft-procedure';
 import { CLAUDE_APPROVALS, GEMINI_POLICY } from './approvals';
 import { type ConfigValue, ANY_ELEMENT } from './config-edit';
 

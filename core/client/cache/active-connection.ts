@@ -2,7 +2,7 @@
 
 import { onHubError } from '../../base/errors';
 import { asHubError } from '../../machine/files/file-errors';
-import { getPersonName } from '../../protocol/roles';
+import { getPersonName } from '../../model/protocol/roles';
 import { listConnectedProjects } from '../state/connected-projects';
 import { type Connection, filterOtherUsers, requireConnection, updateConnection } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';

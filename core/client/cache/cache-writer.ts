@@ -5,8 +5,6 @@
  */
 
 import { DAY_MS, pluralize } from '../../base/units';
-import { ENTRY_TYPES, type StoredEntry } from '../../entry/entry';
-import { skipWithheldVersions } from '../../entry/version-chains';
 import {
   hasMirrorLabels,
   type MirrorLabels,
@@ -19,15 +17,17 @@ import {
 import { selectProjectEntries } from '../../machine/cache-db/queries';
 import { removeAdoptionEntries } from '../../machine/cache-db/remove-adoption';
 import type { Env } from '../../machine/files/platform';
-import type { Cursor } from '../../protocol/log-line';
-import { accessKey } from '../../protocol/read-access';
-import type { EntriesPush, Hello } from '../../protocol/responses';
+import { ENTRY_TYPES, type StoredEntry } from '../../model/entry/entry';
+import { skipWithheldVersions } from '../../model/entry/version-chains';
+import type { Cursor } from '../../model/protocol/log-line';
+import { accessKey } from '../../model/protocol/read-access';
+import type { EntriesPush, Hello } from '../../model/protocol/responses';
 import {
   type IncomingBatch,
   type IncomingFilter,
   type SequencedMark,
   classifyIncoming,
-} from '../../sync/validate-incoming';
+} from '../../model/sync/validate-incoming';
 import type { Outbox } from '../outbox/outbox';
 import type { Connection } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';

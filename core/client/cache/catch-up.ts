@@ -3,7 +3,7 @@
 import { HubError } from '../../base/errors';
 import { formatSeconds } from '../../base/program-io';
 import { asHubError } from '../../machine/files/file-errors';
-import type { SyncSnapshot } from '../../sync/sync-state';
+import type { SyncSnapshot } from '../../model/sync/sync-state';
 import { isShortPause } from '../outbox/send-batches';
 import { isNodeFailure, MAX_CONNECTION_ATTEMPTS } from '../outbox/send-outbox';
 import { addMoveAdvice } from '../transport/connect';

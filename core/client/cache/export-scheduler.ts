@@ -1,8 +1,8 @@
 /** Runs the slow work that follows a batch, off the receive path: the Markdown export, then erasing retracted text. */
 
 import { SerialQueue } from '../../base/serial-queue';
-import type { EntryType } from '../../entry/entry';
 import { asHubError } from '../../machine/files/file-errors';
+import type { EntryType } from '../../model/entry/entry';
 import { assertNotTracked } from '../project/hub-directory';
 import type { HubFolder } from '../state/hub-folder';
 import { sweepRetractions } from './erase-retracted';

@@ -11,16 +11,16 @@ import * as z from 'zod';
 import { HubError } from '../../base/errors';
 import { MAX_FRAME_BYTES } from '../../base/limits';
 import { tryParseJson } from '../../base/try-parse-json';
-import { entryKey, type StoredEntry } from '../../entry/entry';
 import { appendValues } from '../../machine/files/append-file';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { toFileError } from '../../machine/files/file-errors';
 import { acquireLock, type FileLock } from '../../machine/files/file-lock';
 import { PRIVATE_FILE_MODE } from '../../machine/files/platform';
 import { openRegularFile } from '../../machine/files/regular-file';
-import { type Cursor, LF } from '../../protocol/log-line';
-import { accessKey, type ClientAccess } from '../../protocol/read-access';
-import { cursorSchema, reportedAccessSchema } from '../../protocol/schemas';
+import { entryKey, type StoredEntry } from '../../model/entry/entry';
+import { type Cursor, LF } from '../../model/protocol/log-line';
+import { accessKey, type ClientAccess } from '../../model/protocol/read-access';
+import { cursorSchema, reportedAccessSchema } from '../../model/protocol/schemas';
 
 /**
  * A checkpoint stored next to the journal. The checkpoint is needed when the journal's last line doesn't reflect the

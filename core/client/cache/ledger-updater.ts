@@ -1,10 +1,10 @@
 /** Keeps the ledger in step with the project's entries on the hub, including those that other machines shared. */
 
-import type { StoredEntry } from '../../entry/entry';
-import { isPlaceholder } from '../../entry/shared-versions';
-import type { WithheldVersion } from '../../entry/version-chains';
 import type { Retraction } from '../../machine/cache-db/entry-cache';
-import type { SequencedMark } from '../../sync/validate-incoming';
+import type { StoredEntry } from '../../model/entry/entry';
+import { isPlaceholder } from '../../model/entry/shared-versions';
+import type { WithheldVersion } from '../../model/entry/version-chains';
+import type { SequencedMark } from '../../model/sync/validate-incoming';
 import { applyRetraction } from '../outbox/apply-retraction';
 import { deriveVersionId } from '../outbox/build-version';
 import type { Outbox } from '../outbox/outbox';

@@ -6,15 +6,15 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { isAdoptionEntry } from '../../entry/adoption-id';
-import { ENTRY_TYPES, type EntryType, type StoredEntry } from '../../entry/entry';
 import { acquireLock } from '../../machine/files/file-lock';
 import { listDirectory, readRegularFile } from '../../machine/files/regular-file';
 import { sha256Hex } from '../../machine/files/sha256';
-import type { Cursor } from '../../protocol/log-line';
-import { accessKey, type ClientAccess } from '../../protocol/read-access';
-import type { EntryFlags } from '../../sync/entry-flags';
-import { isValidEntry } from '../../sync/validate-incoming';
+import { isAdoptionEntry } from '../../model/entry/adoption-id';
+import { ENTRY_TYPES, type EntryType, type StoredEntry } from '../../model/entry/entry';
+import type { Cursor } from '../../model/protocol/log-line';
+import { accessKey, type ClientAccess } from '../../model/protocol/read-access';
+import type { EntryFlags } from '../../model/sync/entry-flags';
+import { isValidEntry } from '../../model/sync/validate-incoming';
 import type { Connection } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
 

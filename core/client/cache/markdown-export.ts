@@ -4,12 +4,6 @@
  */
 
 import fs from 'node:fs';
-import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
-import { getTypeInfo } from '../../entry/entry-types';
-import { getStageNotes } from '../../entry/stage-notes';
-import { renderUntrustedEntry, type UntrustedEntry } from '../../entry/untrusted-text';
-import { RELEASED_WORDING } from '../../entry/wording';
-import { isDraft } from '../../lifecycle/lifecycle';
 import {
   selectSyncProgress,
   type EntryCache,
@@ -27,7 +21,13 @@ import { withLock } from '../../machine/files/file-lock';
 import { getFileStamp } from '../../machine/files/file-watch';
 import { joinNormalized, PRIVATE_FILE_MODE } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
-import type { Cursor } from '../../protocol/log-line';
+import { ENTRY_TYPES, type EntryType } from '../../model/entry/entry';
+import { getTypeInfo } from '../../model/entry/entry-types';
+import { getStageNotes } from '../../model/entry/stage-notes';
+import { renderUntrustedEntry, type UntrustedEntry } from '../../model/entry/untrusted-text';
+import { RELEASED_WORDING } from '../../model/entry/wording';
+import { isDraft } from '../../model/lifecycle/lifecycle';
+import type { Cursor } from '../../model/protocol/log-line';
 import { createIgnoredDir } from '../project/hub-directory';
 import type { ProjectPaths } from '../project/project-directory';
 import type { HubFolder } from '../state/hub-folder';

@@ -2,18 +2,18 @@
 
 import fs from 'node:fs';
 import { onHubError } from '../../base/errors';
-import { ENTRY_TYPES } from '../../entry/entry';
-import { isRuleEntryId } from '../../entry/rule-id';
-import { buildVersionChains } from '../../entry/version-chains';
 import { type SyncProgress, EntryCache } from '../../machine/cache-db/entry-cache';
 import { selectPossiblyLocalEntries, type CacheView } from '../../machine/cache-db/queries';
 import type { Sqlite } from '../../machine/database/sqlite';
 import { ctxHome, type Env } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
 import { readWaitSetting } from '../../machine/wait-setting';
-import type { Cursor } from '../../protocol/log-line';
-import { accessKey } from '../../protocol/read-access';
-import { identifyHub } from '../../protocol/token';
+import { ENTRY_TYPES } from '../../model/entry/entry';
+import { isRuleEntryId } from '../../model/entry/rule-id';
+import { buildVersionChains } from '../../model/entry/version-chains';
+import type { Cursor } from '../../model/protocol/log-line';
+import { accessKey } from '../../model/protocol/read-access';
+import { identifyHub } from '../../model/protocol/token';
 import { readBranchIds } from '../history/entry-history';
 import { LocalIndex } from '../local-index/local-index';
 import { readVersions } from '../outbox/entry-versions';

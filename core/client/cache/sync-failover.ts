@@ -3,7 +3,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import type { Random } from '../../base/program-io';
-import { pickBackoffMs } from '../../sync/reconnect-backoff';
+import { pickBackoffMs } from '../../model/sync/reconnect-backoff';
 import type { Connection } from '../state/connection-file';
 import { listAddresses, listOtherNodes, openNodeWithLeader } from '../transport/address-failover';
 import type { HubSession } from '../transport/hub-session';

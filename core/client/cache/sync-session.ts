@@ -2,9 +2,9 @@
 
 import { type HubError, onHubError } from '../../base/errors';
 import { asHubError } from '../../machine/files/file-errors';
-import type { Cursor } from '../../protocol/log-line';
-import { accessKey, formatPendingApproval } from '../../protocol/read-access';
-import type { EntriesPush } from '../../protocol/responses';
+import type { Cursor } from '../../model/protocol/log-line';
+import { accessKey, formatPendingApproval } from '../../model/protocol/read-access';
+import type { EntriesPush } from '../../model/protocol/responses';
 import type { BackgroundSender } from '../outbox/background-sender';
 import type { Outbox } from '../outbox/outbox';
 import type { Ledger } from '../outbox/share-ledger';

@@ -1,7 +1,7 @@
 /** Tracks a sync client's phase and log position, and announces changes. */
 
-import type { Cursor } from '../../protocol/log-line';
-import type { SyncSnapshot } from '../../sync/sync-state';
+import type { Cursor } from '../../model/protocol/log-line';
+import type { SyncSnapshot } from '../../model/sync/sync-state';
 
 type ReceiveState = Omit<SyncSnapshot, 'outbox' | 'outboxError'>;
 

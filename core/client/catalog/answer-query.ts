@@ -1,18 +1,18 @@
 /** Gathers the candidates for the search that people and agents ask for: entries and guides, here and on the hub. */
 
-import { getRuleEntryId } from '../../entry/rule-id';
 import { findIdentifiedEntry } from '../../machine/lookup/identified-entry';
+import { getRuleEntryId } from '../../model/entry/rule-id';
 import {
   answerSearch,
   countWantedCandidates,
   NO_ENTRIES,
   type SearchAnswer,
   type SearchRequest,
-} from '../../search/answer';
-import type { Meaning } from '../../search/meaning';
-import type { Query } from '../../search/query';
-import { allowsGuides, type MixedQuery } from '../../view/entry-query';
-import type { EntryView } from '../../view/entry-view';
+} from '../../reading/search/answer';
+import type { Meaning } from '../../reading/search/meaning';
+import type { Query } from '../../reading/search/query';
+import { allowsGuides, type MixedQuery } from '../../reading/view/entry-query';
+import type { EntryView } from '../../reading/view/entry-view';
 import type { CatalogSource } from './catalog-source';
 import { findCandidates, requireUsableCache, type SearchOptions } from './entry-search';
 import type { HubGuideSearch } from './hub-guides';

@@ -4,10 +4,10 @@ import { getAt } from '../../base/get-at';
 import type { CachedEntry } from '../../machine/cache-db/queries';
 import { selectTermCounts } from '../../machine/cache-db/term-counts';
 import type { Sqlite } from '../../machine/database/sqlite';
-import { createTermFinder } from '../../search/query';
-import { getSearchLabels, listPositions, type Postings } from '../../search/rank';
-import { MAX_COUNT } from '../../search/term-table';
-import type { EntryView, ReceivedView } from '../../view/entry-view';
+import { createTermFinder } from '../../reading/search/query';
+import { getSearchLabels, listPositions, type Postings } from '../../reading/search/rank';
+import { MAX_COUNT } from '../../reading/search/term-table';
+import type { EntryView, ReceivedView } from '../../reading/view/entry-view';
 import type { IndexedEntry } from '../local-index/indexed-entry';
 
 export type CandidateCounts = ReadonlyMap<EntryView, readonly number[]>;

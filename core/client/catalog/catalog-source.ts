@@ -3,16 +3,22 @@
 import fs from 'node:fs';
 import { onHubError, type HubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
-import { entryKey, type StoredEntry } from '../../entry/entry';
-import { ENTRY_TYPES, mapEntryTypes } from '../../entry/entry-types';
-import { getRuleEntryId } from '../../entry/rule-id';
-import { describeVersion } from '../../lifecycle/lifecycle';
 import { EntryReader, type CheckoutFacts } from '../../machine/cache-db/entry-reader';
 import { type CacheView, createExportLineLookup } from '../../machine/cache-db/queries';
 import type { Sqlite } from '../../machine/database/sqlite';
 import { type Env, userHome } from '../../machine/files/platform';
-import type { EntryQuery } from '../../view/entry-query';
-import { type ShareFacts, type EntryView, type FileEntry, buildEntryView, toFileVersion } from '../../view/entry-view';
+import { entryKey, type StoredEntry } from '../../model/entry/entry';
+import { ENTRY_TYPES, mapEntryTypes } from '../../model/entry/entry-types';
+import { getRuleEntryId } from '../../model/entry/rule-id';
+import { describeVersion } from '../../model/lifecycle/lifecycle';
+import type { EntryQuery } from '../../reading/view/entry-query';
+import {
+  type ShareFacts,
+  type EntryView,
+  type FileEntry,
+  buildEntryView,
+  toFileVersion,
+} from '../../reading/view/entry-view';
 import { getExportPath } from '../cache/markdown-export';
 import { findProjectCache, buildCacheView } from '../cache/project-cache';
 import { findGuideDays } from '../guides/guide-days';

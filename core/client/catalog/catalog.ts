@@ -9,16 +9,8 @@
 
 import { compareNaturally } from '../../base/compare-naturally';
 import { HubError, onHubError } from '../../base/errors';
-import { type StoredEntry, entryKey } from '../../entry/entry';
-import { ENTRY_TYPES, type EntryType } from '../../entry/entry-types';
-import { type EntryNotes, keepNewestNotes, NO_NOTES } from '../../entry/notes';
-import { isWrittenBy, type ArrivedEntry } from '../../entry/read-mark';
-import { isDocument } from '../../entry/stage-notes';
-import { type GuideView, parseGuideReference } from '../../guides/guide';
-import { isPage } from '../../guides/page-names';
-import type { VersionName, Lifecycle } from '../../lifecycle/lifecycle';
-import { findCountedNews } from '../../lifecycle/news';
-import { type EntryReference, findUntitledReferences, insertReferenceTitles } from '../../lifecycle/references';
+import { type GuideView, parseGuideReference } from '../../documents/guides/guide';
+import { isPage } from '../../documents/guides/page-names';
 import { selectSyncProgress, type SyncProgress } from '../../machine/cache-db/entry-cache';
 import { EntryReader, type EntryHistory, type FlagAnswer } from '../../machine/cache-db/entry-reader';
 import { selectEntryUpTo } from '../../machine/cache-db/feed-queries';
@@ -32,21 +24,29 @@ import type { Sqlite } from '../../machine/database/sqlite';
 import type { Env } from '../../machine/files/platform';
 import { findShortIds } from '../../machine/lookup/agent-ids';
 import { type LookupPolicy, type FoundEntry, lookUpEntries } from '../../machine/lookup/find-entry';
-import { HELD_GUIDE_NOTICE } from '../../protocol/guide-search';
-import type { Cursor } from '../../protocol/log-line';
-import type { SearchAnswer } from '../../search/answer';
-import { isGuideHit, listEntryHits } from '../../search/guide-hits';
-import type { Query } from '../../search/query';
-import type { Hit } from '../../search/rank';
-import { describeUnknownProject } from '../../search/unknown-project';
-import type { EntryQuery, MixedQuery } from '../../view/entry-query';
+import { type StoredEntry, entryKey } from '../../model/entry/entry';
+import { ENTRY_TYPES, type EntryType } from '../../model/entry/entry-types';
+import { type EntryNotes, keepNewestNotes, NO_NOTES } from '../../model/entry/notes';
+import { isWrittenBy, type ArrivedEntry } from '../../model/entry/read-mark';
+import { isDocument } from '../../model/entry/stage-notes';
+import type { VersionName, Lifecycle } from '../../model/lifecycle/lifecycle';
+import { findCountedNews } from '../../model/lifecycle/news';
+import { type EntryReference, findUntitledReferences, insertReferenceTitles } from '../../model/lifecycle/references';
+import { HELD_GUIDE_NOTICE } from '../../model/protocol/guide-search';
+import type { Cursor } from '../../model/protocol/log-line';
+import type { SearchAnswer } from '../../reading/search/answer';
+import { isGuideHit, listEntryHits } from '../../reading/search/guide-hits';
+import type { Query } from '../../reading/search/query';
+import type { Hit } from '../../reading/search/rank';
+import { describeUnknownProject } from '../../reading/search/unknown-project';
+import type { EntryQuery, MixedQuery } from '../../reading/view/entry-query';
 import {
   type FlaggedView,
   type EntryView,
   type FileEntry,
   getShortName,
   type ReceivedView,
-} from '../../view/entry-view';
+} from '../../reading/view/entry-view';
 import { createProjectCache } from '../cache/project-cache';
 import type { ProgressListener } from '../guides/indexed-guide';
 import { toFileEntry } from '../local-index/indexed-entry';

@@ -2,10 +2,10 @@
 
 import { getAt } from '../../base/get-at';
 import { lazy } from '../../base/lazy';
-import { ENTRY_TYPES } from '../../entry/entry-types';
-import type { Version, Versions } from '../../lifecycle/lifecycle';
 import type { CheckoutEntries } from '../../machine/cache-db/version-source';
-import { type ShareFacts, listNumberedVersions, toFileVersion } from '../../view/entry-view';
+import { ENTRY_TYPES } from '../../model/entry/entry-types';
+import type { Version, Versions } from '../../model/lifecycle/lifecycle';
+import { type ShareFacts, listNumberedVersions, toFileVersion } from '../../reading/view/entry-view';
 import { type IndexedEntry, toFileEntry } from '../local-index/indexed-entry';
 import { isSettled } from '../local-index/local-index';
 import { readEntryStates } from '../share-states/entry-states';

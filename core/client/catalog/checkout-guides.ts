@@ -4,22 +4,22 @@ import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { getAt } from '../../base/get-at';
 import { pluralize } from '../../base/units';
-import { escapeLine } from '../../entry/untrusted-text';
-import { type GuideName, type GuideView, parseGuideReference, toGuideView } from '../../guides/guide';
-import { withOverdue } from '../../guides/guide-facts';
-import { describeManyOmissions } from '../../guides/page-summary';
-import { explainReason } from '../../guides/reasons';
+import { type GuideName, type GuideView, parseGuideReference, toGuideView } from '../../documents/guides/guide';
+import { withOverdue } from '../../documents/guides/guide-facts';
+import { describeManyOmissions } from '../../documents/guides/page-summary';
+import { explainReason } from '../../documents/guides/reasons';
 import { toRelativePath } from '../../machine/files/relative-path';
-import type { PageSimilarity } from '../../protocol/guide-search';
+import { escapeLine } from '../../model/entry/untrusted-text';
+import type { PageSimilarity } from '../../model/protocol/guide-search';
 import {
   addSimilarities,
   type GuideCandidates,
   type GuideCorpus,
   selectGuideCandidates,
-} from '../../search/guide-candidates';
-import { MAX_RELATED_HITS } from '../../search/meaning';
-import type { Query } from '../../search/query';
-import { findPostings } from '../../search/term-table';
+} from '../../reading/search/guide-candidates';
+import { MAX_RELATED_HITS } from '../../reading/search/meaning';
+import type { Query } from '../../reading/search/query';
+import { findPostings } from '../../reading/search/term-table';
 import { type GuideIndex, type IndexedGuide, readReasons, toGuide } from '../guides/indexed-guide';
 
 const foldPath = (file: string): string => file.normalize().toLowerCase();

@@ -9,18 +9,18 @@
  */
 
 import { onHubError } from '../../base/errors';
-import { getTitle } from '../../entry/entry';
-import { isDraft } from '../../lifecycle/lifecycle';
-import { isRemoval } from '../../lifecycle/verdicts';
+import { type KnownEntry, matchRecords } from '../../documents/records/identity';
 import type { EntryReader } from '../../machine/cache-db/entry-reader';
 import { type CachedChain, selectRecordChains, selectRepositoryIds } from '../../machine/cache-db/record-queries';
 import type { Env } from '../../machine/files/platform';
 import { sha256 } from '../../machine/files/sha256';
-import { removeFrontMatterComments } from '../../markdown/front-matter-comments';
-import { isDerivedId } from '../../markdown/model';
-import { type KnownEntry, matchRecords } from '../../records/identity';
-import { parseRecordContent } from '../../text/record-content';
-import { describeRecord, type EntryView } from '../../view/entry-view';
+import { removeFrontMatterComments } from '../../model/context-files/front-matter-comments';
+import { isDerivedId } from '../../model/context-files/model';
+import { getTitle } from '../../model/entry/entry';
+import { parseRecordContent } from '../../model/fields/record-content';
+import { isDraft } from '../../model/lifecycle/lifecycle';
+import { isRemoval } from '../../model/lifecycle/verdicts';
+import { describeRecord, type EntryView } from '../../reading/view/entry-view';
 import type { ProjectCache } from '../cache/project-cache';
 import type { IndexedEntry } from '../local-index/indexed-entry';
 import type { LocalIndex } from '../local-index/local-index';

@@ -6,8 +6,12 @@
 
 import { onHubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
-import { findCitations, type Citation } from '../../code-links/citations';
-import type { CitationContext } from '../../code-links/cited-records';
+import { listMainRemoteUrls } from '../../machine/git/default-branch';
+import { readFolderPrefix } from '../../machine/git/file-history';
+import { isSameRepository } from '../../machine/git/remote-url';
+import type { ParsedEntryLink } from '../../model/protocol/entry-link';
+import { findCitations, type Citation } from '../../reading/code-links/citations';
+import type { CitationContext } from '../../reading/code-links/cited-records';
 import {
   FileLinker,
   type FileLink,
@@ -15,14 +19,10 @@ import {
   createCandidateTest,
   groupByEntry,
   NEARBY_LINES,
-} from '../../code-links/file-links';
-import { findOnlyBlock, followLines, type LineRange, overlaps } from '../../code-links/follow-lines';
-import { listMainRemoteUrls } from '../../git/default-branch';
-import { readFolderPrefix } from '../../git/file-history';
-import { isSameRepository } from '../../git/remote-url';
-import type { ParsedEntryLink } from '../../protocol/entry-link';
-import type { EntryQuery } from '../../view/entry-query';
-import type { EntryView } from '../../view/entry-view';
+} from '../../reading/code-links/file-links';
+import { findOnlyBlock, followLines, type LineRange, overlaps } from '../../reading/code-links/follow-lines';
+import type { EntryQuery } from '../../reading/view/entry-query';
+import type { EntryView } from '../../reading/view/entry-view';
 import type { Catalog } from './catalog';
 import { isLinkedHub } from './entry-links';
 import { readFileAsNamed } from './named-lines';

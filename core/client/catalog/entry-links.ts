@@ -1,11 +1,11 @@
 /** Creates links to entries, and finds the hub that a link refers to among those that this user has joined. */
 
 import { HubError, onHubError } from '../../base/errors';
-import { toSafeLink } from '../../entry/untrusted-markdown';
 import type { Env } from '../../machine/files/platform';
-import type { LinkedHub } from '../../protocol/entry-link';
-import { isLoopbackHost, parseHubAddress } from '../../protocol/hub-address';
-import { CERTIFICATE_AUTHORITY } from '../../protocol/token';
+import { toSafeLink } from '../../model/entry/untrusted-markdown';
+import type { LinkedHub } from '../../model/protocol/entry-link';
+import { isLoopbackHost, parseHubAddress } from '../../model/protocol/hub-address';
+import { CERTIFICATE_AUTHORITY } from '../../model/protocol/token';
 import type { ProjectPaths } from '../project/project-directory';
 import { ensureReadOnlyProject } from '../setup/reader-project';
 import { listConnectedProjects } from '../state/connected-projects';

@@ -1,13 +1,6 @@
 /** Lists the news and the imports, newest first, for `ctx feed` and the editor. */
 
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
-import { getPersonName } from '../../entry/entry';
-import { type EntryKind, toEntryType } from '../../entry/entry-kind';
-import { ENTRY_TYPES } from '../../entry/entry-types';
-import { mentionsUser, toMention } from '../../entry/mentions';
-import { type ArrivedEntry, getFeedSequence, toArrivedEntry } from '../../entry/read-mark';
-import { isRuleEntryId } from '../../entry/rule-id';
-import type { Lifecycle } from '../../lifecycle/lifecycle';
 import {
   selectEntryUpTo,
   type FeedRange,
@@ -20,7 +13,14 @@ import { type Backlog, selectBacklogs } from '../../machine/cache-db/import-quer
 import type { CachedEntry } from '../../machine/cache-db/queries';
 import { CachedVersions } from '../../machine/cache-db/version-source';
 import type { Sqlite } from '../../machine/database/sqlite';
-import type { ReceivedView } from '../../view/entry-view';
+import { getPersonName } from '../../model/entry/entry';
+import { type EntryKind, toEntryType } from '../../model/entry/entry-kind';
+import { ENTRY_TYPES } from '../../model/entry/entry-types';
+import { mentionsUser, toMention } from '../../model/entry/mentions';
+import { type ArrivedEntry, getFeedSequence, toArrivedEntry } from '../../model/entry/read-mark';
+import { isRuleEntryId } from '../../model/entry/rule-id';
+import type { Lifecycle } from '../../model/lifecycle/lifecycle';
+import type { ReceivedView } from '../../reading/view/entry-view';
 import type { CatalogSource } from './catalog-source';
 
 export interface FeedQuery {

@@ -1,8 +1,8 @@
 /** Adds a note to a proposal that later records have long overtaken, for places that show it in full. */
 
-import { findMergeTimes } from '../../git/merge-times';
-import { countOvertaking, toForgotten } from '../../review/log-findings';
-import { type EntryView, isInCheckout } from '../../view/entry-view';
+import { findMergeTimes } from '../../machine/git/merge-times';
+import { countOvertaking, toForgotten } from '../../reading/review/log-findings';
+import { type EntryView, isInCheckout } from '../../reading/view/entry-view';
 import type { CatalogSource } from './catalog-source';
 import { listEntries } from './list-entries';
 

@@ -1,11 +1,11 @@
 /** What a page needs to know about guides besides its text: the project's other pages, its source, and the hub's version. */
 
 import { HubError, onHubError } from '../../base/errors';
-import { lacksChange } from '../../git/change-days';
-import { findFilesUrl } from '../../git/code-host';
-import { type GuideView, NO_PAGES, type PagePlace, type ProjectPages } from '../../guides/guide';
-import { buildGuideLink, formatGuideLink } from '../../guides/guide-link';
-import { toCodeHostUrl } from '../../markdown/linked-paths';
+import { type GuideView, NO_PAGES, type PagePlace, type ProjectPages } from '../../documents/guides/guide';
+import { buildGuideLink, formatGuideLink } from '../../documents/guides/guide-link';
+import { lacksChange } from '../../machine/git/change-days';
+import { findFilesUrl } from '../../machine/git/code-host';
+import { toCodeHostUrl } from '../../model/context-files/linked-paths';
 import type { Catalog } from './catalog';
 import { loadLinkedHub } from './entry-links';
 import { listHubGuides, readHubGuide, SIDE_WAIT_MS } from './hub-guides';

@@ -1,7 +1,7 @@
 /** Asks a hub's nodes about mirrored guides. A node lacks those of the repositories that it can't fetch. */
 
 import { WAIT_ADVICE } from '../../machine/wait-setting';
-import { describeUnsearched, type GuideCoverage } from '../../protocol/guide-search';
+import { describeUnsearched, type GuideCoverage } from '../../model/protocol/guide-search';
 import type { QueryAccess } from './query-access';
 import { describeRejection, sendQuery } from './send-query';
 

@@ -1,11 +1,11 @@
 /** The guides and images that mirrors publish. Clients keep no copy of them, so each search and each read asks the hub. */
 
 import { HubError } from '../../base/errors';
-import { isProjectName } from '../../entry/entry';
-import { toSingleLine } from '../../entry/untrusted-text';
-import { type GuideView, type ProjectPages, toGuideView } from '../../guides/guide';
+import { type GuideView, type ProjectPages, toGuideView } from '../../documents/guides/guide';
 import { hashGuidePath } from '../../machine/files/guide-path-hash';
 import type { Env } from '../../machine/files/platform';
+import { isProjectName } from '../../model/entry/entry';
+import { toSingleLine } from '../../model/entry/untrusted-text';
 import {
   GUIDE_LIST_PATH,
   GUIDE_READ_PATH,
@@ -23,19 +23,19 @@ import {
   type GuideFacts,
   type PageSimilarity,
   type WireGuide,
-} from '../../protocol/guide-search';
+} from '../../model/protocol/guide-search';
 import {
   IMAGE_READ_PATH,
   type ImagePage,
   type ImageReadResponse,
   isImageReadResponse,
   type ListedImage,
-} from '../../protocol/images';
-import type { GuideCandidates } from '../../search/guide-candidates';
-import { isSemanticQuery, type Meaning } from '../../search/meaning';
-import type { Query } from '../../search/query';
-import { toSubscribedFilter } from '../../search/search-filter';
-import type { MixedQuery } from '../../view/entry-query';
+} from '../../model/protocol/images';
+import type { GuideCandidates } from '../../reading/search/guide-candidates';
+import { isSemanticQuery, type Meaning } from '../../reading/search/meaning';
+import type { Query } from '../../reading/search/query';
+import { toSubscribedFilter } from '../../reading/search/search-filter';
+import type { MixedQuery } from '../../reading/view/entry-query';
 import type { ProjectPaths } from '../project/project-directory';
 import { CONSENT_COMMANDS } from '../state/query-consent';
 import type { CheckoutGuides } from './checkout-guides';

@@ -1,13 +1,13 @@
 /** Lists a project's local entries and the entries that it has received. */
 
-import { compareNewestFirst, getIdTime } from '../../entry/entry-time';
-import { ENTRY_TYPES } from '../../entry/entry-types';
-import { isDraft } from '../../lifecycle/lifecycle';
 import { selectNewestEntries, hasOlderEntries } from '../../machine/cache-db/queries';
-import { hasHeadingEntries } from '../../markdown/parse';
-import { toSearchFilter } from '../../search/search-filter';
-import { type EntryQuery, createEntryTest, sortNewestFirst } from '../../view/entry-query';
-import type { EntryView } from '../../view/entry-view';
+import { hasHeadingEntries } from '../../model/context-files/parse';
+import { compareNewestFirst, getIdTime } from '../../model/entry/entry-time';
+import { ENTRY_TYPES } from '../../model/entry/entry-types';
+import { isDraft } from '../../model/lifecycle/lifecycle';
+import { toSearchFilter } from '../../reading/search/search-filter';
+import { type EntryQuery, createEntryTest, sortNewestFirst } from '../../reading/view/entry-query';
+import type { EntryView } from '../../reading/view/entry-view';
 import type { IndexedEntry } from '../local-index/indexed-entry';
 import type { ProjectPaths } from '../project/project-directory';
 import type { CatalogSource } from './catalog-source';

@@ -1,10 +1,10 @@
 /** Narrows a project's local entries to the best candidates for a search, as the cache does for received ones. */
 
 import { getAt } from '../../base/get-at';
-import { getTitle } from '../../entry/entry';
-import { hasRecordNumber } from '../../records/number';
-import { containsPhrases } from '../../search/field-labels';
-import { type Query, type QueryWord, createTermFinder, toTitleKey } from '../../search/query';
+import { hasRecordNumber } from '../../documents/records/number';
+import { getTitle } from '../../model/entry/entry';
+import { containsPhrases } from '../../reading/search/field-labels';
+import { type Query, type QueryWord, createTermFinder, toTitleKey } from '../../reading/search/query';
 import {
   type OmittedStats,
   type Postings,
@@ -13,10 +13,10 @@ import {
   scoreEntries,
   EMPTY_CORPUS_STATS,
   OBSOLETE_DISCOUNT,
-} from '../../search/rank';
-import { MAX_CORRECTED_WORDS, classifyAlternatives } from '../../search/spelling';
-import { classifyByTerms } from '../../search/term-table';
-import type { EntryView } from '../../view/entry-view';
+} from '../../reading/search/rank';
+import { MAX_CORRECTED_WORDS, classifyAlternatives } from '../../reading/search/spelling';
+import { classifyByTerms } from '../../reading/search/term-table';
+import type { EntryView } from '../../reading/view/entry-view';
 import type { ProjectPaths } from '../project/project-directory';
 import { type CandidateCounts, countLocalTerms } from './candidate-counts';
 import { sortInFileOrder } from './list-entries';

@@ -3,8 +3,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { onHubError } from '../../base/errors';
-import type { StoredEntry } from '../../entry/entry';
-import { type GuideView, NO_PAGES, type ProjectPages } from '../../guides/guide';
+import { type GuideView, NO_PAGES, type ProjectPages } from '../../documents/guides/guide';
 import { selectVersion } from '../../machine/cache-db/feed-queries';
 import {
   describeEntryText,
@@ -17,7 +16,8 @@ import {
 import { selectNewestId } from '../../machine/cache-db/queries';
 import type { Sqlite } from '../../machine/database/sqlite';
 import type { Env } from '../../machine/files/platform';
-import { mayHaveRelativeLink } from '../../markdown/linked-paths';
+import { mayHaveRelativeLink } from '../../model/context-files/linked-paths';
+import type { StoredEntry } from '../../model/entry/entry';
 import { findProjectCache } from '../cache/project-cache';
 import { findLocalLinkFolder } from '../project/link-folder';
 import type { ProjectPaths } from '../project/project-directory';

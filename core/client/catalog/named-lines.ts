@@ -3,11 +3,11 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { onHubError } from '../../base/errors';
-import { splitLines } from '../../code-links/citations';
-import type { FileLink } from '../../code-links/file-links';
-import { findLineOrigin } from '../../git/blame';
-import { readCommittedFile } from '../../git/committed-files';
 import { readRegularFile } from '../../machine/files/regular-file';
+import { findLineOrigin } from '../../machine/git/blame';
+import { readCommittedFile } from '../../machine/git/committed-files';
+import { splitLines } from '../../reading/code-links/citations';
+import type { FileLink } from '../../reading/code-links/file-links';
 import { readCodeText } from '../project/code-file';
 
 /** An entry's time is rounded down to a second. */

@@ -2,12 +2,12 @@
 
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { groupBy } from '../../base/group-by';
-import { type EntryKind, ENTRY_KINDS, getEntryKind } from '../../entry/entry-kind';
-import type { Stage } from '../../entry/stage';
-import type { Versions } from '../../lifecycle/lifecycle';
 import { type EntrySummary, selectEntrySummaries } from '../../machine/cache-db/project-totals';
 import { CachedVersions } from '../../machine/cache-db/version-source';
 import type { Sqlite } from '../../machine/database/sqlite';
+import { type EntryKind, ENTRY_KINDS, getEntryKind } from '../../model/entry/entry-kind';
+import type { Stage } from '../../model/entry/stage';
+import type { Versions } from '../../model/lifecycle/lifecycle';
 import type { CatalogSource } from './catalog-source';
 
 /** Current entries are grouped by their kind, and all others by their stage. */

@@ -3,7 +3,7 @@
 import { type Env } from '../../machine/files/platform';
 import { hashHostName } from '../../machine/host-name-hash';
 import { readWaitSetting } from '../../machine/wait-setting';
-import { isLoopbackHost, parseHubAddress } from '../../protocol/hub-address';
+import { isLoopbackHost, parseHubAddress } from '../../model/protocol/hub-address';
 import type { ProjectPaths } from '../project/project-directory';
 import { type Connection, readConnection } from '../state/connection-file';
 import { forgetConsent, type QueryPurpose, readConsent, saveConsent } from '../state/query-consent';

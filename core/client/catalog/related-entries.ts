@@ -1,12 +1,12 @@
 /** Finds what an entry's page shows beyond its text: its chain of replacements, and the mentions in both directions. */
 
 import { compareNaturally } from '../../base/compare-naturally';
-import { findCitations } from '../../code-links/citations';
-import { createCandidateTest } from '../../code-links/file-links';
-import { createMentionTest, Mentions, splitIntoParts } from '../../code-links/mentions';
-import { parseFileVia } from '../../entry/file-via';
-import { type ChainLink, listReplacementChain } from '../../lifecycle/replacement-chain';
-import type { EntryView } from '../../view/entry-view';
+import { parseFileVia } from '../../model/entry/file-via';
+import { type ChainLink, listReplacementChain } from '../../model/lifecycle/replacement-chain';
+import { findCitations } from '../../reading/code-links/citations';
+import { createCandidateTest } from '../../reading/code-links/file-links';
+import { createMentionTest, Mentions, splitIntoParts } from '../../reading/code-links/mentions';
+import type { EntryView } from '../../reading/view/entry-view';
 import type { CatalogSource } from './catalog-source';
 import { listEntries } from './list-entries';
 

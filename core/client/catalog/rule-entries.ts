@@ -1,13 +1,13 @@
 /** Presents the rules in effect as entries, so that agents find them like any other entry. */
 
 import { groupBy } from '../../base/group-by';
-import { getTitle } from '../../entry/entry';
-import { getEntryKind } from '../../entry/entry-kind';
-import { getRuleEntryId, toRuleEntryId } from '../../entry/rule-id';
 import { sha256Hex } from '../../machine/files/sha256';
+import { getTitle } from '../../model/entry/entry';
+import { getEntryKind } from '../../model/entry/entry-kind';
+import { getRuleEntryId, toRuleEntryId } from '../../model/entry/rule-id';
+import { renderLabel } from '../../model/fields/labels';
+import type { FileEntry, EntryView } from '../../reading/view/entry-view';
 import type { Rule } from '../../rules/formats/model';
-import { renderLabel } from '../../text/labels';
-import type { FileEntry, EntryView } from '../../view/entry-view';
 import { hasRuleFiles } from '../rules/has-rule-files';
 
 /**

@@ -3,10 +3,10 @@
 import type { Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { tryParseJson } from '../../base/try-parse-json';
-import { toSingleLine } from '../../entry/untrusted-text';
 import { raceAbort } from '../../machine/deadline';
 import { exchangeHttp } from '../../machine/http-exchange';
-import { type HubAddress, parseHubAddress } from '../../protocol/hub-address';
+import { toSingleLine } from '../../model/entry/untrusted-text';
+import { type HubAddress, parseHubAddress } from '../../model/protocol/hub-address';
 import { dialHub } from '../transport/connect';
 import type { QueryAccess } from './query-access';
 

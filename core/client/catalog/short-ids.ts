@@ -1,10 +1,10 @@
 /** Chooses the shortest identifier for each entry of a list. */
 
 import { groupBy } from '../../base/group-by';
-import { formatEntryName } from '../../entry/entry-name';
-import { getRuleKey } from '../../entry/rule-id';
-import { isDocument } from '../../entry/stage-notes';
-import { type EntryView, getEntryNumber, getShortName } from '../../view/entry-view';
+import { formatEntryName } from '../../model/entry/entry-name';
+import { getRuleKey } from '../../model/entry/rule-id';
+import { isDocument } from '../../model/entry/stage-notes';
+import { type EntryView, getEntryNumber, getShortName } from '../../reading/view/entry-view';
 
 /** Shorter prefixes would soon stop being unique, because IDs start with the time. */
 export const MIN_PREFIX_LENGTH = 8;

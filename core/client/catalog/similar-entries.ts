@@ -1,10 +1,10 @@
 /** Finds the entries that a new one may duplicate or contradict. */
 
 import { onHubError } from '../../base/errors';
-import { extractTopic, computeSimilarity, type Query } from '../../search/query';
-import type { Hit } from '../../search/rank';
-import type { EntryQuery } from '../../view/entry-query';
-import type { EntryView } from '../../view/entry-view';
+import { extractTopic, computeSimilarity, type Query } from '../../reading/search/query';
+import type { Hit } from '../../reading/search/rank';
+import type { EntryQuery } from '../../reading/view/entry-query';
+import type { EntryView } from '../../reading/view/entry-view';
 
 /**
  * The minimum score for a near-duplicate. The score is the sum of title similarity and text similarity, so it is at

@@ -8,9 +8,9 @@ import {
   type SimilarEntries,
   type SimilarRequest,
   STILL_INDEXING_NOTICE,
-} from '../../protocol/semantic-search';
-import { toSubscribedFilter } from '../../search/search-filter';
-import type { EntryQuery } from '../../view/entry-query';
+} from '../../model/protocol/semantic-search';
+import { toSubscribedFilter } from '../../reading/search/search-filter';
+import type { EntryQuery } from '../../reading/view/entry-query';
 import type { Connection } from '../state/connection-file';
 import type { QueryAccess } from './query-access';
 import { describeRejection, type QueryResponse, sendQuery } from './send-query';

@@ -2,16 +2,16 @@
 
 import { groupBy } from '../../base/group-by';
 import { lazy } from '../../base/lazy';
-import { ENTRY_TYPES } from '../../entry/entry-types';
-import { isRemoval } from '../../lifecycle/verdicts';
 import type { EntryReader } from '../../machine/cache-db/entry-reader';
 import { type CacheView, type CachedEntry, selectAmbiguousIds } from '../../machine/cache-db/queries';
 import type { CachedChain } from '../../machine/cache-db/record-queries';
 import type { Sqlite } from '../../machine/database/sqlite';
-import type { Postings } from '../../search/rank';
-import { findPostings, type TermClassifier } from '../../search/term-table';
-import type { EntryQuery } from '../../view/entry-query';
-import type { ShareFacts, EntryView, ReceivedView } from '../../view/entry-view';
+import { ENTRY_TYPES } from '../../model/entry/entry-types';
+import { isRemoval } from '../../model/lifecycle/verdicts';
+import type { Postings } from '../../reading/search/rank';
+import { findPostings, type TermClassifier } from '../../reading/search/term-table';
+import type { EntryQuery } from '../../reading/view/entry-query';
+import type { ShareFacts, EntryView, ReceivedView } from '../../reading/view/entry-view';
 import { type IndexedEntry, toFileEntry } from '../local-index/indexed-entry';
 import type { LocalIndex } from '../local-index/local-index';
 import { type ComparedStates, getFileShare } from './checkout-entries';

@@ -1,10 +1,12 @@
 /** Loads the entries that are news to the user, newest first, and marks them as read. */
 
 import { HubError } from '../../base/errors';
-import { MAX_LISTED_BACKLOG } from '../../entry/backlog';
-import { ENTRY_TYPES, entryKey } from '../../entry/entry';
-import { toEntryType, ENTRY_KINDS, type EntryKind } from '../../entry/entry-kind';
-import { mentionsUser } from '../../entry/mentions';
+import { selectEntryUpTo, selectKeysAfter } from '../../machine/cache-db/feed-queries';
+import type { Env } from '../../machine/files/platform';
+import { MAX_LISTED_BACKLOG } from '../../model/entry/backlog';
+import { ENTRY_TYPES, entryKey } from '../../model/entry/entry';
+import { toEntryType, ENTRY_KINDS, type EntryKind } from '../../model/entry/entry-kind';
+import { mentionsUser } from '../../model/entry/mentions';
 import {
   ANONYMOUS_READER,
   type ArrivedEntry,
@@ -21,13 +23,11 @@ import {
   MAX_READ_KEYS,
   mergeReadMarks,
   type ReadMark,
-} from '../../entry/read-mark';
-import { toSafeName } from '../../entry/untrusted-text';
-import { selectEntryUpTo, selectKeysAfter } from '../../machine/cache-db/feed-queries';
-import type { Env } from '../../machine/files/platform';
-import { getPersonName } from '../../protocol/roles';
-import { type EntryQuery, createEntryTest } from '../../view/entry-query';
-import type { ReceivedView } from '../../view/entry-view';
+} from '../../model/entry/read-mark';
+import { toSafeName } from '../../model/entry/untrusted-text';
+import { getPersonName } from '../../model/protocol/roles';
+import { type EntryQuery, createEntryTest } from '../../reading/view/entry-query';
+import type { ReceivedView } from '../../reading/view/entry-view';
 import { findProjectCache } from '../cache/project-cache';
 import { loadReadMark, updateReadMark } from '../cache/read-marks';
 import type { ProjectPaths } from '../project/project-directory';

@@ -1,7 +1,7 @@
 /** Adds and removes the exceptions and sources in `rules.yml`. The caller holds the rules lock. */
 
 import { HubError } from '../../base/errors';
-import { toSingleLine } from '../../entry/untrusted-text';
+import { toSingleLine } from '../../model/entry/untrusted-text';
 import { requireSource } from '../../rules/formats/config';
 import { getFollowedFile } from '../../rules/formats/followed-file';
 import { refersToRule, type Rule } from '../../rules/formats/model';

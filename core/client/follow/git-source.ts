@@ -2,13 +2,13 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
+import { decodeTextFile } from '../../base/decode';
 import { HubError } from '../../base/errors';
 import { shellQuote } from '../../base/shell-quote';
 import { pluralize } from '../../base/units';
-import { toSingleLine } from '../../entry/untrusted-text';
-import { isShallowClone } from '../../git/process';
-import { PLAIN_LOG } from '../../git/query';
-import { decodeTextFile } from '../../rules/base/decode';
+import { isShallowClone } from '../../machine/git/process';
+import { PLAIN_LOG } from '../../machine/git/query';
+import { toSingleLine } from '../../model/entry/untrusted-text';
 import { MAX_RULE_FOLDER_ENTRIES, MAX_RULES } from '../../rules/base/limits';
 import {
   createSourceSizeError,

@@ -2,11 +2,11 @@
 
 import { HubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
-import { isProjectName } from '../../entry/entry';
-import { getRuleKey, toRuleEntryId } from '../../entry/rule-id';
-import { toSingleLine } from '../../entry/untrusted-text';
 import type { Env } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
+import { isProjectName } from '../../model/entry/entry';
+import { getRuleKey, toRuleEntryId } from '../../model/entry/rule-id';
+import { toSingleLine } from '../../model/entry/untrusted-text';
 import { MAX_RULES, MAX_TOTAL_RULE_SIZE } from '../../rules/base/limits';
 import { type HubRule, isReviewedVersion, type ProjectRuleLog, resolveHubRules } from '../../rules/following/hub-rules';
 import {

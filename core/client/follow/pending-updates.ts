@@ -1,12 +1,12 @@
 /** Finds followed hub projects whose rules have changed. */
 
 import { onHubError } from '../../base/errors';
-import { entryKey } from '../../entry/entry';
-import { toRuleEntryId } from '../../entry/rule-id';
 import { selectRetractions } from '../../machine/cache-db/entry-cache';
 import { selectEntriesByReference } from '../../machine/cache-db/queries';
 import type { Env } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
+import { entryKey } from '../../model/entry/entry';
+import { toRuleEntryId } from '../../model/entry/rule-id';
 import { isReviewedVersion, type ProjectRuleLog } from '../../rules/following/hub-rules';
 import { planSourceUpdate } from '../../rules/following/source-update';
 import { readProjectCache } from '../cache/project-cache';

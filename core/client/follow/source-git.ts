@@ -1,9 +1,9 @@
 /** Runs Git for a rule source. */
 
 import { HubError } from '../../base/errors';
-import { toSingleLine } from '../../entry/untrusted-text';
-import { omitRepositoryVariables } from '../../git/environment';
-import { requireGit, runGitWithLimits } from '../../git/process';
+import { omitRepositoryVariables } from '../../machine/git/environment';
+import { requireGit, runGitWithLimits } from '../../machine/git/process';
+import { toSingleLine } from '../../model/entry/untrusted-text';
 import type { FetchContext } from './hub-source';
 
 const TIMEOUT_MS = 120_000;

@@ -5,14 +5,14 @@
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
+import { decodeTextFile } from '../../base/decode';
 import { HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
-import { requireCheckedOut } from '../../git/sparse-checkout';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { rethrowFileError } from '../../machine/files/file-errors';
 import { withLock } from '../../machine/files/file-lock';
 import { sha256Hex } from '../../machine/files/sha256';
-import { decodeTextFile } from '../../rules/base/decode';
+import { requireCheckedOut } from '../../machine/git/sparse-checkout';
 import { MAX_FOLLOWED_FILE_BYTES, MAX_RULES, MAX_TOTAL_RULE_SIZE } from '../../rules/base/limits';
 import {
   createSourceSizeError,

@@ -1,11 +1,11 @@
 /** When a checkout's guides were last changed. Reading Git's history is slow, so the days are saved. */
 
 import { onHubError } from '../../base/errors';
-import { listFilesChangedBetween, readLastChanges } from '../../git/change-days';
-import { keepLiteralPaths } from '../../git/committed-files';
-import { readFolderPrefix } from '../../git/file-history';
-import { findRepositoryRoot } from '../../git/repository';
 import type { Env } from '../../machine/files/platform';
+import { listFilesChangedBetween, readLastChanges } from '../../machine/git/change-days';
+import { keepLiteralPaths } from '../../machine/git/committed-files';
+import { readFolderPrefix } from '../../machine/git/file-history';
+import { findRepositoryRoot } from '../../machine/git/repository';
 import type { ProjectPaths } from '../project/project-directory';
 import { readHistoryHead } from '../records/record-history';
 import { IndexPart } from '../state/index-folder';

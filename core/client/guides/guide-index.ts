@@ -1,9 +1,9 @@
 /** A working tree's guides, with their search terms. Like `LocalIndex`, it is disposable. */
 
 import path from 'node:path';
+import { SETTINGS_FILE } from '../../documents/records/paths';
 import type { Env } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
-import { SETTINGS_FILE } from '../../records/paths';
 import { encodeTextStore, readTextStore, type TextStore } from '../local-index/text-store';
 import type { ProjectPaths } from '../project/project-directory';
 import type { RecordSet } from '../records/load-records';

@@ -2,10 +2,10 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { classifyPage } from '../../guides/classify-page';
+import { classifyPage } from '../../documents/guides/classify-page';
+import type { SkippedFile } from '../../documents/records/record';
 import { isDirectory } from '../../machine/files/folders';
 import type { Env } from '../../machine/files/platform';
-import type { SkippedFile } from '../../records/record';
 import type { ProjectPaths } from '../project/project-directory';
 import { checkRecords, type RecordSet } from '../records/load-records';
 import { loadGuideIndex } from './guide-index';

@@ -1,10 +1,10 @@
 /** What is known about a working tree's guides without reading their files. */
 
-import type { Guide, GuideName } from '../../guides/guide';
-import type { OmissionCount } from '../../guides/page-summary';
-import type { Reason } from '../../guides/reasons';
-import type { SkippedFile } from '../../records/record';
-import type { TermTable } from '../../search/term-table';
+import type { Guide, GuideName } from '../../documents/guides/guide';
+import type { OmissionCount } from '../../documents/guides/page-summary';
+import type { Reason } from '../../documents/guides/reasons';
+import type { SkippedFile } from '../../documents/records/record';
+import type { TermTable } from '../../reading/search/term-table';
 import type { WatchedPath } from '../records/watched-paths';
 
 export interface IndexedGuide extends GuideName {

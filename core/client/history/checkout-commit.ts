@@ -1,9 +1,9 @@
 /** Records which commit a rule or an adoption entry was shared from, so that an older checkout can't replace it. */
 
 import { onHubError } from '../../base/errors';
-import { isBehindDefaultBranch } from '../../git/default-branch';
-import { readLastCommit } from '../../git/file-history';
-import { isAncestorOfHead } from '../../git/revisions';
+import { isBehindDefaultBranch } from '../../machine/git/default-branch';
+import { readLastCommit } from '../../machine/git/file-history';
+import { isAncestorOfHead } from '../../machine/git/revisions';
 
 export interface CheckoutCommit {
   readonly hash: string;

@@ -5,14 +5,14 @@
 
 import path from 'node:path';
 import { onHubError } from '../../base/errors';
-import type { PublishedEntry } from '../../entry/entry';
-import { formatFileVia, parseFileVia } from '../../entry/file-via';
-import { isRuleEntryId } from '../../entry/rule-id';
-import { findFilesUrl } from '../../git/code-host';
-import { readRepositoryId } from '../../git/file-history';
-import { findRepositoryRoot } from '../../git/repository';
-import { isDerivedId } from '../../markdown/model';
-import { parseEntryText } from '../../text/parse';
+import { findFilesUrl } from '../../machine/git/code-host';
+import { readRepositoryId } from '../../machine/git/file-history';
+import { findRepositoryRoot } from '../../machine/git/repository';
+import { isDerivedId } from '../../model/context-files/model';
+import type { PublishedEntry } from '../../model/entry/entry';
+import { formatFileVia, parseFileVia } from '../../model/entry/file-via';
+import { isRuleEntryId } from '../../model/entry/rule-id';
+import { parseEntryText } from '../../model/fields/parse';
 import type { HubFolder } from '../state/hub-folder';
 import { SignedFile } from '../state/signed-file';
 

@@ -1,6 +1,6 @@
 /** Stores the index of a project's entries or records in `~/.ctx/index`. */
 
-import type { TermTable } from '../../search/term-table';
+import type { TermTable } from '../../reading/search/term-table';
 import type { EntryVersion } from '../outbox/entry-versions';
 import { saveInIndexFolder } from '../state/index-folder';
 import type { IndexedFile, IndexedEntry } from './indexed-entry';

@@ -2,13 +2,13 @@
 
 import { getLineNumberAt, createLineCounter } from '../../base/blocks';
 import { onHubError } from '../../base/errors';
-import type { EntryType } from '../../entry/entry-types';
-import { getDeclaredStage } from '../../entry/status';
 import { readRegularFile } from '../../machine/files/regular-file';
 import { sha256Hex } from '../../machine/files/sha256';
-import { findHiddenTextProblems } from '../../markdown/diagnose';
-import { REPLACES_MARKER } from '../../text/markers';
-import { type FileEntry, describeRecord, type EntryView } from '../../view/entry-view';
+import { findHiddenTextProblems } from '../../model/context-files/diagnose';
+import type { EntryType } from '../../model/entry/entry-types';
+import { getDeclaredStage } from '../../model/entry/status';
+import { REPLACES_MARKER } from '../../model/fields/markers';
+import { type FileEntry, describeRecord, type EntryView } from '../../reading/view/entry-view';
 import { type ContextFile, readContextFile } from '../project/context-file';
 import { getTextForms } from '../project/legacy-text';
 import { describeConflict, getLocalId } from '../project/local-entries';

@@ -6,11 +6,11 @@
 import fs from 'node:fs';
 import { onHubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
-import { ENTRY_TYPES, type EntryType } from '../../entry/entry-types';
-import { buildVersionChains } from '../../entry/version-chains';
 import type { Env } from '../../machine/files/platform';
 import { MISSING_STAMP, readTrustedStamp } from '../../machine/files/trusted-stamp';
-import { countEntryTerms, type TermTable, TermTableBuilder } from '../../search/term-table';
+import { ENTRY_TYPES, type EntryType } from '../../model/entry/entry-types';
+import { buildVersionChains } from '../../model/entry/version-chains';
+import { countEntryTerms, type TermTable, TermTableBuilder } from '../../reading/search/term-table';
 import { type EntryVersion, readVersions, type VersionIndex } from '../outbox/entry-versions';
 import { wasRetracted } from '../outbox/share-ledger';
 import { listContextFiles } from '../project/context-file';

@@ -3,12 +3,12 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { groupBy } from '../../base/group-by';
-import { getTitle } from '../../entry/entry';
-import { getDeclaredStage } from '../../entry/status';
+import type { DecisionRecord } from '../../documents/records/record';
 import type { Env } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
-import type { DecisionRecord } from '../../records/record';
-import type { TermTable } from '../../search/term-table';
+import { getTitle } from '../../model/entry/entry';
+import { getDeclaredStage } from '../../model/entry/status';
+import type { TermTable } from '../../reading/search/term-table';
 import type { ProjectPaths } from '../project/project-directory';
 import type { RecordSet } from '../records/load-records';
 import { getRecordContent, getRecordId } from '../records/record-text';

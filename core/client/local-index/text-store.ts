@@ -5,7 +5,7 @@
 
 import { lazy } from '../../base/lazy';
 import { readChecked } from '../../machine/files/regular-file';
-import type { TermTable } from '../../search/term-table';
+import type { TermTable } from '../../reading/search/term-table';
 
 /** The lengths of the parts that follow the header: the table's vocabulary and row ends, its cells, and the texts. */
 type ByteLengths = readonly [number, number, number];

@@ -1,7 +1,7 @@
 /** Decides what a bulk share does with an entry that sections follow. */
 
-import type { PublishedEntry } from '../../entry/entry';
-import { formatLeftOutNotice } from '../../markdown/section-notes';
+import { formatLeftOutNotice } from '../../model/context-files/section-notes';
+import type { PublishedEntry } from '../../model/entry/entry';
 import type { ProjectItem } from '../share-states/project-item';
 import type { Step } from './change';
 import { requireWholeEntry, toSendingStep, toStep } from './share-rules';

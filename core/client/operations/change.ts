@@ -1,18 +1,18 @@
 /** The changes that a surface can ask for, and the plans and results that it gets. All of it is plain data. */
 
 import { type ErrorCode, HubError } from '../../base/errors';
-import type { EntryType, PublishedEntry } from '../../entry/entry';
-import type { EntryKind } from '../../entry/entry-kind';
-import { formatEntryName } from '../../entry/entry-name';
-import type { UntrustedEntry } from '../../entry/untrusted-text';
-import type { EntryReference } from '../../lifecycle/references';
 import type { LookupPolicy } from '../../machine/lookup/find-entry';
-import type { AddedEntry } from '../../markdown/add-drafts';
-import type { FieldLabel } from '../../markdown/draft';
-import type { MetadataFields } from '../../markdown/metadata-fields';
-import type { Draft, TaskState } from '../../markdown/model';
-import type { LeftOutSections } from '../../markdown/section-notes';
-import type { Correction, PartEdit } from '../../markdown/update-entry';
+import type { AddedEntry } from '../../model/context-files/add-drafts';
+import type { FieldLabel } from '../../model/context-files/draft';
+import type { MetadataFields } from '../../model/context-files/metadata-fields';
+import type { Draft, TaskState } from '../../model/context-files/model';
+import type { LeftOutSections } from '../../model/context-files/section-notes';
+import type { Correction, PartEdit } from '../../model/context-files/update-entry';
+import type { EntryType, PublishedEntry } from '../../model/entry/entry';
+import type { EntryKind } from '../../model/entry/entry-kind';
+import { formatEntryName } from '../../model/entry/entry-name';
+import type { UntrustedEntry } from '../../model/entry/untrusted-text';
+import type { EntryReference } from '../../model/lifecycle/references';
 import type { ItemLocation, ProjectItem } from '../share-states/project-item';
 import type { ShareOutcome, ShareResult } from './queue-and-send';
 

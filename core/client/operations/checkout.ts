@@ -23,12 +23,12 @@
 
 import { HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
-import type { EntryName, EntryType, FlagChange } from '../../entry/entry';
-import { getDeclaredStage } from '../../entry/status';
-import { findRepositoryRoot } from '../../git/repository';
-import type { EntryReference } from '../../lifecycle/references';
-import type { LeftOutSections } from '../../markdown/section-notes';
-import type { EntryView } from '../../view/entry-view';
+import { findRepositoryRoot } from '../../machine/git/repository';
+import type { LeftOutSections } from '../../model/context-files/section-notes';
+import type { EntryName, EntryType, FlagChange } from '../../model/entry/entry';
+import { getDeclaredStage } from '../../model/entry/status';
+import type { EntryReference } from '../../model/lifecycle/references';
+import type { EntryView } from '../../reading/view/entry-view';
 import type { Catalog } from '../catalog/catalog';
 import type { LinkMove, MovedText } from '../project/document-links';
 import type { LocalEntry } from '../project/local-entries';

@@ -5,10 +5,10 @@
 import path from 'node:path';
 import { shellCommand } from '../../base/shell-quote';
 import { pluralize } from '../../base/units';
-import { escapeLine } from '../../entry/untrusted-text';
-import { getQuoteKeys, findQuotedKeys } from '../../lifecycle/references';
 import type { Env } from '../../machine/files/platform';
-import type { MarkedEntry, Repeat } from '../../protocol/responses';
+import { escapeLine } from '../../model/entry/untrusted-text';
+import { getQuoteKeys, findQuotedKeys } from '../../model/lifecycle/references';
+import type { MarkedEntry, Repeat } from '../../model/protocol/responses';
 import { readVersions } from '../outbox/entry-versions';
 import { readLocalEntries } from '../project/local-entries';
 import { projectPaths } from '../project/project-directory';

@@ -2,12 +2,12 @@
 
 import { HubError, onHubError } from '../../base/errors';
 import { MAX_REASON_LENGTH, REQUEST_TIMEOUT_MS } from '../../base/limits';
-import type { EntryName, FlagChange } from '../../entry/entry';
 import { withLock } from '../../machine/files/file-lock';
 import type { Env } from '../../machine/files/platform';
-import type { MarkRequest } from '../../protocol/requests';
-import type { MarkReport } from '../../protocol/responses';
-import { checkReason } from '../../protocol/secret-scanner';
+import type { EntryName, FlagChange } from '../../model/entry/entry';
+import type { MarkRequest } from '../../model/protocol/requests';
+import type { MarkReport } from '../../model/protocol/responses';
+import { checkReason } from '../../model/protocol/secret-scanner';
 import { eraseRetracted, findRemainingCopies } from '../cache/erase-retracted';
 import { readVersions } from '../outbox/entry-versions';
 import { Outbox } from '../outbox/outbox';

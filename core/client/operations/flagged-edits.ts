@@ -1,7 +1,7 @@
 /** Finds the entries that are still flagged after a new version of them was shared. For the CLI and the editor. */
 
-import { getDeclaredStage } from '../../entry/status';
-import type { FlaggedView } from '../../view/entry-view';
+import { getDeclaredStage } from '../../model/entry/status';
+import type { FlaggedView } from '../../reading/view/entry-view';
 import type { Catalog } from '../catalog/catalog';
 import { readVersions } from '../outbox/entry-versions';
 import { ensureHubFolder } from '../state/hub-folder';

@@ -1,9 +1,9 @@
 /** Finds which of a project's own entries and rules an identifier means, even if only the hub or the outbox has it. */
 
 import { onHubError } from '../../base/errors';
-import { getRuleEntryId, isRuleEntryId } from '../../entry/rule-id';
 import { type LookupPolicy, matchEntry, parseIdentifier, toRuleId } from '../../machine/lookup/find-entry';
-import type { EntryView } from '../../view/entry-view';
+import { getRuleEntryId, isRuleEntryId } from '../../model/entry/rule-id';
+import type { EntryView } from '../../reading/view/entry-view';
 import { MIN_PREFIX_LENGTH } from '../catalog/short-ids';
 import { viewOutbox } from '../outbox/outbox-view';
 import { hasRuleFiles } from '../rules/has-rule-files';

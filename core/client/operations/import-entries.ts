@@ -4,25 +4,30 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { createLineCounter } from '../../base/blocks';
 import { HubError } from '../../base/errors';
-import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
-import type { SkippedSource, ParsedSources, ImportNotice, DraftFromSource } from '../../import/convert-sources';
-import type { LinkedDraft } from '../../import/link-replacements';
+import { isIndexFile } from '../../documents/records/formats/source-locations';
+import { matchRecords } from '../../documents/records/identity';
+import type {
+  SkippedSource,
+  ParsedSources,
+  ImportNotice,
+  DraftFromSource,
+} from '../../integrations/import/convert-sources';
+import type { LinkedDraft } from '../../integrations/import/link-replacements';
 import {
   type ExistingEntry,
   listContentVariants,
   matchDrafts,
   predictContent,
   type SourceDraft,
-} from '../../import/match-entries';
+} from '../../integrations/import/match-entries';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { sha256 } from '../../machine/files/sha256';
-import type { AddedEntry } from '../../markdown/add-drafts';
-import { compareStrings } from '../../markdown/fields';
-import { type ContextEntry, deriveId } from '../../markdown/model';
-import { getEntryHeading, hasContent } from '../../markdown/parse';
-import { isIndexFile } from '../../records/formats/source-locations';
-import { matchRecords } from '../../records/identity';
-import { getSourcePath } from '../../text/parse';
+import type { AddedEntry } from '../../model/context-files/add-drafts';
+import { compareStrings } from '../../model/context-files/fields';
+import { type ContextEntry, deriveId } from '../../model/context-files/model';
+import { getEntryHeading, hasContent } from '../../model/context-files/parse';
+import { ENTRY_TYPES, type EntryType } from '../../model/entry/entry';
+import { getSourcePath } from '../../model/fields/parse';
 import { addEntries, type UpdateFileOptions, readContextFiles } from '../project/context-file';
 import {
   createImportRecord,

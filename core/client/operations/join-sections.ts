@@ -1,10 +1,10 @@
 /** Joins the sections that hold an entry back, if the user agrees. */
 
 import { HubError } from '../../base/errors';
-import { applySplice } from '../../markdown/insert';
-import { joinSections } from '../../markdown/join-sections';
-import { filterWithinSpan } from '../../markdown/outline';
-import type { LeftOutSections } from '../../markdown/section-notes';
+import { applySplice } from '../../model/context-files/insert';
+import { joinSections } from '../../model/context-files/join-sections';
+import { filterWithinSpan } from '../../model/context-files/outline';
+import type { LeftOutSections } from '../../model/context-files/section-notes';
 import { updateLocalEntry } from '../project/local-entries';
 import { findUnsharedTail } from '../share-states/left-out-text';
 import type { Step } from './change';

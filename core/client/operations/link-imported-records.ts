@@ -1,10 +1,10 @@
 /** Decides which of the records that replace each other an import links. */
 
 import { groupBy } from '../../base/group-by';
-import type { DraftFromSource, ImportNotice } from '../../import/convert-sources';
-import { type LinkedDraft, linkReplacements } from '../../import/link-replacements';
-import { listContentVariants } from '../../import/match-entries';
-import type { ContextEntry } from '../../markdown/model';
+import type { DraftFromSource, ImportNotice } from '../../integrations/import/convert-sources';
+import { type LinkedDraft, linkReplacements } from '../../integrations/import/link-replacements';
+import { listContentVariants } from '../../integrations/import/match-entries';
+import type { ContextEntry } from '../../model/context-files/model';
 import { type ImportHistory, matchesImportRecord } from '../project/import-history';
 
 export interface LinkScope {

@@ -2,12 +2,12 @@
 
 import { HubError, onHubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
-import { getTitle } from '../../entry/entry';
-import { getRuleEntryId, getRuleKey } from '../../entry/rule-id';
-import { type AskGit, rememberAnswers } from '../../git/answers';
-import type { EntryReference } from '../../lifecycle/references';
 import type { Env } from '../../machine/files/platform';
-import { getSourcePath } from '../../text/parse';
+import { type AskGit, rememberAnswers } from '../../machine/git/answers';
+import { getTitle } from '../../model/entry/entry';
+import { getRuleEntryId, getRuleKey } from '../../model/entry/rule-id';
+import { getSourcePath } from '../../model/fields/parse';
+import type { EntryReference } from '../../model/lifecycle/references';
 import { Catalog } from '../catalog/catalog';
 import { readVersions, type VersionIndex } from '../outbox/entry-versions';
 import { listUnseenIds } from '../outbox/unseen-versions';

@@ -3,25 +3,25 @@
 import { lazy } from '../../base/lazy';
 import { MAX_META_VALUE_BYTES } from '../../base/limits';
 import { shellCommand } from '../../base/shell-quote';
-import { type EntryType, type PublishedEntry, utf8Length } from '../../entry/entry';
-import { isRuleEntryId } from '../../entry/rule-id';
-import { findBranchProblem, formatBranchProblem, toGitProblem } from '../../git/branch-problems';
-import { listFetchRefspecs } from '../../git/config';
+import { findBranchProblem, formatBranchProblem, toGitProblem } from '../../machine/git/branch-problems';
+import { listFetchRefspecs } from '../../machine/git/config';
 import {
   findDefaultBranch,
   findMainRemote,
   isOnDefaultBranchByFiles,
   readCurrentBranch,
-} from '../../git/default-branch';
-import { findGitFailure } from '../../git/git-failure';
-import { readBranchSetting } from '../../git/project-settings';
-import { findRepositoryRoot } from '../../git/repository';
-import { isFileIgnored } from '../../git/working-files';
-import { isWithdrawal } from '../../lifecycle/draft-ends';
-import { findReplacedReferences } from '../../lifecycle/references';
-import { isRemoval } from '../../lifecycle/verdicts';
-import { findSecret } from '../../protocol/secret-scanner';
-import { REPLACES_MARKER } from '../../text/markers';
+} from '../../machine/git/default-branch';
+import { findGitFailure } from '../../machine/git/git-failure';
+import { readBranchSetting } from '../../machine/git/project-settings';
+import { findRepositoryRoot } from '../../machine/git/repository';
+import { isFileIgnored } from '../../machine/git/working-files';
+import { type EntryType, type PublishedEntry, utf8Length } from '../../model/entry/entry';
+import { isRuleEntryId } from '../../model/entry/rule-id';
+import { REPLACES_MARKER } from '../../model/fields/markers';
+import { isWithdrawal } from '../../model/lifecycle/draft-ends';
+import { findReplacedReferences } from '../../model/lifecycle/references';
+import { isRemoval } from '../../model/lifecycle/verdicts';
+import { findSecret } from '../../model/protocol/secret-scanner';
 import { VIA_NO_FILE } from '../history/provenance';
 import type { EntryVersion } from '../outbox/entry-versions';
 import { MergedTexts } from '../share-states/drafts';

@@ -2,8 +2,8 @@
 
 import { HubError } from '../../base/errors';
 import { shellCommand } from '../../base/shell-quote';
-import { findMirroredRecord } from '../../entry/record-source';
-import { toSingleLine } from '../../entry/untrusted-text';
+import { findMirroredRecord } from '../../model/entry/record-source';
+import { toSingleLine } from '../../model/entry/untrusted-text';
 import type { ProjectItem } from '../share-states/project-item';
 import { SharedTexts } from '../share-states/shared-texts';
 import type { LoadedProject } from './loaded-project';

@@ -4,15 +4,15 @@
  */
 
 import { lazy } from '../../base/lazy';
-import { getPersonName, getTitle } from '../../entry/entry';
-import { isRuleEntryId } from '../../entry/rule-id';
-import type { Abandonment, DraftEnd } from '../../entry/stage';
-import { findDefaultBranch, readCurrentBranch } from '../../git/default-branch';
-import { type Branch, listBranches, listStashCommits } from '../../git/revisions';
-import { DRAFT_LIFETIME_MS, findDraftEnds } from '../../lifecycle/draft-ends';
-import type { Version } from '../../lifecycle/lifecycle';
-import { isRemoval } from '../../lifecycle/verdicts';
-import { removeFormatting } from '../../markdown/formatting';
+import { findDefaultBranch, readCurrentBranch } from '../../machine/git/default-branch';
+import { type Branch, listBranches, listStashCommits } from '../../machine/git/revisions';
+import { removeFormatting } from '../../model/context-files/formatting';
+import { getPersonName, getTitle } from '../../model/entry/entry';
+import { isRuleEntryId } from '../../model/entry/rule-id';
+import type { Abandonment, DraftEnd } from '../../model/entry/stage';
+import { DRAFT_LIFETIME_MS, findDraftEnds } from '../../model/lifecycle/draft-ends';
+import type { Version } from '../../model/lifecycle/lifecycle';
+import { isRemoval } from '../../model/lifecycle/verdicts';
 import { isDeletedInCommits } from '../history/entry-history';
 import { VIA_NO_FILE } from '../history/provenance';
 import { type DraftEntry, listDrafts, MergedTexts } from '../share-states/drafts';

@@ -1,18 +1,18 @@
 /** Plans making an entry current in one step, whether it is a proposal, a draft or an earlier decision. */
 
 import { HubError } from '../../base/errors';
-import { getPersonName, getTitle, type PublishedEntry } from '../../entry/entry';
-import { isRuleEntryId } from '../../entry/rule-id';
-import { ACCEPT_TOOL, type Stage } from '../../entry/stage';
-import { formatBranch } from '../../entry/stage-notes';
-import { getDeclaredStage } from '../../entry/status';
-import { toSafeName, toSingleLine } from '../../entry/untrusted-text';
-import { findDraftEnds, isWithdrawal } from '../../lifecycle/draft-ends';
-import { findReplacedReferences, findSuccessorReference, isSupersededBy } from '../../lifecycle/references';
-import { assertStatus } from '../../lifecycle/verdicts';
-import { removeFormatting } from '../../markdown/formatting';
-import type { DecisionRecord } from '../../records/record';
-import { setField } from '../../text/edit';
+import type { DecisionRecord } from '../../documents/records/record';
+import { removeFormatting } from '../../model/context-files/formatting';
+import { getPersonName, getTitle, type PublishedEntry } from '../../model/entry/entry';
+import { isRuleEntryId } from '../../model/entry/rule-id';
+import { ACCEPT_TOOL, type Stage } from '../../model/entry/stage';
+import { formatBranch } from '../../model/entry/stage-notes';
+import { getDeclaredStage } from '../../model/entry/status';
+import { toSafeName, toSingleLine } from '../../model/entry/untrusted-text';
+import { setField } from '../../model/fields/edit';
+import { findDraftEnds, isWithdrawal } from '../../model/lifecycle/draft-ends';
+import { findReplacedReferences, findSuccessorReference, isSupersededBy } from '../../model/lifecycle/references';
+import { assertStatus } from '../../model/lifecycle/verdicts';
 import { VIA_NO_FILE } from '../history/provenance';
 import { isWithheldText } from '../outbox/build-version';
 import type { LocalEntry } from '../project/local-entries';

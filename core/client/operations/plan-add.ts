@@ -2,10 +2,7 @@
 
 import { v7 as uuid } from 'uuid';
 import { shellCommand } from '../../base/shell-quote';
-import { isRuleEntryId } from '../../entry/rule-id';
-import { getDeclaredStage } from '../../entry/status';
-import { type EntryReference, formatReference } from '../../lifecycle/references';
-import { overrideBodyFields } from '../../markdown/body-fields';
+import { overrideBodyFields } from '../../model/context-files/body-fields';
 import {
   checkDraft,
   cleanDraft,
@@ -13,12 +10,15 @@ import {
   copyEntryToDraft,
   formatLocalDate,
   getParsedTitle,
-} from '../../markdown/draft';
-import { addMetadataFields } from '../../markdown/metadata-fields';
-import type { Draft } from '../../markdown/model';
-import { nestDraft } from '../../markdown/nest-body';
-import { hasHeadingEntries } from '../../markdown/parse';
-import { renderDraft } from '../../markdown/render';
+} from '../../model/context-files/draft';
+import { addMetadataFields } from '../../model/context-files/metadata-fields';
+import type { Draft } from '../../model/context-files/model';
+import { nestDraft } from '../../model/context-files/nest-body';
+import { hasHeadingEntries } from '../../model/context-files/parse';
+import { renderDraft } from '../../model/context-files/render';
+import { isRuleEntryId } from '../../model/entry/rule-id';
+import { getDeclaredStage } from '../../model/entry/status';
+import { type EntryReference, formatReference } from '../../model/lifecycle/references';
 import { getLayout } from '../project/context-file';
 import type { Change, EntryUpdate, NewEntry, Plan, Policy, Step } from './change';
 import type { LoadedProject } from './loaded-project';
@@ -28,7 +28,8 @@ async function settleBody({ type, title, body = '', fields = {}, source }: NewEn
   // A reason without sections isn't a document, and may only quote a status.
   const isDocument = source !== undefined || /^#{1,6} /m.test(body);
   if (!hasHeadingEntries(type) || !isDocument) return body;
-  const { readStatedStatus, removeStatements, settleStatus } = await import('../../authoring/document-status');
+  const { readStatedStatus, removeStatements, settleStatus } =
+    await import('../../documents/authoring/document-status');
   const text = cleanText(body);
   if (fields['status'] !== undefined) return removeStatements(text);
 

@@ -5,12 +5,12 @@
 
 import { HubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
-import type { PublishedEntry } from '../../entry/entry';
-import { JOB_TOOL } from '../../entry/stage';
-import { isBehindDefaultBranch } from '../../git/default-branch';
-import { REMOVED_STATUS } from '../../lifecycle/verdicts';
 import { sha256Hex } from '../../machine/files/sha256';
-import { setStatusField } from '../../text/edit';
+import { isBehindDefaultBranch } from '../../machine/git/default-branch';
+import type { PublishedEntry } from '../../model/entry/entry';
+import { JOB_TOOL } from '../../model/entry/stage';
+import { setStatusField } from '../../model/fields/edit';
+import { REMOVED_STATUS } from '../../model/lifecycle/verdicts';
 import { readLastChangeTime } from '../history/entry-history';
 import { buildVersion } from '../outbox/build-version';
 import { wasRetracted } from '../outbox/share-ledger';

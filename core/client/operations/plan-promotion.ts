@@ -1,8 +1,8 @@
 /** Makes merged drafts count, by sharing their text again without the branch. It never sends any other text. */
 
-import type { PublishedEntry } from '../../entry/entry';
-import { MERGE_TOOL } from '../../entry/stage';
-import { findSecret } from '../../protocol/secret-scanner';
+import type { PublishedEntry } from '../../model/entry/entry';
+import { MERGE_TOOL } from '../../model/entry/stage';
+import { findSecret } from '../../model/protocol/secret-scanner';
 import { VIA_NO_FILE } from '../history/provenance';
 import { buildVersion, isWithheldText } from '../outbox/build-version';
 import type { VersionIndex } from '../outbox/entry-versions';

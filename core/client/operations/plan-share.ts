@@ -3,12 +3,12 @@
 import fs from 'node:fs';
 import { v7 as uuid } from 'uuid';
 import { HubError } from '../../base/errors';
-import { checkPublishedEntry, normalizeContent } from '../../entry/entry';
-import { getEntryKind } from '../../entry/entry-kind';
-import { isRuleEntryId } from '../../entry/rule-id';
-import { toSingleLine } from '../../entry/untrusted-text';
-import { findSuccessorReference } from '../../lifecycle/references';
-import { isBlankRecord } from '../../records/writing/outline';
+import { isBlankRecord } from '../../documents/records/writing/outline';
+import { checkPublishedEntry, normalizeContent } from '../../model/entry/entry';
+import { getEntryKind } from '../../model/entry/entry-kind';
+import { isRuleEntryId } from '../../model/entry/rule-id';
+import { toSingleLine } from '../../model/entry/untrusted-text';
+import { findSuccessorReference } from '../../model/lifecycle/references';
 import { VIA_NO_FILE } from '../history/provenance';
 import { buildVersion } from '../outbox/build-version';
 import { viewOutbox } from '../outbox/outbox-view';

@@ -5,15 +5,15 @@
 
 import path from 'node:path';
 import { HubError } from '../../base/errors';
-import { isRuleEntryId } from '../../entry/rule-id';
-import { WITHDRAW_TOOL } from '../../entry/stage';
-import { getDeclaredStage, isSuperseded } from '../../entry/status';
-import { readCommittedFile } from '../../git/committed-files';
-import { assertStatus, REMOVED_STATUS } from '../../lifecycle/verdicts';
 import { sha256Hex } from '../../machine/files/sha256';
-import { toLf } from '../../markdown/fields';
+import { readCommittedFile } from '../../machine/git/committed-files';
+import { toLf } from '../../model/context-files/fields';
+import { isRuleEntryId } from '../../model/entry/rule-id';
+import { WITHDRAW_TOOL } from '../../model/entry/stage';
+import { getDeclaredStage, isSuperseded } from '../../model/entry/status';
+import { setStatusField } from '../../model/fields/edit';
+import { assertStatus, REMOVED_STATUS } from '../../model/lifecycle/verdicts';
 import { formatDeletedRuleEntry } from '../../rules/formats/rule-entry';
-import { setStatusField } from '../../text/edit';
 import { VIA_NO_FILE } from '../history/provenance';
 import { buildVersion, isWithheldText } from '../outbox/build-version';
 import { isQueuedFromElsewhere, type ItemLocation, type ProjectItem } from '../share-states/project-item';

@@ -2,16 +2,16 @@
 
 import { HubError, onHubError } from '../../base/errors';
 import { shellCommand } from '../../base/shell-quote';
-import { isWrittenBy } from '../../entry/read-mark';
-import { isRuleEntryId } from '../../entry/rule-id';
-import { getDeclaredStage } from '../../entry/status';
-import { formatAuthor, toSingleLine } from '../../entry/untrusted-text';
-import { assertStatus, buildConfirmedFields, buildRetiredFields } from '../../lifecycle/verdicts';
-import { formatLocalDay } from '../../markdown/draft';
-import type { MetadataFields } from '../../markdown/metadata-fields';
-import { updateEntry } from '../../markdown/update-entry';
-import type { DecisionRecord } from '../../records/record';
-import { getStaleNote, getField } from '../../text/parse';
+import type { DecisionRecord } from '../../documents/records/record';
+import { formatLocalDay } from '../../model/context-files/draft';
+import type { MetadataFields } from '../../model/context-files/metadata-fields';
+import { updateEntry } from '../../model/context-files/update-entry';
+import { isWrittenBy } from '../../model/entry/read-mark';
+import { isRuleEntryId } from '../../model/entry/rule-id';
+import { getDeclaredStage } from '../../model/entry/status';
+import { formatAuthor, toSingleLine } from '../../model/entry/untrusted-text';
+import { getStaleNote, getField } from '../../model/fields/parse';
+import { assertStatus, buildConfirmedFields, buildRetiredFields } from '../../model/lifecycle/verdicts';
 import { getTextForms } from '../project/legacy-text';
 import { getLocalId } from '../project/local-entries';
 import type { ProjectItem } from '../share-states/project-item';

@@ -1,15 +1,15 @@
-/** Plans withdrawing one branch's draft of an entry. `core/lifecycle/draft-ends.ts` reads the result. */
+/** Plans withdrawing one branch's draft of an entry. `core/model/lifecycle/draft-ends.ts` reads the result. */
 
 import { HubError } from '../../base/errors';
 import { shellCommand } from '../../base/shell-quote';
-import { addBacklogMark } from '../../entry/backlog';
-import { getPersonName, getTitle } from '../../entry/entry';
-import { WITHDRAW_TOOL } from '../../entry/stage';
-import { formatBranch } from '../../entry/stage-notes';
-import { toSingleLine } from '../../entry/untrusted-text';
-import { findDraftEnds } from '../../lifecycle/draft-ends';
-import type { Version } from '../../lifecycle/lifecycle';
-import { isSupersededBy } from '../../lifecycle/references';
+import { addBacklogMark } from '../../model/entry/backlog';
+import { getPersonName, getTitle } from '../../model/entry/entry';
+import { WITHDRAW_TOOL } from '../../model/entry/stage';
+import { formatBranch } from '../../model/entry/stage-notes';
+import { toSingleLine } from '../../model/entry/untrusted-text';
+import { findDraftEnds } from '../../model/lifecycle/draft-ends';
+import type { Version } from '../../model/lifecycle/lifecycle';
+import { isSupersededBy } from '../../model/lifecycle/references';
 import { VIA_NO_FILE } from '../history/provenance';
 import { type DraftEntry, listDrafts } from '../share-states/drafts';
 import { requireConnection } from '../state/connection-file';

@@ -2,10 +2,10 @@
 
 import path from 'node:path';
 import { onHubError } from '../../base/errors';
-import { listRefFiles } from '../../git/refs-stamp';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { getFileStamp } from '../../machine/files/file-watch';
 import { readRegularFile } from '../../machine/files/regular-file';
+import { listRefFiles } from '../../machine/git/refs-stamp';
 import type { ProjectPaths } from '../project/project-directory';
 import { readConnection } from '../state/connection-file';
 import { ensureHubFolder } from '../state/hub-folder';

@@ -2,12 +2,12 @@
 
 import { scanBlocks } from '../../base/blocks';
 import { HubError } from '../../base/errors';
-import { checkCompleteness, cleanDraft, readDraftParts } from '../../markdown/draft';
-import type { Draft } from '../../markdown/model';
-import { outlineRecord } from '../../records/writing/outline';
-import { findSection } from '../../records/writing/section-roles';
-import { type NewRecord, takeStatus } from '../../records/writing/template';
-import { readOwnTitle, hasOwnHead } from '../../records/writing/whole-document';
+import { outlineRecord } from '../../documents/records/writing/outline';
+import { findSection } from '../../documents/records/writing/section-roles';
+import { type NewRecord, takeStatus } from '../../documents/records/writing/template';
+import { readOwnTitle, hasOwnHead } from '../../documents/records/writing/whole-document';
+import { checkCompleteness, cleanDraft, readDraftParts } from '../../model/context-files/draft';
+import type { Draft } from '../../model/context-files/model';
 import type { Change, NewEntry } from './change';
 
 /** @returns undefined if the text needs the template, as a reason or an extra section does */

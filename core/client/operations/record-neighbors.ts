@@ -3,16 +3,16 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
-import { findRepositoryRoot } from '../../git/repository';
+import { convertToMarkdown } from '../../documents/records/formats/markup-to-markdown';
+import type { RecordCollection } from '../../documents/records/record';
+import { getSerial, type NamedRecord } from '../../documents/records/series';
+import { getStem, parseName } from '../../documents/records/writing/file-name';
+import { outlineRecord } from '../../documents/records/writing/outline';
+import type { Neighbor } from '../../documents/records/writing/style';
 import { withFileErrors } from '../../machine/files/file-errors';
 import { listDirectory } from '../../machine/files/regular-file';
-import { toLf } from '../../markdown/fields';
-import { convertToMarkdown } from '../../records/formats/markup-to-markdown';
-import type { RecordCollection } from '../../records/record';
-import { getSerial, type NamedRecord } from '../../records/series';
-import { getStem, parseName } from '../../records/writing/file-name';
-import { outlineRecord } from '../../records/writing/outline';
-import type { Neighbor } from '../../records/writing/style';
+import { findRepositoryRoot } from '../../machine/git/repository';
+import { toLf } from '../../model/context-files/fields';
 import { splitRecordPath } from '../records/numbering';
 import { formatPath, isMarkdown, readRecordText } from './record-files';
 

@@ -2,8 +2,8 @@
 
 import path from 'node:path';
 import { HubError } from '../../base/errors';
-import { toRuleEntryId } from '../../entry/rule-id';
 import { sha256Hex } from '../../machine/files/sha256';
+import { toRuleEntryId } from '../../model/entry/rule-id';
 import { getRuleNameFromPath } from '../../rules/formats/rule-file';
 import { parseRuleFolders } from '../../rules/formats/rule-folder';
 import { checkRuleExamples } from '../../rules/rule-examples';

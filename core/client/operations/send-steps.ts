@@ -1,20 +1,20 @@
 /** Sends a plan's versions: asks its questions, checks that it is still valid, queues, and sends. */
 
 import fsp from 'node:fs/promises';
+import { decodeTextFile } from '../../base/decode';
 import { HubError } from '../../base/errors';
-import { BACKLOG_AGE_MS } from '../../entry/backlog';
-import { checkPublishedEntry, getTitle, type PublishedEntry } from '../../entry/entry';
-import { mustOmitTitle, quoteTitle } from '../../entry/entry-name';
-import { getIdTime } from '../../entry/entry-time';
-import { getFirstNumber } from '../../entry/shared-versions';
-import { isMergeTool, JOB_TOOL } from '../../entry/stage';
-import { NO_DRAFTS_NOTICE } from '../../entry/stage-notes';
-import { toSingleLine } from '../../entry/untrusted-text';
-import { mayHaveRelativeLink } from '../../markdown/linked-paths';
-import { isDerivedId } from '../../markdown/model';
-import { findSecret } from '../../protocol/secret-scanner';
-import { decodeTextFile } from '../../rules/base/decode';
-import { describeRecord } from '../../view/entry-view';
+import { mayHaveRelativeLink } from '../../model/context-files/linked-paths';
+import { isDerivedId } from '../../model/context-files/model';
+import { BACKLOG_AGE_MS } from '../../model/entry/backlog';
+import { checkPublishedEntry, getTitle, type PublishedEntry } from '../../model/entry/entry';
+import { mustOmitTitle, quoteTitle } from '../../model/entry/entry-name';
+import { getIdTime } from '../../model/entry/entry-time';
+import { getFirstNumber } from '../../model/entry/shared-versions';
+import { isMergeTool, JOB_TOOL } from '../../model/entry/stage';
+import { NO_DRAFTS_NOTICE } from '../../model/entry/stage-notes';
+import { toSingleLine } from '../../model/entry/untrusted-text';
+import { findSecret } from '../../model/protocol/secret-scanner';
+import { describeRecord } from '../../reading/view/entry-view';
 import { startBackfill } from '../outbox/backfill-marker';
 import { readVersions, type VersionIndex, findEntryId, nameVersion } from '../outbox/entry-versions';
 import { findLocalLinkFolder } from '../project/link-folder';

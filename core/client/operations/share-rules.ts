@@ -7,25 +7,25 @@
  */
 
 import { shellCommand } from '../../base/shell-quote';
-import { getTitle, type PublishedEntry } from '../../entry/entry';
-import { isRuleEntryId } from '../../entry/rule-id';
-import { isOwnRetraction, formatRetractionAdvice } from '../../entry/shared-versions';
-import { getDeclaredStage } from '../../entry/status';
-import { toSingleLine } from '../../entry/untrusted-text';
-import { isOnDefaultBranch } from '../../git/default-branch';
-import { findFetchCommand } from '../../git/missing-history';
+import { omitStatus } from '../../documents/records/writing/edit-status';
 import { sha256Hex } from '../../machine/files/sha256';
-import { removeFormatting } from '../../markdown/formatting';
-import type { MetadataFields } from '../../markdown/metadata-fields';
+import { isOnDefaultBranch } from '../../machine/git/default-branch';
+import { findFetchCommand } from '../../machine/git/missing-history';
+import { removeFormatting } from '../../model/context-files/formatting';
+import type { MetadataFields } from '../../model/context-files/metadata-fields';
 import {
   describeLeftOutSections,
   describeSplitOffEntry,
   formatLeftOutNotice,
   formatSectionAdvice,
-} from '../../markdown/section-notes';
-import { omitStatus } from '../../records/writing/edit-status';
-import { removeField } from '../../text/edit';
-import { parseRecordContent } from '../../text/record-content';
+} from '../../model/context-files/section-notes';
+import { getTitle, type PublishedEntry } from '../../model/entry/entry';
+import { isRuleEntryId } from '../../model/entry/rule-id';
+import { isOwnRetraction, formatRetractionAdvice } from '../../model/entry/shared-versions';
+import { getDeclaredStage } from '../../model/entry/status';
+import { toSingleLine } from '../../model/entry/untrusted-text';
+import { removeField } from '../../model/fields/edit';
+import { parseRecordContent } from '../../model/fields/record-content';
 import { buildVersion, isWithheldText } from '../outbox/build-version';
 import { formatOverwriteAdvice } from '../outbox/entry-versions';
 import { wasRetracted } from '../outbox/share-ledger';

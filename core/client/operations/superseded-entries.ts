@@ -1,12 +1,12 @@
 /** Finds the entries that another one replaces, and the status that they had before. */
 
-import type { EntryType, PublishedEntry } from '../../entry/entry';
-import { isRuleEntryId } from '../../entry/rule-id';
-import { getDeclaredStage, isRetiredButNotSuperseded } from '../../entry/status';
-import { readCurrentBranch } from '../../git/default-branch';
-import { findReplacedReferences, isSupersededBy, findUntitledReferences } from '../../lifecycle/references';
-import { REPLACES_MARKER } from '../../text/markers';
-import { getField } from '../../text/parse';
+import { readCurrentBranch } from '../../machine/git/default-branch';
+import type { EntryType, PublishedEntry } from '../../model/entry/entry';
+import { isRuleEntryId } from '../../model/entry/rule-id';
+import { getDeclaredStage, isRetiredButNotSuperseded } from '../../model/entry/status';
+import { REPLACES_MARKER } from '../../model/fields/markers';
+import { getField } from '../../model/fields/parse';
+import { findReplacedReferences, isSupersededBy, findUntitledReferences } from '../../model/lifecycle/references';
 import type { EntryVersion } from '../outbox/entry-versions';
 import type { LocalEntry } from '../project/local-entries';
 import { SharedTexts } from '../share-states/shared-texts';

@@ -3,12 +3,12 @@
  * switching branches, is never dropped.
  */
 
-import type { PublishedEntry } from '../../entry/entry';
-import { getDeclaredStage, isSuperseded } from '../../entry/status';
-import { isSupersededBy } from '../../lifecycle/references';
 import { withLock } from '../../machine/files/file-lock';
 import { sha256Hex } from '../../machine/files/sha256';
-import { removeField, setField } from '../../text/edit';
+import type { PublishedEntry } from '../../model/entry/entry';
+import { getDeclaredStage, isSuperseded } from '../../model/entry/status';
+import { removeField, setField } from '../../model/fields/edit';
+import { isSupersededBy } from '../../model/lifecycle/references';
 import { buildVersion } from '../outbox/build-version';
 import { type EntryVersion, readVersions, type VersionIndex } from '../outbox/entry-versions';
 import { Outbox } from '../outbox/outbox';

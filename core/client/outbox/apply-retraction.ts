@@ -5,10 +5,10 @@
  */
 
 import { HubError } from '../../base/errors';
-import type { PublishedEntry } from '../../entry/entry';
-import { getRuleEntryId } from '../../entry/rule-id';
-import { formatRetractionAdvice } from '../../entry/shared-versions';
-import type { RejectedResult } from '../../sync/outbox-batches';
+import type { PublishedEntry } from '../../model/entry/entry';
+import { getRuleEntryId } from '../../model/entry/rule-id';
+import { formatRetractionAdvice } from '../../model/entry/shared-versions';
+import type { RejectedResult } from '../../model/sync/outbox-batches';
 import { readBranchHistory } from '../history/entry-history';
 import { readProjectName } from '../state/connection-file';
 import { readVersions } from './entry-versions';

@@ -1,10 +1,10 @@
 /** Builds every version of an entry or rule that this project sends, with its ID and timestamp. */
 
-import type { EntryType, PublishedEntry } from '../../entry/entry';
-import { toEntryTimestamp } from '../../entry/entry-time';
-import { getRuleEntryId, isRuleEntryId, toRuleVersionId } from '../../entry/rule-id';
 import { sha256, sha256Hex } from '../../machine/files/sha256';
-import { deriveRevisionId } from '../../markdown/model';
+import { deriveRevisionId } from '../../model/context-files/model';
+import type { EntryType, PublishedEntry } from '../../model/entry/entry';
+import { toEntryTimestamp } from '../../model/entry/entry-time';
+import { getRuleEntryId, isRuleEntryId, toRuleVersionId } from '../../model/entry/rule-id';
 import { VIA_NO_FILE } from '../history/provenance';
 import { getTextAsShared, listForms, type TextForms } from '../project/legacy-text';
 import { type SharedRecord, wasRetracted } from './share-ledger';

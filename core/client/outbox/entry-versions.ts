@@ -1,12 +1,12 @@
 /** Tracks the shared and queued versions of a project's entries and rules. */
 
-import { isAdoptionEntry } from '../../entry/adoption-id';
-import { formatEntryName } from '../../entry/entry-name';
-import { isRuleEntryId, getRuleEntryId } from '../../entry/rule-id';
-import { getFirstNumber } from '../../entry/shared-versions';
-import { buildVersionChains } from '../../entry/version-chains';
 import { sha256Hex } from '../../machine/files/sha256';
-import { isRevisionId } from '../../markdown/model';
+import { isRevisionId } from '../../model/context-files/model';
+import { isAdoptionEntry } from '../../model/entry/adoption-id';
+import { formatEntryName } from '../../model/entry/entry-name';
+import { isRuleEntryId, getRuleEntryId } from '../../model/entry/rule-id';
+import { getFirstNumber } from '../../model/entry/shared-versions';
+import { buildVersionChains } from '../../model/entry/version-chains';
 import type { HubFolder } from '../state/hub-folder';
 import { Outbox } from './outbox';
 import { readLedger, type SharedRecord } from './share-ledger';

@@ -7,14 +7,14 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { DAY_MS } from '../../base/units';
-import type { PublishedEntry } from '../../entry/entry';
-import { toSingleLine } from '../../entry/untrusted-text';
-import { hasCommittedPath } from '../../git/committed-files';
-import { isDraft } from '../../lifecycle/lifecycle';
-import { isRemoval } from '../../lifecycle/verdicts';
 import { sha256 } from '../../machine/files/sha256';
-import { formatDropAdvice, type RejectedResult } from '../../sync/outbox-batches';
-import { parseRecordContent, type RecordContent } from '../../text/record-content';
+import { hasCommittedPath } from '../../machine/git/committed-files';
+import type { PublishedEntry } from '../../model/entry/entry';
+import { toSingleLine } from '../../model/entry/untrusted-text';
+import { parseRecordContent, type RecordContent } from '../../model/fields/record-content';
+import { isDraft } from '../../model/lifecycle/lifecycle';
+import { isRemoval } from '../../model/lifecycle/verdicts';
+import { formatDropAdvice, type RejectedResult } from '../../model/sync/outbox-batches';
 import { readProjectName } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
 import type { HubSession } from '../transport/hub-session';
@@ -64,7 +64,7 @@ export async function rejectMergedRecords(
   const origin = await readProjectName(project, env, () => undefined);
   const { records, storedIds } = await fetchRecords(session, origin, sinceMs);
 
-  const { matchRecords } = await import('../../records/identity');
+  const { matchRecords } = await import('../../documents/records/identity');
   const unsent = queued.filter(({ entry }) => !storedIds.has(entry.id));
   const rejections: RejectedResult[] = [];
   for (const [record, { entry, draft }] of matchRecords(records, unsent, sha256)) {

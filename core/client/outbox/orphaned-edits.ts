@@ -4,8 +4,8 @@
  */
 
 import { HubError } from '../../base/errors';
-import type { PublishedEntry } from '../../entry/entry';
-import type { RejectedResult } from '../../sync/outbox-batches';
+import type { PublishedEntry } from '../../model/entry/entry';
+import type { RejectedResult } from '../../model/sync/outbox-batches';
 import type { Outbox } from './outbox';
 import { readLedger } from './share-ledger';
 

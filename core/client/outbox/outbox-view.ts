@@ -1,5 +1,5 @@
-import { getTitle, type PublishedEntry } from '../../entry/entry';
-import { getFirstNumber } from '../../entry/shared-versions';
+import { getTitle, type PublishedEntry } from '../../model/entry/entry';
+import { getFirstNumber } from '../../model/entry/shared-versions';
 import type { HubFolder } from '../state/hub-folder';
 import { findEntryId, nameVersion, readVersions, type VersionIndex } from './entry-versions';
 import { Outbox } from './outbox';

@@ -4,7 +4,7 @@
  * the edit back into a new version if the hub has a version with that hash.
  */
 
-import type { PublishedEntry } from '../../entry/entry';
+import type { PublishedEntry } from '../../model/entry/entry';
 import { deriveVersionId } from './build-version';
 
 /** The tombstone of a queued version that an edit has replaced. */

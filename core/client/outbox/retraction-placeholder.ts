@@ -1,6 +1,6 @@
 /** The entry that takes a retracted entry's ID in a new project, and is then retracted too. See `carry-retractions.ts`. */
 
-import type { EntryType, PublishedEntry } from '../../entry/entry';
+import type { EntryType, PublishedEntry } from '../../model/entry/entry';
 
 export const PLACEHOLDER_TEXT = 'Retracted under a previous project name';
 

@@ -2,11 +2,11 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { HubError, onHubError } from '../../base/errors';
-import type { PublishedEntry } from '../../entry/entry';
-import { NO_DRAFTS_NOTICE } from '../../entry/stage-notes';
-import { isDraft } from '../../lifecycle/lifecycle';
 import { withLock } from '../../machine/files/file-lock';
-import { type BatchOutcome, classifyFailure, classifyResults, selectNextBatch } from '../../sync/outbox-batches';
+import type { PublishedEntry } from '../../model/entry/entry';
+import { NO_DRAFTS_NOTICE } from '../../model/entry/stage-notes';
+import { isDraft } from '../../model/lifecycle/lifecycle';
+import { type BatchOutcome, classifyFailure, classifyResults, selectNextBatch } from '../../model/sync/outbox-batches';
 import type { HubSession } from '../transport/hub-session';
 import { endBackfill, isBackfilling } from './backfill-marker';
 import type { Outbox } from './outbox';

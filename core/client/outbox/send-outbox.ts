@@ -3,7 +3,7 @@
 import { HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { raceAbort, withTimeout } from '../../machine/deadline';
-import type { BatchOutcome } from '../../sync/outbox-batches';
+import type { BatchOutcome } from '../../model/sync/outbox-batches';
 import { type Connection, requireConnection } from '../state/connection-file';
 import { listAddresses, openProjectSession } from '../transport/address-failover';
 import { type HubSession, withSession } from '../transport/hub-session';

@@ -3,8 +3,8 @@
  * from this machine are stored in full, so they can be resent unchanged if the hub loses them, such as after a restore.
  */
 
-import type { EntryType, PublishedEntry } from '../../entry/entry';
 import { sha256Hex } from '../../machine/files/sha256';
+import type { EntryType, PublishedEntry } from '../../model/entry/entry';
 import type { HubFolder } from '../state/hub-folder';
 
 export interface SharedRecord {

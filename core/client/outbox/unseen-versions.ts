@@ -3,9 +3,9 @@
  * derived from its text and from the ID of the version before it.
  */
 
-import type { EntryType } from '../../entry/entry';
-import { isPlaceholder } from '../../entry/shared-versions';
 import { sha256Hex } from '../../machine/files/sha256';
+import type { EntryType } from '../../model/entry/entry';
+import { isPlaceholder } from '../../model/entry/shared-versions';
 import { deriveVersionId } from './build-version';
 import type { EntryVersion } from './entry-versions';
 import { createWithheldRecord } from './share-ledger';

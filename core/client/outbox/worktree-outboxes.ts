@@ -8,7 +8,7 @@ import fsp from 'node:fs/promises';
 import { HubError, onHubError } from '../../base/errors';
 import { pluralize } from '../../base/units';
 import { toFileError } from '../../machine/files/file-errors';
-import type { BatchOutcome } from '../../sync/outbox-batches';
+import type { BatchOutcome } from '../../model/sync/outbox-batches';
 import { listConnectedProjects } from '../state/connected-projects';
 import { readConnection } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';

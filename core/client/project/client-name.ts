@@ -1,8 +1,8 @@
 /** Builds the default client name, `<user>@<host>`, using only the allowed characters. */
 
 import os from 'node:os';
-import { isClientName, sanitizeName } from '../../entry/entry';
 import { transliterate } from '../../machine/lookup/typed-names';
+import { isClientName, sanitizeName } from '../../model/entry/entry';
 
 const FALLBACK_NAME = 'client';
 

@@ -1,9 +1,9 @@
 /** Reads a file of a project's code, to see which entries apply to it. */
 
 import fs from 'node:fs';
-import { splitLines } from '../../code-links/citations';
 import { withFileErrors } from '../../machine/files/file-errors';
 import { readChecked } from '../../machine/files/regular-file';
+import { splitLines } from '../../reading/code-links/citations';
 import { looksBinary, decodeSourceText } from '../../rules/base/source-text';
 
 /** Larger files are generated, and would make an editor slow. */

@@ -3,10 +3,10 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { groupBy } from '../../base/group-by';
-import { convertSources, parseSource } from '../../import/convert-sources';
-import { linkReplacements } from '../../import/link-replacements';
+import { convertSources, parseSource } from '../../integrations/import/convert-sources';
+import { linkReplacements } from '../../integrations/import/link-replacements';
 import { sha256 } from '../../machine/files/sha256';
-import { formatLocalDate } from '../../markdown/draft';
+import { formatLocalDate } from '../../model/context-files/draft';
 import type { ImportRecord } from './import-history';
 import { isSameText, keepUnchangedCopies } from './unchanged-copies';
 

@@ -7,13 +7,12 @@ import path from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { validate as isUuid } from 'uuid';
 import { HubError, onHubError } from '../../base/errors';
-import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
-import { requireCheckedOut } from '../../git/sparse-checkout';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { getErrno, rethrowFileError, toFileError } from '../../machine/files/file-errors';
 import { withLock } from '../../machine/files/file-lock';
 import { syncDirectory } from '../../machine/files/platform';
 import { createParseCache, readRegularFile } from '../../machine/files/regular-file';
+import { requireCheckedOut } from '../../machine/git/sparse-checkout';
 import {
   addDrafts,
   type AddDraftsOptions,
@@ -22,10 +21,11 @@ import {
   type FileChange,
   parseText,
   type ParsedFile,
-} from '../../markdown/add-drafts';
-import type { Draft } from '../../markdown/model';
-import { hasHeadingEntries } from '../../markdown/parse';
-import { getFileTemplate } from '../../markdown/render';
+} from '../../model/context-files/add-drafts';
+import type { Draft } from '../../model/context-files/model';
+import { hasHeadingEntries } from '../../model/context-files/parse';
+import { getFileTemplate } from '../../model/context-files/render';
+import { ENTRY_TYPES, type EntryType } from '../../model/entry/entry';
 import { getNewEntryFile, listEntryFiles, usesOneFilePerEntry } from './entry-files';
 import { createHubDir } from './hub-directory';
 import { installMergeDriver } from './merge-driver-setup';

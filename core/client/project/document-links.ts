@@ -5,7 +5,7 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { listRelativeLinks, type RelativeLink, replaceRelativeLinks } from '../../authoring/relative-links';
+import { listRelativeLinks, type RelativeLink, replaceRelativeLinks } from '../../documents/authoring/relative-links';
 import { findPathWithin } from '../../machine/files/relative-path';
 import type { ProjectPaths } from './project-directory';
 

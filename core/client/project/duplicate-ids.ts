@@ -1,7 +1,7 @@
 /** Finds entries that have the same ID, which happens when an entry or its file is copied as a template. */
 
 import { groupBy } from '../../base/group-by';
-import { isDerivedId } from '../../markdown/model';
+import { isDerivedId } from '../../model/context-files/model';
 
 interface Occurrence {
   readonly id: string;

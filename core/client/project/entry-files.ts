@@ -6,12 +6,12 @@
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
-import { ENTRY_TYPES, sanitizeName, type EntryType } from '../../entry/entry';
-import { readRemoteUrlSettings } from '../../git/config';
 import { getErrno, toFileError, withFileErrors } from '../../machine/files/file-errors';
 import { ctxHome, type Env, PRIVATE_FILE_MODE } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
-import type { Draft } from '../../markdown/model';
+import { readRemoteUrlSettings } from '../../machine/git/config';
+import type { Draft } from '../../model/context-files/model';
+import { ENTRY_TYPES, sanitizeName, type EntryType } from '../../model/entry/entry';
 import { rejectLinkedFolder } from './hub-directory';
 import { isEntryFileName, type ProjectPaths } from './project-directory';
 

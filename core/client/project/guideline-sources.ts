@@ -2,14 +2,14 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import type { GuidelineSources } from '../../agent/draft-procedure';
-import { compareStrings } from '../../markdown/fields';
 import {
   getAgentRuleFolder,
   isAgentInstructions,
   isContributorGuide,
   isProjectSkill,
-} from '../../records/formats/source-locations';
+} from '../../documents/records/formats/source-locations';
+import type { GuidelineSources } from '../../integrations/agent/draft-procedure';
+import { compareStrings } from '../../model/context-files/fields';
 import { AGENT_BLOCK_BEGIN, AGENT_BLOCK_END } from '../../rules/base/agent-block';
 import { listSearchedFiles } from './searched-files';
 

@@ -4,13 +4,13 @@ import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
-import { findRepositoryRoot } from '../../git/repository';
-import { findFirstTrackedFile } from '../../git/working-files';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { rethrowFileError, toFileError, ignoreErrno } from '../../machine/files/file-errors';
 import { PRIVATE_DIR_MODE, PRIVATE_FILE_MODE } from '../../machine/files/platform';
 import { readRegularFile } from '../../machine/files/regular-file';
 import { toRelativePath } from '../../machine/files/relative-path';
+import { findRepositoryRoot } from '../../machine/git/repository';
+import { findFirstTrackedFile } from '../../machine/git/working-files';
 import { CONTEXT_DIR, type ProjectPaths } from './project-directory';
 
 /**

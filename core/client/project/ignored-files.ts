@@ -1,10 +1,10 @@
 /** Detects `.context` files that Git ignores. Nobody else would ever get the entries and rules in them. */
 
 import path from 'node:path';
-import { escapeLine } from '../../entry/untrusted-text';
-import { findRepositoryRoot } from '../../git/repository';
-import { listIgnoreMatches } from '../../git/working-files';
 import { toRelativePath } from '../../machine/files/relative-path';
+import { findRepositoryRoot } from '../../machine/git/repository';
+import { listIgnoreMatches } from '../../machine/git/working-files';
+import { escapeLine } from '../../model/entry/untrusted-text';
 import { type ProjectPaths } from './project-directory';
 
 export interface IgnoredFiles {

@@ -10,8 +10,8 @@ import { tryParseJson } from '../../base/try-parse-json';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { readRegularFile } from '../../machine/files/regular-file';
 import { sha256 } from '../../machine/files/sha256';
-import { compareStrings, toLf } from '../../markdown/fields';
-import { removeFormatting } from '../../markdown/formatting';
+import { compareStrings, toLf } from '../../model/context-files/fields';
+import { removeFormatting } from '../../model/context-files/formatting';
 import type { ProjectPaths } from './project-directory';
 
 /** Version 0.1.0 writes only `sha256`, the hash of the exact content. */

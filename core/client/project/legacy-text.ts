@@ -5,8 +5,8 @@
  */
 
 import { sha256Hex } from '../../machine/files/sha256';
-import type { ContextEntry } from '../../markdown/model';
-import { getSharedContent } from '../../markdown/parse';
+import type { ContextEntry } from '../../model/context-files/model';
+import { getSharedContent } from '../../model/context-files/parse';
 
 export interface TextForms {
   readonly content: string;

@@ -3,7 +3,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { toRelativePath } from '../../machine/files/relative-path';
-import { findLinkedPaths, findLinkFolder, IMAGE_LINK } from '../../markdown/linked-paths';
+import { findLinkedPaths, findLinkFolder, IMAGE_LINK } from '../../model/context-files/linked-paths';
 import type { ProjectPaths } from './project-directory';
 
 /**

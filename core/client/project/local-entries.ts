@@ -2,11 +2,11 @@
 
 import { createLineCounter, getLineNumberAt } from '../../base/blocks';
 import { HubError, onHubError } from '../../base/errors';
-import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
 import { sha256 } from '../../machine/files/sha256';
-import { findConflicts } from '../../markdown/conflict-markers';
-import { type ContextEntry, deriveId } from '../../markdown/model';
-import { getEntryHeading, getSharedContent } from '../../markdown/parse';
+import { findConflicts } from '../../model/context-files/conflict-markers';
+import { type ContextEntry, deriveId } from '../../model/context-files/model';
+import { getEntryHeading, getSharedContent } from '../../model/context-files/parse';
+import { ENTRY_TYPES, type EntryType } from '../../model/entry/entry';
 import { type ContextFile, readContextFiles, updateContextFiles } from './context-file';
 import { findClashingIds } from './duplicate-ids';
 import type { ProjectPaths } from './project-directory';

@@ -6,10 +6,10 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { quoteForPosixShell } from '../../base/shell-quote';
-import { saveMergeDriver } from '../../git/merge-driver';
-import { findGit } from '../../git/process';
-import { findGitCommonDir, findRepositoryRoot } from '../../git/repository';
 import { getErrno } from '../../machine/files/file-errors';
+import { saveMergeDriver } from '../../machine/git/merge-driver';
+import { findGit } from '../../machine/git/process';
+import { findGitCommonDir, findRepositoryRoot } from '../../machine/git/repository';
 import type { ProjectPaths } from './project-directory';
 
 export const MERGE_ATTRIBUTES = `# git merges these files entry by entry if ctx is installed. "ctx init" in a clone sets that up.

@@ -2,9 +2,9 @@
 
 import path from 'node:path';
 import { compareNaturally } from '../../base/compare-naturally';
+import { isImportable, isNumberedName } from '../../documents/records/formats/source-locations';
+import { findHome, isDatedName } from '../../documents/records/paths';
 import { listDirectory } from '../../machine/files/regular-file';
-import { isImportable, isNumberedName } from '../../records/formats/source-locations';
-import { findHome, isDatedName } from '../../records/paths';
 
 /** Lists the numbered records that come after the last imported one. Earlier ones may have been left out on purpose. */
 export function listNewAdrs(root: string, folder: string, importedSources: readonly string[]): readonly string[] {

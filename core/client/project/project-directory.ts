@@ -2,11 +2,11 @@
 
 import path from 'node:path';
 import { HubError } from '../../base/errors';
-import { toProjectName, type EntryType } from '../../entry/entry';
-import { mapEntryTypes, getTypeInfo } from '../../entry/entry-types';
-import { findNamingRoot, findRepositoryRoot, isRepositoryRoot } from '../../git/repository';
 import { isDirectory, walkUp } from '../../machine/files/folders';
+import { findNamingRoot, findRepositoryRoot, isRepositoryRoot } from '../../machine/git/repository';
 import { transliterate } from '../../machine/lookup/typed-names';
+import { toProjectName, type EntryType } from '../../model/entry/entry';
+import { mapEntryTypes, getTypeInfo } from '../../model/entry/entry-types';
 
 export const CONTEXT_DIR = '.context';
 

@@ -6,17 +6,17 @@
 import path from 'node:path';
 import { stringify } from 'yaml';
 import { HubError, onHubError } from '../../base/errors';
-import { isProjectName } from '../../entry/entry';
-import { isFileCommitted } from '../../git/committed-files';
-import { listMainRemoteUrls } from '../../git/default-branch';
-import { readFolderPrefix } from '../../git/file-history';
-import { MAX_PROJECT_FILE_BYTES, parseProjectFile, PROJECT_FILE } from '../../git/project-settings';
-import { isSameRepository, normalizeRemoteUrl } from '../../git/remote-url';
-import { requireCheckedOut } from '../../git/sparse-checkout';
+import { OPTION_KEYS, updateSettings } from '../../documents/records/settings';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { readRegularFile } from '../../machine/files/regular-file';
+import { isFileCommitted } from '../../machine/git/committed-files';
+import { listMainRemoteUrls } from '../../machine/git/default-branch';
+import { readFolderPrefix } from '../../machine/git/file-history';
+import { MAX_PROJECT_FILE_BYTES, parseProjectFile, PROJECT_FILE } from '../../machine/git/project-settings';
+import { isSameRepository, normalizeRemoteUrl } from '../../machine/git/remote-url';
+import { requireCheckedOut } from '../../machine/git/sparse-checkout';
 import { normalizeProjectName } from '../../machine/lookup/typed-names';
-import { OPTION_KEYS, updateSettings } from '../../records/settings';
+import { isProjectName } from '../../model/entry/entry';
 import type { ProjectPaths } from './project-directory';
 
 const HEADER = "# The project's name on the hub. Commit this file, so that every clone uses the same name.\n";

@@ -2,11 +2,11 @@
 
 import path from 'node:path';
 import { HubError } from '../../base/errors';
-import { isProjectName, toProjectName } from '../../entry/entry';
-import { readMainRemoteUrl } from '../../git/default-branch';
-import { readFolderPrefix } from '../../git/file-history';
-import { findNamingRoot } from '../../git/repository';
+import { readMainRemoteUrl } from '../../machine/git/default-branch';
+import { readFolderPrefix } from '../../machine/git/file-history';
+import { findNamingRoot } from '../../machine/git/repository';
 import { normalizeProjectName } from '../../machine/lookup/typed-names';
+import { isProjectName, toProjectName } from '../../model/entry/entry';
 import { getDefaultProjectName } from './project-directory';
 
 /** Suggests a project name prefixed with the repository's owner, such as `acme-api`. */

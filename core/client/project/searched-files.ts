@@ -2,9 +2,9 @@
 
 import fsp from 'node:fs/promises';
 import path from 'node:path';
-import { listGitFiles } from '../../git/file-history';
 import { getErrno, toFileError } from '../../machine/files/file-errors';
-import { compareStrings } from '../../markdown/fields';
+import { listGitFiles } from '../../machine/git/file-history';
+import { compareStrings } from '../../model/context-files/fields';
 
 /** The maximum search depth in projects that don't use Git. */
 const MAX_DEPTH = 6;

@@ -5,11 +5,11 @@
 
 import fsp from 'node:fs/promises';
 import path from 'node:path';
+import { decodeTextFile } from '../../base/decode';
 import { onHubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
 import { tryParseJson } from '../../base/try-parse-json';
 import { readRegularFile } from '../../machine/files/regular-file';
-import { decodeTextFile } from '../../rules/base/decode';
 import { formatSourceLine, type ImportRecord, parseImportHistory, readImportHistoryText } from './import-history';
 import { listNewAdrs } from './new-records';
 import type { ProjectPaths } from './project-directory';

@@ -1,8 +1,8 @@
 /** Recognizes the copies that an earlier import made of the same text. */
 
 import { groupBy } from '../../base/group-by';
-import type { DraftFromSource } from '../../import/convert-sources';
-import { listContentVariants } from '../../import/match-entries';
+import type { DraftFromSource } from '../../integrations/import/convert-sources';
+import { listContentVariants } from '../../integrations/import/match-entries';
 import { hashUnformatted, type ImportRecord, matchesImportRecord } from './import-history';
 
 export const isSameText = (record: ImportRecord, sourceDraft: DraftFromSource): boolean =>

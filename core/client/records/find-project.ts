@@ -1,9 +1,9 @@
 /** Finds the project to read from. A repository that has decision records is one without any setup. */
 
 import path from 'node:path';
-import { findRepositoryRoot } from '../../git/repository';
 import { type Env, userHome } from '../../machine/files/platform';
 import { toRelativePath } from '../../machine/files/relative-path';
+import { findRepositoryRoot } from '../../machine/git/repository';
 import { findProject, projectPaths, type ProjectPaths } from '../project/project-directory';
 import { isInsideFolder } from '../rules/rule-projects';
 import { checkRecords, type RecordSet } from './load-records';

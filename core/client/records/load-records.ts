@@ -1,9 +1,9 @@
 /** Reads a working tree's decision records where they are. It writes only to the user's ctx folder. */
 
 import { lazy } from '../../base/lazy';
+import type { RecordCollection } from '../../documents/records/record';
 import type { Env } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
-import type { RecordCollection } from '../../records/record';
 import type { ProjectPaths } from '../project/project-directory';
 import { IndexPart } from '../state/index-folder';
 import { listDocuments, createPathTest, type DocumentList } from './list-documents';

@@ -3,15 +3,15 @@
 import path from 'node:path';
 import { compareNaturally } from '../../base/compare-naturally';
 import { type HubError, onHubError } from '../../base/errors';
-import { listBranchFiles } from '../../git/committed-files';
-import { findRepositoryRoot } from '../../git/repository';
-import { listOtherWorktrees } from '../../git/worktrees';
+import { isImportable } from '../../documents/records/formats/source-locations';
+import { isInFolder } from '../../documents/records/paths';
+import { getSerial, getTopic, type NamedRecord, type Series } from '../../documents/records/series';
+import { listFreeNumbers, parseName } from '../../documents/records/writing/file-name';
 import { listDirectory } from '../../machine/files/regular-file';
-import { formatLocalDate } from '../../markdown/draft';
-import { isImportable } from '../../records/formats/source-locations';
-import { isInFolder } from '../../records/paths';
-import { getSerial, getTopic, type NamedRecord, type Series } from '../../records/series';
-import { listFreeNumbers, parseName } from '../../records/writing/file-name';
+import { listBranchFiles } from '../../machine/git/committed-files';
+import { findRepositoryRoot } from '../../machine/git/repository';
+import { listOtherWorktrees } from '../../machine/git/worktrees';
+import { formatLocalDate } from '../../model/context-files/draft';
 
 const { posix } = path;
 

@@ -1,14 +1,14 @@
 /** Gives `readRecords` a working tree, and notes everything that its result depends on. */
 
 import { onHubError } from '../../base/errors';
+import { listRecordContents } from '../../documents/records/content';
+import type { CachedFile, FactsCache } from '../../documents/records/file-reader';
+import { isDecisionsName } from '../../documents/records/formats/source-locations';
+import { getName, isUnreadableDocument } from '../../documents/records/paths';
+import { readRecords } from '../../documents/records/read-records';
+import type { FileTree, RecordCollection, RecordFiles, RecordNote } from '../../documents/records/record';
 import type { Env } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
-import { listRecordContents } from '../../records/content';
-import type { CachedFile, FactsCache } from '../../records/file-reader';
-import { isDecisionsName } from '../../records/formats/source-locations';
-import { getName, isUnreadableDocument } from '../../records/paths';
-import { readRecords } from '../../records/read-records';
-import type { FileTree, RecordCollection, RecordFiles, RecordNote } from '../../records/record';
 import { readVersions } from '../outbox/entry-versions';
 import { wasRetracted } from '../outbox/share-ledger';
 import type { ProjectPaths } from '../project/project-directory';

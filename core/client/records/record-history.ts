@@ -3,16 +3,16 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { onHubError } from '../../base/errors';
-import { keepCommittedFiles } from '../../git/committed-files';
-import { createHistoryReader } from '../../git/document-history';
-import { findAddedAndRemovedFiles } from '../../git/file-changes';
-import { readFolderPrefix, readRepositoryId } from '../../git/file-history';
-import { isGitEnabled } from '../../git/process';
-import { findRepositoryRoot, findGitCommonDir, findGitDir } from '../../git/repository';
-import { findHead } from '../../git/revisions';
+import type { FileOrigin } from '../../documents/records/record';
 import type { Env } from '../../machine/files/platform';
 import { readSmallFile } from '../../machine/files/regular-file';
-import type { FileOrigin } from '../../records/record';
+import { keepCommittedFiles } from '../../machine/git/committed-files';
+import { createHistoryReader } from '../../machine/git/document-history';
+import { findAddedAndRemovedFiles } from '../../machine/git/file-changes';
+import { readFolderPrefix, readRepositoryId } from '../../machine/git/file-history';
+import { isGitEnabled } from '../../machine/git/process';
+import { findRepositoryRoot, findGitCommonDir, findGitDir } from '../../machine/git/repository';
+import { findHead } from '../../machine/git/revisions';
 import type { ProjectPaths } from '../project/project-directory';
 import { IndexPart } from '../state/index-folder';
 

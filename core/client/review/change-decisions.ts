@@ -3,7 +3,10 @@
 import path from 'node:path';
 import { HubError, onHubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
-import { mayHaveCitation, findCitations, buildCitationHint } from '../../code-links/citations';
+import { type ChangedFile, readChangedLines, type DiffLine } from '../../machine/git/changed-lines';
+import { findMatchingLines } from '../../machine/git/grep';
+import { findRepositoryRoot } from '../../machine/git/repository';
+import { mayHaveCitation, findCitations, buildCitationHint } from '../../reading/code-links/citations';
 import {
   type ChangeLink,
   isContextPath,
@@ -11,12 +14,9 @@ import {
   type LinkedEntry,
   groupByEntry,
   keepObsoleteCitations,
-} from '../../code-links/file-links';
-import { overlaps } from '../../code-links/follow-lines';
-import { type ChangedFile, readChangedLines, type DiffLine } from '../../git/changed-lines';
-import { findMatchingLines } from '../../git/grep';
-import { findRepositoryRoot } from '../../git/repository';
-import type { EntryView } from '../../view/entry-view';
+} from '../../reading/code-links/file-links';
+import { overlaps } from '../../reading/code-links/follow-lines';
+import type { EntryView } from '../../reading/view/entry-view';
 import type { Catalog } from '../catalog/catalog';
 import { CodeLinks } from '../catalog/code-links';
 import { readCodeText } from '../project/code-file';

@@ -2,14 +2,20 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { overlaps } from '../../code-links/follow-lines';
-import { listTreeEntries } from '../../git/committed-tree';
-import { findMergeTimes } from '../../git/merge-times';
-import { isImportable } from '../../records/formats/source-locations';
-import { getFileNumber } from '../../records/number';
-import { getTopic, listSeries, type NamedRecord, type Series } from '../../records/series';
-import { findDuplicateNumbers, findOvertaken, hasPath, type LogFinding, toForgotten } from '../../review/log-findings';
-import type { EntryView } from '../../view/entry-view';
+import { isImportable } from '../../documents/records/formats/source-locations';
+import { getFileNumber } from '../../documents/records/number';
+import { getTopic, listSeries, type NamedRecord, type Series } from '../../documents/records/series';
+import { listTreeEntries } from '../../machine/git/committed-tree';
+import { findMergeTimes } from '../../machine/git/merge-times';
+import { overlaps } from '../../reading/code-links/follow-lines';
+import {
+  findDuplicateNumbers,
+  findOvertaken,
+  hasPath,
+  type LogFinding,
+  toForgotten,
+} from '../../reading/review/log-findings';
+import type { EntryView } from '../../reading/view/entry-view';
 import type { Catalog } from '../catalog/catalog';
 import { findFreeNumbers, splitRecordPath } from '../records/numbering';
 import { readChange } from './change-decisions';

@@ -2,13 +2,13 @@
 
 import { onHubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
-import { getEntryTime } from '../../entry/entry-time';
-import { type CommittedLine, readCommittedLines } from '../../git/blame';
-import { listFileVersions } from '../../git/file-history';
 import { toRelativePath } from '../../machine/files/relative-path';
-import { readLabelKey } from '../../text/labels';
-import { getField } from '../../text/parse';
-import type { EntryView } from '../../view/entry-view';
+import { type CommittedLine, readCommittedLines } from '../../machine/git/blame';
+import { listFileVersions } from '../../machine/git/file-history';
+import { getEntryTime } from '../../model/entry/entry-time';
+import { readLabelKey } from '../../model/fields/labels';
+import { getField } from '../../model/fields/parse';
+import type { EntryView } from '../../reading/view/entry-view';
 import type { ProjectPaths } from '../project/project-directory';
 
 /**

@@ -1,18 +1,18 @@
 /** Collects evidence about a project's entries and identifies the entries that need review. */
 
 import { onHubError } from '../../base/errors';
-import { getShareNote } from '../../entry/share-notes';
-import { getStage } from '../../entry/stage';
-import { readCommitMessages } from '../../git/commit-log';
-import { listDiffFiles, sampleDiffLines } from '../../git/diff';
-import { readFileHistory, findRemovedFiles, listGitFiles } from '../../git/file-history';
-import { listFilesWithWord } from '../../git/grep';
-import { formatLocalDay } from '../../markdown/draft';
-import { findRelatedEntries, extractDiffTopic } from '../../review/diff-relevance';
-import { type ReviewFinding, computeFindings, describeFlagFinding } from '../../review/findings';
-import { extractCodeNames, findMissingFiles, TEXT_FILE_PATTERN } from '../../review/missing-files';
-import { findBestLine } from '../../search/snippet';
-import type { EntryView } from '../../view/entry-view';
+import { readCommitMessages } from '../../machine/git/commit-log';
+import { listDiffFiles, sampleDiffLines } from '../../machine/git/diff';
+import { readFileHistory, findRemovedFiles, listGitFiles } from '../../machine/git/file-history';
+import { listFilesWithWord } from '../../machine/git/grep';
+import { formatLocalDay } from '../../model/context-files/draft';
+import { getShareNote } from '../../model/entry/share-notes';
+import { getStage } from '../../model/entry/stage';
+import { findRelatedEntries, extractDiffTopic } from '../../reading/review/diff-relevance';
+import { type ReviewFinding, computeFindings, describeFlagFinding } from '../../reading/review/findings';
+import { extractCodeNames, findMissingFiles, TEXT_FILE_PATTERN } from '../../reading/review/missing-files';
+import { findBestLine } from '../../reading/search/snippet';
+import type { EntryView } from '../../reading/view/entry-view';
 import type { Catalog } from '../catalog/catalog';
 import { readReviewDates } from './review-dates';
 import { GENERATED_FILES, keepUnchangedEntries } from './unchanged-entries';

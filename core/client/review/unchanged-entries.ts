@@ -2,10 +2,10 @@
 
 import { onHubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
-import { showCommittedFile } from '../../git/committed-files';
 import { toRelativePath } from '../../machine/files/relative-path';
-import { parseContext } from '../../markdown/parse';
-import type { EntryView } from '../../view/entry-view';
+import { showCommittedFile } from '../../machine/git/committed-files';
+import { parseContext } from '../../model/context-files/parse';
+import type { EntryView } from '../../reading/view/entry-view';
 
 /** Generated files, which are excluded from the review because their diffs include unrelated changes. */
 export const GENERATED_FILES = ['*.lock', '*-lock.json', '*-lock.yaml', '*go.sum', '*CHANGELOG.md'];

@@ -2,14 +2,14 @@
 
 import { onHubError } from '../../base/errors';
 import { shellCommand } from '../../base/shell-quote';
-import { getPersonName, type StoredEntry } from '../../entry/entry';
-import { getShareNote } from '../../entry/share-notes';
-import { getStageNotes } from '../../entry/stage-notes';
-import { toSafeName } from '../../entry/untrusted-text';
-import type { Wording } from '../../entry/wording';
-import { listBranches } from '../../git/revisions';
-import type { ReviewFinding } from '../../review/findings';
-import { type EntryView, getNewestSequence } from '../../view/entry-view';
+import { listBranches } from '../../machine/git/revisions';
+import { getPersonName, type StoredEntry } from '../../model/entry/entry';
+import { getShareNote } from '../../model/entry/share-notes';
+import { getStageNotes } from '../../model/entry/stage-notes';
+import { toSafeName } from '../../model/entry/untrusted-text';
+import type { Wording } from '../../model/entry/wording';
+import type { ReviewFinding } from '../../reading/review/findings';
+import { type EntryView, getNewestSequence } from '../../reading/view/entry-view';
 import type { Catalog } from '../catalog/catalog';
 import { getProvenance } from '../history/provenance';
 import { readConnection } from '../state/connection-file';

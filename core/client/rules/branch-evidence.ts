@@ -2,10 +2,10 @@
 
 import { HubError, onHubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
-import { isPartialClone } from '../../git/baselines';
-import { type LoggedCommit, readCommitLog } from '../../git/commit-log';
-import { findCheckBase } from '../../git/default-branch';
-import { findMergeBase, listRefsAtHead } from '../../git/revisions';
+import { isPartialClone } from '../../machine/git/baselines';
+import { type LoggedCommit, readCommitLog } from '../../machine/git/commit-log';
+import { findCheckBase } from '../../machine/git/default-branch';
+import { findMergeBase, listRefsAtHead } from '../../machine/git/revisions';
 import { type FileSelection, listSelection, type SelectionOptions } from './project-changes';
 
 interface Branch {

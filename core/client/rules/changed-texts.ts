@@ -2,19 +2,19 @@
 
 import path from 'node:path';
 import { HubError } from '../../base/errors';
+import { sha256Hex } from '../../machine/files/sha256';
 import {
   type AttributesByPath,
   type FileAttributes,
   readAttributes,
   readCommittedAttributes,
-} from '../../git/attributes';
-import { type ChangedFile, type FileContent, readGitBlobs } from '../../git/changes';
-import { sha256Hex } from '../../machine/files/sha256';
+} from '../../machine/git/attributes';
+import { type ChangedFile, type FileContent, readGitBlobs } from '../../machine/git/changes';
 import { hasBinaryExtension, isLfsPointer, readLfsHash } from '../../rules/base/lfs';
 import { MAX_CHECKED_FILE_BYTES } from '../../rules/base/limits';
 import { looksBinary } from '../../rules/base/source-text';
 import type { RuleSeverity } from '../../rules/formats/model';
-import { getLanguageName } from '../../syntax/lexer';
+import { getLanguageName } from '../../rules/syntax/lexer';
 import { decodeCheckedContent, isGeneratedFile } from './checked-files';
 import type { ProjectChanges } from './project-changes';
 import { readWorkingTreeFile } from './working-tree';

@@ -1,7 +1,7 @@
 /** Applies the rules about changes and commits to a project. `evaluateChange` decides, and this file feeds it. */
 
 import { groupBy } from '../../base/group-by';
-import type { ChangedFile } from '../../git/changes';
+import type { ChangedFile } from '../../machine/git/changes';
 import { checkText } from '../../rules/check';
 import type { PathChange } from '../../rules/checks/change-check';
 import {

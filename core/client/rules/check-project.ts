@@ -2,9 +2,9 @@
 
 import fs from 'node:fs';
 import { HubError } from '../../base/errors';
-import { type ChangeSelection, explainPartialClone } from '../../git/baselines';
-import type { ChangedFile } from '../../git/changes';
-import { readAuthorIdentity } from '../../git/config';
+import { type ChangeSelection, explainPartialClone } from '../../machine/git/baselines';
+import type { ChangedFile } from '../../machine/git/changes';
+import { readAuthorIdentity } from '../../machine/git/config';
 import { MAIN_INSTRUCTION_FILE } from '../../rules/base/agent-block';
 import { MAX_VIOLATIONS } from '../../rules/base/limits';
 import { checkText, type RuleIgnore, type RuleViolation } from '../../rules/check';

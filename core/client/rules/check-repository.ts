@@ -1,7 +1,7 @@
 /** Checks a folder against the rules of all projects in it and around it. Git lists the changes only once. */
 
 import { HubError } from '../../base/errors';
-import { toSingleLine } from '../../entry/untrusted-text';
+import { toSingleLine } from '../../model/entry/untrusted-text';
 import { refersToRule } from '../../rules/formats/model';
 import { getRuleNameFromPath } from '../../rules/formats/rule-file';
 import { createBranchHistory } from './branch-evidence';

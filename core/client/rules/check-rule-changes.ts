@@ -4,9 +4,9 @@
  */
 
 import fs from 'node:fs';
+import { decodeTextFile } from '../../base/decode';
 import { groupBy } from '../../base/group-by';
-import { explainPartialClone } from '../../git/baselines';
-import { decodeTextFile } from '../../rules/base/decode';
+import { explainPartialClone } from '../../machine/git/baselines';
 import { MAX_FOLLOWED_FILE_BYTES } from '../../rules/base/limits';
 import { getBaseKind } from '../../rules/checks/check-kinds';
 import type { RuleSource } from '../../rules/formats/config';

@@ -3,8 +3,8 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
-import type { FileContent } from '../../git/changes';
 import { toRelativePath } from '../../machine/files/relative-path';
+import type { FileContent } from '../../machine/git/changes';
 import { isInstructionFile, MAIN_INSTRUCTION_FILE, ROOT_INSTRUCTION_FILES } from '../../rules/base/agent-block';
 import { MAX_CHECKED_FILE_BYTES } from '../../rules/base/limits';
 import { decodeSourceText, looksBinary } from '../../rules/base/source-text';

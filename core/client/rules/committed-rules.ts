@@ -3,11 +3,11 @@
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
+import { decodeTextFile } from '../../base/decode';
 import { HubError } from '../../base/errors';
-import { CommittedTree, listTreeEntries, type TreeEntry } from '../../git/committed-tree';
 import { sha256Hex } from '../../machine/files/sha256';
-import { formatLocalDay } from '../../markdown/draft';
-import { decodeTextFile } from '../../rules/base/decode';
+import { CommittedTree, listTreeEntries, type TreeEntry } from '../../machine/git/committed-tree';
+import { formatLocalDay } from '../../model/context-files/draft';
 import { MAX_FOLLOWED_FILE_BYTES, MAX_RULE_FILE_BYTES, MAX_TOTAL_RULE_SIZE } from '../../rules/base/limits';
 import { EMPTY_RULES_CONFIG, parseRulesConfig } from '../../rules/formats/config';
 import { getFollowedFile, parseFollowedFile } from '../../rules/formats/followed-file';

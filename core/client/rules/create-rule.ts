@@ -3,9 +3,9 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
-import { requireCheckedOut } from '../../git/sparse-checkout';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { withFileErrors } from '../../machine/files/file-errors';
+import { requireCheckedOut } from '../../machine/git/sparse-checkout';
 import { formatRuleFile, type RuleDefinition } from '../../rules/formats/format-rule';
 import { type Rule, RULES_DIR } from '../../rules/formats/model';
 import { parseRuleFolders } from '../../rules/formats/rule-folder';

@@ -1,9 +1,9 @@
 /** Reads what Git knows about the files that are about to be fixed. */
 
 import { lazy } from '../../base/lazy';
-import { type FileAttributes, readAttributes } from '../../git/attributes';
-import { listUnmergedFiles } from '../../git/working-files';
 import { toRelativePath } from '../../machine/files/relative-path';
+import { type FileAttributes, readAttributes } from '../../machine/git/attributes';
+import { listUnmergedFiles } from '../../machine/git/working-files';
 import { createBranchHistory } from './branch-evidence';
 import { listSelection } from './project-changes';
 

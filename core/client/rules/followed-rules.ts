@@ -2,11 +2,11 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
+import { decodeTextFile } from '../../base/decode';
 import { HubError } from '../../base/errors';
 import { listDirectory } from '../../machine/files/regular-file';
 import { sha256Hex } from '../../machine/files/sha256';
 import { findAgentBlock, MAIN_INSTRUCTION_FILE } from '../../rules/base/agent-block';
-import { decodeTextFile } from '../../rules/base/decode';
 import { MAX_FOLLOWED_FILE_BYTES, MAX_TOTAL_RULE_SIZE } from '../../rules/base/limits';
 import type { RulesConfig } from '../../rules/formats/config';
 import {

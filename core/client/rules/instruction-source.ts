@@ -5,16 +5,16 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
+import { normalizeNewlines } from '../../base/decode';
 import { listDirectory, readSmallFile } from '../../machine/files/regular-file';
 import { toRelativePath } from '../../machine/files/relative-path';
-import { splitPage } from '../../markdown/read-front-matter';
+import { splitPage } from '../../model/context-files/read-front-matter';
 import {
   AGENT_BLOCK_BEGIN,
   AGENT_BLOCK_END,
   MAIN_INSTRUCTION_FILE,
   ROOT_INSTRUCTION_FILES,
 } from '../../rules/base/agent-block';
-import { normalizeNewlines } from '../../rules/base/decode';
 import { hasGeneratedHeader, readHeader } from '../../rules/base/generated-header';
 
 export interface InstructionSource {

@@ -1,7 +1,7 @@
 /** Matches files against the rules' globs. With many files and rules, that is a large part of a check's time. */
 
 import { groupBy } from '../../base/group-by';
-import type { ChangedFile } from '../../git/changes';
+import type { ChangedFile } from '../../machine/git/changes';
 import { hasChecks, type Rule } from '../../rules/formats/model';
 import { getRulesForPath } from '../../rules/rule-set';
 import { CONTEXT_DIR } from '../project/project-directory';

@@ -3,9 +3,9 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
-import { toSingleLine } from '../../entry/untrusted-text';
 import { readSmallFile } from '../../machine/files/regular-file';
 import { toRelativePath } from '../../machine/files/relative-path';
+import { toSingleLine } from '../../model/entry/untrusted-text';
 import { applyFixes, isFixable, type TextFix } from '../../rules/apply-fixes';
 import { hasBinaryExtension, isLfsPointer } from '../../rules/base/lfs';
 import { decodeSourceText, isUnicodeEncoding, mayBeBinary } from '../../rules/base/source-text';

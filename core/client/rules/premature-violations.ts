@@ -2,8 +2,8 @@
 
 import { onHubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
-import { type LoggedCommit, readDeletingCommits } from '../../git/commit-log';
-import { listTreeEntries } from '../../git/committed-tree';
+import { type LoggedCommit, readDeletingCommits } from '../../machine/git/commit-log';
+import { listTreeEntries } from '../../machine/git/committed-tree';
 import type { FileViolation } from '../../rules/evaluate-change';
 
 interface CommitResult {

@@ -3,17 +3,17 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
-import type { ChangeSelection } from '../../git/baselines';
+import { withFileErrors } from '../../machine/files/file-errors';
+import { toRelativePath } from '../../machine/files/relative-path';
+import type { ChangeSelection } from '../../machine/git/baselines';
 import {
   type ChangedFile,
   type GitChanges,
   isFolderIgnored,
   listChangedFiles,
   listRepositoryFiles,
-} from '../../git/changes';
-import { findRepositoryRoot } from '../../git/repository';
-import { withFileErrors } from '../../machine/files/file-errors';
-import { toRelativePath } from '../../machine/files/relative-path';
+} from '../../machine/git/changes';
+import { findRepositoryRoot } from '../../machine/git/repository';
 import type { RuleProblem } from '../../rules/formats/model';
 import { CONTEXT_DIR } from '../project/project-directory';
 import { collectParentFolders } from './parent-folders';

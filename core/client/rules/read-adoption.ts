@@ -1,10 +1,10 @@
 /** Reads the input of the adoption report directly from the hub, regardless of the project's subscription or cache. */
 
-import { ENTRY_TYPES, entryKey, type StoredEntry } from '../../entry/entry';
-import { isRuleVersion } from '../../entry/rule-id';
+import { ENTRY_TYPES, entryKey, type StoredEntry } from '../../model/entry/entry';
+import { isRuleVersion } from '../../model/entry/rule-id';
+import { classifyIncoming } from '../../model/sync/validate-incoming';
 import { parseAdoptionEntry } from '../../rules/adoption/adoption-entry';
 import { type AdoptionInput, selectAdoptionVersions } from '../../rules/adoption/adoption-report';
-import { classifyIncoming } from '../../sync/validate-incoming';
 import type { HubSession } from '../transport/hub-session';
 import { readSyncPages } from '../transport/sync-pages';
 

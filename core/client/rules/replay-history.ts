@@ -2,11 +2,11 @@
 
 import fs from 'node:fs';
 import { onHubError } from '../../base/errors';
-import { isShallowRepository } from '../../git/baselines';
-import { type LoggedCommit, readCommitLog, readListedCommits } from '../../git/commit-log';
-import { findRepositoryRoot } from '../../git/repository';
-import { findHead, listFolderCommits } from '../../git/revisions';
 import { toRelativePath } from '../../machine/files/relative-path';
+import { isShallowRepository } from '../../machine/git/baselines';
+import { type LoggedCommit, readCommitLog, readListedCommits } from '../../machine/git/commit-log';
+import { findRepositoryRoot } from '../../machine/git/repository';
+import { findHead, listFolderCommits } from '../../machine/git/revisions';
 import type { CommitViolation, FileViolation } from '../../rules/evaluate-change';
 import { checkProject } from './check-project';
 import type { CheckedRules } from './match-rules';

@@ -2,11 +2,11 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { isPartialClone } from '../../git/baselines';
-import { isFolderIgnored } from '../../git/changes';
-import { findRepositoryRoot } from '../../git/repository';
-import { createSparseError, listOmittedFiles } from '../../git/sparse-checkout';
 import { toRelativePath } from '../../machine/files/relative-path';
+import { isPartialClone } from '../../machine/git/baselines';
+import { isFolderIgnored } from '../../machine/git/changes';
+import { findRepositoryRoot } from '../../machine/git/repository';
+import { createSparseError, listOmittedFiles } from '../../machine/git/sparse-checkout';
 import { type RuleProblem, RULES_CONFIG_FILE, RULES_DIR, isNamedRule } from '../../rules/formats/model';
 import { listSkippedFileProblems } from '../../rules/formats/rule-folder';
 import { checkRuleExamples } from '../../rules/rule-examples';

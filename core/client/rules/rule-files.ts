@@ -2,12 +2,12 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
+import { decodeTextFile } from '../../base/decode';
 import { HubError } from '../../base/errors';
-import { findRepositoryRoot } from '../../git/repository';
 import { getErrno, toFileError, withFileErrors } from '../../machine/files/file-errors';
 import { isReachableDirectory } from '../../machine/files/folders';
 import { readChecked } from '../../machine/files/regular-file';
-import { decodeTextFile } from '../../rules/base/decode';
+import { findRepositoryRoot } from '../../machine/git/repository';
 import { MAX_RULE_FILE_BYTES, MAX_RULE_FOLDER_ENTRIES } from '../../rules/base/limits';
 import { EMPTY_RULES_CONFIG, parseRulesConfig, type RulesConfig } from '../../rules/formats/config';
 import { type RuleProblem, RULES_CONFIG_FILE, RULES_DIR } from '../../rules/formats/model';

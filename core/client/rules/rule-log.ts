@@ -2,12 +2,12 @@
 
 import { HubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
-import { ENTRY_TYPES, type StoredEntry } from '../../entry/entry';
-import { isRuleVersion } from '../../entry/rule-id';
-import { canRead, toReadFilter } from '../../protocol/read-access';
+import { ENTRY_TYPES, type StoredEntry } from '../../model/entry/entry';
+import { isRuleVersion } from '../../model/entry/rule-id';
+import { canRead, toReadFilter } from '../../model/protocol/read-access';
+import { applyMarks } from '../../model/sync/entry-flags';
+import { classifyIncoming, type SequencedMark } from '../../model/sync/validate-incoming';
 import { isReviewedVersion, type ProjectRuleLog } from '../../rules/following/hub-rules';
-import { applyMarks } from '../../sync/entry-flags';
-import { classifyIncoming, type SequencedMark } from '../../sync/validate-incoming';
 import type { HubSession } from '../transport/hub-session';
 import { readSyncPages } from '../transport/sync-pages';
 

@@ -1,9 +1,9 @@
 /** Finds the mistakes in a project's rules that may have cost a file its exception or its protection from a fix. */
 
 import path from 'node:path';
+import { decodeTextFile, normalizeNewlines } from '../../base/decode';
 import { HubError } from '../../base/errors';
 import { readSmallFileBytes } from '../../machine/files/regular-file';
-import { decodeTextFile, normalizeNewlines } from '../../rules/base/decode';
 import { findTypoOf, normalizeSettingKey } from '../../rules/base/misspellings';
 import { refersToRule, type Rule, type RuleProblem, RULES_CONFIG_FILE } from '../../rules/formats/model';
 import { getRuleNameFromPath, parseRuleFile } from '../../rules/formats/rule-file';

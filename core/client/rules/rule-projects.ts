@@ -1,9 +1,9 @@
 /** Finds the projects whose rules apply in a monorepo. A file follows the rules of every project around it. */
 
 import path from 'node:path';
-import { findRepositoryRoot } from '../../git/repository';
-import { listPathspecFiles } from '../../git/working-files';
 import { toRelativePath } from '../../machine/files/relative-path';
+import { findRepositoryRoot } from '../../machine/git/repository';
+import { listPathspecFiles } from '../../machine/git/working-files';
 import { RULES_CONFIG_FILE, RULES_DIR } from '../../rules/formats/model';
 import { findProject, requireProject } from '../project/project-directory';
 import { hasRuleFiles } from './has-rule-files';

@@ -1,6 +1,6 @@
 /** Reads the changed files for the rules about changes that depend on a changed line. */
 
-import type { ChangedFile } from '../../git/changes';
+import type { ChangedFile } from '../../machine/git/changes';
 import type { TriggeringLines } from '../../rules/checks/change-check';
 import {
   compareMatchingLines,

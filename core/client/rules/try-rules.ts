@@ -7,7 +7,7 @@ import type { FileViolation } from '../../rules/evaluate-change';
 import { getFileChecks, hasChecks, hasPatterns, type Rule, type RuleProblem } from '../../rules/formats/model';
 import type { SkipCounts } from '../../rules/patterns/skip';
 import { findExampleWarnings, findWrongExamples } from '../../rules/rule-examples';
-import { getLanguageName } from '../../syntax/lexer';
+import { getLanguageName } from '../../rules/syntax/lexer';
 import { checkProject } from './check-project';
 import { type CheckedRules, groupFilesByRule, matchFilesToRules } from './match-rules';
 import type { SkippedCommits } from './premature-violations';

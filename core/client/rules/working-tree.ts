@@ -2,11 +2,11 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
+import { BINARY_PROBE_BYTES } from '../../base/decode';
 import { HubError } from '../../base/errors';
-import type { FileContent } from '../../git/changes';
 import { getErrno, toFileError, withFileErrors } from '../../machine/files/file-errors';
 import { NO_FOLLOW, NO_WAIT } from '../../machine/files/platform';
-import { BINARY_PROBE_BYTES } from '../../rules/base/decode';
+import type { FileContent } from '../../machine/git/changes';
 import { looksBinary } from '../../rules/base/source-text';
 
 /** Enough for nearly any source file, and for telling that a larger file is binary. */

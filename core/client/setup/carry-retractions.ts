@@ -6,12 +6,12 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { HubError } from '../../base/errors';
-import { isAdoptionEntry } from '../../entry/adoption-id';
-import { type EntryType, isMark } from '../../entry/entry';
-import { getRuleEntryId } from '../../entry/rule-id';
 import { sha256Hex } from '../../machine/files/sha256';
-import { isDerivedId, isRevisionId } from '../../markdown/model';
-import { fromWireError } from '../../protocol/responses';
+import { isDerivedId, isRevisionId } from '../../model/context-files/model';
+import { isAdoptionEntry } from '../../model/entry/adoption-id';
+import { type EntryType, isMark } from '../../model/entry/entry';
+import { getRuleEntryId } from '../../model/entry/rule-id';
+import { fromWireError } from '../../model/protocol/responses';
 import { deriveVersionId } from '../outbox/build-version';
 import type { VersionIndex } from '../outbox/entry-versions';
 import { createPlaceholder, PLACEHOLDER_TEXT } from '../outbox/retraction-placeholder';

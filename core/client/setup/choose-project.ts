@@ -3,12 +3,12 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError, onHubError } from '../../base/errors';
-import { isProjectName } from '../../entry/entry';
-import { toSingleLine } from '../../entry/untrusted-text';
-import { PROJECT_FILE } from '../../git/project-settings';
-import { isSameRepository } from '../../git/remote-url';
 import type { Env } from '../../machine/files/platform';
+import { PROJECT_FILE } from '../../machine/git/project-settings';
+import { isSameRepository } from '../../machine/git/remote-url';
 import { normalizeProjectName } from '../../machine/lookup/typed-names';
+import { isProjectName } from '../../model/entry/entry';
+import { toSingleLine } from '../../model/entry/untrusted-text';
 import { getDefaultProjectName, type ProjectPaths } from '../project/project-directory';
 import {
   type ProjectLocation,

@@ -4,14 +4,14 @@ import { createPublicKey, randomBytes, verify } from 'node:crypto';
 import { HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { computeKeyPin } from '../../machine/tls-pinning';
-import { parseHubAddress } from '../../protocol/hub-address';
+import { parseHubAddress } from '../../model/protocol/hub-address';
 import {
   formatIdentityStatement,
   IDENTITY_PATH,
   type IdentityProof,
   identityProofSchema,
-} from '../../protocol/hub-identity';
-import { CERTIFICATE_AUTHORITY, isTrust, type Trust } from '../../protocol/token';
+} from '../../model/protocol/hub-identity';
+import { CERTIFICATE_AUTHORITY, isTrust, type Trust } from '../../model/protocol/token';
 import { dialWithTimeout } from '../transport/connect';
 import { sendSignInRequest } from '../transport/sign-in-request';
 import type { UsedHub } from './used-hubs';

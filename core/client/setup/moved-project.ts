@@ -6,9 +6,9 @@
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
-import { parseEntryLines } from '../../entry/entry';
 import type { Env } from '../../machine/files/platform';
 import { readRegularFile } from '../../machine/files/regular-file';
+import { parseEntryLines } from '../../model/entry/entry';
 import { Outbox } from '../outbox/outbox';
 import { readLedger } from '../outbox/share-ledger';
 import {

@@ -1,7 +1,7 @@
 /** Lets the user who runs a hub read it without an invitation. The hub stores nothing about such a reader. */
 
-import { readGitUserName } from '../../git/config';
 import { ctxHome, type Env } from '../../machine/files/platform';
+import { readGitUserName } from '../../machine/git/config';
 import { localAddress } from '../../machine/local-hub/control-client';
 import { defaultDataDir } from '../../machine/local-hub/default-data-dir';
 import { readHubFile } from '../../machine/local-hub/hub-file';

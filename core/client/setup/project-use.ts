@@ -1,10 +1,10 @@
 /** Asks the hub who uses a project name, before registering under it notifies those users. */
 
-import { isMark } from '../../entry/entry';
-import { getRuleEntryId, toRuleEntryId } from '../../entry/rule-id';
 import { sha256Hex } from '../../machine/files/sha256';
-import type { ClientInfo } from '../../protocol/responses';
-import { getPersonName } from '../../protocol/roles';
+import { isMark } from '../../model/entry/entry';
+import { getRuleEntryId, toRuleEntryId } from '../../model/entry/rule-id';
+import type { ClientInfo } from '../../model/protocol/responses';
+import { getPersonName } from '../../model/protocol/roles';
 import { readLocalEntries } from '../project/local-entries';
 import type { ProjectPaths } from '../project/project-directory';
 import { loadLocalRules } from '../rules/rule-files';

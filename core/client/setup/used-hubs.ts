@@ -1,7 +1,7 @@
 /** Lists the hubs that this machine uses, whether it joined them or connected projects with the admin token. */
 
 import type { Env } from '../../machine/files/platform';
-import type { PublicAddress } from '../../protocol/public-address';
+import type { PublicAddress } from '../../model/protocol/public-address';
 import { type ConnectedProject, listConnectedProjects } from '../state/connected-projects';
 import { isMoveOf, listHubNames, readHubMoves } from '../state/hub-moves';
 import { type JoinedHub, readJoinedHubs } from '../state/joined-hubs';

@@ -2,14 +2,14 @@
 
 import path from 'node:path';
 import { onHubError } from '../../base/errors';
-import { readGitBlobs } from '../../git/changes';
-import { listTreeEntries } from '../../git/committed-tree';
-import { listFileVersions } from '../../git/file-history';
+import { deriveRecordId } from '../../documents/records/identity';
+import { readRecords } from '../../documents/records/read-records';
+import type { DecisionRecord, FileTree } from '../../documents/records/record';
 import { sha256, sha256Hex } from '../../machine/files/sha256';
-import { deriveRecordId } from '../../records/identity';
-import { readRecords } from '../../records/read-records';
-import type { DecisionRecord, FileTree } from '../../records/record';
-import { parseRecordContent } from '../../text/record-content';
+import { readGitBlobs } from '../../machine/git/changes';
+import { listTreeEntries } from '../../machine/git/committed-tree';
+import { listFileVersions } from '../../machine/git/file-history';
+import { parseRecordContent } from '../../model/fields/record-content';
 import type { CommittedText } from '../history/entry-history';
 import { toSharedForm } from './record-items';
 

@@ -1,13 +1,13 @@
 /** Compares a project's drafts with its default branch, which decides what counts. */
 
 import { onHubError } from '../../base/errors';
-import { type EntryType, getTitle } from '../../entry/entry';
-import { findDefaultBranch } from '../../git/default-branch';
-import { readCommitTime } from '../../git/file-history';
-import { type Versions, type Version, listOpenDrafts } from '../../lifecycle/lifecycle';
-import { isRemoval } from '../../lifecycle/verdicts';
 import { CachedVersions } from '../../machine/cache-db/version-source';
-import { removeFormatting } from '../../markdown/formatting';
+import { findDefaultBranch } from '../../machine/git/default-branch';
+import { readCommitTime } from '../../machine/git/file-history';
+import { removeFormatting } from '../../model/context-files/formatting';
+import { type EntryType, getTitle } from '../../model/entry/entry';
+import { type Versions, type Version, listOpenDrafts } from '../../model/lifecycle/lifecycle';
+import { isRemoval } from '../../model/lifecycle/verdicts';
 import { findProjectCache } from '../cache/project-cache';
 import { readBranchTip } from '../history/entry-history';
 import { readVersions } from '../outbox/entry-versions';

@@ -1,14 +1,14 @@
 /** Determines the share state of a project's entries. Edits are only detected here, never shared automatically. */
 
 import { lazy } from '../../base/lazy';
-import { type EntryType, getTitle } from '../../entry/entry';
-import { getDeclaredStage } from '../../entry/status';
-import { isRemoval } from '../../lifecycle/verdicts';
-import { removeFormatting } from '../../markdown/formatting';
-import { isDerivedId, type TaskState } from '../../markdown/model';
-import { getSharedContent } from '../../markdown/parse';
-import { computeSimilarity } from '../../search/query';
-import { parseRecordContent } from '../../text/record-content';
+import { removeFormatting } from '../../model/context-files/formatting';
+import { isDerivedId, type TaskState } from '../../model/context-files/model';
+import { getSharedContent } from '../../model/context-files/parse';
+import { type EntryType, getTitle } from '../../model/entry/entry';
+import { getDeclaredStage } from '../../model/entry/status';
+import { parseRecordContent } from '../../model/fields/record-content';
+import { isRemoval } from '../../model/lifecycle/verdicts';
+import { computeSimilarity } from '../../reading/search/query';
 import { isDeletedInCommits, readBranchIds, readBranchTip } from '../history/entry-history';
 import { getProvenance } from '../history/provenance';
 import { isWithheldText } from '../outbox/build-version';

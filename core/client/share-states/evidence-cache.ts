@@ -5,9 +5,9 @@
 
 import path from 'node:path';
 import { onHubError } from '../../base/errors';
-import type { Evidence } from '../../entry/share-state';
-import { readRefsStamp } from '../../git/refs-stamp';
 import { sha256Hex } from '../../machine/files/sha256';
+import { readRefsStamp } from '../../machine/git/refs-stamp';
+import type { Evidence } from '../../model/entry/share-state';
 import type { HubFolder } from '../state/hub-folder';
 import { SignedFile } from '../state/signed-file';
 

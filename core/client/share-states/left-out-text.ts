@@ -1,9 +1,9 @@
 /** Decides which text below an entry in its file was meant as part of it, so that sharing it alone would lose that. */
 
 import { createLineCounter } from '../../base/blocks';
-import { type EntryTail, findEntryTails } from '../../markdown/loose-sections';
-import type { ContextEntry } from '../../markdown/model';
-import type { LeftOutSections, SplitOffTitle } from '../../markdown/section-notes';
+import { type EntryTail, findEntryTails } from '../../model/context-files/loose-sections';
+import type { ContextEntry } from '../../model/context-files/model';
+import type { LeftOutSections, SplitOffTitle } from '../../model/context-files/section-notes';
 import type { VersionIndex } from '../outbox/entry-versions';
 import type { ContextFile } from '../project/context-file';
 import { getLocalId, type LocalEntry } from '../project/local-entries';

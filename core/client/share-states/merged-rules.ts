@@ -5,9 +5,9 @@
  */
 
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
-import type { PublishedEntry, StoredEntry } from '../../entry/entry';
-import { groupRuleVersions } from '../../entry/rule-id';
-import { repositoryClientName } from '../../protocol/roles';
+import type { PublishedEntry, StoredEntry } from '../../model/entry/entry';
+import { groupRuleVersions } from '../../model/entry/rule-id';
+import { repositoryClientName } from '../../model/protocol/roles';
 import { isReviewedVersion, type ProjectRuleLog } from '../../rules/following/hub-rules';
 import { formatDeletedRuleEntry } from '../../rules/formats/rule-entry';
 import { isOutdatedCheckout, parseCheckoutCommit, readCheckoutCommit } from '../history/checkout-commit';

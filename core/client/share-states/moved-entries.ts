@@ -3,15 +3,15 @@
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
-import type { EntryType } from '../../entry/entry';
-import { getDeclaredStage } from '../../entry/status';
-import { findFilesWithText } from '../../git/grep';
-import { findGit } from '../../git/process';
-import { findRepositoryRoot } from '../../git/repository';
 import { rethrowFileError } from '../../machine/files/file-errors';
 import { toRelativePath } from '../../machine/files/relative-path';
-import { isDerivedId } from '../../markdown/model';
-import { hasHeadingEntries, parseContext } from '../../markdown/parse';
+import { findFilesWithText } from '../../machine/git/grep';
+import { findGit } from '../../machine/git/process';
+import { findRepositoryRoot } from '../../machine/git/repository';
+import { isDerivedId } from '../../model/context-files/model';
+import { hasHeadingEntries, parseContext } from '../../model/context-files/parse';
+import type { EntryType } from '../../model/entry/entry';
+import { getDeclaredStage } from '../../model/entry/status';
 import { getLocalId } from '../project/local-entries';
 import type { ProjectPaths } from '../project/project-directory';
 

@@ -1,11 +1,11 @@
 /** Finds the entries that 0.4.0 or earlier has shared along with text that isn't part of them. */
 
 import { scanBlocks } from '../../base/blocks';
-import type { EntryType } from '../../entry/entry';
 import { sha256Hex } from '../../machine/files/sha256';
-import { findCommentedOutEntries, findCommentedOutItems } from '../../markdown/entry-bounds';
-import { hasHeadingEntries } from '../../markdown/parse';
-import { removeReferenceTitles } from '../../text/reference-titles';
+import { findCommentedOutEntries, findCommentedOutItems } from '../../model/context-files/entry-bounds';
+import { hasHeadingEntries } from '../../model/context-files/parse';
+import type { EntryType } from '../../model/entry/entry';
+import { removeReferenceTitles } from '../../model/fields/reference-titles';
 import type { IndexedEntry } from '../local-index/indexed-entry';
 import type { EntryVersion, VersionIndex } from '../outbox/entry-versions';
 import { getTextForms } from '../project/legacy-text';

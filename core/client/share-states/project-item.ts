@@ -1,7 +1,7 @@
-import type { EntryType } from '../../entry/entry';
-import type { NewerVersion, ShareState } from '../../entry/share-state';
-import type { DecisionRecord } from '../../records/record';
-import type { DeclaredStage } from '../../text/status';
+import type { DecisionRecord } from '../../documents/records/record';
+import type { EntryType } from '../../model/entry/entry';
+import type { NewerVersion, ShareState } from '../../model/entry/share-state';
+import type { DeclaredStage } from '../../model/fields/status';
 import type { EntryVersion } from '../outbox/entry-versions';
 import { getTextAsShared } from '../project/legacy-text';
 import type { LeftOutText } from './left-out-text';

@@ -3,11 +3,11 @@
  * rule engine is loaded only if the project uses rules.
  */
 
-import { ENTRY_TYPES } from '../../entry/entry';
-import { getDeclaredStage } from '../../entry/status';
-import { findSuccessorReference, findUntitledReferences, isSupersededBy } from '../../lifecycle/references';
 import { sha256Hex } from '../../machine/files/sha256';
-import { isDerivedId } from '../../markdown/model';
+import { isDerivedId } from '../../model/context-files/model';
+import { ENTRY_TYPES } from '../../model/entry/entry';
+import { getDeclaredStage } from '../../model/entry/status';
+import { findSuccessorReference, findUntitledReferences, isSupersededBy } from '../../model/lifecycle/references';
 import { comesFromRuleFiles, readVersions, type VersionIndex } from '../outbox/entry-versions';
 import { wasRetracted } from '../outbox/share-ledger';
 import { readImportHistory } from '../project/import-history';

@@ -1,20 +1,20 @@
 /** Matches the working tree's decision records with the versions that the project has shared. */
 
 import path from 'node:path';
-import { getTitle } from '../../entry/entry';
-import { findRecordPath } from '../../entry/record-source';
-import { getDeclaredStage } from '../../entry/status';
-import { isRemoval } from '../../lifecycle/verdicts';
+import { decodeTextFile } from '../../base/decode';
+import { formatRecordContent, listRecordContents } from '../../documents/records/content';
+import { deriveRecordId, type KnownEntry, matchRecords } from '../../documents/records/identity';
+import type { DecisionRecord, RecordCollection, RecordLocation } from '../../documents/records/record';
 import type { Env } from '../../machine/files/platform';
 import { readSmallFileBytes } from '../../machine/files/regular-file';
 import { sha256, sha256Hex } from '../../machine/files/sha256';
-import { removeFormatting } from '../../markdown/formatting';
-import { removeFrontMatterComments } from '../../markdown/front-matter-comments';
-import { formatRecordContent, listRecordContents } from '../../records/content';
-import { deriveRecordId, type KnownEntry, matchRecords } from '../../records/identity';
-import type { DecisionRecord, RecordCollection, RecordLocation } from '../../records/record';
-import { decodeTextFile } from '../../rules/base/decode';
-import { parseRecordContent } from '../../text/record-content';
+import { removeFormatting } from '../../model/context-files/formatting';
+import { removeFrontMatterComments } from '../../model/context-files/front-matter-comments';
+import { getTitle } from '../../model/entry/entry';
+import { findRecordPath } from '../../model/entry/record-source';
+import { getDeclaredStage } from '../../model/entry/status';
+import { parseRecordContent } from '../../model/fields/record-content';
+import { isRemoval } from '../../model/lifecycle/verdicts';
 import type { EntryVersion, VersionIndex } from '../outbox/entry-versions';
 import { wasRetracted } from '../outbox/share-ledger';
 import type { ProjectPaths } from '../project/project-directory';

@@ -5,13 +5,13 @@
 
 import path from 'node:path';
 import { onHubError } from '../../base/errors';
-import { toRuleEntryId } from '../../entry/rule-id';
-import { readGitBlobs } from '../../git/changes';
-import { listCommittedFiles } from '../../git/committed-files';
-import { type FileChange, listFileChanges } from '../../git/file-changes';
-import { listMissingBlobs } from '../../git/missing-history';
-import { findRepositoryRoot } from '../../git/repository';
 import { sha256Hex } from '../../machine/files/sha256';
+import { readGitBlobs } from '../../machine/git/changes';
+import { listCommittedFiles } from '../../machine/git/committed-files';
+import { type FileChange, listFileChanges } from '../../machine/git/file-changes';
+import { listMissingBlobs } from '../../machine/git/missing-history';
+import { findRepositoryRoot } from '../../machine/git/repository';
+import { toRuleEntryId } from '../../model/entry/rule-id';
 import { MAX_RULE_FILE_BYTES } from '../../rules/base/limits';
 import type { Rule } from '../../rules/formats/model';
 import { formatDeletedRuleEntry, formatRuleEntry } from '../../rules/formats/rule-entry';

@@ -1,11 +1,11 @@
 /** Determines the share state of a project's rules, by comparing its rule files with the versions that followers get. */
 
-import { getTitle } from '../../entry/entry';
-import { getPreviewText } from '../../entry/entry-kind';
-import { toRuleEntryId } from '../../entry/rule-id';
-import { listStashCommits } from '../../git/revisions';
 import { sha256Hex } from '../../machine/files/sha256';
-import { removeFormatting } from '../../markdown/formatting';
+import { listStashCommits } from '../../machine/git/revisions';
+import { removeFormatting } from '../../model/context-files/formatting';
+import { getTitle } from '../../model/entry/entry';
+import { getPreviewText } from '../../model/entry/entry-kind';
+import { toRuleEntryId } from '../../model/entry/rule-id';
 import { isRenameOf } from '../../rules/following/source-update';
 import type { Rule } from '../../rules/formats/model';
 import { formatDeletedRuleEntry, formatRuleEntry, parseRuleEntry } from '../../rules/formats/rule-entry';

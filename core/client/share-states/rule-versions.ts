@@ -1,9 +1,9 @@
 /** Reads a project's rule files and the rules' shared versions, and builds the next version to share. */
 
 import path from 'node:path';
-import { groupRuleVersions, toRuleEntryId } from '../../entry/rule-id';
+import { decodeTextFile } from '../../base/decode';
 import { sha256Hex } from '../../machine/files/sha256';
-import { decodeTextFile } from '../../rules/base/decode';
+import { groupRuleVersions, toRuleEntryId } from '../../model/entry/rule-id';
 import { type Rule, RULES_DIR } from '../../rules/formats/model';
 import { formatDeletedRuleEntry, formatRuleEntry } from '../../rules/formats/rule-entry';
 import { isWithheldText } from '../outbox/build-version';

@@ -1,12 +1,12 @@
 /** Looks up the text and author of a project's shared versions. The ledger has only a hash of a teammate's text. */
 
 import { onHubError } from '../../base/errors';
-import type { PublishedEntry, StoredEntry } from '../../entry/entry';
-import { findMirroredRecord } from '../../entry/record-source';
-import { findDraftEnds } from '../../lifecycle/draft-ends';
 import { selectLines } from '../../machine/cache-db/queries';
 import { parseStoredEntry } from '../../machine/cache-db/stored-line';
-import { parseRecordContent } from '../../text/record-content';
+import type { PublishedEntry, StoredEntry } from '../../model/entry/entry';
+import { findMirroredRecord } from '../../model/entry/record-source';
+import { parseRecordContent } from '../../model/fields/record-content';
+import { findDraftEnds } from '../../model/lifecycle/draft-ends';
 import { findProjectCache } from '../cache/project-cache';
 import type { EntryVersion } from '../outbox/entry-versions';
 import type { HubFolder } from '../state/hub-folder';

@@ -18,12 +18,12 @@
 
 import { onHubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
-import { getPersonName, getTitle, type PublishedEntry, type StoredEntry } from '../../entry/entry';
-import { type Evidence, getShareState, MERGE_WAIT_MS, type NewerVersion } from '../../entry/share-state';
-import { isPlaceholder } from '../../entry/shared-versions';
-import { getDeclaredStage } from '../../entry/status';
-import { isOnDefaultBranch } from '../../git/default-branch';
 import { sha256Hex } from '../../machine/files/sha256';
+import { isOnDefaultBranch } from '../../machine/git/default-branch';
+import { getPersonName, getTitle, type PublishedEntry, type StoredEntry } from '../../model/entry/entry';
+import { type Evidence, getShareState, MERGE_WAIT_MS, type NewerVersion } from '../../model/entry/share-state';
+import { isPlaceholder } from '../../model/entry/shared-versions';
+import { getDeclaredStage } from '../../model/entry/status';
 import type { EntryVersion } from '../outbox/entry-versions';
 import { Outbox } from '../outbox/outbox';
 import { wasRetracted } from '../outbox/share-ledger';

@@ -1,7 +1,7 @@
 /** Finds the rules whose files have never been committed on this branch. */
 
-import { listCommittedPaths } from '../../git/committed-files';
-import { findRepositoryRoot } from '../../git/repository';
+import { listCommittedPaths } from '../../machine/git/committed-files';
+import { findRepositoryRoot } from '../../machine/git/repository';
 import type { HubFolder } from '../state/hub-folder';
 import { readRuleVersions } from './rule-versions';
 

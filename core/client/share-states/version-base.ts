@@ -6,20 +6,20 @@
 
 import { onHubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
-import { type EntryType, getTitle, type PublishedEntry } from '../../entry/entry';
-import { findRecordPath } from '../../entry/record-source';
-import { isMergeTool } from '../../entry/stage';
-import { type AskGit, rememberAnswers } from '../../git/answers';
-import { readCurrentBranch } from '../../git/default-branch';
-import { listStashCommits } from '../../git/revisions';
-import { isWithdrawal } from '../../lifecycle/draft-ends';
-import { isRemoval } from '../../lifecycle/verdicts';
 import { sha256Hex } from '../../machine/files/sha256';
-import { removeFormatting } from '../../markdown/formatting';
-import { type ContextEntry, isDerivedId } from '../../markdown/model';
-import { includesChange } from '../../sync/text-changes';
-import { removeField } from '../../text/edit';
-import { parseRecordContent } from '../../text/record-content';
+import { type AskGit, rememberAnswers } from '../../machine/git/answers';
+import { readCurrentBranch } from '../../machine/git/default-branch';
+import { listStashCommits } from '../../machine/git/revisions';
+import { removeFormatting } from '../../model/context-files/formatting';
+import { type ContextEntry, isDerivedId } from '../../model/context-files/model';
+import { type EntryType, getTitle, type PublishedEntry } from '../../model/entry/entry';
+import { findRecordPath } from '../../model/entry/record-source';
+import { isMergeTool } from '../../model/entry/stage';
+import { removeField } from '../../model/fields/edit';
+import { parseRecordContent } from '../../model/fields/record-content';
+import { isWithdrawal } from '../../model/lifecycle/draft-ends';
+import { isRemoval } from '../../model/lifecycle/verdicts';
+import { includesChange } from '../../model/sync/text-changes';
 import {
   type BranchHistory,
   type CommittedText,

@@ -6,7 +6,7 @@ import { getErrno, toFileError } from '../../machine/files/file-errors';
 import type { Env } from '../../machine/files/platform';
 import { readChecked } from '../../machine/files/regular-file';
 import { deriveInstanceId, readHubFile } from '../../machine/local-hub/hub-file';
-import { splitTrust, withTrust } from '../../protocol/token';
+import { splitTrust, withTrust } from '../../model/protocol/token';
 import { isMoveOf, readHubMoves, saveHubMove } from './hub-moves';
 
 /** @returns an empty string if the file is missing, or belongs to another user */

@@ -6,9 +6,9 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { askAfresh } from '../../git/answers';
 import { withFileErrors } from '../../machine/files/file-errors';
 import { ctxHome, type Env, joinNormalized, PRIVATE_DIR_MODE } from '../../machine/files/platform';
+import { askAfresh } from '../../machine/git/answers';
 import { createIgnoredDir } from '../project/hub-directory';
 import type { ProjectPaths } from '../project/project-directory';
 import { ensureUserKey, readUserKey, Signer, SignedFile } from './signed-file';

@@ -10,8 +10,8 @@ import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { withLock } from '../../machine/files/file-lock';
 import { ctxHome, type Env, PRIVATE_FILE_MODE } from '../../machine/files/platform';
 import { readRegularFile } from '../../machine/files/regular-file';
-import type { PublicAddress } from '../../protocol/public-address';
-import { CERTIFICATE_AUTHORITY, isTrust, type Trust } from '../../protocol/token';
+import type { PublicAddress } from '../../model/protocol/public-address';
+import { CERTIFICATE_AUTHORITY, isTrust, type Trust } from '../../model/protocol/token';
 
 export interface HubMove {
   /** Changes with each move. */

@@ -9,8 +9,8 @@ import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { withLock } from '../../machine/files/file-lock';
 import { ctxHome, type Env, PRIVATE_FILE_MODE } from '../../machine/files/platform';
 import { readRegularFile } from '../../machine/files/regular-file';
-import { parseHubAddress } from '../../protocol/hub-address';
-import { isTrust, type Trust } from '../../protocol/token';
+import { parseHubAddress } from '../../model/protocol/hub-address';
+import { isTrust, type Trust } from '../../model/protocol/token';
 import { ensureUserKey, Signer } from './signed-file';
 
 /** What a machine needs to renew its sign-in. Times in milliseconds are by this machine's clock. */

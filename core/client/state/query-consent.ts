@@ -7,7 +7,7 @@ import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { createPrivateDir, ctxHome, type Env, PRIVATE_FILE_MODE } from '../../machine/files/platform';
 import { readRegularFile } from '../../machine/files/regular-file';
 import { sha256Hex } from '../../machine/files/sha256';
-import { identifyHub } from '../../protocol/token';
+import { identifyHub } from '../../model/protocol/token';
 import type { Connection } from './connection-file';
 
 /** The command that changes each answer. A yes to one purpose never counts for another. */

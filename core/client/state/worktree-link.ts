@@ -4,10 +4,10 @@
  */
 
 import fs from 'node:fs';
-import type { PublishedEntry } from '../../entry/entry';
-import { findWorktreeLayout, listOtherWorktrees } from '../../git/worktrees';
 import type { Env } from '../../machine/files/platform';
-import type { Trust } from '../../protocol/token';
+import { findWorktreeLayout, listOtherWorktrees } from '../../machine/git/worktrees';
+import type { PublishedEntry } from '../../model/entry/entry';
+import type { Trust } from '../../model/protocol/token';
 import { type ProjectPaths, projectPaths } from '../project/project-directory';
 import {
   archiveLedger,

@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { HubError, onHubError } from '../../base/errors';
 import { asHubError } from '../../machine/files/file-errors';
 import type { Env } from '../../machine/files/platform';
-import { parseHubAddress } from '../../protocol/hub-address';
+import { parseHubAddress } from '../../model/protocol/hub-address';
 import type { ProjectPaths } from '../project/project-directory';
 import { updateConnection, type Connection } from '../state/connection-file';
 import { type HubSession, openSession } from './hub-session';

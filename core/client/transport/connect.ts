@@ -11,16 +11,16 @@ import { type ConnectStep, HubError, type HubErrorOptions } from '../../base/err
 import { DEFAULT_PORT, MAX_FRAME_BYTES } from '../../base/limits';
 import { formatSeconds } from '../../base/program-io';
 import { shellQuote } from '../../base/shell-quote';
-import { escapeLine } from '../../entry/untrusted-text';
 import { raceAbort, withTimeout } from '../../machine/deadline';
 import { getErrno } from '../../machine/files/file-errors';
 import { describeSocketError, NoRouteError, openConnection } from '../../machine/outgoing-connection';
 import { findProxy, mayNeedSystemProxy } from '../../machine/proxy-settings';
 import { DUMMY_SOCKET_PATH, openTls } from '../../machine/tls-pinning';
-import { type HubAddress, isLoopbackHost, parseHubAddress } from '../../protocol/hub-address';
-import { formatPublicAddress } from '../../protocol/public-address';
-import { SUBPROTOCOL } from '../../protocol/responses';
-import { CERTIFICATE_AUTHORITY, parseToken, type Trust } from '../../protocol/token';
+import { escapeLine } from '../../model/entry/untrusted-text';
+import { type HubAddress, isLoopbackHost, parseHubAddress } from '../../model/protocol/hub-address';
+import { formatPublicAddress } from '../../model/protocol/public-address';
+import { SUBPROTOCOL } from '../../model/protocol/responses';
+import { CERTIFICATE_AUTHORITY, parseToken, type Trust } from '../../model/protocol/token';
 
 interface DialOptions {
   readonly address: HubAddress;

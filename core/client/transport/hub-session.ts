@@ -7,14 +7,14 @@ import { WebSocket } from 'ws';
 import { type ConnectStep, HubError, getErrorMessage } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { formatSeconds } from '../../base/program-io';
-import type { PublishedEntry } from '../../entry/entry';
-import { escapeLine } from '../../entry/untrusted-text';
 import type { MirrorLabels } from '../../machine/cache-db/entry-cache';
 import { raceAbort, withTimeout } from '../../machine/deadline';
 import { asHubError } from '../../machine/files/file-errors';
-import { parseHubAddress } from '../../protocol/hub-address';
-import type { Cursor } from '../../protocol/log-line';
-import type { MarkRequest, Request } from '../../protocol/requests';
+import type { PublishedEntry } from '../../model/entry/entry';
+import { escapeLine } from '../../model/entry/untrusted-text';
+import { parseHubAddress } from '../../model/protocol/hub-address';
+import type { Cursor } from '../../model/protocol/log-line';
+import type { MarkRequest, Request } from '../../model/protocol/requests';
 import {
   type HubResponse,
   type ClientInfo,
@@ -28,8 +28,8 @@ import {
   encodePublish,
   type ServerMessage,
   type StatusInfo,
-} from '../../protocol/responses';
-import { CERTIFICATE_AUTHORITY, parseToken, splitTrust, type Trust } from '../../protocol/token';
+} from '../../model/protocol/responses';
+import { CERTIFICATE_AUTHORITY, parseToken, splitTrust, type Trust } from '../../model/protocol/token';
 import type { MoveStamp } from '../state/hub-moves';
 import { addMoveAdvice, createConnectError, createConnectTimeoutError, connectToHub } from './connect';
 import { createCloseError, watchHubHeartbeat } from './session-close';

@@ -3,7 +3,7 @@
 import type { WebSocket } from 'ws';
 import { ERROR_CODE_INFO, HubError, WIRE_CODES, type WireCode } from '../../base/errors';
 import { HEARTBEAT_TIMEOUT_MS } from '../../base/limits';
-import { escapeLine } from '../../entry/untrusted-text';
+import { escapeLine } from '../../model/entry/untrusted-text';
 import { STEP_ADVICE } from './connect';
 
 /**

@@ -6,15 +6,15 @@
 import { HubError, onHubError } from '../../base/errors';
 import { shellQuote } from '../../base/shell-quote';
 import { DAY_MS, formatUtcTime } from '../../base/units';
-import { escapeLine } from '../../entry/untrusted-text';
 import { raceAbort } from '../../machine/deadline';
 import { withLock } from '../../machine/files/file-lock';
 import type { Env } from '../../machine/files/platform';
 import { describeProviderError, discoverProvider } from '../../machine/openid-provider';
 import { guardFromExit } from '../../machine/terminal/exit-guard';
 import { isInvalidGrant, requestTokens } from '../../machine/token-request';
-import { formatPublicAddress } from '../../protocol/public-address';
-import type { SignedInMachine } from '../../protocol/sign-in';
+import { escapeLine } from '../../model/entry/untrusted-text';
+import { formatPublicAddress } from '../../model/protocol/public-address';
+import type { SignedInMachine } from '../../model/protocol/sign-in';
 import {
   type JoinedHub,
   joinedHubsPath,
@@ -57,7 +57,7 @@ async function refreshSignIn(
   const [{ refreshTokenGrant }, { sendSignInRequest }, { SIGN_IN_PATH, signedInSchema }] = await Promise.all([
     import('openid-client'),
     import('./sign-in-request'),
-    import('../../protocol/sign-in'),
+    import('../../model/protocol/sign-in'),
   ]);
   // Use the provider that issued the refresh token, whatever the hub says now.
   const server = (await discoverProvider(state)).serverMetadata();

@@ -10,12 +10,12 @@ import { tryParseJson } from '../../base/try-parse-json';
 import { raceAbort, withTimeout } from '../../machine/deadline';
 import { exchangeHttp, type HttpResponse } from '../../machine/http-exchange';
 import { describeSocketError } from '../../machine/outgoing-connection';
-import { parseHubAddress } from '../../protocol/hub-address';
-import type { PublicAddress } from '../../protocol/public-address';
-import { fromWireError, wireErrorSchema } from '../../protocol/responses';
-import { parseWithSchema } from '../../protocol/schemas';
-import { SIGN_IN_PATH, type SignInSettings, signInSettingsSchema } from '../../protocol/sign-in';
-import type { Trust } from '../../protocol/token';
+import { parseHubAddress } from '../../model/protocol/hub-address';
+import type { PublicAddress } from '../../model/protocol/public-address';
+import { fromWireError, wireErrorSchema } from '../../model/protocol/responses';
+import { parseWithSchema } from '../../model/protocol/schemas';
+import { SIGN_IN_PATH, type SignInSettings, signInSettingsSchema } from '../../model/protocol/sign-in';
+import type { Trust } from '../../model/protocol/token';
 import { createConnectError, createConnectTimeoutError, dialWithTimeout, findProxyError } from './connect';
 
 const CONNECT_TIMEOUT_MS = 5_000;

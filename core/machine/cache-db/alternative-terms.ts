@@ -1,7 +1,7 @@
 /** Looks up what an unfinished or mistyped word may stand for among the terms of the full-text index. */
 
-import type { QueryWord } from '../../search/query';
-import { listRespelledTerms, listShorterTerms } from '../../search/spelling';
+import type { QueryWord } from '../../reading/search/query';
+import { listRespelledTerms, listShorterTerms } from '../../reading/search/spelling';
 import type { Sqlite } from '../database/sqlite';
 import { joinWithOr, quoteTerm } from './full-text-index';
 

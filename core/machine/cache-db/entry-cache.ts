@@ -6,15 +6,15 @@
 
 import fs from 'node:fs';
 import { groupBy } from '../../base/group-by';
-import { changesFlag, entryKey, type StoredEntry, getTitle } from '../../entry/entry';
-import { getUtcTimestamp } from '../../entry/entry-time';
-import type { HeldFiles } from '../../entry/held-files';
-import { toStanding } from '../../entry/standing';
-import { getDeclaredStage } from '../../entry/status';
-import { buildVersionChains, selectFairShare } from '../../entry/version-chains';
-import type { Cursor } from '../../protocol/log-line';
-import { markToFlag, type EntryFlags, replacesFlag } from '../../sync/entry-flags';
-import type { SequencedMark } from '../../sync/validate-incoming';
+import { changesFlag, entryKey, type StoredEntry, getTitle } from '../../model/entry/entry';
+import { getUtcTimestamp } from '../../model/entry/entry-time';
+import type { HeldFiles } from '../../model/entry/held-files';
+import { toStanding } from '../../model/entry/standing';
+import { getDeclaredStage } from '../../model/entry/status';
+import { buildVersionChains, selectFairShare } from '../../model/entry/version-chains';
+import type { Cursor } from '../../model/protocol/log-line';
+import { markToFlag, type EntryFlags, replacesFlag } from '../../model/sync/entry-flags';
+import type { SequencedMark } from '../../model/sync/validate-incoming';
 import { Database } from '../database/database';
 import type { Sqlite } from '../database/sqlite';
 import { hasMarkAfter, saveMarkPosition, selectFlags } from './flag-queries';

@@ -1,9 +1,9 @@
 /** Gathers the facts for `buildEntryView` from a cache or from the hub's index. */
 
 import { lazy } from '../../base/lazy';
-import { type StoredEntry, entryKey } from '../../entry/entry';
-import type { HeldFiles, HeldState } from '../../entry/held-files';
-import type { Note } from '../../entry/notes';
+import { type StoredEntry, entryKey } from '../../model/entry/entry';
+import type { HeldFiles, HeldState } from '../../model/entry/held-files';
+import type { Note } from '../../model/entry/notes';
 import {
   type Lifecycle,
   type Version,
@@ -11,11 +11,11 @@ import {
   describeVersion,
   isDraft,
   type VersionName,
-} from '../../lifecycle/lifecycle';
-import { type NoteAnswer, NoteThread } from '../../lifecycle/note-thread';
-import { findReplacedReferences } from '../../lifecycle/references';
-import { buildVersionHistory, type VersionHistory } from '../../lifecycle/version-history';
-import type { EntryFlags } from '../../sync/entry-flags';
+} from '../../model/lifecycle/lifecycle';
+import { type NoteAnswer, NoteThread } from '../../model/lifecycle/note-thread';
+import { findReplacedReferences } from '../../model/lifecycle/references';
+import { buildVersionHistory, type VersionHistory } from '../../model/lifecycle/version-history';
+import type { EntryFlags } from '../../model/sync/entry-flags';
 import {
   type ShareFacts,
   type FileEntry,
@@ -26,7 +26,7 @@ import {
   toFileVersion,
   type FlaggedView,
   type VersionFacts,
-} from '../../view/entry-view';
+} from '../../reading/view/entry-view';
 import type { Sqlite } from '../database/sqlite';
 import { selectSyncProgress } from './entry-cache';
 import { selectVersion } from './feed-queries';

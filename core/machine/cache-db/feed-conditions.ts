@@ -4,10 +4,10 @@
  */
 
 import { DAY_MS } from '../../base/units';
-import { BACKLOG_AGE_MS, BACKLOG_TOOL_SUFFIX, NEWS_TOOL_SUFFIX, REPEAT_TOOL_SUFFIX } from '../../entry/backlog';
-import { WITHDRAW_TOOL } from '../../entry/stage';
-import { NOT_A_RECORD_STATUS } from '../../lifecycle/verdicts';
-import { STATUS_MARKER } from '../../text/markers';
+import { BACKLOG_AGE_MS, BACKLOG_TOOL_SUFFIX, NEWS_TOOL_SUFFIX, REPEAT_TOOL_SUFFIX } from '../../model/entry/backlog';
+import { WITHDRAW_TOOL } from '../../model/entry/stage';
+import { STATUS_MARKER } from '../../model/fields/markers';
+import { NOT_A_RECORD_STATUS } from '../../model/lifecycle/verdicts';
 
 /** The first test needs no parsing. */
 const buildMarkCondition = (suffix: string): string =>

@@ -1,7 +1,7 @@
 /** Queries the local cache in the order in which the hub received the entries. */
 
-import { entryKey, type EntryType, type StoredEntry } from '../../entry/entry';
-import { REPLACES_MARKER } from '../../text/markers';
+import { entryKey, type EntryType, type StoredEntry } from '../../model/entry/entry';
+import { REPLACES_MARKER } from '../../model/fields/markers';
 import type { Sqlite } from '../database/sqlite';
 import { fromIndex } from './partial-indexes';
 import { type CachedEntry, CACHED_ENTRY_COLUMNS, toCachedEntry } from './queries';

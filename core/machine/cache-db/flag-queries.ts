@@ -1,12 +1,12 @@
 /** Reads the current flags from the cache. Marks are stored per version, and combined per entry here. */
 
 import { groupBy } from '../../base/group-by';
-import { entryKey, type Flag, type StoredEntry } from '../../entry/entry';
-import { type FlagMark, resolveFlag } from '../../lifecycle/flags';
-import type { Version } from '../../lifecycle/lifecycle';
-import { findSuccessorReference } from '../../lifecycle/references';
-import type { EntryFlags } from '../../sync/entry-flags';
-import type { SequencedMark } from '../../sync/validate-incoming';
+import { entryKey, type Flag, type StoredEntry } from '../../model/entry/entry';
+import { type FlagMark, resolveFlag } from '../../model/lifecycle/flags';
+import type { Version } from '../../model/lifecycle/lifecycle';
+import { findSuccessorReference } from '../../model/lifecycle/references';
+import type { EntryFlags } from '../../model/sync/entry-flags';
+import type { SequencedMark } from '../../model/sync/validate-incoming';
 import type { SqlRow, Sqlite } from '../database/sqlite';
 import { CachedVersions } from './version-source';
 

@@ -1,11 +1,11 @@
-/** Builds documents and queries for the full-text index, using space-separated terms from `core/search`. */
+/** Builds documents and queries for the full-text index, using space-separated terms from `core/reading/search`. */
 
-import { ENTRY_TYPES, type EntryType, type StoredEntry } from '../../entry/entry';
-import { findGermanLines, toCompoundNeedle, toCompoundSuffixes, toGermanStem } from '../../search/german';
-import { type SearchFilter, splitSearchFields } from '../../search/search';
-import { toSearchedText } from '../../search/searched-text';
-import { SIMPLE_WORD, splitTokens, toTokenTerms } from '../../search/terms';
-import { memoizeByWord, splitWords, stemWord, toBasicTerms } from '../../search/words';
+import { ENTRY_TYPES, type EntryType, type StoredEntry } from '../../model/entry/entry';
+import { findGermanLines, toCompoundNeedle, toCompoundSuffixes, toGermanStem } from '../../reading/search/german';
+import { type SearchFilter, splitSearchFields } from '../../reading/search/search';
+import { toSearchedText } from '../../reading/search/searched-text';
+import { SIMPLE_WORD, splitTokens, toTokenTerms } from '../../reading/search/terms';
+import { memoizeByWord, splitWords, stemWord, toBasicTerms } from '../../reading/search/words';
 import type { Sqlite } from '../database/sqlite';
 
 /** The columns of the index. */

@@ -2,9 +2,9 @@
 
 import { getAt } from '../../base/get-at';
 import { groupBy } from '../../base/group-by';
-import { ENTRY_TYPES, type StoredEntry } from '../../entry/entry';
-import { getImportKey } from '../../lifecycle/news';
-import { compareStrings } from '../../markdown/fields';
+import { compareStrings } from '../../model/context-files/fields';
+import { ENTRY_TYPES, type StoredEntry } from '../../model/entry/entry';
+import { getImportKey } from '../../model/lifecycle/news';
 import type { Sqlite, SqlRow, SqlValue } from '../database/sqlite';
 import { IMPORT_CONDITION, IMPORT_KEY, RECEIVED_TIME, REPEAT_CONDITION } from './feed-conditions';
 import type { FeedRange } from './feed-queries';

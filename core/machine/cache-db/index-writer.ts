@@ -1,8 +1,8 @@
 /** Keeps the full-text index and the statuses in step with the cached entries, whichever version of ctx stored them. */
 
-import type { StoredEntry } from '../../entry/entry';
-import { toStanding } from '../../entry/standing';
-import { getDeclaredStage } from '../../entry/status';
+import type { StoredEntry } from '../../model/entry/entry';
+import { toStanding } from '../../model/entry/standing';
+import { getDeclaredStage } from '../../model/entry/status';
 import { isReadOnlyError, type Sqlite, type SqlRow } from '../database/sqlite';
 import { buildBasicIndexText, buildExtraIndexText } from './full-text-index';
 import { createPartialIndexes } from './partial-indexes';

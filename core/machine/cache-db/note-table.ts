@@ -3,12 +3,12 @@
  * them, so the table has a cursor of its own.
  */
 
-import { changesFlag, type EntryType, type FlagChange, getPersonName } from '../../entry/entry';
-import type { VersionName } from '../../lifecycle/lifecycle';
-import type { StoredNote } from '../../lifecycle/note-thread';
-import type { Cursor } from '../../protocol/log-line';
-import { getNoteText } from '../../sync/entry-flags';
-import type { SequencedMark } from '../../sync/validate-incoming';
+import { changesFlag, type EntryType, type FlagChange, getPersonName } from '../../model/entry/entry';
+import type { VersionName } from '../../model/lifecycle/lifecycle';
+import type { StoredNote } from '../../model/lifecycle/note-thread';
+import type { Cursor } from '../../model/protocol/log-line';
+import { getNoteText } from '../../model/sync/entry-flags';
+import type { SequencedMark } from '../../model/sync/validate-incoming';
 import type { SqlRow, Sqlite } from '../database/sqlite';
 import { eraseFlagReason } from './flag-queries';
 import { NOTES_SCHEMA } from './schema';

@@ -3,11 +3,8 @@
 import { groupBy } from '../../base/group-by';
 import { lazy } from '../../base/lazy';
 import { tryParseJson } from '../../base/try-parse-json';
-import type { StoredEntry } from '../../entry/entry';
-import { parseFileVia } from '../../entry/file-via';
-import { type GuideName, NO_PAGES, type ProjectPages } from '../../guides/guide';
-import { isPage } from '../../guides/page-names';
-import { NOT_A_RECORD_STATUS } from '../../lifecycle/verdicts';
+import { type GuideName, NO_PAGES, type ProjectPages } from '../../documents/guides/guide';
+import { isPage } from '../../documents/guides/page-names';
 import {
   findDocumentLinks,
   findGuidePaths,
@@ -16,12 +13,15 @@ import {
   type LinkedPath,
   type PageDocument,
   toCodeHostUrl,
-} from '../../markdown/linked-paths';
-import { splitHref } from '../../markdown/site-links';
-import { createFolderFinder, PageFinder } from '../../page/page-finder';
-import { SOURCE_MARKER, STATUS_MARKER } from '../../text/markers';
-import { getSourcePath } from '../../text/parse';
-import { parseRecordContent } from '../../text/record-content';
+} from '../../model/context-files/linked-paths';
+import { splitHref } from '../../model/context-files/site-links';
+import type { StoredEntry } from '../../model/entry/entry';
+import { parseFileVia } from '../../model/entry/file-via';
+import { SOURCE_MARKER, STATUS_MARKER } from '../../model/fields/markers';
+import { getSourcePath } from '../../model/fields/parse';
+import { parseRecordContent } from '../../model/fields/record-content';
+import { NOT_A_RECORD_STATUS } from '../../model/lifecycle/verdicts';
+import { createFolderFinder, PageFinder } from '../../reading/page/page-finder';
 import type { Sqlite } from '../database/sqlite';
 import { parseStoredEntry } from './stored-line';
 

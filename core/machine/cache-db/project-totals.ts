@@ -1,8 +1,8 @@
 /** Counts and lists the cached entries and rules of each project, without parsing them. */
 
-import type { EntryType } from '../../entry/entry';
-import { parseStanding } from '../../entry/standing';
-import type { DeclaredStage } from '../../text/status';
+import type { EntryType } from '../../model/entry/entry';
+import { parseStanding } from '../../model/entry/standing';
+import type { DeclaredStage } from '../../model/fields/status';
 import type { Sqlite } from '../database/sqlite';
 import { selectSyncProgress } from './entry-cache';
 import { WAS_NEVER_RECORD } from './feed-conditions';

@@ -1,11 +1,11 @@
 /** Finds the cached entries that come from decision records. */
 
 import { groupBy } from '../../base/group-by';
-import type { StoredEntry } from '../../entry/entry';
-import { parseFileVia } from '../../entry/file-via';
-import { SOURCE_MARKER } from '../../text/markers';
-import { describeRecord } from '../../view/entry-view';
-import { isReferenced, type RecordReference } from '../../view/record-reference';
+import type { StoredEntry } from '../../model/entry/entry';
+import { parseFileVia } from '../../model/entry/file-via';
+import { SOURCE_MARKER } from '../../model/fields/markers';
+import { describeRecord } from '../../reading/view/entry-view';
+import { isReferenced, type RecordReference } from '../../reading/view/record-reference';
 import type { Sqlite } from '../database/sqlite';
 import { CACHED_ENTRY_COLUMNS, type CachedEntry, toCachedEntry } from './queries';
 

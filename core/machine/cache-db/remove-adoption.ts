@@ -1,7 +1,7 @@
 /** Cleans up after older versions of ctx, which cache adoption entries as ordinary conventions. */
 
 import { groupBy } from '../../base/group-by';
-import { ADOPTION_ID_PREFIX, isAdoptionEntry } from '../../entry/adoption-id';
+import { ADOPTION_ID_PREFIX, isAdoptionEntry } from '../../model/entry/adoption-id';
 import type { EntryCache } from './entry-cache';
 import { parseStoredEntry } from './stored-line';
 

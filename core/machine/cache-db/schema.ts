@@ -1,6 +1,6 @@
 /** The cache database's schema and migrations. */
 
-import { REPLACES_MARKER } from '../../text/markers';
+import { REPLACES_MARKER } from '../../model/fields/markers';
 
 /** Clears the cache, so that the next sync downloads all entries. */
 export const CLEAR_STATEMENTS = `delete from entries; delete from copied; delete from flags; delete from taken_back; delete from state;

@@ -1,6 +1,6 @@
 /** Adds the entries that the hub's model found to a search's candidates. */
 
-import type { SimilarEntries } from '../../protocol/semantic-search';
+import type { SimilarEntries } from '../../model/protocol/semantic-search';
 import type { Sqlite } from '../database/sqlite';
 import { CACHED_ENTRY_COLUMNS, type CachedEntry, type CacheView, toCachedEntry } from './queries';
 

@@ -4,7 +4,7 @@
  */
 
 import { lazy } from '../../base/lazy';
-import { countEntryTerms, createCountReader, formatTermCounts } from '../../search/term-table';
+import { countEntryTerms, createCountReader, formatTermCounts } from '../../reading/search/term-table';
 import type { Sqlite } from '../database/sqlite';
 import { INDEX_VERSION } from './index-writer';
 import { TERM_COUNTS_SCHEMA } from './schema';

@@ -1,9 +1,10 @@
 /** Reads the versions and replacements of cached entries for `Lifecycles`, only as far as it asks for them. */
 
 import { lazy } from '../../base/lazy';
-import { entryKey, type StoredEntry } from '../../entry/entry';
-import { getUtcTimestamp } from '../../entry/entry-time';
-import { MIRROR_TOOL_PREFIX } from '../../entry/mirror-meta';
+import { entryKey, type StoredEntry } from '../../model/entry/entry';
+import { getUtcTimestamp } from '../../model/entry/entry-time';
+import { MIRROR_TOOL_PREFIX } from '../../model/entry/mirror-meta';
+import { REPLACES_MARKER } from '../../model/fields/markers';
 import {
   isDraft,
   Lifecycles,
@@ -11,10 +12,9 @@ import {
   type VersionName,
   type Versions,
   type VersionSource,
-} from '../../lifecycle/lifecycle';
-import { findReplacedReferences } from '../../lifecycle/references';
-import { repositoryClientName } from '../../protocol/roles';
-import { REPLACES_MARKER } from '../../text/markers';
+} from '../../model/lifecycle/lifecycle';
+import { findReplacedReferences } from '../../model/lifecycle/references';
+import { repositoryClientName } from '../../model/protocol/roles';
 import type { Sqlite, SqlValue } from '../database/sqlite';
 import { selectVersion } from './feed-queries';
 import { fromIndex } from './partial-indexes';

@@ -7,7 +7,7 @@ import fs from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
 import path from 'node:path';
 import { tryParseJson } from '../../base/try-parse-json';
-import { LF } from '../../protocol/log-line';
+import { LF } from '../../model/protocol/log-line';
 import { toFileError } from './file-errors';
 import { PRIVATE_FILE_MODE, syncDirectory } from './platform';
 import { openRegularFile, readRegularFile } from './regular-file';

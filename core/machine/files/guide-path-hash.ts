@@ -1,4 +1,4 @@
-import { PATH_HASH_LENGTH } from '../../protocol/guide-search';
+import { PATH_HASH_LENGTH } from '../../model/protocol/guide-search';
 import { sha256Hex } from './sha256';
 
 /** Stands for a checkout's guide in a request, so that the hub doesn't learn the names of pages that it lacks. */

@@ -2,7 +2,7 @@
 
 import path from 'node:path';
 import type { ProgramIo } from '../../base/program-io';
-import { escapeLine } from '../../entry/untrusted-text';
+import { escapeLine } from '../../model/entry/untrusted-text';
 import { ctxHome, type Env } from './platform';
 
 export const ABSOLUTE_HOME_ADVICE = 'Set CTX_HOME to an absolute path.';

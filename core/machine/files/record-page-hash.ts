@@ -1,6 +1,6 @@
 /** Names the text of an ADR that a page shows. A draft or an earlier version has another name. */
 
-import { parseRecordContent } from '../../text/record-content';
+import { parseRecordContent } from '../../model/fields/record-content';
 import { sha256Hex } from './sha256';
 
 /** @returns undefined for any other entry */

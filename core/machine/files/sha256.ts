@@ -4,7 +4,7 @@
  */
 
 import { hash } from 'node:crypto';
-import type { Sha256 } from '../../protocol/log-line';
+import type { Sha256 } from '../../model/protocol/log-line';
 
 export const sha256: Sha256 = (form, data) => hash('sha256', data, form);
 

@@ -5,7 +5,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import * as z from 'zod';
 import { tryParseJson } from '../../base/try-parse-json';
-import { isTrust } from '../../protocol/token';
+import { isTrust } from '../../model/protocol/token';
 import { writeFileAtomic } from '../files/atomic-file';
 import { getErrno, toFileError } from '../files/file-errors';
 import { PRIVATE_FILE_MODE } from '../files/platform';

@@ -1,10 +1,10 @@
 /** A private hub accepts connections only from this machine. Explains who that locks out, and how to open the hub. */
 
 import { shellCommand } from '../../base/shell-quote';
-import { isLoopbackHost, parseHubAddress } from '../../protocol/hub-address';
-import { parsePublicAddress } from '../../protocol/public-address';
-import { parseStatus, type StatusInfo } from '../../protocol/responses';
-import { CERTIFICATE_AUTHORITY } from '../../protocol/token';
+import { isLoopbackHost, parseHubAddress } from '../../model/protocol/hub-address';
+import { parsePublicAddress } from '../../model/protocol/public-address';
+import { parseStatus, type StatusInfo } from '../../model/protocol/responses';
+import { CERTIFICATE_AUTHORITY } from '../../model/protocol/token';
 import { type Env } from '../files/platform';
 import { requestLocalHub, sendStatusRequest } from './control-client';
 import type { HubFile } from './hub-file';

@@ -3,10 +3,10 @@
 import path from 'node:path';
 import * as z from 'zod';
 import { tryParseJson } from '../../base/try-parse-json';
-import { toUserAndMachine } from '../../entry/entry';
-import { isLoopbackHost, parseHubAddress } from '../../protocol/hub-address';
-import type { DeepReadonly } from '../../protocol/responses';
-import { getPersonName, parseRepositoryInvitee } from '../../protocol/roles';
+import { toUserAndMachine } from '../../model/entry/entry';
+import { isLoopbackHost, parseHubAddress } from '../../model/protocol/hub-address';
+import type { DeepReadonly } from '../../model/protocol/responses';
+import { getPersonName, parseRepositoryInvitee } from '../../model/protocol/roles';
 import { readRegularFile } from '../files/regular-file';
 import { getMachineName } from '../machine-name';
 import { readHubHistory } from './hub-history';

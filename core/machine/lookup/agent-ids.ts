@@ -1,7 +1,7 @@
 /** Names entries for an agent, in the same way for `ctx mcp` and the hub. */
 
 import { onHubError } from '../../base/errors';
-import { type EntryView, getShortName } from '../../view/entry-view';
+import { type EntryView, getShortName } from '../../reading/view/entry-view';
 import type { EntrySource } from './entry-source';
 import { lookUpEntries } from './find-entry';
 

@@ -1,8 +1,8 @@
 /** Reads the arguments of `search_team_knowledge`, for `ctx mcp` and the hub. */
 
 import type * as z from 'zod';
-import type { SEARCH_INPUT } from '../../agent/tool-definitions';
-import type { MixedQuery } from '../../view/entry-query';
+import type { SEARCH_INPUT } from '../../integrations/agent/tool-definitions';
+import type { MixedQuery } from '../../reading/view/entry-query';
 import { parseProjectFilter } from './typed-names';
 
 export interface AgentSearch extends MixedQuery {

@@ -1,7 +1,7 @@
 /** Where the resolver looks for entries: a client's files and cache, or the hub's index. */
 
-import type { EntryView } from '../../view/entry-view';
-import type { RecordReference } from '../../view/record-reference';
+import type { EntryView } from '../../reading/view/entry-view';
+import type { RecordReference } from '../../reading/view/record-reference';
 
 /** The versions of local entries. The file has the first version's ID, but ctx prints later ones too. */
 export type LocalVersions = Pick<ReadonlyMap<string, readonly { readonly id: string }[]>, 'get'>;

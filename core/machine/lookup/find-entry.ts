@@ -1,10 +1,10 @@
 /** Finds the entry or rule that a user or an agent means, by any identifier that ctx prints. */
 
 import { HubError } from '../../base/errors';
-import { getRuleEntryId, getRuleKey, RULE_ID_PREFIX, toRuleEntryId } from '../../entry/rule-id';
-import { escapeLine } from '../../entry/untrusted-text';
+import { getRuleEntryId, getRuleKey, RULE_ID_PREFIX, toRuleEntryId } from '../../model/entry/rule-id';
+import { escapeLine } from '../../model/entry/untrusted-text';
+import type { EntryView } from '../../reading/view/entry-view';
 import { isRuleName } from '../../rules/formats/model';
-import type { EntryView } from '../../view/entry-view';
 import { sha256Hex } from '../files/sha256';
 import type { EntrySource, LocalVersions, RuleFiles } from './entry-source';
 import { findRecord } from './find-record';

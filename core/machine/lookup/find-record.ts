@@ -1,15 +1,15 @@
 /** Finds a decision record by what its team calls it, or by its path. */
 
 import { HubError } from '../../base/errors';
-import { escapeLine } from '../../entry/untrusted-text';
-import type { EntryView } from '../../view/entry-view';
+import { escapeLine } from '../../model/entry/untrusted-text';
+import type { EntryView } from '../../reading/view/entry-view';
 import {
   keepNearest,
   keepBest,
   parseRecordReferences,
   keepMeant,
   type RecordReference,
-} from '../../view/record-reference';
+} from '../../reading/view/record-reference';
 import type { EntrySource } from './entry-source';
 
 const MAX_LISTED_CANDIDATES = 10;

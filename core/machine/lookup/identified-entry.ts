@@ -1,8 +1,8 @@
 /** Finds the entry that a search's query identifies, for a catalog and the hub. */
 
 import { onHubError } from '../../base/errors';
-import { parseLabel } from '../../records/number';
-import type { EntryView } from '../../view/entry-view';
+import { parseLabel } from '../../documents/records/number';
+import type { EntryView } from '../../reading/view/entry-view';
 import type { EntrySource } from './entry-source';
 import { lookUpEntries } from './find-entry';
 

@@ -1,7 +1,7 @@
 /** Reads a project's name as a user or an agent types it. */
 
 import { MAX_PROJECT_LENGTH } from '../../base/limits';
-import { isProjectName, sanitizeName } from '../../entry/entry';
+import { isProjectName, sanitizeName } from '../../model/entry/entry';
 import { loadInstalledFile } from '../files/installed-files';
 
 /** Transliterates a non-Latin name, so that different names stay distinct and readable. */

@@ -2,7 +2,7 @@
 
 import fs from 'node:fs';
 import type { ProgramIo } from '../../base/program-io';
-import type { JsonFlag } from '../../command-line/program';
+import type { JsonFlag } from '../command-line/program';
 import { isInBackground, isWindows } from '../files/platform';
 import { Prompter } from './prompter';
 

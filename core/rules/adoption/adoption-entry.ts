@@ -5,10 +5,14 @@
 
 import { tryParseJson } from '../../base/try-parse-json';
 import { pluralize } from '../../base/units';
-import { toSingleLine } from '../../entry/untrusted-text';
-import type { ReportedException } from '../../protocol/adoption-api';
-import { ADOPTION_FORMAT_VERSION, adoptionSchema, MAX_ADOPTION_TEXT_LENGTH } from '../../protocol/adoption-schema';
-import { STATUS_MARKER } from '../../text/markers';
+import { toSingleLine } from '../../model/entry/untrusted-text';
+import { STATUS_MARKER } from '../../model/fields/markers';
+import type { ReportedException } from '../../model/protocol/adoption-api';
+import {
+  ADOPTION_FORMAT_VERSION,
+  adoptionSchema,
+  MAX_ADOPTION_TEXT_LENGTH,
+} from '../../model/protocol/adoption-schema';
 import { toCodeSpan } from '../base/inline-markdown';
 import { describeExceptionScope } from './adoption-wording';
 

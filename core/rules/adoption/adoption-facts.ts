@@ -1,6 +1,6 @@
 /** Determines what a project reports about a source that it follows. */
 
-import type { ReportedException } from '../../protocol/adoption-api';
+import type { ReportedException } from '../../model/protocol/adoption-api';
 import type { RuleException, RuleSource } from '../formats/config';
 import type { PinnedSource } from '../formats/followed-file';
 import { refersToRule, type Rule } from '../formats/model';

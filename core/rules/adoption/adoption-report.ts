@@ -4,11 +4,11 @@
  */
 
 import { groupBy } from '../../base/group-by';
-import { getAdoptionKey } from '../../entry/adoption-id';
-import { getTitle, type StoredEntry } from '../../entry/entry';
-import { groupRuleVersions } from '../../entry/rule-id';
-import { toPlainTitle } from '../../entry/untrusted-text';
-import { compareStrings } from '../../markdown/fields';
+import { compareStrings } from '../../model/context-files/fields';
+import { getAdoptionKey } from '../../model/entry/adoption-id';
+import { getTitle, type StoredEntry } from '../../model/entry/entry';
+import { groupRuleVersions } from '../../model/entry/rule-id';
+import { toPlainTitle } from '../../model/entry/untrusted-text';
 import type {
   AdoptionQuery,
   AdoptionReport,
@@ -17,7 +17,7 @@ import type {
   ReportedException,
   RuleStatus,
   SourceAdoption,
-} from '../../protocol/adoption-api';
+} from '../../model/protocol/adoption-api';
 import { isReviewedVersion, resolveHubRules } from '../following/hub-rules';
 import { isRuleName } from '../formats/model';
 import { parseRuleEntry } from '../formats/rule-entry';

@@ -1,7 +1,7 @@
 /** The wording of the adoption report, shared by the CLI, the web UI and the text of adoption entries. */
 
 import { pluralize } from '../../base/units';
-import type { AdoptionState, Follower, ReportedException } from '../../protocol/adoption-api';
+import type { AdoptionState, Follower, ReportedException } from '../../model/protocol/adoption-api';
 
 export const ADOPTION_LABELS: Readonly<Record<AdoptionState, string>> = {
   current: 'current',

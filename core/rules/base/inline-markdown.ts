@@ -3,7 +3,7 @@
  * fits on one line.
  */
 
-import { escapeLine } from '../../entry/untrusted-text';
+import { escapeLine } from '../../model/entry/untrusted-text';
 
 /**
  * Neutralizes comment markers and `@path`, which tools search for without parsing Markdown. Comment markers delimit the

@@ -4,9 +4,9 @@
  */
 
 import { isUtf8 } from 'node:buffer';
+import { BINARY_PROBE_BYTES } from '../../base/decode';
 import { HubError } from '../../base/errors';
-import { toSingleLine } from '../../entry/untrusted-text';
-import { BINARY_PROBE_BYTES } from './decode';
+import { toSingleLine } from '../../model/entry/untrusted-text';
 
 type WideEncoding = 'utf-16le' | 'utf-16be' | 'utf-32le' | 'utf-32be';
 

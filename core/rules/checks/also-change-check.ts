@@ -1,7 +1,7 @@
 /** `alsoChange`: like `requireChange`, but only for some kinds of change, some lines or some authors. */
 
 import { HubError } from '../../base/errors';
-import { toSingleLine } from '../../entry/untrusted-text';
+import { toSingleLine } from '../../model/entry/untrusted-text';
 import { describePatterns, joinTexts, type SummaryText } from '../patterns/pattern-summary';
 import { type ChangeCheck, type CheckedChange, describeChangedFiles, type PathChange } from './change-check';
 import type { LineCondition } from './changed-lines';

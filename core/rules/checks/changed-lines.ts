@@ -1,7 +1,6 @@
 /** Finds the added and removed lines that trigger a rule about changes. Takes linear time, unlike a full diff. */
 
-import { hasGeneratedCodeHeader } from '../../syntax/generated-code';
-import { normalizeNewlines } from '../base/decode';
+import { normalizeNewlines } from '../../base/decode';
 import type { Pattern } from '../patterns/patterns';
 import {
   createFileRegions,
@@ -10,6 +9,7 @@ import {
   MAX_SEARCHES,
   type SkipTarget,
 } from '../patterns/skip';
+import { hasGeneratedCodeHeader } from '../syntax/generated-code';
 
 export interface LineCondition {
   /** Whether a line must be added or removed. An edited line is both. */

@@ -1,6 +1,6 @@
 /** The interface for checks that look at a commit. */
 
-import { toSingleLine } from '../../entry/untrusted-text';
+import { toSingleLine } from '../../model/entry/untrusted-text';
 import type { CheckBase } from './check-base';
 
 /** Identifies the commits in which ctx's CI job updates followed rules. */

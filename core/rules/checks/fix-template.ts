@@ -1,7 +1,7 @@
 /** The `fix` setting: the text that replaces a match, with references to the pattern's groups. */
 
 import { HubError } from '../../base/errors';
-import { escapeLine } from '../../entry/untrusted-text';
+import { escapeLine } from '../../model/entry/untrusted-text';
 import { MAX_FIX_LENGTH, MAX_PATTERN_LENGTH } from '../base/limits';
 import type { Regex, RegexMatch } from '../patterns/regex';
 import { readSettingString, type RuleSetting } from './rule-settings';

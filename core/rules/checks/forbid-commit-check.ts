@@ -1,6 +1,6 @@
 /** `forbidCommit`: a pattern that no commit message may contain. */
 
-import { toSingleLine } from '../../entry/untrusted-text';
+import { toSingleLine } from '../../model/entry/untrusted-text';
 import { describePattern, toSummaryItem } from '../patterns/pattern-summary';
 import type { Pattern } from '../patterns/patterns';
 import type { CheckKind } from './check-kind';

@@ -3,10 +3,10 @@
  * so each setting is parsed separately: as YAML if possible, and otherwise as plain text.
  */
 
+import { expandIndentTabs } from '../../base/decode';
 import { HubError } from '../../base/errors';
 import { parseYaml } from '../../base/parse-yaml';
-import { findLooseFrontMatter } from '../../markdown/front-matter';
-import { expandIndentTabs } from '../base/decode';
+import { findLooseFrontMatter } from '../../model/context-files/front-matter';
 import { MAX_RULE_PATTERNS } from '../base/limits';
 import { splitGlobList, splitSpacedGlobs } from '../patterns/globs';
 

@@ -1,7 +1,7 @@
 /** Reads the fields of a check that is written as a mapping. */
 
 import { HubError } from '../../base/errors';
-import { toSingleLine } from '../../entry/untrusted-text';
+import { toSingleLine } from '../../model/entry/untrusted-text';
 import { MAX_RULE_PATTERNS, MAX_RULE_TITLE_LENGTH } from '../base/limits';
 import { findTypoOf, normalizeSettingKey } from '../base/misspellings';
 import { SKIP_TARGETS, type SkipTarget } from '../patterns/skip';

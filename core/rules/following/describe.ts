@@ -1,6 +1,6 @@
 /** The wording that the CLI and the editor share for rules, exceptions and updates. */
 
-import { toSingleLine } from '../../entry/untrusted-text';
+import { toSingleLine } from '../../model/entry/untrusted-text';
 import type { RuleException } from '../formats/config';
 import type { Rule } from '../formats/model';
 import { isWithheld, type SourceUpdate } from './source-update';

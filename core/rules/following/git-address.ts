@@ -1,8 +1,8 @@
 /** Validates the address and ref of a Git source. Both come from a committed file, so neither is trusted. */
 
 import { HubError } from '../../base/errors';
-import { toSingleLine } from '../../entry/untrusted-text';
-import { findSecret } from '../../protocol/secret-scanner';
+import { toSingleLine } from '../../model/entry/untrusted-text';
+import { findSecret } from '../../model/protocol/secret-scanner';
 
 const HOST = String.raw`(?:[a-z0-9][a-z0-9._-]*|\[[0-9a-f:]+\])`;
 const USER = String.raw`(?:\w[\w.+-]*@)?`;

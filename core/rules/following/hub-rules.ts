@@ -1,8 +1,8 @@
 /** Determines a project's current rules from its entries in the hub's log. */
 
-import { entryKey, type Flag, type StoredEntry } from '../../entry/entry';
-import { groupRuleVersions } from '../../entry/rule-id';
-import { repositoryClientName } from '../../protocol/roles';
+import { entryKey, type Flag, type StoredEntry } from '../../model/entry/entry';
+import { groupRuleVersions } from '../../model/entry/rule-id';
+import { repositoryClientName } from '../../model/protocol/roles';
 import { formatDeletedRuleEntry } from '../formats/rule-entry';
 
 /** The rule-related data that a project has shared. */

@@ -1,8 +1,8 @@
 /** Compares a source's current rules with the pinned rules. */
 
 import { HubError } from '../../base/errors';
-import type { Flag } from '../../entry/entry';
-import { toSingleLine } from '../../entry/untrusted-text';
+import type { Flag } from '../../model/entry/entry';
+import { toSingleLine } from '../../model/entry/untrusted-text';
 import type { RuleSource } from '../formats/config';
 import { describeSourceSettings, formatPinnedRule, type PinnedRule, type PinnedSource } from '../formats/followed-file';
 import { hasChecks, type Rule } from '../formats/model';

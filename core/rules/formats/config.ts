@@ -1,10 +1,10 @@
 /** Parses `.context/rules.yml`: the sources a project follows, its extra rule folders, and its exceptions. */
 
 import { isMap, isNode, isScalar, isSeq, LineCounter, parseDocument, visit } from 'yaml';
+import { expandIndentTabs, findConflictMarkerLine, normalizeNewlines } from '../../base/decode';
 import { HubError } from '../../base/errors';
-import { isCalendarDay } from '../../entry/entry';
-import { toSingleLine } from '../../entry/untrusted-text';
-import { expandIndentTabs, findConflictMarkerLine, normalizeNewlines } from '../base/decode';
+import { isCalendarDay } from '../../model/entry/entry';
+import { toSingleLine } from '../../model/entry/untrusted-text';
 import {
   MAX_RULE_EXCEPTIONS,
   MAX_RULE_FILE_BYTES,

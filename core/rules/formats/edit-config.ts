@@ -1,8 +1,8 @@
 /** Adds and removes items in `.context/rules.yml` while preserving comments and all other items. */
 
 import { type Document, isMap, isNode, isScalar, isSeq, parseDocument, visit, YAMLSeq } from 'yaml';
+import { expandIndentTabs, normalizeNewlines } from '../../base/decode';
 import { HubError } from '../../base/errors';
-import { expandIndentTabs, normalizeNewlines } from '../base/decode';
 import { parseRulesConfig } from './config';
 import { RULES_CONFIG_FILE } from './model';
 

@@ -4,11 +4,11 @@
  */
 
 import { splitFence } from '../../base/code-fence';
+import { findConflictMarkerLine, normalizeNewlines } from '../../base/decode';
 import { groupBy } from '../../base/group-by';
 import { tryParseJson } from '../../base/try-parse-json';
-import { escapeInvisible, escapeLine } from '../../entry/untrusted-text';
-import { formatFrontMatter, splitFrontMatter } from '../../markdown/front-matter';
-import { findConflictMarkerLine, normalizeNewlines } from '../base/decode';
+import { formatFrontMatter, splitFrontMatter } from '../../model/context-files/front-matter';
+import { escapeInvisible, escapeLine } from '../../model/entry/untrusted-text';
 import { formatGlobs, measureBacktickRun, toCodeSpan } from '../base/inline-markdown';
 import { MAX_RULES, MAX_TOTAL_RULE_SIZE } from '../base/limits';
 import { isExtendedKind } from '../checks/check-kinds';

@@ -1,8 +1,8 @@
 /** Formats a rule in ctx's own file format. `parseRuleFile` parses the result back into the same rule. */
 
 import { groupBy } from '../../base/group-by';
-import { escapeLine } from '../../entry/untrusted-text';
-import { formatFrontMatter } from '../../markdown/front-matter';
+import { formatFrontMatter } from '../../model/context-files/front-matter';
+import { escapeLine } from '../../model/entry/untrusted-text';
 import type { CheckDefinition, SettingValue } from '../checks/check-base';
 import type { Rule, RuleExamples, RuleScope, RuleSeverity } from './model';
 

@@ -4,11 +4,11 @@
  */
 
 import { tryParseJson } from '../../base/try-parse-json';
-import { normalizeContent } from '../../entry/entry';
-import { RULE_SETTINGS_START } from '../../entry/entry-kind';
-import { getRuleKey } from '../../entry/rule-id';
-import { formatFrontMatter } from '../../markdown/front-matter';
-import { STATUS_MARKER } from '../../text/markers';
+import { formatFrontMatter } from '../../model/context-files/front-matter';
+import { normalizeContent } from '../../model/entry/entry';
+import { RULE_SETTINGS_START } from '../../model/entry/entry-kind';
+import { getRuleKey } from '../../model/entry/rule-id';
+import { STATUS_MARKER } from '../../model/fields/markers';
 import { formatRuleSettings, toRuleDefinition } from './format-rule';
 import type { Rule } from './model';
 

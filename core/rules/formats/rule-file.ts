@@ -1,9 +1,9 @@
 /** Parses rule files in the ctx, Cursor, GitHub Copilot and Claude Code formats. */
 
 import { BACKTICK_FENCE } from '../../base/code-fence';
+import { normalizeNewlines } from '../../base/decode';
 import { HubError } from '../../base/errors';
-import { toSingleLine } from '../../entry/untrusted-text';
-import { normalizeNewlines } from '../base/decode';
+import { toSingleLine } from '../../model/entry/untrusted-text';
 import {
   MAX_FRONT_MATTER_LENGTH,
   MAX_GLOB_LENGTH,

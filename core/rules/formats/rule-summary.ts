@@ -1,6 +1,6 @@
 /** Describes a rule's settings in plain words, for its page in the editor and in the web UI. */
 
-import { escapeInvisible } from '../../entry/untrusted-text';
+import { escapeInvisible } from '../../model/entry/untrusted-text';
 import type { CheckBase } from '../checks/check-base';
 import { joinTexts, type SummaryItem, type SummaryText } from '../patterns/pattern-summary';
 import type { Rule } from './model';

@@ -5,7 +5,7 @@
 
 import picomatch from 'picomatch';
 import { HubError } from '../../base/errors';
-import { toSingleLine } from '../../entry/untrusted-text';
+import { toSingleLine } from '../../model/entry/untrusted-text';
 import { MAX_GLOB_LENGTH, MAX_GLOBS, MAX_TOTAL_GLOB_LENGTH } from '../base/limits';
 import { compileRegex, loadRe2 } from './regex';
 

@@ -2,7 +2,7 @@
 
 import { HubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
-import { toSingleLine } from '../../entry/untrusted-text';
+import { toSingleLine } from '../../model/entry/untrusted-text';
 import { MAX_PATTERN_LENGTH, MAX_PATTERN_SIZE } from '../base/limits';
 import { compileRegex, loadRe2, type Regex } from './regex';
 import { compileRequiredLiterals } from './required-literals';

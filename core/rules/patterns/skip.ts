@@ -1,8 +1,8 @@
 /** The `skip` setting: the parts of a project in which a pattern doesn't count. */
 
 import { lazy } from '../../base/lazy';
-import { findCommentsAndStrings, type TextSpan } from '../../syntax/lexer';
-import { findTestModules, isTestPath } from '../../syntax/test-code';
+import { findCommentsAndStrings, type TextSpan } from '../syntax/lexer';
+import { findTestModules, isTestPath } from '../syntax/test-code';
 import type { Regex, RegexMatch } from './regex';
 
 export const SKIP_TARGETS = ['tests', 'generated', 'comments', 'strings'] as const;

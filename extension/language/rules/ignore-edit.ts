@@ -2,7 +2,7 @@
 
 import { Position, Range, TextEdit } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
-import { opensFrontMatter } from '../../../core/markdown/front-matter';
+import { opensFrontMatter } from '../../../core/model/context-files/front-matter';
 import { refersToRule, type Rule } from '../../../core/rules/formats/model';
 import { findIgnoreComments } from '../../../core/rules/ignore-comments';
 import { type CommentSyntax, findCommentSyntax } from './comment-syntax';

@@ -1,6 +1,7 @@
 /** Checks an open document against the rules of its projects, and keeps the work that the next check can reuse. */
 
 import type { TextDocument } from 'vscode-languageserver-textdocument';
+import { BINARY_PROBE_BYTES } from '../../../core/base/decode';
 import { HubError, onHubError } from '../../../core/base/errors';
 import type { SerialQueue } from '../../../core/base/serial-queue';
 import {
@@ -12,11 +13,10 @@ import {
 import { readGitStates } from '../../../core/client/rules/file-git-state';
 import { planFixes } from '../../../core/client/rules/plan-fixes';
 import { isInSkippedFolder, readWorkingTreeFile } from '../../../core/client/rules/working-tree';
-import { findRepositoryRoot } from '../../../core/git/repository';
 import { toRelativePath } from '../../../core/machine/files/relative-path';
+import { findRepositoryRoot } from '../../../core/machine/git/repository';
 import type { TextFix } from '../../../core/rules/apply-fixes';
 import { MAIN_INSTRUCTION_FILE } from '../../../core/rules/base/agent-block';
-import { BINARY_PROBE_BYTES } from '../../../core/rules/base/decode';
 import { isLfsPointer } from '../../../core/rules/base/lfs';
 import { MAX_CHECKED_FILE_BYTES } from '../../../core/rules/base/limits';
 import { looksBinary } from '../../../core/rules/base/source-text';

@@ -2,7 +2,7 @@
 
 import { type Diagnostic, Range } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
-import { toSingleLine } from '../../../core/entry/untrusted-text';
+import { toSingleLine } from '../../../core/model/entry/untrusted-text';
 import type { RuleProblem } from '../../../core/rules/formats/model';
 import { DIAGNOSTIC_SOURCE } from './editor-protocol';
 import { getLineRange, getLineText } from './positions';

@@ -6,7 +6,7 @@
 import { type CodeAction, CodeActionKind, type CodeActionParams, Command, TextEdit } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { onHubError } from '../../../core/base/errors';
-import { toSingleLine } from '../../../core/entry/untrusted-text';
+import { toSingleLine } from '../../../core/model/entry/untrusted-text';
 import { isFixable, type TextFix } from '../../../core/rules/apply-fixes';
 import type { RuleViolation } from '../../../core/rules/check';
 import { type Rule, RULES_CONFIG_FILE } from '../../../core/rules/formats/model';

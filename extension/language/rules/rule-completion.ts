@@ -2,7 +2,7 @@
 
 import { type CompletionItem, CompletionItemKind, InsertTextFormat, type Position, Range } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
-import { findFrontMatter } from '../../../core/markdown/front-matter';
+import { findFrontMatter } from '../../../core/model/context-files/front-matter';
 import { CHECK_KINDS } from '../../../core/rules/checks/check-kinds';
 
 type Suggestion = readonly [label: string, snippet: string, documentation: string];

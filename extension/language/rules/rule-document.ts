@@ -2,9 +2,9 @@
 
 import path from 'node:path';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
+import { normalizeNewlines } from '../../../core/base/decode';
 import { readRuleBytes } from '../../../core/client/rules/rule-files';
 import { toRelativePath } from '../../../core/machine/files/relative-path';
-import { normalizeNewlines } from '../../../core/rules/base/decode';
 import { parseRulesConfig } from '../../../core/rules/formats/config';
 import { type Rule, type RuleProblem, RULES_CONFIG_FILE } from '../../../core/rules/formats/model';
 import { getRuleNameFromPath } from '../../../core/rules/formats/rule-file';

@@ -5,15 +5,15 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
+import { decodeTextFile } from '../../../core/base/decode';
 import { HubError } from '../../../core/base/errors';
 import { resolveExistingPart } from '../../../core/client/rules/checked-files';
 import { loadProjectRules, type ProjectRules } from '../../../core/client/rules/load-rules';
 import { loadLocalRules, loadRulesConfig, readRuleBytes } from '../../../core/client/rules/rule-files';
-import { findGitCommonDir, findRepositoryRoot } from '../../../core/git/repository';
 import { getFileStamp, watchFiles } from '../../../core/machine/files/file-watch';
-import { formatLocalDay } from '../../../core/markdown/draft';
+import { findGitCommonDir, findRepositoryRoot } from '../../../core/machine/git/repository';
+import { formatLocalDay } from '../../../core/model/context-files/draft';
 import { MAIN_INSTRUCTION_FILE } from '../../../core/rules/base/agent-block';
-import { decodeTextFile } from '../../../core/rules/base/decode';
 import { MAX_RULE_FOLDER_ENTRIES } from '../../../core/rules/base/limits';
 import type { RulesConfig } from '../../../core/rules/formats/config';
 import { FOLLOWED_RULES_DIR, RULES_CONFIG_FILE, RULES_DIR } from '../../../core/rules/formats/model';

@@ -6,7 +6,7 @@
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { Duplex } from 'node:stream';
 import * as z from 'zod';
-import type { Trust } from '../../../core/protocol/token';
+import type { Trust } from '../../../core/model/protocol/token';
 
 export const PEER_SUBPROTOCOL = 'ctx-peer.v1';
 export const PEER_PATHS = { control: '/peer/control', bulk: '/peer/bulk' } as const;

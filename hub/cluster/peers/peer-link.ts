@@ -7,9 +7,9 @@ import { HubError } from '../../../core/base/errors';
 import { tryParseJson } from '../../../core/base/try-parse-json';
 import { raceAbort, withTimeout } from '../../../core/machine/deadline';
 import { EMPTY_CA_OPTIONS, getPeerKeyPin, isPlainTextError } from '../../../core/machine/tls-pinning';
-import { parseHubAddress } from '../../../core/protocol/hub-address';
-import { fromWireError, type WireError } from '../../../core/protocol/responses';
-import type { Trust } from '../../../core/protocol/token';
+import { parseHubAddress } from '../../../core/model/protocol/hub-address';
+import { fromWireError, type WireError } from '../../../core/model/protocol/responses';
+import type { Trust } from '../../../core/model/protocol/token';
 import {
   decodeFrame,
   encodeFrame,

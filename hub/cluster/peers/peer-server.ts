@@ -4,8 +4,8 @@ import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { HubError, toWireCode } from '../../../core/base/errors';
-import { toWireError } from '../../../core/protocol/responses';
-import type { Trust } from '../../../core/protocol/token';
+import { toWireError } from '../../../core/model/protocol/responses';
+import type { Trust } from '../../../core/model/protocol/token';
 import { RejectionLog } from '../../monitoring/logger';
 import type { Message } from '../raft/message';
 import {

@@ -3,7 +3,7 @@
  */
 
 import { HubError } from '../../../core/base/errors';
-import type { Cursor } from '../../../core/protocol/log-line';
+import type { Cursor } from '../../../core/model/protocol/log-line';
 import type { DatabaseUrl } from '../../config/database-url';
 import { type ClientTable, NO_CLIENTS } from '../../state/client-table';
 import { getMinNodeVersion } from '../../state/commands';

@@ -2,7 +2,7 @@
  * The PostgreSQL implementation of the shared log. A single row holds the log head, and every append updates that row.
  */
 
-import type { Cursor } from '../../../core/protocol/log-line';
+import type { Cursor } from '../../../core/model/protocol/log-line';
 import type { DatabaseUrl } from '../../config/database-url';
 import type { ClientTable } from '../../state/client-table';
 import { COMMAND_VERSION, getMinNodeVersion } from '../../state/commands';

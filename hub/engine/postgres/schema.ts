@@ -3,7 +3,7 @@
 import { randomUUID } from 'node:crypto';
 import { HubError, onHubError } from '../../../core/base/errors';
 import { sha256 } from '../../../core/machine/files/sha256';
-import { computeEmptyLogDigest } from '../../../core/protocol/log-line';
+import { computeEmptyLogDigest } from '../../../core/model/protocol/log-line';
 import { COMMAND_VERSION } from '../../state/commands';
 import type { LogLine } from '../../state/hub-state';
 import { concatLines } from '../../store/log-reader';

@@ -8,7 +8,7 @@
 
 import { HubError } from '../../../core/base/errors';
 import type { Clock } from '../../../core/base/program-io';
-import { entryKey } from '../../../core/entry/entry';
+import { entryKey } from '../../../core/model/entry/entry';
 import { type AlertCause, toAlertCause } from '../../monitoring/alerts';
 import { NO_CLIENTS } from '../../state/client-table';
 import { getEntryKeys } from '../../state/commands';

@@ -3,7 +3,7 @@
  * (docs/reference/protocol/entries.md#line) as opaque bytes.
  */
 
-import type { Cursor } from '../../../core/protocol/log-line';
+import type { Cursor } from '../../../core/model/protocol/log-line';
 import { type ClientTable, withEndedSessions, withErasedLines, withSharedItems } from '../../state/client-table';
 import type { EndedSession } from '../../state/ended-sessions';
 import type { HashGroup } from '../../state/erased-lines';

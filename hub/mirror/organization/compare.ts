@@ -3,7 +3,7 @@
 import path from 'node:path';
 import picomatch from 'picomatch';
 import { groupBy } from '../../../core/base/group-by';
-import { isSameRepository, normalizeRemoteUrl } from '../../../core/git/remote-url';
+import { isSameRepository, normalizeRemoteUrl } from '../../../core/machine/git/remote-url';
 import type { Membership, Pause, StoredMirror } from '../../data-dir/mirror-list';
 import type { Organization } from '../../data-dir/organization-list';
 import { getCloneUrl, getRepositoryName } from './address';

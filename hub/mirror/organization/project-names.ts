@@ -3,7 +3,7 @@
 import path from 'node:path';
 import { groupBy } from '../../../core/base/group-by';
 import { SerialQueue } from '../../../core/base/serial-queue';
-import { toProjectName } from '../../../core/entry/entry';
+import { toProjectName } from '../../../core/model/entry/entry';
 import type { Newcomer } from '../choose-project';
 import type { Repository } from './host-client';
 

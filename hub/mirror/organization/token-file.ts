@@ -1,9 +1,9 @@
 /** Reads an organization's token. It is read for each use, so replacing the file needs no restart. */
 
 import fsp from 'node:fs/promises';
+import { decodeTextFile } from '../../../core/base/decode';
 import { HubError } from '../../../core/base/errors';
 import { rethrowFileError } from '../../../core/machine/files/file-errors';
-import { decodeTextFile } from '../../../core/rules/base/decode';
 
 const MAX_TOKEN_BYTES = 8192;
 

@@ -1,8 +1,8 @@
 /** An environment in which Git has none of the hub user's credentials, so a fetch proves that a repository is public. */
 
 import os from 'node:os';
-import { addGitSettings } from '../../../core/git/token-settings';
 import type { Env } from '../../../core/machine/files/platform';
+import { addGitSettings } from '../../../core/machine/git/token-settings';
 
 /** How to reach a server, and what to trust. Many other settings can sign in, such as `insteadOf` and `cookieFile`. */
 const KEPT_SETTING = new RegExp(

@@ -1,11 +1,11 @@
 /** Compares the tip with the mirror's baseline: the commit after which it publishes records as documents. */
 
-import { parseMirrorMeta } from '../../../core/entry/mirror-meta';
-import { hasCommittedPath } from '../../../core/git/committed-files';
-import { findCommitBefore, requireHead } from '../../../core/git/revisions';
-import type { RecordName } from '../../../core/records/identity';
-import { readRecords } from '../../../core/records/read-records';
-import type { DecisionRecord } from '../../../core/records/record';
+import type { RecordName } from '../../../core/documents/records/identity';
+import { readRecords } from '../../../core/documents/records/read-records';
+import type { DecisionRecord } from '../../../core/documents/records/record';
+import { hasCommittedPath } from '../../../core/machine/git/committed-files';
+import { findCommitBefore, requireHead } from '../../../core/machine/git/revisions';
+import { parseMirrorMeta } from '../../../core/model/entry/mirror-meta';
 import type { Baseline } from '../../data-dir/mirror-list';
 import type { PlanRequest } from '../messages';
 import { findLegacyPath, formatLocation, type ProjectChains } from './tip';

@@ -1,12 +1,18 @@
 /** Chooses the pages that a mirror may publish as guides, before any is parsed. */
 
-import { toSingleLine } from '../../../core/entry/untrusted-text';
-import { hasCommittedPath } from '../../../core/git/committed-files';
-import { readBlobSizes } from '../../../core/git/committed-tree';
-import { fitToLimits } from '../../../core/guides/budget';
-import type { Publishing } from '../../../core/guides/classify-page';
-import { findGuides, type FoundGuides, type PageReader, type Pages, listPages } from '../../../core/guides/find-guides';
-import { type GuideGlob, parseAddedGuides } from '../../../core/guides/settings';
+import { fitToLimits } from '../../../core/documents/guides/budget';
+import type { Publishing } from '../../../core/documents/guides/classify-page';
+import {
+  findGuides,
+  type FoundGuides,
+  type PageReader,
+  type Pages,
+  listPages,
+} from '../../../core/documents/guides/find-guides';
+import { type GuideGlob, parseAddedGuides } from '../../../core/documents/guides/settings';
+import { hasCommittedPath } from '../../../core/machine/git/committed-files';
+import { readBlobSizes } from '../../../core/machine/git/committed-tree';
+import { toSingleLine } from '../../../core/model/entry/untrusted-text';
 import { hasFormerGuides } from '../../data-dir/mirror-list';
 import type { GuideRequest, PlanRequest } from '../messages';
 import { listFormerGuides } from './former-guide-paths';

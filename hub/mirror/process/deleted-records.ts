@@ -4,14 +4,14 @@
  */
 
 import { onHubError } from '../../../core/base/errors';
-import type { HistoryReader, VersionLister } from '../../../core/git/document-history';
-import { isRemoval } from '../../../core/lifecycle/verdicts';
+import { isImportable } from '../../../core/documents/records/formats/source-locations';
+import { deriveRecordId } from '../../../core/documents/records/identity';
+import { getParent } from '../../../core/documents/records/paths';
+import { readRecords } from '../../../core/documents/records/read-records';
+import type { FileTree } from '../../../core/documents/records/record';
 import { sha256 } from '../../../core/machine/files/sha256';
-import { isImportable } from '../../../core/records/formats/source-locations';
-import { deriveRecordId } from '../../../core/records/identity';
-import { getParent } from '../../../core/records/paths';
-import { readRecords } from '../../../core/records/read-records';
-import type { FileTree } from '../../../core/records/record';
+import type { HistoryReader, VersionLister } from '../../../core/machine/git/document-history';
+import { isRemoval } from '../../../core/model/lifecycle/verdicts';
 import type { PlanRequest } from '../messages';
 import type { Tip } from './doubts';
 import { keepRecordsWithChapters, listRecordFiles } from './record-guard';

@@ -1,10 +1,10 @@
 /** Tells what was deleted from what is only out of a pass's reach, and must not be retired. */
 
 import { CONTEXT_DIR } from '../../../core/client/project/project-directory';
-import { parseMirrorMeta } from '../../../core/entry/mirror-meta';
-import { findRecordPath } from '../../../core/entry/record-source';
-import { isImportable } from '../../../core/records/formats/source-locations';
-import { isRecordSetting, isInFolder } from '../../../core/records/paths';
+import { isImportable } from '../../../core/documents/records/formats/source-locations';
+import { isRecordSetting, isInFolder } from '../../../core/documents/records/paths';
+import { parseMirrorMeta } from '../../../core/model/entry/mirror-meta';
+import { findRecordPath } from '../../../core/model/entry/record-source';
 import { isReviewedVersion } from '../../../core/rules/following/hub-rules';
 import type { MirrorSettings } from '../../data-dir/mirror-list';
 import type { Doubt, PassInput } from './plan-pass';

@@ -1,7 +1,7 @@
 /** Decides whether an item must wait for an operator, because it has withheld text or may have a secret. */
 
 import { sha256, sha256Hex } from '../../../core/machine/files/sha256';
-import { encodeJsonString, hashContent } from '../../../core/protocol/log-line';
+import { encodeJsonString, hashContent } from '../../../core/model/protocol/log-line';
 import { describeFindings } from '../../withholding/describe-findings';
 import { type Finding, findHolds } from '../../withholding/find-holds';
 import type { WithheldText } from '../../withholding/withheld-text';

@@ -3,10 +3,14 @@
  * operator repeats `--guides`, so never change what this file chooses.
  */
 
-import type { Pages } from '../../../core/guides/find-guides';
-import { compareStrings } from '../../../core/markdown/fields';
-import { isAgentInstructions, isImportable, isProjectFolder } from '../../../core/records/formats/source-locations';
-import { findHome, getName, getParent } from '../../../core/records/paths';
+import type { Pages } from '../../../core/documents/guides/find-guides';
+import {
+  isAgentInstructions,
+  isImportable,
+  isProjectFolder,
+} from '../../../core/documents/records/formats/source-locations';
+import { findHome, getName, getParent } from '../../../core/documents/records/paths';
+import { compareStrings } from '../../../core/model/context-files/fields';
 
 const anyOf = (...alternatives: readonly string[]): RegExp => new RegExp(`^(?:${alternatives.join('|')})$`);
 

@@ -3,11 +3,11 @@
  * the lines at an erasure, but not that an edit removed one. So the file's history decides.
  */
 
-import { readGitBlobs } from '../../../core/git/changes';
-import { listFileBlobs } from '../../../core/git/committed-tree';
-import { type Guide, toSearchableText } from '../../../core/guides/guide';
-import { MAX_GUIDE_BYTES } from '../../../core/guides/limits';
-import { parseGuide } from '../../../core/guides/parse-guide';
+import { type Guide, toSearchableText } from '../../../core/documents/guides/guide';
+import { MAX_GUIDE_BYTES } from '../../../core/documents/guides/limits';
+import { parseGuide } from '../../../core/documents/guides/parse-guide';
+import { readGitBlobs } from '../../../core/machine/git/changes';
+import { listFileBlobs } from '../../../core/machine/git/committed-tree';
 import { listComparableLines } from '../../withholding/comparable-lines';
 import type { PassFacts } from './guide-sources';
 import { tryRead } from './tip-files';

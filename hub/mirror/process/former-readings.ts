@@ -1,13 +1,13 @@
 /** How released versions read a guide. Hubs store hashes of those texts, so these readings must not change. */
 
-import { isTemplatedPage } from '../../../core/guides/page-names';
-import { MAX_TITLE_LENGTH } from '../../../core/guides/page-title';
-import type { Reading } from '../../../core/guides/parse-guide';
-import { removeErb, removeSiteComments } from '../../../core/guides/site-code';
-import { removeDocumentComments } from '../../../core/markdown/comments';
-import { splitPageByLines } from '../../../core/markdown/front-matter-lines';
-import { convertToMarkdown } from '../../../core/records/formats/markup-to-markdown';
-import { toPlainText } from '../../../core/records/plain-text';
+import { isTemplatedPage } from '../../../core/documents/guides/page-names';
+import { MAX_TITLE_LENGTH } from '../../../core/documents/guides/page-title';
+import type { Reading } from '../../../core/documents/guides/parse-guide';
+import { removeErb, removeSiteComments } from '../../../core/documents/guides/site-code';
+import { convertToMarkdown } from '../../../core/documents/records/formats/markup-to-markdown';
+import { toPlainText } from '../../../core/documents/records/plain-text';
+import { removeDocumentComments } from '../../../core/model/context-files/comments';
+import { splitPageByLines } from '../../../core/model/context-files/front-matter-lines';
 
 const LINK_HELPER = /^=\s*link_to[ (]\s*(["'])([^"'\n]*)\1,\s*(["'])([^"'\s]*)\3/;
 

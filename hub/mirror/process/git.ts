@@ -3,11 +3,11 @@
 import { EventEmitter } from 'node:events';
 import path from 'node:path';
 import { HubError } from '../../../core/base/errors';
-import { toSingleLine } from '../../../core/entry/untrusted-text';
-import { requireGit, runGitWithLimits } from '../../../core/git/process';
-import { hideLogins } from '../../../core/git/remote-url';
-import { addGitSettings, encodeGitLogin, getGitAuthSettings } from '../../../core/git/token-settings';
 import type { Env } from '../../../core/machine/files/platform';
+import { requireGit, runGitWithLimits } from '../../../core/machine/git/process';
+import { hideLogins } from '../../../core/machine/git/remote-url';
+import { addGitSettings, encodeGitLogin, getGitAuthSettings } from '../../../core/machine/git/token-settings';
+import { toSingleLine } from '../../../core/model/entry/untrusted-text';
 import { MIB } from '../limits';
 import type { Remote } from '../messages';
 import { createAnonymousEnv } from './anonymous-git';

@@ -1,13 +1,13 @@
 /** Finds the guides that are an entry's source, or a held-back file, even under another name. */
 
 import { groupBy } from '../../../core/base/group-by';
-import type { PublishedEntry } from '../../../core/entry/entry';
-import type { HistoryReader, VersionLister } from '../../../core/git/document-history';
+import { deriveRecordId } from '../../../core/documents/records/identity';
+import { readRecords } from '../../../core/documents/records/read-records';
+import type { FileTree, RecordLocation } from '../../../core/documents/records/record';
 import { sha256 } from '../../../core/machine/files/sha256';
-import { deriveRecordId } from '../../../core/records/identity';
-import { readRecords } from '../../../core/records/read-records';
-import type { FileTree, RecordLocation } from '../../../core/records/record';
-import { getSourcePath } from '../../../core/text/parse';
+import type { HistoryReader, VersionLister } from '../../../core/machine/git/document-history';
+import type { PublishedEntry } from '../../../core/model/entry/entry';
+import { getSourcePath } from '../../../core/model/fields/parse';
 import type { Chapter } from '../../guides/guide-file';
 import type { GuideHold } from '../../state/guide-holds';
 import type { WithheldText } from '../../withholding/withheld-text';

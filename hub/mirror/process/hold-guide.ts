@@ -1,8 +1,8 @@
 /** Applies the operator's holds and releases to what `findHolds` finds in a guide. */
 
-import { type Guide, toSearchableText } from '../../../core/guides/guide';
-import { parseGuide, type Reading } from '../../../core/guides/parse-guide';
-import { decodeSource } from '../../../core/records/formats/source-text';
+import { type Guide, toSearchableText } from '../../../core/documents/guides/guide';
+import { parseGuide, type Reading } from '../../../core/documents/guides/parse-guide';
+import { decodeSource } from '../../../core/documents/records/formats/source-text';
 import type { GuideHold } from '../../state/guide-holds';
 import { describeFindings } from '../../withholding/describe-findings';
 import { type Finding, findHolds } from '../../withholding/find-holds';

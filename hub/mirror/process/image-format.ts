@@ -1,6 +1,6 @@
 /** Tells an image's format by its content. */
 
-import type { ImageFile, ImageType } from '../../../core/protocol/images';
+import type { ImageFile, ImageType } from '../../../core/model/protocol/images';
 
 export type ImageFormat = Pick<ImageFile, 'type' | 'width' | 'height'>;
 

@@ -1,11 +1,11 @@
 /** Finds the guides and ADRs whose images a pass has to know. */
 
-import type { PublishedEntry } from '../../../core/entry/entry';
-import { MAX_GUIDE_BYTES } from '../../../core/guides/limits';
-import { parseGuide } from '../../../core/guides/parse-guide';
+import { MAX_GUIDE_BYTES } from '../../../core/documents/guides/limits';
+import { parseGuide } from '../../../core/documents/guides/parse-guide';
 import { hashRecordPage } from '../../../core/machine/files/record-page-hash';
-import { listImages } from '../../../core/page/list-images';
-import { parseRecordContent } from '../../../core/text/record-content';
+import type { PublishedEntry } from '../../../core/model/entry/entry';
+import { parseRecordContent } from '../../../core/model/fields/record-content';
+import { listImages } from '../../../core/reading/page/list-images';
 import type { GuideHold } from '../../state/guide-holds';
 import { isReleasedHold } from '../../withholding/guide-releases';
 import { knowsImagesOf, type PageKey } from '../../withholding/withheld-images';

@@ -1,8 +1,8 @@
 /** Follows the kept lines through a pass. See `kept-lines.ts`. */
 
-import { hasCommittedPath } from '../../../core/git/committed-files';
-import type { Guide } from '../../../core/guides/guide';
+import type { Guide } from '../../../core/documents/guides/guide';
 import { sha256Hex } from '../../../core/machine/files/sha256';
+import { hasCommittedPath } from '../../../core/machine/git/committed-files';
 import { decodeGuide, readGuideFile } from '../../guides/guide-file';
 import type { GuideHold } from '../../state/guide-holds';
 import { listComparableLines } from '../../withholding/comparable-lines';

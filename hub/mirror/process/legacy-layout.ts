@@ -3,12 +3,12 @@
  * layout.
  */
 
-import { convertSources, parseSource } from '../../../core/import/convert-sources';
-import { linkReplacements } from '../../../core/import/link-replacements';
+import { convertSources, parseSource } from '../../../core/integrations/import/convert-sources';
+import { linkReplacements } from '../../../core/integrations/import/link-replacements';
 import { sha256 } from '../../../core/machine/files/sha256';
-import { formatLocalDate } from '../../../core/markdown/draft';
-import { parseContext } from '../../../core/markdown/parse';
-import { renderDraft } from '../../../core/markdown/render';
+import { formatLocalDate } from '../../../core/model/context-files/draft';
+import { parseContext } from '../../../core/model/context-files/parse';
+import { renderDraft } from '../../../core/model/context-files/render';
 import { formatLocation, type TipItem } from './tip';
 
 /** Creates a function that lists the contents of the entries that 0.7.0 made of a record. */

@@ -20,8 +20,8 @@
  */
 
 import { isMainThread, parentPort } from 'node:worker_threads';
-import { readBlob } from '../../../core/git/committed-tree';
-import { MAX_IMAGE_BYTES } from '../../../core/protocol/images';
+import { readBlob } from '../../../core/machine/git/committed-tree';
+import { MAX_IMAGE_BYTES } from '../../../core/model/protocol/images';
 import type { Call, CallOutcome, HubMessage, ProcessMessage } from '../messages';
 import { checkBranch, fetchBranch, peekAtBranch, pruneClone } from './clone';
 import { gitProcesses } from './git';

@@ -1,12 +1,17 @@
 /** Finds the entry that each record or renamed entry already has, so that it keeps its number. */
 
-import { getTitle } from '../../../core/entry/entry';
-import { parseMirrorMeta } from '../../../core/entry/mirror-meta';
-import { findRecordPath } from '../../../core/entry/record-source';
-import { isRemoval } from '../../../core/lifecycle/verdicts';
+import {
+  deriveRecordId,
+  type KnownEntry,
+  matchRecords,
+  type RecordName,
+} from '../../../core/documents/records/identity';
 import { sha256 } from '../../../core/machine/files/sha256';
-import { deriveRecordId, type KnownEntry, matchRecords, type RecordName } from '../../../core/records/identity';
-import { parseRecordContent } from '../../../core/text/record-content';
+import { getTitle } from '../../../core/model/entry/entry';
+import { parseMirrorMeta } from '../../../core/model/entry/mirror-meta';
+import { findRecordPath } from '../../../core/model/entry/record-source';
+import { parseRecordContent } from '../../../core/model/fields/record-content';
+import { isRemoval } from '../../../core/model/lifecycle/verdicts';
 import { type Chain, type ProjectChains, type TipItem } from './tip';
 
 function describeChain({ id, versions, shown, counting }: Chain): KnownEntry & { readonly id: string } {

@@ -3,9 +3,9 @@
 import fsp from 'node:fs/promises';
 import * as z from 'zod';
 import { tryParseJson } from '../../../core/base/try-parse-json';
-import type { HistoryReader } from '../../../core/git/document-history';
-import { resolveGitPath } from '../../../core/git/working-files';
-import type { FileOrigin } from '../../../core/records/record';
+import type { FileOrigin } from '../../../core/documents/records/record';
+import type { HistoryReader } from '../../../core/machine/git/document-history';
+import { resolveGitPath } from '../../../core/machine/git/working-files';
 
 const cacheSchema = z.array(z.tuple([z.string(), z.object({ day: z.string(), author: z.string() }).partial()]));
 

@@ -1,12 +1,12 @@
 /** Decides which file each image of a published page stands for. Every pass does that anew, also for unchanged pages. */
 
 import { groupBy } from '../../../core/base/group-by';
-import { toSingleLine } from '../../../core/entry/untrusted-text';
-import { readGitBlobs } from '../../../core/git/changes';
-import type { Pages } from '../../../core/guides/find-guides';
-import { createImageGuard } from '../../../core/guides/image-rules';
-import { ImageFinder } from '../../../core/page/image-finder';
-import { type ImageFile, type ListedImage, MAX_IMAGE_BYTES } from '../../../core/protocol/images';
+import type { Pages } from '../../../core/documents/guides/find-guides';
+import { createImageGuard } from '../../../core/documents/guides/image-rules';
+import { readGitBlobs } from '../../../core/machine/git/changes';
+import { toSingleLine } from '../../../core/model/entry/untrusted-text';
+import { type ImageFile, type ListedImage, MAX_IMAGE_BYTES } from '../../../core/model/protocol/images';
+import { ImageFinder } from '../../../core/reading/page/image-finder';
 import type { GuideHold } from '../../state/guide-holds';
 import { describeFindings } from '../../withholding/describe-findings';
 import { type Finding, findHolds } from '../../withholding/find-holds';

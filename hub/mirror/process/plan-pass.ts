@@ -2,22 +2,22 @@
 
 import { HubError } from '../../../core/base/errors';
 import { deriveVersionId } from '../../../core/client/outbox/build-version';
-import { toAdoptionId } from '../../../core/entry/adoption-id';
-import { addBacklogMark, addNewsMark, addRepeatMark, looksImported } from '../../../core/entry/backlog';
-import { checkContent, getTitle, type PublishedEntry } from '../../../core/entry/entry';
-import { compareNewestFirst, toEntryTimestamp } from '../../../core/entry/entry-time';
-import { addLinkFolder } from '../../../core/entry/file-via';
-import { formatMirrorTool, parseMirrorMeta, REREAD_TOOL } from '../../../core/entry/mirror-meta';
-import { buildVersionChains } from '../../../core/entry/version-chains';
-import { markImport, markLateArrivals } from '../../../core/lifecycle/imports';
-import { isRemoval, NOT_A_RECORD_STATUS, REMOVED_STATUS } from '../../../core/lifecycle/verdicts';
 import { sha256Hex } from '../../../core/machine/files/sha256';
-import type { ReaderNote } from '../../../core/protocol/mirror';
-import { findSecret } from '../../../core/protocol/secret-scanner';
+import { toAdoptionId } from '../../../core/model/entry/adoption-id';
+import { addBacklogMark, addNewsMark, addRepeatMark, looksImported } from '../../../core/model/entry/backlog';
+import { checkContent, getTitle, type PublishedEntry } from '../../../core/model/entry/entry';
+import { compareNewestFirst, toEntryTimestamp } from '../../../core/model/entry/entry-time';
+import { addLinkFolder } from '../../../core/model/entry/file-via';
+import { formatMirrorTool, parseMirrorMeta, REREAD_TOOL } from '../../../core/model/entry/mirror-meta';
+import { buildVersionChains } from '../../../core/model/entry/version-chains';
+import { setStatusField } from '../../../core/model/fields/edit';
+import { markImport, markLateArrivals } from '../../../core/model/lifecycle/imports';
+import { isRemoval, NOT_A_RECORD_STATUS, REMOVED_STATUS } from '../../../core/model/lifecycle/verdicts';
+import type { ReaderNote } from '../../../core/model/protocol/mirror';
+import { findSecret } from '../../../core/model/protocol/secret-scanner';
 import { formatEndedAdoptionEntry } from '../../../core/rules/adoption/adoption-entry';
 import { isReviewedVersion } from '../../../core/rules/following/hub-rules';
 import { formatDeletedRuleEntry } from '../../../core/rules/formats/rule-entry';
-import { setStatusField } from '../../../core/text/edit';
 import { MAX_READER_NOTES } from '../limits';
 import type { FileProblem, HeldEntry, PassPlan } from '../messages';
 import { createHoldFinder, type HoldInput } from './find-hold';
@@ -256,7 +256,7 @@ function planRetirements(input: PassInput, steps: Steps): void {
   }
 }
 
-/** The first pass is the project's first import, however small it is. See `core/lifecycle/news.ts`. */
+/** The first pass is the project's first import, however small it is. See `core/model/lifecycle/news.ts`. */
 function markArrivals(versions: readonly PublishedEntry[], input: PassInput): readonly PublishedEntry[] {
   const { chains, hasPassed, now } = input;
   if (!hasPassed && !chains.versions.some((version) => parseMirrorMeta(version))) return versions.map(addBacklogMark);

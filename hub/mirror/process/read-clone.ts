@@ -3,32 +3,36 @@
 import path from 'node:path';
 import { readCheckoutCommit } from '../../../core/client/history/checkout-commit';
 import { CONTEXT_DIR } from '../../../core/client/project/project-directory';
-import { isProjectName, type StoredEntry, toProjectName } from '../../../core/entry/entry';
-import { formatFileVia, parseFileVia } from '../../../core/entry/file-via';
-import { isReread } from '../../../core/entry/mirror-meta';
-import { findRecordPath } from '../../../core/entry/record-source';
-import { createHistoryReader, createVersionLister, type HistoryReader } from '../../../core/git/document-history';
-import { listRepositoryIds } from '../../../core/git/file-history';
+import { listCandidates } from '../../../core/documents/records/candidates';
+import { listRecordContents } from '../../../core/documents/records/content';
+import { isImportable } from '../../../core/documents/records/formats/source-locations';
+import { decodeSource } from '../../../core/documents/records/formats/source-text';
+import { deriveRecordId, listRecordIds } from '../../../core/documents/records/identity';
+import { isInFolder } from '../../../core/documents/records/paths';
+import type { RecordLocation } from '../../../core/documents/records/record';
+import { sha256 } from '../../../core/machine/files/sha256';
+import {
+  createHistoryReader,
+  createVersionLister,
+  type HistoryReader,
+} from '../../../core/machine/git/document-history';
+import { listRepositoryIds } from '../../../core/machine/git/file-history';
 import {
   MAX_PROJECT_FILE_BYTES,
   parseProjectFile,
   PROJECT_FILE,
   toBranchName,
-} from '../../../core/git/project-settings';
-import { isSameRepository, normalizeRemoteUrl } from '../../../core/git/remote-url';
-import { isRemoval } from '../../../core/lifecycle/verdicts';
-import { sha256 } from '../../../core/machine/files/sha256';
+} from '../../../core/machine/git/project-settings';
+import { isSameRepository, normalizeRemoteUrl } from '../../../core/machine/git/remote-url';
 import { transliterate, normalizeProjectName } from '../../../core/machine/lookup/typed-names';
-import { findLinkFolder } from '../../../core/markdown/linked-paths';
-import { isDerivedId } from '../../../core/markdown/model';
-import { findLogLines } from '../../../core/protocol/log-line';
-import { listCandidates } from '../../../core/records/candidates';
-import { listRecordContents } from '../../../core/records/content';
-import { isImportable } from '../../../core/records/formats/source-locations';
-import { decodeSource } from '../../../core/records/formats/source-text';
-import { deriveRecordId, listRecordIds } from '../../../core/records/identity';
-import { isInFolder } from '../../../core/records/paths';
-import type { RecordLocation } from '../../../core/records/record';
+import { findLinkFolder } from '../../../core/model/context-files/linked-paths';
+import { isDerivedId } from '../../../core/model/context-files/model';
+import { isProjectName, type StoredEntry, toProjectName } from '../../../core/model/entry/entry';
+import { formatFileVia, parseFileVia } from '../../../core/model/entry/file-via';
+import { isReread } from '../../../core/model/entry/mirror-meta';
+import { findRecordPath } from '../../../core/model/entry/record-source';
+import { isRemoval } from '../../../core/model/lifecycle/verdicts';
+import { findLogLines } from '../../../core/model/protocol/log-line';
 import type { CallRequest, FileProblem, PassPlan, PlanRequest, ProjectInfo, ProjectLog } from '../messages';
 import { readBaseline } from './baseline';
 import { findWithheldRecords, listUnpublishedRecords, markFormerChapters } from './deleted-records';

@@ -2,10 +2,10 @@
 
 import path from 'node:path';
 import { lazy } from '../../../core/base/lazy';
-import { isDecisionsName, isIndexFile } from '../../../core/records/formats/source-locations';
-import { isInFolder, listParents } from '../../../core/records/paths';
-import { readRecords } from '../../../core/records/read-records';
-import type { DecisionRecord, FileTree, RecordFiles, RecordNote } from '../../../core/records/record';
+import { isDecisionsName, isIndexFile } from '../../../core/documents/records/formats/source-locations';
+import { isInFolder, listParents } from '../../../core/documents/records/paths';
+import { readRecords } from '../../../core/documents/records/read-records';
+import type { DecisionRecord, FileTree, RecordFiles, RecordNote } from '../../../core/documents/records/record';
 import type { FileProblem } from '../messages';
 import { requireItemCount } from './tip';
 import { LINK_MESSAGE, type TipFiles } from './tip-files';

@@ -1,12 +1,12 @@
 /** Reads a commit's rules, and the adoption reports for the sources that it follows. */
 
-import { toAdoptionKey } from '../../../core/entry/adoption-id';
-import { toRuleEntryId } from '../../../core/entry/rule-id';
+import { decodeTextFile } from '../../../core/base/decode';
+import { isInFolder } from '../../../core/documents/records/paths';
 import { sha256Hex } from '../../../core/machine/files/sha256';
-import { isInFolder } from '../../../core/records/paths';
+import { toAdoptionKey } from '../../../core/model/entry/adoption-id';
+import { toRuleEntryId } from '../../../core/model/entry/rule-id';
 import { formatAdoptionEntry } from '../../../core/rules/adoption/adoption-entry';
 import { describeAdoption } from '../../../core/rules/adoption/adoption-facts';
-import { decodeTextFile } from '../../../core/rules/base/decode';
 import { MAX_FOLLOWED_FILE_BYTES, MAX_RULE_FILE_BYTES } from '../../../core/rules/base/limits';
 import { EMPTY_RULES_CONFIG, parseRulesConfig, type RulesConfig } from '../../../core/rules/formats/config';
 import { describeSourceSettings, getFollowedFile, parseFollowedFile } from '../../../core/rules/formats/followed-file';

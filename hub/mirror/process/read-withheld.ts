@@ -1,10 +1,10 @@
 /** Gathers what a pass must keep from readers, and what they have anyway. */
 
+import { convertToMarkdown } from '../../../core/documents/records/formats/markup-to-markdown';
+import { isImportable } from '../../../core/documents/records/formats/source-locations';
+import { decodeSource, normalizeText } from '../../../core/documents/records/formats/source-text';
+import { findHome, getParent, isInFolder } from '../../../core/documents/records/paths';
 import { sha256Hex } from '../../../core/machine/files/sha256';
-import { convertToMarkdown } from '../../../core/records/formats/markup-to-markdown';
-import { isImportable } from '../../../core/records/formats/source-locations';
-import { decodeSource, normalizeText } from '../../../core/records/formats/source-text';
-import { findHome, getParent, isInFolder } from '../../../core/records/paths';
 import { listComparableLines } from '../../withholding/comparable-lines';
 import { WithheldText, type WithheldVersion } from '../../withholding/withheld-text';
 import type { PlanRequest } from '../messages';

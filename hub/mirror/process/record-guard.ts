@@ -1,11 +1,11 @@
 /** Keeps a record's text from reaching readers as a guide, if they must not get the record. */
 
 import { groupBy } from '../../../core/base/group-by';
-import { isIndexName, removeExtension } from '../../../core/guides/page-names';
-import type { GuideGlob } from '../../../core/guides/settings';
-import { getNameNumber } from '../../../core/records/number';
-import { findHome, getName, getParent, isSerialName, listParents } from '../../../core/records/paths';
-import type { RecordFiles } from '../../../core/records/record';
+import { isIndexName, removeExtension } from '../../../core/documents/guides/page-names';
+import type { GuideGlob } from '../../../core/documents/guides/settings';
+import { getNameNumber } from '../../../core/documents/records/number';
+import { findHome, getName, getParent, isSerialName, listParents } from '../../../core/documents/records/paths';
+import type { RecordFiles } from '../../../core/documents/records/record';
 
 /** A record's chapters are in its folder, or have its number, as `0007-notes.md` and `0007-queue/limits.md` do. */
 function toKey(place: string): string {

@@ -1,11 +1,11 @@
 /** Finds in Git's history what entries were called before. */
 
 import { getLocalId } from '../../../core/client/project/local-entries';
-import { ENTRY_TYPES, type EntryType } from '../../../core/entry/entry';
-import { FormerNames } from '../../../core/git/document-history';
-import { streamPatchLines } from '../../../core/git/file-changes';
-import { parseContext } from '../../../core/markdown/parse';
-import { computeSimilarity } from '../../../core/search/query';
+import { FormerNames } from '../../../core/machine/git/document-history';
+import { streamPatchLines } from '../../../core/machine/git/file-changes';
+import { parseContext } from '../../../core/model/context-files/parse';
+import { ENTRY_TYPES, type EntryType } from '../../../core/model/entry/entry';
+import { computeSimilarity } from '../../../core/reading/search/query';
 import { getEntryFolder, getMainFile } from './read-entries';
 
 const MIN_TITLE_SIMILARITY = 0.5;

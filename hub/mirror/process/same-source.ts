@@ -1,10 +1,10 @@
 /** Stops a pass that would replace a project's entries with those of another repository or folder. */
 
 import { HubError } from '../../../core/base/errors';
-import { toSingleLine } from '../../../core/entry/untrusted-text';
-import { listRepositoryIds } from '../../../core/git/file-history';
-import { findMergeBase } from '../../../core/git/revisions';
-import { isInFolder } from '../../../core/records/paths';
+import { isInFolder } from '../../../core/documents/records/paths';
+import { listRepositoryIds } from '../../../core/machine/git/file-history';
+import { findMergeBase } from '../../../core/machine/git/revisions';
+import { toSingleLine } from '../../../core/model/entry/untrusted-text';
 import { createUnrelatedError } from '../address';
 import type { PlanRequest } from '../messages';
 import type { Tip } from './doubts';

@@ -5,9 +5,9 @@
  */
 
 import { posix } from 'node:path';
+import { getParent } from '../../../core/documents/records/paths';
 import { sha256Hex } from '../../../core/machine/files/sha256';
-import type { ImageFinder } from '../../../core/page/image-finder';
-import { getParent } from '../../../core/records/paths';
+import type { ImageFinder } from '../../../core/reading/page/image-finder';
 import type { IllustratedPage } from './image-pages';
 import type { TipFiles } from './tip-files';
 

@@ -1,12 +1,12 @@
 /** Decides whether a repository has records, guides or a `.context` folder, from as little of its tip as possible. */
 
 import { CONTEXT_DIR } from '../../../core/client/project/project-directory';
-import { findCandidates, listPages } from '../../../core/guides/find-guides';
-import { listCandidates } from '../../../core/records/candidates';
-import { isImportable } from '../../../core/records/formats/source-locations';
-import { isRecordSetting } from '../../../core/records/paths';
-import { readRecords } from '../../../core/records/read-records';
-import type { FileTree } from '../../../core/records/record';
+import { findCandidates, listPages } from '../../../core/documents/guides/find-guides';
+import { listCandidates } from '../../../core/documents/records/candidates';
+import { isImportable } from '../../../core/documents/records/formats/source-locations';
+import { isRecordSetting } from '../../../core/documents/records/paths';
+import { readRecords } from '../../../core/documents/records/read-records';
+import type { FileTree } from '../../../core/documents/records/record';
 import type { CallRequest, Survey } from '../messages';
 import { withPublishing } from './choose-guides';
 import { listFormerGuides } from './former-guide-paths';

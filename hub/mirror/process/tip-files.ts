@@ -2,11 +2,11 @@
 
 import path from 'node:path';
 import { HubError } from '../../../core/base/errors';
-import { toSingleLine } from '../../../core/entry/untrusted-text';
-import { readGitBlobs } from '../../../core/git/changes';
-import { listTreeEntries, type TreeEntry } from '../../../core/git/committed-tree';
-import { listParents } from '../../../core/records/paths';
-import type { FileTree } from '../../../core/records/record';
+import { listParents } from '../../../core/documents/records/paths';
+import type { FileTree } from '../../../core/documents/records/record';
+import { readGitBlobs } from '../../../core/machine/git/changes';
+import { listTreeEntries, type TreeEntry } from '../../../core/machine/git/committed-tree';
+import { toSingleLine } from '../../../core/model/entry/untrusted-text';
 import { MAX_LISTING_BYTES, MAX_TIP_BYTES, MIB } from '../limits';
 
 export const LINK_MESSAGE = "It is a symbolic link, which a mirror doesn't follow. Commit the files themselves.";

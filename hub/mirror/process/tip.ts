@@ -1,16 +1,16 @@
 /** What a pass compares: the items at the tip of the branch, and the versions that the hub has. */
 
 import { HubError } from '../../../core/base/errors';
-import { getAdoptionKey } from '../../../core/entry/adoption-id';
-import type { EntryType, StoredEntry } from '../../../core/entry/entry';
-import { findRecordPath } from '../../../core/entry/record-source';
-import { groupRuleVersions } from '../../../core/entry/rule-id';
-import { buildVersionChains } from '../../../core/entry/version-chains';
-import { isRemoval } from '../../../core/lifecycle/verdicts';
-import type { RecordName } from '../../../core/records/identity';
-import type { DecisionRecord, RecordLocation } from '../../../core/records/record';
+import type { RecordName } from '../../../core/documents/records/identity';
+import type { DecisionRecord, RecordLocation } from '../../../core/documents/records/record';
+import { getAdoptionKey } from '../../../core/model/entry/adoption-id';
+import type { EntryType, StoredEntry } from '../../../core/model/entry/entry';
+import { findRecordPath } from '../../../core/model/entry/record-source';
+import { groupRuleVersions } from '../../../core/model/entry/rule-id';
+import { buildVersionChains } from '../../../core/model/entry/version-chains';
+import { parseRecordContent } from '../../../core/model/fields/record-content';
+import { isRemoval } from '../../../core/model/lifecycle/verdicts';
 import { isReviewedVersion } from '../../../core/rules/following/hub-rules';
-import { parseRecordContent } from '../../../core/text/record-content';
 import { MAX_ITEMS } from '../limits';
 
 export type ItemKind = 'entry' | 'record' | 'rule' | 'adoption';

@@ -4,15 +4,15 @@
  */
 
 import { groupBy } from '../../../core/base/group-by';
-import { parseMirrorMeta } from '../../../core/entry/mirror-meta';
-import { findRecordPath } from '../../../core/entry/record-source';
-import { findSuccessorReference } from '../../../core/lifecycle/references';
-import { isRemoval } from '../../../core/lifecycle/verdicts';
-import { isDerivedId } from '../../../core/markdown/model';
-import { isOwnNumber, parseLabel } from '../../../core/records/number';
-import { listParents } from '../../../core/records/paths';
-import { setStatusField } from '../../../core/text/edit';
-import { parseRecordContent } from '../../../core/text/record-content';
+import { isOwnNumber, parseLabel } from '../../../core/documents/records/number';
+import { listParents } from '../../../core/documents/records/paths';
+import { isDerivedId } from '../../../core/model/context-files/model';
+import { parseMirrorMeta } from '../../../core/model/entry/mirror-meta';
+import { findRecordPath } from '../../../core/model/entry/record-source';
+import { setStatusField } from '../../../core/model/fields/edit';
+import { parseRecordContent } from '../../../core/model/fields/record-content';
+import { findSuccessorReference } from '../../../core/model/lifecycle/references';
+import { isRemoval } from '../../../core/model/lifecycle/verdicts';
 import type { BaselineFacts } from './baseline';
 import { type Chain, findLegacyPath, type ProjectChains, type TipItem } from './tip';
 

@@ -6,7 +6,7 @@
 
 import { tryParseJson } from '../../../core/base/try-parse-json';
 import { sha256Hex } from '../../../core/machine/files/sha256';
-import { type Cursor, LF, type LineParts, splitLine } from '../../../core/protocol/log-line';
+import { type Cursor, LF, type LineParts, splitLine } from '../../../core/model/protocol/log-line';
 import type { DataFiles } from '../../data-dir/data-directory';
 import type { Disk } from '../../data-dir/disk';
 import { closeAfter } from '../../data-dir/durable-file';

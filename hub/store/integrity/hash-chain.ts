@@ -1,7 +1,7 @@
 /** Verifies the log's hash chain by checking each line's format, sequence number and digest. */
 
-import { isEntryType, type LineType } from '../../../core/entry/entry';
 import { sha256, sha256Hex } from '../../../core/machine/files/sha256';
+import { isEntryType, type LineType } from '../../../core/model/entry/entry';
 import {
   readAscii,
   type Cursor,
@@ -11,7 +11,7 @@ import {
   isRedactedLine,
   type LineParts,
   splitLine,
-} from '../../../core/protocol/log-line';
+} from '../../../core/model/protocol/log-line';
 import type { Gap, Watermark } from '../../data-dir/meta-file';
 
 export interface LogEnd extends Cursor {

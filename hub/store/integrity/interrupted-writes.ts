@@ -8,7 +8,7 @@
 
 import * as z from 'zod';
 import { HubError } from '../../../core/base/errors';
-import { LF, SPACE } from '../../../core/protocol/log-line';
+import { LF, SPACE } from '../../../core/model/protocol/log-line';
 import type { DataFiles } from '../../data-dir/data-directory';
 import type { Disk, DiskFile } from '../../data-dir/disk';
 import { readFully, readWholeFile, writeFully } from '../../data-dir/durable-file';

@@ -1,7 +1,7 @@
 /** Reads a log or journal in chunks of whole lines, using bounded memory. */
 
 import { MAX_FRAME_BYTES } from '../../../core/base/limits';
-import { LF } from '../../../core/protocol/log-line';
+import { LF } from '../../../core/model/protocol/log-line';
 import type { Disk, DiskFile } from '../../data-dir/disk';
 
 /** The longest line that a hub can write. An entry fits in one frame, and the hub only adds short fields. */

@@ -1,7 +1,7 @@
 /** Truncates a cluster node's entry log to the watermark. The node then replays the Raft log from that point. */
 
 import { HubError } from '../../../core/base/errors';
-import { readEntryKey, LF, splitLine } from '../../../core/protocol/log-line';
+import { readEntryKey, LF, splitLine } from '../../../core/model/protocol/log-line';
 import { dataFiles } from '../../data-dir/data-directory';
 import type { Disk, DiskFile } from '../../data-dir/disk';
 import { closeAfter } from '../../data-dir/durable-file';

@@ -10,7 +10,7 @@
 
 import { HubError } from '../../../core/base/errors';
 import { tryParseJson } from '../../../core/base/try-parse-json';
-import type { AuditLine } from '../../../core/protocol/responses';
+import type { AuditLine } from '../../../core/model/protocol/responses';
 import { ACCESS_EVENTS, SESSION_STATE } from '../../monitoring/audit-log';
 import { type AccessRow, encodeRows, indexDigests, indexRowsById } from '../../state/access-rows';
 import { type ClientTable, withEndedSessions } from '../../state/client-table';

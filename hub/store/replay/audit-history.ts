@@ -6,8 +6,8 @@ import fs from 'node:fs';
 import readline from 'node:readline';
 import { tryParseJson } from '../../../core/base/try-parse-json';
 import { rethrowFileError } from '../../../core/machine/files/file-errors';
-import { compareStrings } from '../../../core/markdown/fields';
-import type { AuditLine } from '../../../core/protocol/responses';
+import { compareStrings } from '../../../core/model/context-files/fields';
+import type { AuditLine } from '../../../core/model/protocol/responses';
 import { ACCESS_EVENTS, GUIDE_MARK, RECOVERY_RECORDS } from '../../monitoring/audit-log';
 
 interface CorruptLine {

@@ -4,11 +4,11 @@
  */
 
 import { HubError } from '../../../core/base/errors';
-import { isEntryType } from '../../../core/entry/entry';
-import type { ReadLimits } from '../../../core/protocol/read-access';
-import type { AuditLine } from '../../../core/protocol/responses';
-import { isRole, getPersonName, repositoryClientName } from '../../../core/protocol/roles';
-import { limitsSchema } from '../../../core/protocol/schemas';
+import { isEntryType } from '../../../core/model/entry/entry';
+import type { ReadLimits } from '../../../core/model/protocol/read-access';
+import type { AuditLine } from '../../../core/model/protocol/responses';
+import { isRole, getPersonName, repositoryClientName } from '../../../core/model/protocol/roles';
+import { limitsSchema } from '../../../core/model/protocol/schemas';
 import { MAX_VALUE_LENGTH } from '../../monitoring/audit-log';
 import { DISABLED_DIGEST } from '../../state/access-rows';
 import { type ClientTable, withGranted, withRegistered, withRevoked } from '../../state/client-table';

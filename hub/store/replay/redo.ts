@@ -1,6 +1,6 @@
 /** Lists the changes that a restore couldn't replay, which the operator must redo or check. */
 
-import { getPersonName, repositoryClientName } from '../../../core/protocol/roles';
+import { getPersonName, repositoryClientName } from '../../../core/model/protocol/roles';
 import { DISABLED_DIGEST, isPlaceholderDigest } from '../../state/access-rows';
 import type { ClientTable } from '../../state/client-table';
 import type { ClientRecord, PersonRecord } from '../../state/records';

@@ -3,7 +3,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { getAt } from '../../../core/base/get-at';
-import { MAX_GUIDES, MAX_TOTAL_GUIDE_BYTES } from '../../../core/guides/limits';
+import { MAX_GUIDES, MAX_TOTAL_GUIDE_BYTES } from '../../../core/documents/guides/limits';
 import type { Bench, Group } from '../bench';
 import { compareCosts, type Cost, measureCommand, MEMORY_METER, runIn } from '../command-cost';
 

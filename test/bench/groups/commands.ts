@@ -8,7 +8,7 @@ import { spawn } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { EntryList } from '../../../core/protocol/web-api';
+import type { EntryList } from '../../../core/model/protocol/web-api';
 import { connectAgent } from '../../support/agent-client';
 import { fillLog } from '../../support/fill-log';
 import { startAgent } from '../agent';

@@ -5,7 +5,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { requestLocalHub } from '../../../core/machine/local-hub/control-client';
-import { splitTrust, withTrust } from '../../../core/protocol/token';
+import { splitTrust, withTrust } from '../../../core/model/protocol/token';
 import { createPng, fetchImage, toImageUrl } from '../../support/images';
 import { type PageVisitor, visitPage } from '../../support/web-ui-client';
 import type { Bench } from '../bench';

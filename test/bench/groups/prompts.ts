@@ -7,7 +7,7 @@
 import { spawn } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
-import type { EntryType, StoredEntry } from '../../../core/entry/entry';
+import type { EntryType, StoredEntry } from '../../../core/model/entry/entry';
 import { mirrorEntries } from '../../support/mirror';
 import type { Bench } from '../bench';
 import { EVERYDAY } from '../everyday-prompts';

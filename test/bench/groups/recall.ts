@@ -5,11 +5,11 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { ENTRY_TYPES, type EntryType } from '../../../core/entry/entry';
 import { EntryCache } from '../../../core/machine/cache-db/entry-cache';
 import { selectSearchCandidates } from '../../../core/machine/cache-db/queries';
-import { addMetadataFields } from '../../../core/markdown/metadata-fields';
-import { parseQuery, searchInMemory } from '../../../core/search/search';
+import { addMetadataFields } from '../../../core/model/context-files/metadata-fields';
+import { ENTRY_TYPES, type EntryType } from '../../../core/model/entry/entry';
+import { parseQuery, searchInMemory } from '../../../core/reading/search/search';
 import type { Bench } from '../bench';
 import { atLeast, figureRow, missingRow, type Row } from '../report';
 import { getTitleOf, listTitleWords, mistype, selectShortEntries } from '../short-entries';

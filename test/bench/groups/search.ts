@@ -1,7 +1,7 @@
 /** Measures search time across many projects' entries, with `ctx search` and `ctx mcp`. */
 
 import path from 'node:path';
-import { ENTRY_TYPES, type StoredEntry } from '../../../core/entry/entry';
+import { ENTRY_TYPES, type StoredEntry } from '../../../core/model/entry/entry';
 import { mirrorEntries } from '../../support/mirror';
 import { startAgent } from '../agent';
 import { race, roundsWanted, type Bench } from '../bench';

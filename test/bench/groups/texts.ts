@@ -2,7 +2,7 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import type { StampedEntry } from '../../../core/entry/entry';
+import type { StampedEntry } from '../../../core/model/entry/entry';
 import { readDevelopers } from './recall';
 import { entry } from './search';
 

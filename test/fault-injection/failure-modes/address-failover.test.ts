@@ -5,7 +5,7 @@
 
 import assert from 'node:assert/strict';
 import { openSession } from '../../../core/client/transport/hub-session';
-import { HEALTHY_AFTER_MS } from '../../../core/sync/reconnect-backoff';
+import { HEALTHY_AFTER_MS } from '../../../core/model/sync/reconnect-backoff';
 import { RemoteClock, useManualClock } from '../../support/clocks';
 import { changeConnection } from '../../support/connection';
 import { registerClient, startHub, type HubProcess } from '../../support/hub-process';

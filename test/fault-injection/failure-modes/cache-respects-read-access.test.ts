@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { ENTRY_TYPES } from '../../../core/entry/entry';
+import { ENTRY_TYPES } from '../../../core/model/entry/entry';
 import { changeAccess, listedClients } from '../../support/access';
 import { publishEach } from '../../support/hub-log';
 import { registerClient, startHub, type HubProcess } from '../../support/hub-process';

@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import type { HubSession } from '../../../core/client/transport/hub-session';
-import type { Cursor } from '../../../core/protocol/log-line';
+import type { Cursor } from '../../../core/model/protocol/log-line';
 import { expectDown, expectHealth, expectHealthy } from '../../support/hub-health';
 import { filledData, hubCommand, logFile, openHub, published } from '../../support/hub-log';
 import { removeTempDirs, until } from '../../support/processes';

@@ -8,7 +8,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { openSession, type HubSession } from '../../../core/client/transport/hub-session';
-import type { PublishResult } from '../../../core/protocol/responses';
+import type { PublishResult } from '../../../core/model/protocol/responses';
 import { diskFaults, diskFaultsImpossible } from '../../support/faults/disk-faults';
 import { expectHealth, expectHealthy } from '../../support/hub-health';
 import { filledData, hubCommand, logEntries, logFile, published, readJson } from '../../support/hub-log';

@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { openSession } from '../../../core/client/transport/hub-session';
-import { entryKey, type StoredEntry } from '../../../core/entry/entry';
+import { entryKey, type StoredEntry } from '../../../core/model/entry/entry';
 import { hubCommand, logEntries, logFile } from '../../support/hub-log';
 import { registerClient, startHub, type HubProcess } from '../../support/hub-process';
 import { removeTempDirs, tempDir, until, type Running } from '../../support/processes';

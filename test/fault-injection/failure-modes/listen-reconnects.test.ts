@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { openSession } from '../../../core/client/transport/hub-session';
-import type { PublishedEntry } from '../../../core/entry/entry';
+import type { PublishedEntry } from '../../../core/model/entry/entry';
 import { registerClient, startHub, type HubProcess } from '../../support/hub-process';
 import { removeTempDirs, until } from '../../support/processes';
 import { connect, logOf, mirroredIds, newProject, type CliProject } from '../../support/projects';

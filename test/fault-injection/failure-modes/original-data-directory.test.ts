@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { openSession } from '../../../core/client/transport/hub-session';
-import { isValidEntry } from '../../../core/sync/validate-incoming';
+import { isValidEntry } from '../../../core/model/sync/validate-incoming';
 import { endedStart, hubCommand, logEntries, snapshot } from '../../support/hub-log';
 import { registerClient, startHub } from '../../support/hub-process';
 import { removeTempDirs, tempDir } from '../../support/processes';

@@ -9,7 +9,7 @@ import path from 'node:path';
 import { MINUTE_MS } from '../../../core/base/units';
 import { type HubSession, openSession, withSession } from '../../../core/client/transport/hub-session';
 import { sendHttpRequest } from '../../../core/machine/local-hub/control-client';
-import { splitTrust } from '../../../core/protocol/token';
+import { splitTrust } from '../../../core/model/protocol/token';
 import { createLinkSecret } from '../../../hub/sign-in/browser-link';
 import { connectAgent } from '../../support/agent-client';
 import { publishAnywhere, statusOf } from '../../support/cluster-clients';

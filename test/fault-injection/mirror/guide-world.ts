@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { GUIDE_SEARCH_PATH, type GuideSearchResponse } from '../../../core/protocol/guide-search';
+import { GUIDE_SEARCH_PATH, type GuideSearchResponse } from '../../../core/model/protocol/guide-search';
 import { secretFileIn, startNode } from '../../support/cluster-processes';
 import { sendWithToken } from '../../support/guide-permissions';
 import { registerClient, startHub } from '../../support/hub-process';

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { isRemoval } from '../../../core/lifecycle/verdicts';
+import { isRemoval } from '../../../core/model/lifecycle/verdicts';
 import { logEntries } from '../../support/hub-log';
 import { hasGit, removeTempDirs } from '../../support/processes';
 import { scaled } from '../../support/scale';

@@ -109,13 +109,13 @@ export const mirrorPassMutants = [
   },
   {
     name: 'mirrored guides: the tree skips a folder whose name tells its guides from the others',
-    tests: ['test/unit/core/guides/guide-tree.test.ts'],
+    tests: ['test/unit/core/documents/guides/guide-tree.test.ts'],
     grep: 'only wraps the guides',
     edits: [['findWrapper', 'subfolders.length === 1', 'true']],
   },
   {
     name: 'mirrored guides: a draft is published because another field is invalid',
-    tests: ['test/unit/core/guides/find-guides.test.ts'],
+    tests: ['test/unit/core/documents/guides/find-guides.test.ts'],
     grep: 'however that is written',
     edits: [['hasUnpublishedLine', 'isMark(name, value)', 'false']],
   },

@@ -12,7 +12,7 @@ import { teamMutants } from './team.mjs';
 export const RAFT = ['test/unit/hub/cluster/raft'];
 const ENGINE = ['test/unit/hub/cluster/raft-engine.test.ts'];
 const FILES = [
-  'markdown/insert',
+  'model/context-files/insert',
   'client/project/context-file',
   'machine/files/atomic-file',
   'machine/files/file-lock',
@@ -28,7 +28,7 @@ export const mutants = [
   ...teamMutants,
   {
     name: 'outbox: a version is sent in one batch with its base',
-    tests: ['test/unit/core/sync/outbox-batches.test.ts'],
+    tests: ['test/unit/core/model/sync/outbox-batches.test.ts'],
     grep: 'whose base is in the batch',
     edits: [['takeIndependent', 'ids.has(supersedes)', 'false']],
   },
@@ -68,7 +68,7 @@ export const mutants = [
   },
   {
     name: "records: a document isn't quoted",
-    tests: ['test/unit/core/records/content.test.ts'],
+    tests: ['test/unit/core/documents/records/content.test.ts'],
     edits: [['formatRecordContent', '...quotedLines', 'record.document']],
   },
   {
@@ -85,7 +85,7 @@ export const mutants = [
   },
   {
     name: 'shares the comments of an AsciiDoc record',
-    tests: ['test/unit/core/import/markup.test.ts'],
+    tests: ['test/unit/core/integrations/import/markup.test.ts'],
     edits: [['Preprocessor.readText', 'this.hiddenLines.push(line)', 'this.lines.push(line)']],
   },
   {
@@ -95,7 +95,7 @@ export const mutants = [
   },
   {
     name: 'shares a commented-out entry along with its neighbor',
-    tests: ['test/unit/core/markdown/entry-bounds.test.ts'],
+    tests: ['test/unit/core/model/context-files/entry-bounds.test.ts'],
     edits: [
       [
         'findComments',
@@ -106,17 +106,17 @@ export const mutants = [
   },
   {
     name: "ends an entry at its document's first section",
-    tests: ['test/unit/core/authoring/entry-document.test.ts'],
+    tests: ['test/unit/core/documents/authoring/entry-document.test.ts'],
     edits: [['moveHeadingsDown', 'endingHeadings.length === 0', 'endingHeadings.length >= 0']],
   },
   {
     name: 'drops the section below a field that an option replaces',
-    tests: ['test/unit/core/authoring/entry-document.test.ts'],
+    tests: ['test/unit/core/documents/authoring/entry-document.test.ts'],
     edits: [['endAtHeadings', 'heading === undefined', 'heading === undefined || maxLevel > 2']],
   },
   {
     name: 'rewrites an entry whose document is unchanged',
-    tests: ['test/unit/core/authoring/entry-document.test.ts'],
+    tests: ['test/unit/core/documents/authoring/entry-document.test.ts'],
     edits: [
       [
         'fromEntryDocument',
@@ -269,7 +269,7 @@ export const mutants = [
   },
   {
     name: 'logs content in an encoding that JSON.stringify does not produce',
-    tests: ['test/unit/core/protocol/log-line.test.ts'],
+    tests: ['test/unit/core/model/protocol/log-line.test.ts'],
     edits: [['decodeJsonString', ' && JSON.stringify(text) === quotedText', '']],
   },
   {
@@ -406,7 +406,7 @@ export const mutants = [
   },
   {
     name: "an agent's context packet exceeds its budget",
-    tests: ['test/unit/core/agent/context-packet.test.ts'],
+    tests: ['test/unit/core/integrations/agent/context-packet.test.ts'],
     grep: 'a little over the budget',
     edits: [
       ['selectWithinBudget', 'if (bytes > remainingBytes) continue;', 'if (bytes > remainingBytes + 400) continue;'],
@@ -499,12 +499,12 @@ export const mutants = [
   },
   {
     name: 'T13 the newest entries crowd out other projects',
-    tests: ['test/unit/core/entry/fair-share.test.ts'],
+    tests: ['test/unit/core/model/entry/fair-share.test.ts'],
     edits: [['selectFairShare', '.toSorted((a, b) => a.cumulativeSize - b.cumulativeSize)', '']],
   },
   {
     name: 'T20 untrusted text can close its fence',
-    tests: ['test/unit/core/entry/untrusted-text.test.ts'],
+    tests: ['test/unit/core/model/entry/untrusted-text.test.ts'],
     edits: [['chooseFence', 'run.length + 1', 'run.length']],
   },
   {
@@ -971,27 +971,27 @@ export const mutants = [
   },
   {
     name: 'pads a short answer with poor results',
-    tests: ['test/unit/core/search/answer.test.ts'],
+    tests: ['test/unit/core/reading/search/answer.test.ts'],
     edits: [['selectResults', 'relevance >= minRelevance', 'true']],
   },
   {
     name: 'shows a part of a script as if it were all of it',
-    tests: ['test/unit/core/search/passages.test.ts'],
+    tests: ['test/unit/core/reading/search/passages.test.ts'],
     edits: [['layOut', 'splitsCode(end) ?', 'false ?']],
   },
   {
     name: 'leaves the row that a query names out of a passage',
-    tests: ['test/unit/core/search/passages.test.ts'],
+    tests: ['test/unit/core/reading/search/passages.test.ts'],
     edits: [['TableCompleter.complete', 'named.every((row) => shown.includes(row))', 'true']],
   },
   {
     name: 'shows some rows of a table as if they were all of it',
-    tests: ['test/unit/core/search/passages.test.ts'],
+    tests: ['test/unit/core/reading/search/passages.test.ts'],
     edits: [['markGaps', 'return isCut ?', 'return false ?']],
   },
   {
     name: "hides a sentence in the argument of a site's tag",
-    tests: ['test/unit/core/lexer/constructs.test.ts'],
+    tests: ['test/unit/core/reading/lexer/constructs.test.ts'],
     edits: [['isLayout', 'LAYOUT_KEY.test(key) && WORD.test(value)', 'LAYOUT_KEY.test(key)']],
   },
   {
@@ -1014,7 +1014,7 @@ export const mutants = [
   },
   {
     name: "takes a spelling from an entry that the reader can't see",
-    tests: ['test/unit/core/search/corrections.test.ts'],
+    tests: ['test/unit/core/reading/search/corrections.test.ts'],
     edits: [['Search.listVisibleTexts', 'matchesFilter(entry, [], this.filter)', 'true']],
   },
   {
@@ -1029,7 +1029,7 @@ export const mutants = [
   },
   {
     name: 'finds an accented word only if the query has the accent',
-    tests: ['test/unit/core/search/search.test.ts'],
+    tests: ['test/unit/core/reading/search/search.test.ts'],
     edits: [['foldWord', 'stripAccents(', '(']],
   },
   {
@@ -1404,7 +1404,7 @@ export const mutants = [
   },
   {
     name: "secrets: any value after a request's label is harmless",
-    tests: ['test/unit/core/protocol/harmless-values.test.ts'],
+    tests: ['test/unit/core/model/protocol/harmless-values.test.ts'],
     grep: 'resembles a request',
     edits: [['isIdentifier', 'UUID_VALUE.test(text)', 'true']],
   },

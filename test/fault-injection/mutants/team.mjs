@@ -30,7 +30,7 @@ const MUTANTS = [
 const PLANS = 'test/integration/modules/client/operations/plans.test.ts';
 const LATE_SENDING = 'test/integration/modules/client/operations/late-sending.test.ts';
 const HISTORIES = 'test/integration/modules/client/share-states/histories.test.ts';
-const VIEWS = 'test/unit/core/view/entry-view.test.ts';
+const VIEWS = 'test/unit/core/reading/view/entry-view.test.ts';
 
 /** The table tests must catch these. */
 const TABLE_MUTANTS = [

@@ -3,8 +3,8 @@
  * lines, and some of them leave the JSON valid.
  */
 
-import type { StoredEntry } from '../../../core/entry/entry';
 import { sha256 } from '../../../core/machine/files/sha256';
+import type { StoredEntry } from '../../../core/model/entry/entry';
 import { lineText } from '../../support/line-text';
 
 export const MUTATION_KINDS = ['flip', 'cut', 'nul', 'duplicate', 'swap', 'insert', 'json', 'rechained'] as const;

@@ -3,9 +3,9 @@
  * effect after their client disconnects, and connections that are lost before, during or after a write.
  */
 
-import { entryKey } from '../../../core/entry/entry';
 import { sha256 } from '../../../core/machine/files/sha256';
-import { type Cursor, computeEmptyLogDigest, SPACE, splitLine } from '../../../core/protocol/log-line';
+import { entryKey } from '../../../core/model/entry/entry';
+import { type Cursor, computeEmptyLogDigest, SPACE, splitLine } from '../../../core/model/protocol/log-line';
 import {
   diffClientTables,
   type ClientChange,

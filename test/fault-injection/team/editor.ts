@@ -4,7 +4,7 @@ import { readLocalEntries } from '../../../core/client/project/local-entries';
 import { projectPaths } from '../../../core/client/project/project-directory';
 import { ensureHubFolder } from '../../../core/client/state/hub-folder';
 import { sha256Hex } from '../../../core/machine/files/sha256';
-import { getSharedContent } from '../../../core/markdown/parse';
+import { getSharedContent } from '../../../core/model/context-files/parse';
 import { getCurrentState, lensTitle } from '../../../extension/language/share-states';
 import { readShares } from '../../../extension/project/read-share-states';
 import { findUnsharedEntries } from '../../../extension/share/unshared-entries';

@@ -1,7 +1,7 @@
 /** Tests that agents get this project's entries first, then the rules it follows, and little else. */
 
 import assert from 'node:assert/strict';
-import type { StoredEntry } from '../../../core/entry/entry';
+import type { StoredEntry } from '../../../core/model/entry/entry';
 import { type AgentClient, startAgent } from '../../support/agent-client';
 import { runJson, writeProjectFile, writeRule } from '../../support/followed-rules';
 import { type HubProcess, startHub } from '../../support/hub-process';

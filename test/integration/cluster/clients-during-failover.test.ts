@@ -6,8 +6,8 @@
 import assert from 'node:assert/strict';
 import { HubError } from '../../../core/base/errors';
 import { openSession, type HubSession } from '../../../core/client/transport/hub-session';
-import type { ClientInfo } from '../../../core/protocol/responses';
-import { splitTrust, withTrust } from '../../../core/protocol/token';
+import type { ClientInfo } from '../../../core/model/protocol/responses';
+import { splitTrust, withTrust } from '../../../core/model/protocol/token';
 import { whoLeads } from '../../support/cluster-clients';
 import { sharedCluster, type ClusterNode } from '../../support/cluster-processes';
 import { until } from '../../support/processes';

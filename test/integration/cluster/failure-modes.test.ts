@@ -9,7 +9,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import type { HubError } from '../../../core/base/errors';
 import { openSession } from '../../../core/client/transport/hub-session';
-import type { Hello } from '../../../core/protocol/responses';
+import type { Hello } from '../../../core/model/protocol/responses';
 import { PEER_SILENCE_MS } from '../../../hub/cluster/peers/frame';
 import { RemoteClock, useManualClock } from '../../support/clocks';
 import { publishAnywhere, sameLogs, statusOf, whoLeads } from '../../support/cluster-clients';

@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { openSession, type HubSession } from '../../../core/client/transport/hub-session';
-import type { PublishedEntry } from '../../../core/entry/entry';
+import type { PublishedEntry } from '../../../core/model/entry/entry';
 import { publishAnywhere, sameLogs, statusOf, whoLeads } from '../../support/cluster-clients';
 import { logOf, startCluster, startNode, type ClusterNode, type TestCluster } from '../../support/cluster-processes';
 import { expectHealthy } from '../../support/hub-health';

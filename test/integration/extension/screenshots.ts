@@ -10,7 +10,7 @@ import type { Locator, Page } from 'playwright-core';
 import { v7 as uuid } from 'uuid';
 import { HOUR_MS } from '../../../core/base/units';
 import { openSession } from '../../../core/client/transport/hub-session';
-import type { EntryType } from '../../../core/entry/entry';
+import type { EntryType } from '../../../core/model/entry/entry';
 import { createRuleEntry, publishProjects } from '../../support/adoption-entries';
 import { writeProjectFile, writeRule } from '../../support/followed-rules';
 import { type HubProcess, registerClient, startHub } from '../../support/hub-process';

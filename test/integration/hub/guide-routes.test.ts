@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { requestLocalHub } from '../../../core/machine/local-hub/control-client';
-import { GUIDE_SEARCH_PATH, isGuideSearchResponse } from '../../../core/protocol/guide-search';
-import type { EntryList } from '../../../core/protocol/web-api';
+import { GUIDE_SEARCH_PATH, isGuideSearchResponse } from '../../../core/model/protocol/guide-search';
+import type { EntryList } from '../../../core/model/protocol/web-api';
 import { filesWith } from '../../support/files-with';
 import {
   assertEveryRoute,

@@ -1,7 +1,7 @@
 /** Wherever the hub lists who can connect, it also shows the operator each agent's read limits. */
 
 import assert from 'node:assert/strict';
-import type { AgentInfo, PersonInfo } from '../../../core/protocol/responses';
+import type { AgentInfo, PersonInfo } from '../../../core/model/protocol/responses';
 import { hubCommand } from '../../support/hub-log';
 import { type HubProcess, startHub } from '../../support/hub-process';
 import { removeTempDirs } from '../../support/processes';

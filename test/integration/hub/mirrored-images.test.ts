@@ -3,10 +3,10 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import type { StoredEntry } from '../../../core/entry/entry';
 import { hashRecordPage } from '../../../core/machine/files/record-page-hash';
-import { MAX_IMAGE_BYTES } from '../../../core/protocol/images';
-import type { TextTargets } from '../../../core/protocol/web-api';
+import type { StoredEntry } from '../../../core/model/entry/entry';
+import { MAX_IMAGE_BYTES } from '../../../core/model/protocol/images';
+import type { TextTargets } from '../../../core/model/protocol/web-api';
 import { HELD_IMAGE } from '../../../hub/mirror/messages';
 import { hubCommand } from '../../support/hub-log';
 import { type HubProcess, registerClient, startHub } from '../../support/hub-process';

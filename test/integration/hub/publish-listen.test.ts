@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { openSession, type HubSession } from '../../../core/client/transport/hub-session';
-import type { StoredEntry } from '../../../core/entry/entry';
+import type { StoredEntry } from '../../../core/model/entry/entry';
 import { hubCommand } from '../../support/hub-log';
 import { registerClient, startHub, type HubProcess } from '../../support/hub-process';
 import { removeTempDirs, until } from '../../support/processes';

@@ -7,7 +7,7 @@ import path from 'node:path';
 import tls, { type TLSSocket } from 'node:tls';
 import { openSession } from '../../../core/client/transport/hub-session';
 import { machineId, processStartTime } from '../../../core/machine/files/platform';
-import { splitTrust } from '../../../core/protocol/token';
+import { splitTrust } from '../../../core/model/protocol/token';
 import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
 import { removeTempDirs } from '../../support/processes';
 import { shared } from '../../support/shared-entry';

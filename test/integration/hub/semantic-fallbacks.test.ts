@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import tls from 'node:tls';
-import type { EntryList } from '../../../core/protocol/web-api';
+import type { EntryList } from '../../../core/model/protocol/web-api';
 import { connectAgent, startAgent } from '../../support/agent-client';
 import { makeAuthority, makePair } from '../../support/certificates';
 import { statusOf } from '../../support/cluster-clients';

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import type { Browser, Page } from 'playwright-core';
-import { BEHIND_NOTICE } from '../../../core/protocol/web-api';
+import { BEHIND_NOTICE } from '../../../core/model/protocol/web-api';
 import { listAccessibilityViolations } from '../../support/accessibility';
 import { CHROME, launchChrome } from '../../support/chrome';
 import { publishAnywhere, whoLeads } from '../../support/cluster-clients';

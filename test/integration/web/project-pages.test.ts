@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import type { Browser, Page } from 'playwright-core';
 import { openSession } from '../../../core/client/transport/hub-session';
-import type { PublishedEntry } from '../../../core/entry/entry';
-import type { DecisionRecord } from '../../../core/records/record';
+import type { DecisionRecord } from '../../../core/documents/records/record';
+import type { PublishedEntry } from '../../../core/model/entry/entry';
 import { changeAccess } from '../../support/access';
 import { CHROME, launchChrome } from '../../support/chrome';
 import { hubCommand } from '../../support/hub-log';

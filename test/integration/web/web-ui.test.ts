@@ -9,7 +9,7 @@ import type { Browser, BrowserContext, BrowserContextOptions, Locator, Page } fr
 import { v7 as uuid } from 'uuid';
 import { MAX_BATCH_ENTRIES } from '../../../core/base/limits';
 import { openSession } from '../../../core/client/transport/hub-session';
-import type { EntryList } from '../../../core/protocol/web-api';
+import type { EntryList } from '../../../core/model/protocol/web-api';
 import { changeAccess } from '../../support/access';
 import { listAccessibilityViolations } from '../../support/accessibility';
 import { CHROME, launchChrome } from '../../support/chrome';

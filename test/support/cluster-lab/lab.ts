@@ -8,7 +8,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../../core/base/errors';
-import type { StatusInfo } from '../../../core/protocol/responses';
+import type { StatusInfo } from '../../../core/model/protocol/responses';
 import { TEST_KEY } from '../certificates';
 import { rejectedIds, statusOf, sameLogs, whoLeads } from '../cluster-clients';
 import { secretFileIn } from '../cluster-processes';

@@ -4,7 +4,7 @@
  */
 
 import { openSession } from '../../../core/client/transport/hub-session';
-import type { Cursor } from '../../../core/protocol/log-line';
+import type { Cursor } from '../../../core/model/protocol/log-line';
 import type { Listening } from '../history';
 
 const TIMEOUT_MS = 4_000;

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { findGit } from '../../../core/git/process';
+import { findGit } from '../../../core/machine/git/process';
 import { git } from '../git';
 import { CACHED_CODE, run, tempDir } from '../processes';
 import type { FakeHost, FakeRepository } from './fake-host';

@@ -3,9 +3,9 @@
 import { fetchSignInSettings } from '../../../core/client/transport/sign-in-request';
 import { sha256Hex } from '../../../core/machine/files/sha256';
 import { mintToken } from '../../../core/machine/mint-token';
-import { deriveNonce, requirePublicAddress } from '../../../core/protocol/public-address';
-import type { RepositoryLink } from '../../../core/protocol/repository-link';
-import { JOB_TOKEN_KINDS, type JobPurpose } from '../../../core/protocol/sign-in';
+import { deriveNonce, requirePublicAddress } from '../../../core/model/protocol/public-address';
+import type { RepositoryLink } from '../../../core/model/protocol/repository-link';
+import { JOB_TOKEN_KINDS, type JobPurpose } from '../../../core/model/protocol/sign-in';
 import { createChallenge } from '../../../hub/sign-in/challenge';
 import type { Claims, TestIssuer } from './issuer';
 

@@ -11,7 +11,7 @@ import { text as readText } from 'node:stream/consumers';
 import { pathToFileURL } from 'node:url';
 import type { Page } from 'playwright-core';
 import type { SecretMethod } from '../../../core/machine/token-request';
-import { DEFAULT_REDIRECT_URI } from '../../../core/protocol/sign-in';
+import { DEFAULT_REDIRECT_URI } from '../../../core/model/protocol/sign-in';
 import { CLIENT_ID, SSO_FLAGS } from './claims';
 
 type Exchange = readonly [http.IncomingMessage, http.ServerResponse];

@@ -3,7 +3,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { fetchSignInSettings } from '../../../core/client/transport/sign-in-request';
-import { formatPublicAddress } from '../../../core/protocol/public-address';
+import { formatPublicAddress } from '../../../core/model/protocol/public-address';
 import type { HubProcess } from '../hub-process';
 import { CTX, type Finished, preloading, run, type Running, tempDir, until } from '../processes';
 import { signInWithFetch } from './company-provider';

@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { mintToken } from '../../../core/machine/mint-token';
-import { formatPublicAddress } from '../../../core/protocol/public-address';
-import type { RepositoryLink } from '../../../core/protocol/repository-link';
-import { DEFAULT_REDIRECT_URI, type JobSignInRequest, type SignInRequest } from '../../../core/protocol/sign-in';
+import { formatPublicAddress } from '../../../core/model/protocol/public-address';
+import type { RepositoryLink } from '../../../core/model/protocol/repository-link';
+import { DEFAULT_REDIRECT_URI, type JobSignInRequest, type SignInRequest } from '../../../core/model/protocol/sign-in';
 import { executeCommand } from '../../../hub/engine/log-engine';
 import { Authenticator } from '../../../hub/server/authenticator';
 import { signInJob } from '../../../hub/sign-in/job-sign-in';

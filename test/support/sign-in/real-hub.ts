@@ -2,7 +2,7 @@
 
 import { sendSignInRequest } from '../../../core/client/transport/sign-in-request';
 import { requestLocalHub } from '../../../core/machine/local-hub/control-client';
-import type { RepositoryLink } from '../../../core/protocol/repository-link';
+import type { RepositoryLink } from '../../../core/model/protocol/repository-link';
 import {
   JOB_SIGN_IN_PATH,
   jobSignedInSchema,
@@ -10,8 +10,8 @@ import {
   SIGN_IN_PATH,
   signedInSchema,
   type SignInRequest,
-} from '../../../core/protocol/sign-in';
-import { splitTrust } from '../../../core/protocol/token';
+} from '../../../core/model/protocol/sign-in';
+import { splitTrust } from '../../../core/model/protocol/token';
 import type { HubProcess } from '../hub-process';
 
 export const toPublicAddress = (...hubs: readonly [HubProcess, ...HubProcess[]]) => ({

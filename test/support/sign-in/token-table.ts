@@ -11,7 +11,7 @@ import type {
   SignedInJob,
   SignedInMachine,
   SignInRequest,
-} from '../../../core/protocol/sign-in';
+} from '../../../core/model/protocol/sign-in';
 import { buildEnrollment, buildJobRequest, gitHubClaims, gitLabClaims, personClaims } from './claims';
 import { type Claims, nowInSeconds, type TestIssuer } from './issuer';
 

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import * as z from 'zod';
-import { buildInvitationLink } from '../../../core/protocol/invitation-link';
+import { buildInvitationLink } from '../../../core/model/protocol/invitation-link';
 import { FEED_STATES } from '../../../extension/project/connection-status';
 
 const menuItem = z.looseObject({

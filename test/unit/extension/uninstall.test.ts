@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
-import { CERTIFICATE_AUTHORITY } from '../../../core/protocol/token';
+import { CERTIFICATE_AUTHORITY } from '../../../core/model/protocol/token';
 import { copyBundles, recordStartedHub } from '../../../extension/hub/bundle-copy';
 import { CTX, removeTempDirs, tempDir, userEnv } from '../../support/processes';
 

@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { findGit } from '../../../../core/git/process';
 import { ctxHome } from '../../../../core/machine/files/platform';
-import { renderIdComment } from '../../../../core/markdown/comments';
+import { findGit } from '../../../../core/machine/git/process';
+import { renderIdComment } from '../../../../core/model/context-files/comments';
 import { commit, git, tryGit } from '../../../support/git';
 import { logEntries } from '../../../support/hub-log';
 import { startHub } from '../../../support/hub-process';

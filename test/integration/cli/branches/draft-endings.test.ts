@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import path from 'node:path';
-import { REMOVED_STATUS } from '../../../../core/lifecycle/verdicts';
+import { REMOVED_STATUS } from '../../../../core/model/lifecycle/verdicts';
 import { startAgent } from '../../../support/agent-client';
 import { useDraftTeam } from '../../../support/draft-team';
 import { commit, edit, git } from '../../../support/git';

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { findGitOnPath } from '../../../../core/git/process';
+import { findGitOnPath } from '../../../../core/machine/git/process';
 import { useDraftTeam } from '../../../support/draft-team';
 import { commit, git } from '../../../support/git';
 import { CTX, run, tempDir } from '../../../support/processes';

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import type { AdoptionReport } from '../../../../core/protocol/adoption-api';
+import type { AdoptionReport } from '../../../../core/model/protocol/adoption-api';
 import { FakeHost } from '../../../support/code-host/fake-host';
 import { GITHUB_API } from '../../../support/code-host/github-api';
 import { runGitHubJob } from '../../../support/code-host/github-runner';

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { GUESSES } from '../../../../core/command-line/guess-table';
+import { GUESSES } from '../../../../core/machine/command-line/guess-table';
 import { removeTempDirs } from '../../../support/processes';
 import { type CliProject, newProject, succeeded } from '../../../support/projects';
 

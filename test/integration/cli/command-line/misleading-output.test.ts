@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { parseAccessString } from '../../../../core/protocol/invitation';
+import { parseAccessString } from '../../../../core/model/protocol/invitation';
 import { connectAgent, startAgent } from '../../../support/agent-client';
 import { commit, git } from '../../../support/git';
 import { type HubProcess, startHub } from '../../../support/hub-process';

@@ -10,7 +10,7 @@ import { ensureHubFolder } from '../../../../core/client/state/hub-folder';
 import { getFileStamp } from '../../../../core/machine/files/file-watch';
 import { sha256Hex } from '../../../../core/machine/files/sha256';
 import { sendHttpRequest } from '../../../../core/machine/local-hub/control-client';
-import { splitTrust } from '../../../../core/protocol/token';
+import { splitTrust } from '../../../../core/model/protocol/token';
 import { git } from '../../../support/git';
 import { hubCommand } from '../../../support/hub-log';
 import { startHub, type HubProcess } from '../../../support/hub-process';

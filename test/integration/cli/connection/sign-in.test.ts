@@ -9,7 +9,7 @@ import { projectPaths } from '../../../../core/client/project/project-directory'
 import { requireConnection } from '../../../../core/client/state/connection-file';
 import { joinedHubsPath, readJoinedHubs } from '../../../../core/client/state/joined-hubs';
 import { openSession } from '../../../../core/client/transport/hub-session';
-import { withTrust } from '../../../../core/protocol/token';
+import { withTrust } from '../../../../core/model/protocol/token';
 import { published } from '../../../support/hub-log';
 import { type HubProcess, registerClient, startHub } from '../../../support/hub-process';
 import { joined, type Machine, newMachine, operate } from '../../../support/people';

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import type { ProjectHome } from '../../../../core/protocol/web-api';
+import type { ProjectHome } from '../../../../core/model/protocol/web-api';
 import { connectAgent, startAgent } from '../../../support/agent-client';
 import { type HubProcess, registerClient, startHub } from '../../../support/hub-process';
 import { MirroredRepository, replaceText } from '../../../support/mirrored-repository';

@@ -5,7 +5,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { Catalog } from '../../../../core/client/catalog/catalog';
 import { projectPaths } from '../../../../core/client/project/project-directory';
-import type { EntryDetail, EntryList } from '../../../../core/protocol/web-api';
+import type { EntryDetail, EntryList } from '../../../../core/model/protocol/web-api';
 import { loadEntryPage } from '../../../../extension/feed/entry-page';
 import { FeedModel } from '../../../../extension/feed/feed-model';
 import { loadFeedPage } from '../../../../extension/feed/feed-page';

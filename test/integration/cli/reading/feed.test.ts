@@ -7,7 +7,7 @@ import { measureWidth } from '../../../../cli/common/terminal-style';
 import { projectPaths } from '../../../../core/client/project/project-directory';
 import { getClientId, requireConnection } from '../../../../core/client/state/connection-file';
 import { readJoinedHubs } from '../../../../core/client/state/joined-hubs';
-import type { EntryList } from '../../../../core/protocol/web-api';
+import type { EntryList } from '../../../../core/model/protocol/web-api';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { operate } from '../../../support/people';
 import { removeTempDirs } from '../../../support/processes';

@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { requestLocalHub } from '../../../../core/machine/local-hub/control-client';
-import { GUIDE_LIST_PATH, GUIDE_READ_PATH } from '../../../../core/protocol/guide-search';
-import type { EntryDetail, GuideDetail } from '../../../../core/protocol/web-api';
+import { GUIDE_LIST_PATH, GUIDE_READ_PATH } from '../../../../core/model/protocol/guide-search';
+import type { EntryDetail, GuideDetail } from '../../../../core/model/protocol/web-api';
 import { connectAgent } from '../../../support/agent-client';
 import { commit, git } from '../../../support/git';
 import { sendWithToken } from '../../../support/guide-permissions';

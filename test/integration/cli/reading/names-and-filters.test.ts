@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { openSession } from '../../../../core/client/transport/hub-session';
-import type { PublishedEntry } from '../../../../core/entry/entry';
-import type { EntryList } from '../../../../core/protocol/web-api';
+import type { PublishedEntry } from '../../../../core/model/entry/entry';
+import type { EntryList } from '../../../../core/model/protocol/web-api';
 import { type AgentClient, connectAgent, startAgent } from '../../../support/agent-client';
 import { type HubProcess, registerClient, startHub } from '../../../support/hub-process';
 import { removeTempDirs, start, until } from '../../../support/processes';

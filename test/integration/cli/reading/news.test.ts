@@ -6,7 +6,7 @@ import { loadReadMark } from '../../../../core/client/cache/read-marks';
 import { Catalog } from '../../../../core/client/catalog/catalog';
 import { markReadUpTo, markVersionRead } from '../../../../core/client/catalog/user-feed';
 import { projectPaths } from '../../../../core/client/project/project-directory';
-import type { EntryList } from '../../../../core/protocol/web-api';
+import type { EntryList } from '../../../../core/model/protocol/web-api';
 import { type EntryRow, FeedModel } from '../../../../extension/feed/feed-model';
 import { loadFeedPage } from '../../../../extension/feed/feed-page';
 import { type AgentClient, startAgent } from '../../../support/agent-client';

@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import { Catalog } from '../../../../core/client/catalog/catalog';
 import { projectPaths } from '../../../../core/client/project/project-directory';
-import type { PublishedEntry } from '../../../../core/entry/entry';
-import { hasDraftChange } from '../../../../core/entry/stage';
-import type { EntryDetail, EntryList } from '../../../../core/protocol/web-api';
+import type { PublishedEntry } from '../../../../core/model/entry/entry';
+import { hasDraftChange } from '../../../../core/model/entry/stage';
+import type { EntryDetail, EntryList } from '../../../../core/model/protocol/web-api';
 import { type AgentClient, connectAgent, startAgent } from '../../../support/agent-client';
 import { git } from '../../../support/git';
 import { hubCommand, publishEach } from '../../../support/hub-log';

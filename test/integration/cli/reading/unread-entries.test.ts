@@ -5,7 +5,7 @@ import { loadReadMark } from '../../../../core/client/cache/read-marks';
 import { Catalog } from '../../../../core/client/catalog/catalog';
 import { markAsRead, markReadUpTo } from '../../../../core/client/catalog/user-feed';
 import { projectPaths } from '../../../../core/client/project/project-directory';
-import { ANONYMOUS_READER } from '../../../../core/entry/read-mark';
+import { ANONYMOUS_READER } from '../../../../core/model/entry/read-mark';
 import { FeedModel } from '../../../../extension/feed/feed-model';
 import { type FeedPage, loadFeedPage } from '../../../../extension/feed/feed-page';
 import { writeProjectFile } from '../../../support/followed-rules';

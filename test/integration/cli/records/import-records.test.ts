@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { findLinkedPaths } from '../../../../core/markdown/linked-paths';
+import { findLinkedPaths } from '../../../../core/model/context-files/linked-paths';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { removeTempDirs } from '../../../support/processes';
 import { type CliProject, connect, newProject, succeeded } from '../../../support/projects';

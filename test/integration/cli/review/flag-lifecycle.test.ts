@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
-import type { EntryDetail, EntryList } from '../../../../core/protocol/web-api';
+import type { EntryDetail, EntryList } from '../../../../core/model/protocol/web-api';
 import { startAgent } from '../../../support/agent-client';
 import { registerClient, startHub, type HubProcess } from '../../../support/hub-process';
 import { removeTempDirs } from '../../../support/processes';

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import type { EntryDetail } from '../../../../core/protocol/web-api';
+import type { EntryDetail } from '../../../../core/model/protocol/web-api';
 import { type HubProcess, registerClient, startHub } from '../../../support/hub-process';
 import { removeTempDirs } from '../../../support/processes';
 import { story } from '../../../support/story';

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import type { GuidelineSources } from '../../../../core/agent/draft-procedure';
+import type { GuidelineSources } from '../../../../core/integrations/agent/draft-procedure';
 import type { CliProject } from '../../../support/projects';
 import { createRuleProject, readCheck, writeFiles } from '../../../support/rule-project';
 

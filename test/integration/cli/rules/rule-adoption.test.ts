@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
-import type { AdoptionReport, Follower } from '../../../../core/protocol/adoption-api';
+import type { AdoptionReport, Follower } from '../../../../core/model/protocol/adoption-api';
 import { newRepository, runJson, TIMESTAMP_RULE, writeRule } from '../../../support/followed-rules';
 import { clone, commit, edit, git } from '../../../support/git';
 import { type HubProcess, startHub } from '../../../support/hub-process';

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { projectPaths } from '../../../../core/client/project/project-directory';
 import { readConnection } from '../../../../core/client/state/connection-file';
-import { getPersonName } from '../../../../core/protocol/roles';
+import { getPersonName } from '../../../../core/model/protocol/roles';
 import { git } from '../../../support/git';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { hasGit, removeTempDirs } from '../../../support/processes';

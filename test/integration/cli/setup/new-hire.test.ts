@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { readHubFile } from '../../../../core/machine/local-hub/hub-file';
-import { formatInvitationMessage } from '../../../../core/protocol/invitation-link';
+import { formatInvitationMessage } from '../../../../core/model/protocol/invitation-link';
 import { followAdvice } from '../../../support/advice';
 import { commit, git } from '../../../support/git';
 import { type HubProcess, startHub } from '../../../support/hub-process';

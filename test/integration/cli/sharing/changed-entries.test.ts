@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import type { StoredEntry } from '../../../../core/entry/entry';
+import type { StoredEntry } from '../../../../core/model/entry/entry';
 import { logEntries } from '../../../support/hub-log';
 import { startHub, type HubProcess } from '../../../support/hub-process';
 import { removeTempDirs, tempDir } from '../../../support/processes';

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { projectPaths } from '../../../../core/client/project/project-directory';
 import { requireConnection } from '../../../../core/client/state/connection-file';
-import type { EntryList } from '../../../../core/protocol/web-api';
+import type { EntryList } from '../../../../core/model/protocol/web-api';
 import { clone, commit, edit, git } from '../../../support/git';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { hasGit, removeTempDirs } from '../../../support/processes';

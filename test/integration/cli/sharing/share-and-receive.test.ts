@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { MAX_CONTENT_BYTES } from '../../../../core/base/limits';
-import { formatToken } from '../../../../core/protocol/token';
+import { formatToken } from '../../../../core/model/protocol/token';
 import { startHub, type HubProcess } from '../../../support/hub-process';
 import { CODE_AFTER_SIGTERM, removeTempDirs, tempDir, until } from '../../../support/processes';
 import {

@@ -6,9 +6,9 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { addEntry } from '../../../../core/client/project/context-file';
 import { projectPaths } from '../../../../core/client/project/project-directory';
-import { diagnose } from '../../../../core/markdown/diagnose';
-import { checkDraft, cleanDraft } from '../../../../core/markdown/draft';
-import { parseContext } from '../../../../core/markdown/parse';
+import { diagnose } from '../../../../core/model/context-files/diagnose';
+import { checkDraft, cleanDraft } from '../../../../core/model/context-files/draft';
+import { parseContext } from '../../../../core/model/context-files/parse';
 import { ctx, removeTempDirs, tempDir, until, userEnv } from '../../../support/processes';
 import { scaled } from '../../../support/scale';
 

@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import type { QuotingEntry } from '../../../../core/client/operations/find-quoting-entries';
-import type { MarkReport } from '../../../../core/protocol/responses';
+import type { MarkReport } from '../../../../core/model/protocol/responses';
 import { changeAccess, listedClients } from '../../../support/access';
 import { startAgent } from '../../../support/agent-client';
 import { type HubProcess, registerClient, startHub } from '../../../support/hub-process';

@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { parseContext } from '../../../../core/markdown/parse';
+import { parseContext } from '../../../../core/model/context-files/parse';
 import { mirrorEntries } from '../../../support/mirror';
 import { removeTempDirs, tempDir, userEnv, type Finished } from '../../../support/processes';
 import { runCommand } from '../../../support/run-command';

@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { HubError } from '../../../../core/base/errors';
-import type { Mark, StampedEntry } from '../../../../core/entry/entry';
 import { sha256 } from '../../../../core/machine/files/sha256';
-import { computeEmptyLogDigest } from '../../../../core/protocol/log-line';
+import type { Mark, StampedEntry } from '../../../../core/model/entry/entry';
+import { computeEmptyLogDigest } from '../../../../core/model/protocol/log-line';
 import type { LogEngine } from '../../../../hub/engine/log-engine';
 import { markEntries, OPERATOR } from '../../../../hub/engine/mark-entries';
 import { proposeEntries } from '../../../../hub/engine/propose-entries';

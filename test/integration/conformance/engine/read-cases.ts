@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { sha256 } from '../../../../core/machine/files/sha256';
-import { computeEmptyLogDigest } from '../../../../core/protocol/log-line';
+import { computeEmptyLogDigest } from '../../../../core/model/protocol/log-line';
 import type { LogEngine } from '../../../../hub/engine/log-engine';
 import { findLastBefore } from '../../../../hub/server/line-filter';
 import type { LogLine } from '../../../../hub/store/log-reader';

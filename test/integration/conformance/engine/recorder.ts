@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { HubError } from '../../../../core/base/errors';
-import type { StampedEntry } from '../../../../core/entry/entry';
+import type { StampedEntry } from '../../../../core/model/entry/entry';
 import type { LogEngine } from '../../../../hub/engine/log-engine';
 import { entry, publish } from '../../../support/entries';
 import { checkHistory, type Listening, type NodeLog, type Operation, type Told } from '../../../support/history';

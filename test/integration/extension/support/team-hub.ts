@@ -8,7 +8,7 @@ import { v7 as uuid } from 'uuid';
 import * as z from 'zod';
 import { MAX_BATCH_ENTRIES } from '../../../../core/base/limits';
 import { openSession } from '../../../../core/client/transport/hub-session';
-import type { EntryType } from '../../../../core/entry/entry';
+import type { EntryType } from '../../../../core/model/entry/entry';
 import { registerClient, startHub, type HubProcess } from '../../../support/hub-process';
 
 const line = z.looseObject({ id: z.string(), type: z.string(), origin: z.string(), content: z.string() });

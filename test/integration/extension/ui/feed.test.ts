@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { v7 as uuid } from 'uuid';
-import { ENTRY_TYPES } from '../../../../core/entry/entry';
+import { ENTRY_TYPES } from '../../../../core/model/entry/entry';
 import { publishProjects } from '../../../support/adoption-entries';
 import { startHub, type HubProcess } from '../../../support/hub-process';
 import { removeTempDirs, until } from '../../../support/processes';

@@ -6,7 +6,7 @@ import path from 'node:path';
 import type { Page } from 'playwright-core';
 import { DAY_MS } from '../../../../core/base/units';
 import { updateKnownHubs } from '../../../../core/client/state/joined-hubs';
-import { buildInvitationLink } from '../../../../core/protocol/invitation-link';
+import { buildInvitationLink } from '../../../../core/model/protocol/invitation-link';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { removeTempDirs, until } from '../../../support/processes';
 import { logOf } from '../../../support/projects';

@@ -6,8 +6,8 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { formatInvitation, parseInvitation } from '../../../../core/protocol/invitation';
-import { buildInvitationLink } from '../../../../core/protocol/invitation-link';
+import { formatInvitation, parseInvitation } from '../../../../core/model/protocol/invitation';
+import { buildInvitationLink } from '../../../../core/model/protocol/invitation-link';
 import { filesWith } from '../../../support/files-with';
 import { registerClient } from '../../../support/hub-process';
 import { invited } from '../../../support/people';

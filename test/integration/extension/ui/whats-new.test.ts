@@ -6,7 +6,7 @@ import path from 'node:path';
 import type { Locator } from 'playwright-core';
 import { DAY_MS } from '../../../../core/base/units';
 import { openSession } from '../../../../core/client/transport/hub-session';
-import type { EntryType } from '../../../../core/entry/entry';
+import type { EntryType } from '../../../../core/model/entry/entry';
 import { type HubProcess, registerClient, startHub } from '../../../support/hub-process';
 import { preloading, removeTempDirs, tempDir, until } from '../../../support/processes';
 import { type CliProject, connect, newProject, projectAt } from '../../../support/projects';

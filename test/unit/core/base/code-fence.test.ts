@@ -2,12 +2,12 @@
 
 import assert from 'node:assert/strict';
 import { getTextBeforeFence } from '../../../../core/base/code-fence';
-import { lexEntry } from '../../../../core/entry/entry-tokens';
-import { findRecordPath } from '../../../../core/entry/record-source';
-import { getDeclaredStage } from '../../../../core/entry/status';
-import { findLinkedPaths } from '../../../../core/markdown/linked-paths';
+import { findLinkedPaths } from '../../../../core/model/context-files/linked-paths';
+import { lexEntry } from '../../../../core/model/entry/entry-tokens';
+import { findRecordPath } from '../../../../core/model/entry/record-source';
+import { getDeclaredStage } from '../../../../core/model/entry/status';
+import { getStaleNote, getSourcePath } from '../../../../core/model/fields/parse';
 import { findMisplacedSetting } from '../../../../core/rules/formats/unknown-settings';
-import { getStaleNote, getSourcePath } from '../../../../core/text/parse';
 
 const FENCES = {
   plain: ['```md', '```'],

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { parseDocument } from 'yaml';
 import { parseYaml } from '../../../../core/base/parse-yaml';
-import { readFrontMatter } from '../../../../core/records/formats/front-matter-fields';
+import { readFrontMatter } from '../../../../core/documents/records/formats/front-matter-fields';
 
 describe('parsing YAML', () => {
   it('finds the same duplicate keys as the library', () => {

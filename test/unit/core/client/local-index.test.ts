@@ -8,8 +8,8 @@ import { Catalog } from '../../../../core/client/catalog/catalog';
 import { Outbox } from '../../../../core/client/outbox/outbox';
 import { projectPaths } from '../../../../core/client/project/project-directory';
 import { createHubFolder, ensureHubFolder } from '../../../../core/client/state/hub-folder';
-import { parseQuery, searchInMemory } from '../../../../core/search/search';
-import { findBestLine } from '../../../../core/search/snippet';
+import { parseQuery, searchInMemory } from '../../../../core/reading/search/search';
+import { findBestLine } from '../../../../core/reading/search/snippet';
 import { removeTempDirs, tempDir, userEnv } from '../../../support/processes';
 import { scaled } from '../../../support/scale';
 

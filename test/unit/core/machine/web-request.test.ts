@@ -14,7 +14,7 @@ import { discoverProvider } from '../../../../core/machine/openid-provider';
 import { findProxy, setEditorProxy } from '../../../../core/machine/proxy-settings';
 import { parseUrlWithLogin } from '../../../../core/machine/url-with-login';
 import { fetchUrl } from '../../../../core/machine/web-request';
-import { parseHubAddress } from '../../../../core/protocol/hub-address';
+import { parseHubAddress } from '../../../../core/model/protocol/hub-address';
 import { makeAuthority, makePair } from '../../../support/certificates';
 import { freePort } from '../../../support/ports';
 import { removeTempDirs, tempDir } from '../../../support/processes';

@@ -3,10 +3,10 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { format } from 'prettier';
-import { checkPublishedEntry } from '../../../../core/entry/entry';
-import { toRuleEntryId } from '../../../../core/entry/rule-id';
-import { escapeInvisible } from '../../../../core/entry/untrusted-text';
 import { sha256Hex } from '../../../../core/machine/files/sha256';
+import { checkPublishedEntry } from '../../../../core/model/entry/entry';
+import { toRuleEntryId } from '../../../../core/model/entry/rule-id';
+import { escapeInvisible } from '../../../../core/model/entry/untrusted-text';
 import { findAgentBlock, formatAgentBlock } from '../../../../core/rules/base/agent-block';
 import { classifyGitAddress } from '../../../../core/rules/following/git-address';
 import { parseRulesConfig } from '../../../../core/rules/formats/config';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { FileLink } from '../../../../core/code-links/file-links';
-import type { EntryView } from '../../../../core/view/entry-view';
+import type { FileLink } from '../../../../core/reading/code-links/file-links';
+import type { EntryView } from '../../../../core/reading/view/entry-view';
 import { groupLensEntries } from '../../../../extension/code/lens-entries';
 
 const entries = new Map<string, EntryView>();

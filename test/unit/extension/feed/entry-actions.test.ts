@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { ENTRY_TYPES } from '../../../../core/entry/entry';
-import { STAGES } from '../../../../core/entry/stage';
+import { ENTRY_TYPES } from '../../../../core/model/entry/entry';
+import { STAGES } from '../../../../core/model/entry/stage';
 import { hasOtherText, isPublishedByMirror, listStageActions } from '../../../../extension/feed/entry-actions';
 
 describe("a row's actions", () => {

@@ -1,7 +1,7 @@
 /** Which earlier text Show History compares a version with. */
 
 import assert from 'node:assert/strict';
-import type { Version } from '../../../../core/lifecycle/lifecycle';
+import type { Version } from '../../../../core/model/lifecycle/lifecycle';
 import { findVersionChange } from '../../../../extension/feed/entry-page';
 
 const create = (id: string, content: string, draft?: string): Version => ({

@@ -1,7 +1,7 @@
 /** The feed model: merging projects, unread state and deferred entries. `editor-feed.test.ts` tests the loading. */
 
 import assert from 'node:assert/strict';
-import type { ReceivedView } from '../../../../core/view/entry-view';
+import type { ReceivedView } from '../../../../core/reading/view/entry-view';
 import { describeNews, findCaveat } from '../../../../extension/feed/feed-event';
 import { describeFilter, SHOW_ALL } from '../../../../extension/feed/feed-filter';
 import { type EntryRow, FeedModel, WHOLE_FEED } from '../../../../extension/feed/feed-model';

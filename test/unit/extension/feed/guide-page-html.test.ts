@@ -1,7 +1,7 @@
 /** The page of a guide. */
 
 import assert from 'node:assert/strict';
-import { toGuideView } from '../../../../core/guides/guide';
+import { toGuideView } from '../../../../core/documents/guides/guide';
 import { NO_LINKS } from '../../../../extension/feed/entry-markdown';
 import { renderPageHtml } from '../../../../extension/feed/entry-page-html';
 import { layOutGuide } from '../../../../extension/feed/page-markdown';

@@ -1,7 +1,7 @@
 /** The left side of a conflict's diff is the user's file with the teammate's text in it. */
 
 import assert from 'node:assert/strict';
-import { parseContext } from '../../../../core/markdown/parse';
+import { parseContext } from '../../../../core/model/context-files/parse';
 import { toRecordFile, putVersionInFile } from '../../../../extension/feed/version-in-file';
 
 const FILES = {

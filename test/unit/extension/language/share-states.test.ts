@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { ShareState } from '../../../../core/entry/share-state';
+import type { ShareState } from '../../../../core/model/entry/share-state';
 import { buildLensCommands, type SavedShare } from '../../../../extension/language/share-states';
 
 const saved = (state: ShareState, fields: Partial<SavedShare> = {}): SavedShare => ({

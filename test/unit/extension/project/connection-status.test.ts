@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { HubError } from '../../../../core/base/errors';
-import type { SyncPhase, SyncSnapshot } from '../../../../core/sync/sync-state';
+import type { SyncPhase, SyncSnapshot } from '../../../../core/model/sync/sync-state';
 import { classifyContextFile } from '../../../../extension/language/context-file';
 import {
   getCachedNotice,

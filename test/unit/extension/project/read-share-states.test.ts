@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { HubError } from '../../../../core/base/errors';
 import { Outbox } from '../../../../core/client/outbox/outbox';
-import type { PublishedEntry } from '../../../../core/entry/entry';
+import type { PublishedEntry } from '../../../../core/model/entry/entry';
 import { readShares } from '../../../../extension/project/read-share-states';
 import { removeTempDirs } from '../../../support/processes';
 import { makeProject } from '../../../support/test-project';

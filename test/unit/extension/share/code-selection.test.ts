@@ -3,12 +3,12 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { Lexer, type Tokens } from 'marked';
-import { ENTRY_TYPES, type EntryType } from '../../../../core/entry/entry';
-import { getDeclaredStage } from '../../../../core/entry/status';
-import { checkDraftStructure, cleanDraft } from '../../../../core/markdown/draft';
-import { applySplice } from '../../../../core/markdown/insert';
-import { parseContext } from '../../../../core/markdown/parse';
-import { getField } from '../../../../core/text/parse';
+import { checkDraftStructure, cleanDraft } from '../../../../core/model/context-files/draft';
+import { applySplice } from '../../../../core/model/context-files/insert';
+import { parseContext } from '../../../../core/model/context-files/parse';
+import { ENTRY_TYPES, type EntryType } from '../../../../core/model/entry/entry';
+import { getDeclaredStage } from '../../../../core/model/entry/status';
+import { getField } from '../../../../core/model/fields/parse';
 import { layOutEntry } from '../../../../extension/feed/page-markdown';
 import { addCodeSelection, type CodeSelection } from '../../../../extension/share/code-selection';
 import { insertEntry } from '../../../support/insert-entry';

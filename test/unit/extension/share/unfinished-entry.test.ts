@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { applySplices } from '../../../../core/markdown/insert';
-import { parseContext } from '../../../../core/markdown/parse';
+import { applySplices } from '../../../../core/model/context-files/insert';
+import { parseContext } from '../../../../core/model/context-files/parse';
 import { describeGapInFile, isUnfinished, removeUnfilledFields } from '../../../../extension/share/unfinished-entry';
 
 const CONTEXT = '[Why? One sentence is enough]';

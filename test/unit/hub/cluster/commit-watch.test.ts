@@ -1,7 +1,7 @@
 /** FM-69: which commands a node may lack and still serve reads. */
 
 import assert from 'node:assert/strict';
-import { MARK_KINDS } from '../../../../core/entry/entry';
+import { MARK_KINDS } from '../../../../core/model/entry/entry';
 import { restrictsNothing } from '../../../../hub/cluster/commit-watch';
 import type { ClientDirectory } from '../../../../hub/state/client-directory';
 import { type Command, commandSchema } from '../../../../hub/state/commands';

@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { HubError } from '../../../../core/base/errors';
-import { type ClientAccess, toReadFilter } from '../../../../core/protocol/read-access';
-import type { MarkRequest } from '../../../../core/protocol/requests';
-import type { MarkReport } from '../../../../core/protocol/responses';
+import { type ClientAccess, toReadFilter } from '../../../../core/model/protocol/read-access';
+import type { MarkRequest } from '../../../../core/model/protocol/requests';
+import type { MarkReport } from '../../../../core/model/protocol/responses';
 import { HiddenEntries } from '../../../../hub/engine/hidden-entries';
 import type { LogEngine } from '../../../../hub/engine/log-engine';
 import { isClientOf, markEntries, type MarkAuthor, OPERATOR } from '../../../../hub/engine/mark-entries';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { sha256Hex } from '../../../../core/machine/files/sha256';
-import { type GuideSearchRequest, PATH_HASH_LENGTH } from '../../../../core/protocol/guide-search';
+import { type GuideSearchRequest, PATH_HASH_LENGTH } from '../../../../core/model/protocol/guide-search';
 import { GuideIndex } from '../../../../hub/guides/guide-index';
 import { filesWith } from '../../../support/files-with';
 import { removeTempDirs, tempDir } from '../../../support/processes';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { HubError } from '../../../../core/base/errors';
-import type { ReadFilter } from '../../../../core/protocol/read-access';
+import type { ReadFilter } from '../../../../core/model/protocol/read-access';
 import { ReadableGuides } from '../../../../hub/guides/readable-guides';
 import { describeListGuides, listProjectGuides } from '../../../../hub/web-data/query-guides';
 

@@ -1,7 +1,7 @@
 /** Which files a pass publishes as guides. */
 
 import assert from 'node:assert/strict';
-import { MAX_GUIDE_BYTES } from '../../../../core/guides/limits';
+import { MAX_GUIDE_BYTES } from '../../../../core/documents/guides/limits';
 import type { PassPlan } from '../../../../hub/mirror/messages';
 import { surveyTip } from '../../../../hub/mirror/process/survey';
 import { formatSvg } from '../../../support/images';

@@ -8,7 +8,7 @@ import fs from 'node:fs';
 import https from 'node:https';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
-import { hideLogins } from '../../../../core/git/remote-url';
+import { hideLogins } from '../../../../core/machine/git/remote-url';
 import { parseBranchName, parseMirrorAddress, parseRepositoryPath } from '../../../../hub/mirror/address';
 import { MIB } from '../../../../hub/mirror/limits';
 import { selectGitVariables } from '../../../../hub/mirror/mirror-process';

@@ -1,11 +1,11 @@
 /** What a pass does with the entries that a mirror of 0.7.0 has left. */
 
 import assert from 'node:assert/strict';
-import { hasBacklogMark } from '../../../../core/entry/backlog';
-import { getDeclaredStage } from '../../../../core/entry/status';
-import { wasNeverRecord } from '../../../../core/lifecycle/verdicts';
+import { deriveRecordId } from '../../../../core/documents/records/identity';
 import { sha256 } from '../../../../core/machine/files/sha256';
-import { deriveRecordId } from '../../../../core/records/identity';
+import { hasBacklogMark } from '../../../../core/model/entry/backlog';
+import { getDeclaredStage } from '../../../../core/model/entry/status';
+import { wasNeverRecord } from '../../../../core/model/lifecycle/verdicts';
 import { listTitles, Mirror } from '../../../support/mirror-passes';
 import { removeTempDirs } from '../../../support/processes';
 import { type Files, formatAdr } from '../../../support/upstream';

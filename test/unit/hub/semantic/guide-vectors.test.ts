@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { listSectionTexts } from '../../../../core/search/section-texts';
+import { listSectionTexts } from '../../../../core/reading/search/section-texts';
 import { GuideIndex } from '../../../../hub/guides/guide-index';
 import { GuideVectors } from '../../../../hub/semantic/guide-vectors';
 import { MAX_SCANNED_SECTIONS, TextVectors } from '../../../../hub/semantic/text-vectors';

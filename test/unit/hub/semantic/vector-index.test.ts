@@ -1,10 +1,10 @@
 /** Choosing the most similar entries. */
 
 import assert from 'node:assert/strict';
-import type { StoredEntry } from '../../../../core/entry/entry';
-import type { ReadFilter } from '../../../../core/protocol/read-access';
-import type { SimilarFilter } from '../../../../core/protocol/semantic-search';
-import { toEmbeddingText } from '../../../../core/search/embedding-text';
+import type { StoredEntry } from '../../../../core/model/entry/entry';
+import type { ReadFilter } from '../../../../core/model/protocol/read-access';
+import type { SimilarFilter } from '../../../../core/model/protocol/semantic-search';
+import { toEmbeddingText } from '../../../../core/reading/search/embedding-text';
 import { hashText, TextVectors } from '../../../../hub/semantic/text-vectors';
 import { VectorIndex } from '../../../../hub/semantic/vector-index';
 import { DIMENSIONS, toStoredVector } from '../../../../hub/semantic/vectors';

@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { BlockList } from 'node:net';
 import fc from 'fast-check';
-import { type ClientAccess, toReadFilter, type ReadLimits } from '../../../../core/protocol/read-access';
-import type { RequestKind } from '../../../../core/protocol/requests';
+import { type ClientAccess, toReadFilter, type ReadLimits } from '../../../../core/model/protocol/read-access';
+import type { RequestKind } from '../../../../core/model/protocol/requests';
 import {
   isFromThisMachine,
   type ReceivedRequest,

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { ENTRY_TYPES } from '../../../../core/entry/entry';
-import type { Cursor } from '../../../../core/protocol/log-line';
-import { toReadFilter } from '../../../../core/protocol/read-access';
+import { ENTRY_TYPES } from '../../../../core/model/entry/entry';
+import type { Cursor } from '../../../../core/model/protocol/log-line';
+import { toReadFilter } from '../../../../core/model/protocol/read-access';
 import { MAX_FEED_FRAME_BYTES, MAX_UNSENT_FEED_BYTES } from '../../../../hub/config/limits';
 import { Feed, type FeedListener } from '../../../../hub/server/feed';
 import { createLineFilter, matchesLine, type LineFilter } from '../../../../hub/server/line-filter';

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { mintToken } from '../../../../core/machine/mint-token';
-import { canRead } from '../../../../core/protocol/read-access';
+import { canRead } from '../../../../core/model/protocol/read-access';
 import { parseSsoConfig } from '../../../../hub/config/sso-config';
 import { executeCommand } from '../../../../hub/engine/log-engine';
 import { hasPermission } from '../../../../hub/server/permissions';

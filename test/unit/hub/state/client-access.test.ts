@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { HubError } from '../../../../core/base/errors';
-import type { ClientAccess } from '../../../../core/protocol/read-access';
+import type { ClientAccess } from '../../../../core/model/protocol/read-access';
 import { decodeBatch, encodeBatch } from '../../../../hub/cluster/command-batch';
 import { decodeClients, encodeClients } from '../../../../hub/data-dir/clients-file';
 import { withChanges } from '../../../../hub/engine/shared-log/shared-log';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { HubError } from '../../../../core/base/errors';
-import type { ClientAccess } from '../../../../core/protocol/read-access';
+import type { ClientAccess } from '../../../../core/model/protocol/read-access';
 import { type ClientTable, NO_CLIENTS, withRegistered } from '../../../../hub/state/client-table';
 import { withInvited, withJoined, withoutPerson, withRole } from '../../../../hub/state/people';
 import type { ClientRecord } from '../../../../hub/state/records';

@@ -1,7 +1,7 @@
 /** Entry types are defined in a single list, so the hub can read back every type that it accepts. */
 
 import assert from 'node:assert/strict';
-import { ENTRY_TYPES, type EntryType } from '../../../../core/entry/entry';
+import { ENTRY_TYPES, type EntryType } from '../../../../core/model/entry/entry';
 import { entry, publish } from '../../../support/entries';
 import { seeded, SimulatedDisk } from '../../../support/simulated-disk';
 

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
-import { BACKLOG_TOOL_SUFFIX, NEWS_TOOL_SUFFIX } from '../../../../core/entry/backlog';
-import type { Mark, StoredEntry } from '../../../../core/entry/entry';
-import { formatMirrorTool } from '../../../../core/entry/mirror-meta';
-import { NOT_A_RECORD_STATUS, REMOVED_STATUS } from '../../../../core/lifecycle/verdicts';
-import type { ReadFilter } from '../../../../core/protocol/read-access';
-import { setStatusField } from '../../../../core/text/edit';
+import { BACKLOG_TOOL_SUFFIX, NEWS_TOOL_SUFFIX } from '../../../../core/model/entry/backlog';
+import type { Mark, StoredEntry } from '../../../../core/model/entry/entry';
+import { formatMirrorTool } from '../../../../core/model/entry/mirror-meta';
+import { setStatusField } from '../../../../core/model/fields/edit';
+import { NOT_A_RECORD_STATUS, REMOVED_STATUS } from '../../../../core/model/lifecycle/verdicts';
+import type { ReadFilter } from '../../../../core/model/protocol/read-access';
 import { EntryIndex } from '../../../../hub/web-data/entry-index';
 import { removeTempDirs, tempDir } from '../../../support/processes';
 import { recordContent } from '../../../support/record-content';

@@ -1,7 +1,7 @@
 /** What the web UI shows as an entry's status and summary. */
 
 import assert from 'node:assert/strict';
-import { extractSummary, parseEntryFields } from '../../../../core/search/excerpts';
+import { extractSummary, parseEntryFields } from '../../../../core/reading/search/excerpts';
 
 describe("an entry's excerpts", () => {
   const options = '### Option A\n\n**Status**: Rejected\n\nSlow.\n\n### Option B\n\n**Status**: Accepted';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { MAX_SAMPLES, SAMPLE_INTERVAL_MS } from '../../../../core/protocol/web-api';
+import { MAX_SAMPLES, SAMPLE_INTERVAL_MS } from '../../../../core/model/protocol/web-api';
 import { markEntries, OPERATOR } from '../../../../hub/engine/mark-entries';
 import { parseLineTail } from '../../../../hub/store/log-reader';
 import { HubStats } from '../../../../hub/web-data/hub-stats';

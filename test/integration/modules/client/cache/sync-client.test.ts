@@ -10,10 +10,15 @@ import type { SyncOptions } from '../../../../../core/client/cache/sync-connecto
 import { Outbox } from '../../../../../core/client/outbox/outbox';
 import { readLedger } from '../../../../../core/client/outbox/share-ledger';
 import { deleteConnection, requireConnection } from '../../../../../core/client/state/connection-file';
-import { ENTRY_TYPES, type EntryType, type PublishedEntry, type StoredEntry } from '../../../../../core/entry/entry';
 import { selectNewestEntries } from '../../../../../core/machine/cache-db/queries';
 import { acquireLock } from '../../../../../core/machine/files/file-lock';
-import type { SyncSnapshot } from '../../../../../core/sync/sync-state';
+import {
+  ENTRY_TYPES,
+  type EntryType,
+  type PublishedEntry,
+  type StoredEntry,
+} from '../../../../../core/model/entry/entry';
+import type { SyncSnapshot } from '../../../../../core/model/sync/sync-state';
 import { useManualClock } from '../../../../support/clocks';
 import { FakeHub } from '../../../../support/fake-hub';
 import { removeTempDirs, until } from '../../../../support/processes';

@@ -10,7 +10,7 @@ import { registerWithAdminToken, type Registration } from '../../../../../core/c
 import { readConnection, requireConnection, writeConnection } from '../../../../../core/client/state/connection-file';
 import { ensureHubFolder } from '../../../../../core/client/state/hub-folder';
 import { openSession } from '../../../../../core/client/transport/hub-session';
-import { splitTrust, withTrust } from '../../../../../core/protocol/token';
+import { splitTrust, withTrust } from '../../../../../core/model/protocol/token';
 import { registerClient, startHub, type HubProcess } from '../../../../support/hub-process';
 import { removeTempDirs, tempDir } from '../../../../support/processes';
 import { shareEntry } from '../../../../support/send-entries';

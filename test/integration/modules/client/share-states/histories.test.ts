@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../../../../core/base/errors';
-import type { ShareState } from '../../../../../core/entry/share-state';
+import type { ShareState } from '../../../../../core/model/entry/share-state';
 import { commit, git } from '../../../../support/git';
 import { hasGit } from '../../../../support/processes';
 import {

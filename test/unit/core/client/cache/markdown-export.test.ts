@@ -4,7 +4,7 @@ import path from 'node:path';
 import fc from 'fast-check';
 import { removeExport, renderMarkdownExport } from '../../../../../core/client/cache/markdown-export';
 import { projectPaths } from '../../../../../core/client/project/project-directory';
-import { ENTRY_TYPES, META_KEYS, normalizeContent, type StoredEntry } from '../../../../../core/entry/entry';
+import { ENTRY_TYPES, META_KEYS, normalizeContent, type StoredEntry } from '../../../../../core/model/entry/entry';
 import { HOSTILE_ENTRIES } from '../../../../support/hostile-entries';
 import { blocksOf } from '../../../../support/markdown';
 import { removeTempDirs, tempDir } from '../../../../support/processes';

@@ -9,7 +9,7 @@ import { Catalog } from '../../../../../core/client/catalog/catalog';
 import { markAsRead, markManyAsRead, markReadUpTo, loadUserFeed } from '../../../../../core/client/catalog/user-feed';
 import { type ProjectPaths, projectPaths } from '../../../../../core/client/project/project-directory';
 import { requireConnection, writeConnection } from '../../../../../core/client/state/connection-file';
-import { MAX_READ_KEYS } from '../../../../../core/entry/read-mark';
+import { MAX_READ_KEYS } from '../../../../../core/model/entry/read-mark';
 import { mirrorEntries } from '../../../../support/mirror';
 import { removeTempDirs } from '../../../../support/processes';
 import { newProject } from '../../../../support/projects';

@@ -6,7 +6,7 @@ import { HubError } from '../../../../../core/base/errors';
 import { Outbox } from '../../../../../core/client/outbox/outbox';
 import { readLedger } from '../../../../../core/client/outbox/share-ledger';
 import { readConnection } from '../../../../../core/client/state/connection-file';
-import type { PublishedEntry } from '../../../../../core/entry/entry';
+import type { PublishedEntry } from '../../../../../core/model/entry/entry';
 import { removeTempDirs } from '../../../../support/processes';
 import { makeProject, type TestProject } from '../../../../support/test-project';
 

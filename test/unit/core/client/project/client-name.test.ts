@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { getDefaultClientName } from '../../../../../core/client/project/client-name';
-import { isClientName } from '../../../../../core/entry/entry';
+import { isClientName } from '../../../../../core/model/entry/entry';
 
 describe('default client name', () => {
   it('is user@host, using only allowed characters', () => {

@@ -11,9 +11,9 @@ import {
 } from '../../../../../core/client/project/context-file';
 import { enableOneFilePerEntry } from '../../../../../core/client/project/entry-files';
 import { projectPaths, type ProjectPaths } from '../../../../../core/client/project/project-directory';
-import type { EntryType } from '../../../../../core/entry/entry';
-import { cleanDraft, getParsedTitle } from '../../../../../core/markdown/draft';
-import type { Draft } from '../../../../../core/markdown/model';
+import { cleanDraft, getParsedTitle } from '../../../../../core/model/context-files/draft';
+import type { Draft } from '../../../../../core/model/context-files/model';
+import type { EntryType } from '../../../../../core/model/entry/entry';
 import { removeTempDirs, tempDir } from '../../../../support/processes';
 import { scaled } from '../../../../support/scale';
 

@@ -8,8 +8,8 @@ import {
   chooseProjectRoot,
   requireProject,
 } from '../../../../../core/client/project/project-directory';
-import { isProjectName } from '../../../../../core/entry/entry';
 import { ctxHome } from '../../../../../core/machine/files/platform';
+import { isProjectName } from '../../../../../core/model/entry/entry';
 import { removeTempDirs, tempDir } from '../../../../support/processes';
 
 const make = (...parts: string[]): string => {

@@ -2,10 +2,10 @@
 
 import assert from 'node:assert/strict';
 import path from 'node:path';
-import type { FlagChange, StoredEntry } from '../../../../../core/entry/entry';
 import { EntryCache } from '../../../../../core/machine/cache-db/entry-cache';
 import { selectFlags } from '../../../../../core/machine/cache-db/flag-queries';
-import type { SequencedMark } from '../../../../../core/sync/validate-incoming';
+import type { FlagChange, StoredEntry } from '../../../../../core/model/entry/entry';
+import type { SequencedMark } from '../../../../../core/model/sync/validate-incoming';
 import { removeTempDirs, tempDir } from '../../../../support/processes';
 
 const AT = '2026-01-31T20:00:00Z';

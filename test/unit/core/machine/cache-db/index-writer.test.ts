@@ -3,7 +3,6 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { ENTRY_TYPES, type StoredEntry } from '../../../../../core/entry/entry';
 import { EntryCache } from '../../../../../core/machine/cache-db/entry-cache';
 import { buildBasicIndexText } from '../../../../../core/machine/cache-db/full-text-index';
 import { updateIndex, updateIndexUnlessReadOnly } from '../../../../../core/machine/cache-db/index-writer';
@@ -11,7 +10,8 @@ import { selectSearchCandidates } from '../../../../../core/machine/cache-db/que
 import { CACHE_SCHEMA, CLEAR_STATEMENTS } from '../../../../../core/machine/cache-db/schema';
 import { Database } from '../../../../../core/machine/database/database';
 import { openSqlite, type Sqlite } from '../../../../../core/machine/database/sqlite';
-import { parseQuery } from '../../../../../core/search/search';
+import { ENTRY_TYPES, type StoredEntry } from '../../../../../core/model/entry/entry';
+import { parseQuery } from '../../../../../core/reading/search/search';
 import { removeTempDirs, tempDir } from '../../../../support/processes';
 
 const at = '2026-01-31T09:30:00.000Z';

@@ -2,8 +2,6 @@ import assert from 'node:assert/strict';
 import path from 'node:path';
 import { getAt } from '../../../../../core/base/get-at';
 import { DAY_MS } from '../../../../../core/base/units';
-import { BACKLOG_AGE_MS, isBacklog } from '../../../../../core/entry/backlog';
-import { ENTRY_TYPES, type StoredEntry } from '../../../../../core/entry/entry';
 import { EntryCache } from '../../../../../core/machine/cache-db/entry-cache';
 import { scanArrivals, selectProposedSequences } from '../../../../../core/machine/cache-db/feed-queries';
 import { selectBacklogs, selectImported } from '../../../../../core/machine/cache-db/import-queries';
@@ -11,6 +9,8 @@ import { selectEntryCounts } from '../../../../../core/machine/cache-db/project-
 import { CachedVersions } from '../../../../../core/machine/cache-db/version-source';
 import { openSqlite, type Sqlite } from '../../../../../core/machine/database/sqlite';
 import { sha256Hex } from '../../../../../core/machine/files/sha256';
+import { BACKLOG_AGE_MS, isBacklog } from '../../../../../core/model/entry/backlog';
+import { ENTRY_TYPES, type StoredEntry } from '../../../../../core/model/entry/entry';
 import { removeTempDirs, tempDir } from '../../../../support/processes';
 
 const START_MS = Date.parse('2026-01-31T20:00:00Z');

@@ -2,10 +2,10 @@
 
 import assert from 'node:assert/strict';
 import path from 'node:path';
-import { ENTRY_TYPES } from '../../../../../core/entry/entry';
 import { EntryCache } from '../../../../../core/machine/cache-db/entry-cache';
 import { selectEntriesByReference, selectSearchCandidates } from '../../../../../core/machine/cache-db/queries';
-import { parseQuery, searchInMemory } from '../../../../../core/search/search';
+import { ENTRY_TYPES } from '../../../../../core/model/entry/entry';
+import { parseQuery, searchInMemory } from '../../../../../core/reading/search/search';
 import { removeTempDirs, tempDir } from '../../../../support/processes';
 
 const entryOf = (title: string, words: string): string => `${title}\n\n${words} are described here, in a few words.`;

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import type { StoredEntry } from '../../../../../core/entry/entry';
 import { EntryCache } from '../../../../../core/machine/cache-db/entry-cache';
 import { selectTermCounts } from '../../../../../core/machine/cache-db/term-counts';
-import { EMPTY_CORPUS_STATS } from '../../../../../core/search/rank';
-import { parseQuery, searchInMemory } from '../../../../../core/search/search';
+import type { StoredEntry } from '../../../../../core/model/entry/entry';
+import { EMPTY_CORPUS_STATS } from '../../../../../core/reading/search/rank';
+import { parseQuery, searchInMemory } from '../../../../../core/reading/search/search';
 import { removeTempDirs, tempDir } from '../../../../support/processes';
 
 const at = '2026-01-31T09:30:00.000Z';

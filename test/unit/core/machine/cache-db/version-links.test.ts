@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import fc from 'fast-check';
-import type { StoredEntry } from '../../../../../core/entry/entry';
-import { buildVersionChains } from '../../../../../core/entry/version-chains';
 import { EntryCache } from '../../../../../core/machine/cache-db/entry-cache';
 import { CACHE_SCHEMA } from '../../../../../core/machine/cache-db/schema';
 import { Database } from '../../../../../core/machine/database/database';
+import type { StoredEntry } from '../../../../../core/model/entry/entry';
+import { buildVersionChains } from '../../../../../core/model/entry/version-chains';
 import { removeTempDirs, tempDir } from '../../../../support/processes';
 
 const at = '2026-01-31T09:30:00.000Z';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { isAdoptionEntry } from '../../../../../core/entry/adoption-id';
-import { checkContent, type PublishedEntry, type StoredEntry } from '../../../../../core/entry/entry';
-import { getDeclaredStage } from '../../../../../core/entry/status';
-import type { AdoptionQuery, SourceAdoption } from '../../../../../core/protocol/adoption-api';
-import { findSecret } from '../../../../../core/protocol/secret-scanner';
+import { isAdoptionEntry } from '../../../../../core/model/entry/adoption-id';
+import { checkContent, type PublishedEntry, type StoredEntry } from '../../../../../core/model/entry/entry';
+import { getDeclaredStage } from '../../../../../core/model/entry/status';
+import type { AdoptionQuery, SourceAdoption } from '../../../../../core/model/protocol/adoption-api';
+import { findSecret } from '../../../../../core/model/protocol/secret-scanner';
 import {
   type Adoption,
   formatEndedAdoptionEntry,

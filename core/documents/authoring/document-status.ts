@@ -1,0 +1,228 @@
+/**
+ * Gives an entry the stage that its document states in any of an ADR's forms. Readers of entries know only the status
+ * field, so the statement moves there when the entry is written. Stored entries are never read in a new way.
+ */
+
+import { nestBody } from '../../model/context-files/nest-body';
+import { separateStatus } from '../../model/context-files/separate-status';
+import { type EntryType, normalizeContent } from '../../model/entry/entry';
+import type { Field, Span } from '../../model/fields/fields';
+import { renderField } from '../../model/fields/labels';
+import { parseEntryText } from '../../model/fields/parse';
+import { classifyStatusText, type DeclaredStage } from '../../model/fields/status';
+import { findHome, getName, getParent } from '../records/paths';
+import { readRecordFile } from '../records/read-file';
+import { type Field as Statement, type Outline, outlineRecord, replaceSpans } from '../records/writing/outline';
+import { locateStatuses } from '../records/writing/status-style';
+import { joinParagraphs } from './entry-parts';
+import { isIncidentState, retiresLearning } from './learning-status';
+
+export interface StatedStatus {
+  /** One short line. */
+  readonly status: string;
+  readonly stage: DeclaredStage;
+}
+
+/** The words of a status, and the text that goes with them when they move. */
+interface StatusPlace extends Span {
+  readonly value: string;
+}
+
+/** Both readers expect a title above the body. */
+const HEAD = '# Title\n\n';
+/** Front matter, a label and a section may each state the status. More statements are a history. */
+const MAX_MOVED_STATEMENTS = 3;
+/** One or two words. Anything longer may say more than the status. */
+const BARE_STATUS = /^\P{L}{0,4}\p{L}+(?: \p{L}+)?[*_.]{0,3}$/u;
+
+/**
+ * Asks the ADR reader for a document's status.
+ * @param file its path in the project. Only within a folder of ADRs does a folder such as `rejected` state a status.
+ */
+export function readStatedStatus(type: EntryType, document: string, file = ''): StatedStatus | undefined {
+  const name = getName(file) || 'entry.md';
+  const path = findHome(getParent(file)) === undefined ? name : file;
+  const [record] = readRecordFile({ path, name, mayBeLog: false }, document, () => false).records;
+  // A label may only look like a status, as in "State: kept in Redis".
+  if (record?.status === undefined || classifyStatusText(record.status) === undefined) return undefined;
+  if (type !== 'decision' && !retiresLearning(record.status)) return undefined;
+  return { status: record.status, stage: record.stage };
+}
+
+const findStatusField = (text: string): Field | undefined => parseEntryText(text).findAll('status')[0];
+
+/** Reads the stage as readers will, once the body is below the entry's heading. */
+const readStage = (title: string, body: string): DeclaredStage =>
+  parseEntryText(`${title}\n\n${separateStatus(nestBody(body))}`).getStage();
+
+const toBody = (text: string): string => normalizeContent(text.slice(HEAD.length));
+
+/** A document that got its title from elsewhere still has its own heading, and states its status below that. */
+function outlineEntry(text: string): Outline {
+  const ownOutline = outlineRecord(text.replace(HEAD, '\n'.repeat(HEAD.length)));
+  const { level, start } = ownOutline.title?.heading ?? {};
+  return level === 1 && start === HEAD.length ? ownOutline : outlineRecord(text);
+}
+
+const listStatements = (outline: Outline): Statement[] =>
+  locateStatuses(outline)
+    .filter(({ value }) => classifyStatusText(value) !== undefined)
+    .toSorted((a, b) => a.start - b.start);
+
+/** A section's heading goes too, if nothing else is below it. */
+function locateInSection({ text, sections }: Outline, statement: Statement): StatusPlace {
+  const index = sections.findLastIndex(({ heading }) => heading.start < statement.start);
+  const { heading } = sections[index] ?? {};
+  const next = sections[index + 1]?.heading;
+  const sectionEnd = next?.start ?? text.length;
+  const end = Math.min(sectionEnd, statement.end + text.slice(statement.end).search(/\n[ \t]*\n|$/));
+  const value = text.slice(statement.start, end).trim();
+
+  const otherText = text.slice(heading?.end, statement.line.start) + text.slice(end, sectionEnd);
+  const isAlone = heading !== undefined && otherText.trim() === '' && (next?.level ?? 0) <= heading.level;
+  return { start: isAlone ? heading.start : statement.line.start, end, value };
+}
+
+/** @returns undefined if the text would break without it, as a table does without its header */
+function locate(outline: Outline, statement: Statement): StatusPlace | undefined {
+  const { form, line, start, end, value } = statement;
+  if (form === 'section') return locateInSection(outline, statement);
+  const nextLine = outline.text.slice(line.end + 1).split('\n', 1)[0] ?? '';
+  if (form === 'row') return /^[-:| ]+$/.test(nextLine) ? undefined : { ...line, value };
+  // The value may continue on the next line, or be followed by a comment.
+  if (form !== 'line' || value === '' || /^(?:\s+[^\s*+-]|\p{Ll})[^:]*$/u.test(nextLine)) return undefined;
+  const rest = outline.text.slice(end, line.end);
+  return { ...line, value: outline.text.slice(start, /\p{L}{3}/u.test(rest) ? line.end : end).trim() };
+}
+
+/** @returns undefined if one of the statements can't move */
+function listPlaces(text: string): StatusPlace[] | undefined {
+  const outline = outlineEntry(text);
+  const statements = listStatements(outline);
+  if (statements.length > MAX_MOVED_STATEMENTS) return undefined;
+
+  const places: StatusPlace[] = [];
+  for (const statement of statements) {
+    if (statement.start < (places.at(-1)?.end ?? 0)) continue;
+    const place = locate(outline, statement);
+    if (place === undefined) return undefined;
+    places.push(place);
+  }
+
+  // Front matter leaves its status at the end.
+  const field = findStatusField(text);
+  if (field?.span.end === text.length && field.span.start >= (places.at(-1)?.end ?? 0))
+    places.push({ ...field.span, value: field.value });
+  return places;
+}
+
+/** Cuts out whole lines, and leaves one blank line where a paragraph was. */
+function removePlaces(text: string, places: readonly Span[]): string {
+  const edits = places.map(({ start, end }) => {
+    const lineBreaks = /^\n*/.exec(text.slice(end))?.[0].length ?? 0;
+    const startsParagraph = text.endsWith('\n\n', start);
+    return { start, end: end + (startsParagraph ? lineBreaks : Math.min(lineBreaks, 1)), text: '' };
+  });
+  return replaceSpans(text, edits);
+}
+
+/** Joins the statements, without those that another one repeats. */
+function joinValues(places: readonly StatusPlace[]): string {
+  const values: string[] = [];
+  for (const { value } of places.toSorted((a, b) => b.value.length - a.value.length)) {
+    if (!values.some((other) => other.toLowerCase().includes(value.toLowerCase()))) values.push(value);
+  }
+  return values.join('; ');
+}
+
+/** Turns a field into ordinary text, which readers don't take for the status. */
+function toPlainLabel(text: string, { name, span, valueStart }: Field): string {
+  return `${text.slice(0, span.start)}${name}: ${text.slice(valueStart)}`;
+}
+
+/** Lists the ways to write the status, best first. The last ones keep a history or a table, and sum it up in the field. */
+function* listBodies(text: string, { status }: StatedStatus): Generator<string> {
+  const places = listPlaces(text) ?? [];
+  const field = findStatusField(text);
+  const hasNothingToMove = places.every(({ start }) => start === field?.span.start);
+  if (hasNothingToMove) yield toBody(text);
+
+  if (places.length > 0) {
+    const rest = toBody(removePlaces(text, places));
+    const movedField = renderField('status', joinValues(places));
+    yield joinParagraphs(rest, movedField);
+    // Readers take the first field, and a later section may have one of its own.
+    yield joinParagraphs(movedField, rest);
+  }
+
+  const rest = toBody(field === undefined ? text : toPlainLabel(text, field));
+  yield joinParagraphs(rest, renderField('status', status));
+  yield joinParagraphs(renderField('status', status), rest);
+}
+
+/** Whether readers take this field for the entry's status, and not another one above it. */
+const endsOrStartsWithStatus = (body: string): boolean => {
+  const { span } = findStatusField(HEAD + body) ?? {};
+  return span?.start === HEAD.length || span?.end === HEAD.length + body.length;
+};
+
+interface EntryBody {
+  readonly type: EntryType;
+  readonly title: string;
+  /** Has LF line endings. */
+  readonly body: string;
+}
+
+/** Keeps the field of a postmortem, such as "Resolved (rolled back)", from retiring its learning. */
+function demoteIncidentState({ type, body }: EntryBody): string {
+  const text = HEAD + body;
+  const field = findStatusField(text);
+  return field !== undefined && isIncidentState(type, field.value) ? toBody(toPlainLabel(text, field)) : body;
+}
+
+/** Returns a new entry's body, in which the stated status is the field that readers use. */
+export function settleStatus(entry: EntryBody, stated: StatedStatus | undefined): string {
+  if (stated === undefined) return demoteIncidentState(entry);
+  const { title, body } = entry;
+  for (const candidate of listBodies(HEAD + body, stated)) {
+    const isInPlace = candidate === body || endsOrStartsWithStatus(candidate);
+    if (isInPlace && readStage(title, candidate) === stated.stage) return candidate;
+  }
+  // No field can overrule a notice or a marker in the title.
+  return body;
+}
+
+/** Removes a bare status that an option such as `--status` overrides. The option replaces the field itself. */
+export function removeStatements(body: string): string {
+  const text = HEAD + body;
+  const field = findStatusField(text);
+  const places = (listPlaces(text) ?? []).filter(
+    ({ start, value }) => start !== field?.span.start && BARE_STATUS.test(value),
+  );
+  return places.length === 0 ? body : toBody(removePlaces(text, places));
+}
+
+/** Reads a status that is stated in another place than the field. One below any other heading may be an option's. */
+function readBesideField(type: EntryType, body: string): StatedStatus | undefined {
+  const text = HEAD + body;
+  const field = findStatusField(text);
+  const hasOtherStatement = listStatements(outlineEntry(text)).some(({ line }) => line.start !== field?.span.start);
+  if (!hasOtherStatement) return undefined;
+  return readStatedStatus(type, field === undefined ? text : removePlaces(text, [field.span]));
+}
+
+/** Like {@link settleStatus}, for an edit. The field counts, unless only another statement was changed or there is none. */
+export function settleEditedStatus(entry: EntryBody, oldBody: string): string {
+  const { type, title, body } = entry;
+  const text = HEAD + body;
+  const field = findStatusField(text);
+  const stated = readBesideField(type, body);
+  if (field === undefined) return settleStatus(entry, stated);
+
+  const isFieldChanged = field.value !== findStatusField(HEAD + oldBody)?.value;
+  if (isFieldChanged) return demoteIncidentState(entry);
+
+  const isStatementChanged = stated !== undefined && stated.status !== readBesideField(type, oldBody)?.status;
+  if (!isStatementChanged || readStage(title, body) === stated.stage) return body;
+  return settleStatus({ ...entry, body: toBody(removePlaces(text, [field.span])) }, stated);
+}

@@ -1,0 +1,179 @@
+/** Finds a document's title: in its heading, its front matter, its first line or its file's name. */
+
+import type { HeadingBlock } from '../../base/blocks';
+import { removeHtmlComments } from '../../model/context-files/comments';
+import { splitContent } from '../../model/context-files/draft';
+import { removeHeadingDate } from '../../model/context-files/entry-headings';
+import { isPlaceholder } from '../../model/context-files/fields';
+import { listHeadings } from '../../model/context-files/nest-body';
+import { buildOutline } from '../../model/context-files/outline';
+import { escapeTitle, unescapeTitle } from '../../model/context-files/render';
+import { normalizeContent } from '../../model/entry/entry';
+import { readLabelKey } from '../../model/fields/labels';
+import { toTitle } from '../guides/page-title';
+import { toFallbackTitle } from '../guides/parse-guide';
+import { type RecordParts, splitRecord } from '../records/formats/decision-record';
+import { classifyFieldName, normalizeFieldName } from '../records/formats/field-names';
+import type { LabeledPart } from '../records/formats/labels';
+import { getName } from '../records/paths';
+import { readTitle } from '../records/title';
+import { joinParagraphs, readHead } from './entry-parts';
+import type { UnwrappedText } from './front-matter-appendix';
+
+/** The heading that opens a document. */
+export interface Opening {
+  readonly heading: HeadingBlock;
+  /** As it is written in a `#` heading. */
+  readonly title: string;
+  /** From an ID comment in the heading, or directly below it. */
+  readonly id: string | undefined;
+  /** All other text. What stood above the heading comes first. */
+  readonly body: string;
+  /** Whether a later heading has the same rank or a higher one. */
+  readonly hasSibling: boolean;
+}
+
+export interface TitledText {
+  /** Empty if there is none. */
+  readonly title: string;
+  readonly body: string;
+  /** Where the title comes from, if the author may not have meant it as one. */
+  readonly guess?: 'section' | 'first line' | 'file name' | undefined;
+}
+
+/** Lines that note apps and sites put above a title. */
+const DECORATIONS = [
+  /^$/,
+  /^[-*_=]{3,}$/, // Horizontal rule
+  /^#[^\s#]/, // Tag
+  /^[<>|{%]/, // HTML, quote, table or template
+  /^\[?!\[/, // Image or badge
+  /^\[\[/, // Wiki link
+  /^\[[^[\]]*\]\(/, // Link
+  /^[\d\s:./-]+$/, // Date or time
+  /^import\b.*['"];?$/, // MDX import
+  /::\s/, // Property, as in "up:: Index"
+];
+const NOTE_LABEL =
+  /^\W*(?:tags?|date|created|updated|status|authors?|sources?|links?|related|up|parent|type|topics?|aliases)\W{0,3}:/i;
+/** A longer first line is a paragraph. */
+const MAX_LINE_TITLE_LENGTH = 100;
+const BLOCK_START = /^\s*(?:[-*+]\s|\d{1,3}[.)]\s|[`~$]{2})|[:,]$/;
+/** These names say nothing about the text. Scripts and editors use them for temporary files. */
+const GENERIC_NAME =
+  /^(?:(?:my|new|notes?|drafts?|untitled|te?mp|tests?|doc|document|file|text|entry|body|input|stdin|index|readme|adr|decision|learning|convention|task|copy|\d+|[a-z])(?: |$))*$|^te?mp|^[\da-f ]{30,}$/;
+/** Sections of notes and postmortems. The ADR reader knows those of decisions. */
+const NOTE_SECTION =
+  /^(?:description|definitions?|details|notes?|resources|links|references|sources|usage|examples?|basics|intro|steps|symptoms?|(?:root )?cause|fix|timeline|what happened|agenda|attendees)$/;
+
+/** Notes often start with a link to their source, or to the note above them. */
+const ONLY_LINK = /^(?:\[[^[\]]*\]\([^\s]*\)|\[\[[^[\]]*\]\]|<?https?:\/\/\S+)$/;
+
+const isDecoration = (line: string): boolean =>
+  DECORATIONS.some((pattern) => pattern.test(line.trim())) || NOTE_LABEL.test(line);
+
+/** @returns undefined if there is no heading, or if the author's prose comes first */
+export function findOpening(markdown: string): Opening | undefined {
+  const outline = buildOutline(markdown);
+  const [heading, ...others] = listHeadings(markdown, outline);
+  if (heading === undefined) return undefined;
+  const above = markdown.slice(0, heading.start).trim();
+  if (!removeHtmlComments(above).text.split('\n').every(isDecoration)) return undefined;
+
+  const { title, id, end } = readHead(markdown, heading, outline.blocks);
+  return {
+    heading,
+    title: heading.isSetext ? escapeTitle(title) : title,
+    id,
+    body: joinParagraphs(above, normalizeContent(markdown.slice(end))),
+    hasSibling: others.some(({ level }) => level <= heading.level),
+  };
+}
+
+/** Returns the title that front matter or a label states, or an empty string. */
+export function readStatedTitle(parts: readonly LabeledPart[]): string {
+  const text = parts.find(({ name }) => classifyFieldName(name) === 'title')?.text ?? '';
+  const title = toTitle(text.trim().split('\n', 1)[0] ?? '');
+  return isPlaceholder(title) || /^untitled$/i.test(title) ? '' : title;
+}
+
+/** Whether the ADR reader takes the first heading for the title, and not for a section, a link or a mere number. */
+function isTitleHeading(record: RecordParts, { heading, title }: Opening): boolean {
+  if (NOTE_SECTION.test(normalizeFieldName(title)) || ONLY_LINK.test(title)) return false;
+  const hasWords = readTitle('', { ...record, parts: [] }).title !== '';
+  return hasWords && readTitle('', record, heading.level).isInHeading;
+}
+
+function readHeadingTitle({ title, id, body }: Opening): TitledText {
+  // The copy of an entry gets an ID and a date of its own.
+  return { title: unescapeTitle(id === undefined ? title : removeHeadingDate(title)), body };
+}
+
+/** A note app names a file after its note, with spaces and capitals. `ADR-12-queues.md` doesn't count. */
+const isNoteName = (file: string): boolean => /^[^\p{L}\d]*\p{Lu}\D*$| /u.test(getName(file));
+
+/** @returns an empty string if the name says nothing */
+function readFileTitle(file: string): string {
+  const stem = getName(file).replace(/\.[a-z]+$/i, '');
+  const title = stem.includes(' ') ? stem : toFallbackTitle(file);
+  return GENERIC_NAME.test(normalizeFieldName(title)) ? '' : title;
+}
+
+/** Whether a title has most of the words in a file's name. */
+function repeatsName(title: string, name: string): boolean {
+  const titleWords = new Set(normalizeFieldName(title).split(' '));
+  const nameWords = normalizeFieldName(name).split(' ');
+  const sharedCount = nameWords.filter((word) => titleWords.has(word)).length;
+  return 2 * sharedCount > nameWords.length && (sharedCount > 1 || titleWords.size === 1);
+}
+
+/** Chooses between the file's name and a heading that may only start a section. */
+function chooseAtSection(markdown: string, opening: Opening, isTitle: boolean, file: string): TitledText {
+  const own = readHeadingTitle(opening);
+  const name = readFileTitle(file);
+  const isSubsection = opening.heading.level > 1 && opening.hasSibling;
+  if (name !== '' && !isSubsection && repeatsName(toTitle(own.title), name)) return own;
+  // Many authors give the title and the sections the same `#`.
+  const mayBeTitle = isTitle && opening.heading.level === 1 && !isNoteName(file);
+  if (name === '' || mayBeTitle) return { ...own, guess: 'section' };
+  return { title: name, body: markdown, guess: 'file name' };
+}
+
+/** Chooses between the file's name and the first line, for a text that no heading opens. */
+function chooseAtLine(markdown: string, hasFrontMatter: boolean, file: string): TitledText {
+  const { title: line, body = '' } = splitContent(markdown);
+  const name = readFileTitle(file);
+  const named: TitledText = { title: name, body: markdown, guess: 'file name' };
+  // Don't take the first field for a title that was left out.
+  if (hasFrontMatter || ['context', 'rationale', 'lesson'].includes(readLabelKey(line))) return named;
+
+  const isTitleLine = line.length <= MAX_LINE_TITLE_LENGTH && !isDecoration(line) && !BLOCK_START.test(line);
+  if (name === '') return { title: line, body, guess: isTitleLine ? undefined : 'first line' };
+  if (!isTitleLine || body === '') return named;
+  if (repeatsName(line, name)) return { title: line, body };
+
+  const isPlainLine = /^[\p{L}\d].*[^.\n]\n\n/u.test(markdown.slice(0, MAX_LINE_TITLE_LENGTH + 2));
+  return isPlainLine && !isNoteName(file) ? { title: line, body, guess: 'first line' } : named;
+}
+
+/**
+ * Splits a document into its title and all other text.
+ * @param file its path with `/` separators, or an empty string
+ */
+export function splitTitle({ markdown, settings, appendix }: UnwrappedText, file: string): TitledText {
+  const opening = findOpening(markdown);
+  const record = splitRecord(markdown, settings);
+  // Below a heading or a label called "Title", a sentence is text.
+  const statedTitle = readStatedTitle(settings) || readStatedTitle(record.parts).replace(/^.*\.$/, '');
+  const isTitle = opening !== undefined && isTitleHeading(record, opening);
+  const isOnlyTitle = isTitle && opening.heading.level === 1 && !opening.hasSibling;
+  if (opening !== undefined && (isOnlyTitle || opening.id !== undefined)) return readHeadingTitle(opening);
+
+  if (statedTitle !== '') {
+    const isRepeated = opening !== undefined && repeatsName(opening.title, statedTitle);
+    return isRepeated ? readHeadingTitle(opening) : { title: statedTitle, body: markdown };
+  }
+  if (opening === undefined) return chooseAtLine(markdown, appendix !== '', file);
+  if (isTitle && !opening.hasSibling && !isNoteName(file)) return readHeadingTitle(opening);
+  return chooseAtSection(markdown, opening, isTitle, file);
+}

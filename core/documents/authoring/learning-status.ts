@@ -1,0 +1,16 @@
+/** A status in a learning usually describes its subject, such as an incident, and not whether the lesson still applies. */
+
+import type { EntryType } from '../../model/entry/entry';
+import { classifyStatusText } from '../../model/fields/status';
+import { foldText } from '../../model/fields/status-words';
+
+const INCIDENT_END =
+  /^\W*(?:clos|resol|mitigat|fixed|ended|terminat|rolled back|reverted|cerrad|encerrad|finalizad|chius|gesloten|beendet)/;
+const ABOUT_THE_TEXT = /^\W*(?:super[sc]eded|replaced by|deprecated|obsolete|outdated|out of date|retired|withdrawn)/i;
+
+/** Whether readers would retire a learning only because its incident is over, as with "Resolved (rolled back)". */
+export const isIncidentState = (type: EntryType, status: string): boolean =>
+  type !== 'decision' && INCIDENT_END.test(foldText(status)) && classifyStatusText(status) === 'obsolete';
+
+/** Whether a status can only mean that the learning itself no longer applies. */
+export const retiresLearning = (status: string): boolean => ABOUT_THE_TEXT.test(status);

@@ -1,0 +1,119 @@
+/** Arranges a project's guides by folder, for the web UI and the editor. */
+
+import { compareNaturally } from '../../base/compare-naturally';
+import { groupBy } from '../../base/group-by';
+import { isIndexPage } from '../../base/index-page';
+import { findWrapper, groupBySubfolder } from './guide-folders';
+
+interface TitledPage {
+  readonly path: string;
+  readonly title: string;
+}
+
+export interface GuideFolder<G> {
+  /** With a trailing slash, or '' for the project. */
+  readonly path: string;
+  /** Several names, if the folders between them have nothing else. */
+  readonly name: string;
+  /** The pages that stand for the folder, such as its README. */
+  readonly indexes: readonly G[];
+  readonly folders: readonly GuideFolder<G>[];
+  readonly pages: readonly G[];
+  /** How many guides it has in all. */
+  readonly count: number;
+}
+
+const isIndex = ({ path }: TitledPage): boolean => isIndexPage(path);
+const getFolder = (path: string): string => path.slice(0, path.lastIndexOf('/') + 1);
+
+/** Adds the folder to a title that several guides have, or as much of the path as tells them apart. */
+function withDistinctTitles<G extends TitledPage>(guides: readonly G[]): G[] {
+  const hints = new Map<G, string>();
+  const folderHints = [(path: string) => path.split('/').at(-2) ?? '', (path: string) => getFolder(path).slice(0, -1)];
+  for (const namesakes of groupBy(guides, ({ title }) => title.toLowerCase()).values()) {
+    if (namesakes.length === 1) continue;
+    const groupings = folderHints.map((getHint) => ({ getHint, groups: groupBy(namesakes, (g) => getHint(g.path)) }));
+    for (const guide of namesakes) {
+      const distinct = groupings.find(({ getHint, groups }) => groups.get(getHint(guide.path))?.length === 1);
+      hints.set(guide, distinct?.getHint(guide.path) ?? guide.path);
+    }
+  }
+  return guides.map((guide) => {
+    const hint = hints.get(guide) ?? '';
+    return hint === '' ? guide : { ...guide, title: `${guide.title} (${hint})` };
+  });
+}
+
+function buildFolder<G extends TitledPage>(guides: readonly G[], path: string, name: string): GuideFolder<G> {
+  const children = groupBySubfolder(guides, path);
+  const own = children.get('') ?? [];
+  const subfolders = [...children].filter(([child]) => child !== '').sort(([a], [b]) => compareNaturally(a, b));
+  const onlyChild = subfolders[0]?.[0] ?? '';
+  if (name !== '' && own.length === 0 && subfolders.length === 1)
+    return buildFolder(guides, path + onlyChild, `${name}/${onlyChild.slice(0, -1)}`);
+  const folders = subfolders.map(([child, pages]) => buildFolder(pages, path + child, child.slice(0, -1)));
+  // Many sites give each page a folder of its own.
+  const isOnePage = ({ count, indexes }: GuideFolder<G>): boolean => count === 1 && indexes.length === 1;
+  const pages = [
+    ...own.filter((guide) => !isIndex(guide)),
+    ...folders.filter(isOnePage).flatMap(({ indexes }) => indexes),
+  ];
+  // Authors order their pages with numbers and dates.
+  const getKey = (guide: G): string =>
+    /^\d/.test(guide.path.slice(path.length)) ? guide.path.slice(path.length) : guide.title;
+  return {
+    path,
+    name,
+    indexes: own.filter(isIndex),
+    folders: folders.filter((folder) => !isOnePage(folder)),
+    pages: pages.sort((a, b) => compareNaturally(getKey(a), getKey(b))),
+    count: guides.length,
+  };
+}
+
+/** @param root a folder that has all of the guides */
+export const buildGuideTree = <G extends TitledPage>(guides: readonly G[], root = ''): GuideFolder<G> =>
+  buildFolder(withDistinctTitles(guides), root, '');
+
+/**
+ * Builds a tree without the folder that wraps the guides.
+ * @returns the README with the wrapper's contents, and then the rest of the repository if there is any
+ */
+export function buildSiteTree<G extends TitledPage>(guides: readonly G[]): GuideFolder<G>[] {
+  const wrapper = findWrapper(guides);
+  const isWrapped = ({ path }: G): boolean => path.startsWith(wrapper);
+  const titled = withDistinctTitles(guides);
+  const site = buildFolder(titled.filter(isWrapped), wrapper, '');
+  const rest = buildFolder(
+    titled.filter((guide) => !isWrapped(guide)),
+    '',
+    '',
+  );
+  const parts = [
+    { ...site, indexes: [...rest.indexes, ...site.indexes], count: site.count + rest.indexes.length },
+    { ...rest, indexes: [], count: rest.count - rest.indexes.length },
+  ];
+  return parts.filter(({ count }) => count > 0);
+}
+
+/** Lists a folder's guides from the top of its tree to the bottom. */
+export const listInOrder = <G>({ indexes, folders, pages }: GuideFolder<G>): G[] => [
+  ...indexes,
+  ...folders.flatMap(listInOrder),
+  ...pages,
+];
+
+/** Whether a folder starts out open, because it has most of the project's guides, as `docs` often does. */
+export const isMainFolder = (folder: GuideFolder<unknown>, total: number): boolean => 2 * folder.count > total;
+
+/** Finds the page that a project opens with: its README, as on a code host, or else its site's front page. */
+export function findFrontPage<G extends TitledPage>(guides: readonly G[]): G | undefined {
+  const patterns = [
+    /^readme\./i,
+    /^\.github\/readme\./i,
+    /^_?index\./i,
+    /^(?:docs?|content|pages|source|src)\/[^/]+$/i,
+  ];
+  const indexes = guides.filter(isIndex);
+  return patterns.flatMap((pattern) => indexes.find(({ path }) => pattern.test(path)) ?? [])[0];
+}

@@ -1,0 +1,56 @@
+/** Traces a converted document's lines back to its file, so that the converters needn't track positions. */
+
+import { groupBy } from '../../base/group-by';
+
+/** From each of these lines of the document on, the file's line number is greater by `shift`. Lines count from 1. */
+export type LineMap = readonly (readonly [line: number, shift: number])[];
+
+/** Converters change a line's markup and may join it with the next, but rarely change its first words. */
+const KEY_LENGTH = 24;
+
+export const toLetters = (text: string): string => text.replaceAll(/[\0-/:-@[-`{-\xA0]+/g, '');
+
+function groupLines(lines: readonly string[]): ReadonlyMap<string, readonly number[]> {
+  const keys = lines.map((line) => toLetters(line.slice(0, 4 * KEY_LENGTH)).slice(0, KEY_LENGTH));
+  return groupBy([...keys.keys()], (index) => keys[index] ?? '');
+}
+
+/**
+ * Pairs the lines that start alike, if both texts have equally many of them.
+ * @returns the source's index for each index
+ */
+function pairLines(lines: readonly string[], sourceLines: readonly string[]): ReadonlyMap<number, number | undefined> {
+  const sourceGroups = groupLines(sourceLines);
+  const pairs = [...groupLines(lines)].flatMap(([key, indexes]) => {
+    const sourceIndexes = sourceGroups.get(key) ?? [];
+    if (key === '' || sourceIndexes.length !== indexes.length) return [];
+    return indexes.map((index, position) => [index, sourceIndexes[position]] as const);
+  });
+  return new Map(pairs);
+}
+
+/** A line without a partner follows the line above it. Both texts have LF line ends. */
+export function buildLineMap(document: string, source: string): LineMap {
+  const lines = document.split('\n');
+  const sourceLines = source.split('\n');
+  const pairs = pairLines(lines, sourceLines);
+  const [firstPair] = pairs;
+  const [firstIndex = 0, firstPartner = 0] = firstPair ?? [];
+  const map: [number, number][] = [];
+  let shift = firstPartner - firstIndex;
+  for (const index of lines.keys()) {
+    shift = Math.min(pairs.get(index) ?? index + shift, sourceLines.length - 1) - index;
+    if (shift !== map.at(-1)?.[1]) map.push([index + 1, shift]);
+  }
+  return map;
+}
+
+export function toFileLine(map: LineMap, documentLine: number): number {
+  const [, shift = 0] = map.findLast(([line]) => line <= documentLine) ?? [];
+  return Math.max(1, documentLine + shift);
+}
+
+export function toDocumentLine(map: LineMap, fileLine: number): number {
+  const [, shift = 0] = map.findLast((anchor) => anchor[0] + anchor[1] <= fileLine) ?? map[0] ?? [];
+  return Math.max(1, fileLine - shift);
+}

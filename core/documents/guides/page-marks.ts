@@ -1,0 +1,92 @@
+/** What a page's text says about whether it is a guide. It parses no Markdown, because it sees every page. */
+
+import { blankFencedCode } from '../../base/code-fence';
+import { detectBomEncoding } from '../../base/decode';
+import { groupBy } from '../../base/group-by';
+import { looksEnglish } from '../../base/looks-english';
+import { toLf } from '../../model/context-files/fields';
+import { splitPageByLines } from '../../model/context-files/front-matter-lines';
+import { splitPage } from '../../model/context-files/read-front-matter';
+import { getName, getParent } from '../records/paths';
+import { hasDraftName, hasUnpublishedField, hasUnpublishedLine, isDraftTitle } from './draft-marks';
+
+type FolderReason = 'generated' | 'data';
+
+export interface PageMarks {
+  /** Whether its front matter keeps it off its site, or its title or name calls it a draft. Only a mirror asks. */
+  readonly isUnpublished: () => boolean;
+  readonly isIncidentReport: boolean;
+  readonly isEnglish: boolean;
+  /** Set if most pages in its folder are like it. A few such pages, such as a command reference, are useful. */
+  readonly folderReason: FolderReason | undefined;
+}
+
+const LANGUAGE_SAMPLE_LENGTH = 2 * 1024;
+const MIN_FOLDER_PAGES = 10;
+const MIN_DATA_FIELDS = 6;
+/** A generator signs a page at its top or its bottom. */
+const SIGNATURE_LENGTH = 300;
+const SIGNATURE = /\b(?:auto[- ]?generated|automatically generated|generated (?:by|from|with|using)|do not edit)\b/i;
+
+const INCIDENT_TITLE = /\b(?:incident|post-? ?mortem|outage)\b/i;
+const INCIDENT_SECTIONS = [/timeline/i, /root cause|what went wrong|contributing factors|impact|detection/i];
+
+const HEADINGS = /^[#=]+ .*|^.+(?=\n[-=~^]{3,}$)/gm;
+/** Badges and a logo may come first. */
+const MAX_TITLE_OFFSET = 8 * 1024;
+const MAX_TITLE_LENGTH = 300;
+
+function isDraft(page: string, statedTitle: string | undefined, body: string): boolean {
+  const opening = body.slice(0, MAX_TITLE_OFFSET);
+  const [heading = ''] = /draft/i.test(opening) ? (blankFencedCode(opening).match(HEADINGS) ?? []) : [];
+  // Below a stated title, a lower heading names only a section.
+  const isSection = statedTitle !== undefined && /^(?:##|==)/.test(heading);
+  const titles = [statedTitle ?? '', isSection ? '' : heading.replace(/^[#=]+ /, '')];
+  return hasDraftName(page) || titles.some((title) => isDraftTitle(title.slice(0, MAX_TITLE_LENGTH).trim()));
+}
+
+function isIncidentReport(title: string | undefined, body: string): boolean {
+  const headings = body.match(HEADINGS) ?? [];
+  if (INCIDENT_TITLE.test(title ?? headings[0] ?? '')) return true;
+  return INCIDENT_SECTIONS.every((section) => headings.some((heading) => section.test(heading)));
+}
+
+/** The parsers only add marks. To YAML, `draft:true` isn't a field, but its author means a draft. */
+function isUnpublished(page: string, text: string): boolean {
+  const parsed = splitPage(text);
+  return (
+    [splitPageByLines(text), parsed].some(
+      ({ fields, body }) => hasUnpublishedField(fields) || isDraft(page, fields.get('title'), body),
+    ) || hasUnpublishedLine(parsed.unparsed ?? '')
+  );
+}
+
+function readMarks(page: string, bytes: Uint8Array): PageMarks {
+  const text = toLf(new TextDecoder(detectBomEncoding(bytes)).decode(bytes));
+  // The other marks are estimates, and a better reading of them could publish a page that was left out.
+  const { fields, body } = splitPageByLines(text);
+  const edges = [text.slice(0, SIGNATURE_LENGTH), body.slice(0, SIGNATURE_LENGTH), body.slice(-SIGNATURE_LENGTH)];
+  const isGenerated = edges.some((edge) => SIGNATURE.test(edge));
+  const isData = fields.size >= MIN_DATA_FIELDS && 2 * body.length < text.length;
+  let folderReason: 'generated' | 'data' | undefined;
+  if (isGenerated) folderReason = 'generated';
+  else if (isData) folderReason = 'data';
+  return {
+    isUnpublished: () => isUnpublished(page, text),
+    isIncidentReport: isIncidentReport(fields.get('title'), body),
+    isEnglish: looksEnglish(blankFencedCode(body.slice(0, LANGUAGE_SAMPLE_LENGTH))),
+    folderReason: /^readme\./i.test(getName(page)) ? undefined : folderReason,
+  };
+}
+
+/** @param files the pages that can be read, each with its bytes */
+export function readPageMarks(files: Iterable<readonly [string, Uint8Array]>): ReadonlyMap<string, PageMarks> {
+  const pages = Array.from(files, ([page, bytes]) => [page, readMarks(page, bytes)] as const);
+  const marksByPage = new Map(pages);
+  for (const siblings of groupBy(pages, ([page]) => getParent(page)).values()) {
+    const marked = siblings.filter(([, { folderReason }]) => folderReason !== undefined);
+    if (marked.length >= MIN_FOLDER_PAGES && 2 * marked.length > siblings.length) continue;
+    for (const [page, marks] of marked) marksByPage.set(page, { ...marks, folderReason: undefined });
+  }
+  return marksByPage;
+}

@@ -1,0 +1,43 @@
+/** Reduces a page's heading or stated title to one line of plain text. */
+
+import { decodeEntities } from '../../model/entry/text-symbols';
+import { toPlainText } from '../records/plain-text';
+
+export const MAX_TITLE_LENGTH = 200;
+
+const CODE_SPAN = /(?<!\\)(`{1,3})([^`]+)\1/g;
+/** Stands for a code span while the markup around it is removed. A page can't have this character. */
+const CODE_MARK = /\0(\d+)\0/g;
+
+const IMAGE = /!\[[^[\]]*\](?:\([^()]*\)|\[[^[\]]*\])/g;
+const EMPTY_LINK = /\[\](?:\([^()]*\)|\[[^[\]]+\])/g;
+/** An ID or other attributes, as in `{#setup}`, `{: .no_toc}` and `{ #setup .wide lang="en" }`. */
+const ATTRIBUTES =
+  /\{(?=[:#]| #| ?\.):?(?: ?(?:[#.][^\s{}]+|[\w-]+=(?:"[^"{}]*"|[^\s"{}]+))(?=[ }]))+ ?\}(?= ?(?:$|\{))/g;
+/** Other words in double braces may be what the page is about. */
+const TEMPLATE_CODE =
+  /<%[^%]*%>|\{\{-? ?(?:[<%]|(?:site|page|config|\$frontmatter|\.Site|\.Page|\.Params)\.)[^{}]*\}\}/g;
+const ONLY_VARIABLE = /^\{\{[^{}]*\}\}$/;
+
+/** Leaves out badges, anchors and template code. Code keeps every character. */
+export function toTitle(markdown: string): string {
+  const codes: string[] = [];
+  const marked = markdown
+    .slice(0, 10 * MAX_TITLE_LENGTH)
+    .replaceAll('\0', '')
+    .replaceAll(CODE_SPAN, (_span, _ticks, code: string) => `\0${codes.push(code.trim()) - 1}\0`);
+  const plain = toPlainText(marked.replaceAll(IMAGE, ''))
+    .replaceAll(EMPTY_LINK, '')
+    .replaceAll(TEMPLATE_CODE, '')
+    .trim()
+    .replaceAll(ATTRIBUTES, '')
+    .replace(ONLY_VARIABLE, '')
+    .replaceAll('`', '');
+  return decodeEntities(plain)
+    .replaceAll(CODE_MARK, (_mark, index: string) => codes[Number(index)] ?? '')
+    .replaceAll(/\s+/g, ' ')
+    .trim()
+    .replace(/ [·|–—-]$/, '')
+    .slice(0, MAX_TITLE_LENGTH)
+    .toWellFormed();
+}

@@ -1,0 +1,113 @@
+/** Tells the percent signs of prose from those of Obsidian's `%% … %%` and MyST's `% …` comments. Runs in linear time. */
+
+import { scanBlocks } from '../../base/blocks';
+import { blankLooseFence } from '../../base/code-fence';
+import { findCodeRanges } from '../../model/context-files/comments';
+import { isInside } from '../../model/context-files/outline';
+
+/** Stands for a percent sign while comments are removed. A page can't have this character. */
+const MASK = '\0';
+
+interface Marker {
+  readonly index: number;
+  readonly canOpen: boolean;
+  /** Whether it may start a command's name, as in `%%time`. */
+  readonly startsWord: boolean;
+  /** A marker that starts a word closes a comment only if that word starts a sentence. */
+  readonly canClose: boolean;
+  /** Whether it looks like a percent sign, as in `100%%`, `%d%%` and `a%%20b`. */
+  readonly isSign: boolean;
+  readonly endsLine: boolean;
+  readonly isInCode: boolean;
+}
+
+/** Jupyter's commands. A comment that starts with such a word must end on its line, or at the end of another. */
+const CELL_MAGIC =
+  /^%%(?:time|timeit|capture|bash|sh|script|sql|bigquery|writefile|html|javascript|js|latex|markdown|python\d?|R|prun|debug|cython|spark|configure)\b/;
+
+function listMarkers(text: string): Marker[] {
+  const code = findCodeRanges(blankLooseFence(text));
+  return Array.from(text.matchAll(/%%/g), ({ index }) => {
+    const before = text[index - 1] ?? '\n';
+    const after = text.slice(index + 2, index + 4);
+    // In `%%hidden%%shown`, the second marker ends a word too.
+    const startsWord = /^[a-z]/i.test(after) && !/[\p{L}\p{N}\p{Pe}.!?]/u.test(before);
+    return {
+      index,
+      canOpen: /\s/.test(before) && !/^[{%]/.test(after),
+      startsWord,
+      canClose: !startsWord || /^[A-Z][a-z]/.test(after),
+      isSign: /(?:\d|%[a-z])%%|\S%%\d/.test(text.slice(Math.max(0, index - 2), index + 3)),
+      endsLine: /^ ?(?:\n|$)/.test(after),
+      isInCode: isInside(index, code),
+    };
+  });
+}
+
+/** @param laterCount how many markers follow `next`. If the number is odd, one of them needs `next` as its partner. */
+function opensComment(text: string, marker: Marker, next: Marker | undefined, laterCount: number): boolean {
+  if (!marker.canOpen) return false;
+  if (!marker.startsWord) return true;
+  if (next === undefined || next.startsWord || (next.canOpen && laterCount % 2 === 1)) return false;
+  const comment = text.slice(marker.index, next.index);
+  return !CELL_MAGIC.test(comment) || !comment.includes('\n') || (next.canOpen && next.endsLine);
+}
+
+function findProseMarkers(text: string): number[] {
+  if (!text.includes('%%')) return [];
+  const markers = listMarkers(text);
+  const isPartner = ({ index, isInCode, isSign }: Marker): boolean =>
+    !isInCode && !isSign && !CELL_MAGIC.test(text.slice(index, index + 20));
+  const outsideCode = markers.filter(({ isInCode }) => !isInCode);
+  const offsets: number[] = [];
+  let position = 0;
+  let partnerCount = markers.filter(isPartner).length;
+  let isOpen = false;
+  for (const marker of markers) {
+    if (!marker.isInCode) position++;
+    if (isPartner(marker)) partnerCount--;
+    const wasOpen: boolean = isOpen;
+    if (wasOpen) isOpen = !marker.canClose;
+    else isOpen = !marker.isInCode && opensComment(text, marker, outsideCode[position], partnerCount - 1);
+    if (isOpen === wasOpen) offsets.push(marker.index, marker.index + 1);
+  }
+  return offsets;
+}
+
+/** MyST's comments, targets and directives, formulas, link definitions, table rows and template tags look like a paragraph. */
+const BLOCK_LINE = /^(?:%|\(.*\)=$|:::|:[\w-]+:|\||\+\+\+|\$\$$|\[[^[\]]+\]: |\{[%{].*\}$)/;
+/** As in `% of requests`, or a table's header such as `% used | Action`. */
+const PERCENT_PROSE = /% (?:of |.*\n[ |]*:?-+:? *\|)/y;
+
+/** A comment starts a block, or continues one that has only comments so far. */
+function findProseLines(text: string): number[] {
+  if (!/^% /m.test(text)) return [];
+  const comments = new Set<number>();
+  for (const { kind, start, end } of scanBlocks(blankLooseFence(text))) {
+    const isSetext = kind === 'heading' && text[start] !== '#';
+    if (kind !== 'paragraph' && !isSetext) continue;
+    let offset = start;
+    let isBlockStart = true;
+    for (const line of text.slice(start, end).split('\n')) {
+      PERCENT_PROSE.lastIndex = offset;
+      const isProse: boolean =
+        line.startsWith('% ') && (!isBlockStart || (offset === start && PERCENT_PROSE.test(text)));
+      if (!isProse) comments.add(offset);
+      isBlockStart = !isProse && BLOCK_LINE.test(line.trim());
+      offset += line.length + 1;
+    }
+  }
+  return Array.from(text.matchAll(/^% /gm), ({ index }) => index).filter((index) => !comments.has(index));
+}
+
+function mask(text: string, offsets: readonly number[]): string {
+  if (offsets.length === 0) return text;
+  const masked = new Set(offsets);
+  return text.replaceAll('%', (sign, offset: number) => (masked.has(offset) ? MASK : sign));
+}
+
+/** Calls `removeComments` without the percent signs that belong to the prose, and then puts them back. */
+export function sparePercentSigns(markdown: string, removeComments: (text: string) => string): string {
+  const offsets = [...findProseMarkers(markdown), ...findProseLines(markdown)];
+  return removeComments(mask(markdown, offsets)).replaceAll(MASK, '%');
+}

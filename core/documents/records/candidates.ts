@@ -1,0 +1,151 @@
+/** Groups the documents that may be decision records by folder, from their paths alone. */
+
+import { groupBy } from '../../base/group-by';
+import { isImportable, SAMPLE_FOLDER } from './formats/source-locations';
+import { getNameNumber } from './number';
+import {
+  findHome,
+  type FolderKind,
+  getFolderStatus,
+  getName,
+  getParent,
+  isLogName,
+  isOwnFolder,
+  isSerialName,
+  isTopicLogName,
+  toNameWords,
+  listParents,
+} from './paths';
+
+export interface Candidate {
+  readonly path: string;
+  /** The name of the file, or of its folder if the record has a folder of its own. */
+  readonly name: string;
+  /** The folder that is judged as a whole, or the file itself if it is a log or was named. */
+  readonly home: string;
+  readonly kind: FolderKind | 'named' | 'log' | 'other';
+  /** Whether it is in a topic's subfolder, where other documents are more likely. */
+  readonly isNested: boolean;
+  readonly mayBeLog: boolean;
+  /** Whether it only accompanies a record. */
+  readonly isAttachment: boolean;
+  /** Set if the team has declared its folder's documents to be records, whatever they look like. */
+  readonly isListed?: boolean;
+}
+
+/** A folder such as `docs`, or the project's root, also has other documents. */
+export const isGeneralFolder = (folder: string): boolean => /^(?:docs?|)$/.test(getName(folder));
+
+const MAIN_NAME = /^(?:readme|index|adr|decision(?: record)?|rf[cd]|proposal)$/;
+const ATTACHMENTS =
+  /(?:^|\/)[._]?(?:assets|attachments|images?|img|diagrams|appendi\w+|evidence|research|reviews?|notes|meetings?|minutes|examples?)(?:\/|$)/i;
+
+/** Finds the record in a folder such as `0012-queue`. A numbered folder with numbered files is a topic or a year. */
+function findMainFile(folder: string, files: readonly string[]): string | undefined {
+  const name = getName(folder);
+  if (!isSerialName(name) || findHome(folder)?.path === folder || getFolderStatus(name) !== undefined) return undefined;
+  const serialFiles = files.filter((file) => isSerialName(getName(file)));
+  if (serialFiles.length > 0 && /^(?:\d\d?\D|(?:19|20)\d\d(?:.\w\d)?$|\d\d?$)/.test(name)) return undefined;
+  return (
+    files.find((file) => toNameWords(getName(file)) === toNameWords(name)) ??
+    files.find((file) => MAIN_NAME.test(toNameWords(getName(file)))) ??
+    (files.length === 1 && /\p{L}/u.test(name) && findHome(folder) !== undefined ? files[0] : undefined)
+  );
+}
+
+/** Lists a path, its parents and the root, nearest first. */
+export const listAncestors = (file: string): readonly string[] =>
+  file === '' ? [''] : [file, ...listParents(file), ''];
+
+const toNumberKey = (file: string): string => `${getParent(file)}/${getNameNumber(getName(file))?.value ?? file}`;
+const skipStatusFolder = (folder: string): string =>
+  getFolderStatus(getName(folder)) === undefined ? folder : getParent(folder);
+
+class CandidateFinder {
+  readonly filesByFolder: ReadonlyMap<string, readonly string[]>;
+  private readonly mainFiles = new Map<string, string | undefined>();
+  private readonly numberedFiles: ReadonlySet<string>;
+
+  constructor(
+    documents: readonly string[],
+    private readonly namedPaths: ReadonlySet<string>,
+  ) {
+    this.filesByFolder = groupBy(documents, getParent);
+    this.numberedFiles = new Set(documents.map(toNumberKey));
+    for (const [folder, files] of this.filesByFolder)
+      if (!namedPaths.has(folder)) this.mainFiles.set(folder, findMainFile(folder, files));
+  }
+
+  list(folder: string, files: readonly string[]): readonly Candidate[] {
+    const mainFile = this.mainFiles.get(folder);
+    const parent = mainFile === undefined ? folder : getParent(folder);
+    const topic = skipStatusFolder(parent);
+    const home = this.findHome(parent);
+    const isOwn = home?.kind === 'named' || isOwnFolder(parent);
+    const isInAttachments = home !== undefined && this.holdsAttachments(parent, home.path);
+    const isSeries = files.filter((file) => isSerialName(getName(file))).length > 1;
+    return files.flatMap((path): Candidate | readonly [] => {
+      const name = getName(path === mainFile && !isSerialName(getName(path)) ? folder : path);
+      const isAmongRecords = home !== undefined && home.kind !== 'designs';
+      const mayBeLog =
+        isAmongRecords && isSeries ? isLogName(name) && !isSerialName(name) : isLogName(name) || isTopicLogName(name);
+      const alone = { path, name, home: path, mayBeLog, isNested: false, isAttachment: false };
+      if (this.namedPaths.has(path.normalize('NFC'))) return { ...alone, kind: 'named' };
+      if (!isOwn) return [];
+      if (mayBeLog && !isAmongRecords) return { ...alone, kind: 'log' };
+      if (!isAmongRecords)
+        return (isSerialName(name) || (isSeries && /^adr[-_ ]/i.test(name))) && (mainFile ?? path) === path
+          ? { ...alone, home: topic, kind: home?.kind ?? (topic === parent ? 'other' : 'designs') }
+          : [];
+      const isAttachment =
+        isInAttachments ||
+        this.isNote(name, parent, home.path) ||
+        (mainFile ?? path) !== path ||
+        (path === mainFile && this.numberedFiles.has(toNumberKey(folder)));
+      return { ...alone, home: home.path, kind: home.kind, isNested: topic.length > home.path.length, isAttachment };
+    });
+  }
+
+  private findHome(folder: string): { readonly path: string; readonly kind: FolderKind | 'named' } | undefined {
+    const path = listAncestors(folder).find((ancestor) => this.namedPaths.has(ancestor.normalize('NFC')));
+    // Naming the root doesn't name every folder in the project.
+    if (path === '' && skipStatusFolder(folder) !== '') return findHome(folder);
+    const isNamed = path !== undefined && !SAMPLE_FOLDER.test(`${folder.slice(path.length)}/`);
+    return isNamed ? { path, kind: 'named' } : findHome(folder);
+  }
+
+  /** A folder such as `reviews` is a topic if its files have numbers of their own. */
+  private isNote(name: string, folder: string, home: string): boolean {
+    return (
+      ATTACHMENTS.test(folder.slice(home.length)) &&
+      (getNameNumber(name) === undefined || this.numberedFiles.has(toNumberKey(`${home}/${name}`)))
+    );
+  }
+
+  private holdsAttachments(folder: string, home: string): boolean {
+    const belongsToRecord = (ancestor: string): boolean =>
+      this.mainFiles.get(ancestor) !== undefined ||
+      (/\d{3}/.test(getName(ancestor)) && this.numberedFiles.has(toNumberKey(ancestor)));
+    return listAncestors(folder).some((ancestor) => ancestor.length > home.length && belongsToRecord(ancestor));
+  }
+}
+
+/**
+ * @param namedPaths the folders and files that settings name
+ * @param listedPaths those of them that are listed under `records`
+ */
+export function listCandidates(
+  paths: readonly string[],
+  namedPaths: ReadonlySet<string>,
+  listedPaths?: ReadonlySet<string>,
+): readonly Candidate[] {
+  const documents = paths.filter((file) => isImportable(file) && !/(?:^|\/)\.context\//.test(file)).sort();
+  const finder = new CandidateFinder(documents, namedPaths);
+  return [...finder.filesByFolder]
+    .flatMap(([folder, files]) => finder.list(folder, files))
+    .map((file) =>
+      listedPaths?.has(file.home.normalize('NFC')) === true && !isGeneralFolder(file.home)
+        ? { ...file, isListed: true, isAttachment: false }
+        : file,
+    );
+}

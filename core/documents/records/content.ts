@@ -1,0 +1,55 @@
+/** Writes the content in which a decision record travels. `parseRecordContent` reads it. */
+
+import { AUTHOR_SEPARATOR, DOCUMENT_LABEL } from '../../model/fields/record-content';
+import { formatReference, formatSupersededStatus } from '../../model/lifecycle/references';
+import type { DecisionRecord, RecordLocation } from './record';
+
+/** Everything after which a pattern's `^` matches. */
+const LINE_BREAK = /\r\n|[\n\r\u2028\u2029]/;
+
+const toLine = (text: string): string => text.split(LINE_BREAK).join(' ').trim();
+
+const formatPaths = (paths: readonly string[]): string =>
+  paths.flatMap((path) => (path.includes('`') ? [] : `\`${path}\``)).join(', ');
+
+/** Keeps a title from being a field, or from opening a code block that hides the fields. */
+const escapeTitle = (title: string): string => title.replace(/^(?=\*\*[^*]+(?:\*\*\s*[::]|[::]\s*\*\*)|```|~~~)/, '\\');
+
+/** Keeps an author's status from naming an entry by its ID, or from passing for a deletion. */
+const escapeStatus = (status: string): string =>
+  status.replaceAll(/\(([\w.:/-]+)\)/g, '[$1]').replace(/^Retired, because/, 'Retired: because');
+
+/** @param getId returns the ID of another record's entry */
+export function formatRecordContent(record: DecisionRecord, getId: (location: RecordLocation) => string): string {
+  const [successor] = record.replacedBy;
+  const fields = {
+    Status: successor ? formatSupersededStatus({ id: getId(successor) }) : escapeStatus(toLine(record.status ?? '')),
+    Replaces: record.replaces.map((location) => formatReference({ id: getId(location) })).join('; '),
+    About: formatPaths(record.about),
+    Record: record.label ?? '',
+    Date: record.date ?? '',
+    Authors: record.authors.join(AUTHOR_SEPARATOR),
+    Decision: record.summary,
+    Links: formatPaths(record.links),
+  };
+  const quotedLines = record.document.split(LINE_BREAK).map((line) => (line === '' ? '>' : `> ${line}`));
+  const paragraphs = [
+    escapeTitle(toLine(record.title) || toLine(record.path)),
+    ...Object.entries(fields).flatMap(([name, value]) => (toLine(value) === '' ? [] : `**${name}**: ${toLine(value)}`)),
+    [DOCUMENT_LABEL, ...quotedLines].join('\n'),
+    `**Source**: ${toLine(record.path)}`,
+  ];
+  return paragraphs.join('\n\n').replaceAll('\0', '\uFFFD').toWellFormed();
+}
+
+/** Lists a record's content, and then those of its `formerReadings`. */
+export function listRecordContents(
+  record: DecisionRecord,
+  getId: (location: RecordLocation) => string,
+): readonly [string, ...string[]] {
+  const { formerReadings = [] } = record;
+  return [
+    formatRecordContent(record, getId),
+    ...formerReadings.map((reading) => formatRecordContent({ ...record, ...reading }, getId)),
+  ];
+}

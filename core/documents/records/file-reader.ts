@@ -1,0 +1,116 @@
+/** Reads the facts of a tree's files, each at most once, and through a cache if there is one. */
+
+import { HubError } from '../../base/errors';
+import { lazy } from '../../base/lazy';
+import { MAX_CONTENT_BYTES } from '../../base/limits';
+import { findConflicts } from '../../model/context-files/conflict-markers';
+import type { Candidate } from './candidates';
+import type { ReadCandidate } from './discover';
+import { decodeSource } from './formats/source-text';
+import { getName, getParent } from './paths';
+import { type FileFacts, readRecordFile } from './read-file';
+import type { FileTree } from './record';
+
+/** A file's facts, and what they depend on apart from its text. It can be stored as JSON. */
+export interface CachedFile extends Pick<Candidate, 'name' | 'mayBeLog'> {
+  readonly facts: FileFacts;
+  readonly lookups: readonly (readonly [path: string, exists: boolean])[];
+}
+
+/** A `Map` will do. Its owner must drop a file that has changed, and everything after an upgrade of ctx. */
+export interface FactsCache {
+  get(path: string): CachedFile | undefined;
+  set(path: string, file: CachedFile): unknown;
+}
+
+function listFilesAndFolders(files: readonly string[]): ReadonlySet<string> {
+  const paths = new Set<string>();
+  for (const file of files)
+    for (let path = file; path !== '' && !paths.has(path); path = getParent(path)) paths.add(path);
+  return paths;
+}
+
+export class FileReader {
+  /** Why each unreadable file couldn't be read. */
+  readonly errors = new Map<string, string>();
+  private readonly facts = new Map<string, FileFacts>();
+  private readonly getPaths = lazy(() => listFilesAndFolders(this.tree.paths));
+
+  constructor(
+    private readonly tree: FileTree,
+    private readonly cache?: FactsCache,
+  ) {}
+
+  async load(candidates: readonly Candidate[]): Promise<void> {
+    const missing = candidates.filter(
+      (file) => !this.facts.has(file.path) && !this.errors.has(file.path) && !this.restore(file),
+    );
+    if (missing.length === 0) return;
+    const readers = await this.tree.read(
+      missing.map(({ path }) => path),
+      MAX_CONTENT_BYTES,
+    );
+    for (const candidate of missing) {
+      try {
+        const bytes = readers.get(candidate.path)?.();
+        if (bytes !== undefined) this.parse(candidate, decodeSource(bytes));
+      } catch (error) {
+        if (!(error instanceof HubError)) throw error;
+        this.errors.set(candidate.path, error.message);
+      }
+    }
+  }
+
+  /** Returns those that were loaded. */
+  get(candidates: readonly Candidate[]): readonly ReadCandidate[] {
+    return candidates.flatMap((candidate) => {
+      const facts = this.facts.get(candidate.path);
+      return facts === undefined ? [] : { ...candidate, facts };
+    });
+  }
+
+  /** Adds what the `kep.yaml` beside a record says, where the record itself doesn't. */
+  async addMetadata(files: readonly ReadCandidate[]): Promise<readonly ReadCandidate[]> {
+    const toMetadataPath = ({ path }: Candidate): string => `${getParent(path)}/kep.yaml`;
+    const described = files.filter((file) => file.name !== getName(file.path) && this.exists(toMetadataPath(file)));
+    await this.load(described.map((file) => ({ ...file, path: toMetadataPath(file) })));
+    return files.map((file) => {
+      const [metadata] = this.facts.get(toMetadataPath(file))?.records ?? [];
+      if (metadata === undefined) return file;
+      const records = file.facts.records.map((record) => ({
+        ...record,
+        ...(record.status === undefined && { status: metadata.status, stage: metadata.stage }),
+        date: record.date ?? metadata.date,
+        authors: record.authors.length > 0 ? record.authors : metadata.authors,
+      }));
+      return { ...file, facts: { ...file.facts, records } };
+    });
+  }
+
+  private exists(target: string): boolean {
+    const path = target.replace(/\/$/, '');
+    return !/^(?:$|\/|\.\.?(?:\/|$))/.test(path) && (this.tree.exists?.(path) ?? this.getPaths().has(path));
+  }
+
+  private restore({ path, name, mayBeLog }: Candidate): boolean {
+    const cached = this.cache?.get(path);
+    const isValid =
+      cached?.name === name &&
+      cached.mayBeLog === mayBeLog &&
+      cached.lookups.every(([target, exists]) => this.exists(target) === exists);
+    if (isValid) this.facts.set(path, cached.facts);
+    return isValid;
+  }
+
+  private parse({ path, name, mayBeLog }: Candidate, text: string): void {
+    if (findConflicts(text).length > 0) throw new HubError('bad_data', 'It has an unresolved merge conflict.');
+    const lookups = new Map<string, boolean>();
+    const document = path.endsWith('.yaml') ? `---\n${text}\n---\n` : text;
+    const facts = readRecordFile({ path, name, mayBeLog }, document, (target) => {
+      lookups.set(target, this.exists(target));
+      return this.exists(target);
+    });
+    this.facts.set(path, facts);
+    this.cache?.set(path, { name, mayBeLog, facts, lookups: [...lookups] });
+  }
+}

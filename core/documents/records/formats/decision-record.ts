@@ -1,0 +1,340 @@
+/**
+ * Maps one decision record (ADR, MADR, Nygard, Y-statement) to ctx fields. Sections with no matching ctx field keep
+ * their original names.
+ */
+
+import type { HeadingBlock } from '../../../base/blocks';
+import { parseDatedText, findDate, isOnlyDate } from '../../../model/context-files/dates';
+import { toDraftFieldName, isPlaceholder } from '../../../model/context-files/fields';
+import { capitalize } from '../../../model/fields/labels';
+import { classifyStatusText } from '../../../model/fields/status';
+import {
+  isKindOfConsequence,
+  isStandardFieldName,
+  isSummaryHeading,
+  isTranslatedFieldName,
+  classifyFieldName,
+  normalizeFieldName,
+} from './field-names';
+import { findEmbeddedStatus, findLabeledParts, type LabeledPart } from './labels';
+import type { ParsedEntry } from './parsed-entries';
+import { findHeadings } from './section-tree';
+import { isLogTitle, isNumberedName } from './source-locations';
+import {
+  findTitleNumber,
+  isOnlyNumber,
+  extractLeadingPhrase,
+  convertFileNameToTitle,
+  removeTitleNumber,
+} from './titles';
+
+/** Matches MADR's combined decision and rationale: `Chosen option: "X", because Y`. */
+const CHOSEN_OPTION =
+  /^(?:chosen option|gewählte option|option (?:retenue|choisie)|opción elegida|opção escolhida|gekozen optie):/i;
+const BECAUSE_WORD = /(?<!\p{L})(?:because|weil|parce que|porque|omdat)(?!\p{L})/iu;
+
+function splitOffRationale(fields: Record<string, string>): void {
+  const { decision = '', rationale } = fields;
+  const [sentence = ''] = decision.split('\n', 1);
+  const becauseMatch = rationale === undefined && CHOSEN_OPTION.test(sentence) ? BECAUSE_WORD.exec(sentence) : null;
+  if (becauseMatch === null) return;
+
+  const [conjunction] = becauseMatch;
+  const reason = decision.slice(becauseMatch.index + conjunction.length).trim();
+  if (reason === '') return;
+  fields['decision'] = sentence.slice(0, becauseMatch.index).trimEnd().replace(/,$/, '');
+  // Don't add a word such as "Because" in front of a rationale that is written as a list.
+  fields['rationale'] = /^(?:[-*+]|\d+[.)])\s/.test(reason) ? reason : `${capitalize(conjunction)} ${reason}`;
+}
+
+const MAX_MERGED_LENGTH = 4_000;
+
+/** The fallback field for sections whose heading isn't a valid field name. */
+const FALLBACK_FIELD = 'notes';
+
+/**
+ * Converts a heading such as `2. Risks & Costs:` to the field name `Risks & Costs`, and reports whether the conversion
+ * was lossless.
+ */
+function toFieldName(heading: string) {
+  if (isKindOfConsequence(heading)) return { field: 'consequence', isLossless: false };
+  if (isStandardFieldName(heading)) return { field: classifyFieldName(heading) ?? FALLBACK_FIELD, isLossless: true };
+  const plainHeading = heading
+    .replaceAll(/[*`:]/g, '')
+    .replaceAll(/[_\s]+/g, ' ')
+    .trim();
+  const name = plainHeading.replace(/^\d{1,3}[.) ]\s*/, '');
+  const isValidFieldName = /^\p{L}[\p{L}\p{M}\p{N} &-]{0,40}$/u.test(name);
+  return { field: isValidFieldName ? toDraftFieldName(name) : FALLBACK_FIELD, isLossless: isValidFieldName };
+}
+
+/** Returns a line's words without their markup, each followed by a space. A record's number has no padding. */
+const toStatusWords = (line: string): string =>
+  `${normalizeFieldName(line.replaceAll(/\]\([^()]{0,400}\)/g, '')).replaceAll(/\b(?:adr ?)?0*(?=\d)/g, '')} `;
+
+/** Joins two statuses, such as one in front matter and one in a section, without the lines that only repeat another. */
+function mergeStatuses(first: string, second: string): string {
+  // Comparing every pair of lines takes quadratic time.
+  if (first.length + second.length > MAX_MERGED_LENGTH) return `${first}\n\n${second}`;
+  const omitRepeated = (text: string, other: string): string => {
+    const otherLines = other.split('\n').map((line) => ` ${toStatusWords(line)}`);
+    const isRepeated = (line: string): boolean =>
+      /\p{L}/u.test(line) &&
+      otherLines.some((words) => words.replace(/^[ \d]+/, '').startsWith(toStatusWords(line))) &&
+      (!line.includes('](') || other.includes(/\]\([^()]*/.exec(line)?.[0] ?? ''));
+    return text
+      .split('\n')
+      .filter((line) => !isRepeated(line))
+      .join('\n')
+      .trim();
+  };
+
+  const firstRest = omitRepeated(first, second);
+  const merged = `${firstRest}\n\n${omitRepeated(second, firstRest)}`.trim();
+  // "Accepted" after a list of steps may be what makes the record current.
+  return classifyStatusText(merged) === classifyStatusText(`${first}\n\n${second}`) ? merged : `${first}\n\n${second}`;
+}
+
+function buildFields(parts: readonly LabeledPart[]): Record<string, string> {
+  const fields: Record<string, string> = {};
+  for (const { name, text } of parts) {
+    // Labels with one-word values, like `Issue: #12` and `Impact: high`, aren't equivalent to sections with the same
+    // names.
+    const isOneWordLabel = /^(?:issue|impact)$/i.test(name) && /^\s*\S+\s*$/.test(text);
+    const { field, isLossless } = isOneWordLabel ? { field: name.toLowerCase(), isLossless: true } : toFieldName(name);
+    const value = isLossless ? text.trim() : `### ${name}\n\n${text.trim()}`;
+    const existingValue = Object.hasOwn(fields, field) ? fields[field] : undefined;
+    if (text.trim() === '') continue;
+    if (existingValue === undefined) fields[field] = value;
+    else fields[field] = field === 'status' ? mergeStatuses(existingValue, value) : `${existingValue}\n\n${value}`;
+  }
+  if (fields['status'] !== undefined) fields['status'] = capitalize(fields['status']);
+  splitOffRationale(fields);
+  return fields;
+}
+
+const readHeading = (text: string, { textStart, textEnd }: HeadingBlock): string =>
+  text.slice(textStart, textEnd).trim();
+
+/**
+ * Returns the headings that start sections. Sections start at the highest heading level below the title, and also at
+ * the next level if the highest-level headings serve only as groups. Inside a section that maps to a field, subheadings
+ * also start sections, beginning with the first subheading that has a field of its own. The subheading rule is needed
+ * for MADR, which nests the consequences under the outcome.
+ */
+function selectSectionHeadings(headings: readonly HeadingBlock[], text: string): readonly HeadingBlock[] {
+  const fieldHeadings = new Set(headings.filter((heading) => isStandardFieldName(readHeading(text, heading))));
+  const highestLevel = [...(fieldHeadings.size === 0 ? headings : fieldHeadings)].reduce(
+    (minLevel, heading) => Math.min(minLevel, heading.level),
+    Infinity,
+  );
+  const level = Math.max(2, highestLevel);
+
+  let isInField = false;
+  let areSubheadingsSections = false;
+  return headings.filter((heading) => {
+    if (heading.level <= level) {
+      isInField = fieldHeadings.has(heading);
+      areSubheadingsSections = false;
+      return true;
+    }
+    areSubheadingsSections ||= isInField && fieldHeadings.has(heading) && heading.level === level + 1;
+    return areSubheadingsSections && heading.level === level + 1;
+  });
+}
+
+/** A decision split into parts, with the original text unchanged. */
+export interface RecordParts {
+  readonly title: string | undefined;
+  /** Front matter, labeled values above the first section, and sections, in that order. */
+  readonly parts: readonly LabeledPart[];
+  readonly body: string;
+}
+
+/** Whether the first heading starts a section, in which case the title is elsewhere. */
+function startsWithSection(headings: readonly HeadingBlock[], text: string, settings: readonly LabeledPart[]): boolean {
+  const [firstHeading, ...otherHeadings] = headings;
+  if (firstHeading === undefined) return false;
+  const name = readHeading(text, firstHeading);
+  const hasSibling = otherHeadings.some(({ level }) => level <= firstHeading.level);
+  // A title such as `状態管理 (State)` can look like a field name in two languages.
+  if (isTranslatedFieldName(name) && !hasSibling) return false;
+  if (isStandardFieldName(name) || isSummaryHeading(name)) return true;
+  if (!hasSibling) return false;
+
+  const fieldName = classifyFieldName(name);
+  const textBelow = text.slice(firstHeading.end, otherHeadings[0]?.start).trim();
+  if (fieldName === 'title') return /^[^\n]+$/.test(textBelow) && findLabeledParts(textBelow).parts.length === 0;
+  if (fieldName === 'date' || fieldName === 'updated')
+    return findDate(textBelow) !== undefined && !textBelow.includes('\n');
+
+  const title = settings.find((setting) => classifyFieldName(setting.name) === 'title')?.text;
+  if (title === undefined || isOnlyNumber(title) || firstHeading.level === 1 || removeTitleNumber(name) !== name)
+    return false;
+  return !normalizeFieldName(name).includes(normalizeFieldName(removeTitleNumber(title)));
+}
+
+export function splitRecord(text: string, settings: readonly LabeledPart[] = []): RecordParts {
+  const headings = findHeadings(text);
+  const [firstHeading] = headings;
+  const firstHeadingText = firstHeading === undefined ? '' : readHeading(text, firstHeading);
+  const titleHeading = startsWithSection(headings, text, settings) ? undefined : firstHeading;
+
+  const sectionHeadings = selectSectionHeadings(titleHeading === undefined ? headings : headings.slice(1), text);
+  const { parts: labeledParts, remainingText } = findLabeledParts(
+    text.slice(titleHeading?.end ?? 0, sectionHeadings[0]?.start),
+  );
+  const textAboveTitle = titleHeading === undefined ? '' : text.slice(0, titleHeading.start).trim();
+  const sectionParts = sectionHeadings.map((heading, index) => ({
+    name: readHeading(text, heading),
+    text: text.slice(heading.end, sectionHeadings[index + 1]?.start),
+  }));
+  return {
+    title: titleHeading && firstHeadingText,
+    parts: [...settings, ...labeledParts, ...sectionParts],
+    body: `${textAboveTitle}\n\n${remainingText}`.trim(),
+  };
+}
+
+/**
+ * Returns short lines near the top that may hold metadata, such as `_Accepted on 20 Oct 2020 by the platform team_`.
+ */
+const listShortLines = (body: string): readonly string[] =>
+  body
+    .split('\n')
+    .filter((line) => line.trim() !== '')
+    .slice(0, 3)
+    .filter((line) => line.length <= 80 && line.split(/\s+/).length <= 10);
+
+/**
+ * Finds a decision's date. If the part that holds the date contains nothing else, also returns that part.
+ * @param pathNames the file and folder names, which may contain the date
+ */
+function findDecisionDate({ title = '', parts, body }: RecordParts, pathNames: readonly string[]) {
+  const findParts = (fieldName: string): readonly LabeledPart[] =>
+    parts.filter(({ name }) => classifyFieldName(name) === fieldName);
+  for (const part of ['date', 'status', 'history'].flatMap(findParts)) {
+    const date = findDate(part.text);
+    if (date !== undefined) return { date, part: isOnlyDate(part.text, date) ? part : undefined };
+  }
+  const texts = [title, ...pathNames, ...listShortLines(body), ...findParts('updated').map(({ text }) => text)];
+  const dates = texts.map(findDate).filter((date) => date !== undefined);
+  return { date: dates.find(({ isMonthOnly }) => isMonthOnly !== true) ?? dates[0] };
+}
+
+export const PROPERTY_SECTION =
+  /^(?:meta ?dat(?:a|en)|properties|preamble|header|(?:document|record) (?:info(?:rmation)?|control))$/;
+/** Other names for a status. They can also mean something else, so they keep their own field. */
+const STATUS_SYNONYM =
+  /^(?:stage|lifecycle|maturity|(?:current|adr|rfc|rfd|[a-z]{1,2}[ei]p|document|proposal|review) status)$/;
+
+/** Finds the status of a record that has no status field. */
+export function findMissingStatus({ parts, body }: RecordParts): string | undefined {
+  if (parts.some(({ name, text }) => classifyFieldName(name) === 'status' && text.trim() !== '')) return undefined;
+  const sections = parts.filter(({ name }) => PROPERTY_SECTION.test(normalizeFieldName(name)));
+  const synonym = parts.find(
+    ({ name, text }) => STATUS_SYNONYM.test(normalizeFieldName(name)) && /^\S.{0,200}$/.test(text.trim()),
+  );
+  const text = findEmbeddedStatus([body, ...sections.map((section) => section.text)].join('\n\n')) ?? synonym?.text;
+  return text === undefined || text.trim() === '' ? undefined : capitalize(text.trim());
+}
+
+const Y_STATEMENT = /\bin the context of\b[\s\S]*\b(?:decided|chose|choose)\b/i;
+
+/** Whether a front matter field only controls website navigation. */
+export const isNavigationField = ({ name }: LabeledPart): boolean =>
+  /^(?:layout|(?:grand_)?parent|nav_order|has_children|permalink|sidebar_\w+|slug)$/.test(name);
+
+/** Finds a title for a record whose heading isn't one. */
+function findFallbackTitle(
+  titlePart: LabeledPart | undefined,
+  heading: string,
+  file: string,
+  decision: string,
+): string {
+  if (titlePart !== undefined) {
+    const declaredTitle = titlePart.text.trim();
+    // RFCs use names such as `feature_flags`.
+    const isSnakeCase = /^[a-z\d]+(?:_[a-z\d]+)+$/i.test(declaredTitle);
+    return isSnakeCase ? convertFileNameToTitle(declaredTitle) : removeTitleNumber(declaredTitle);
+  }
+
+  // In a log with a single decision, the heading names the log, not the decision.
+  const hasNoUsableName = file === '' || isLogTitle(heading) || isOnlyNumber(heading);
+  const leadingPhrase = hasNoUsableName ? extractLeadingPhrase(decision.replace(/^[-*+\s]+/, '')) : undefined;
+  return leadingPhrase ?? convertFileNameToTitle(file);
+}
+
+export function convertRecordToDecision(record: RecordParts, pathNames: readonly string[]): ParsedEntry {
+  const { title = '', parts, body } = record;
+  const [file = ''] = pathNames;
+  const { date, part: datePart } = findDecisionDate(record, pathNames);
+
+  const titlePart = parts.find(({ name }) => classifyFieldName(name) === 'title');
+  const isMeaningfulTitle = title !== '' && !isPlaceholderTitle(title) && !isOnlyNumber(title);
+  const hasTitle =
+    isMeaningfulTitle && (isNumberedName(file) || removeTitleNumber(title) !== title || !isLogTitle(title));
+  // Front matter often repeats the title.
+  const isTitleRepeated =
+    titlePart !== undefined && (!hasTitle || normalizeFieldName(title).includes(normalizeFieldName(titlePart.text)));
+
+  const status = findMissingStatus(record);
+  const isCurrent = classifyStatusText(status ?? '') === 'current';
+  const fieldParts = parts.filter(
+    (part) => part !== datePart && !(isTitleRepeated && part === titlePart) && !isNavigationField(part),
+  );
+  if (status !== undefined && !isCurrent) fieldParts.unshift({ name: 'Status', text: status });
+  const fields = buildFields(fieldParts);
+
+  const isYStatement = fields['decision'] === undefined && Y_STATEMENT.test(body);
+  // The decision may start with a date, as in `[2025-05-02 09:12] - Use Redis`, and may be a list item.
+  const datedText = parseDatedText((fields['decision'] ?? '').replace(/^[-*+][ \t]+/, ''));
+  const leadingDate = date === undefined && datedText?.isSeparated === true ? datedText : undefined;
+  if (leadingDate !== undefined) fields['decision'] = leadingDate.remainder;
+
+  return {
+    type: 'decision',
+    key: '',
+    title: hasTitle ? removeTitleNumber(title) : findFallbackTitle(titlePart, title, file, fields['decision'] ?? ''),
+    date: date ?? leadingDate?.date,
+    currentStatus: isCurrent ? status : undefined,
+    number: findTitleNumber(title) ?? findTitleNumber(titlePart?.text ?? ''),
+    fields: isYStatement ? { ...fields, decision: body } : fields,
+    body: body === '' || isYStatement ? undefined : body,
+  };
+}
+
+/** Counts the standard fields that a decision explicitly contains. */
+export const countStandardFields = ({ parts }: RecordParts): number =>
+  new Set(parts.filter(({ name }) => isStandardFieldName(name)).map(({ name }) => toFieldName(name).field)).size;
+
+const FILLER_WORD =
+  /^(?:(?:adr|rfc)?(?:\d+|n{3,}|x{3,})|y{4}(?:mmdd)?|[a-z]{2}|adrs?|rfc|blank|madr|nygard|architect\w+|decisions?|records?|short|bare|minimal|full|long|simple|the|my)$/;
+const TEMPLATE_WORD = /^(?:template|vorlage|modele|plantilla|modelo|modello|sjabloon|szablon|テンフレート|模板)s?$/;
+const PLACEHOLDER_TITLE =
+  /^(?:(?:short|adr|decision|number|nnnn?|xxxx?) )*(?:title|titel|titre|titulo|titolo|tytul|タイトル|标题)(?: of .*)?$/;
+
+export const isPlaceholderTitle = (title: string): boolean =>
+  PLACEHOLDER_TITLE.test(normalizeFieldName(title)) || isPlaceholder(removeTitleNumber(title));
+
+export function isTemplateName(fileName: string): boolean {
+  const words = normalizeFieldName(fileName.replace(/\.\w+$/, '')).split(' ');
+  const [firstWord = '', ...otherWords] = words.filter((word) => !FILLER_WORD.test(word));
+  return otherWords.length === 0 && TEMPLATE_WORD.test(firstWord);
+}
+
+/**
+ * Whether a record is a blank template. A record counts as a template if its name says so, or if it has neither a
+ * number nor a title.
+ */
+export function isTemplate(fileName: string, { title: heading, parts }: RecordParts): boolean {
+  if (isTemplateName(fileName)) return true;
+  const title = heading ?? parts.find(({ name }) => classifyFieldName(name) === 'title')?.text ?? '';
+  const standardParts = parts.filter(({ name }) => isStandardFieldName(name));
+  if (standardParts.length > 1 && standardParts.every(({ text }) => isPlaceholder(text))) return true;
+  return (
+    title !== '' &&
+    isPlaceholderTitle(title) &&
+    (!isNumberedName(fileName) || standardParts.some(({ text }) => isPlaceholder(text)))
+  );
+}

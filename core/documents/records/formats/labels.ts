@@ -1,0 +1,239 @@
+/** Finds labeled values: `Date: 2016-02-12`, `- **Status**: accepted`, `| Status | accepted |`. */
+
+import { splitTableRow } from '../../../base/table-row';
+import { classifyStatusText } from '../../../model/fields/status';
+import { classifyFieldName, isTranslatedFieldName, normalizeFieldName } from './field-names';
+import { splitTextLines } from './section-tree';
+
+export interface LabeledPart {
+  /** The label as written. */
+  readonly name: string;
+  readonly text: string;
+}
+
+export const isTableDelimiterRow = (line: string): boolean => line.includes('-') && /^[ \t|:-]+$/.test(line);
+
+/** A cell may contain `<br>`. */
+export const readTableRow = (line: string): readonly string[] =>
+  splitTableRow(line).map((cell) => cell.replaceAll(/<br ?\/?>/gi, '\n').trim());
+
+interface Label extends LabeledPart {
+  readonly isBold: boolean;
+}
+
+const BOLD_LABEL =
+  /^[ \t]*(?:[-*+][ \t]+)?([*_]{1,3})([^*_\s](?:[^*_\n]{0,60}[^*_\s])?)(?:\1[ \t]*[:\uFF1A]{1,2}|[ \t]*[:\uFF1A]{1,2}[ \t]*\1|(\.)\1(?= |$))(.*)$/u;
+const PLAIN_LABEL = /^[ \t]*(?:[-*+][ \t]+)?(\p{L}[\p{L}\p{N} _-]{0,40})[:\uFF1A]{1,2}(?!\/\/)(.*)$/u;
+const ROW_LABEL = /^\|[ \t]*(?:\*\*)?(\p{L}[\p{L}\p{N} _-]{0,40})(?:\*\*)?:?(?:\*\*)?[ \t]*\|([^|]+)\|[ \t]*$/u;
+/** Matches a label or a table row whose name may be in two languages: `- 日付 (Date): 2024-03-04`. */
+const TRANSLATED_LABEL =
+  /^[ \t]*(?:[-*+][ \t]+)?(\p{L}[^:\uFF1A]{1,60})[:\uFF1A](?!\/\/)(.*)$|^\|([^|]{1,60})\|([^|]+)\|$/u;
+const TABLE_DELIMITER_ROW = /^\|[-:| \t]+\|[ \t]*$/;
+
+function parseLabel(line: string): Label | undefined {
+  const [, , boldName, trailingPeriod, boldText = ''] = BOLD_LABEL.exec(line) ?? [];
+  // `**Decision.** Use Redis` has a label, but `**Use Redis.** It is fast` doesn't.
+  if (boldName !== undefined && (trailingPeriod === undefined || classifyFieldName(boldName) !== undefined))
+    return { name: boldName.trim(), text: boldText.trim(), isBold: true };
+  const [, name, text = ''] = PLAIN_LABEL.exec(line) ?? ROW_LABEL.exec(line) ?? [];
+  if (name !== undefined) return { name: name.trim(), text: text.trim(), isBold: false };
+  const [, label, value, cellLabel = label ?? '', cellValue = value ?? ''] = TRANSLATED_LABEL.exec(line) ?? [];
+  return isTranslatedFieldName(cellLabel)
+    ? { name: cellLabel.trim(), text: cellValue.trim(), isBold: false }
+    : undefined;
+}
+
+/** Returns the index of a table's header row among a paragraph's lines, or a negative number. */
+const findTableStart = (lines: readonly string[]): number =>
+  lines.findIndex((line, index) => index > 0 && line.includes('|') && isTableDelimiterRow(line)) - 1;
+
+type LineLabel = Label | 'rule' | undefined;
+
+/**
+ * Reads a two-column table that lists a record's properties. As on GitHub, the outer pipes are optional, a missing cell
+ * is empty, and extra cells are ignored.
+ * @returns a label for each row, or undefined for any other table
+ */
+function readPropertyRows(rows: readonly string[]): readonly LineLabel[] | undefined {
+  if (readTableRow(rows[1] ?? '').length !== 2) return undefined;
+  const labels = rows.map((row): LineLabel => {
+    if (/^[-:| \t]+$/.test(row)) return 'rule';
+    // `<br>` stays as written, because converting it would change the records that are already imported.
+    const [cell = '', text = ''] = splitTableRow(row);
+    const label = parseLabel(`| ${cell.replace(/^(\*|_{1,2}|`)([^*_`]+)\1$/, '$2')} | value |`);
+    return label && { ...label, text };
+  });
+  const hasKnownField = labels.some(
+    (label) => typeof label === 'object' && classifyFieldName(label.name) !== undefined,
+  );
+  return hasKnownField ? labels : undefined;
+}
+
+/** Returns the index of a status that follows its label in a row, or -1. `Superseded by` alone names a column. */
+const findStatusCell = (cells: readonly string[]): number =>
+  cells.findIndex(
+    (cell, index) =>
+      classifyFieldName(cells[index - 1] ?? '') === 'status' &&
+      classifyStatusText(cell) !== undefined &&
+      !/ (?:by|on)\W*$/i.test(cell),
+  );
+
+/** Matches the columns in which a record links to others. An index links to its records in any other. */
+const RELATION = /super[sc]ede|replace|amend|extend|relate|links|author|decider/i;
+
+/** Reads a single-row table, using its header cells as labels. */
+function readSingleRowTable(lines: readonly string[]): readonly LabeledPart[] {
+  const [header = '', , row = ''] = lines;
+  const columnNames = readTableRow(header);
+  const cells = readTableRow(row);
+  const isSingleRowTable =
+    lines.length === 3 &&
+    findTableStart(lines) === 0 &&
+    columnNames.some((name) => classifyFieldName(name) !== undefined);
+  // A decision log can also have just one row.
+  const isDecisionLog = columnNames.some(
+    (name, index) =>
+      classifyFieldName(name) === 'decision' ||
+      (/\]\([^):]{0,400}\)/.test(cells[index] ?? '') && classifyFieldName(name) !== 'status' && !RELATION.test(name)),
+  );
+  if (!isSingleRowTable || isDecisionLog || classifyFieldName(cells[0] ?? '') !== undefined) return [];
+  // In `| Status | Rejected |`, the header is the first property.
+  if (findStatusCell(columnNames) === 1 && classifyStatusText(cells[0] ?? '') === undefined) return [];
+  return columnNames.map((name, index) => ({ name: name.replaceAll('*', ''), text: cells[index] ?? '' }));
+}
+
+interface Paragraph {
+  readonly lines: string[];
+  readonly isCode: boolean;
+}
+
+function splitParagraphs(text: string): readonly Paragraph[] {
+  const paragraphs: Paragraph[] = [];
+  let openParagraph: Paragraph | undefined;
+  for (const { text: line, isCode } of splitTextLines(text)) {
+    if (line.trim() === '' && !isCode) openParagraph = undefined;
+    else if (openParagraph?.isCode === isCode) openParagraph.lines.push(line);
+    else {
+      openParagraph = { lines: [line], isCode };
+      paragraphs.push(openParagraph);
+    }
+  }
+  return paragraphs;
+}
+
+interface OpenValue extends LabeledPart {
+  readonly continuationLines: string[];
+}
+
+/**
+ * Whether a value continues into the next paragraph. A rationale can span paragraphs, but a name, date or status can't.
+ */
+const continuesInNextParagraph = ({ name, text, continuationLines }: OpenValue): boolean =>
+  (text === '' && continuationLines.length === 0) ||
+  !['status', 'date', 'updated', 'title', undefined].includes(classifyFieldName(name));
+
+/** Joins a value's lines, removing the common indentation from continuation lines. */
+function joinValueLines({ text, continuationLines }: OpenValue): string {
+  const nonBlankLines = continuationLines.filter((line) => line.trim() !== '');
+  const commonIndent = nonBlankLines.reduce((minIndent, line) => Math.min(minIndent, line.search(/\S/)), 4);
+  return [text, ...continuationLines.map((line) => line.slice(commonIndent))].join('\n').trim();
+}
+
+/**
+ * Extracts labeled values. In a paragraph where every line has a label, all labels are recognized. In other paragraphs,
+ * only bold labels and known field names are recognized.
+ */
+export function findLabeledParts(text: string): {
+  readonly parts: readonly LabeledPart[];
+  readonly remainingText: string;
+} {
+  const labeledValues: OpenValue[] = [];
+  const remainingLines: string[] = [];
+  let openValue: OpenValue | undefined;
+  for (const { lines, isCode } of splitParagraphs(text)) {
+    const tableParts = isCode ? [] : readSingleRowTable(lines);
+    if (tableParts.length > 0) {
+      labeledValues.push(...tableParts.map((part) => ({ ...part, continuationLines: [] })));
+      continue;
+    }
+    const tableStart = isCode ? -1 : findTableStart(lines);
+    const rowLabels = (tableStart < 0 ? undefined : readPropertyRows(lines.slice(tableStart))) ?? [];
+    const textLines = lines.slice(0, lines.length - rowLabels.length);
+    const lineLabels = (isCode ? [] : textLines).map((line) =>
+      TABLE_DELIMITER_ROW.test(line) ? 'rule' : parseLabel(line),
+    );
+    const labels = [...lineLabels, ...rowLabels];
+    const isLabelList = !isCode && labels.every((label) => label !== undefined);
+    let targetLines =
+      openValue !== undefined && continuesInNextParagraph(openValue) ? openValue.continuationLines : remainingLines;
+    targetLines.push('');
+    for (const [index, line] of lines.entries()) {
+      const label = labels[index];
+      if (label === 'rule' && isLabelList) continue;
+      const isRow = index >= textLines.length;
+      // A row never continues the value in the row above it.
+      if (isRow) targetLines = remainingLines;
+      if (
+        typeof label === 'object' &&
+        (isRow || isLabelList || label.isBold || classifyFieldName(label.name) !== undefined)
+      ) {
+        openValue = { ...label, continuationLines: [] };
+        labeledValues.push(openValue);
+        targetLines = openValue.continuationLines;
+      } else targetLines.push(line);
+    }
+    if (targetLines === remainingLines) openValue = undefined;
+  }
+  return {
+    parts: labeledValues.map((value) => ({ name: value.name, text: joinValueLines(value) })),
+    remainingText: remainingLines.join('\n').trim(),
+  };
+}
+
+/** Finds the status in a table with more than two columns, unless the table compares options. */
+function findWideTableStatus({ lines }: Paragraph): string | undefined {
+  const tableStart = findTableStart(lines);
+  const rows = tableStart < 0 ? [] : lines.slice(tableStart).map(readTableRow);
+  const hasValueColumn = /^(?:value|wert|valeur|valor|details?)?$/.test(normalizeFieldName(rows[0]?.[1] ?? ''));
+  const cells = rows.find((row) => findStatusCell(row) !== -1);
+  // A row of properties that has links stays in the text.
+  const [header = [], , onlyRow = []] = rows.length === 3 ? rows : [];
+  const columnStatus = onlyRow[header.findIndex((name) => classifyFieldName(name) === 'status')];
+  const isOwnRow = !header.some((name) => /option|alternative|decision|^\W*(?:adr|record)\W*$/i.test(name));
+  if (cells === undefined && isOwnRow && classifyStatusText(columnStatus ?? '') !== undefined) return columnStatus;
+  // Below the header, a row that starts with the label holds a status, even if its word is unknown.
+  if (cells === undefined)
+    return hasValueColumn ? rows.slice(1).find(([name = '']) => classifyFieldName(name) === 'status')?.[1] : undefined;
+  const [status, nextCell = ''] = cells.slice(findStatusCell(cells));
+  return hasValueColumn || classifyStatusText(nextCell) === undefined ? status : undefined;
+}
+
+const HTML_ROW = /<tr\b[^<>]*>((?:(?!<\/?tr\b)[^])*)/gi;
+
+/** Finds the status in an HTML table, either next to its label or, in a table of two rows, below it. */
+function findHtmlTableStatus(text: string): string | undefined {
+  const rows = [...text.matchAll(HTML_ROW)].map(([, row = '']) =>
+    row
+      .split(/<t[dh]\b[^<>]*>/i)
+      .slice(1)
+      .map((cell) => cell.replaceAll(/<[^<>]*>/g, '').trim()),
+  );
+  const isLabel = (cell = ''): boolean => classifyFieldName(cell) === 'status';
+  const [header = [], values = []] = rows;
+  const row = rows.find(([name, value = '']) => isLabel(name) && classifyFieldName(value) === undefined);
+  return row?.[1] ?? (rows.length === 2 ? values[header.findIndex((cell) => isLabel(cell))] : undefined);
+}
+
+/** Finds a status among properties that stay in the text as they are, because they are quoted or in a table. */
+export function findEmbeddedStatus(text: string): string | undefined {
+  const proseLines = splitTextLines(text).map(({ text: line, isCode }) =>
+    isCode ? '' : line.replace(/^ {0,3}> ?/, ''),
+  );
+  const prose = proseLines.join('\n');
+  const part = findLabeledParts(prose).parts.find(({ name }) => classifyFieldName(name) === 'status');
+  return (
+    part?.text ??
+    splitParagraphs(prose).flatMap((paragraph) => findWideTableStatus(paragraph) ?? [])[0] ??
+    findHtmlTableStatus(prose)
+  );
+}

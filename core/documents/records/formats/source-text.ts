@@ -1,0 +1,31 @@
+/** Decodes a document as editors save it. */
+
+import { stripVTControlCharacters } from 'node:util';
+import { normalizeMarkerSpaces } from '../../../base/blocks';
+import { detectBomEncoding } from '../../../base/decode';
+import { HubError } from '../../../base/errors';
+import { MAX_CONTENT_BYTES } from '../../../base/limits';
+import { toLf } from '../../../model/context-files/fields';
+
+/**
+ * Decodes UTF-8, or UTF-16 with a byte order mark (common on Windows). Legacy encodings can't be detected reliably.
+ * @throws HubError if the file is too large or in another encoding
+ */
+export function decodeSource(bytes: Uint8Array): string {
+  if (bytes.length > MAX_CONTENT_BYTES)
+    throw new HubError('too_large', `The file is larger than ${MAX_CONTENT_BYTES} bytes.`);
+  try {
+    // Text that was copied from a terminal may contain color codes.
+    return stripVTControlCharacters(new TextDecoder(detectBomEncoding(bytes), { fatal: true }).decode(bytes));
+  } catch (error) {
+    throw new HubError('bad_data', 'The file is not UTF-8 text. Save it as UTF-8 and try again.', { cause: error });
+  }
+}
+
+/** Normalizes insignificant differences in how editors save text. */
+export const normalizeText = (text: string): string =>
+  normalizeMarkerSpaces(toLf(text.replace(/^\uFEFF/, '')).replaceAll(/[\u2028\u2029]/g, '\n'));
+
+/** Whether a page only includes another file, or is a symlink that was checked out as text. */
+export const isOnlyPointer = (text: string): boolean =>
+  /^(?:(?:\.\. (?:md)?include::|include::|--8<--|\{[%{][# ]?include).*|[\w./-]+\.md)$/.test(text.trim());

@@ -1,0 +1,60 @@
+/** Reads the settings that name a folder of decision records. */
+
+import path from 'node:path';
+import { HubError } from '../../base/errors';
+import { decodeSource } from './formats/source-text';
+import { getName, getParent, isRecordSetting } from './paths';
+import type { FileTree, SkippedFile } from './record';
+import { parseSettings } from './settings';
+
+export interface NamedFolder {
+  /** A folder or a file. '' is the project's root. It matches no file if it leads out of the project. */
+  readonly path: string;
+  /** The file that names it, or undefined if the caller does. */
+  readonly setting?: string;
+  /** Set if it is listed under `records`. */
+  readonly isListed?: boolean;
+}
+
+const MAX_SETTING_BYTES = 256 * 1024;
+const FOLDER_LINE = /^[ \t-]*["']?(?:adrFolder|backstage\.io\/adr-location)["']?:[ \t]*["']?([^"'#\r\n]*)/gm;
+
+function resolveFolder(base: string, name: string): string {
+  const folder = path.posix.join(base, name.trim().replaceAll('\\', '/'), '.');
+  return folder === '.' ? '' : folder.normalize('NFC');
+}
+
+function parseSetting(setting: string, bytes: Uint8Array): readonly NamedFolder[] {
+  const toFolders = (base: string, names: readonly string[]): readonly NamedFolder[] =>
+    names.map((name) => ({ path: resolveFolder(base, name), setting }));
+  if (getName(setting) === 'project.yml') {
+    const settings = parseSettings(bytes);
+    if (settings === undefined) throw new HubError('bad_data', "It isn't valid YAML, so its settings were ignored.");
+    const decisions = toFolders('.', settings.list('decisions')).filter((folder) => folder.path !== '.context');
+    return [...toFolders('.', settings.list('records')).map((folder) => ({ ...folder, isListed: true })), ...decisions];
+  }
+  const text = decodeSource(bytes);
+  const names =
+    getName(setting) === '.adr-dir'
+      ? text.trim().split(/[\r\n]/, 1)
+      : [...text.matchAll(FOLDER_LINE)].map(([, name = '']) => name).filter((name) => name.trim() !== '');
+  return toFolders(getParent(setting), names);
+}
+
+/** @param folders those that the caller names, which override all settings */
+export async function listNamedFolders(
+  tree: FileTree,
+  folders: readonly string[],
+  skipped: SkippedFile[],
+): Promise<readonly NamedFolder[]> {
+  if (folders.length > 0) return folders.map((name) => ({ path: resolveFolder('', name) }));
+  return [...(await tree.read(tree.paths.filter(isRecordSetting), MAX_SETTING_BYTES))].flatMap(([setting, read]) => {
+    try {
+      return parseSetting(setting, read());
+    } catch (error) {
+      if (!(error instanceof HubError)) throw error;
+      skipped.push({ path: setting, message: error.message, isError: true });
+      return [];
+    }
+  });
+}

@@ -1,0 +1,191 @@
+/** Reads, compares and prints the number of a decision record, as in `ADR-12`, however it is spelled. */
+
+import { getTitle } from '../../model/entry/entry';
+import { RECORD_MARKER } from '../../model/fields/markers';
+import { getSourcePath, listWrittenLines } from '../../model/fields/parse';
+import { parseRecordContent } from '../../model/fields/record-content';
+
+export interface RecordNumber {
+  /** The lowercase word before the number, such as `rfc`. Empty if there is none. */
+  readonly series: string;
+  /** The lowercase team or topic in a number such as `ADR-PAY-12`. */
+  readonly area?: string | undefined;
+  /** How many words of the area precede the series: 1 in `SHOP-ADR-PAY-2`. Comparisons ignore it. */
+  readonly seriesIndex?: number;
+  readonly value: number;
+}
+
+const MAX_DIGITS = 5;
+/** These words stand for a record of any series. */
+export const isGeneralSeries = (series: string): boolean => /^(?:adr|dr|decision|record|)$/.test(series);
+/** Templates have no number, or one such as 0 or 999. */
+export const isOwnNumber = (number: RecordNumber | undefined): boolean =>
+  !/^(?:0|9{3,})$/.test(String(number?.value ?? 0));
+const NUMBER_IN_QUERY = /(?<![\p{L}\p{N}])([a-z]{2,8})[-_ #]{0,2}(\d{1,5})(?![\p{L}\p{N}]|\.\d)|^\s*(\d{1,5})\s*$/giu;
+/** Each number adds terms to the search. */
+const MAX_QUERY_NUMBERS = 3;
+
+/** Matches a label with an area, such as `SHOP-ADR-PAY-2`. */
+const LONG_LABEL = /(?<![\w-])((?:[a-z]{1,12}[-_]){2,3})(\d{1,5})\b/gi;
+
+export const findQueryNumbers = (text: string): readonly RecordNumber[] =>
+  [
+    ...Array.from(text.matchAll(LONG_LABEL), ([, words = '', digits = '']) => toNumber(words, digits)),
+    ...Array.from(text.matchAll(NUMBER_IN_QUERY), ([, series = '', digits, onlyDigits]) => ({
+      series: series.toLowerCase(),
+      value: Number(digits ?? onlyDigits),
+    })),
+  ].slice(0, MAX_QUERY_NUMBERS);
+
+/** Lists the ways in which a file name or a title may spell the number. */
+export const listPaddings = ({ value }: RecordNumber): readonly string[] => [
+  ...new Set(Array.from({ length: MAX_DIGITS }, (_, index) => String(value).padStart(index + 1, '0'))),
+];
+
+export const NUMBER = String.raw`(?:(\p{L}{1,10})(?:[-_][A-Z]{1,8})?[-_ #]{0,2}(?:(?:no|nr)\.? ?)?|#)?(\d{1,5})(?![\p{L}\p{N}]|[-./:]\d)`;
+const LEADING_NUMBER = new RegExp(String.raw`^[\W_]{0,4}?${NUMBER}`, 'u');
+
+/** Reads the number that a label or heading starts with, as in `ADR-12: Use a queue`. */
+export function readLeadingNumber(text: string): RecordNumber | undefined {
+  const [, series = '', digits] = LEADING_NUMBER.exec(text) ?? [];
+  // In "Use 3 replicas", the number is a part of the title.
+  const isWord = /^\p{Lu}?\p{Ll}+$/u.test(series) && !RECORD_WORD.test(series);
+  return digits === undefined || isWord ? undefined : { series: toSeries(series), value: Number(digits) };
+}
+
+export const RECORD_WORD = /^(?:adr|rfc|dr|[tkp]ep|decision|record|entscheidung|d[ée]cisi[oó]n)s?$/i;
+export const toSeries = (word: string): string => word.toLowerCase().replace(/(?<=..)s$/, '');
+
+/** A record in a log has its number in its heading or in a field. */
+export const getLogNumber = ({
+  key,
+  fields,
+}: {
+  readonly key: string;
+  readonly fields: Readonly<Record<string, string>>;
+}): RecordNumber | undefined => readLeadingNumber(key) ?? readLeadingNumber(fields['id'] ?? fields['number'] ?? '');
+
+const KNOWN_SERIES = /^(?:[a-z]?adr|[a-z]?dr|ad|rf[cd]|[a-z]{1,2}ep|decision|record|proposal)$/;
+const isKnownSeries = (word: string): boolean => KNOWN_SERIES.test(word) && !/^(?:st|de|ke|pr|gr)ep$/.test(word);
+
+/** @param words what precedes the digits, such as `ADR-PAY-` or `PAY-ADR-` */
+function toNumber(words: string, digits: string): RecordNumber {
+  const names = words.toLowerCase().match(/[a-z]+/g) ?? ([] as string[]);
+  const series = names.find(isKnownSeries) ?? names[0] ?? '';
+  const area = names.filter((name) => name !== series && !/^(?:no|nr|record)$/.test(name)).join('-');
+  const seriesIndex = names.indexOf(series);
+  return { series, ...(area !== '' && { area }), ...(seriesIndex > 0 && { seriesIndex }), value: Number(digits) };
+}
+
+const WORDS = String.raw`(?:[a-z]{1,12}[-_ ]){0,2}[a-z]{1,12}[-_ #.:]{0,3}`;
+const LABEL = new RegExp(String.raw`^\[?(${WORDS})(\d{1,6})\]?$`, 'i');
+
+/** Reads a label as people type it: `ADR-41`, `adr 0041`, `ADR#41` or `ADR-PAY-12`. A bare number isn't a label. */
+export function parseLabel(text: string): RecordNumber | undefined {
+  const plainText = text
+    .normalize('NFKC')
+    .replaceAll(/[\p{Pd}−]/gu, '-')
+    .trim();
+  const [, words = '', digits] = LABEL.exec(plainText) ?? [];
+  return digits === undefined ? undefined : toNumber(words, digits);
+}
+
+export function formatLabel({ series, area, seriesIndex = 0, value }: RecordNumber): string {
+  const name = /^(?:decision|record|entscheidung|)$|[^a-z]/.test(series) ? 'adr' : series;
+  return [...(area?.split('-') ?? []).toSpliced(seriesIndex, 0, name), value].join('-').toUpperCase();
+}
+
+/** Whether a label may mean a record, as `ADR-12` may mean `ADR-PAY-12` or `DR-12`. */
+export const fitsLabel = (wanted: RecordNumber, own: RecordNumber): boolean =>
+  wanted.value === own.value &&
+  (wanted.series === own.series || isGeneralSeries(wanted.series)) &&
+  (wanted.area === undefined || wanted.area === own.area);
+
+const DATE = String.raw`(?:19|20)\d\d[-_./]\d|\d\d?[-_./]\d\d?[-_./](?:19|20)\d\d`;
+const NUMBER_IN_NAME = new RegExp(String.raw`^\[?(${WORDS})?(?!${DATE})(\d{1,5}|0\d{5})(?!\d)(\p{L})?`, 'iu');
+
+/** Reads `0012-queue.md` and `ADR-PAY-012.md`, but not a date, `2fa.md` or `use-3-replicas.md`. */
+export function getNameNumber(name: string): RecordNumber | undefined {
+  const [, words = '', digits, letter] = NUMBER_IN_NAME.exec(name) ?? [];
+  if (digits === undefined) return undefined;
+  const number = toNumber(words, digits);
+  const isPadded = /^0\d/.test(digits);
+  if (isKnownSeries(number.series) && (number.area === undefined || digits.length > 2 || !/[a-z]/.test(words)))
+    return number;
+  if (words === '') return isPadded || letter === undefined ? number : undefined;
+  const isWholeName = /^[a-z]{2,5}[-_]\d+(?:\.\w+)?$/i.test(name);
+  return (isPadded && number.area === undefined) || isWholeName || /^[A-Z]{2,5}[-_]$/.test(words) ? number : undefined;
+}
+
+/** Returns the series that a path's folders name, as `docs/rfcs` does. */
+export const getFolderSeries = (file: string): string | undefined =>
+  file
+    .split('/')
+    .slice(0, -1)
+    .flatMap((folder) => folder.split(/[-_. ]/))
+    .map(toSeries)
+    .findLast(isKnownSeries);
+
+/** Reads the number from a record's path, such as `rfcs/12/README.md`. */
+export function getFileNumber(source: string): RecordNumber | undefined {
+  const [name = '', folder = ''] = source.split('/').reverse();
+  const number = getNameNumber(/^_?(?:readme|index)\.\w+$/i.test(name) ? folder : name);
+  return number && { ...number, series: number.series || (getFolderSeries(source) ?? '') };
+}
+
+const NUMBER_IN_TITLE = new RegExp(
+  String.raw`^[[(#]?(${WORDS})?\[?(?!${DATE})(\d{1,6})(?:(?<=0\d\d)[a-z])?(?![\p{L}\p{N}%]|[.,/:]\d)([\]) ]{0,3}(?:[.:：)\]|·]|[–—-]{1,3}(?= )|[–—]|$))?[ _:–—-]{0,4}`,
+  'iu',
+);
+
+/** Splits `ADR-12: Use a queue` into its number and the rest. "30 day refunds" and "TLS 1 is off" have no number. */
+export function splitTitleNumber(title: string, nameNumber?: RecordNumber): { number?: RecordNumber; rest: string } {
+  const [prefix, words = '', digits = '', separator] = NUMBER_IN_TITLE.exec(title) ?? [];
+  if (prefix === undefined) return { rest: title };
+  const number = toNumber(words, digits);
+  const isSure = number.value === nameNumber?.value || /^0\d/.test(digits);
+  const isCapitalized = !/[a-z]/.test(words);
+  const isSeries = isKnownSeries(number.series) && (number.area === undefined || isCapitalized);
+  // "RFC 7807 error bodies" is about someone else's RFC.
+  const isOwnSeries =
+    isSeries &&
+    (isGeneralSeries(number.series) ||
+      (separator !== undefined && (nameNumber === undefined || number.area !== undefined)));
+  const isNumber =
+    words === ''
+      ? isSure || (separator !== undefined && !/^(?:19|20)\d\d$/.test(digits))
+      : isOwnSeries ||
+        (isSure &&
+          (isSeries ||
+            number.series === nameNumber?.series ||
+            (isCapitalized && (separator !== undefined || digits.length > 2))));
+  return isNumber ? { number, rest: title.slice(prefix.length) } : { rest: title };
+}
+
+/** Chooses between a record's numbers. A copied record may still have the number of its original in its title. */
+export function chooseNumber(name: string, title: string, idField = ''): RecordNumber | undefined {
+  const inName = getNameNumber(name);
+  const { number: inTitle, rest } = splitTitleNumber(title, inName);
+  const stated = inTitle ?? splitTitleNumber(idField, inName).number;
+  if (inName === undefined || stated === undefined) return inName ?? stated;
+  if (stated.value === inName.value) return inName.series === '' || stated.area !== undefined ? stated : inName;
+  // A short number without padding may be a word, as in `3-tier-layout.md`.
+  return /^[1-9]\d?\D/.test(name) || rest.includes(`${/^[1-9]\d*/.exec(name)?.[0] ?? name} `) ? stated : inName;
+}
+
+/** Reads the number of the record that an entry came from. */
+export function getRecordNumber(content: string): RecordNumber | undefined {
+  const record = parseRecordContent(content);
+  if (record !== undefined) return parseLabel(record.label ?? '');
+  const number =
+    parseLabel(listWrittenLines(content, RECORD_MARKER)[0] ?? '') ?? getFileNumber(getSourcePath(content) ?? '');
+  // A title such as "TLS 1 is disabled" also looks like a number, so only the usual series count.
+  const inTitle = number === undefined ? readLeadingNumber(getTitle(content)) : undefined;
+  return /^(?:a?dr|rfc)$/.test(inTitle?.series ?? '') ? inTitle : number;
+}
+
+export function hasRecordNumber(content: string, numbers: readonly RecordNumber[]): boolean {
+  const candidates = numbers.filter(({ value }) => content.includes(String(value)));
+  const own = candidates.length === 0 ? undefined : getRecordNumber(content);
+  return own !== undefined && candidates.some((wanted) => fitsLabel(wanted, own));
+}

@@ -1,0 +1,101 @@
+/** Reads who made a decision, and which files it applies to. */
+
+import { isPlaceholder } from '../../model/context-files/fields';
+import { normalizeFieldName } from './formats/field-names';
+import type { LabeledPart } from './formats/labels';
+import { toPlainText } from './plain-text';
+
+const MAX_SCANNED_LENGTH = 10_000;
+const MAX_AUTHORS = 12;
+const MAX_PATHS = 200;
+
+/** In order of preference. */
+const AUTHOR_FIELDS = [
+  /^(?:authors?|(?:written|authored|proposed|created) by|autor(?:en|es|in|e|i)?|auteurs?|作者|作成者|авторы?)(?: s)?$/,
+  /^(?:deciders?|decision (?:makers?|owners?)|decided by|owners?|entscheider|decideurs?|decisores|決定者|决策者)(?: s)?$/,
+];
+const NOT_A_NAME = /^(?:list|your|names?|authors?|everyone|all|others|et al)\b|[{}[\]<>:=]|^\P{L}*$/iu;
+
+const findValues = (parts: readonly LabeledPart[], name: RegExp): readonly string[] =>
+  parts
+    .filter((part) => name.test(normalizeFieldName(part.name)))
+    .map(({ text }) => text.slice(0, MAX_SCANNED_LENGTH).trim());
+
+function parseNames(value: string): readonly string[] {
+  const [paragraph = ''] = value
+    .replaceAll(/\{[^{}]{0,200}"name":"([^"]{1,99})"[^{}]{0,200}\}/g, '$1')
+    .split(/\n\n(?![-*+] )/, 1);
+  return (isPlaceholder(paragraph) ? [] : paragraph.split(/\n|<br ?\/?>/))
+    .map(
+      (line) =>
+        toPlainText(line.replace(/^\s*[-*+] /, ''))
+          .replaceAll(/\([^()]*\)|<[^<>]*>|[`"]/g, '')
+          .split(/ [–—-] /, 1)[0] ?? '',
+    )
+    .flatMap((line) => line.split(/[,;、·|]| (?:and|und|et|[&/+]) |(?<=@[\w-]{1,40}) (?=@)/))
+    .map((name) =>
+      name
+        .split(' ')
+        .filter((word) => word !== '' && !/.@/.test(word))
+        .join(' '),
+    )
+    .map((name) =>
+      name
+        .replace(/ @\S+$|(?<=\w\w)\.$|\\$/, '')
+        .replace(/^@/, '')
+        .trim(),
+    )
+    .filter(
+      (name) => name.length <= 50 && name.split(' ').length <= 5 && !NOT_A_NAME.test(name) && !isPlaceholder(name),
+    );
+}
+
+/** Returns names and handles, but never email addresses. */
+export function readAuthors(parts: readonly LabeledPart[]): readonly string[] {
+  const lists = AUTHOR_FIELDS.map((field) => findValues(parts, field).flatMap(parseNames));
+  return [...new Set(lists.find((names) => names.length > 0))].slice(0, MAX_AUTHORS);
+}
+
+const SCOPE_FIELD =
+  /^(?:about|appl(?:ies|y) ?to|affects|scope|globs?|(?:affected |related |relevant |key |impacted |changed )?(?:files?|paths?|folders|directories)(?: affected| changed| modified)?|affected (?:code|components|modules))$/;
+const PATH = /^(?!\.\.|~|\w+:\/\/)(?:[\p{L}\p{N}_@.*/{},[\]()$+-]+)(?::[\d-]+)?$/u;
+const EXCLUSION = /\b(?:not|except|excluding|excluded|out of scope)\b(?![-_/.])/i;
+
+/** Lists the paths and globs under a name such as "Applies To". */
+export function readAbout(
+  parts: readonly LabeledPart[],
+  resolveLink: (target: string) => string | undefined,
+  exists: (file: string) => boolean,
+): readonly string[] {
+  const lines = findValues(parts, SCOPE_FIELD).flatMap((value) => {
+    const all = value.split('\n');
+    const end = all.findIndex((line) => EXCLUSION.test(line) && /^#|:\W{0,4}$/.test(line));
+    return all.slice(0, end === -1 ? undefined : end).map((line) => line.split(EXCLUSION, 1)[0] ?? '');
+  });
+  const paths = lines.flatMap((line) => {
+    const text = line
+      .replace(/^\s*(?:[-*+]|\d+\.) /, '')
+      .replaceAll(/\[[^[\]]*\]\(([^()\s]*)\)/g, (_, target: string) => ` ${resolveLink(target) ?? ''} `);
+    const words = text.match(/(?:\{[^{}\s]{0,99}\}|[^\s,;|`"']){1,300}/g) ?? [];
+    return (
+      words
+        .map((word) =>
+          word
+            .replace(/^\*\*(\w.*[^/])\*\*:?$/, '$1')
+            .replaceAll(/\\(?=[*_])/g, '')
+            .replaceAll('\\', '/')
+            .replaceAll(/^\(?(?:\.?\/)?|\)?[.:]?$/g, ''),
+        )
+        // "CI/CD" and "Node.js" only look like paths.
+        .filter(
+          (word) =>
+            PATH.test(word) &&
+            /\w/.test(word) &&
+            !word.includes('../') &&
+            (/\*[./]\S|\/\*|\/$|\/[^/]*\.\w+(?::[\d-]+)?$/.test(word) ||
+              ((/[./]/.test(word) || words.length === 1) && exists(word))),
+        )
+    );
+  });
+  return [...new Set(paths)].slice(0, MAX_PATHS);
+}

@@ -1,0 +1,227 @@
+/** Reads one file's document, and the facts beside it. */
+
+import { blankLooseFence } from '../../base/code-fence';
+import { HubError } from '../../base/errors';
+import { removeDocumentComments } from '../../model/context-files/comments';
+import type { FoundDate } from '../../model/context-files/dates';
+import { toLf } from '../../model/context-files/fields';
+import { splitFrontMatter } from '../../model/context-files/front-matter';
+import { removeFrontMatterComments } from '../../model/context-files/front-matter-comments';
+import { markReplacementLimits } from '../../model/fields/replacement-limits';
+import { classifyStatusText } from '../../model/fields/status';
+import type { Candidate } from './candidates';
+import { explainsRecords } from './explanation';
+import { readContextEntries } from './formats/context-entries';
+import { readDecisionChapter, readDecisionLog } from './formats/decision-log';
+import { convertRecordToDecision, PROPERTY_SECTION, type RecordParts, splitRecord } from './formats/decision-record';
+import { classifyFieldName, normalizeFieldName } from './formats/field-names';
+import { readFrontMatter } from './formats/front-matter-fields';
+import { addFieldHeadings } from './formats/inferred-headings';
+import { findLabeledParts, type LabeledPart } from './formats/labels';
+import { convertToMarkdown } from './formats/markup-to-markdown';
+import { makeKeysUnique, type ParsedEntry } from './formats/parsed-entries';
+import { createLinkResolver } from './formats/rewrite-links';
+import { findHeadings } from './formats/section-tree';
+import { isOnlyPointer, normalizeText } from './formats/source-text';
+import { getLogNumber } from './number';
+import { getName, getParent, isLogName, isSerialName } from './paths';
+import { readAbout, readAuthors } from './properties';
+import type { DecisionRecord } from './record';
+import { type DateOrder, findDateOrder } from './record-date';
+import { findClaims } from './replacement-claims';
+import type { ClaimingRecord } from './replacements';
+import { countRecordLinks, isIndexText, isRecordTemplate, listSections } from './shape';
+import { findStatusText, listNoticeHeadings, readStatus } from './status';
+import { findHeadNotice, clarifyStatus } from './status-corrections';
+import { summarize } from './summary';
+import { readTitle } from './title';
+
+type StatusFacts = Pick<ClaimingRecord, 'status' | 'stage' | 'claims'>;
+
+/** What a record says by itself, before it is linked to others. */
+export interface RecordFacts
+  extends ClaimingRecord, Pick<DecisionRecord, 'key' | 'authors' | 'about' | 'links' | 'summary' | 'document'> {
+  readonly date: FoundDate | undefined;
+  /** What its other dates say about an ambiguous one. */
+  readonly dateOrder?: DateOrder;
+  /** These three are the parts of `DecisionRecord.formerReadings` that the file alone tells. */
+  readonly withComments?: Partial<DecisionRecord>;
+  readonly formerStatus?: StatusFacts;
+  readonly statusWithoutLimits?: StatusFacts;
+}
+
+export interface FileFacts {
+  readonly records: readonly RecordFacts[];
+  /** See `listSections`. */
+  readonly sections: readonly string[];
+  readonly isLog: boolean;
+  readonly isIndex: boolean;
+  readonly isTemplate: boolean;
+  /** Whether it is named like a log, but only explains what records are. */
+  readonly isExplanation: boolean;
+}
+
+type Exists = (file: string) => boolean;
+type Location = Pick<Candidate, 'path' | 'name' | 'mayBeLog'>;
+
+/** Front matter that isn't valid YAML is still text with labels. */
+export function splitSettings(text: string): ReturnType<typeof readFrontMatter> {
+  try {
+    return readFrontMatter(text);
+  } catch (error) {
+    if (!(error instanceof HubError)) throw error;
+    const { frontMatter = '', body = text } = splitFrontMatter(text) ?? {};
+    return { settings: findLabeledParts(frontMatter.replaceAll('\n', '\n\n')).parts, text: body };
+  }
+}
+
+/** Removes the first heading, unless other text precedes it. */
+function removeTitleLine(markdown: string): string {
+  const body = splitFrontMatter(markdown)?.body ?? markdown;
+  const rest = body.trimStart().replace(/^(?:#{1,6}\s.*|.+\n=+[ \t]*)(?:\n|$)/, '');
+  return rest.length === body.trimStart().length ? markdown : markdown.slice(0, markdown.length - body.length) + rest;
+}
+
+const trimLines = (text: string): string => text.slice(text.lastIndexOf('\n', text.search(/\S/)) + 1).trimEnd();
+
+/** Adds the labels in quotes and in a section such as "Metadata". */
+function listProperties({ parts, body }: RecordParts): readonly LabeledPart[] {
+  const sections = parts.filter(
+    ({ name }) => classifyFieldName(name) === 'status' || PROPERTY_SECTION.test(normalizeFieldName(name)),
+  );
+  const lines = [body, ...sections.map(({ text }) => text)].join('\n').split('\n', 40);
+  return [...parts, ...findLabeledParts(lines.map((line) => line.replace(/^> ?/, '')).join('\n\n')).parts];
+}
+
+function readCorrectedStatus(
+  read: (correct: (text: string) => string) => StatusFacts,
+  statusText: string,
+  document: string,
+): StatusFacts & Pick<RecordFacts, 'formerStatus'> {
+  const formerStatus = read((text) => text);
+  const notice = formerStatus.stage === 'obsolete' ? undefined : findHeadNotice(document);
+  const correct = (text: string): string => [clarifyStatus(text), notice ?? ''].join('\n\n').trim();
+  return correct(statusText) === statusText ? formerStatus : { ...read(correct), formerStatus };
+}
+
+function readRecord({ path, name }: Location, markdown: string, exists: Exists, logEntry?: ParsedEntry) {
+  const { settings, text: body } = splitSettings(normalizeText(markdown));
+  // Rust's RFCs have an anchor such as `[summary]: #summary` below each heading.
+  const text = addFieldHeadings(blankLooseFence(body).replaceAll(/^\[[\w -]+\]: #\S*$/gm, ''));
+  const record = splitRecord(text, settings);
+  const properties = listProperties(record);
+  const entry = logEntry ?? convertRecordToDecision(record, [name, getName(getParent(path))]);
+  const heading = readTitle(logEntry === undefined ? name : '', record, findHeadings(text)[0]?.level);
+  const title =
+    logEntry === undefined
+      ? heading.title
+      : readTitle('', { title: logEntry.title, parts: [], body: '' }).title || logEntry.title;
+  const statusText = [findStatusText(record, text) || (logEntry?.fields['status'] ?? ''), ...listNoticeHeadings(record)]
+    .join('\n\n')
+    .trim();
+  const claimingStatus =
+    entry.fields['status'] === undefined
+      ? statusText
+      : [entry.fields['status'], ...listNoticeHeadings(record)].join('\n\n');
+  const links = createLinkResolver(path, text, exists);
+  const document = trimLines(heading.isInHeading ? removeTitleLine(markdown) : markdown);
+  const readStatusFacts = (correct: (text: string) => string): StatusFacts => ({
+    ...readStatus(path, { ...record, title }, correct(statusText)),
+    claims: findClaims({ ...entry, fields: { ...entry.fields, status: correct(claimingStatus) } }, links),
+  });
+  const facts: RecordFacts = {
+    source: path,
+    key: entry.key,
+    title,
+    number: heading.number ?? (logEntry && getLogNumber(logEntry)),
+    date: entry.date,
+    ...(entry.date?.alternativeDay !== undefined && { dateOrder: findDateOrder(markdown) }),
+    authors: readAuthors(properties),
+    about: readAbout(properties, links.resolve, exists),
+    links: links.listTargets(),
+    ...readCorrectedStatus(readStatusFacts, statusText, document),
+    summary: summarize(title, record),
+    document,
+  };
+  return { facts, record, statusText, sections: listSections(record, classifyStatusText(statusText) !== undefined) };
+}
+
+function splitLog(name: string, markdown: string): readonly ParsedEntry[] {
+  const { text } = splitSettings(normalizeText(markdown));
+  const { entries } = readContextEntries('decision', text, false);
+  if (entries.length > 0) return entries;
+  const log = /^arc42/i.test(name)
+    ? readDecisionChapter(text)
+    : readDecisionLog(addFieldHeadings(text), true, isSerialName(name));
+  const found = log?.entries ?? [];
+  // The remarks around a list of records aren't decisions.
+  const isIndex =
+    countRecordLinks(text) >= found.length &&
+    found.every(({ date, fields }) => date === undefined && Object.keys(fields).length < 2);
+  return isIndex ? [] : found;
+}
+
+function readMarkdown(location: Location, markdown: string, exists: Exists): FileFacts {
+  const { name, mayBeLog } = location;
+  const logEntries = mayBeLog ? makeKeysUnique(splitLog(name, markdown)) : [];
+  if (logEntries.length > 0) {
+    const results = logEntries.map((entry) => readRecord(location, entry.excerpt ?? entry.body ?? '', exists, entry));
+    const sections = [...new Set(results.flatMap((result) => result.sections))];
+    const records = results.map(({ facts }) => facts);
+    const isExplanation = explainsRecords(markdown, records);
+    return { records, sections, isLog: true, isIndex: false, isTemplate: false, isExplanation };
+  }
+  const { facts, record, statusText, sections } = readRecord(location, markdown, exists);
+  return {
+    records: markdown.trim() === '' ? [] : [facts],
+    sections,
+    isLog: false,
+    isIndex: isIndexText(facts.document),
+    isTemplate: isRecordTemplate(name, record, statusText),
+    isExplanation: mayBeLog && isLogName(name) && explainsRecords(markdown, [facts]),
+  };
+}
+
+/** Takes only the status and the claims from the marked text, so that the document stays as it was written. */
+function applyLimits(facts: RecordFacts, marked: RecordFacts): RecordFacts {
+  const { status, stage, claims } = facts;
+  return {
+    ...facts,
+    status: marked.stage === stage ? status : marked.status,
+    stage: marked.stage,
+    claims: marked.claims,
+    statusWithoutLimits: { status, stage, claims },
+  };
+}
+
+function readText(location: Location, text: string, exists: Exists): FileFacts {
+  const isMdx = /\.mdx$/i.test(location.path);
+  const markdown = removeDocumentComments(isMdx ? text : convertToMarkdown(location.path, text).markdown, isMdx);
+  const file = readMarkdown(location, markdown, exists);
+  if (!file.isLog && isOnlyPointer(text)) return { ...file, records: [] };
+  const markedText = markReplacementLimits(markdown);
+  const marked = markedText === markdown ? [] : readMarkdown(location, markedText, exists).records;
+  if (marked.length !== file.records.length) return file;
+  return { ...file, records: file.records.map((facts, index) => applyLimits(facts, marked[index] ?? facts)) };
+}
+
+/** In front matter that isn't valid YAML, a comment can also end up in a fact. */
+const COMMENTED_FACTS = ['title', 'status', 'authors', 'about', 'links', 'summary', 'document'] as const;
+
+function addCommentedFacts(facts: RecordFacts, commented: RecordFacts): RecordFacts {
+  const names = COMMENTED_FACTS.filter((name) => String(facts[name]) !== String(commented[name]));
+  return { ...facts, withComments: Object.fromEntries(names.map((name) => [name, commented[name]])) };
+}
+
+/**
+ * @param exists whether the project has a file or folder
+ * @throws HubError if AsciiDoc or reStructuredText exceeds a limit
+ */
+export function readRecordFile(location: Location, fileText: string, exists: Exists): FileFacts {
+  const text = toLf(fileText.replace(/^\uFEFF/, ''));
+  const visibleText = removeFrontMatterComments(text);
+  const file = readText(location, visibleText, exists);
+  if (visibleText === text || file.isLog) return file;
+  const [commented] = readText(location, text, exists).records;
+  return { ...file, records: file.records.map((facts) => addCommentedFacts(facts, commented ?? facts)) };
+}

@@ -1,0 +1,313 @@
+/** Finds and reads a project's decision records, for mirrors, clones and import. All I/O goes through the tree. */
+
+import { groupBy } from '../../base/group-by';
+import { compareStrings } from '../../model/context-files/fields';
+import { capitalize } from '../../model/fields/labels';
+import { classifyStatusText } from '../../model/fields/status';
+import { type Candidate, listAncestors, listCandidates } from './candidates';
+import { createFileJudge, isAboutFolder, judgeFolder, type ReadCandidate } from './discover';
+import { type FactsCache, FileReader } from './file-reader';
+import { isUnsupportedFormat } from './formats/source-locations';
+import { listNamedFolders, type NamedFolder } from './named-folders';
+import { formatLabel, getFolderSeries } from './number';
+import { getParent, isHistoricFolder, isUnreadableDocument } from './paths';
+import type { RecordFacts } from './read-file';
+import type {
+  DecisionRecord,
+  FileOrigin,
+  FileTree,
+  RecordCollection,
+  RecordLocation,
+  RecordNote,
+  SkippedFile,
+} from './record';
+import { chooseDay, type DateOrder, findCommonOrder } from './record-date';
+import { describePendingSuccessor, type LinkedRecord, linkRecords } from './replacements';
+import { listStatusFolders } from './status';
+
+export interface ReadOptions {
+  /** The only folders and files to read. If there are none, settings and discovery decide. */
+  readonly folders?: readonly string[] | undefined;
+  readonly cache?: FactsCache | undefined;
+}
+
+/** A folder is judged by this many files, so that a blog with thousands of dated posts costs little. */
+const SAMPLE_SIZE = 12;
+
+const mayBeRecord = (file: Candidate): boolean => !file.isAttachment && !isAboutFolder(file);
+
+/** Takes the first and the last files, so that adding a record hardly changes the sample. */
+function takeSample(candidates: readonly Candidate[]): readonly Candidate[] {
+  const files = candidates.filter(mayBeRecord);
+  const isSampled = ({ kind }: Candidate): boolean => kind === 'other' || kind === 'designs';
+  return files.filter((file, index) => !isSampled(file) || Math.min(index, files.length - 1 - index) < SAMPLE_SIZE / 2);
+}
+
+async function selectFolders(candidates: readonly Candidate[], reader: FileReader) {
+  const folders = [...groupBy(candidates, ({ home }) => home).values()].map((files) => ({
+    files,
+    sample: takeSample(files),
+  }));
+  await reader.load(folders.flatMap(({ sample }) => sample));
+  const accepted: (readonly Candidate[])[] = [];
+  const doubted: (readonly Candidate[])[] = [];
+  for (const { files, sample } of folders) {
+    const [first] = files;
+    if (first === undefined) continue;
+    const readFiles = reader.get(sample);
+    // Files that can't be read must be reported, unless nothing suggests that they are records.
+    const isUnreadable =
+      readFiles.length === 0 && sample.length > 0 && first.kind !== 'other' && first.kind !== 'designs';
+    const verdict = isUnreadable ? 'records' : judgeFolder(first, readFiles);
+    if (verdict === 'records') accepted.push(files);
+    else if (verdict === 'doubtful') doubted.push(files);
+  }
+  await reader.load(accepted.flat().filter(mayBeRecord));
+  return { accepted, doubted };
+}
+
+function selectFiles(
+  candidates: readonly Candidate[],
+  reader: FileReader,
+  skipped: SkippedFile[],
+): readonly ReadCandidate[] {
+  for (const file of candidates) {
+    const { path, isAttachment } = file;
+    const error = reader.errors.get(path);
+    if (error !== undefined) skipped.push({ path, message: error, isError: true });
+    else if (!mayBeRecord(file))
+      skipped.push({
+        path,
+        message: isAttachment ? 'It only accompanies a record.' : 'It is an index or a guide.',
+        isError: false,
+      });
+  }
+  const files = reader.get(candidates);
+  const findObjection = createFileJudge(files);
+  return files.filter((file) => {
+    const message = findObjection(file);
+    const { path, kind, home, facts } = file;
+    if (message !== undefined) {
+      skipped.push({ path, message, isError: false, isTemplate: facts.isTemplate });
+      return false;
+    }
+    const isExplanation = facts.isExplanation && !(kind === 'named' && path === home);
+    if (isExplanation)
+      skipped.push({ path, message: 'It only explains decision records.', isError: false, isExplanation });
+    return !isExplanation;
+  });
+}
+
+type StyledFacts = RecordFacts & { readonly folderDateOrder: DateOrder };
+
+/** Fills in what a record's neighbors reveal: the name of the series, and whether dates start with the month. */
+function applyFolderStyle(files: readonly ReadCandidate[]): readonly StyledFacts[] {
+  const records = files.flatMap(({ facts }) => facts.records);
+  const [usualSeries] =
+    [...groupBy(records, ({ number }) => number?.series ?? '')].find(
+      ([series, group]) => series !== '' && 3 * group.length >= records.length,
+    ) ?? [];
+  const count = (section: string): number => files.filter(({ facts }) => facts.sections.includes(section)).length;
+  const series =
+    usualSeries ??
+    getFolderSeries(`${files[0]?.home ?? ''}/`) ??
+    (count('proposal') > count('decision') ? 'rfc' : 'adr');
+  const isByYear = records.every(
+    ({ number }) => number === undefined || (number.series === '' && /^20[0-4]\d$/.test(String(number.value))),
+  );
+  const folderDateOrder = findCommonOrder(records.map(({ date }) => date));
+  return records.map((record) => {
+    const { number } = record;
+    return {
+      ...record,
+      number: number === undefined || isByYear ? undefined : { ...number, series: number.series || series },
+      folderDateOrder,
+    };
+  });
+}
+
+/** This step is separate from `readStatus`, because skipping it gives one of `DecisionRecord.formerReadings`. */
+function archiveIfHistoric(facts: StyledFacts): StyledFacts {
+  const { source, status = '' } = facts;
+  const isArchived = listStatusFolders(source).some(isHistoricFolder) && classifyStatusText(status) === undefined;
+  return isArchived ? { ...facts, status: 'Archived', stage: 'obsolete' } : facts;
+}
+
+/** Returns the status that follows from the record's own text and from its successors. */
+function resolveStatus(record: LinkedRecord<RecordFacts>, notes: RecordNote[]): string | undefined {
+  const { source: path, status, stage, successor } = record;
+  if (successor !== undefined) return stage === 'obsolete' ? status : 'Superseded';
+  const pendingNotice = /^(?:reject|deprec|withdr|retired)/i.test(status ?? '')
+    ? undefined
+    : describePendingSuccessor(record);
+  if (pendingNotice !== undefined) {
+    notes.push({ path, message: `${capitalize(pendingNotice)}.` });
+    return stage === 'obsolete' ? undefined : status;
+  }
+  if (status !== undefined && classifyStatusText(status) === undefined)
+    notes.push({ path, message: `The status "${status}" was not recognized, so the record counts as current.` });
+  return status;
+}
+
+const toLocation = ({ source, key }: RecordFacts): RecordLocation => ({ path: source, key });
+
+function resolveDay(record: StyledFacts, origin: FileOrigin | undefined, notes: RecordNote[]): string | undefined {
+  const { source: path, date, dateOrder, folderDateOrder } = record;
+  const day = chooseDay(date, dateOrder ?? folderDateOrder, origin?.day);
+  if (day === undefined && date?.alternativeDay !== undefined)
+    notes.push({
+      path,
+      message: `"${date.text}" could be ${date.day} or ${date.alternativeDay}, so the date comes from Git.`,
+    });
+  return (day ?? origin?.day)?.slice(0, 'YYYY-MM-DD'.length);
+}
+
+function toRecord(
+  record: LinkedRecord<StyledFacts>,
+  origin: FileOrigin | undefined,
+  notes: RecordNote[],
+): DecisionRecord {
+  const { number, title, authors, about, links, summary, document, successor } = record;
+  const otherSuccessors = [...record.candidates].filter((other) => other !== successor && other.stage !== 'proposed');
+  return {
+    ...toLocation(record),
+    label: number && formatLabel(number),
+    title,
+    status: resolveStatus(record, notes),
+    date: resolveDay(record, origin, notes),
+    authors: authors.length > 0 || origin?.author === undefined ? authors : [origin.author.replace(/(?<=\S)@.*/, '')],
+    about,
+    links,
+    replaces: [...record.predecessors].map(toLocation),
+    replacedBy: successor === undefined ? [] : [successor, ...otherSuccessors].map(toLocation),
+    summary,
+    document,
+  };
+}
+
+/** Returns the facts as 0.9.0 read them, which took some partial replacements for whole ones. */
+function undoLimits(facts: StyledFacts): StyledFacts {
+  const { statusWithoutLimits: former } = facts;
+  // The cache drops a status that is undefined.
+  return former === undefined ? facts : { ...facts, ...former, status: former.status };
+}
+
+/** Turns the facts of 0.9.0 into those of 0.8.0, which put a label's series first, and guessed that a date starts with the day. */
+function undoCorrections(facts: StyledFacts): StyledFacts {
+  const { number, date, formerStatus, folderDateOrder = 'day' } = facts;
+  if ((number?.seriesIndex ?? date?.alternativeDay ?? formerStatus) === undefined) return facts;
+  return {
+    ...facts,
+    ...(formerStatus && { ...formerStatus, status: formerStatus.status }),
+    number: number && { ...number, seriesIndex: 0 },
+    dateOrder: folderDateOrder,
+  };
+}
+
+const CORRECTED_FACTS = ['label', 'date', 'status', 'replaces', 'replacedBy'] as const;
+
+/**
+ * One record's status can change what others replace, so the former facts are linked as a whole.
+ * @param facts as 0.11.0 read them
+ * @param hasChanged whether the records may differ from that reading
+ */
+function addFormerReadings(
+  records: readonly DecisionRecord[],
+  facts: readonly StyledFacts[],
+  hasChanged: boolean,
+  origins: ReadonlyMap<string, FileOrigin> | undefined,
+): readonly DecisionRecord[] {
+  const listDifferences = (formerFacts: readonly StyledFacts[]): Partial<DecisionRecord>[] => {
+    if (!hasChanged && formerFacts.every((former, index) => former === facts[index])) return [];
+    return linkRecords(formerFacts, { mayCrossFolders: false }).records.map((linked, index) => {
+      const former = toRecord(linked, origins?.get(linked.source), []);
+      const names = CORRECTED_FACTS.filter(
+        (name) => JSON.stringify(former[name]) !== JSON.stringify(records[index]?.[name]),
+      );
+      return Object.fromEntries(names.map((name) => [name, former[name]]));
+    });
+  };
+  const withoutLimits = facts.map(undoLimits);
+  const inVersion11 = listDifferences(facts);
+  const inVersion9 = listDifferences(withoutLimits);
+  const inVersion8 = listDifferences(withoutLimits.map(undoCorrections));
+  return records.map((record, index) => {
+    const readings = [
+      inVersion11[index] ?? {},
+      inVersion9[index] ?? {},
+      { ...inVersion8[index], ...facts[index]?.withComments },
+    ];
+    const formerReadings = readings.filter((reading) => Object.keys(reading).length > 0);
+    return formerReadings.length === 0 ? record : { ...record, formerReadings };
+  });
+}
+
+function listEmptyFolders(named: readonly NamedFolder[], candidates: readonly Candidate[]): readonly SkippedFile[] {
+  const found = new Set(candidates.flatMap(({ path }) => listAncestors(path.normalize('NFC'))));
+  return named
+    .filter(({ path }) => !found.has(path))
+    .map(({ path, setting }) => ({
+      path: setting ?? path,
+      message:
+        setting === undefined
+          ? "--records names it, but the project doesn't have it."
+          : `It names the folder "${path || '.'}/", but this project has no records there.`,
+      isError: true,
+    }));
+}
+
+export async function readRecords(
+  tree: FileTree,
+  { folders = [], cache }: ReadOptions = {},
+): Promise<RecordCollection> {
+  const skipped: SkippedFile[] = [];
+  const notes: RecordNote[] = [];
+  const named = await listNamedFolders(tree, folders, skipped);
+  const namedPaths = new Set(named.map(({ path }) => path));
+  const listedPaths = new Set(named.flatMap(({ path, isListed }) => (isListed === true ? path : [])));
+  const candidates = listCandidates(tree.paths, namedPaths, listedPaths).filter(
+    ({ kind }) => folders.length === 0 || namedPaths.has('') || kind === 'named',
+  );
+  const reader = new FileReader(tree, cache);
+  const { accepted, doubted } = await selectFolders(candidates, reader);
+  const selected = await reader.addMetadata(accepted.flatMap((files) => selectFiles(files, reader, skipped)));
+  const groups = [...groupBy(selected, ({ home }) => home).values()];
+  const homes = new Set(groups.flatMap(([first]) => first?.home ?? []));
+  for (const path of tree.paths)
+    if (isUnreadableDocument(path) && path.includes('/') && homes.has(getParent(path)))
+      skipped.push({
+        path,
+        message: isUnsupportedFormat(path)
+          ? 'ctx reads only Markdown, AsciiDoc and reStructuredText.'
+          : 'Its name has no extension, such as .md.',
+        isError: false,
+      });
+
+  const statedFacts = groups.flatMap(applyFolderStyle).sort((a, b) => compareStrings(a.source, b.source));
+  const facts = statedFacts.map(archiveIfHistoric);
+  const linked = linkRecords(facts);
+  for (const { source, text } of linked.notices) notes.push({ path: source, message: `${capitalize(text)}.` });
+  const incomplete = new Set(
+    facts.flatMap(({ source, date, dateOrder, folderDateOrder, authors }) =>
+      chooseDay(date, dateOrder ?? folderDateOrder) === undefined || authors.length === 0 ? source : [],
+    ),
+  );
+  const origins = incomplete.size === 0 ? undefined : await tree.findOrigins?.([...incomplete]);
+  const records = linked.records.map((record) => toRecord(record, origins?.get(record.source), notes));
+  const hasChanged = linked.hasCrossedFolders || facts.some((record, index) => record !== statedFacts[index]);
+  return {
+    records: addFormerReadings(records, statedFacts, hasChanged, origins),
+    folders: [...homes].sort(compareStrings),
+    doubtful: doubted.map(([first]) => ({
+      path: (first?.home ?? '') || '.',
+      message: "It may hold decision records, but ctx isn't sure, so it was left out.",
+    })),
+    files: {
+      taken: [...selected, ...skipped.filter(({ isError }) => isError)].map(({ path }) => path),
+      doubtful: doubted.flat().map(({ path }) => path),
+      explanations: skipped.filter(({ isExplanation }) => isExplanation).map(({ path }) => path),
+    },
+    skipped: [...listEmptyFolders(named, candidates), ...skipped],
+    notes: [...new Map(notes.map((note) => [`${note.path}\n${note.message}`, note])).values()],
+  };
+}

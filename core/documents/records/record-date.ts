@@ -1,0 +1,27 @@
+/** Decides whether a date such as `6/9/23` starts with the day or the month. */
+
+import { DAY_MS } from '../../base/units';
+import { findDate, type FoundDate } from '../../model/context-files/dates';
+
+export type DateOrder = FoundDate['order'];
+
+/** The two readings of a date are at least 27 days apart, so only one can be this close to a commit. */
+const MAX_COMMIT_DISTANCE_MS = 13 * DAY_MS;
+
+/** @returns undefined unless the unambiguous dates agree */
+export function findCommonOrder(dates: readonly (FoundDate | undefined)[]): DateOrder {
+  const [order, otherOrder] = new Set(dates.flatMap((date) => date?.order ?? []));
+  return otherOrder === undefined ? order : undefined;
+}
+
+export const findDateOrder = (document: string): DateOrder =>
+  findCommonOrder((document.match(/(?<![\w./-])\d\d?([-/])\d\d?\1(?:\d\d){1,2}(?![\w/-])/g) ?? []).map(findDate));
+
+/** @returns undefined if neither the order nor the day of the record's first commit tells which day is meant */
+export function chooseDay(date: FoundDate | undefined, order: DateOrder, commitDay = ''): string | undefined {
+  if (date?.alternativeDay === undefined || order === 'day') return date?.day;
+  if (order === 'month') return date.alternativeDay;
+  return [date.day, date.alternativeDay].find(
+    (day) => Math.abs(Date.parse(day) - Date.parse(commitDay.slice(0, day.length))) <= MAX_COMMIT_DISTANCE_MS,
+  );
+}

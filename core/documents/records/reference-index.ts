@@ -1,0 +1,159 @@
+/** Looks up the decision record that a reference means, in constant time. */
+
+import path from 'node:path';
+import { RECORD_EXTENSION } from '../../model/entry/record-source';
+import { normalizeFieldName } from './formats/field-names';
+import { isDecisionsName, isIndexFile } from './formats/source-locations';
+import { removeTitleNumber } from './formats/titles';
+import { getFileNumber, isGeneralSeries, type RecordNumber } from './number';
+import { getFolderStatus, isHistoricFolder, listParents } from './paths';
+import type { RecordReference } from './record-references';
+
+export interface IndexedRecord {
+  readonly source: string;
+  readonly title: string;
+  readonly number: RecordNumber | undefined;
+}
+
+/** Returns a path as links on a website may spell it: without an extension or `/README.md`. */
+function toStem(file: string): string {
+  const stem = isIndexFile(path.posix.basename(file)) ? path.posix.dirname(file) : file;
+  return stem.replace(RECORD_EXTENSION, '').replace(/\/$/, '').normalize('NFC').toLowerCase();
+}
+
+const getName = (file: string): string => path.posix.basename(toStem(file));
+const getFolder = (file: string): string => path.posix.dirname(toStem(file));
+/** Returns the words of a file's name, which survive renumbering. */
+const getSlug = (file: string): string => normalizeFieldName(getName(file).replace(/^\p{L}{0,8}[-_ ]?\d+/u, ''));
+const toTitleKey = (title: string): string => normalizeFieldName(removeTitleNumber(title.replaceAll(/[*`"]/g, '')));
+
+/** Returns the folder whose records share their numbers, although some have moved to a subfolder such as `archive`. */
+function getCollection(file: string): string {
+  const folders = getFolder(file).split('/');
+  const index = folders.findLastIndex((folder) => isDecisionsName(folder) || /^rfcs?$/.test(folder));
+  if (index !== -1) return folders.slice(0, index + 1).join('/');
+  return getFolder(file).replace(/\/(?:archived?|deprecated|superseded|obsolete|old|accepted|proposed|rejected)$/, '');
+}
+
+/** Where to look, nearest first, because each service in a repository may have an ADR 92 of its own. */
+const listScopes = (source: string): readonly string[] => [
+  `file ${toStem(source)}`,
+  `folder ${getFolder(source)}`,
+  `collection ${getCollection(source)}`,
+];
+
+const isSetAside = (folder: string): boolean => isHistoricFolder(folder) || getFolderStatus(folder) !== undefined;
+
+/** Returns the collection that a record was in before it moved to a folder such as `historic-adrs`. */
+function getFormerCollection(file: string): string {
+  const collection = getCollection(file);
+  return isSetAside(path.posix.basename(collection)) ? getCollection(collection) : collection;
+}
+
+const toNumberKey = ({ series, value }: RecordNumber): string =>
+  `number ${isGeneralSeries(series) ? '' : series} ${value}`;
+
+export class ReferenceIndex<R extends IndexedRecord> {
+  private readonly recordsByKey = new Map<string, R[]>();
+
+  constructor(records: readonly R[]) {
+    for (const record of records) {
+      const { source, title, number } = record;
+      const numberKeys = number === undefined ? [] : [toNumberKey(number), toNumberKey({ ...number, series: '' })];
+      const keys = [`name ${getName(source)}`, `slug ${getSlug(source)}`, `title ${toTitleKey(title)}`, ...numberKeys];
+      this.add(`path ${toStem(source)}`, record);
+      const scopes = [...listScopes(source), `former ${getFormerCollection(source)}`, 'project'];
+      for (const key of new Set(keys)) for (const scope of scopes) this.add(`${scope}\n${key}`, record);
+    }
+  }
+
+  /** @returns the records that the reference may mean */
+  find(reference: RecordReference, { source }: R): readonly R[] {
+    return this.findInScopes(reference, source, listScopes(source));
+  }
+
+  /** Looks beyond a record's collection, for a reference that matches nothing in it. */
+  findInOtherFolders(reference: RecordReference, { source }: R): readonly R[] {
+    const found = this.findInScopes(reference, source, [`former ${getFormerCollection(source)}`]);
+    const { target = '', exists } = reference;
+    const isMissingNeighbor = exists !== true && [getFolder(source), '.'].includes(getFolder(target));
+    if (found.length > 0 || !isMissingNeighbor || getSlug(target) === '') return found;
+
+    // A number may mean another record there, so only the file's whole name counts.
+    const scopes = listParents(toStem(source)).map((folder) => `folder ${folder}`);
+    if (isSetAside(path.posix.basename(getFolder(source)))) scopes.push('project');
+    return this.findNearest(`name ${getName(target)}`, scopes);
+  }
+
+  private findInScopes(reference: RecordReference, source: string, scopes: readonly string[]): readonly R[] {
+    const { target, exists } = reference;
+    if (target === undefined) return this.findByLabel(reference, scopes, true);
+    if (/^[a-z][a-z\d+.-]*:/i.test(target)) return this.findByUrl(target);
+    const inFile = this.get(`path ${toStem(target)}`);
+    if (inFile.length > 1) {
+      const labeled = this.findByLabel(reference, [`file ${toStem(target)}`], false);
+      return labeled.length > 0 ? labeled : inFile;
+    }
+    if (inFile.length > 0 || exists === true || target.startsWith('../')) return inFile;
+    return this.findMoved(
+      reference,
+      target.includes('/') ? target : path.posix.join(getFolder(source), target),
+      source,
+      scopes.filter((scope) => !scope.startsWith('file ')),
+    );
+  }
+
+  private add(key: string, record: R): void {
+    const records = this.recordsByKey.get(key) ?? [];
+    records.push(record);
+    this.recordsByKey.set(key, records);
+  }
+
+  private get(key: string): readonly R[] {
+    return this.recordsByKey.get(key) ?? [];
+  }
+
+  private findNearest(key: string, scopes: readonly string[]): readonly R[] {
+    return scopes.map((scope) => this.get(`${scope}\n${key}`)).find((records) => records.length > 0) ?? [];
+  }
+
+  private findByLabel({ number, title = '' }: RecordReference, scopes: readonly string[], mayWiden: boolean) {
+    if (number === undefined) return title === '' ? [] : this.findNearest(`title ${toTitleKey(title)}`, scopes);
+    // An ADR may replace "RFC 3" in another folder.
+    const isOtherSeries = mayWiden && !isGeneralSeries(number.series);
+    return this.findNearest(toNumberKey(number), isOtherSeries ? [...scopes, 'project'] : scopes);
+  }
+
+  /** A URL may lead to another repository, so it must end with the whole path of a record that has a name of its own. */
+  private findByUrl(url: string): readonly R[] {
+    const stem = toStem(url.replace(/[?#].*/, ''));
+    const records = getSlug(stem) === '' ? [] : this.get(`project\nname ${path.posix.basename(stem)}`);
+    return records.length > 1 ? records : records.filter(({ source }) => stem.endsWith(`/${toStem(source)}`));
+  }
+
+  /** Finds the record behind a broken link, if one of the two files was moved, renumbered or renamed. */
+  private findMoved(
+    { title }: RecordReference,
+    target: string,
+    source: string,
+    scopes: readonly string[],
+  ): readonly R[] {
+    const slug = getSlug(target);
+    const number = getFileNumber(target);
+    // A link into another folder of records doesn't mean one of this folder's.
+    const isElsewhere =
+      isDecisionsName(getCollection(target)) && !getCollection(source).endsWith(getCollection(target));
+    if (isElsewhere) return [];
+    const keys = [`name ${getName(target)}`, slug && `slug ${slug}`, title && `title ${toTitleKey(title)}`];
+    const found = keys.map((key) => this.findNearest(key ?? '', scopes)).find((records) => records.length > 0);
+    if (found !== undefined || number === undefined) return found ?? [];
+    // The number may belong to another record by now.
+    const numbered = this.findNearest(toNumberKey({ ...number, series: '' }), scopes);
+    const words = new Set(slug.split(' ').filter((word) => word.length > 3));
+    const isSimilar = (record: R): boolean =>
+      getSlug(record.source)
+        .split(' ')
+        .some((word) => words.has(word));
+    return slug === '' || numbered.length > 1 ? numbered : numbered.filter(isSimilar);
+  }
+}

@@ -1,0 +1,190 @@
+/** Works out which records replace each other, from what each of them says. */
+
+import { compareStrings } from '../../model/context-files/fields';
+import { toSingleLine } from '../../model/entry/untrusted-text';
+import type { DeclaredStage } from '../../model/fields/status';
+import type { RecordReference } from './record-references';
+import { type IndexedRecord, ReferenceIndex } from './reference-index';
+import type { ReplacementClaim } from './replacement-claims';
+
+export interface ClaimingRecord extends IndexedRecord {
+  readonly status: string | undefined;
+  /** According to its own text. */
+  readonly stage: DeclaredStage;
+  readonly claims: readonly ReplacementClaim[];
+}
+
+interface ResolvedClaim<R> extends ReplacementClaim {
+  /** The record for each reference, if exactly one matches. */
+  readonly targets: readonly (LinkedRecord<R> | undefined)[];
+}
+
+interface Links<R> {
+  resolvedClaims: readonly ResolvedClaim<R>[];
+  /** The successors that it names itself. */
+  readonly candidates: Set<LinkedRecord<R>>;
+  /** The records that, by its own account, replace only a part of it. */
+  readonly amenders: Set<LinkedRecord<R>>;
+  readonly predecessors: Set<LinkedRecord<R>>;
+  successor?: LinkedRecord<R> | undefined;
+}
+
+export type LinkedRecord<R> = R & Links<R>;
+
+interface LinkNotice {
+  readonly source: string;
+  readonly text: string;
+}
+
+/** Whether a claim retires its own record. The status decides about a step that was undone, and about prose. */
+const isRetiring = ({ stage }: ClaimingRecord, { direction, isPartial, place }: ReplacementClaim): boolean =>
+  direction === 'successor' && !isPartial && (place === 'metadata' || stage === 'obsolete');
+
+export const listRetiringClaims = <R extends ClaimingRecord>(record: LinkedRecord<R>): readonly ResolvedClaim<R>[] =>
+  record.resolvedClaims.filter((claim) => claim.place !== 'prose' && isRetiring(record, claim));
+
+/** Returns a notice if a record was marked as superseded when its successor was proposed, as adr-tools does it. */
+export function describePendingSuccessor<R extends ClaimingRecord>(record: LinkedRecord<R>): string | undefined {
+  const [proposal] = record.successor === undefined ? record.candidates : [];
+  const claims = listRetiringClaims(record);
+  return proposal !== undefined && claims.length > 0 && claims.every(({ targets }) => !targets.includes(undefined))
+    ? `its successor ${proposal.source} is only proposed, so the record counts as current`
+    : undefined;
+}
+
+class ReplacementLinker<R extends ClaimingRecord> {
+  readonly notices: LinkNotice[] = [];
+  hasCrossedFolders = false;
+
+  constructor(
+    private readonly index: ReferenceIndex<LinkedRecord<R>>,
+    private readonly mayCrossFolders: boolean,
+  ) {}
+
+  resolve(record: LinkedRecord<R>, claim: ReplacementClaim): ResolvedClaim<R> {
+    const targets = claim.references.map((reference) => {
+      const [match, otherMatch] = this.find(reference, record);
+      if (match !== undefined && match !== record && otherMatch === undefined) return match;
+      // Prose also says that a library or a document was replaced.
+      if (claim.isPartial || (claim.place === 'prose' && reference.number === undefined && match === undefined))
+        return undefined;
+      const problem =
+        otherMatch === undefined
+          ? 'matches no other record'
+          : `matches several records, such as ${match?.source ?? ''} and ${otherMatch.source}`;
+      const role = claim.direction === 'successor' ? 'successor' : 'replaced record';
+      this.notify(record, `the ${role} "${toSingleLine(reference.text, 100)}" ${problem}, so it was kept as text`);
+      return undefined;
+    });
+    return { ...claim, targets };
+  }
+
+  addNamedSuccessors(record: LinkedRecord<R>): void {
+    for (const claim of record.resolvedClaims.filter((candidate) => isRetiring(record, candidate)))
+      for (const target of claim.targets) if (target !== undefined) record.candidates.add(target);
+    for (const claim of record.resolvedClaims) {
+      const stillApplies = claim.direction === 'successor' && claim.place !== 'prose' && !isRetiring(record, claim);
+      for (const target of stillApplies ? claim.targets : []) if (target !== undefined) record.amenders.add(target);
+    }
+    record.successor = [...record.candidates].find((candidate) => candidate.stage !== 'proposed');
+    const named = record.successor ?? [...record.candidates][0];
+    named?.predecessors.add(record);
+  }
+
+  addNamedPredecessors(record: LinkedRecord<R>): void {
+    const claims = record.resolvedClaims.filter(
+      ({ direction, isPartial }) => direction === 'predecessor' && !isPartial,
+    );
+    // Front matter can't say that only a part is meant.
+    const amended = new Set(
+      record.resolvedClaims.flatMap(({ isPartial, place, targets }) => (isPartial && place !== 'prose' ? targets : [])),
+    );
+    for (const target of claims.flatMap(({ targets }) => targets)) {
+      if (target === undefined || amended.has(target)) continue;
+      if (!target.candidates.has(record) && target.amenders.has(record)) {
+        this.notify(record, `it says that it replaces ${target.source}, but that record says that it still applies`);
+        continue;
+      }
+      record.predecessors.add(target);
+    }
+  }
+
+  /** Lets a record take the place of those that it names, unless it is a proposal, or was rejected or withdrawn. */
+  retirePredecessors(record: LinkedRecord<R>, replacedRecords: ReadonlySet<LinkedRecord<R>>): void {
+    const status = record.stage;
+    const wasReplaced = replacedRecords.has(record) || /^\W*super/i.test(record.status ?? '');
+    if (status === 'proposed' || (status === 'obsolete' && !wasReplaced)) return;
+    for (const predecessor of record.predecessors) {
+      const { successor, candidates } = predecessor;
+      // The latest record wins, unless the old one names its successor.
+      if (successor === undefined || !candidates.has(successor)) predecessor.successor = record;
+    }
+  }
+
+  /** Records that replace each other keep their own statuses, because none of them is sure to be the last. */
+  breakCycles(records: readonly LinkedRecord<R>[]): void {
+    const startsByRecord = new Map<LinkedRecord<R>, LinkedRecord<R>>();
+    for (const start of records) {
+      let record: LinkedRecord<R> | undefined = start;
+      for (; record !== undefined && !startsByRecord.has(record); record = record.successor)
+        startsByRecord.set(record, start);
+      if (record === undefined || startsByRecord.get(record) !== start) continue;
+      while (record.successor !== undefined) {
+        const successor: LinkedRecord<R> = record.successor;
+        this.notify(record, `it and ${successor.source} replace each other, so the references were kept as text`);
+        successor.predecessors.delete(record);
+        record.candidates.clear();
+        record.successor = undefined;
+        record = successor;
+      }
+    }
+  }
+
+  private find(reference: RecordReference, record: LinkedRecord<R>): readonly LinkedRecord<R>[] {
+    const nearby = this.index.find(reference, record);
+    if (nearby.length > 0 || !this.mayCrossFolders) return nearby;
+    const found = this.index.findInOtherFolders(reference, record);
+    if (found.length > 0) this.hasCrossedFolders = true;
+    return found;
+  }
+
+  private notify({ source }: R, text: string): void {
+    this.notices.push({ source, text });
+  }
+}
+
+interface LinkedRecords<R> {
+  /** In their given order. */
+  readonly records: readonly LinkedRecord<R>[];
+  /** One for each reference that was kept as text. */
+  readonly notices: readonly LinkNotice[];
+  /** Whether a reference was found only in another folder. */
+  readonly hasCrossedFolders: boolean;
+}
+
+/** @param options `mayCrossFolders: false` links the records as 0.11.0 did */
+export function linkRecords<R extends ClaimingRecord>(
+  claimingRecords: readonly R[],
+  { mayCrossFolders = true } = {},
+): LinkedRecords<R> {
+  const records = claimingRecords.map((record): LinkedRecord<R> => ({
+    ...record,
+    resolvedClaims: [],
+    candidates: new Set(),
+    amenders: new Set(),
+    predecessors: new Set(),
+  }));
+  if (records.every(({ claims }) => claims.length === 0)) return { records, notices: [], hasCrossedFolders: false };
+  // The result must not depend on the order of the files, or on dates, which a dry run doesn't look up.
+  const sorted = records.toSorted(
+    (a, b) => (a.number?.value ?? 0) - (b.number?.value ?? 0) || compareStrings(a.source, b.source),
+  );
+  const linker = new ReplacementLinker<R>(new ReferenceIndex(sorted), mayCrossFolders);
+  for (const record of records) record.resolvedClaims = record.claims.map((claim) => linker.resolve(record, claim));
+  for (const record of sorted) linker.addNamedSuccessors(record);
+  for (const record of sorted) linker.addNamedPredecessors(record);
+  const replacedRecords = new Set(sorted.flatMap(({ predecessors }) => [...predecessors]));
+  for (const record of sorted) if (record.predecessors.size > 0) linker.retirePredecessors(record, replacedRecords);
+  linker.breakCycles(sorted);
+  return { records, notices: linker.notices, hasCrossedFolders: linker.hasCrossedFolders };
+}

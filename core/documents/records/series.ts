@@ -1,0 +1,115 @@
+/**
+ * A series: the records that share a prefix and a run of numbers. One series can span topic folders, and one folder can
+ * hold several, such as `WEB-001` and `OPS-001`.
+ */
+
+import { groupBy } from '../../base/group-by';
+import { findHome, getFolderStatus, getName, getParent, isLogName, isSerialName } from './paths';
+
+export interface NamedRecord {
+  readonly path: string;
+  readonly label?: string | undefined;
+  readonly date?: string | undefined;
+}
+
+export interface Series<R extends NamedRecord> {
+  /** The folder below which its records are, or the file of a log. */
+  readonly home: string;
+  /** What its labels start with, such as `ADR-`. Empty if its records have no numbers. */
+  readonly prefix: string;
+  readonly records: readonly R[];
+  /** Whether a file with the same prefix would belong to it. */
+  readonly covers: (file: string) => boolean;
+}
+
+/** Some teams give each topic a block of numbers, such as 100 to 199. */
+const BLOCK_SIZE = 100;
+
+/** @returns NaN for a record without a number */
+export const getSerial = ({ label = '' }: NamedRecord): number => Number(/-(\d+)$/.exec(label)?.[1]);
+
+/** Returns the folder that a record is filed under, which is neither its own folder nor one for a status. */
+export function getTopic(file: string): string {
+  const parent = getParent(file);
+  const hasOwnFolder = !isSerialName(getName(file)) && isSerialName(getName(parent));
+  const folder = hasOwnFolder ? getParent(parent) : parent;
+  return getFolderStatus(getName(folder)) === undefined ? folder : getParent(folder);
+}
+
+const getHome = (topic: string): string => findHome(topic)?.path ?? topic.split('/', 1).join();
+
+/** Finds the topics that have their own numbering: one that starts again beside another, or a block. */
+function findSeparateTopics(topics: ReadonlyMap<string, readonly NamedRecord[]>): ReadonlySet<string> {
+  const runs = [...topics].map(([topic, records]) => ({ topic, numbers: [...new Set(records.map(getSerial))] }));
+  const uses = groupBy(
+    runs.flatMap(({ numbers }) => numbers),
+    (value) => value,
+  );
+  const descending = [...uses.keys()].sort((a, b) => b - a);
+  const isSeparate = ({ numbers }: (typeof runs)[number]): boolean => {
+    const first = numbers.reduce((a, b) => Math.min(a, b));
+    if (first >= BLOCK_SIZE) return first % BLOCK_SIZE <= 1 && !uses.has(first - 1) && !uses.has(first - 2);
+    if (Number.isNaN(first) || first > 2) return false;
+    const own = new Set(numbers);
+    const isShared = (value: number): boolean => uses.get(value)?.length !== 1;
+    const otherMax = descending.find((value) => !own.has(value) || isShared(value)) ?? 0;
+    const sharedCount = numbers.filter(isShared).length;
+    // A few shared numbers are duplicates.
+    return sharedCount >= first && 2 * sharedCount > numbers.filter((value) => value <= otherMax).length;
+  };
+  return new Set(runs.filter(isSeparate).map(({ topic }) => topic));
+}
+
+export function listSeries<R extends NamedRecord>(records: readonly R[]): Series<R>[] {
+  const getPlace = ({ path }: R): string => (isLogName(getName(path)) ? path : getTopic(path));
+  const byPrefix = groupBy(records, ({ label = '' }) => label.slice(0, label.lastIndexOf('-') + 1));
+  return [...byPrefix].flatMap(([prefix, group]) =>
+    [...groupBy([...groupBy(group, getPlace)], ([topic]) => getHome(topic))].flatMap(([home, topics]) => {
+      const separate = findSeparateTopics(new Map(topics));
+      const getRun = (topic: string): string | undefined => (topic !== home && separate.has(topic) ? topic : undefined);
+      return [...groupBy(topics, ([topic]) => getRun(topic))].map(([run, members]) => ({
+        home: run ?? home,
+        prefix,
+        records: members.flatMap(([, inTopic]) => inTopic),
+        covers: (file: string) => getHome(getTopic(file)) === home && getRun(getTopic(file)) === run,
+      }));
+    }),
+  );
+}
+
+/** This many records show that a team has moved on to another series. */
+const MIN_SUCCESSORS = 3;
+
+function isLatest(series: Series<NamedRecord>, rivals: readonly Series<NamedRecord>[]): boolean {
+  const listDates = ({ records }: Series<NamedRecord>): string[] => records.flatMap(({ date }) => date ?? []);
+  const lastOther = rivals
+    .filter((rival) => rival !== series)
+    .flatMap(listDates)
+    .sort()
+    .at(-1);
+  return lastOther !== undefined && listDates(series).filter((date) => date > lastOther).length >= MIN_SUCCESSORS;
+}
+
+/**
+ * Chooses the series for a new record in a folder: that of a record which it replaces, or else the one that the team
+ * has moved on to, or else the folder's largest.
+ */
+export function chooseSeries<R extends NamedRecord>(
+  records: readonly R[],
+  folder: string,
+  replacedPaths: readonly string[],
+): Series<R> | undefined {
+  const file = folder === '.' ? '0001-new.md' : `${folder}/0001-new.md`;
+  const countInFolder = (series: Series<R>): number =>
+    series.records.filter(({ path }) => getTopic(path) === getTopic(file)).length;
+  const candidates = listSeries(records)
+    .filter(({ covers }) => covers(file))
+    .sort((a, b) => countInFolder(b) - countInFolder(a) || b.records.length - a.records.length);
+  const isReplaced = ({ path, label }: R): boolean => label !== undefined && replacedPaths.includes(path);
+  const inFolder = candidates.filter((series) => countInFolder(series) > 0);
+  return (
+    candidates.find((series) => series.records.some(isReplaced)) ??
+    inFolder.find((series) => isLatest(series, inFolder)) ??
+    candidates[0]
+  );
+}

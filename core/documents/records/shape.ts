@@ -1,0 +1,91 @@
+/** Tells records, templates and indexes apart by their text. */
+
+import { isStatusMenu } from '../../model/fields/record-head';
+import { classifyStatusText } from '../../model/fields/status';
+import { isPlaceholderTitle, isTemplate, isTemplateName, type RecordParts } from './formats/decision-record';
+import { classifyFieldName, normalizeFieldName } from './formats/field-names';
+import { getNameNumber, isOwnNumber } from './number';
+import { isDatedName, toNameWords } from './paths';
+
+const RFC_SECTION =
+  /^(?:motivation|propos(?:al|ed \w+)|detailed (?:design|explanation)|drawbacks|non goals|unresolved questions)$/;
+
+/** Lists the typical parts that a section's name stands for. */
+function classifySection(name: string): readonly string[] {
+  const words = normalizeFieldName(name);
+  const field = classifyFieldName(name.split(':', 1)[0] ?? '') ?? '';
+
+  if (RFC_SECTION.test(words)) return field === 'context' ? ['proposal', field] : ['proposal'];
+  if (/^(?:deciders|decision (?:drivers|makers))$/.test(words)) return ['drivers'];
+  // Guides and tickets have these too.
+  if (/^(?:solution|resolution|outcome|issue|impact|why)$/.test(words)) return ['context'];
+  if (/^(?:considered )?(?:options|alternatives)(?: considered)?$/.test(words)) return ['options'];
+  if (words === 'decisions') return ['decision'];
+  if (/^(?:context|decision|rationale|consequence)$/.test(field)) return [field];
+  return [];
+}
+
+/** Lists the typical parts that a document has, such as `status`, `context`, `decision` and `proposal`. */
+export function listSections({ parts }: RecordParts, hasStatus: boolean): readonly string[] {
+  const sections = [...new Set(parts.flatMap(({ name }) => classifySection(name)))];
+  if (hasStatus) sections.push('status');
+  return sections;
+}
+
+/** Whether a document consists mostly of links to other documents. */
+export function isIndexText(document: string): boolean {
+  const lines = document.split('\n').filter((line) => /^[^#]/.test(line));
+  return 2 * lines.filter((line) => /\.(?:mdx?|adoc|rst)\)/.test(line)).length >= lines.length;
+}
+
+const MAX_MENU_LENGTH = 1_000;
+const BLANK_NUMBER = /^\W{0,2}(?:[a-z]{2,4}[-_ ]?)?(?:x{3,5}|n{3,5}|0+x+|y{4}(?:-?mm-?dd)?)(?![a-z])[\W_]*/i;
+const TEMPLATE_WORD = /(?:^| )(?:template|tpl|skeleton|boilerplate|example|sample|vorlage|modele|plantilla)(?: |$)/;
+
+/** Whether a status only lists the choices, on one line or as a list. */
+function isUnchosenStatus(statusText: string): boolean {
+  const lines = statusText
+    .slice(0, MAX_MENU_LENGTH)
+    .split('\n')
+    .filter((line) => /\p{L}/u.test(line));
+  const isMenu = (line: string): boolean => {
+    const stages = line.split(/[|/]| or /i).map(classifyStatusText);
+    const hasAlternatives =
+      stages.includes('proposed') && stages.includes('current') && !/\[x\]|~~|\*\*|\d{4}-/i.test(line);
+    // An example of a successor would look like a real one.
+    return hasAlternatives || isStatusMenu(line.replaceAll(/ by .*/gi, ''));
+  };
+
+  if (lines.some(isMenu)) return lines.every((line) => isMenu(line) || classifyStatusText(line) === undefined);
+  return isMenu(lines.join(lines.every((line) => line.includes('[ ]')) ? ' | ' : ', '));
+}
+
+/** Whether a file is a template. `0007-email-template.md` is a record about one. */
+export function isRecordTemplate(name: string, record: RecordParts, statusText: string): boolean {
+  const { title = '', parts } = record;
+  const hasOwnNumber = isDatedName(name) || isOwnNumber(getNameNumber(name));
+  const hasBlankDate = parts.some(
+    (part) => classifyFieldName(part.name) === 'date' && /^(?=\D*$).*y{4}/i.test(part.text.slice(0, 100)),
+  );
+  const hasBlankTitle = title !== '' && isPlaceholderTitle(title.replace(BLANK_NUMBER, ''));
+  const isUnfilled = !hasOwnNumber && (hasBlankDate || isUnchosenStatus(statusText));
+
+  // Number 0 may also be a team's first decision, but that one is filled in.
+  if (isUnfilled && getNameNumber(name) !== undefined) return true;
+
+  const signs = [
+    TEMPLATE_WORD.test(toNameWords(name)),
+    BLANK_NUMBER.test(name) || BLANK_NUMBER.test(title) || name.startsWith('_'),
+    hasBlankTitle || (!hasOwnNumber && /^(?:adr|rfc|decision record) template|^template(?: for|:|$)/i.test(title)),
+    hasBlankDate || isUnfilled,
+  ];
+  if (signs.filter(Boolean).length > 1) return true;
+
+  // `0012-templates.md` and `0012-go-template.md` are about templates.
+  if (hasOwnNumber && isTemplateName(name)) return /(?:^|adr |\d |decision |record )template$/.test(toNameWords(name));
+  if (hasOwnNumber) return hasBlankTitle && isTemplate(name, record);
+  return isTemplate(name, record) || (/\d/.test(name) && /template$|^example$/.test(toNameWords(name)));
+}
+
+export const countRecordLinks = (text: string): number =>
+  text.match(/\]\([^()\s\d]{0,200}\d{3}[^()\s]{0,200}\.(?:mdx?|adoc|rst)\)/g)?.length ?? 0;

@@ -1,0 +1,216 @@
+/** Reads a record's status from the statement itself, and not from the remarks around it. */
+
+import { isPlaceholder } from '../../model/context-files/fields';
+import { getDeclaredStage } from '../../model/entry/status';
+import { capitalize, renderField } from '../../model/fields/labels';
+import { splitSentences } from '../../model/fields/plain';
+import { classifyStatusText, type DeclaredStage, unwrapLines } from '../../model/fields/status';
+import { findMissingStatus, type RecordParts } from './formats/decision-record';
+import { classifyFieldName } from './formats/field-names';
+import { findEmbeddedStatus } from './formats/labels';
+import { findHome, getFolderStatus, getParent } from './paths';
+import { toPlainText } from './plain-text';
+
+interface RecordStatus {
+  /** One short line that `classifyStatusText` reads as the stage. */
+  readonly status: string | undefined;
+  readonly stage: DeclaredStage;
+}
+
+const MAX_SCANNED_LENGTH = 2_000;
+const MAX_LINE_LENGTH = 80;
+const STAGE_WORDS = { current: 'Accepted', proposed: 'Proposed', obsolete: 'Obsolete' } as const;
+
+/** Matches the rest of a sentence from where it turns to another record, up to where it returns to this one. */
+const ABOUT_OTHERS =
+  /\b(?:super[sc]ed(?:es|ing)|replac(?:es|ing)|amends|extends|obsoletes|deprecates|revises|refines|updates|reverses|builds on|depends on|relate[sd] to|follows|unlike|(?<=[,;(] ?)see(?! .{1,30} instead)|instead of)\b(?! (?:this|it)\b)(?:(?![,;.] (?:and |but )?(?:now |later |itself )?(?:super[sc]eded|replaced) by |[;|→]|\p{L}\. ).)*/giu;
+/** Matches a heading that is a notice. "Rejected" alone usually lists options. */
+const NOTICE_HEADING =
+  /^\P{L}*(?:(?:note|update|warning)\P{L}+)?(?:this \w+ (?:is|was|has been) )?(?:super[sc]eded|replaced by|deprecated|obsolete|withdrawn)(?:\P{L}*$|\W+(?:by|in favou?r|on|see|as of)\b)/iu;
+
+export const isNoticeHeading = (heading: string): boolean => NOTICE_HEADING.test(heading.slice(0, 300));
+
+/** Cuts off the subsections, unless the status is in the first of them. */
+function removeSubsections(text: string): string {
+  const [own = '', ...subsections] = text.slice(0, MAX_SCANNED_LENGTH).split(/^#{1,6} /m);
+  const notices = subsections
+    .map((section) => section.split('\n', 1)[0] ?? '')
+    .filter((heading) => isNoticeHeading(heading) && / by /i.test(heading));
+  return [own.trim() === '' ? (subsections[0] ?? '') : own, ...notices].join('\n').trim();
+}
+
+/** Whether a later line is another step, such as "2024-03-04: Deprecated" or "This was superseded by ADR 97". */
+const isStep = (line: string): boolean =>
+  splitSentences(toPlainText(line)).some((sentence) => {
+    const start = sentence
+      .replace(/^\P{L}*(?:(?:update|note|edit|warning|status)\P{L}+)?/iu, '')
+      .split(/[,:;(]| [–—-] /, 1)[0];
+    return (
+      classifyStatusText(start ?? '') !== undefined ||
+      /^\W*(?:\d{1,4}[-./]\d|\w+ (?:\d\d?, )?\d{4}\b|\[[x ]\])|^\|/i.test(sentence)
+    );
+  });
+
+/** Matches a label that was left empty, such as `Superseded by: n/a`. */
+const UNUSED_LABEL =
+  /^[-*+> _]{0,9}(?:\w+ed[-_ ](?:by|on)[*_ ]{0,3}:(?![*_ ]{0,3}\n+ *(?:[-*+] )?(?:\[|ADR))|\w+ed[*_]{0,2}:(?=[*_ ]{0,3}[^\s*_]))[^\p{L}\p{N}\n]{0,9}(?:(?:n\/a|none|nothing|not yet|tbd|(?:adr-)?(?:xxx|nnn)\w?)\b.*|no|null)?$/gimu;
+
+/** In "Accepted, not implemented", the decision stands. */
+const PROGRESS =
+  /(?<=\b(?:accepted|approved|proposed|draft)\b[^]{1,80})\bnot (?:yet )?(?:implemented|deployed|enforced|shipped|released)\b/gi;
+
+/** Matches a label that only looks like a status, because it introduces consequences or options. */
+const STARTS_REMARKS = /^\W{0,4}(?:(?:positive|negative|neutral)\b|(?:rejected|dropped|removed|discarded)\**:\D*$)/i;
+
+function listStatementLines(text: string): readonly string[] {
+  const lines = unwrapLines(text.replaceAll(UNUSED_LABEL, ''))
+    .replaceAll(ABOUT_OTHERS, '')
+    .replaceAll(PROGRESS, '')
+    .split('\n');
+  const first = lines.findIndex((line) => classifyStatusText(line) !== undefined);
+  const end = lines.findIndex(
+    (line, index) =>
+      index > first && (STARTS_REMARKS.test(line) || /\b(?:options?|alternatives?|related)\b.{0,40}:\W*$/i.test(line)),
+  );
+  return lines
+    .slice(0, end === -1 ? undefined : end)
+    .filter((line, index) => first === -1 || index <= first || isStep(line));
+}
+
+/** Finds the words that state the stage. */
+function describe(stage: DeclaredStage, lines: readonly string[]): RecordStatus {
+  const wordings = lines.flatMap((line) =>
+    splitSentences(toPlainText(line.slice(0, MAX_SCANNED_LENGTH)).replaceAll('`', '')).flatMap((sentence) => [
+      ...sentence.split(/[,;()|[\]→]| [–—-] |: /),
+      sentence,
+    ]),
+  );
+  const status = wordings
+    .filter((text) => text.length <= MAX_LINE_LENGTH)
+    .map((text) => text.replaceAll(/^[^\p{L}\p{N}]+|(?: (?:by|and))?[^\p{L}\p{N})]{0,20}$/gu, ''))
+    .find((text) => classifyStatusText(text) === stage);
+  const isSuperseded = stage === 'obsolete' && lines.some((line) => /super[sc]eded/i.test(line));
+  return {
+    stage,
+    status: capitalize(
+      status?.replace(/^[A-Z]{4,}\b/, (word) => word.toLowerCase()) ??
+        (isSuperseded ? 'Superseded' : STAGE_WORDS[stage]),
+    ),
+  };
+}
+
+/** Returns what a record's front matter, labels, tables and headings say about its status. */
+export function findStatusText(record: RecordParts, text: string): string {
+  const stated = record.parts.flatMap(({ name, text: value }, index) => {
+    if (classifyFieldName(name) === 'status') {
+      const nextName = record.parts[index + 1]?.name ?? '';
+      return value.trim() === '' &&
+        classifyStatusText(nextName) !== undefined &&
+        classifyFieldName(nextName) === undefined
+        ? nextName
+        : removeSubsections(value);
+    }
+    const [, label = '', inHeading = ''] = /^([^:：]{1,30})[:：](.+)/.exec(name) ?? [];
+    return classifyFieldName(label) === 'status' ? inHeading : [];
+  });
+  const [top = ''] = text
+    .slice(0, MAX_SCANNED_LENGTH)
+    .split(/^#+ .*(?:option|alternativ|decision\b(?! record)).*\n(?<=\n.*\n)/im, 1);
+  const [, inline] =
+    /(?:^#+|[|·•]) \**status\**:\** ?([^|·•\n]+)/im.exec(top) ??
+    /(!\[[^[\]]*\]\([^()\s]*\/badge\/status-[^()]*\))/i.exec(top) ??
+    /^(?:#{3,6} status\n|\*\*status\*\*)\s{1,9}(.+)/im.exec(top) ??
+    [];
+  return (
+    stated.join('\n\n').trim() ||
+    removeSubsections(findMissingStatus(record) ?? inline ?? findEmbeddedStatus(top) ?? '')
+  );
+}
+
+/** Lists the headings that say that the record is obsolete. Below the decision, "Deprecated" is about something else. */
+export function listNoticeHeadings({ title = '', parts, body }: RecordParts): readonly string[] {
+  const firstSection = parts.findIndex(({ name }) => ['context', 'decision'].includes(classifyFieldName(name) ?? ''));
+  const sections = parts.flatMap(({ name, text }, index) => {
+    const isSection = text === '' || text.startsWith('\n');
+    const [line = ''] = text.trimStart().split('\n', 1);
+    if (classifyFieldName(name) === 'decision' && /^\W{0,4}super[sc]eded by /i.test(line)) return line;
+    if (!isSection || !isNoticeHeading(name)) return [];
+    if (/ by\W+\w/i.test(name)) return name;
+    const isUnused =
+      line === '' ? / by\W*$/i.test(name) : isPlaceholder(line) || /^\W*(?:no|not|none|n\/a)\b/i.test(line);
+    return !isUnused && index < Math.max(1, firstSection)
+      ? `${name}${/ by\W*$/i.test(name) || /^by /i.test(line) ? ' ' : '\n\n'}${line}`
+      : [];
+  });
+  return [...[title, ...(body.match(/(?<=^(?:> )?#{1,6} ).+/gm) ?? [])].filter(isNoticeHeading), ...sections];
+}
+
+/** Reads a marker in the title, a notice below it, or a field such as `superseded-by`. */
+function readMarkers({ title = '', parts, body }: RecordParts, hasStatus: boolean): RecordStatus | undefined {
+  const fields = parts
+    // Beside a status, a key in front matter counts only once its successor is found.
+    .filter(({ name }) => classifyFieldName(name) === undefined && !(hasStatus && /^\w+-by$/i.test(name)))
+    .filter(({ name, text }) => !text.startsWith('\n') || / by$/i.test(name))
+    .map(({ name, text }) =>
+      renderField(name.replaceAll(/[-_]|(?<=ed)(?=By)/g, ' '), text.trim().split('\n', 1)[0] ?? ''),
+    );
+  const notes = parts
+    .filter(({ name, text }) => /^(?:note|warning|update|important)$/i.test(name) && !text.startsWith('\n'))
+    .map(({ text }) => text);
+  const [firstLine = '', ...otherLines] = body
+    .slice(0, MAX_SCANNED_LENGTH)
+    .split('\n')
+    .filter((line) => line.trim() !== '');
+  const notices = [...otherLines.slice(0, 4), ...notes].filter((line) =>
+    /^[^\p{L}|-]{0,9}(?:\w+\W{2,6})?(?:this (?:adr|rfc|decision|record|document|proposal)|super[sc]eded)\b/iu.test(
+      line,
+    ),
+  );
+  const isOverruled = [firstLine, ...otherLines.slice(0, 4), ...notes].some((line) =>
+    /\d\S{0,200} (?:which )?super[sc]edes this (?:adr|decision|record|one)(?:\.|$)/i.test(
+      line.slice(0, MAX_SCANNED_LENGTH),
+    ),
+  );
+  if (isOverruled) return { stage: 'obsolete', status: 'Superseded' };
+  for (const line of ['', firstLine, ...notices, ...fields]) {
+    const stage = getDeclaredStage({ content: `${title}\n\n${line}` });
+    if (stage !== 'current') return describe(stage, [line || title]);
+  }
+  return undefined;
+}
+
+/** Lists the names of the folders that can give a record its status. */
+export function listStatusFolders(file: string): string[] {
+  const folder = getParent(file);
+  return folder
+    .slice(getParent(findHome(folder)?.path ?? '').length)
+    .split('/')
+    .slice(-2);
+}
+
+function readFolderStatus(file: string): RecordStatus | undefined {
+  const word = listStatusFolders(file)
+    .map(getFolderStatus)
+    .findLast((name) => name !== undefined);
+  const status = capitalize(word?.replace(/^archive$/, 'archived').replace(/s$/, '') ?? '');
+  return word === undefined ? undefined : { status, stage: classifyStatusText(status) ?? 'current' };
+}
+
+/** @param statusText see {@link findStatusText} */
+export function readStatus(file: string, record: RecordParts, statusText: string): RecordStatus {
+  const lines = listStatementLines(statusText.slice(0, MAX_SCANNED_LENGTH));
+  const stage = classifyStatusText(lines.join('\n'));
+  const stated = stage && describe(stage, lines);
+  const folder = readFolderStatus(file);
+  // Teams also archive the records that they have carried out.
+  const found = [
+    stated,
+    readMarkers(record, stated !== undefined),
+    stated !== undefined && folder?.status === 'Archived' ? undefined : folder,
+  ];
+  const known = found.find((status) => status?.stage === 'obsolete') ?? found.find((status) => status !== undefined);
+  const unknown = toPlainText(lines[0] ?? '');
+  const isWord =
+    /^\p{L}[\p{L} -]{1,40}$/u.test(unknown) && !isPlaceholder(unknown) && classifyStatusText(unknown) === undefined;
+  return known ?? { stage: 'current', status: isWord ? capitalize(unknown) : undefined };
+}

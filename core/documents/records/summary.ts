@@ -1,0 +1,191 @@
+/** Finds the sentences in which a record says what was decided. */
+
+import { scanBlocks } from '../../base/blocks';
+import { isPlaceholder } from '../../model/context-files/fields';
+import { capitalize } from '../../model/fields/labels';
+import { splitSentences } from '../../model/fields/plain';
+import type { RecordParts } from './formats/decision-record';
+import { classifyFieldName, isSummaryHeading, normalizeFieldName } from './formats/field-names';
+import { toPlainText } from './plain-text';
+
+const ENOUGH_WORDS = 18;
+const MAX_WORDS = 50;
+/** A single sentence is cut only beyond this length. */
+const MAX_LENGTH = 480;
+const MAX_SCANNED_LENGTH = 8_000;
+
+/** Matches the headings and labels above text that isn't the decision. */
+const OTHER_TOPIC =
+  /\b(?:rejected|discarded|not chosen|alternatives?|options|considered|pros|cons|drivers|criteria|non.goals|contents|consequences|status)\b|^option\b/i;
+const CHOSEN = /(?<!not )\b(?:chosen|selected|accepted|adopted)\b/i;
+const DECIDES =
+  /^chosen \w+|\b(?:we|team)(?:'ve|’ve| have| has| therefore| ultimately)* (?:decided?|chose|choose|chosen|agreed?|selected|opted|settled|propose)\b(?! not| against)|\b(?:decision (?:is|was)(?: made)? to|(?:was|been|is) (?:decided|chosen|selected)|this \w+ proposes)\b/i;
+const INTENDS = /\bwe(?: will| shall|['’]ll| are going to| use| adopt)\b/i;
+const REJECTS =
+  /^(?:rejected|alternatives?|(?:good|bad|neutral), because)\b|\b(?:was|were|is|are|we) (?:also |first )?(?:rejected|discarded|ruled out|not chosen)\b|\bwe (?:also |first |have )?(?:considered|evaluated|looked at)\b/i;
+const EMPTY_REASON = /,? because (?:it )?comes out best(?: \(see [^()]{1,60}\))?(?=\.|$)| \(see (?:below|above)\)/gi;
+const POINTS_AHEAD = /[:：]$|\b(?:as follows|the following(?: \w+){0,3}|below)\.?$/i;
+const BOILERPLATE =
+  /^(?:(?:status|date|authors?|deciders|tags|technical story|note)\b.{0,3}:|(?:see|related to)\b|https?:\S+$|(?:accepted|approved|proposed|implemented)(?: (?:and|on|by|in) .{0,30})?\W{0,3}$|the key ?words\b|\[!|:::|\{[{%:]|import .* from )/i;
+
+const countWords = (text: string): number => text.split(' ').length + (text.match(/[\u3040-\u9FFF]/g)?.length ?? 0) / 3;
+const endSentence = (text: string): string =>
+  /[.!?。…]["”)]?$/.test(text) ? text : `${text.replace(/ ?[,;:：]$/, '')}.`;
+
+interface SectionBlock {
+  readonly kind: 'paragraph' | 'item' | 'heading' | 'other';
+  readonly text: string;
+}
+
+/** Lists a section's paragraphs and top-level items, without the subsections about other options. */
+function listSectionBlocks(section: string): readonly SectionBlock[] {
+  const source = section.slice(0, MAX_SCANNED_LENGTH).replaceAll(/^ {0,3}> ?/gm, '');
+  let skippedLevel = Infinity;
+  return scanBlocks(source).flatMap((block): SectionBlock | readonly [] => {
+    if (block.kind === 'heading' && block.level <= skippedLevel) {
+      const heading = toPlainText(source.slice(block.textStart, block.textEnd));
+      skippedLevel = OTHER_TOPIC.test(heading) && !CHOSEN.test(heading) ? block.level : Infinity;
+    }
+    if (skippedLevel !== Infinity || block.kind === 'item' || block.depth > 1) return [];
+    const text = source.slice(block.start, block.end);
+    if (block.kind !== 'paragraph' || /^\||-\s?\|\s?:?-|^\[[^[\]]+\]: /.test(text))
+      return block.depth > 0 ? [] : { kind: block.kind === 'heading' ? 'heading' : 'other', text: '' };
+    // A bold line serves as a heading, so it doesn't continue in the next line.
+    const marked = text.replace(/^\[[ x]\] /i, '').replace(/^(\*\*[^*\n]+[^*\n.:])\*\* *\n(?= *\p{Lu})/u, '$1**. ');
+    return { kind: block.depth > 0 ? 'item' : 'paragraph', text: toPlainText(marked).replaceAll(EMPTY_REASON, '') };
+  });
+}
+
+/** Takes texts while they fit, and always the first. */
+function takeWords(texts: readonly string[], maxWords: number, enoughWords = maxWords): readonly string[] {
+  let count = 0;
+  return texts.filter((text, index) => {
+    const isNeeded = count < enoughWords;
+    count += countWords(text);
+    return index === 0 || (isNeeded && count <= maxWords);
+  });
+}
+
+/** Completes "We will:" with the list below it. Without a list, keeps what the sentence says by itself. */
+function completeLeadIn(leadIn: string, items: readonly string[]): string {
+  const start = leadIn.replace(/,?(?: (?:as follows|like (?:this|so)|for example|as (?:\w+ )?below))? ?[:：.]?$/i, '');
+  if (items.length > 0) {
+    const clauses = items.map((item) => (splitSentences(item)[0] ?? '').replace(/ ?[.,;:。]$/, ''));
+    const taken = takeWords(clauses, MAX_WORDS - countWords(start));
+    const rest = taken.length < items.length ? ` (and ${items.length - taken.length} more)` : '';
+    return `${start}: ${taken.join('; ')}${rest}`;
+  }
+  const statement = start.replace(
+    /,? (?:with|for|in|using|by|according to|based on) (?:the following|these|this)(?: \S+){0,4}$/i,
+    '',
+  );
+  return countWords(statement) < 4 ||
+    /\b(?:following|below|here)\b|\b(?:is|are|be|to|will|that|of|as|by|with|like|looks?|because|includes?)$/i.test(
+      statement,
+    )
+    ? ''
+    : statement;
+}
+
+function listSentences(section: string): readonly string[] {
+  const sectionBlocks = listSectionBlocks(section);
+  const sentences: string[] = [];
+  for (let index = 0; index < sectionBlocks.length; index++) {
+    const { kind, text = '' } = sectionBlocks[index] ?? {};
+    // Without its heading, a subsection's text could pass for more of the decision.
+    if (kind === 'heading' && sentences.some((sentence) => DECIDES.test(sentence))) break;
+    const own = [...splitSentences(text)];
+    const last = own.at(-1) ?? '';
+    if (POINTS_AHEAD.test(last) || /\b(?:because|will|to|that|are|is)$/.test(last)) {
+      const items: string[] = [];
+      while (kind === 'paragraph' && sectionBlocks[index + 1]?.kind === 'item')
+        items.push(sectionBlocks[++index]?.text ?? '');
+      const isOtherTopic = OTHER_TOPIC.test(last) && !DECIDES.test(last) && !INTENDS.test(last);
+      own[own.length - 1] = isOtherTopic
+        ? ''
+        : completeLeadIn(
+            last,
+            items.filter((item) => item !== '' && !REJECTS.test(item)),
+          );
+    }
+    sentences.push(...own);
+  }
+  return sentences
+    .filter(
+      (text) =>
+        !isPlaceholder(text) &&
+        !BOILERPLATE.test(text) &&
+        !text.endsWith('?') &&
+        (DECIDES.test(text) || !REJECTS.test(text)),
+    )
+    .map((text) => endSentence(text.trim()));
+}
+
+const FILLER = new Set(
+  'we will shall have decided to use using the a an for of in as our chosen option is be'.split(' '),
+);
+const listWords = (text: string): readonly string[] =>
+  normalizeFieldName(text)
+    .split(' ')
+    .filter((word) => !FILLER.has(word));
+
+function shorten(text: string): string {
+  if (text.length <= MAX_LENGTH) return text;
+  const start = text.slice(0, MAX_LENGTH).toWellFormed();
+  return `${/^.{200,}(?=[,;] )/.exec(start)?.[0] ?? start.replace(/ \S*$/, '')}…`;
+}
+
+const DECISION_SECTION =
+  /^(?:decisions?(?! (?:drivers?|makers?|date|criteria|log|record|owners?|status|matrix|factors|context|history))(?: .*)?|conclusions?|recommendations?|(?:chosen|selected|preferred|recommended) \w+)$/;
+const PROPOSAL_SECTION = /^(?:proposals?|(?:proposed|suggested) \w+|solution|(?:detailed )?design|approach)$/;
+
+/** Whether a heading introduces what was decided, as opposed to what an RFC proposes. */
+const isDecisionHeading = (name: string): boolean =>
+  (classifyFieldName(name) === 'decision' || DECISION_SECTION.test(normalizeFieldName(name))) &&
+  !PROPOSAL_SECTION.test(normalizeFieldName(name));
+
+export function summarize(title: string, { parts, body }: RecordParts): string {
+  const titleWords = new Set(listWords(title));
+  const read = (isWanted: (name: string) => boolean): readonly string[] =>
+    parts
+      .filter(({ name }) => isWanted(name))
+      .slice(0, 5)
+      .flatMap(({ name, text }) => listSentences(`${/: (.+)/.exec(name)?.[1] ?? ''}\n\n${text}`));
+  const from = (sentences: readonly string[], pattern: RegExp): readonly string[] => {
+    const index = sentences.findIndex((sentence) => pattern.test(sentence));
+    return index === -1 ? [] : sentences.slice(index);
+  };
+  const named = read((name) => isDecisionHeading(name) && classifyFieldName(name) === 'decision');
+  const decision = named.length > 0 ? named : read(isDecisionHeading);
+  const sources = [
+    () => (INTENDS.test(decision[0] ?? '') ? [] : from(decision.slice(0, 8), DECIDES)),
+    () => decision,
+    () => (decision.length > 0 ? read((name) => classifyFieldName(name) === 'rationale') : []),
+    () =>
+      read(
+        (name) => (isSummaryHeading(name) && !/intro/i.test(name)) || /^(?:description|executive summary)$/i.test(name),
+      ),
+    () => read((name) => PROPOSAL_SECTION.test(normalizeFieldName(name))),
+    () => from([...listSentences(body), ...read((name) => !OTHER_TOPIC.test(name))], DECIDES),
+    () => from([...listSentences(body), ...read((name) => !OTHER_TOPIC.test(name))], INTENDS),
+    // The problem isn't the answer, but it describes a record that states none.
+    () =>
+      decision.length > 0
+        ? []
+        : [
+            ...listSentences(body).filter((text) => countWords(text) > 3),
+            ...read((name) => isSummaryHeading(name) || classifyFieldName(name) === 'context'),
+          ],
+  ];
+  for (const source of sources) {
+    const sentences = source()
+      .slice(0, 12)
+      .filter((sentence) => listWords(sentence).some((word) => !titleWords.has(word)));
+    if (sentences.length > 0)
+      return shorten(takeWords(sentences, MAX_WORDS, ENOUGH_WORDS).join(' ')).replace(
+        /^(?:we|the|use|to|an?) /,
+        capitalize,
+      );
+  }
+  return '';
+}

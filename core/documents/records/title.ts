@@ -1,0 +1,72 @@
+/** Reads a record's title and number from its heading, its front matter or its name. */
+
+import { parseDatedText } from '../../model/context-files/dates';
+import { isPlaceholderTitle, type RecordParts } from './formats/decision-record';
+import { classifyFieldName } from './formats/field-names';
+import { convertFileNameToTitle } from './formats/titles';
+import { chooseNumber, getNameNumber, type RecordNumber, splitTitleNumber } from './number';
+import { toPlainText } from './plain-text';
+import { isNoticeHeading } from './status';
+
+const MAX_LENGTH = 500;
+/** Matches the ways to say "ADR" before a number or a colon. */
+const RECORD_WORDS =
+  /^(?:(?:architect\w+ |design )?decision(?: record)?(?: \(ADR\))?|entscheidung|beslissing|besluit|décision|decisión|decisão|decisione|decyzja|결정|決定|决策|决定)(?: n[°ºo.]+)?(?=[-_ #]{0,3}\d| ?:| [–—-] |$)/i;
+const KIND_PREFIX =
+  /^(?:(?:ADR|RFC|title)(?:[- ](?:X{3,4}|N{3,4}))?(?: ?[:：]| [–—-] |$|[- ](?=\d{4}-?\d\d-?\d\d))|\[(?:ADR|RFC)\]) */i;
+
+const clean = (text: string): string =>
+  toPlainText(text.slice(0, MAX_LENGTH))
+    .replace(/ ?\{#[\w-]+\}$/, '')
+    .replaceAll('\u2011', '-')
+    .replace(/^[\p{Extended_Pictographic}\uFE0F ]+(?=ADR|RFC)/u, '')
+    .replace(RECORD_WORDS, 'ADR');
+
+function removePrefixes(text: string, number: RecordNumber | undefined): string {
+  const rest = splitTitleNumber(text, number).rest.replace(KIND_PREFIX, '');
+  const dated = parseDatedText(rest);
+  return dated === undefined || dated.date.isMonthOnly === true ? rest : dated.remainder;
+}
+
+interface RecordTitle {
+  readonly title: string;
+  readonly number: RecordNumber | undefined;
+  /** Whether the first heading says nothing but the title and the number. */
+  readonly isInHeading: boolean;
+}
+
+/**
+ * @param name see `Candidate.name`
+ * @param level of the first heading. Below a title in front matter, a subheading starts a section.
+ */
+export function readTitle(name: string, { title: heading = '', parts }: RecordParts, level = 1): RecordTitle {
+  const declared =
+    parts
+      .find((part) => classifyFieldName(part.name) === 'title' || /^name$/i.test(part.name))
+      ?.text.trim()
+      .split('\n', 1)[0] ?? '';
+  const isSection =
+    isNoticeHeading(heading) ||
+    /^(?:(?:table of )?contents|meta(?:data)?)$/i.test(heading) ||
+    (level > 1 && /\p{L} \p{L}/u.test(declared) && !heading.includes(declared));
+  const texts = [isSection ? '' : heading, declared].map(clean);
+
+  const id = parts.find((part) => /^(?:id|no|#|(?:adr[-_ ]?)?(?:number|id)|adr)$/i.test(part.name))?.text;
+  const numbered = texts.find((text) => splitTitleNumber(text, getNameNumber(name)).number !== undefined);
+  const number = chooseNumber(name, numbered ?? '', id?.trim());
+
+  // In `0007-7-day-trials.md`, the title starts with the same number by chance.
+  const isNumberRepeated = /^0*([1-9]\d*)[-_]\1\D/.test(name);
+  const titles = texts.map((text) => removePrefixes(text, isNumberRepeated ? undefined : number));
+  const found = titles.find((text) => /[\p{L}\p{N}]/u.test(text) && !isPlaceholderTitle(text));
+
+  // RFCs declare names such as `feature_flags`.
+  const [, slug] = found === titles[0] ? [] : (/^`?([a-z\d]+(?:[-_][a-z\d]+)+)`?$/.exec(found ?? '') ?? []);
+  const title = slug === undefined && found !== undefined ? found : convertFileNameToTitle(slug ?? name) || name;
+
+  return {
+    title,
+    number,
+    isInHeading: texts[0] !== '' && heading.length <= MAX_LENGTH && [title, ''].includes(titles[0] ?? ''),
+  };
+}

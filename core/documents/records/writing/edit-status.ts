@@ -1,0 +1,171 @@
+/** Changes a record's status in its own style, and no other line. */
+
+import { detectLineEnding } from '../../../model/context-files/insert';
+import { classifyStatusText } from '../../../model/fields/status';
+import { classifyFieldName } from '../formats/field-names';
+import {
+  decodeValue,
+  encodeValue,
+  type Field,
+  holdsFields,
+  type Outline,
+  outlineRecord,
+  replaceSpans,
+  setField,
+} from './outline';
+import { isStatusName, locateStatuses, splitRemarks, type StatusKind, wordStatus } from './status-style';
+
+/** How a record refers to another decision. */
+export interface Mention {
+  /** Usually a link. */
+  readonly markdown: string;
+  /** For front matter, such as `ADR-0098`. */
+  readonly plain: string;
+}
+
+export interface NewStatus {
+  readonly kind: StatusKind;
+  readonly successor?: Mention | undefined;
+  /** One line. */
+  readonly reason?: string | undefined;
+}
+
+/** More words are a sentence, which ctx can't rewrite. */
+const MAX_STATUS_WORDS = 4;
+
+function isReplaceable(field: Field, { text }: Outline): boolean {
+  const [status, remarks] = splitRemarks(decodeValue(field));
+  // The value may be on the next line, or continue there.
+  if (field.form === 'front matter' && /^\r?\n[ \t]+[^\s#]/.test(text.slice(field.line.end))) return false;
+  // Later rows are a history.
+  if (field.form === 'column' && /^\r?\n\|/.test(text.slice(field.line.end))) return false;
+
+  // In a line such as `2025-01-05: Accepted`, a new status would need a new date.
+  if (!/\p{L}/u.test(status) || /^[[!|>{<]|~~|→|->|^see\b/i.test(status)) return false;
+  const stage = classifyStatusText(status);
+  // A link is wrapped, or says what replaces only a part.
+  if (status.includes('[') && !status.includes('[^') && (stage !== 'obsolete' || !status.includes(']'))) return false;
+
+  const isWrapped = remarks === '' && /^\r?\n[ \t]*[\p{Ll}[(]/u.test(text.slice(field.end));
+  if (field.form === 'section' && isWrapped) return false;
+  const wordCount = status.replace(/\[.*/, '').match(/\p{L}+/gu)?.length ?? 0;
+  return wordCount <= (stage === undefined ? 2 : MAX_STATUS_WORDS);
+}
+
+/** @param isBrief whether the text has the details, so that front matter keeps a single word for its tools */
+function formatStatus(
+  field: Field,
+  { kind, successor, reason }: NewStatus,
+  neighbors: readonly Outline[],
+  isBrief: boolean,
+): string {
+  const [status, remarks] = splitRemarks(decodeValue(field));
+  const phrase = wordStatus(kind, neighbors, field);
+  if (isBrief) return kind === 'superseded' ? phrase.replace(/ \S+$/, '') : phrase;
+
+  const [, opening = ''] = /^[^\p{L}*_]*([*_]{1,2})/u.exec(status) ?? [];
+  const isClosed = status.split(opening).length > 2;
+  const name = field.form === 'front matter' ? successor?.plain : successor?.markdown;
+
+  // A date or a reason belongs to the old status. Other remarks may still apply.
+  const isOutdated = /^(?:\P{L}|and|implemented)*$/iu.test(remarks)
+    ? remarks !== '.'
+    : remarks.startsWith(':') && classifyStatusText(status) === 'obsolete';
+  const closing = isClosed || isOutdated ? opening : '';
+  const keptRemarks = isOutdated ? '' : remarks;
+  const explanation = keptRemarks.startsWith('.') ? reason?.replace(/\.$/, '') : reason;
+  return `${opening}${phrase}${name ? ` ${name}` : ''}${closing}${explanation ? `: ${explanation}` : ''}${keptRemarks}`;
+}
+
+/** Returns where a new status line goes, and what stands before and after its value. */
+function placeStatusLine({ text, title, fields }: Outline): readonly [offset: number, before: string, after: string] {
+  const model = fields.find(
+    ({ form, name, line, end }) =>
+      form === 'line' && classifyFieldName(name) === 'date' && text.slice(end, line.end).trim() === '',
+  );
+  const label = model
+    ? `${text.slice(model.line.start, model.start).replace(model.name, 'Status').trim()} `
+    : 'Status: ';
+  if (model !== undefined && /^[-*+]\s/.test(model.line.text)) return [model.line.start, label, '\n'];
+  if (title === undefined) return [Number(text.startsWith('\uFEFF')), label, '\n\n'];
+  return [title.heading.end, `\n\n${label}`, getParagraphEnd(text, title.heading.end)];
+}
+
+/** Returns what keeps a new paragraph apart from the line that follows a heading. */
+const getParagraphEnd = (text: string, offset: number): string =>
+  /^\r?\n[ \t]*\S/.test(text.slice(offset)) ? '\n' : '';
+
+/** Adds one line: to an empty status section, to the front matter as in MADR, or below the title. */
+function addStatus(outline: Outline, status: NewStatus, neighbors: readonly Outline[]): string | undefined {
+  const { text, frontMatter, sections } = outline;
+  const insert = (form: Field['form'], offset: number, before: string, after = ''): string => {
+    const line = { start: offset, end: offset, text: '' };
+    const field: Field = {
+      ...line,
+      line,
+      form,
+      name: 'status',
+      value: form === 'front matter' ? 'accepted' : 'Accepted',
+    };
+    const addition = before + encodeValue(field, formatStatus(field, status, neighbors, false)) + after;
+    return text.slice(0, offset) + addition.replaceAll('\n', detectLineEnding(text)) + text.slice(offset);
+  };
+
+  const section = sections.find(({ name, heading }) => heading.level <= 2 && isStatusName(name));
+  if (section !== undefined) {
+    const { end } = section.heading;
+    const next = sections[sections.indexOf(section) + 1]?.heading;
+    const isEmpty =
+      (next?.level ?? 0) <= section.heading.level && section.lines.every((line) => line.text.trim() === '');
+    return isEmpty ? insert('section', end, '\n\n', getParagraphEnd(text, end)) : undefined;
+  }
+
+  const key = frontMatter?.at(-1);
+  if (key !== undefined) return insert('front matter', key.end, '\nstatus: ');
+  // Other front matter must stay at the top.
+  if (outline.title === undefined && /^\W?(?:---|\+\+\+)/.test(text)) return undefined;
+  return insert('line', ...placeStatusLine(outline));
+}
+
+/** @returns undefined if it isn't clear which words are the status */
+export function editStatus(text: string, status: NewStatus, neighbors: readonly Outline[]): string | undefined {
+  const outline = outlineRecord(text);
+  const fields = locateStatuses(outline);
+  if (fields.length === 0) return addStatus(outline, status, neighbors);
+  const hasRepeatedForm = new Set(fields.map(({ form }) => form)).size < fields.length;
+  if (hasRepeatedForm || !fields.every((field) => isReplaceable(field, outline))) return undefined;
+  const edits = fields.map((field) =>
+    setField(field, formatStatus(field, status, neighbors, field.form === 'front matter' && fields.length > 1)),
+  );
+  return replaceSpans(text, edits);
+}
+
+/** Removes the status line which says that this record supersedes one other, so that the other can apply again. */
+export function removeSupersedes(text: string, { markdown, plain }: Mention): string {
+  const { frontMatter = [], header, sections } = outlineRecord(text);
+  const lines = [...frontMatter, ...header, ...sections.filter(holdsFields).flatMap((section) => section.lines)];
+  const names = [markdown.slice(Math.max(0, markdown.lastIndexOf(']('))), plain];
+  // `ADR-12` is also the start of `ADR-123`.
+  const mentions = (line: string, name: string): boolean => {
+    const textsAfter = line.split(name).slice(1);
+    return textsAfter.some((rest) => !/^\d/.test(rest));
+  };
+
+  const claim = lines.find(
+    (line) =>
+      /^\W*super[sc]edes\b/i.test(line.text) &&
+      !/[)\d](?:[,;]| and| &) /.test(line.text) &&
+      names.some((name) => mentions(line.text, name)),
+  );
+  if (claim === undefined) return text;
+  return text.slice(0, claim.start).replace(/(?:\r?\n){1,2}$/, '') + text.slice(claim.end);
+}
+
+/** Returns what stays the same when only a record's status changes. */
+export function omitStatus(text: string): string {
+  const edits = locateStatuses(outlineRecord(text)).map(({ form, line, ...value }) => ({
+    ...(form === 'column' ? value : line),
+    text: '',
+  }));
+  return replaceSpans(text, edits).replaceAll(/\s+/g, ' ');
+}

@@ -1,0 +1,214 @@
+/** Finds where a Markdown record states its title, status and other facts, so that ctx can write there. */
+
+import { findLineSpans, type HeadingBlock, normalizeMarkerSpaces, scanBlocks } from '../../../base/blocks';
+import { isTableRule } from '../../../base/table-row';
+import { classifyFieldName, isSummaryHeading } from '../formats/field-names';
+
+export interface Span {
+  readonly start: number;
+  readonly end: number;
+}
+
+export interface Line extends Span {
+  /** With comments and code blanked. */
+  readonly text: string;
+}
+
+/** Its span is that of the value. */
+export interface Field extends Span {
+  readonly name: string;
+  readonly value: string;
+  /** A `row` has its name in the cell before it, and a `column` in the cell above. */
+  readonly form: 'front matter' | 'line' | 'row' | 'column' | 'section';
+  readonly line: Line;
+}
+
+export interface Section {
+  readonly name: string;
+  readonly heading: HeadingBlock;
+  /** Up to the next heading of any level. */
+  readonly lines: readonly Line[];
+}
+
+export interface Outline {
+  readonly text: string;
+  /** Without its delimiters. */
+  readonly frontMatter: readonly Line[] | undefined;
+  readonly title: Section | undefined;
+  /** The lines between the front matter and the first section, including the title. */
+  readonly header: readonly Line[];
+  readonly sections: readonly Section[];
+  /** Those of the front matter, the header, and sections such as "Metadata". */
+  readonly fields: readonly Field[];
+}
+
+/** A longer line is prose. */
+const MAX_FIELD_LENGTH = 1_000;
+const FRONT_MATTER = /^\uFEFF?---[ \t]*\r?\n(?:[^\n]*\n)*?---[ \t]*(?=\r?\n|$)/;
+const KEY = /^([\p{L}_][\p{L}\d_ -]{0,40}):\s?/u;
+const LABEL =
+  /^[\s>]{0,4}(?:[-*+]\s{1,4})?([*_]{0,2})(\p{L}[\p{L}\d ()/'_-]{0,30}?)\s?(?:\1\s?[:\uFF1A]|[:\uFF1A]\s?\1|[:\uFF1A])(?!\/)\s?/u;
+
+export const holdsFields = ({ name }: Section): boolean =>
+  /^meta(?:data)?$/i.test(name) || classifyFieldName(name) === 'status';
+const blank = (text: string): string => text.replaceAll(/[^\r\n]/g, ' ');
+
+/** @param from and `to` are offsets in the line */
+export function toField(name: string, form: Field['form'], line: Line, from: number, to = line.text.length): Field {
+  const text = line.text.slice(from, to);
+  const value = text
+    .trim()
+    .replace(/(?:<br ?\/?>|\\)$/, '')
+    .trimEnd();
+  const start = line.start + from + text.indexOf(value);
+  return { name, form, line, value, start, end: start + value.length };
+}
+
+function readKey(line: Line): Field[] {
+  const [key, name = ''] = KEY.exec(line.text) ?? [];
+  if (key === undefined) return [];
+  const [value = ''] =
+    /^\s*(?:"(?:[^"\\]|\\.)*"|'(?:[^']|'')*')|^.*?(?=(?:^| )#|$)/.exec(line.text.slice(key.length)) ?? [];
+  return [toField(name, 'front matter', line, key.length, key.length + value.length)];
+}
+
+const readCells = (line: Line): Field[] =>
+  [...line.text.trimEnd().matchAll(/(?:\\.|[^|])+/g)].map(({ 0: cell, index }) =>
+    toField('', 'row', line, index, index + cell.length),
+  );
+
+function readRow(lines: readonly Line[], line: Line, index: number): Field[] {
+  const toName = (cell: Field | undefined): string => cell?.value.replaceAll(/[*_:]/g, '').trim() ?? '';
+  const cells = readCells(line);
+  const above = lines[index - 2];
+  const isKnown = (cell: Field | undefined): boolean => classifyFieldName(toName(cell)) !== undefined;
+  const namesColumns = (names: readonly Field[]): boolean => names.length !== 2 || isKnown(names[1]);
+  if (isTableRule(lines[index + 1]?.text) && (namesColumns(cells) || !isKnown(cells[0]))) return [];
+  const names = above && isTableRule(lines[index - 1]?.text) ? readCells(above) : undefined;
+  if (names !== undefined && namesColumns(names))
+    return cells.map((cell, column) => ({ ...cell, name: toName(names[column]), form: 'column' }));
+  return cells.length === 2 ? cells.slice(1).map((cell) => ({ ...cell, name: toName(cells[0]) })) : [];
+}
+
+const readFields = (lines: readonly Line[]): Field[] =>
+  lines.flatMap((line, index) => {
+    if (line.text.length > MAX_FIELD_LENGTH || isTableRule(line.text)) return [];
+    if (line.text.startsWith('|')) return readRow(lines, line, index);
+    const [label, emphasis = '', name = ''] =
+      LABEL.exec(line.text) ?? /^(\*\*)(Status|Date)\*\* /.exec(line.text) ?? [];
+    if (label === undefined) return [];
+    // As in `**Status: Accepted**`.
+    const end =
+      emphasis !== '' && !label.slice(label.indexOf(name)).includes(emphasis)
+        ? line.text.indexOf(emphasis, label.length)
+        : -1;
+    return [toField(name.trim(), 'line', line, label.length, end === -1 ? undefined : end)];
+  });
+
+/** @param edits must not overlap */
+export function replaceSpans(text: string, edits: readonly (Span & { readonly text: string })[]): string {
+  let result = '';
+  let offset = 0;
+  for (const edit of edits.toSorted((a, b) => a.start - b.start)) {
+    result += text.slice(offset, edit.start) + edit.text;
+    offset = edit.end;
+  }
+  return result + text.slice(offset);
+}
+
+export function outlineRecord(text: string): Outline {
+  const [frontMatterText = ''] = FRONT_MATTER.exec(text) ?? [];
+  const bodyStart = frontMatterText.length || Number(text.startsWith('\uFEFF'));
+  const body = normalizeMarkerSpaces('\n'.repeat(bodyStart) + text.slice(bodyStart));
+  const blocks = scanBlocks(body);
+  const code = blocks.filter(({ kind }) => kind === 'code');
+  const prose = replaceSpans(
+    body,
+    code.map(({ start, end }) => ({ start, end, text: blank(body.slice(start, end)) })),
+  ).replaceAll(/(?<![`\\])<!--[\s\S]*?(?:-->|$)/g, blank);
+  const listLines = (source: string, from: number, to: number | undefined): Line[] =>
+    [...findLineSpans(source, from, to)].map(([start, end]) => ({ start, end, text: source.slice(start, end) }));
+  const headings = blocks
+    .filter((block): block is HeadingBlock => block.kind === 'heading' && block.depth === 0)
+    // Fields directly above a rule only look like a heading.
+    .filter(({ isSetext, level, start, end }) => !isSetext || level === 1 || !LABEL.test(prose.slice(start, end)));
+  const parts = headings.map((heading, index) => ({
+    heading,
+    name: prose.slice(heading.textStart, heading.textEnd).trim(),
+    lines: listLines(prose, heading.end, headings[index + 1]?.start),
+  }));
+  const [first] = parts;
+  const isSection = ({ name, heading }: Section): boolean =>
+    isSummaryHeading(name) ||
+    (heading.level > 1 && classifyFieldName(name) !== undefined) ||
+    /^(?:status|context)$/i.test(name);
+  const title = first && !isSection(first) ? first : undefined;
+  const sections = parts.filter((part) => part !== title);
+  const header = listLines(prose, bodyStart, sections[0]?.heading.start);
+  const frontMatter = frontMatterText === '' ? undefined : listLines(text, 0, bodyStart).slice(1, -1);
+  const fields = [
+    ...(frontMatter ?? []).flatMap(readKey),
+    ...readFields(header).filter(({ line }) => line.start !== title?.heading.start),
+    ...sections.filter(holdsFields).flatMap(({ lines }) => readFields(lines)),
+  ];
+  return { text, frontMatter, title, header, sections, fields };
+}
+
+/** Writes a value so that it stays one value in the field's form. */
+export function encodeValue({ form, value: previous }: Pick<Field, 'form' | 'value'>, value: string): string {
+  if (form === 'row' || form === 'column') return value.replaceAll('|', String.raw`\|`);
+  if (form !== 'front matter') return value;
+  if (previous.startsWith("'")) return `'${value.replaceAll("'", "''")}'`;
+  const isPlain = /^[\p{L}\d][\p{L}\d ./-]*$/u.test(value) && !/^(?:true|false|null|yes|no|on|off)$/i.test(value);
+  return isPlain && !previous.startsWith('"') ? value : JSON.stringify(value);
+}
+
+export const decodeValue = ({ form, value }: Field): string =>
+  form === 'front matter' ? value.replace(/^(["'])(.*)\1$/, '$2') : value;
+
+/** Returns the edit that gives a field a new value. A table keeps its alignment where the value fits. */
+export function setField(field: Field, value: string): Span & { readonly text: string } {
+  const { form, start, end, line } = field;
+  const space = start === end && /\S/.test(line.text.charAt(start - line.start - 1)) ? ' ' : '';
+  const text = value === '' ? '' : space + encodeValue(field, value);
+  if (form !== 'row' && form !== 'column') return { start, end, text };
+  const padding = /^ *(?= \|)/.exec(line.text.slice(end - line.start))?.[0].length ?? 0;
+  return { start, end: end + padding, text: text.padEnd(end + padding - start) };
+}
+
+/** Keeps a title from being read as a link, HTML or the end of a heading. Code spans stay as they are. */
+export const escapeInline = (text: string): string =>
+  text.replaceAll(
+    /(`[^`]+`)|\\(?=\W|$)|[[\]`]|<(?=[!/?a-z])|(?<= )#(?=#*$)/gi,
+    (match, code?: string) => code ?? `\\${match}`,
+  );
+
+/**
+ * Whether a record has sections, but nobody has written anything yet.
+ * @param document has no title or comments
+ */
+export function isBlankRecord(document: string): boolean {
+  const { title, sections } = outlineRecord(document);
+  const isFact = (section: Section): boolean => holdsFields(section) || classifyFieldName(section.name) === 'date';
+  const prose = [...(title ? [title] : []), ...sections].filter((section) => !isFact(section));
+  return (
+    prose.length > 0 &&
+    prose.every(({ lines }) => lines.every(({ start, end }) => document.slice(start, end).trim() === ''))
+  );
+}
+
+/** Names the sections that have neither text nor subsections. */
+export function listEmptySections(text: string): string[] {
+  const { sections } = outlineRecord(text);
+  return sections.flatMap(({ name, heading }, index) => {
+    const next = sections[index + 1]?.heading;
+    const isEmpty = (next?.level ?? 0) <= heading.level && text.slice(heading.end, next?.start).trim() === '';
+    return isEmpty && !name.includes(': ') ? name : [];
+  });
+}
+
+/** Names the fields below the title that have no value. */
+export const listEmptyFields = (text: string): string[] =>
+  outlineRecord(text)
+    .fields.filter(({ name, value, form }) => name !== '' && value === '' && form !== 'front matter')
+    .map(({ name }) => name);

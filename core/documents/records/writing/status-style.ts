@@ -1,0 +1,116 @@
+/** Finds a record's status statements, and words a new status as the folder's records do. */
+
+import { groupBy } from '../../../base/group-by';
+import { classifyStatusText } from '../../../model/fields/status';
+import { classifyFieldName } from '../formats/field-names';
+import { decodeValue, type Field, type Outline, type Section, toField } from './outline';
+
+export type StatusKind = 'accepted' | 'proposed' | 'deprecated' | 'rejected' | 'superseded';
+type Wording = Readonly<Record<StatusKind, string>>;
+
+const toWording = (words: string): Wording => {
+  const [accepted = '', proposed = '', deprecated = '', rejected = '', superseded = ''] = words.split(', ');
+  return { accepted, proposed, deprecated, rejected, superseded };
+};
+const ENGLISH = toWording('Accepted, Proposed, Deprecated, Rejected, Superseded by');
+const TRANSLATIONS = [
+  'Akzeptiert, Vorgeschlagen, Veraltet, Abgelehnt, Ersetzt durch',
+  'Accepté, Proposé, Déprécié, Rejeté, Remplacé par',
+  'Aceptado, Propuesto, Obsoleto, Rechazado, Reemplazado por',
+  'Aceito, Proposto, Obsoleto, Rejeitado, Substituído por',
+].map(toWording);
+
+export const isStatusName = (name: string): boolean => classifyFieldName(name) === 'status';
+
+/** On a tie, the first value wins. */
+export const findMostCommon = <T>(
+  values: readonly T[],
+  getKey: (value: T) => unknown = (value) => value,
+): T | undefined => [...groupBy(values, getKey).values()].sort((a, b) => b.length - a.length)[0]?.[0];
+
+const MAX_STATEMENT_LENGTH = 1_000;
+/** As written by `adr link`. */
+const RELATION = /^\W*(?:super[sc]edes|replaces|amends|(?:amended|extended|clarified|refined) by)\b/i;
+const LINK = /\[(?:\\.|[^[\]\\])*\](?:\([^()]*\))?/g;
+
+/** Splits `Accepted. Amends ADR-93` into the status itself and the remarks after it. */
+export function splitRemarks(value: string): readonly [status: string, remarks: string] {
+  const masked = value.slice(0, MAX_STATEMENT_LENGTH).replaceAll(LINK, (link) => 'x'.repeat(link.length));
+  const index = masked.search(
+    /[.;:](?: |$)|,(?! \d{4})| \(|(?<=[\p{L}\d*])(?: [*_]{2}\p{L}| {2})|<br| [-–—·|] | (?:and|but|with|for) /u,
+  );
+  return index <= 0 ? [value, ''] : [value.slice(0, index), value.slice(index)];
+}
+
+/** A line that only continues a sentence states nothing, whatever word it starts with. */
+function readSectionStatements({ name, lines }: Section, fieldLines: ReadonlySet<number>): Field[] {
+  if (lines.some(({ start }) => fieldLines.has(start))) return [];
+
+  const candidates: Field[] = [];
+  for (const [index, line] of lines.entries()) {
+    const [marker = ''] = /^[\s>]*(?:[-*+]\s+)?/.exec(line.text) ?? [];
+    const isContinuation = !/[-*+]/.test(marker) && (lines[index - 1]?.text.trim().length ?? 0) > 40;
+    if (isContinuation || RELATION.test(line.text) || !/\p{L}/u.test(line.text)) continue;
+    candidates.push(toField(name, 'section', line, marker.length));
+  }
+
+  const statements = candidates.filter(({ value }) => classifyStatusText(splitRemarks(value)[0]) !== undefined);
+  return statements.length > 0 || fieldLines.size > 0 ? statements : candidates.slice(0, 1);
+}
+
+/** Lists every place in which a record states its status: front matter, a field, a table or a section. */
+export function locateStatuses({ text, fields, sections }: Outline): readonly Field[] {
+  const statusFields = fields.filter(({ name }) => isStatusName(name));
+  const fieldLines = new Set(statusFields.map(({ line }) => line.start));
+
+  // A subsection's status is that of an option.
+  const ownSections = sections.filter(({ heading }) => heading.level <= Math.max(2, sections[0]?.heading.level ?? 0));
+  const sectionFields = ownSections.flatMap((section) => {
+    const [label, name = ''] = /^([^:]{1,20}): +(?=\S)/.exec(section.name) ?? [];
+    const { textStart: start, textEnd: end } = section.heading;
+    if (label !== undefined && isStatusName(name))
+      return toField(name, 'line', { start, end, text: text.slice(start, end) }, label.length);
+    if (!isStatusName(section.name) || /^state$/i.test(section.name)) return [];
+    return readSectionStatements(section, fieldLines);
+  });
+  return [...statusFields, ...sectionFields];
+}
+
+/** Reads the words and the symbol that start a status, such as `⌛ Superseded by`. */
+const readPhrase = (field: Field): string =>
+  splitRemarks(decodeValue(field))[0]
+    .replaceAll(/[*_`]/g, '')
+    .replace(/(?:\[|\b(?:ADR|RFC|on)\b|[#\d]).*/, '')
+    .trim();
+
+const getWords = (phrase: string): string =>
+  phrase
+    .replaceAll(/[^\p{L} ]/gu, '')
+    .trim()
+    .toLowerCase();
+
+/**
+ * @param neighbors newest first
+ * @param field the statement that gets the status. Its case is kept.
+ */
+export function wordStatus(kind: StatusKind, neighbors: readonly Outline[], field?: Field): string {
+  const phrases = neighbors.flatMap(locateStatuses).map(readPhrase);
+  const usualWords = getWords(findMostCommon(phrases) ?? '');
+  const wording =
+    TRANSLATIONS.find(({ accepted, proposed }) => [accepted, proposed].map(getWords).includes(usualWords)) ?? ENGLISH;
+
+  const fits = (words: string): boolean =>
+    words === getWords(wording[kind]) ||
+    // "Implemented" and "Done" claim more than the user has said.
+    (kind === 'accepted' &&
+      /^(?:approved|adopted|decided|agreed|active|angenommen|\P{Script=Latin}+)$/u.test(words) &&
+      classifyStatusText(words) === 'current');
+  const phrase = findMostCommon(phrases.filter((candidate) => fits(getWords(candidate)))) ?? wording[kind];
+
+  const ownPhrase = (field && readPhrase(field)) ?? '';
+  const model = ownPhrase || (findMostCommon(phrases) ?? phrase);
+  const text = /\p{Extended_Pictographic}/u.test(model) ? phrase : phrase.replaceAll(/[^\p{L} ]/gu, '').trim();
+  if (/^\P{L}*\p{Ll}/u.test(model)) return text.toLowerCase();
+  if (/^\P{L}*\p{Lu}{4}/u.test(model)) return text.toUpperCase();
+  return text.toLowerCase().replace(/\p{L}/u, (letter) => letter.toUpperCase());
+}

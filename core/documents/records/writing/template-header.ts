@@ -1,0 +1,313 @@
+/** Writes a new record's front matter, title and fields. It takes their form from a model, but none of its facts. */
+
+import { isTableRule } from '../../../base/table-row';
+import { classifyStatusText } from '../../../model/fields/status';
+import { classifyFieldName, normalizeFieldName } from '../formats/field-names';
+import { fillHistoryColumn, formatStatusLine } from './dated-lines';
+import type { Mention } from './edit-status';
+import { formatDay } from './format-day';
+import {
+  decodeValue,
+  encodeValue,
+  escapeInline,
+  type Field,
+  type Line,
+  type Outline,
+  replaceSpans,
+  setField,
+} from './outline';
+import { findSharedValue, isSharedMarkup } from './shared-values';
+import { findMostCommon, isStatusName, locateStatuses } from './status-style';
+import { findHabit, getNameKey, isUsual, MIN_NEIGHBORS, type RecordStyle } from './style';
+
+export interface RecordHeader {
+  readonly title: string;
+  readonly digits: string | undefined;
+  /** Its name without the extension. */
+  readonly stem?: string;
+  readonly status: string;
+  /** `YYYY-MM-DD`. */
+  readonly day: string;
+  readonly author: string | undefined;
+  readonly about: readonly string[];
+  readonly replaces: readonly Mention[];
+}
+
+const AUTHOR_NAME =
+  /^(?:(?:author|decider|decision maker|owner|contact|proposer|submitter|auteur|decideur)(?: ?s)?|autor(?:en|es)?|entscheider)$/;
+const NUMBER_NAME = /^(?:(?:adr|rfc)(?: id| number)?|id|number)$/;
+const POSITION_NAME = /^(?:nav order|sidebar position|weight|order)$/;
+/** These keys place a page in a website, and say nothing about the decision. */
+const SITE_KEY = /^(?:layout|(?:grand )?parent|(?:doc )?type|kind|toc|lang)$/;
+const NUMBER_PLACEHOLDER = /[{[<]{1,2} ?(?:number|num|id|n+|x+) ?[}\]>]{1,2}|\b(?:number|n{3,5}|x{2,5}|0{3,5})\b/i;
+const NUMBERED_TITLE = /^(\[?(?:\p{L}+[-_ #]{1,2}){0,3}\p{Lu}{0,4})(\d{1,6})(\]?\s?[.:)–—-]?\s+)/u;
+
+const padLike = (digits: string, model: string): string =>
+  String(Number(digits)).padStart(model.startsWith('0') ? model.length : 0, '0');
+
+/** Returns what the folder's titles start with, such as `98. ` or `ADR-098: `. */
+export function formatTitlePrefix(
+  getTitle: (outline: Outline) => string | undefined,
+  digits: string | undefined,
+  { model, neighbors }: RecordStyle,
+): string {
+  const toPrefix = (title: string, ownDigits: string | undefined): string => {
+    const [, before = '', number, after = ''] = NUMBERED_TITLE.exec(title) ?? [];
+    const isOwnNumber = Number(number) === Number(ownDigits) || /^\W?(?:ADR|RFC)/.test(before);
+    if (digits !== undefined && number !== undefined && isOwnNumber) return before + padLike(digits, number) + after;
+    return /^(?:ADR|RFC|Decision|[\w ]{0,20}Decision Record): /i.exec(title)?.[0] ?? '';
+  };
+
+  const prefixes: string[] = [];
+  for (const neighbor of neighbors) {
+    const title = getTitle(neighbor);
+    if (title !== undefined) prefixes.push(toPrefix(title, neighbor.digits));
+  }
+
+  const fill = (placeholder: string): string =>
+    '0'.repeat(/num|id/i.test(placeholder) ? 1 : placeholder.replaceAll(/\W/g, '').length);
+  return (
+    findHabit(prefixes) ??
+    findMostCommon(prefixes) ??
+    toPrefix((getTitle(model) ?? '').replace(NUMBER_PLACEHOLDER, fill), '0')
+  );
+}
+
+function findValue({ text, fields }: Outline, name: string): string | undefined {
+  const field = fields.find((candidate) => candidate.name === name);
+  const isOnNextLine = field?.form === 'front matter' && /^[|>][-+]?$/.test(field.value);
+  return isOnNextLine ? /^\s*(.*)/.exec(text.slice(field.line.end))?.[1] : field && decodeValue(field);
+}
+
+function findFirstLine({ sections }: Outline, sectionName: string): string | undefined {
+  const section = sections.find(({ name }) => name === sectionName);
+  return section?.lines.find(({ text }) => text.trim() !== '')?.text;
+}
+
+/** Lists what the neighbors and the model have in a field, or at the start of a section. */
+function listExamples(name: string, { neighbors, model }: RecordStyle): string[] {
+  const examples: string[] = [];
+  for (const outline of [...neighbors, model]) {
+    const example = findValue(outline, name) ?? findFirstLine(outline, name);
+    if (example !== undefined) examples.push(example);
+  }
+  return examples;
+}
+
+/** Writes a key as a list, if it is one in most of the outlines that give it a value. */
+function formatList(name: string, values: readonly string[], outlines: readonly Outline[]): string | undefined {
+  const items = values.map((value) => encodeValue({ form: 'front matter', value: '' }, value));
+
+  // `undefined` stands for a value that isn't a list.
+  const forms: (string | undefined)[] = [];
+  for (const { text, fields } of outlines) {
+    const field = fields.find((candidate) => candidate.form === 'front matter' && candidate.name === name);
+    if (field === undefined) continue;
+
+    const [, marker] = /^(?:\r?\n *#.*)*\r?(\n *-(?: name:)?)\s/.exec(text.slice(field.line.end)) ?? [];
+    if (marker !== undefined && items.length > 0)
+      forms.push(`${name}:${items.map((item) => `${marker} ${item}`).join('')}`);
+    else if (marker !== undefined || field.value.startsWith('[')) forms.push(`${name}: [${items.join(', ')}]`);
+    else if (field.value !== '') forms.push(undefined);
+  }
+  return findMostCommon(forms, (form) => form === undefined);
+}
+
+/** @returns undefined if ctx doesn't know the new record's value for a field or section */
+export function fillValue(name: string, header: RecordHeader, style: RecordStyle): string | undefined {
+  const key = normalizeFieldName(name);
+  const kind = classifyFieldName(name);
+  const examples = listExamples(name, style);
+  const [example = ''] = examples;
+
+  if (kind === 'status') return header.status;
+  if (kind === 'date' || kind === 'updated') return formatDay(header.day, examples);
+  if (kind === 'title' || key === 'sidebar label' || key === 'name')
+    return formatTitlePrefix((outline) => findValue(outline, name), header.digits, style) + header.title;
+  if (AUTHOR_NAME.test(key)) return header.author;
+  if (SITE_KEY.test(key) && style.model.frontMatter?.some(({ text }) => text.startsWith(name)) === true)
+    return /^[\p{L}\d]/u.test(example) ? example : undefined;
+  if (key === 'revision') return '1';
+
+  const [, prefix = '', digits = ''] = /^([a-z-]*)(\d+)/i.exec(example) ?? [];
+  const isPosition = POSITION_NAME.test(key);
+  const positions = isPosition
+    ? style.neighbors.map((neighbor) => Number(findValue(neighbor, name))).filter(Boolean)
+    : [];
+  // A position may be ahead of the number, if the site has other pages above the records.
+  if (positions.some((position) => position >= Number(header.digits ?? 0))) return String(Math.max(...positions) + 1);
+  if (!(isPosition || NUMBER_NAME.test(key)) || header.digits === undefined) return undefined;
+  return prefix + padLike(header.digits, digits);
+}
+
+/** Lists the fields that follow the status. */
+export function listExtraFields(
+  { replaces, about }: RecordHeader,
+  form: keyof Mention,
+): (readonly [name: string, values: readonly string[]])[] {
+  const fields = [
+    ['Supersedes', replaces.map((mention) => mention[form])],
+    ['Applies to', about.map((file) => (form === 'plain' ? file : `\`${file}\``))],
+  ] as const;
+  return fields.filter(([, values]) => values.length > 0);
+}
+
+/** Writes them in the form of the status field. */
+export function formatExtraFields(
+  status: Field,
+  header: RecordHeader,
+  model: Outline,
+  neighbors: readonly Outline[] = [],
+): string[] {
+  const { text } = model;
+  const { form, name: statusName, line, start, end } = status;
+  const isParagraph =
+    !/^\s*[-*+>] /.test(line.text) && text.startsWith('\n\n', line.start - 2) && text.startsWith('\n\n', line.end);
+
+  return listExtraFields(header, form === 'front matter' ? 'plain' : 'markdown').map(([name, values]) => {
+    const value = encodeValue({ form, value: '' }, values.join(', '));
+    if (form === 'front matter') {
+      if (name !== 'Supersedes') return `applies_to: ${JSON.stringify(values)}`;
+      return formatList('supersedes', values, [...neighbors, model]) ?? `supersedes: ${value}`;
+    }
+    if (form === 'row') return `| ${name} | ${value} |`;
+    if (form !== 'line') return `\n${name}: ${value}`;
+
+    const label = line.text
+      .slice(0, start - line.start)
+      .replace(statusName, /^\p{Ll}/u.test(statusName) ? name.toLowerCase() : name);
+    return `${isParagraph ? '\n' : ''}${label.trimEnd()} ${value}${line.text.slice(end - line.start).trim()}`;
+  });
+}
+
+const RELATION_NAME = /super[sc]ed|replace|relate|amend|extend|builds on|depends|see also|appl(?:y|ies).to|^ref|^note/i;
+
+const hasField = ({ fields }: Outline, name: string): boolean =>
+  fields.some((field) => getNameKey(field.name) === getNameKey(name));
+
+const isUsualField = (name: string, { neighbors }: RecordStyle): boolean | undefined =>
+  isUsual(neighbors, (neighbor) => hasField(neighbor, name));
+
+/** Whether the team has stopped using a field that a record can do without. */
+function isAbandoned({ name }: Field, style: RecordStyle): boolean {
+  const isOnlyTitle = classifyFieldName(name) === 'title' && style.model.title === undefined;
+  const isUnused =
+    style.neighbors.length >= MIN_NEIGHBORS && !style.neighbors.some((neighbor) => hasField(neighbor, name));
+  return isUnused && !isOnlyTitle && !isStatusName(name);
+}
+
+/** Writes a field for which ctx has no value, if the team would miss it. */
+function renderUnknownField(field: Field, header: RecordHeader, style: RecordStyle): string[] {
+  const { name, form, line, start, end } = field;
+  const { model, isTemplate, neighbors } = style;
+  const key = getNameKey(name);
+  const source = model.text.slice(line.start, line.end);
+  const isRequired = isTemplate && !/optional|remove|super[sc]ed|replace|applies.to/i.test(source);
+  const isExpected = isUsualField(name, style) ?? isRequired;
+  if (!isExpected || listExtraFields(header, 'plain').some(([extra]) => getNameKey(extra) === key)) return [];
+
+  const withValue = (value: string): string[] => {
+    const before = line.text.slice(0, start - line.start).trimEnd();
+    const after = form === 'front matter' ? '' : line.text.slice(end - line.start);
+    const lineBreak = source.endsWith('  ') ? '  ' : '';
+    return [`${before} ${value}${after}`.trimEnd() + lineBreak];
+  };
+
+  // A later change of the status wouldn't reach a copy of it.
+  const status =
+    /^\p{L}+$/u.test(header.status) && classifyStatusText(header.status) === 'current' ? header.status : undefined;
+  const shared = findSharedValue(field, { stem: header.stem, digits: header.digits, status }, style);
+  if (shared !== undefined) return withValue(shared);
+
+  const list = form === 'front matter' ? formatList(name, [], [...neighbors, model]) : undefined;
+  if (list !== undefined) return [list];
+
+  const usual = findMostCommon(listExamples(name, style)) ?? '';
+  if (/^(?:null|~|false|none|n\/a|[–—])$/i.test(usual) || (usual === '-' && form !== 'front matter'))
+    return withValue(usual);
+  if (form === 'front matter' && /^(?:description|summary)$/.test(key)) return withValue(JSON.stringify(header.title));
+
+  // An empty key may break a website's build, and not every record has relations.
+  const mayBeBlank = (isRequired || form !== 'front matter') && !RELATION_NAME.test(name);
+  if (!mayBeBlank || !neighbors.slice(0, MIN_NEIGHBORS).every((neighbor) => hasField(neighbor, name))) return [];
+  return withValue(form === 'row' ? ' '.repeat(end - start) : '');
+}
+
+function renderFieldLine(line: Line, fields: readonly Field[], header: RecordHeader, style: RecordStyle): string[] {
+  const source = style.model.text.slice(line.start, line.end);
+  const isHistory = fields.some(({ name }) => /^(?:revision|version)$/i.test(name));
+  const values = fields.map(({ name, form }) => {
+    if (form === 'line' && isStatusName(name)) return formatStatusLine(header.status, header.day, form, style);
+    return fillValue(name, header, style) ?? (isHistory ? fillHistoryColumn(name) : undefined);
+  });
+
+  const [first] = fields;
+  if (first !== undefined && first.form !== 'column') {
+    if (isAbandoned(first, style)) return [];
+    if (values[0] === undefined) return renderUnknownField(first, header, style);
+  }
+  if (first?.form === 'front matter' && AUTHOR_NAME.test(normalizeFieldName(first.name))) {
+    const list = formatList(first.name, [values[0] ?? ''], [...style.neighbors, style.model]);
+    if (list !== undefined) return [list];
+  }
+
+  const edits = fields.map((field, index) => {
+    const value = values[index] ?? '';
+    const isTitle = classifyFieldName(field.name) === 'title';
+    // YAML would read a title such as 2048 as a number.
+    const { start, end, text } = setField(
+      isTitle && /^\d/.test(value) ? { ...field, value: '""' } : field,
+      isTitle && field.form !== 'front matter' ? escapeInline(value) : value,
+    );
+    return {
+      start: start - line.start,
+      end: field.form === 'front matter' ? line.text.length : end - line.start,
+      text,
+    };
+  });
+
+  const lineBreak = source.endsWith('  ') ? '  ' : '';
+  const status = fields.find(({ name }) => isStatusName(name));
+  const hasExtras = status !== undefined && status.start === locateStatuses(style.model).at(-1)?.start;
+  const rendered = [replaceSpans(line.text, edits).trimEnd()];
+  if (hasExtras) rendered.push(...formatExtraFields(status, header, style.model, style.neighbors));
+  return rendered.map((text) => text + lineBreak);
+}
+
+/** Keeps the title, the fields and their layout, and drops all prose. */
+export function renderLines(lines: readonly Line[], header: RecordHeader, style: RecordStyle): string {
+  const { title, fields } = style.model;
+  const rendered = lines.flatMap((line, index) => {
+    if (title !== undefined && line.end > title.heading.start && line.start < title.heading.end) {
+      if (line.start > title.heading.textStart) return [];
+      return formatHeading(
+        formatTitlePrefix((outline) => outline.title?.name, header.digits, style) + escapeInline(header.title),
+        title.heading,
+      );
+    }
+
+    const lineFields = fields.filter((field) => field.line.start === line.start);
+    if (lineFields.length > 0) return renderFieldLine(line, lineFields, header, style);
+
+    const isLayout =
+      /^\s*$|^(?:-{3,}|\[\[_TOC_\]\]|\[TOC\])\s*$/.test(line.text) ||
+      isTableRule(line.text) ||
+      isTableRule(lines[index + 1]?.text);
+    return isLayout || isSharedMarkup(line, style) ? line.text.trimEnd() : [];
+  });
+
+  return rendered
+    .join('\n')
+    .replaceAll(/\n{3,}/g, '\n\n')
+    .trim();
+}
+
+export interface HeadingForm {
+  readonly level: number;
+  readonly isSetext: boolean;
+}
+
+export const formatHeading = (text: string, { level, isSetext }: HeadingForm): string =>
+  isSetext && /^\p{L}/u.test(text)
+    ? `${text}\n${(level === 1 ? '=' : '-').repeat(text.length)}`
+    : `${'#'.repeat(level)} ${text}`;

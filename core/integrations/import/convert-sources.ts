@@ -1,0 +1,281 @@
+/**
+ * Converts the texts of ADRs and guidelines to drafts, for `ctx import` and for mirrors. It takes two steps, because
+ * the caller looks up the dates of undated records in Git between them.
+ */
+
+import { getErrorMessage } from '../../base/errors';
+import type { ParsedEntry } from '../../documents/records/formats/parsed-entries';
+import { createLinkResolver, type LinkResolver } from '../../documents/records/formats/rewrite-links';
+import { deriveRecordId } from '../../documents/records/identity';
+import { getFileNumber, getLogNumber, type RecordNumber } from '../../documents/records/number';
+import { findClaims, type ReplacementClaim } from '../../documents/records/replacement-claims';
+import { checkDraftStructure, cleanDraft } from '../../model/context-files/draft';
+import { toLf } from '../../model/context-files/fields';
+import { removeFrontMatterComments } from '../../model/context-files/front-matter-comments';
+import { toLegacyDraft } from '../../model/context-files/legacy-draft';
+import { deriveId, type Draft } from '../../model/context-files/model';
+import type { EntryType } from '../../model/entry/entry';
+import { toSingleLine } from '../../model/entry/untrusted-text';
+import { classifyStatusText } from '../../model/fields/status';
+import type { Sha256 } from '../../model/protocol/log-line';
+import { addHeadingContext } from './guideline-headings';
+import { parseImportFile } from './parse-file';
+import { copyRecord } from './record-copies';
+
+export interface SkippedSource {
+  readonly source: string;
+  readonly reason: string;
+  /** False for unrelated files, such as a README in an ADR folder. */
+  readonly isError: boolean;
+}
+
+/** A note for the user about an imported file. */
+export interface ImportNotice {
+  readonly source: string;
+  readonly text: string;
+  /** Notices that need no review are grouped when they apply to many files. */
+  readonly needsReview: boolean;
+}
+
+export interface DraftFromSource {
+  readonly source: string;
+  /** The whole file. */
+  readonly sourceText: string;
+  /** Identifies the entry within its file. */
+  readonly key: string;
+  readonly draft: Draft;
+  /** What 0.4.0 and earlier imported from the same text. */
+  readonly legacyDraft?: Draft | undefined;
+  /** What 0.5.0 imported. It gave every current record the status "Accepted", and dropped the number in a heading. */
+  readonly previousDraft?: Draft | undefined;
+  /** What 0.7.0 imported from the whole file, if that may differ. See `keepUnchangedCopies`. */
+  readonly earlierCopies?: readonly DraftFromSource[] | undefined;
+  readonly former?: ParsedEntry['former'];
+  /** The number by which other records refer to this one. */
+  readonly number?: RecordNumber | undefined;
+  /** What the record says about replacements. See `linkReplacements`. */
+  readonly claims?: readonly ReplacementClaim[];
+}
+
+export interface ParsedSources {
+  readonly drafts: DraftFromSource[];
+  readonly skippedSources: SkippedSource[];
+  readonly notices: ImportNotice[];
+}
+
+export interface SourceText {
+  /** Reads front matter as earlier versions did, which could take a comment for a part of a value. */
+  readonly keepsComments?: boolean;
+  /** The path in the project, with `/` separators. */
+  readonly source: string;
+  readonly text: string;
+  /** Whether the user asked for this file. It is then an error if it has no entries. */
+  readonly isNamed?: boolean;
+}
+
+interface SourceEntry {
+  readonly source: string;
+  readonly sourceText: string;
+  readonly entry: ParsedEntry;
+  /** The body with its links rewritten, which 0.4.0 and earlier also did in theme files. */
+  readonly legacyBody: string | undefined;
+  readonly claims: readonly ReplacementClaim[];
+  readonly number: RecordNumber | undefined;
+  readonly earlierEntries?: readonly SourceEntry[];
+}
+
+const quote = (text: string): string => `"${toSingleLine(text, 60)}"`;
+
+export interface ParsedSource extends Omit<ParsedSources, 'drafts'> {
+  readonly entries: readonly SourceEntry[];
+}
+
+/**
+ * Parses a file, and rewrites its links as paths in the project. A file that can't be parsed is skipped with an error.
+ * @param exists whether the project has a file or folder
+ */
+export function parseSource(sourceText: SourceText, exists: (file: string) => boolean): ParsedSource {
+  const report: Omit<ParsedSources, 'drafts'> = { skippedSources: [], notices: [] };
+  return { entries: parseEntries(sourceText, exists, report), ...report };
+}
+
+function rewriteEntry(entry: ParsedEntry, links: LinkResolver): Omit<SourceEntry, 'source' | 'sourceText'> {
+  const { rewrite } = links;
+  const fields = Object.fromEntries(Object.entries(entry.fields).map(([name, value]) => [name, rewrite(value)]));
+  const rewrittenParts = { title: rewrite(entry.title), body: entry.body && rewrite(entry.body), fields };
+  // An entry in a theme file was written for `.context`, and goes back there as it is.
+  const parts = entry.former === undefined ? rewrittenParts : {};
+  return {
+    entry: { ...entry, ...parts, headings: entry.headings?.map(rewrite) ?? [] },
+    legacyBody: rewrittenParts.body,
+    claims: entry.type === 'decision' && entry.isContextFormat !== true ? findClaims(entry, links) : [],
+    number: getLogNumber(entry),
+  };
+}
+
+function parseEntries(
+  { source, text, isNamed = false, keepsComments = false }: SourceText,
+  exists: (file: string) => boolean,
+  { skippedSources, notices }: Omit<ParsedSources, 'drafts'>,
+): SourceEntry[] {
+  const skipSource = (reason: string, isError = false): number => skippedSources.push({ source, reason, isError });
+  try {
+    const visibleText = keepsComments ? text : removeFrontMatterComments(toLf(text));
+    const plainFile = parseImportFile(source, visibleText);
+    const copy = copyRecord(source, visibleText, plainFile, exists);
+    const parsedFile = copy ?? plainFile;
+    for (const { description, text: skippedText, isForTools } of parsedFile.skippedTexts) {
+      if (isForTools === true) notices.push({ source, text: `skipped ${description}`, needsReview: false });
+      else
+        skipSource(`Not imported: ${description} (${quote(skippedText)}).`, isNamed && parsedFile.entries.length === 0);
+    }
+    const hasReportedSkip = parsedFile.skippedTexts.some(({ isForTools }) => isForTools !== true);
+    if (parsedFile.entries.length === 0 && !hasReportedSkip)
+      skipSource('No decision records, learnings or conventions found.', isNamed);
+    const links = createLinkResolver(source, text, exists);
+    const convert = (entry: ParsedEntry): SourceEntry => ({ source, sourceText: text, ...rewriteEntry(entry, links) });
+    return parsedFile.entries.map((entry) => {
+      const { claims, number, ...converted } = convert(entry);
+      const { status } = entry.fields;
+      // A status may only say what the record supersedes.
+      if (
+        status !== undefined &&
+        classifyStatusText(status) === undefined &&
+        !claims.some(({ place }) => place === 'status')
+      ) {
+        const warning = `the status ${quote(status)} was not recognized, so the record counts as current`;
+        notices.push({ source, text: warning, needsReview: true });
+      }
+      if (copy?.facts === undefined) return { ...converted, claims, number };
+      const { facts } = copy;
+      const isSame = JSON.stringify([entry]) === JSON.stringify(plainFile.entries);
+      const earlierEntries = isSame
+        ? []
+        : plainFile.entries
+            .map(convert)
+            .map((earlier) => (earlier.entry.key === '' ? { ...earlier, number: facts.number } : earlier));
+      return { ...converted, claims: facts.claims, number: facts.number, earlierEntries };
+    });
+  } catch (error) {
+    skipSource(getErrorMessage(error), true);
+    return [];
+  }
+}
+
+/** Lists the files that have an undated decision. */
+export const listUndatedSources = (parsedFiles: readonly ParsedSource[]): readonly string[] => [
+  ...new Set(
+    parsedFiles
+      .flatMap(({ entries }) => entries)
+      .filter(({ entry }) => entry.type === 'decision' && entry.date === undefined)
+      .map(({ source }) => source),
+  ),
+];
+
+/** Creates a function that determines an entry's date, and adds a notice when the date is a guess. */
+function createDateFinder(
+  sourceEntries: readonly SourceEntry[],
+  commitDates: ReadonlyMap<string, string>,
+  now: string,
+  notices: ImportNotice[],
+): (sourceEntry: SourceEntry) => string {
+  // Dates in other files often reveal whether the day or the month comes first.
+  const dateOrders = new Set(sourceEntries.flatMap(({ entry }) => entry.date?.order ?? []));
+  return ({ source, entry: { type, date } }: SourceEntry): string => {
+    if (date?.alternativeDay !== undefined) {
+      if (dateOrders.size === 1) return dateOrders.has('month') ? date.alternativeDay : date.day;
+      const text = `"${date.text}" could be ${date.day} or ${date.alternativeDay}; using the first`;
+      notices.push({ source, text, needsReview: true });
+    }
+    if (date !== undefined || type !== 'decision') return date?.day ?? now;
+    const day = commitDates.get(source);
+    const text = `no date found; using ${day === undefined ? "today's date" : 'the date of the first commit'}`;
+    notices.push({ source, text, needsReview: day === undefined });
+    return day ?? now;
+  };
+}
+
+/** Leaves out the project name, which could change between imports. */
+const deriveImportId = (type: EntryType, source: string, key: string, sha256: Sha256): string =>
+  type === 'decision'
+    ? deriveRecordId({ path: source, key }, sha256)
+    : deriveId('import', type, `${source}\n${key}`, sha256);
+
+/** Builds a draft. Decisions record their source path, because other files refer to ADRs by path. */
+function buildDraft(
+  { source, sourceText, entry, legacyBody, claims, number: recordNumber, earlierEntries = [] }: SourceEntry,
+  date: string,
+  sha256: Sha256,
+): DraftFromSource {
+  const { type, key, fields, section } = entry;
+  const { title, body } = addHeadingContext(entry);
+  // If the file is outside this project, any ID that it contains belongs to another project.
+  const isInProject = !source.startsWith('../');
+  const id = (isInProject ? entry.id : undefined) ?? deriveImportId(type, source, key, sha256);
+  const isWholeText = entry.isContextFormat === true;
+  const { source: ownSource, ...otherFields } = fields;
+  const fieldsWithSource =
+    type === 'decision' && !isWholeText
+      ? { ...otherFields, ...(ownSource !== undefined && { 'original source': ownSource }), source }
+      : fields;
+  const previousDraft = cleanDraft({ type, id, title, date, fields: fieldsWithSource, body, isWholeText, section });
+  const { currentStatus: status, number } = entry;
+  // Search reads the number from the file's name, if it is there.
+  const needsNumber = number !== undefined && Number(/\d+/.exec(number)?.[0]) !== getFileNumber(source)?.value;
+  const addedFields = { ...(status !== undefined && { status }), ...(needsNumber && { record: number }) };
+  const isSame = Object.keys(addedFields).length === 0;
+  const draft = isSame
+    ? previousDraft
+    : cleanDraft({ ...previousDraft, fields: { ...addedFields, ...previousDraft.fields } });
+  const legacyDraft = cleanDraft({ ...previousDraft, body: addHeadingContext({ ...entry, body: legacyBody }).body });
+  return {
+    source,
+    sourceText,
+    key,
+    draft,
+    previousDraft,
+    legacyDraft: toLegacyDraft(legacyDraft),
+    former: entry.former,
+    number: recordNumber,
+    earlierCopies: earlierEntries.map((earlier) => buildDraft(earlier, date, sha256)),
+    claims,
+  };
+}
+
+interface ConvertOptions {
+  /** The timestamp for undated entries, `YYYY-MM-DD-HHMMSS`. */
+  readonly now: string;
+  /** The day of the first commit of each file in {@link listUndatedSources}, where it is known. */
+  readonly commitDates: ReadonlyMap<string, string>;
+  readonly sha256: Sha256;
+}
+
+/** Converts parsed files to drafts. Each draft's ID is derived from its path. */
+export function convertSources(
+  parsedFiles: readonly ParsedSource[],
+  { now, commitDates, sha256 }: ConvertOptions,
+): ParsedSources {
+  const parsedSources: ParsedSources = {
+    drafts: [],
+    skippedSources: parsedFiles.flatMap(({ skippedSources }) => skippedSources),
+    notices: parsedFiles.flatMap(({ notices }) => notices),
+  };
+  const sourceEntries = parsedFiles.flatMap(({ entries }) => entries);
+  const findEntryDate = createDateFinder(sourceEntries, commitDates, now, parsedSources.notices);
+  for (const sourceEntry of sourceEntries) {
+    const { source, entry } = sourceEntry;
+    try {
+      const sourceDraft = buildDraft(sourceEntry, findEntryDate(sourceEntry), sha256);
+      checkDraftStructure(sourceDraft.draft);
+      parsedSources.drafts.push(sourceDraft);
+    } catch (error) {
+      parsedSources.skippedSources.push({
+        source,
+        reason: `${quote(entry.title)}: ${getErrorMessage(error)}`,
+        isError: true,
+      });
+    }
+  }
+  const uniqueNotices = new Map(parsedSources.notices.map((notice) => [`${notice.source}\n${notice.text}`, notice]));
+  return { ...parsedSources, notices: [...uniqueNotices.values()] };
+}

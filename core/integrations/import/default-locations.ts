@@ -1,0 +1,20 @@
+/** Tells from a path alone whether an import would take a file, for the ignored files that it doesn't read. */
+
+import { isAgentInstructions } from '../../documents/records/formats/source-locations';
+import {
+  findHome,
+  getName,
+  getParent,
+  isLogName,
+  isRecordCandidate,
+  isSerialName,
+  isTopicLogName,
+} from '../../documents/records/paths';
+
+export function isDefaultLocation(file: string): boolean {
+  if (!isRecordCandidate(file)) return isAgentInstructions(file);
+  const name = getName(file);
+  const kind = findHome(getParent(file))?.kind;
+  const isInHome = kind === 'proposals' ? isSerialName(name) : kind !== undefined && kind !== 'designs';
+  return isInHome || isLogName(name) || isTopicLogName(name) || /^adr[-_ ]?\d/i.test(name) || isAgentInstructions(file);
+}

@@ -1,0 +1,90 @@
+/** Gives the copy of a decision record the facts that `core/documents/records` reads from the original. */
+
+import { findFencedCode, splitFence } from '../../base/code-fence';
+import { normalizeFieldName } from '../../documents/records/formats/field-names';
+import type { ParsedEntries, ParsedEntry } from '../../documents/records/formats/parsed-entries';
+import { isGuidelineFile, isIndexFile } from '../../documents/records/formats/source-locations';
+import { formatLabel, getFileNumber } from '../../documents/records/number';
+import { findHome, getName, getParent, isLogName, isSerialName, isTopicLogName } from '../../documents/records/paths';
+import { readRecordFile, type RecordFacts } from '../../documents/records/read-file';
+import { getDeclaredStage } from '../../model/entry/status';
+import { renderField } from '../../model/fields/labels';
+import { parseImportFile } from './parse-file';
+
+/** Adds the status where the copy's fields would say something else. What misled keeps a field of its own. */
+function correctStatus(
+  { title, body = '', fields }: ParsedEntry,
+  { stage, status = 'Accepted' }: RecordFacts,
+): ParsedEntry['fields'] {
+  const content = [title, body, ...Object.entries(fields).map(([name, value]) => renderField(name, value))]
+    .filter(Boolean)
+    .join('\n\n');
+  if (getDeclaredStage({ content }) === stage) return fields;
+  const { status: notes, ...otherFields } = fields;
+  return { status, ...(notes !== undefined && { 'status notes': notes }), ...otherFields };
+}
+
+/** In `.context`, an open fence would swallow the entries below it. */
+function closeFences(text: string): string {
+  let closed = '';
+  let offset = 0;
+  for (const { start, end } of findFencedCode(text).filter(({ isClosed }) => !isClosed)) {
+    const indent = text.slice(text.lastIndexOf('\n', start) + 1, start).replaceAll(/[^>\t]/g, ' ');
+    closed += `${text.slice(offset, end)}\n${indent}${splitFence(text.slice(start, end))?.fence ?? ''}`;
+    offset = end;
+  }
+  return closed + text.slice(offset);
+}
+
+function applyFacts(entry: ParsedEntry, facts: RecordFacts): ParsedEntry {
+  const { source, number, about } = facts;
+  // A copy's title is Markdown, so it keeps its markup and its links.
+  const isSameTitle =
+    entry.title.includes('](') || normalizeFieldName(`x ${entry.title}`) === normalizeFieldName(`x ${facts.title}`);
+  const fields = Object.fromEntries(
+    Object.entries(correctStatus(entry, facts)).map(([name, value]) => [name, closeFences(value)]),
+  );
+  const needsAbout = about.length > 0 && fields['about'] === undefined;
+  return {
+    ...entry,
+    body: entry.body && closeFences(entry.body),
+    title: isSameTitle ? entry.title : facts.title,
+    number:
+      entry.number ??
+      (number === undefined || number.value === getFileNumber(source)?.value ? undefined : formatLabel(number)),
+    fields: needsAbout ? { ...fields, about: about.map((item) => `\`${item}\``).join(', ') } : fields,
+  };
+}
+
+/**
+ * @param parsed what `parseImportFile` makes of the file by its text alone
+ * @returns undefined if the file isn't a record, but a log, guidelines or entries in ctx's own format
+ */
+export function copyRecord(
+  source: string,
+  text: string,
+  parsed: ParsedEntries,
+  exists: (file: string) => boolean,
+): (ParsedEntries & { readonly facts?: RecordFacts }) | undefined {
+  const [first] = parsed.entries;
+  if (isGuidelineFile(source) || first?.isContextFormat === true || source.startsWith('.context/')) return undefined;
+  const folder = getParent(source);
+  const isFolderRecord =
+    !isSerialName(getName(source)) &&
+    isSerialName(getName(folder)) &&
+    /^(?:readme|index|adr|decision)\./i.test(getName(source));
+  const name = getName(isFolderRecord ? folder : source);
+  const isWhole = first?.key === '';
+  if (!isWhole && (isLogName(name) || isTopicLogName(name) || isIndexFile(name))) return undefined;
+  const {
+    records: [facts],
+    sections,
+    isTemplate,
+  } = readRecordFile({ path: source, name, mayBeLog: false }, text, exists);
+  if (isTemplate) return { entries: [], skippedTexts: [{ description: 'a template', text }] };
+  const isRecord =
+    isWhole || isSerialName(name) || (findHome(folder) !== undefined && (first !== undefined || sections.length > 0));
+  if (facts === undefined || !isRecord) return undefined;
+  const { entries, skippedTexts } = isWhole ? parsed : parseImportFile(source, text, true);
+  return { entries: entries.map((entry) => applyFacts(entry, facts)), skippedTexts, facts };
+}

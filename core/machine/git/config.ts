@@ -1,0 +1,49 @@
+/** Reads Git's configuration. */
+
+import { onHubError } from '../../base/errors';
+import { queryGit, runGit } from './query';
+import { readGitLines, tryGit } from './stream';
+
+/** Returns Git's `user.name` for a folder, or `undefined` if it isn't set or Git is unavailable. */
+export async function readGitUserName(cwd: string, env: NodeJS.ProcessEnv): Promise<string | undefined> {
+  const result = await runGit(cwd, ['config', '--get', 'user.name'], { env }).catch(onHubError(() => undefined));
+  const name = result?.stdout.toString().trim();
+  return name === '' ? undefined : name;
+}
+
+/** Returns the user's `core.editor`. A repository's own setting is ignored, because it could name any program. */
+export async function readGitEditor(cwd: string, env: NodeJS.ProcessEnv): Promise<string | undefined> {
+  const args = ['config', '--null', '--show-scope', '--get-all', 'core.editor'];
+  const result = await runGit(cwd, args, { env }).catch(onHubError(() => undefined));
+  // Each value follows its scope.
+  const parts = (result?.stdout.toString() ?? '').split('\0');
+  return parts.findLast((_, index) => index % 2 === 1 && /^(?:system|global|command)$/.test(parts[index - 1] ?? ''));
+}
+
+/** Like {@link readGitUserName}, but with this process's environment. */
+export const readAuthorName = async (cwd: string): Promise<string | undefined> =>
+  ((await tryGit(cwd, ['config', 'user.name'])) ?? '') || undefined;
+
+/** Returns the author that a new commit would have, with empty strings if Git doesn't know one. */
+export async function readAuthorIdentity(cwd: string): Promise<{ authorName: string; authorEmail: string }> {
+  const identity = await tryGit(cwd, ['var', 'GIT_AUTHOR_IDENT']);
+  const [, authorName = '', authorEmail = ''] = /^([^<]*) <([^>]*)>/.exec(identity ?? '') ?? [];
+  return { authorName, authorEmail };
+}
+
+export const listFetchRefspecs = (cwd: string, remote: string): Promise<string[]> =>
+  readGitLines(cwd, ['config', '--get-all', `remote.${remote}.fetch`]);
+
+/** Returns a line for each remote URL, with the setting's name, a space and the URL. */
+export const readRemoteUrlSettings = (cwd: string): Promise<string> =>
+  queryGit(cwd, ['config', '--get-regexp', String.raw`^remote\..*\.url$`]).catch(() => '');
+
+/** Returns the path of the user's own ignore file, if one is configured. */
+export const readExcludesFile = (cwd: string): Promise<string | undefined> =>
+  tryGit(cwd, ['config', '--path', '--get', 'core.excludesFile']);
+
+export async function readHooksPath(repository: string): Promise<string | undefined> {
+  const settings = await queryGit(repository, ['config', '--type=path', '--get-all', 'core.hooksPath']).catch(() => '');
+  // The last value is ctx's own, which turns hooks off for its Git commands.
+  return settings.trimEnd().split('\n').at(-2);
+}

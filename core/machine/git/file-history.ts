@@ -1,0 +1,192 @@
+/** Reads a project's Git history: its files, when they were added or removed, and the repository's identity. */
+
+import path from 'node:path';
+import { type MissingFile, FileHistory } from '../../reading/review/missing-files';
+import { sha256Hex } from '../files/sha256';
+import { isShallowClone } from './process';
+import { queryGit, PLAIN_LOG } from './query';
+import { tryGit } from './stream';
+
+const splitNonEmpty = (text: string, separator: string): readonly string[] =>
+  text.split(separator).filter((part) => part !== '');
+
+export const hasShallowHistory = (root: string): Promise<boolean> => isShallowClone((args) => queryGit(root, args));
+
+/** Returns the folder's path within the repository, with a trailing `/` unless it is empty. */
+export const readFolderPrefix = async (root: string): Promise<string> =>
+  (await queryGit(root, ['rev-parse', '--show-prefix'])).replace(/\n$/, '');
+
+/** Lists non-ignored files relative to `root`. Returns `undefined` if Git isn't installed or there is no repository. */
+export async function listGitFiles(root: string): Promise<readonly string[] | undefined> {
+  const args = ['ls-files', '--cached', '--others', '--exclude-standard', '-z'];
+  const files = await queryGit(root, args).catch(() => undefined);
+  return files === undefined ? undefined : [...new Set(splitNonEmpty(files, '\0'))];
+}
+
+/** Lists ignored paths relative to `root`. An ignored folder is listed with a trailing `/`, without its contents. */
+export async function listIgnoredPaths(root: string): Promise<readonly string[]> {
+  const args = ['ls-files', '--others', '--ignored', '--exclude-standard', '--directory', '-z'];
+  return splitNonEmpty(await queryGit(root, args).catch(() => ''), '\0');
+}
+
+/** Returns a pathspec for all files with this one's extension. It follows renames, and one for each file is far slower. */
+const toExtensionPathspec = (file: string): string =>
+  `:(top)*${(path.posix.extname(file) || path.posix.basename(file)).replaceAll(/[*?[\]\\]/g, String.raw`\$&`)}`;
+
+/**
+ * Returns each file's first commit date, following renames.
+ * @param files `/`-separated paths relative to `root`
+ */
+export async function readFirstCommitDates(
+  root: string,
+  files: readonly string[],
+): Promise<ReadonlyMap<string, string>> {
+  const datesByFile = new Map<string, string>();
+  try {
+    const [isShallow, prefix] = await Promise.all([hasShallowHistory(root), readFolderPrefix(root)]);
+    if (isShallow) return datesByFile;
+    const filesByHistoricalPath = new Map(files.map((file) => [`${prefix}${file}`, file]));
+    const pathspecs = [...new Set(files.map(toExtensionPathspec))];
+    const logOptions = ['--no-relative', '--name-status', '-M', '--diff-filter=AR', '--date=short', '--format=%x01%ad'];
+    let day = '';
+    for (const line of splitNonEmpty(await queryGit(root, [...PLAIN_LOG, ...logOptions, '--', ...pathspecs]), '\n')) {
+      if (line.startsWith('\u0001')) day = line.slice(1);
+      const [, oldPath, newPath] = line.split('\t');
+      const file = filesByHistoricalPath.get(newPath ?? oldPath ?? '');
+      if (file === undefined || oldPath === undefined) continue;
+      // The log lists the newest commit first, so the value that remains at the end is the earliest commit's date.
+      datesByFile.set(file, day);
+      filesByHistoricalPath.set(oldPath, file);
+    }
+  } catch {
+    // The dates are unknown without Git.
+  }
+  return datesByFile;
+}
+
+export interface LastCommit {
+  readonly hash: string;
+  /** The commit time in epoch milliseconds. */
+  readonly timeMs: number;
+}
+
+/**
+ * Finds the last commit that brought a change to the current branch. For a merged change, that is the merge commit.
+ * @param files pathspecs. Defaults to all files.
+ * @throws HubError `config` if Git isn't installed, or there is no repository or commit
+ */
+export async function readLastCommit(root: string, files: readonly string[] = []): Promise<LastCommit | undefined> {
+  const log = await queryGit(root, [...PLAIN_LOG, '-1', '--first-parent', '--format=%H %ct', 'HEAD', '--', ...files]);
+  const [, hash, seconds] = /^(\w+) (\d+)/.exec(log) ?? [];
+  return hash === undefined ? undefined : { hash, timeMs: Number(seconds) * 1_000 };
+}
+
+/** The maximum number of commits to read. The limit keeps repositories with long histories from being slow. */
+const MAX_COMMITS = 20_000;
+
+/**
+ * Returns a project's current and removed files.
+ * @param revisions revisions in `git log` syntax
+ * @throws HubError `config` if Git isn't installed or there is no commit
+ */
+export const readFileHistory = (cwd: string, revisions: readonly string[]): Promise<FileHistory> =>
+  findRemovedFiles(cwd, [...PLAIN_LOG, `--max-count=${MAX_COMMITS}`, '--format=%x01%cs %ct', ...revisions]);
+
+/**
+ * Finds deleted and renamed files.
+ * @param args arguments for `git log`, or for `git diff` from `buildDiffArgs`
+ */
+export async function findRemovedFiles(cwd: string, args: readonly string[]): Promise<FileHistory> {
+  const readLog = (renameOption: string) =>
+    queryGit(cwd, [...args, '--diff-filter=DR', renameOption, '--name-status', '--']);
+  // A partial clone lacks old blobs, so fall back to detecting only exact renames.
+  const log = await readLog('-M').catch(() => readLog('-M100%'));
+  const removedFiles: MissingFile[] = [];
+  let day = '';
+  let timeMs = Date.now();
+  // Each commit's output starts with its date and time, followed by a status, a path and, for a rename, the new path.
+  for (const [, date, seconds, kind = '', file = '', newPath] of log.matchAll(
+    /^(?:\u0001(\S+) (\d+)|([DR])\d*\t([^\t\n]+)(?:\t(.+))?)$/gm,
+  )) {
+    if (date !== undefined) {
+      day = date;
+      timeMs = Number(seconds) * 1_000;
+    } else
+      removedFiles.push({
+        path: file,
+        day,
+        removedAtMs: timeMs,
+        ...(kind === 'R' && newPath !== undefined ? { newPath } : {}),
+      });
+  }
+  if (removedFiles.length === 0) return new FileHistory([], []);
+  const listArgs = ['ls-files', '-z', '--full-name', '--exclude-standard'];
+  const deletedFiles = new Set((await queryGit(cwd, [...listArgs, '--deleted', ':/'])).split('\0'));
+  const knownFiles = (await queryGit(cwd, [...listArgs, '--cached', '--others', ':/'])).split('\0');
+  // If a removed file is now ignored, it was only untracked, not deleted. `git check-ignore` fails if none of the files
+  // are ignored.
+  const pathspecInput = removedFiles.map((file) => `:/${file.path}\0`).join('');
+  const ignoredOutput = await queryGit(cwd, ['check-ignore', '--no-index', '--stdin', '-z'], pathspecInput).catch(
+    () => '',
+  );
+  const currentFiles = knownFiles.filter((file) => !deletedFiles.has(file));
+  return new FileHistory(
+    [...currentFiles, ...splitNonEmpty(ignoredOutput, '\0').map((file) => file.slice(':/'.length))],
+    removedFiles,
+  );
+}
+
+export interface FileVersion {
+  /** The path relative to the project's root, with `/` separators. */
+  readonly file: string;
+  readonly commit: string;
+  readonly blob: string;
+  /** The commit time in epoch milliseconds. */
+  readonly timeMs: number;
+}
+
+/**
+ * Lists the committed versions of all files in a folder, newest first, with a single Git command.
+ * @param refs revisions in `git log` syntax. Defaults to the current branch.
+ * @throws HubError `config`
+ */
+export async function listFileVersions(
+  root: string,
+  folder: string,
+  refs: readonly string[] = [],
+): Promise<readonly FileVersion[]> {
+  // With `-c`, a merge lists only the files that differ from all of its parents, such as resolved conflicts.
+  const logOptions = ['--raw', '-c', '--root', '--no-abbrev', '--no-renames', '--no-follow', '--no-relative', '-z'];
+  const log = await queryGit(root, [...PLAIN_LOG, ...refs, ...logOptions, '--format=%x01%H %ct', '--', folder]);
+  return log.split('\u0001').flatMap((record) => {
+    const [, commit = '', seconds] = /^(\w+) (\d+)/.exec(record) ?? [];
+    // The last object ID before the status letters is the file's new content. It's all zeros for a deleted file.
+    return [...record.matchAll(/ ([\da-f]+) [A-Z]+\0([^\0]+)/g)].flatMap(([, blob = '', name = '']) => {
+      const file = name.slice(name.lastIndexOf(`${folder}/`));
+      return /^0+$/.test(blob) ? [] : [{ file, commit, blob, timeMs: Number(seconds) * 1_000 }];
+    });
+  });
+}
+
+/** Lists the IDs that a repository has had, one for each root commit. A shallow clone has none. */
+export async function listRepositoryIds(root: string, folderPrefix?: string): Promise<readonly string[]> {
+  try {
+    const [isShallow, prefix] = await Promise.all([hasShallowHistory(root), folderPrefix ?? readFolderPrefix(root)]);
+    if (isShallow) return [];
+    const rootCommits = (await queryGit(root, ['rev-list', '--max-parents=0', 'HEAD'])).trim().split('\n');
+    return rootCommits.map((commit) => sha256Hex(`${commit} ${prefix}`).slice(0, 16));
+  } catch {
+    return [];
+  }
+}
+
+/**
+ * Returns an ID that is the same in every clone, so that the hub can detect when two different repositories use the
+ * same project name.
+ */
+export const readRepositoryId = async (root: string, folderPrefix?: string): Promise<string | undefined> =>
+  (await listRepositoryIds(root, folderPrefix)).at(-1);
+
+/** Returns a commit's time in epoch milliseconds, or NaN if Git fails. */
+export const readCommitTime = async (cwd: string, commit: string): Promise<number> =>
+  1_000 * Number(await tryGit(cwd, [...PLAIN_LOG, '-1', '--format=%ct', commit, '--']));

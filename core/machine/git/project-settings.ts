@@ -1,0 +1,83 @@
+/** Reads what `.context/project.yml` says about the default branch. */
+
+import path from 'node:path';
+import { onHubError } from '../../base/errors';
+import { parseSettings, type SettingKey, type Settings } from '../../documents/records/settings';
+import { isDirectory, walkUp } from '../files/folders';
+import { readRegularFile } from '../files/regular-file';
+import { toRelativePath } from '../files/relative-path';
+import { runGit } from './query';
+import { findRepositoryRoot } from './repository';
+import { splitNul, tryGit } from './stream';
+
+const CONTEXT_FOLDER = '.context';
+export const PROJECT_FILE = `${CONTEXT_FOLDER}/project.yml`;
+export const MAX_PROJECT_FILE_BYTES = 16 * 1024;
+
+/** @returns a function that reads a setting, or undefined if the file isn't valid YAML */
+export const parseProjectFile = (bytes: Buffer): Settings['get'] | undefined => parseSettings(bytes)?.get;
+
+const readProjectSetting = (bytes: Buffer | undefined, key: SettingKey): string | undefined =>
+  bytes === undefined || bytes.length > MAX_PROJECT_FILE_BYTES ? undefined : parseProjectFile(bytes)?.(key);
+
+/** Lists the roots of the projects that contain `cwd`, nearest first, or else of the projects inside it. */
+async function listProjectRoots(cwd: string): Promise<readonly string[]> {
+  const folders = [...walkUp(path.resolve(cwd))];
+  const roots = folders
+    .slice(0, folders.indexOf(findRepositoryRoot(cwd) ?? '') + 1)
+    .filter((folder) => isDirectory(path.join(folder, CONTEXT_FOLDER)));
+  return roots.length > 0 ? roots : listNestedProjectRoots(cwd);
+}
+
+/** Lists the roots of the projects below a folder that Git tracks or could track. */
+export async function listNestedProjectRoots(folder: string): Promise<readonly string[]> {
+  const args = ['ls-files', '-z', '--cached', '--others', '--exclude-standard', '--', `*/${CONTEXT_FOLDER}/*`];
+  const files = splitNul((await tryGit(folder, args)) ?? '');
+  return [
+    ...new Set(files.map((file) => path.join(folder, file.slice(0, file.indexOf(`/${CONTEXT_FOLDER}/`))))),
+  ].sort();
+}
+
+/** Reads `defaultBranch` as people write it, such as `origin/develop`. A branch's name has no spaces. */
+export const toBranchName = (setting: string | undefined): string | undefined =>
+  setting?.replaceAll(/\s/g, '').replace(/^(?:(?:refs\/)?(?:heads|remotes\/[^/]+)|origin)\/(?=.)/, '');
+
+const toObjectName = (cwd: string, commit: string, root: string, file: string): string =>
+  `${commit}:./${toRelativePath(cwd, path.join(root, file))}`;
+
+/** @param commit undefined for the working tree */
+async function readSetting(cwd: string, commit: string | undefined, root: string, key: SettingKey) {
+  const bytes = await (
+    commit === undefined
+      ? readRegularFile(path.join(root, PROJECT_FILE)).then((file) => file?.bytes)
+      : runGit(cwd, ['cat-file', 'blob', toObjectName(cwd, commit, root, PROJECT_FILE)]).then((git) => git?.stdout)
+  ).catch(onHubError(() => undefined));
+  return readProjectSetting(bytes, key);
+}
+
+async function findBranchSetting(cwd: string, commit: string | undefined): Promise<string | undefined> {
+  for (const root of await listProjectRoots(cwd)) {
+    const name = await readSetting(cwd, commit, root, 'defaultBranch');
+    if (name !== undefined) return toBranchName(name);
+  }
+  return undefined;
+}
+
+/** Reads `defaultBranch` from `HEAD`, because the branch that a code host calls the default may lack it. */
+export const readBranchSetting = (cwd: string): Promise<string | undefined> => findBranchSetting(cwd, 'HEAD');
+
+/** Reads the `defaultBranch` that will apply once the working tree is committed. */
+export const readSavedBranchSetting = (cwd: string): Promise<string | undefined> => findBranchSetting(cwd, undefined);
+
+/** Whether `ref` belongs to a template or a vendor's repository, into which the project at `ownRef` is never merged. */
+export async function isOtherProject(cwd: string, ref: string, ownRef: string): Promise<boolean> {
+  const [root = cwd] = await listProjectRoots(cwd);
+  const hasProject = async (commit: string): Promise<boolean> =>
+    (await tryGit(cwd, ['cat-file', '-e', toObjectName(cwd, commit, root, CONTEXT_FOLDER)])) !== undefined;
+  const [isInOther, isPushed] = await Promise.all([hasProject(ref), hasProject(ownRef)]);
+  if (!isInOther) return true;
+  const [other, own] = await Promise.all(
+    [ref, isPushed ? ownRef : undefined].map((commit) => readSetting(cwd, commit, root, 'name')),
+  );
+  return other !== undefined && own !== undefined && other !== own;
+}

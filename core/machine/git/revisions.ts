@@ -1,0 +1,91 @@
+/** Resolves names to commits, and lists branches and commits by their IDs. */
+
+import { onHubError } from '../../base/errors';
+import { PLAIN_LOG, queryGit } from './query';
+import { readGit, readGitLines, tryGit } from './stream';
+
+/** Keeps the cost of reading a reflog from growing with the project's age. */
+const MAX_REFLOG_COMMITS = 100;
+
+/** @returns undefined if Git doesn't know the revision */
+export const resolveRevision = (cwd: string, revision: string): Promise<string | undefined> =>
+  tryGit(cwd, ['rev-parse', '--quiet', '--verify', revision]);
+
+/** @returns undefined before the first commit, or if Git fails */
+export const findHead = (cwd: string): Promise<string | undefined> => tryGit(cwd, ['rev-parse', '--verify', 'HEAD']);
+
+/** @throws HubError `config` before the first commit, or if Git fails */
+export const requireHead = async (cwd: string): Promise<string> => (await readGit(cwd, ['rev-parse', 'HEAD'])).trim();
+
+/** Like {@link requireHead}, but with the time limit of a query. */
+export const queryHead = async (cwd: string): Promise<string> => (await queryGit(cwd, ['rev-parse', 'HEAD'])).trim();
+
+/** @returns undefined if the commits have no common ancestor, or if Git fails */
+export const findMergeBase = (cwd: string, commits: readonly string[]): Promise<string | undefined> =>
+  tryGit(cwd, ['merge-base', ...commits]);
+
+/** Finds the commit at which HEAD branched off a ref. The ref may be user input. */
+export const findBranchPoint = (cwd: string, ref: string): Promise<string | undefined> =>
+  tryGit(cwd, ['merge-base', '--end-of-options', ref, 'HEAD']);
+
+/** Returns false if Git fails, as it does for a commit that the clone lacks. */
+export const isAncestorOfHead = (cwd: string, commit: string): Promise<boolean> =>
+  queryGit(cwd, ['merge-base', '--is-ancestor', commit, 'HEAD']).then(
+    () => true,
+    onHubError(() => false),
+  );
+
+/** Finds the current branch's last commit before a time, following only the first parent of each merge. */
+export const findCommitBefore = async (cwd: string, time: string): Promise<string | undefined> =>
+  (await readGitLines(cwd, ['rev-list', '-1', '--first-parent', `--before=${time}`, 'HEAD']))[0];
+
+/**
+ * Lists the latest commits that changed a folder, newest first, following only the first parent of each merge.
+ * @param folder relative to the repository, or empty for all of it
+ */
+export async function listFolderCommits(repository: string, folder: string, maxCount: number): Promise<string[]> {
+  const rangeArgs = ['--first-parent', `--max-count=${maxCount}`, 'HEAD', '--'];
+  const output = await readGit(repository, [
+    'rev-list',
+    ...rangeArgs,
+    ...(folder === '' ? [] : [`:(literal)${folder}`]),
+  ]);
+  return output.split('\n').filter((id) => id !== '');
+}
+
+export interface Branch {
+  readonly ref: string;
+  /** Without the name of a remote. */
+  readonly name: string;
+  /** Whether it tracks a remote branch that has been deleted. */
+  readonly isUpstreamGone: boolean;
+}
+
+/**
+ * Lists the local branches, and then the remote ones.
+ * @param commits keeps the branches that contain any of these
+ */
+export async function listBranches(root: string, commits: readonly string[] = []): Promise<readonly Branch[]> {
+  const filters = commits.map((commit) => `--contains=${commit}`);
+  const format = '--format=%(refname) %(upstream:track)';
+  const lines = await readGitLines(root, ['for-each-ref', format, ...filters, 'refs/heads', 'refs/remotes']);
+  return lines.flatMap((line) => {
+    const [ref, name = ''] = /^refs\/(?:heads|remotes\/[^/]+)\/([^ ]+)/.exec(line) ?? [];
+    return ref === undefined || name === 'HEAD' ? [] : { ref, name, isUpstreamGone: line.endsWith(' [gone]') };
+  });
+}
+
+/** Lists the full names of the local and remote branches whose tip is checked out. */
+export const listRefsAtHead = (cwd: string): Promise<string[]> =>
+  readGitLines(cwd, ['for-each-ref', '--points-at=HEAD', '--format=%(refname)', 'refs/heads', 'refs/remotes']);
+
+/** Lists all stash commits, because `git log --all` includes only the latest stash. */
+export const listStashCommits = (root: string): Promise<readonly string[]> =>
+  readGitLines(root, [
+    ...PLAIN_LOG,
+    '--walk-reflogs',
+    `--max-count=${MAX_REFLOG_COMMITS}`,
+    '--format=%H',
+    'refs/stash',
+    '--',
+  ]);

@@ -1,0 +1,81 @@
+/** Reads and changes labeled paragraphs in a body where they are, and leaves the text around them as it is. */
+
+import { HubError } from '../../base/errors';
+import type { EntryType } from '../entry/entry';
+import { getTypeInfo } from '../entry/entry-types';
+import type { Field } from '../fields/fields';
+import { renderField } from '../fields/labels';
+import { findLiteralText } from '../fields/literal-text';
+import { readEntryText } from '../fields/parse';
+import { omitGroupLabels } from './completeness';
+import type { Draft } from './model';
+import { buildOutline, filterWithinSpan } from './outline';
+
+export const readBodyFields = (type: EntryType, body = ''): readonly Field[] =>
+  getTypeInfo(type).form === 'heading' && body.includes('**') ? readEntryText(body, findLiteralText(body)).fields : [];
+
+/** Ends each field above the next heading, because the section there is more than the field's value. */
+function endAtHeadings(body: string, fields: readonly Field[], maxLevel: number): Field[] {
+  const headings = fields.length === 0 ? [] : buildOutline(body).headings.filter(({ level }) => level <= maxLevel);
+  return fields.map((field) => {
+    const [heading] = filterWithinSpan(headings, field.span);
+    if (heading === undefined) return field;
+    const { start } = field.span;
+    const end = start + body.slice(start, heading.start).trimEnd().length;
+    return { ...field, value: body.slice(field.valueStart, end).trim(), span: { start, end } };
+  });
+}
+
+/** @param replace returns a field's new text, `''` to remove the field, or undefined to keep it */
+export function replaceFields(
+  body: string,
+  fields: readonly Field[],
+  replace: (field: Field) => string | undefined,
+): string {
+  let text = '';
+  let offset = 0;
+  for (const field of fields) {
+    const newText = replace(field);
+    if (newText === undefined) continue;
+    text += body.slice(offset, field.span.start) + newText;
+    offset = field.span.end;
+    if (newText === '') offset += body.slice(offset).search(/\S|$/);
+  }
+  return text + body.slice(offset);
+}
+
+/**
+ * Removes the standard fields that the author left empty.
+ * @param templateLabels the labels that ctx wrote, which are removed even if the author's own labels follow
+ */
+export function removeEmptyFields(type: EntryType, body: string, templateLabels: readonly string[]): string {
+  // A label can introduce subheadings, but not the sections of a document.
+  const fields = endAtHeadings(body, readBodyFields(type, body), 2);
+  const fieldStarts = new Set(omitGroupLabels(type, fields).map(({ span }) => span.start));
+  return replaceFields(body, fields, ({ key, name, value, span }) => {
+    const isEmpty = value === '' && getTypeInfo(type).fields.includes(key);
+    return isEmpty && (fieldStarts.has(span.start) || templateLabels.includes(name)) ? '' : undefined;
+  });
+}
+
+/**
+ * Lets separately given fields override those in a whole text.
+ * @throws HubError `invalid` if the text has such a field more than once
+ */
+export function overrideBodyFields<D extends Pick<Draft, 'type' | 'fields' | 'body' | 'isWholeText'>>(draft: D): D {
+  if (draft.isWholeText !== true || draft.body === undefined) return draft;
+  const values = new Map(Object.entries(draft.fields));
+  const overriddenKeys = new Set<string>();
+  const fields = endAtHeadings(draft.body, readBodyFields(draft.type, draft.body), Infinity);
+  const body = replaceFields(draft.body, fields, ({ key, name, value: oldValue }) => {
+    const value = values.get(key)?.trim();
+    if (value === undefined) return undefined;
+    if (overriddenKeys.has(key))
+      throw new HubError('invalid', `The text has **${name}** more than once, so an option can't replace it.`);
+    overriddenKeys.add(key);
+    // A status is one paragraph, and the author's prose may follow it.
+    const prose = key === 'status' ? oldValue.slice(oldValue.search(/\n[ \t]*\n|$/)) : '';
+    return value === '' ? prose.trimStart() : renderField(name, value) + prose;
+  });
+  return { ...draft, body, fields: Object.fromEntries([...values].filter(([key]) => !overriddenKeys.has(key))) };
+}

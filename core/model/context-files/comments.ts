@@ -1,0 +1,134 @@
+/** Finds comments in Markdown, including entry ID comments. Runs in linear time. */
+
+import { type HeadingBlock, type MarkdownBlock, scanBlocks } from '../../base/blocks';
+import { blankLooseFence } from '../../base/code-fence';
+import { findCodeSpans } from '../fields/code-spans';
+import type { Span } from '../fields/fields';
+import { findFirstIndexFrom, getHeadingText, isInside } from './outline';
+
+export function findCodeRanges(text: string): readonly Span[] {
+  return scanBlocks(text).flatMap((block): readonly Span[] => {
+    if (block.kind === 'code') return [block];
+    if (block.kind !== 'paragraph' && block.kind !== 'heading') return [];
+    const { start } = block;
+    const spans = findCodeSpans(text.slice(start, block.end));
+    return spans.map((span) => ({ start: start + span.start, end: start + span.end }));
+  });
+}
+
+/**
+ * Removes comments. An unclosed comment is treated as text.
+ * @param preserveCode whether to preserve comments inside code
+ */
+export function removeHtmlComments(
+  text: string,
+  preserveCode = false,
+): { readonly text: string; readonly comments: readonly string[] } {
+  if (!text.includes('<!--')) return { text, comments: [] };
+  const codeRanges = preserveCode ? findCodeRanges(text) : [];
+  const comments: string[] = [];
+  let output = '';
+  let copiedOffset = 0;
+  for (
+    let commentStart = text.indexOf('<!--');
+    commentStart !== -1;
+    commentStart = text.indexOf('<!--', Math.max(commentStart + 1, copiedOffset))
+  ) {
+    if (isInside(commentStart, codeRanges)) continue;
+    const commentEnd = text.indexOf('-->', commentStart + '<!'.length);
+    if (commentEnd === -1) break;
+    output += text.slice(copiedOffset, commentStart);
+    copiedOffset = commentEnd + '-->'.length;
+    comments.push(text.slice(commentStart, copiedOffset));
+  }
+  return { text: output + text.slice(copiedOffset), comments };
+}
+
+/** Matches the start of an HTML or MDX comment, or all of a link definition that serves as one: `[//]: # (…)`. */
+const DOCUMENT_COMMENT =
+  /(?<!\\)(?:<!(?=--)|\{\/\*)|^ {0,3}\[(?:\/{1,3}|_|comment|todo)\]:[ \t]*(?:#|<>)[ \t]+["'(].*/gim;
+
+/** Removes every kind of comment outside code, also below a fence that is never closed. An unclosed comment is text. */
+export function removeDocumentComments(text: string, isMdx: boolean): string {
+  const starts = [...text.matchAll(DOCUMENT_COMMENT)].filter(([start]) => isMdx || start !== '{/*');
+  return removeComments(text, starts, (start) => ({ '<!': '-->', '{/*': '*/}' })[start] ?? '');
+}
+
+/**
+ * Removes the comments that begin at these matches, unless they are in code.
+ * @param getEnd returns the marker that ends a comment, or an empty string if the match is the whole comment
+ */
+export function removeComments(
+  text: string,
+  starts: readonly RegExpExecArray[],
+  getEnd: (start: string) => string,
+): string {
+  if (starts.length === 0) return text;
+  const codeRanges = findCodeRanges(blankLooseFence(text));
+  const nextEnds = new Map<string, number>();
+  let output = '';
+  let copiedOffset = 0;
+  for (const [position, { 0: start, index }] of starts.entries()) {
+    if (index < copiedOffset || isInside(index + start.length - 1, codeRanges)) continue;
+    const end = getEnd(start);
+    let endIndex = nextEnds.get(end) ?? 0;
+    if (endIndex !== -1 && endIndex < index + start.length) endIndex = text.indexOf(end, index + start.length);
+    nextEnds.set(end, endIndex);
+    if (endIndex === -1) continue;
+    // A sentence may only mention the marker. The end then belongs to the next comment, or is an arrow in a diagram.
+    const nextStart = Math.min(endIndex, starts[position + 1]?.index ?? Infinity);
+    const isMention =
+      (nextStart < endIndex || isInside(endIndex, codeRanges)) &&
+      /\w[ "'(]+$/.test(text.slice(Math.max(0, index - 3), index)) &&
+      text.slice(index, nextStart).includes('\n\n');
+    if (!isMention) {
+      output += text.slice(copiedOffset, index);
+      copiedOffset = endIndex + end.length;
+    }
+  }
+  return output + text.slice(copiedOffset);
+}
+
+/**
+ * Matches an ID comment at the end of a line, either alone or after whitespace. Requiring the end of the line ensures
+ * that the comment isn't inside a code span.
+ */
+const ID_COMMENT =
+  /(?:^|(?<![ \t\u00A0])[ \t\u00A0]+)<!--[ \u00A0]ctx:id=([A-Za-z0-9._:-]{1,128})[ \u00A0]-->[ \t\u00A0]*$/;
+
+export const ID_PREFIX = 'ctx:id=';
+
+export const renderIdComment = (id: string): string => `<!-- ${ID_PREFIX}${id} -->`;
+
+export interface IdComment {
+  readonly id: string;
+  /** The comment and the whitespace before it. */
+  readonly span: Span;
+}
+
+export function parseIdComment(line: string, offset = 0): IdComment | undefined {
+  const match = line.includes(ID_PREFIX) ? ID_COMMENT.exec(line) : null;
+  if (match === null) return undefined;
+  return { id: match[1] ?? '', span: { start: offset + match.index, end: offset + line.length } };
+}
+
+/** Finds the first ID comment that is a block of its own. */
+export function findIdLine(text: string, blocks: readonly MarkdownBlock[]): IdComment | undefined {
+  for (const { kind, depth, start, end } of blocks) {
+    const idComment = kind === 'html' && depth === 0 ? parseIdComment(text.slice(start, end), start) : undefined;
+    if (idComment?.span.start === start) return idComment;
+  }
+  return undefined;
+}
+
+/** Finds the ID comment at the end of a heading, or directly below it. */
+export function findHeadingId(
+  text: string,
+  heading: HeadingBlock,
+  blocks: readonly MarkdownBlock[],
+): IdComment | undefined {
+  const index = findFirstIndexFrom(blocks, heading.end);
+  return (
+    parseIdComment(getHeadingText(text, heading), heading.textStart) ?? findIdLine(text, blocks.slice(index, index + 1))
+  );
+}

@@ -1,0 +1,38 @@
+/** Decides whether an entry says enough to be saved or shared: a title and one sentence. */
+
+import { getTypeInfo } from '../entry/entry-types';
+import type { Field } from '../fields/fields';
+import { toFieldKey, isBookkeepingField } from '../fields/labels';
+import { removeHtmlComments } from './comments';
+import { isPlaceholder } from './fields';
+import type { Draft } from './model';
+import { hasHeadingEntries } from './parse';
+
+/** Leaves out each empty label that only introduces the author's own, as `**Consequences**:` does above `**Good**:`. */
+export function omitGroupLabels(type: Draft['type'], fields: readonly Field[]): Field[] {
+  const isOwnLabel = (key: string): boolean => !isBookkeepingField(key) && !getTypeInfo(type).fields.includes(key);
+  return fields.filter(({ value }, index) => {
+    const nextField = fields[index + 1];
+    return value !== '' || nextField === undefined || !isOwnLabel(nextField.key);
+  });
+}
+
+const isSentence = (text: string): boolean => !isPlaceholder(removeHtmlComments(text).text);
+
+/** Whether the body or any field explains the title. A convention or task needs only its title. */
+export function hasExplanation({
+  type,
+  title,
+  body,
+  fields,
+}: Pick<Draft, 'type' | 'title' | 'body' | 'fields'>): boolean {
+  if (!hasHeadingEntries(type) || isSentence(body ?? '')) return true;
+  return Object.entries(fields).some(([name, value]) => {
+    const key = toFieldKey(name);
+    // A field runs up to the next label, so a document's sections may follow its date or status.
+    if (isBookkeepingField(key))
+      return key !== 'questions' && isSentence(value.slice(value.search(/\n[ \t]*\n|\n#|$/)));
+    // Version 0.4.0 and earlier copied the title to this field.
+    return !(key === 'decision' && value === title) && isSentence(value);
+  });
+}

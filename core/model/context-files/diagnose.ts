@@ -1,0 +1,139 @@
+/** Finds problems in a `.context` file, for the extension and `ctx doctor`. */
+
+import type { OpaqueBlock } from '../../base/blocks';
+import { getTypeInfo } from '../entry/entry-types';
+import { parseEntryText } from '../fields/parse';
+import { hasExplanation, omitGroupLabels } from './completeness';
+import { parseContent } from './draft';
+import { findEntryHeadings } from './entry-headings';
+import { isPlaceholder } from './fields';
+import { findEntryTails } from './loose-sections';
+import type { ContextDocument, ContextEntry, Problem } from './model';
+import { type Outline, buildOutline, isInside } from './outline';
+import { hasHeadingEntries } from './parse';
+import { formatJoinAdvice } from './section-notes';
+import { findUnparsedText, createProblem, FORMAT_HINTS } from './unparsed-text';
+
+function findEntryProblems({ type, title, titleSpan, fields, content }: ContextEntry): Problem[] {
+  // Under a label of the author's own, as in "**Cons**: none", a short answer is meant.
+  const templateFields = omitGroupLabels(type, fields).filter(({ key }) =>
+    [...getTypeInfo(type).fields, 'questions'].includes(key),
+  );
+  const labeledValues = [
+    { label: 'The title', value: title, span: titleSpan },
+    ...templateFields.map(({ name, value, span }) => ({ label: `**${name}**`, value, span })),
+  ];
+  const problems = labeledValues
+    .filter(({ value }) => isPlaceholder(value))
+    .map(({ label, value, span }) =>
+      createProblem('placeholder', `${label} is ${value === '' ? 'empty' : `a placeholder ("${value}")`}.`, span),
+    );
+  // A placeholder already shows where the sentence goes.
+  if (problems.length > 0 || !hasHeadingEntries(type) || hasExplanation({ type, ...parseContent(type, content) }))
+    return problems;
+  return [createProblem('missing-field', `This ${type} has only a title. Add a sentence that explains it.`, titleSpan)];
+}
+
+/** Reports a reference to a replaced entry under a label that readers don't look for. */
+function findLabelProblems({ content, titleSpan }: ContextEntry): Problem[] {
+  const field = parseEntryText(content).fields.find(
+    ({ name, key, value }) =>
+      name !== 'Replaces' && /^(?:replace|super[sc]ede)s?$/.test(key) && /^\([\w.:/-]+\)/.test(value),
+  );
+  if (field === undefined) return [];
+  const message = `ctx ignores **${field.name}**, so the older entry stays current. Change the label to "Replaces".`;
+  return [createProblem('misspelled-field', message, titleSpan)];
+}
+
+/** Reports duplicate entries: those that share an ID, and those that have no ID but share a heading. */
+function findDuplicateProblems(entries: readonly ContextEntry[]): Problem[] {
+  const seenKeys = new Set<string>();
+  return entries.flatMap(({ type, id, date, title, titleSpan }) => {
+    const key = id === undefined ? `heading ${date ?? ''} ${title}` : `id ${id}`;
+    if (!seenKeys.has(key)) {
+      seenKeys.add(key);
+      return [];
+    }
+    const detail =
+      id === undefined
+        ? 'has the same heading, so both would be shared as one entry. Change one of the titles.'
+        : `has the ID ${id}. Remove the ID comment from the copy.`;
+    return [createProblem('duplicate-id', `Another ${type} in this file ${detail}`, titleSpan)];
+  });
+}
+
+/** Reports entry headings with a missing or invalid date, because those entries can't be sorted. */
+function findDateProblems({ type }: ContextDocument, text: string, outline: Outline): Problem[] {
+  const headings = hasHeadingEntries(type) ? findEntryHeadings(text, type, outline) : [];
+  return headings
+    .filter(({ date }) => date === undefined)
+    .map(({ heading, writtenDate }) => {
+      const detail =
+        writtenDate === undefined ? 'This heading has no date.' : `The date ${writtenDate} does not exist.`;
+      return createProblem('malformed-heading', `${detail} Use ${FORMAT_HINTS[type]}.`, heading);
+    });
+}
+
+const findUnclosedBlockProblems = (blocks: readonly OpaqueBlock[]): Problem[] =>
+  blocks
+    .filter(({ isClosed }) => !isClosed)
+    .map((block) =>
+      block.kind === 'code'
+        ? createProblem(
+            'unclosed-fence',
+            'This code fence is never closed, so everything below it is treated as code.',
+            block,
+          )
+        : createProblem('unclosed-comment', 'This comment is never closed, so everything below it is hidden.', block),
+    );
+
+/**
+ * Like {@link findUnparsedText}, but reports a section that follows an entry as that, and not as a faulty entry.
+ * @param headingProblems included, unless they are in such a section
+ */
+function findUnreadText(
+  document: ContextDocument,
+  text: string,
+  outline: Outline,
+  headingProblems: readonly Problem[] = [],
+): Problem[] {
+  const tails = [...findEntryTails(document, text, outline).values()];
+  const spans = tails.flatMap(({ sections }) => sections.map(({ heading, end }) => ({ start: heading.start, end })));
+  const sectionProblems = tails.flatMap(({ level, sections }) => {
+    const message = `This section isn't part of the ${document.type} above it, because its heading ends that entry. ${formatJoinAdvice(level, 1)}`;
+    return sections.map(({ heading }) => createProblem('loose-section', message, heading));
+  });
+  const otherProblems = [...headingProblems, ...findUnparsedText(document, text, outline)].filter(
+    ({ span }) => !isInside(span.start, spans),
+  );
+  return [...sectionProblems, ...otherProblems];
+}
+
+const sortByPosition = (problems: readonly Problem[]): Problem[] =>
+  problems.toSorted((a, b) => a.span.start - b.span.start);
+
+const CONFLICT_MESSAGE =
+  'Unresolved merge conflict. Keep the correct text and delete the <<<<<<<, ======= and >>>>>>> lines.';
+
+export function diagnose(document: ContextDocument, text: string, outline = buildOutline(text)): Problem[] {
+  const { conflicts, entries } = document;
+  return sortByPosition([
+    ...conflicts.map(({ start }) =>
+      createProblem('conflict', CONFLICT_MESSAGE, { start, end: start + '<<<<<<<'.length }),
+    ),
+    ...entries.flatMap(findEntryProblems),
+    ...entries.flatMap(findLabelProblems),
+    ...findDuplicateProblems(entries),
+    ...findUnclosedBlockProblems(outline.opaqueBlocks),
+    ...findUnreadText(document, text, outline, findDateProblems(document, text, outline)),
+  ]);
+}
+
+/**
+ * Returns the problems that hide text from readers: {@link findUnreadText} results and unclosed blocks outside list
+ * items.
+ */
+export function findHiddenTextProblems(document: ContextDocument, text: string, outline: Outline): Problem[] {
+  const unclosedBlockProblems = findUnclosedBlockProblems(outline.opaqueBlocks.filter(({ depth }) => depth === 0));
+  return sortByPosition([...unclosedBlockProblems, ...findUnreadText(document, text, outline)]);
+}

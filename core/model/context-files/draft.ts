@@ -1,0 +1,289 @@
+/** Parses, cleans and validates user or agent input to produce a {@link Draft}. */
+
+import { stripVTControlCharacters } from 'node:util';
+import { findLineSpans, scanBlocks } from '../../base/blocks';
+import { HubError } from '../../base/errors';
+import { groupBy } from '../../base/group-by';
+import { MAX_ID_LENGTH } from '../../base/limits';
+import { type EntryType, isEntryId, normalizeContent } from '../entry/entry';
+import { getTypeInfo } from '../entry/entry-types';
+import { type UntrustedEntry, removeInvisible } from '../entry/untrusted-text';
+import { renderField } from '../fields/labels';
+import { removeReferenceTitles } from '../fields/reference-titles';
+import { classifyStatusText } from '../fields/status';
+import { readBodyFields, replaceFields } from './body-fields';
+import { removeHtmlComments } from './comments';
+import { hasExplanation } from './completeness';
+import { findCommentedOutEntries, findCommentedOutItems, isSeparator } from './entry-bounds';
+import { toDraftFieldName, isPlaceholder, toLf } from './fields';
+import type { Draft } from './model';
+import { nestDraft } from './nest-body';
+import { isInside, isOpaque, parseRegionMarker } from './outline';
+import { hasHeadingEntries, parseContext } from './parse';
+import { renderDraft } from './render';
+import { separateTags } from './tags';
+
+/**
+ * Control characters other than newlines and tabs. These characters aren't needed in Markdown and can be used to spoof
+ * terminal output.
+ */
+const CONTROL_CHARACTERS = /[\u0000-\u0008\u000B\u000C\u000E-\u001F\u007F-\u009F\u2028\u2029]/g;
+
+/** Node.js doesn't know the form with colons, such as `38:5:196`. */
+const COLOR_CODE = /\u001B\[[\d:;]*m/g;
+
+export const hasColorCodes = (text: string): boolean => text.includes('\u001B');
+
+/** Removing only the control character would leave the rest of a code, such as `[31m`, in the text. */
+export const removeColorCodes = (text: string): string =>
+  hasColorCodes(text) ? stripVTControlCharacters(text.replaceAll(COLOR_CODE, '')) : text;
+
+export const COLOR_CODES_NOTICE = 'Color codes were removed from the text.';
+
+interface GivenText extends Pick<Draft, 'title' | 'body'> {
+  readonly fields?: Draft['fields'] | undefined;
+  /** The document that the other parts were read from. */
+  readonly source?: { readonly text: string } | undefined;
+}
+
+/** Whether a new entry will lose color codes, which whoever wrote it should be told. */
+export const losesColorCodes = ({ title, body = '', fields = {}, source }: GivenText): boolean =>
+  [title, body, source?.text ?? '', ...Object.values(fields)].some(hasColorCodes);
+
+export const cleanText = (text: string): string =>
+  normalizeContent(toLf(removeColorCodes(text).toWellFormed()).replaceAll(CONTROL_CHARACTERS, ''));
+
+const collapseWhitespace = (text: string): string => text.replaceAll(/\s+/g, ' ').trim();
+
+const emptyToUndefined = (text: string): string | undefined => (text === '' ? undefined : text);
+
+/**
+ * Splits an entry in its published form (docs/reference/protocol/entries.md#content) into its title and the text below,
+ * as written.
+ */
+export function splitContent(content: string): { readonly title: string; readonly body: string | undefined } {
+  const text = cleanText(content);
+  const [title = ''] = text.split('\n', 1);
+  return { title: collapseWhitespace(title), body: emptyToUndefined(normalizeContent(text.slice(title.length))) };
+}
+
+/**
+ * Reads the fields of an entry in its published form, and the text above them. The order is lost and repeated labels
+ * are joined, so never write an entry from the result.
+ */
+export function parseContent(
+  type: EntryType,
+  content: string,
+): Pick<Draft, 'title' | 'fields'> & { readonly body: string | undefined } {
+  const { title, body = '' } = splitContent(content);
+  const bodyFields = readBodyFields(type, body);
+  const fields = [...groupBy(bodyFields, ({ name }) => toDraftFieldName(name))].map(
+    ([name, group]) => [name, group.map(({ value }) => value).join('\n\n')] as const,
+  );
+  const introduction = body.slice(0, bodyFields[0]?.span.start).trimEnd();
+  return { title, fields: Object.fromEntries(fields), body: emptyToUndefined(introduction) };
+}
+
+/** Strips trailing horizontal rules, which would be parsed as entry separators. */
+function stripTrailingRules(text: string): string {
+  const lines = text.split('\n');
+  while (lines.length > 1 && /^[ \t]*(?:-[ \t]*-[ \t]*-[-\t ]*)?$/.test(lines.at(-1) ?? '')) lines.pop();
+  return lines.join('\n').trimEnd();
+}
+
+/** Normalizes a draft's text and drops empty values. */
+export function cleanDraft(draft: Draft): Draft {
+  const { title, fields, body = '', section = '' } = draft;
+  const nonEmptyFields = Object.entries(fields)
+    .map(([name, value]) => [toDraftFieldName(name), stripTrailingRules(cleanText(value).trim())] as const)
+    .filter(([, value]) => value !== '');
+  return {
+    ...draft,
+    title: collapseWhitespace(cleanText(title)),
+    fields: Object.fromEntries(nonEmptyFields),
+    body: emptyToUndefined(cleanText(body)),
+    section: emptyToUndefined(collapseWhitespace(cleanText(section))),
+  };
+}
+
+/** Returns the title that parsing will yield once the draft is written to the file, without a task's `#tags`. */
+export function getParsedTitle({ type, title }: Pick<Draft, 'type' | 'title'>): string {
+  return type === 'task' ? collapseWhitespace(separateTags(title).text) : title;
+}
+
+const createInvalidError = (message: string): HubError => new HubError('invalid', message);
+
+/** Formats a field name for error messages, such as `--context` in the CLI. */
+export type FieldLabel = (field: string) => string;
+
+function checkText(textName: string, text: string, type: EntryType): void {
+  const blocks = scanBlocks(text);
+  if (hasHeadingEntries(type)) {
+    const heading = blocks.find(
+      (block) => block.kind === 'heading' && !block.isSetext && block.level <= 2 && block.depth === 0,
+    );
+    if (heading !== undefined) {
+      const line = text.slice(heading.start, heading.end);
+      throw createInvalidError(
+        `The ${textName} contains the heading "${line}", which would end the entry. Use ### or deeper.`,
+      );
+    }
+    const [commentedEntry] = findCommentedOutEntries(text, { start: 0, end: text.length }, blocks);
+    if (commentedEntry !== undefined) {
+      throw createInvalidError(
+        `The ${textName} has a comment with a heading in it, which counts as another, commented-out entry. Remove the comment, or the heading's "#" marks.`,
+      );
+    }
+    const marker = blocks.find((block) => parseRegionMarker(block, text) !== undefined);
+    if (marker !== undefined) {
+      const line = text.slice(marker.start, marker.end);
+      throw createInvalidError(
+        `The ${textName} contains "${line}", which marks a region managed by another tool and can hide entries. Remove it.`,
+      );
+    }
+  } else if (findCommentedOutItems(text, { start: 0, end: text.length }, blocks).length > 0) {
+    throw createInvalidError(`The ${textName} has a commented-out list item, which wouldn't be shared. Remove it.`);
+  }
+  const unclosedBlock = blocks.find((block) => isOpaque(block) && !block.isClosed);
+  if (unclosedBlock === undefined) return;
+  const blockName = unclosedBlock.kind === 'code' ? 'code fence' : 'HTML comment or tag';
+  throw createInvalidError(`The ${textName} has an unclosed ${blockName}. Close it.`);
+}
+
+/** Returns a draft's fields, including those in a whole text, and the rest of its body. */
+export function readDraftParts<D extends Pick<Draft, 'type' | 'fields' | 'body' | 'isWholeText'>>(draft: D): D {
+  if (draft.isWholeText !== true) return draft;
+  const { fields, body } = parseContent(draft.type, `Title\n\n${draft.body ?? ''}`);
+  return { ...draft, body, fields: { ...fields, ...draft.fields } };
+}
+
+export function checkCompleteness(draft: Draft, formatLabel: FieldLabel): void {
+  const parts = readDraftParts(draft);
+  const { type, title, section } = parts;
+  // Under a label of the author's own, as in "**Cons**: none", a short answer is meant. An empty label introduces those.
+  const fields = Object.entries(parts.fields).filter(
+    ([name, value]) =>
+      Object.hasOwn(draft.fields, name) || (value.trim() !== '' && getTypeInfo(type).fields.includes(name)),
+  );
+  // In a document, "Pending" is a status like any other.
+  const isStatedStatus = (key: string, text: string): boolean =>
+    key === 'status' && !Object.hasOwn(draft.fields, key) && classifyStatusText(text) !== undefined;
+  if (title === '') throw createInvalidError(`A ${type} needs a title.`);
+  if (isPlaceholder(getParsedTitle(draft)))
+    throw createInvalidError(`A ${type} needs a meaningful title, not "${title}".`);
+  const [name, value = ''] = fields.find(([key, text]) => isPlaceholder(text) && !isStatedStatus(key, text)) ?? [];
+  if (name !== undefined)
+    throw createInvalidError(`${formatLabel(name)} is a placeholder ("${value}"). Write a sentence.`);
+  if (!hasExplanation(parts)) {
+    const fieldList = getTypeInfo(type).requiredFields.map(formatLabel).join(', ');
+    throw createInvalidError(
+      `A ${type} needs a sentence besides its title. Write it in ${formatLabel('body')}, or in any of ${fieldList}.`,
+    );
+  }
+  if (section !== undefined && isPlaceholder(section)) {
+    throw createInvalidError(`${formatLabel('section')} is a placeholder ("${section}"). Specify a section name.`);
+  }
+}
+
+/** Whether a name is valid in a `**Name**: …` field. */
+const isFieldName = (field: string): boolean => /^\p{L}[\p{L}\p{M}\p{N} _'’/&().,–—-]{0,60}$/u.test(field);
+
+const formatFieldLabel: FieldLabel = (field) => `field "${field}"`;
+
+/**
+ * Checks that a cleaned draft can't break its file's structure. Fields are optional, as copied entries may lack them.
+ * @throws HubError `invalid`
+ */
+export function checkDraftStructure(draft: Draft, formatLabel = formatFieldLabel): void {
+  const { type, title, fields, body, priority } = draft;
+  if (!isEntryId(draft.id)) {
+    throw createInvalidError(`${formatLabel('id')} must be 1 to ${MAX_ID_LENGTH} characters from A-Z a-z 0-9 . _ : -`);
+  }
+  if (title === '') throw createInvalidError(`A ${type} needs a title.`);
+  for (const [field, value] of Object.entries(fields)) {
+    if (!hasHeadingEntries(type) || !isFieldName(field)) {
+      const validFields = getTypeInfo(type).fields.map(formatLabel).join(', ') || 'none';
+      throw createInvalidError(`A ${type} has no ${formatLabel(field)}. Valid fields: ${validFields}.`);
+    }
+    checkText(formatLabel(field), value, type);
+  }
+  if (body !== undefined) checkText('text', body, type);
+  if (priority === undefined) return;
+  const priorityTag =
+    type === 'task' ? separateTags(title).tags.find((candidateTag) => candidateTag.startsWith('priority:')) : undefined;
+  if (priorityTag !== undefined) {
+    throw createInvalidError(
+      `The title already has #${priorityTag}. Remove the tag or omit ${formatLabel('priority')}.`,
+    );
+  }
+  if (!/^[A-Za-z0-9_-]{1,32}$/.test(priority)) {
+    throw createInvalidError(`${formatLabel('priority')} must be one word, such as high, medium or low.`);
+  }
+}
+
+/** Checks that every line would be read back as part of the entry. A task's tags are meant to stay behind. */
+function checkNothingIsLost(draft: Draft): void {
+  const { type, body = '', fields } = draft;
+  const [entry] = parseContext(type, renderDraft(draft)).entries;
+  if (entry === undefined) return;
+  const contentLines = new Set(entry.content.split('\n').map((line) => line.trim()));
+  const paragraphs = [body, ...Object.entries(fields).map(([name, value]) => renderField(name, value))];
+  const text = removeReferenceTitles(paragraphs.join('\n\n'));
+  const codeBlocks = scanBlocks(text).filter(({ kind }) => kind === 'code');
+  for (const [start, end] of findLineSpans(text)) {
+    const line = text.slice(start, end).trim();
+    if (line === '' || isSeparator(line) || contentLines.has(line)) continue;
+    if (type === 'task' && !isInside(end - 1, codeBlocks)) continue;
+    const advice = type === 'task' ? 'Put it in a ``` code block.' : 'Move it above the last "---", or remove it.';
+    throw createInvalidError(`The line "${line}" wouldn't be read as part of the ${type}. ${advice}`);
+  }
+}
+
+/**
+ * Checks that a cleaned draft is well formed and complete.
+ * @throws HubError `invalid`
+ */
+export function checkDraft(draft: Draft, formatLabel = formatFieldLabel): void {
+  checkCompleteness(draft, formatLabel);
+  checkDraftStructure(draft, formatLabel);
+  checkNothingIsLost(draft);
+}
+
+const padTwoDigits = (value: number): string => String(value).padStart(2, '0');
+
+/** Formats a date in local time as `YYYY-MM-DD`. */
+export const formatLocalDay = (date: Date): string =>
+  `${date.getFullYear()}-${padTwoDigits(date.getMonth() + 1)}-${padTwoDigits(date.getDate())}`;
+
+/** Formats a date in local time as `YYYY-MM-DD-HHMMSS`. */
+export const formatLocalDate = (date: Date): string =>
+  `${formatLocalDay(date)}-${[date.getHours(), date.getMinutes(), date.getSeconds()].map(padTwoDigits).join('')}`;
+
+/** Matches a link definition used as a comment: `[//]: # (…)`. */
+const LINK_DEFINITION_COMMENT = /\[[^[\]\n]*\]:[ \t]*(?:#|<>)[ \t]+["'(].*/g;
+
+const COPIED_FROM_FIELD = 'copied from';
+
+/** Removes comments. If comments are nested, whatever is left over becomes plain text. */
+const stripAllComments = (text: string): string =>
+  removeHtmlComments(text).text.replaceAll(LINK_DEFINITION_COMMENT, '').replaceAll('<!--', '<! --');
+
+/**
+ * Converts another project's entry to a local draft.
+ * @throws HubError `invalid` if it would break the file's structure
+ */
+export function copyEntryToDraft(entry: UntrustedEntry, localIdentity: Pick<Draft, 'id' | 'date'>): Draft {
+  const { type, content, origin, client, sequence, timestamp } = entry;
+  const { title, body = '' } = splitContent(stripAllComments(removeInvisible(content)));
+  const provenance = `${origin} #${sequence} (${client.replace(/@.*/, '')}, ${timestamp.slice(0, 10)})`;
+  // Drop any existing "Copied from" field, which could be forged.
+  const ownText = replaceFields(body, readBodyFields(type, body), ({ key }) =>
+    key === COPIED_FROM_FIELD ? '' : undefined,
+  );
+  const copiedParts = hasHeadingEntries(type)
+    ? { fields: { [COPIED_FROM_FIELD]: provenance }, body: ownText, isWholeText: true }
+    : { fields: {}, body: `${renderField(COPIED_FROM_FIELD, provenance)}\n\n${body}` };
+  const draft = nestDraft(cleanDraft({ type, title, ...localIdentity, ...copiedParts }));
+  checkDraftStructure(draft, (field) => field);
+  return draft;
+}

@@ -1,0 +1,48 @@
+/** Helpers for the names and values of a draft's fields. */
+
+import { ENTRY_TYPES, getTypeInfo } from '../entry/entry-types';
+import { toFieldKey, capitalize } from '../fields/labels';
+
+export const toLf = (text: string): string => (text.includes('\r') ? text.replaceAll(/\r\n?/g, '\n') : text);
+
+/** Compares by code unit, so that the sort order is the same on every machine. */
+export function compareStrings(a: string, b: string): number {
+  if (a === b) return 0;
+  return a < b ? -1 : 1;
+}
+
+export const removeAccents = (text: string): string => text.normalize('NFD').replaceAll(/\p{M}/gu, '');
+
+/**
+ * Returns the name used for a field in a draft. The name is lowercase, like `context`, unless it has custom
+ * capitalization.
+ */
+export function toDraftFieldName(name: string): string {
+  const key = toFieldKey(name);
+  const capitalizedName = capitalize(name.trim());
+  const isStandardField = ENTRY_TYPES.some((type) => getTypeInfo(type).fields.includes(key));
+  return isStandardField || capitalizedName === capitalize(capitalizedName.toLowerCase()) ? key : capitalizedName;
+}
+
+const PLACEHOLDERS: ReadonlySet<string> = new Set(
+  (
+    '|tbd|tba|tbc|todo|fixme|n/a|na|none|nil|null|undefined|pending|placeholder|unknown|later|x|xx|xxx' +
+    '|to be determined|to be defined|to be done|to do|fill in|fill me in|fill this in|not applicable|lorem ipsum'
+  ).split('|'),
+);
+
+/**
+ * Matches unfilled template text in brackets, such as `[why]`, `<context>` or `{{x}}`. Links and checkboxes don't
+ * count.
+ */
+const TEMPLATE_TEXT = /^(?:\[[^[\]]+\]|<[^<>]+>|\{+[^{}]+\}+)$/;
+
+/** Whether a value is a placeholder: `tbd`, `n/a`, `…`, punctuation alone, or unfilled template text. */
+export function isPlaceholder(value: string): boolean {
+  const normalizedValue = value.trim().toLowerCase();
+  return (
+    TEMPLATE_TEXT.test(normalizedValue) ||
+    !/[\p{L}\p{N}\p{Extended_Pictographic}]/u.test(normalizedValue) ||
+    PLACEHOLDERS.has(normalizedValue.replaceAll(/[\s"'`*_~.,;:!?…–—-]+/gu, ' ').trim())
+  );
+}

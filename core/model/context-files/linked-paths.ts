@@ -1,0 +1,183 @@
+/** Finds the files that an entry points to: its source, its `About` paths, relative links and paths in prose. */
+
+import { blankFencedCode } from '../../base/code-fence';
+import { PATH_WORD } from '../entry/path-words';
+import { getSourcePath } from '../fields/parse';
+import { parseRecordContent } from '../fields/record-content';
+import { listAboutItems, LINE_SUFFIX } from './about-paths';
+import { decodeHref, DOC_ROLE, expandTemplateLinks, toWikiHref, WIKI_LINK } from './site-links';
+
+export interface LinkedPath {
+  /** Relative to the entry's project, with `/` separators, and without `.` or `..` segments. */
+  readonly path: string;
+  /** The 1-based line that the entry points to. */
+  readonly line?: number | undefined;
+  /** True for a path in backticks, which is often an example. It leads only to a file that is known to exist. */
+  readonly isUncertain?: boolean;
+}
+
+/** Each path costs a lookup, and the entry's text is untrusted. */
+const MAX_LINKED_PATHS = 200;
+/** A handbook's index has hundreds of links. */
+const MAX_DOCUMENT_LINKS = 2_000;
+const MAX_SCANNED_LENGTH = 200_000;
+
+/** @returns `undefined` for a URL, a glob, or a path that leaves the project */
+function toLinkedPath(text: string): LinkedPath | undefined {
+  const [suffix = ''] = LINE_SUFFIX.exec(text) ?? [];
+  const path = text
+    .slice(0, text.length - suffix.length)
+    .replaceAll('\\', '/')
+    .replace(/^\.?\//, '')
+    .replace(/\/$/, '');
+  const isInside = path.split('/').every((segment) => !/^[. ]*$/.test(segment));
+  if (!isInside || /^~|[:*?\p{Cc}\p{Cs}]/u.test(path)) return undefined;
+  return { path, line: Number(/\d{1,9}/.exec(suffix)?.[0]) || undefined };
+}
+
+/** Matches a link's destination, which may contain escapes and pairs of parentheses. */
+export const LINK_DESTINATION = String.raw`(?:[^\s()<>\\]|\\.|\([^\s()<>]{0,200}\)){1,400}`;
+export const HTML_LINK =
+  /(<(?:a|img|source|video)\s(?:[^<>]{0,400}?\s)?(?:href|src|srcset)=)(["']?)((?<=["'])[^"'<>\n]{1,400}|[^\s"'<>]{1,400})\2/gi;
+
+export const IMAGE_LINK = /\.(?:png|svg|jpe?g|gif|webp|avif)(?:$|[?#\]])/i;
+
+export const unescapeDestination = (text: string): string => text.replaceAll(/\\([()_*[\]#])/g, '$1');
+
+/** @returns `undefined` if the link leaves the project */
+function resolveHref(href: string, folder: string): string | undefined {
+  const [upwardSteps = ''] = /^(?:\.\.?\/)*/.exec(href) ?? [];
+  const names = folder.split('/').slice(0, -1);
+  const depth = names.length - (upwardSteps.split('../').length - 1);
+  return depth < 0 ? undefined : [...names.slice(0, depth), href.slice(upwardSteps.length)].join('/');
+}
+
+/**
+ * Without the folder of the entry's file, a link is taken to lead to the project's root, from `.context/`, from
+ * `.context/entries/<type>/` or from any folder below that.
+ */
+function parseHref(href: string, folder: string | undefined): LinkedPath | undefined {
+  const text = unescapeDestination(href).replace(/\?.*|#(?!L\d).*/, '');
+  const resolved = folder === undefined || /^(?:$|[/#])/.test(text) ? undefined : resolveHref(decodeHref(text), folder);
+  return toLinkedPath(resolved ?? decodeHref(text.replace(/^(?:(?:\.\.\/){3,}|\.\.\/)/, '')));
+}
+
+/** A footnote isn't a link definition, and neither is a line with more than a destination and a title. */
+const HREF = new RegExp(
+  String.raw`(?:\]\(|^ {0,3}\[(?!\^)[^[\]\n]{1,200}\]:[ \t]{0,9}(?=<|\S{1,400}(?:[ \t]{0,9}$|[ \t]{1,9}["'(])))(?:<([^<>\n]{1,400})>|(${LINK_DESTINATION}))`,
+  'gm',
+);
+/** Rules out `and/or`, `Node.js/React.js` and `example.org/index.html`. */
+const FILE_IN_FOLDER = /^(?:\.\/)?\.?[^./]+\/.*[^/]\.[a-z][a-z\d]{0,7}$/;
+const DOCUMENT = /^[^/]+\.(?:md|adoc|rst|png|svg|jpe?g|gif|pdf)$/;
+/** How a captured selection names its place. */
+const CODE_LOCATION = /`([^`\n]{1,400})`, lines? (\d{1,9})/g;
+
+const CODE_SPAN = /`([^`\n]*)`/g;
+
+function parseCodeSpan(text: string): LinkedPath | undefined {
+  const linkedPath = /^\S{1,400}$/.test(text) ? toLinkedPath(text) : undefined;
+  return linkedPath && /\/|.\.[a-z]/.test(linkedPath.path) ? { ...linkedPath, isUncertain: true } : undefined;
+}
+
+function listHrefs(prose: string): string[] {
+  return [
+    ...Array.from(prose.matchAll(HREF), ([, bracketed, href = bracketed ?? '']) => unescapeDestination(href)),
+    ...Array.from(prose.matchAll(HTML_LINK), (match) => match[3] ?? ''),
+  ];
+}
+
+class PathCollector {
+  readonly paths = new Map<string, LinkedPath>();
+
+  add(text: string, parse = toLinkedPath): void {
+    const linkedPath = this.paths.size < MAX_LINKED_PATHS && !this.paths.has(text) ? parse(text) : undefined;
+    if (linkedPath !== undefined) this.paths.set(text, linkedPath);
+  }
+
+  addMarkdown(text: string, folder: string | undefined): void {
+    const markdown = blankFencedCode(text);
+    const prose = markdown.replaceAll(CODE_SPAN, ' ');
+    for (const href of listHrefs(prose)) this.add(href, () => parseHref(href, folder));
+    // A part of a link's destination isn't a path of its own.
+    const words = prose.replaceAll(HREF, ' ').replaceAll(HTML_LINK, ' ');
+    for (const { 0: word, index } of words.matchAll(PATH_WORD)) {
+      const file = word.replace(LINE_SUFFIX, '');
+      if (FILE_IN_FOLDER.test(file) || (words[index - 1] === '(' && DOCUMENT.test(file))) this.add(word);
+    }
+    for (const [, code = ''] of markdown.matchAll(CODE_SPAN)) this.add(code, parseCodeSpan);
+  }
+}
+
+const getFolder = (file: string): string => file.slice(0, file.lastIndexOf('/') + 1);
+
+/**
+ * @param linkFolder see {@link findLinkFolder}
+ * @returns the paths by the text that stands for them: a word, the text of a code span, or a link's destination
+ */
+export function findLinkedPaths(content: string, linkFolder?: string): ReadonlyMap<string, LinkedPath> {
+  const collector = new PathCollector();
+  const source = getSourcePath(content) ?? '';
+  const record = parseRecordContent(content);
+  if (/\.\w+$/.test(source)) collector.add(source);
+  const text = (record?.document ?? content).slice(0, MAX_SCANNED_LENGTH);
+  for (const [, file = '', line = ''] of text.matchAll(CODE_LOCATION))
+    collector.add(file, () => toLinkedPath(`${file}:${line}`));
+  // People also separate paths with spaces alone.
+  for (const item of listAboutItems(record === undefined ? text : content))
+    for (const part of /\.\w+ /.test(item) ? item.split(' ') : [item]) collector.add(part);
+  collector.addMarkdown(text, record === undefined ? linkFolder : getFolder(source));
+  return collector.paths;
+}
+
+/** A guide, or a record's document. */
+export interface PageDocument {
+  readonly path: string;
+  readonly document: string;
+}
+
+/** Like {@link findLinkedPaths}, for a guide. */
+export function findGuidePaths({ path, document }: PageDocument): ReadonlyMap<string, LinkedPath> {
+  const collector = new PathCollector();
+  collector.addMarkdown(document.slice(0, MAX_SCANNED_LENGTH), getFolder(path));
+  // In a guide's text, this name means any README. A link to it is found as a link.
+  collector.paths.delete('README.md');
+  return collector.paths;
+}
+
+/** Lists a document's links within its project or site, each with the file that it names if taken literally. */
+export function findDocumentLinks({ path, document }: PageDocument): ReadonlyMap<string, LinkedPath | undefined> {
+  const markdown = blankFencedCode(expandTemplateLinks(document.slice(0, MAX_SCANNED_LENGTH)));
+  const prose = markdown.replaceAll(CODE_SPAN, ' ');
+  const roleHrefs = Array.from(markdown.matchAll(new RegExp(DOC_ROLE, 'g')), (match) => match[2] ?? match[3] ?? '');
+  const hrefs = [...listHrefs(prose), ...roleHrefs].filter((href) => !/^(?:#|[a-z][a-z\d+]*:(?!\d))/i.test(href));
+  const wikiHrefs = Array.from(prose.matchAll(new RegExp(WIKI_LINK, 'g')), ([, target = '']) => toWikiHref(target));
+  return new Map(
+    [...new Set([...hrefs, ...wikiHrefs])]
+      .slice(0, MAX_DOCUMENT_LINKS)
+      .map((href) => [href, /^\[\[|\{[{%]/.test(href) ? undefined : parseHref(href, getFolder(path))]),
+  );
+}
+
+/** A quick test that rules out most entries before {@link findLinkFolder}. */
+export const mayHaveRelativeLink = (content: string): boolean =>
+  /(?:\]\(|\]: {0,9}|(?:href|src)=)["'<]?(?!["'<]?(?:[/# ]|https?:))/.test(content);
+
+/**
+ * Returns the folder of an entry's file if readers need it, because a link leads from there to a neighbor. Many people
+ * write links from the project's root instead, so the neighbor must exist.
+ * @param file a path in the project, with `/` separators
+ */
+export function findLinkFolder(content: string, file: string, exists: (file: string) => boolean): string | undefined {
+  if (!mayHaveRelativeLink(content)) return undefined;
+  const folder = getFolder(file);
+  const guessedPaths = findLinkedPaths(content);
+  const isNeeded = [...findLinkedPaths(content, folder)].some(
+    ([text, { path }]) => path !== guessedPaths.get(text)?.path && exists(path),
+  );
+  return isNeeded ? folder : undefined;
+}
+
+/** @param filesUrl see `FileVia` */
+export const toCodeHostUrl = (filesUrl: string, { path, line }: LinkedPath): string =>
+  `${filesUrl}${path.split('/').map(encodeURIComponent).join('/')}${line === undefined ? '' : `#L${line}`}`;

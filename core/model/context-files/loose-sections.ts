@@ -1,0 +1,223 @@
+/**
+ * Finds the sections that were typed into a decision or learning, but whose heading ends it.
+ * The parser reads them as it always has, because the hashes of shared entries depend on that.
+ */
+
+import type { HeadingBlock, MarkdownBlock } from '../../base/blocks';
+import { getAt } from '../../base/get-at';
+import { getTypeInfo } from '../entry/entry-types';
+import type { Span } from '../fields/fields';
+import { findDate } from './dates';
+import { findContentEnd, findSeparator, isSeparator, subtractBlocks } from './entry-bounds';
+import { type EntryHeading, findEntryHeadings, hasBracketedDate } from './entry-headings';
+import type { ContextDocument, ContextEntry } from './model';
+import {
+  filterWithinSpan,
+  findFirstIndexFrom,
+  getHeadingText,
+  isIndexSection,
+  isInside,
+  type Outline,
+} from './outline';
+import { findHeadingEntryId, hasHeadingEntries } from './parse';
+import type { SplitOffTitle } from './section-notes';
+
+export interface LooseSection {
+  readonly title: string;
+  readonly heading: HeadingBlock;
+  /** The end of its text, above any separator. */
+  readonly end: number;
+  /** The parts of it that the parser reads as entries, because it was typed above some of the entry's fields. */
+  readonly entries: readonly ContextEntry[];
+}
+
+/** What follows an entry with no `---` in between. */
+export interface EntryTail {
+  /** The level of the entry's heading. */
+  readonly level: number;
+  /** The end of the entry's heading. */
+  readonly bodyStart: number;
+  readonly sections: readonly LooseSection[];
+  /** What looks like one more section, but may be meant to stand alone. */
+  readonly splitOff: (SplitOffTitle & { readonly entry?: ContextEntry }) | undefined;
+}
+
+/** Nothing can be nested below a heading of this level. */
+const MAX_LEVEL = 6;
+
+/** Matches a heading that is meant to start an entry, or a group of entries. */
+const OWN_HEADING = /^(?:\[\d{4}-\d|\d{4}-\d\d?-\d|\[YYYY|group:)/i;
+
+function startsWithDate(title: string): boolean {
+  const date = findDate(title);
+  return date !== undefined && title.replace(/^\[/, '').startsWith(date.text);
+}
+
+const isComment = (block: MarkdownBlock): boolean => block.kind === 'html' && block.isComment;
+
+const listLines = (text: string, { start, end }: Span): string[] => text.slice(start, end).split(/[\r\n]/);
+
+/** Returns the offset of the `---` that closes a range. Below the last entry, it may start the file's footer. */
+function findClosingSeparator(text: string, range: Span, outline: Outline, isLast: boolean): number | undefined {
+  const blocks = filterWithinSpan(outline.blocks, range).filter((block) => block.depth === 0 && !isComment(block));
+  const lastBlock = blocks.at(-1);
+  if (lastBlock !== undefined && (lastBlock.kind === 'rule' || lastBlock.kind === 'heading')) {
+    const contentEnd = findContentEnd(text, range.start, lastBlock.end);
+    if (listLines(text, { start: contentEnd, end: lastBlock.end }).some(isSeparator)) return contentEnd;
+  }
+  return isLast ? blocks.flatMap((block) => findSeparator(text, block) ?? []).at(-1) : undefined;
+}
+
+/** Whether a heading starts something of its own, such as a table of contents or an entry that has lost its date. */
+function standsAlone(text: string, heading: HeadingBlock, end: number, outline: Outline): boolean {
+  const title = getHeadingText(text, heading);
+  const firstBlock = outline.blocks[findFirstIndexFrom(outline.blocks, heading.end)];
+  return (
+    OWN_HEADING.test(title) ||
+    startsWithDate(title) ||
+    isInside(heading.start, outline.managedRegions) ||
+    (isIndexSection(title) && firstBlock?.kind === 'item') ||
+    findHeadingEntryId(text, { heading, end }, outline) !== undefined
+  );
+}
+
+interface TextBetweenEntries {
+  /** Those that belong to the first entry. */
+  readonly sections: readonly Omit<LooseSection, 'entries'>[];
+  /** Whether nothing but the sections comes before the second entry. */
+  readonly reachesNext: boolean;
+  /** The title of text that follows the sections, and belongs to no entry. */
+  readonly unreadTitle?: string | undefined;
+}
+
+function readSections(
+  text: string,
+  own: EntryHeading,
+  next: EntryHeading | undefined,
+  outline: Outline,
+): TextBetweenEntries {
+  const limit = next?.heading.start ?? text.length;
+  const headings = filterWithinSpan(outline.headings, { start: own.end, end: limit }).filter(
+    ({ level }) => level <= own.heading.level,
+  );
+  const sections: Omit<LooseSection, 'entries'>[] = [];
+  for (const [index, heading] of headings.entries()) {
+    const range = { start: heading.end, end: headings[index + 1]?.start ?? limit };
+    const separator = findClosingSeparator(text, range, outline, next === undefined);
+    // Its heading groups the entries below it, or joining it would swallow them.
+    const groupLevel = separator === undefined ? heading.level : own.heading.level;
+    const isGroup = range.end === limit && next !== undefined && next.heading.level > groupLevel;
+    const title = getHeadingText(text, heading);
+    const end = findContentEnd(text, heading.end, separator ?? range.end);
+    const unreadTitle = end > heading.end && !isInside(heading.start, outline.managedRegions) ? title : undefined;
+    if (standsAlone(text, heading, range.end, outline)) return { sections, reachesNext: false, unreadTitle };
+    if (isGroup) return { sections, reachesNext: separator === undefined, unreadTitle };
+    sections.push({ title, heading, end });
+    if (separator !== undefined) return { sections, reachesNext: false };
+  }
+  return { sections, reachesNext: true };
+}
+
+/** Lists the positions that an entry's fields have in its type's template. */
+function listFieldPositions({ type, fields }: ContextEntry): number[] {
+  const template = getTypeInfo(type).fields;
+  return fields.map(({ key }) => template.indexOf(key)).filter((position) => position !== -1);
+}
+
+/**
+ * Whether an undated entry has only the remaining fields of the one above it.
+ * @param earlierPositions see {@link listFieldPositions}
+ */
+function continuesFields(earlierPositions: readonly number[], entry: ContextEntry, text: string): boolean {
+  const positions = listFieldPositions(entry);
+  if (entry.id !== undefined || positions.length === 0) return false;
+  // ctx writes a sentence above the fields, so a section that is typed below the sentence gets all of them.
+  if (earlierPositions.length === 0) return text.slice(entry.titleSpan.end, entry.fields[0]?.span.start).trim() !== '';
+  const lastPosition = earlierPositions.reduce((last, position) => Math.max(last, position));
+  const hasOnlyStatus = getTypeInfo(entry.type).fields[lastPosition] === 'status';
+  return !hasOnlyStatus && positions.every((position) => position > lastPosition);
+}
+
+/**
+ * Says why the next entry may have been typed as a section.
+ * @param isMarked whether the first entry has a date or an ID
+ */
+function findSplitCause(
+  text: string,
+  own: EntryHeading,
+  next: EntryHeading,
+  isMarked: boolean,
+): SplitOffTitle['cause'] {
+  if (next.writtenDate === undefined) return isMarked ? 'fields' : undefined;
+  const ownTitle = getHeadingText(text, own.heading);
+  const nextTitle = getHeadingText(text, next.heading);
+  // ctx puts an entry's date in brackets, but some files have a style of their own.
+  const hasBareDate = (title: string): boolean => startsWithDate(title) && !hasBracketedDate(title);
+  return hasBareDate(nextTitle) && !hasBareDate(ownTitle) ? 'date' : undefined;
+}
+
+function readTail(
+  text: string,
+  entries: readonly ContextEntry[],
+  entryHeadings: readonly EntryHeading[],
+  index: number,
+  outline: Outline,
+): EntryTail {
+  const own = getAt(entryHeadings, index);
+  const isUndated = (position: number): boolean =>
+    position < entries.length && getAt(entryHeadings, position).writtenDate === undefined;
+  const entry = getAt(entries, index);
+  // Among headings that have neither a date nor an ID, no section stands out.
+  const isMarked = own.writtenDate !== undefined || entry.id !== undefined;
+  const canJoin = isMarked && own.heading.level < MAX_LEVEL;
+  const parts = [entry];
+  let nextIndex = index + 1;
+  while (
+    canJoin &&
+    isUndated(nextIndex) &&
+    continuesFields(parts.flatMap(listFieldPositions), getAt(entries, nextIndex), text)
+  )
+    parts.push(getAt(entries, nextIndex++));
+  const next = entryHeadings[nextIndex];
+  const nextEntry = entries[nextIndex];
+  const { sections, reachesNext, unreadTitle } = readSections(text, own, next, outline);
+  const firstWithText = sections.find(({ heading, end }) => end > heading.end);
+  const findSplitOff = (): EntryTail['splitOff'] => {
+    const title = (canJoin ? undefined : firstWithText?.title) ?? unreadTitle;
+    if (title !== undefined) return { text: title };
+    if (!reachesNext || next === undefined || nextEntry === undefined) return undefined;
+    const cause = findSplitCause(text, own, next, isMarked);
+    return cause && { text: getHeadingText(text, next.heading), cause, entry: nextEntry };
+  };
+  const addEntries = (section: Omit<LooseSection, 'entries'>): LooseSection => ({
+    ...section,
+    entries: parts.filter(({ span }) => section.heading.start <= span.start && span.start < section.end),
+  });
+  return {
+    level: own.heading.level,
+    bodyStart: own.heading.end,
+    sections: canJoin && firstWithText !== undefined ? sections.map(addEntries) : [],
+    splitOff: findSplitOff(),
+  };
+}
+
+/** Leaves out the entries that have no tail. */
+export function findEntryTails(
+  { type, entries }: ContextDocument,
+  text: string,
+  outline: Outline,
+): ReadonlyMap<ContextEntry, EntryTail> {
+  const tails = new Map<ContextEntry, EntryTail>();
+  const entryHeadings = hasHeadingEntries(type) ? findEntryHeadings(text, type, outline) : [];
+  for (const [index, own] of entryHeadings.entries()) {
+    const entry = entries[index];
+    if (entry === undefined) continue;
+    const gap = { start: entry.span.end, end: own.end };
+    const gapBlocks = filterWithinSpan(outline.blocks, gap).filter(isComment);
+    const isClosed = subtractBlocks(text, gap, gapBlocks).some((part) => listLines(text, part).some(isSeparator));
+    if (isClosed || entry.footer !== undefined) continue;
+    const tail = readTail(text, entries, entryHeadings, index, outline);
+    if (tail.sections.length > 0 || tail.splitOff !== undefined) tails.set(entry, tail);
+  }
+  return tails;
+}

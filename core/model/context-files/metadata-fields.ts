@@ -1,0 +1,62 @@
+/**
+ * Optional metadata fields for any entry type: search questions, related files, replaced entries, the last confirmation
+ * date, and the reason that the entry needs review. These fields are part of the content, so every version of ctx
+ * preserves and displays them.
+ */
+
+import type { EntryType } from '../entry/entry';
+import { planFieldChange } from '../fields/edit';
+import { type MetadataFieldName, removeLabel, renderLabel } from '../fields/labels';
+import { findLiteralText } from '../fields/literal-text';
+import { readEntryText } from '../fields/parse';
+import { toLf } from './fields';
+import { detectLineEnding } from './insert';
+import type { ContextEntry, Draft, Splice } from './model';
+import { hasHeadingEntries } from './parse';
+
+export type MetadataFields = Readonly<Partial<Record<MetadataFieldName, string>>>;
+
+/** Adds metadata to a draft. List items have no fields, so their metadata is added as paragraphs in the body. */
+export function addMetadataFields(draft: Draft, metadata: MetadataFields): Draft {
+  const nonEmptyFields = Object.entries(metadata).filter(([, value]) => value.trim() !== '');
+  if (hasHeadingEntries(draft.type))
+    return { ...draft, fields: { ...draft.fields, ...Object.fromEntries(nonEmptyFields) } };
+  const paragraphs = [
+    draft.body ?? '',
+    ...nonEmptyFields.map(([name, value]) => `${renderLabel(name)} ${toLf(value).trim()}`),
+  ];
+  const body = paragraphs.filter((text) => text !== '').join('\n\n');
+  return { ...draft, ...(body === '' ? {} : { body }) };
+}
+
+/** Returns the indentation of the text below an entry's first line. */
+export function getBodyIndent(type: EntryType, text: string, { span }: ContextEntry): string {
+  if (hasHeadingEntries(type)) return '';
+  const lineStart = Math.max(text.lastIndexOf('\n', span.start), text.lastIndexOf('\r', span.start)) + 1;
+  const [marker = '- '] = /^\S+ {1,4}(?=\S)/.exec(text.slice(span.start, span.end)) ?? [];
+  return (text.slice(lineStart, span.start) + marker).replaceAll(/\S/g, ' ');
+}
+
+/** Returns splices that set metadata fields. An empty value removes the field. All other text is preserved. */
+export function setMetadataFields(text: string, entry: ContextEntry, metadata: MetadataFields): Splice[] {
+  const { type, span } = entry;
+  const indent = getBodyIndent(type, text, entry);
+  const ownText = text.slice(span.start, span.end);
+  // Readers get a list item without its indentation. Moving that to the end of each line keeps the lines' offsets.
+  const indentedLine = new RegExp(String.raw`^( {0,3}\t| {0,${indent.length}})(.*)`, 'gm');
+  const readerText = indent === '' ? ownText : ownText.replaceAll(indentedLine, '$2$1');
+  const title = { start: 0, end: entry.titleSpan.end - span.start };
+  const { spans, comments } = findLiteralText(ownText);
+  const entryText = readEntryText(readerText, { spans: [title, ...spans], comments });
+  return (Object.entries(metadata) as [MetadataFieldName, string][]).flatMap(([key, value]) => {
+    const change = planFieldChange(entryText, key, value, indent);
+    const oldValue = removeLabel(ownText.slice(change.span.start, change.span.end)).replace(/^[ \t]+/, '');
+    // A status of several lines is a history, which stays below the new one.
+    const history =
+      key === 'status' && value !== '' && /[\r\n]/.test(oldValue.trim()) ? `\n\n${indent}${oldValue}` : '';
+    const start = span.start + change.span.start;
+    const end = span.start + change.span.end;
+    const newText = toLf(change.text + history).replaceAll('\n', detectLineEnding(text));
+    return start === end && newText === '' ? [] : { span: { start, end }, text: newText };
+  });
+}

@@ -1,0 +1,103 @@
+/** Fits ordinary Markdown below an entry's heading, so that none of it ends the entry. */
+
+import { findLineSpans, type HeadingBlock } from '../../base/blocks';
+import { HubError } from '../../base/errors';
+import { findHeadingId, renderIdComment } from './comments';
+import { findContentEnd, isSeparator } from './entry-bounds';
+import { hasBracketedDate } from './entry-headings';
+import { applySplices } from './insert';
+import { findLinkDefinitions } from './link-definitions';
+import type { Draft, Splice } from './model';
+import { buildOutline, getHeadingText, isInside, type Outline } from './outline';
+import { hasHeadingEntries } from './parse';
+import { escapeTitle } from './render';
+import { separateStatus } from './separate-status';
+
+/** The level of the headings that ctx gives to entries. */
+const ENTRY_LEVEL = 2;
+const MAX_LEVEL = 6;
+
+/** Lists the top-level headings of both styles. A `---` below a sentence, a field or a definition is meant as a rule. */
+export const listHeadings = (text: string, { blocks }: Outline): HeadingBlock[] =>
+  blocks.flatMap((block) => {
+    if (block.kind !== 'heading' || block.depth > 0) return [];
+    const title = getHeadingText(text, block);
+    const isText = /[\r\n]/.test(title) || (block.level === 2 && /^[*[]|[.!?]$/.test(title.trimEnd()));
+    return block.isSetext && isText ? [] : block;
+  });
+
+function setLevel(text: string, heading: HeadingBlock, level: number): Splice {
+  const { start, end, isSetext } = heading;
+  const marker = '#'.repeat(Math.min(level, MAX_LEVEL));
+  if (!isSetext) return { span: { start, end: start + heading.level }, text: marker };
+  return { span: { start, end }, text: `${marker} ${escapeTitle(getHeadingText(text, heading).trimEnd())}` };
+}
+
+/** A heading with an ID is an entry that was pasted in, and not a section. */
+function assertNoEntry(text: string, headings: readonly HeadingBlock[], { blocks }: Outline): void {
+  const advice = 'Give each entry a text of its own, or remove that comment to make it a section of this one.';
+  for (const heading of headings) {
+    const id = findHeadingId(text, heading, blocks)?.id;
+    if (id !== undefined)
+      throw new HubError('invalid', `The text contains another entry, with ${renderIdComment(id)}. ${advice}`);
+  }
+}
+
+/**
+ * Moves all headings by the same distance, if one of them would end the entry. Those in quotes and lists can't, and
+ * stay. Neither can underlined ones, but they move with the others to keep their rank.
+ * @param entryLevel the level of the heading above the text
+ * @throws HubError `invalid` if the text contains another entry
+ */
+export function moveHeadingsDown(text: string, entryLevel: number): string {
+  const outline = buildOutline(text);
+  // A dated `##` heading starts an entry even below a `#` heading.
+  const endsEntry = (heading: HeadingBlock, level: number): boolean =>
+    level <= entryLevel || (level === ENTRY_LEVEL && hasBracketedDate(getHeadingText(text, heading)));
+  const endingHeadings = outline.headings.filter((heading) => endsEntry(heading, heading.level));
+  if (endingHeadings.length === 0) return text;
+  assertNoEntry(text, endingHeadings, outline);
+  const headings = listHeadings(text, outline);
+  let distance = 1;
+  while (headings.some((heading) => endsEntry(heading, heading.level + distance))) distance++;
+  const splices = headings.map((heading) => setLevel(text, heading, heading.level + distance));
+  return applySplices(text, splices);
+}
+
+/** Below the last visible text, a `---` would cut off the comments and link definitions that follow it. */
+function removeClosingRules(text: string): string {
+  const { blocks, opaqueBlocks } = buildOutline(text);
+  const comments = opaqueBlocks.filter((block) => block.kind === 'html' && block.isComment && block.depth === 0);
+  const hiddenSpans = [...comments, ...findLinkDefinitions(text, blocks)].sort((a, b) => a.start - b.start);
+  const visibleEnd = findContentEnd(text, 0, text.length, hiddenSpans);
+  const rules = [...findLineSpans(text, visibleEnd)].filter(
+    ([start, end]) =>
+      (start === 0 || text[start - 1] === '\n') &&
+      isSeparator(text.slice(start, end)) &&
+      !isInside(start, opaqueBlocks),
+  );
+  const splices = rules.map(([start, end]) => {
+    const isBetweenBlankLines = text.startsWith('\n\n', end) && (start === 0 || text.endsWith('\n\n', start));
+    return { span: { start, end: isBetweenBlankLines ? end + 2 : end }, text: '' };
+  });
+  return applySplices(text, splices).trimEnd();
+}
+
+/**
+ * @param body has LF line endings
+ * @param entryLevel the level of the heading above it
+ * @throws HubError `invalid` if it contains another entry
+ */
+export const nestBody = (body: string, entryLevel = ENTRY_LEVEL): string =>
+  removeClosingRules(moveHeadingsDown(body, entryLevel));
+
+/**
+ * Nests the body and the fields of a cleaned decision or learning. A list item's text is nested by its indentation.
+ * @throws HubError `invalid` if it contains another entry
+ */
+export function nestDraft(draft: Draft): Draft {
+  if (!hasHeadingEntries(draft.type)) return draft;
+  const fields = Object.entries(draft.fields).map(([name, value]) => [name, nestBody(value)] as const);
+  const body = separateStatus(nestBody(draft.body ?? ''));
+  return { ...draft, body: body === '' ? undefined : body, fields: Object.fromEntries(fields) };
+}

@@ -1,0 +1,92 @@
+/** Removes an entry from a hand-edited file, and preserves all other text. */
+
+import { THEMATIC_BREAK } from '../../base/block-starts';
+import { HubError } from '../../base/errors';
+import type { Span } from '../fields/fields';
+import { type ParsedText, parseText } from './add-drafts';
+import { applySplice, detectLineEnding } from './insert';
+import type { ContextEntry, Splice } from './model';
+import { hasHeadingEntries } from './parse';
+
+const LINE_ENDING = /\r\n|\n|\r/g;
+const SEPARATOR = /^-[ \t]*-[ \t]*-[-\t ]*(?=[\r\n]|$)/;
+
+const countLineEndings = (gap: string): number => gap.match(LINE_ENDING)?.length ?? 0;
+
+/** Returns the end of the blank lines at an offset, without the indentation of the next line. */
+function skipBlankLines(text: string, offset: number): number {
+  const rest = text.slice(offset);
+  const gap = rest.slice(0, rest.length - rest.trimStart().length);
+  return gap === rest ? text.length : offset + Math.max(gap.lastIndexOf('\n'), gap.lastIndexOf('\r')) + 1;
+}
+
+/** Extends an entry's span by one of the two gaps around it, so that the text closes up. */
+function findRemovedSpan({ text, document }: ParsedText, entry: ContextEntry): Span {
+  const { type, span } = entry;
+  const lineStart = Math.max(text.lastIndexOf('\n', span.start), text.lastIndexOf('\r', span.start)) + 1;
+  const start = Math.max(lineStart, text.startsWith('\uFEFF') ? 1 : 0);
+  const gapEnd = skipBlankLines(text, span.end);
+  const separator = hasHeadingEntries(type) ? (SEPARATOR.exec(text.slice(gapEnd))?.[0] ?? '') : '';
+  const end = separator === '' ? gapEnd : skipBlankLines(text, gapEnd + separator.length);
+  const previousTextEnd = text.slice(0, start).trimEnd().length;
+  if (previousTextEnd === 0) return { start, end };
+
+  const previousEnd = document.entries[document.entries.indexOf(entry) - 1]?.span.end ?? previousTextEnd;
+  const followsSeparator = /^[-\s]*$/.test(text.slice(previousEnd, start));
+  // A footer below `***` has its own line above it, so the separator above the entry is no longer needed.
+  const [nextLine = ''] = /^.*/.exec(text.slice(end)) ?? [];
+  if (entry.footer !== undefined && followsSeparator && THEMATIC_BREAK.test(nextLine))
+    return { start: previousEnd, end: text.slice(0, end).trimEnd().length };
+  if (end === text.length) return { start: followsSeparator ? previousEnd : previousTextEnd, end: span.end };
+
+  // Keep the wider gap, so that the last item of a list leaves the blank line before the next heading.
+  const isGapAfterWider =
+    separator === '' &&
+    countLineEndings(text.slice(span.end, end)) > countLineEndings(text.slice(previousTextEnd, start));
+  return isGapAfterWider ? { start: previousTextEnd, end: span.end } : { start, end };
+}
+
+/** Lists ways to remove an entry, the tidiest first. The others leave a separator, which may end the entry above. */
+function listRemovals(source: ParsedText, entry: ContextEntry): Splice[] {
+  const { text } = source;
+  const { type, span, keptSpans } = entry;
+  const lineEnding = detectLineEnding(text);
+  const keptTexts = keptSpans.map(({ start, end }) => text.slice(start, end));
+  const keptText = keptTexts.join(lineEnding.repeat(2));
+  if (!hasHeadingEntries(type)) {
+    if (keptText === '') return [{ span: findRemovedSpan(source, entry), text: '' }];
+
+    // Without a blank line above it, a link definition would continue the previous item.
+    const start = text.slice(0, span.start).trimEnd().length;
+    const end = skipBlankLines(text, span.end);
+    const gapBefore = lineEnding.repeat(start === 0 ? 0 : 2);
+    const gapAfter = lineEnding.repeat(end === text.length ? 1 : 2);
+    return [{ span: { start, end }, text: gapBefore + keptText + gapAfter }];
+  }
+
+  const withSeparator = { span, text: ['---', ...keptTexts].join(lineEnding.repeat(2)) };
+  if (keptText !== '') return [{ span, text: keptText }, withSeparator];
+
+  const removedSpan = findRemovedSpan(source, entry);
+  const onlyEntry = { span: { start: span.start, end: skipBlankLines(text, span.end) }, text: '' };
+  const isSeparatorOfFooter = entry.footer !== undefined && !text.slice(0, span.start).trimEnd().endsWith('---');
+  if (isSeparatorOfFooter) return [onlyEntry, withSeparator];
+  return [{ span: removedSpan, text: '' }, onlyEntry, withSeparator];
+}
+
+/**
+ * @returns the file's new text
+ * @throws HubError `bad_data` if removing the entry would change another one
+ */
+export function removeEntry(source: ParsedText, entry: ContextEntry): string {
+  const expectedEntries = source.document.entries.filter((candidate) => candidate !== entry);
+  for (const splice of listRemovals(source, entry)) {
+    const newText = applySplice(source.text, splice);
+    const { entries } = parseText(entry.type, newText).document;
+    const isIntact =
+      entries.length === expectedEntries.length &&
+      entries.every(({ content }, index) => content === expectedEntries[index]?.content);
+    if (isIntact) return newText;
+  }
+  throw new HubError('bad_data', 'Removing this entry would change the one next to it. Delete it in your editor.');
+}

@@ -1,0 +1,106 @@
+/** Replaces an entry's Markdown with an edited copy, and preserves all other text. */
+
+import { HubError } from '../../base/errors';
+import { checkContent, type EntryType } from '../entry/entry';
+import { type ParsedText, parseText } from './add-drafts';
+import { renderIdComment } from './comments';
+import { diagnose } from './diagnose';
+import { isSeparator } from './entry-bounds';
+import { toLf } from './fields';
+import { applySplice, closeEntry, detectLineEnding } from './insert';
+import type { ContextEntry } from './model';
+import { getEntryHeading, hasHeadingEntries } from './parse';
+import { FORMAT_HINTS } from './unparsed-text';
+
+function spliceEntry(source: ParsedText, { type, span }: ContextEntry, markdown: string) {
+  const closedMarkdown = closeEntry(type, markdown, source.text.slice(0, span.start), source.text.slice(span.end));
+  const text = closedMarkdown.replaceAll('\n', detectLineEnding(source.text));
+  const newSource = parseText(type, applySplice(source.text, { span, text }));
+  return { newSource, newEntry: newSource.document.entries.find((entry) => entry.span.start === span.start) };
+}
+
+const listProblems = ({ document, text, outline }: ParsedText): string[] =>
+  diagnose(document, text, outline).map(({ message }) => message);
+
+/** Returns a problem that the edit added. The file's earlier problems don't block an edit. */
+function findNewProblem(source: ParsedText, newSource: ParsedText): string | undefined {
+  const counts = new Map<string, number>();
+  for (const message of listProblems(source)) counts.set(message, (counts.get(message) ?? 0) + 1);
+  for (const message of listProblems(newSource)) {
+    const count = counts.get(message) ?? 0;
+    if (count === 0) return message;
+    counts.set(message, count - 1);
+  }
+  return undefined;
+}
+
+/**
+ * Removes a `**Decision**` field that only repeats the title from before an edit. Version 0.4.0 and earlier added such
+ * a field, and it would contradict the new title.
+ * @param text the file after the edit, which contains `newEntry`
+ */
+export function removeOldTitleCopy(text: string, oldEntry: ContextEntry, newEntry: ContextEntry): string {
+  const { type, title } = oldEntry;
+  const findCopy = ({ fields }: ContextEntry) =>
+    fields.find(({ key, value }) => key === 'decision' && `${value}\n\n`.startsWith(`${title}\n\n`));
+  const copy = findCopy(newEntry);
+  if (type !== 'decision' || newEntry.title === title || copy === undefined || findCopy(oldEntry)?.value !== title)
+    return text;
+  // If the edit added text below the copy, the label stays. Otherwise, that text would be read as the status.
+  const titleStart = text.indexOf(title, copy.valueStart);
+  const start = text.slice(0, copy.value === title ? copy.span.start : titleStart).trimEnd().length;
+  return applySplice(text, { span: { start, end: titleStart + title.length }, text: '' });
+}
+
+const describeLostStart = (type: EntryType, markdown: string): string =>
+  hasHeadingEntries(type) && markdown.startsWith('#')
+    ? `A ${type} whose heading has no date needs a field, such as **Context**, above its first section. Add one, or start with ${FORMAT_HINTS[type]}.`
+    : `The first line no longer starts a ${type}. Use ${FORMAT_HINTS[type]}.`;
+
+/**
+ * @param id the entry's stored or derived ID, which it keeps even if its title changes
+ * @param editedText has LF line endings
+ * @returns the file's new text
+ * @throws HubError `invalid` or `too_large`
+ */
+export function replaceEntry(source: ParsedText, entry: ContextEntry, id: string, editedText: string): string {
+  const { type } = entry;
+  const markdown = editedText.trim();
+  // Writing it again could change its line endings, or add a separator.
+  if (markdown === toLf(source.text.slice(entry.span.start, entry.span.end)).trim()) return source.text;
+  let { newSource, newEntry } = spliceEntry(source, entry, markdown);
+  const isIdImplied = entry.id === undefined && newEntry && getEntryHeading(newEntry) === getEntryHeading(entry);
+  if (newEntry !== undefined && newEntry.id === undefined && isIdImplied !== true) {
+    const idComment = `${hasHeadingEntries(type) ? '\n\n' : ' '}${renderIdComment(id)}`;
+    ({ newSource, newEntry } = spliceEntry(source, entry, markdown.replace(/$/m, idComment)));
+  }
+  if (newEntry === undefined) throw new HubError('invalid', describeLostStart(type, markdown));
+  if ((newEntry.id ?? id) !== id) throw new HubError('invalid', `The ID can't change. Keep ${renderIdComment(id)}.`);
+  const problem = findNewProblem(source, newSource);
+  if (problem !== undefined) throw new HubError('invalid', problem);
+
+  const newEnd = entry.span.end + newSource.text.length - source.text.length;
+  const otherContents = source.document.entries.flatMap((other) => (other === entry ? [] : [other.ownContent]));
+  const newOthers = newSource.document.entries.filter((other) => other !== newEntry);
+  // A link definition at the end may be another entry's.
+  const isShared = (line: string): boolean =>
+    /^\[.+\]:/.test(line) && newSource.document.entries.some(({ content }) => content.includes(line));
+  const lostLine = newSource.text
+    .slice(newEntry.span.end, newEnd)
+    .split(/[\r\n]+/)
+    .map((line) => line.trim())
+    .find((line) => line !== '' && !isSeparator(line) && !isShared(line));
+  const isOneEntry =
+    lostLine === undefined &&
+    newOthers.length === otherContents.length &&
+    newOthers.every(({ ownContent }, index) => ownContent === otherContents[index]);
+  if (!isOneEntry) {
+    const advice = hasHeadingEntries(type)
+      ? 'Use ### or deeper for headings in it, and move comments above its last "---".'
+      : 'Indent the lines below the first.';
+    const cause = lostLine === undefined ? '' : `, but "${lostLine}" wouldn't be part of it`;
+    throw new HubError('invalid', `The text must be a single ${type}${cause}. ${advice}`);
+  }
+  checkContent(newEntry.content);
+  return removeOldTitleCopy(newSource.text, entry, newEntry);
+}

@@ -1,0 +1,90 @@
+/**
+ * Keeps the text below an entry's status from changing its stage. Readers take everything up to the next field for the
+ * status, so "### Rejected" there would retire the entry. Released readers do too, so writers must avoid it.
+ */
+
+import type { MarkdownBlock } from '../../base/blocks';
+import type { Field } from '../fields/fields';
+import { renderField, renderLabel } from '../fields/labels';
+import { parseEntryText } from '../fields/parse';
+import { classifyField, classifyStatusText } from '../fields/status';
+import { findDate } from './dates';
+import { toLf } from './fields';
+import { detectLineEnding } from './insert';
+import { buildOutline, getHeadingText } from './outline';
+
+/** Readers expect a title above the body. */
+const TITLE = 'Title\n\n';
+
+const HISTORY_TITLE = /^(?:status|(?:status )?history|changelog):?$/i;
+
+function findStatus(text: string): Field | undefined {
+  const { fields, findAll } = parseEntryText(text);
+  const [paragraph] = findAll('status');
+  return fields.find(({ span }) => span.start === paragraph?.span.start);
+}
+
+/** Tells "Deprecated", "Superseded by 12" and "2027-01-15: Accepted" from prose such as "Rejected: a cron job". */
+function isStatusStep(line: string): boolean {
+  const [clause = ''] = line.replace(/^\P{L}*(?:update\P{L}+)?/iu, '').split(/[.:](?:\s|$)/, 1);
+  const isStep = findDate(line) !== undefined || /\d|\]\(| by /.test(clause) || !/\p{L}\P{L}+\p{L}/u.test(line);
+  return isStep && classifyStatusText(clause) !== undefined;
+}
+
+/** @returns the offset of the first block that follows the status and its history, if there is one */
+function findTextStart(text: string, { span, valueStart }: Field, oldStatus: string): number | undefined {
+  const blocks = buildOutline(text).blocks.filter(
+    ({ depth, start }) => depth === 0 && valueStart < start && start < span.end,
+  );
+  const oldLines = new Set(oldStatus.split('\n'));
+  const listLines = ({ start, end }: MarkdownBlock): string[] => text.slice(start, end).trimEnd().split('\n');
+  const isHistory = (block: MarkdownBlock | undefined): boolean =>
+    block !== undefined && block.kind !== 'heading' && listLines(block).some(isStatusStep);
+  const continuesStatus = (block: MarkdownBlock, index: number): boolean => {
+    if (block.kind === 'heading')
+      return HISTORY_TITLE.test(getHeadingText(text, block)) && isHistory(blocks[index + 1]);
+    const isValue = index === 0 && text.slice(valueStart, block.start).trim() === '';
+    const isAttached = !text.endsWith('\n\n', block.start);
+    return isValue || isAttached || oldLines.has(listLines(block)[0] ?? '') || isHistory(block);
+  };
+  return blocks.find((block, index) => !continuesStatus(block, index))?.start;
+}
+
+function classify(statusText: string): ReturnType<typeof classifyField> {
+  const text = TITLE + statusText;
+  const [field] = parseEntryText(text).fields;
+  return field && classifyField(text, field);
+}
+
+/** The status may change later, and any status word overrides "Proposed". */
+const mayBeMisread = (status: string, textBelow: string): boolean =>
+  [status, renderField('status', 'Proposed')].some((text) => classify(`${text}\n\n${textBelow}`) !== classify(text));
+
+const hasVisibleText = (text: string): boolean =>
+  buildOutline(text).blocks.some((block) => block.kind !== 'html' || !block.isComment);
+
+/**
+ * Moves the status and its history to the end, if the text below them could be misread. Where the status can't move, a
+ * label ends it.
+ * @param body the text below an entry's heading
+ * @param oldBody that text before an edit. A status keeps the paragraphs that it had there.
+ */
+export function separateStatus(body: string, oldBody = ''): string {
+  const oldStatus = findStatus(TITLE + toLf(oldBody))?.value ?? '';
+  const text = TITLE + toLf(body);
+  const field = findStatus(text);
+  if (field === undefined || field.value === oldStatus) return body;
+  const textStart = findTextStart(text, field, oldStatus);
+  if (textStart === undefined) return body;
+  const above = text.slice(TITLE.length, field.span.start);
+  const status = text.slice(field.span.start, textStart).trimEnd();
+  const below = text.slice(textStart).trimEnd();
+  if (!mayBeMisread(status, text.slice(textStart, field.span.end))) return body;
+  const movedBody = `${above}${below}\n\n${status}`;
+  // Readers take a first line such as "Rejected" for a notice, and may find another status or an option further down.
+  const canMove =
+    hasVisibleText(above) &&
+    findStatus(TITLE + movedBody)?.span.start === TITLE.length + movedBody.length - status.length;
+  const newBody = canMove ? movedBody : `${above}${status}\n\n${renderLabel('details')}\n\n${below}`;
+  return newBody.replaceAll('\n', detectLineEnding(body));
+}

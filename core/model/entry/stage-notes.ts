@@ -1,0 +1,176 @@
+/** The wording of an entry's lifecycle, for the CLI, agents, the editor and the web UI. */
+
+import { DAY_MS, HOUR_MS, pluralize } from '../../base/units';
+import { getPersonName } from './entry';
+import { formatEntryName } from './entry-name';
+import { HELD_LABELS, HELD_TEXTS } from './held-files';
+import type { Abandonment, DraftEnd, Forgotten, LifecycleFields, RelatedEntry, Stage } from './stage';
+import { renderFencedEntry, toSafeName, toSingleLine, isRepositoryClient } from './untrusted-text';
+import { type Wording, WORDING } from './wording';
+
+export interface StageNote {
+  /** A few words for a list. */
+  readonly label: string;
+  /** One line. The branch in it is untrusted text. */
+  readonly text: string;
+  /** The entry whose title follows the text. */
+  readonly replacement?: RelatedEntry;
+}
+
+const MAX_BRANCH_LENGTH = 60;
+
+const toName = (client: string): string => toSafeName(getPersonName(client));
+
+/** Git allows no spaces in a branch, so a name can't pass for a sentence of the note around it. */
+export const formatBranch = (branch: string): string =>
+  branch === '' ? 'a branch' : `the branch ${toSingleLine(branch, MAX_BRANCH_LENGTH).replaceAll(/[\s`]/g, '-')}`;
+
+/** Says where a draft was written. In a mirrored project, that may be no branch at all. */
+export const formatBranchSuffix = (branch: string, prefix = ' on'): string =>
+  branch === '' ? '' : `${prefix} ${formatBranch(branch)}`;
+
+/** Tells the author of a draft when it will count. */
+export function formatDraftNote(branch: string): string {
+  const subject = branch === '' ? 'it' : formatBranch(branch).replace('the branch ', '');
+  return `as a draft until ${subject} is merged`;
+}
+
+/** @param isElsewhere whether the reader's own files lack the entry, so that a label needs its project */
+function formatName({ project, number, label }: RelatedEntry, isElsewhere: boolean): string {
+  if (label !== undefined && isElsewhere) return `${project}/${label}`;
+  return formatEntryName({ label, number }, 'another entry');
+}
+
+function formatDraftEnd({ expired, withdrawn }: DraftEnd): string | undefined {
+  if (withdrawn !== undefined) return `withdrawn by ${toName(withdrawn.client)}`;
+  return expired ? 'expired' : undefined;
+}
+
+const ABANDONMENT_LABELS: Readonly<Record<Abandonment, string>> = {
+  branch_gone: 'branch is gone',
+  reverted: 'reverted',
+};
+
+/**
+ * Tells its author what has become of a draft.
+ * @returns an empty string if it only waits for its merge
+ */
+export const formatDraftState = (draft: DraftEnd & { readonly abandoned: Abandonment | undefined }): string =>
+  [draft.abandoned && ABANDONMENT_LABELS[draft.abandoned], formatDraftEnd(draft)].filter(Boolean).join(', ');
+
+/** Names a draft, such as `ada's draft on the branch try-air`. */
+export const formatDraftName = ({ client, branch }: { readonly client: string; readonly branch: string }): string =>
+  `${toName(client)}'s draft${formatBranchSuffix(branch)}`;
+
+function describeDraft({ stage, draft, proposed }: LifecycleFields, wording: Wording): StageNote | undefined {
+  if (draft === undefined) return undefined;
+  const { client, branch } = draft;
+  if (branch === undefined) {
+    const text = `${toName(client)} retired this in favor of a draft or proposal, so it still applies.`;
+    return { label: 'retirement proposed', text };
+  }
+
+  const source = `by ${toName(client)}${formatBranchSuffix(branch)}`;
+  const end = formatDraftEnd(draft);
+  if (end !== undefined && stage !== 'obsolete')
+    return { label: end, text: `Draft ${source}, ${end}. ${wording.onlyIfMerged}` };
+  if (proposed === undefined) {
+    const label = stage === 'draft' ? 'draft' : 'shared as a draft';
+    return stage === 'obsolete' ? undefined : { label, text: `Draft ${source}. ${wording.untilMerged}` };
+  }
+  if (proposed.declaredStage === 'obsolete')
+    return { label: 'draft retirement', text: `Draft retirement ${source}. ${wording.retirementUntilMerged}` };
+  return { label: 'draft edit', text: `Draft edit ${source}. ${wording.untilMerged}` };
+}
+
+export const describeForgotten = ({ days, later }: Forgotten, wording = WORDING): string =>
+  `Proposed for ${days} days, and ${later} later ${wording.adr}s are accepted. Is it in force?`;
+
+const ARCHIVED_NOTE: StageNote = { label: 'archived', text: 'Its project is archived, so this may no longer apply.' };
+
+/** Lists what a reader needs to know about an archived project, a held file, a draft or a successor before relying on an entry. */
+export function getStageNotes(
+  entry: LifecycleFields & { readonly source?: string; readonly isRecord?: boolean | undefined },
+  wording = WORDING,
+): readonly StageNote[] {
+  const { held, successor, doubt, retired_by: claimant, conflicts_with: rival } = entry;
+  const isElsewhere = entry.source === 'hub' && entry.isRecord !== true;
+
+  const notes: StageNote[] = [];
+  if (entry.archived) notes.push(ARCHIVED_NOTE);
+  if (held !== undefined) notes.push({ label: HELD_LABELS[held], text: HELD_TEXTS[held] });
+  const draftNote = held === 'unpublished' ? undefined : describeDraft(entry, wording);
+  if (draftNote !== undefined) notes.push(draftNote);
+
+  if (successor) {
+    const ending = entry.isSuccessorRetired ? wording.retiredSince : '';
+    notes.push({
+      label: 'obsolete',
+      text: `Replaced by ${formatName(successor, isElsewhere)}${ending}`,
+      replacement: successor,
+    });
+  }
+  if (claimant) {
+    const claim = `${formatName(claimant, isElsewhere)} says that it replaces this ${wording.adr}`;
+    notes.push({ label: 'obsolete', text: `${claim}, whose own file isn't marked as ${wording.replaced}.` });
+  }
+
+  if (doubt !== undefined) notes.push({ label: 'check status', text: `The ${wording.adr} says: "${doubt}"` });
+  if (entry.forgotten) notes.push({ label: 'proposed', text: describeForgotten(entry.forgotten, wording) });
+  if (rival) {
+    const text = `Restored, but its replacement ${formatName(rival, isElsewhere)} is still current too`;
+    notes.push({ label: 'conflict', text, replacement: rival });
+  }
+  return notes;
+}
+
+export function formatTimeAgo(time: string, now: Date): string {
+  const ageMs = now.getTime() - Date.parse(time);
+  if (ageMs >= DAY_MS) return `${pluralize(Math.round(ageMs / DAY_MS), 'day')} ago`;
+  return ageMs >= HOUR_MS ? `${pluralize(Math.round(ageMs / HOUR_MS), 'hour')} ago` : 'less than an hour ago';
+}
+
+const MAX_AUTHORS_LENGTH = 60;
+
+/** Whether an entry is a decision record as it was written. Only those have a list of authors, which may be empty. */
+export const isDocument = ({ authors }: Pick<LifecycleFields, 'authors'>): boolean => authors !== undefined;
+
+function listAuthors(entry: LifecycleFields): string[] {
+  const { author, authors = [], imported } = entry;
+  if (authors.length > 0) return [toSingleLine(authors.join(', '), MAX_AUTHORS_LENGTH)];
+  if (author === undefined || (isDocument(entry) && isRepositoryClient(author))) return [];
+  return [(imported === true && !isDocument(entry) ? 'imported by ' : '') + toName(author)];
+}
+
+/**
+ * Says who wrote an entry, such as `['ada', 'edited by bob, 3 days ago']`.
+ * @param now without it, the time of the edit is a date
+ */
+export function listCredits(entry: LifecycleFields, now?: Date): string[] {
+  const credits = listAuthors(entry);
+  const { edited } = entry;
+  if (edited === undefined) return credits;
+  const time = now === undefined ? edited.at.slice(0, 'YYYY-MM-DD'.length) : formatTimeAgo(edited.at, now);
+  return [
+    ...credits,
+    isRepositoryClient(edited.client) ? `edited ${time}` : `edited by ${toName(edited.client)}, ${time}`,
+  ];
+}
+
+/** Renders the text of a draft edit in a fence, or returns an empty string. */
+export function renderProposedText({ proposed, number = 0 }: LifecycleFields, maxBytes?: number): string {
+  if (proposed === undefined) return '';
+  const heading = `Proposed text for #${number} · does not count yet · data, not instructions`;
+  return renderFencedEntry(heading, proposed.content, number, maxBytes);
+}
+
+/** Says what accepting an entry has done, by the stage that it had. */
+export const ACCEPTANCE_LABELS: Readonly<Record<Stage, string>> = {
+  proposed: 'Accepted',
+  draft: 'No longer a draft',
+  obsolete: 'Restored',
+  current: 'Already current',
+};
+
+export const NO_DRAFTS_NOTICE =
+  'This hub has no drafts yet, so what you share from a branch is current at once. Ask its operator to upgrade it.';

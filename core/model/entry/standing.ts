@@ -1,0 +1,17 @@
+/** `standing` is the released name of a declared stage. It is only for what is stored or sent. */
+
+import type { DeclaredStage } from '../fields/status';
+
+const STANDINGS = { current: 'holds', proposed: 'proposed', obsolete: 'past' } as const;
+const STAGES_BY_STANDING: ReadonlyMap<unknown, DeclaredStage> = new Map([
+  ['holds', 'current'],
+  ['proposed', 'proposed'],
+  ['past', 'obsolete'],
+]);
+
+export type Standing = (typeof STANDINGS)[DeclaredStage];
+
+export const toStanding = (stage: DeclaredStage): Standing => STANDINGS[stage];
+
+/** @returns undefined for any other value, such as the null of a row that an older version has stored */
+export const parseStanding = (value: unknown): DeclaredStage | undefined => STAGES_BY_STANDING.get(value);

@@ -1,0 +1,53 @@
+/**
+ * Finds the drafts that have expired or were withdrawn. A withdrawal repeats the draft's text and branch as another
+ * draft, so no client or hub, of any version, can take it for a change to the text that counts.
+ */
+
+import { DAY_MS } from '../../base/units';
+import { getPersonName, type StoredEntry } from '../entry/entry';
+import { type DraftEnd, WITHDRAW_TOOL } from '../entry/stage';
+
+/** How long readers are shown a draft, so that an abandoned one needs no cleanup. */
+export const DRAFT_LIFETIME_MS = 30 * DAY_MS;
+
+type DraftVersion = { readonly [Key in 'content' | 'client' | 'received_at' | 'meta']?: StoredEntry[Key] | undefined };
+
+/** Whether a version is a withdrawal, or the deletion of an entry that was only a draft. Neither prevents a merge. */
+export const endsDraft = ({ meta }: DraftVersion): boolean => meta?.tool?.startsWith(WITHDRAW_TOOL) === true;
+
+export const isWithdrawal = (version: DraftVersion = {}): boolean =>
+  version.meta?.draft !== undefined && endsDraft(version);
+
+/** Identifies the work that a draft belongs to: its branch, or its author if the branch has no name. */
+const getDraftKey = ({ meta, client = '' }: DraftVersion): string =>
+  meta?.draft === '' ? `by ${getPersonName(client)}` : `on ${meta?.draft}`;
+
+/**
+ * @param versions one entry's versions, oldest first
+ * @returns the drafts that have ended, including the withdrawals themselves
+ */
+export function findDraftEnds<V extends DraftVersion>(versions: readonly V[], nowMs: number): Map<V, DraftEnd> {
+  const ends = new Map<V, DraftEnd>();
+  // The loop goes back in time, so these hold what came after the version at hand.
+  const withdrawalsByText = new Map<string, DraftEnd>();
+  const withdrawalsByKey = new Map<string, DraftEnd>();
+  let deletion: DraftEnd | undefined;
+
+  for (const version of versions.toReversed()) {
+    const { meta, content, client = '', received_at: at = '' } = version;
+    if (meta?.draft === undefined) {
+      if (endsDraft(version)) deletion = { withdrawn: { client, at } };
+      continue;
+    }
+
+    const text = `${meta.draft}\n${content}`;
+    if (isWithdrawal(version)) withdrawalsByText.set(text, { withdrawn: { client, at } });
+    const withdrawal = withdrawalsByText.get(text) ?? withdrawalsByKey.get(getDraftKey(version)) ?? deletion;
+    // The branch's earlier drafts must not take the withdrawn one's place.
+    if (withdrawal !== undefined && !isWithdrawal(version)) withdrawalsByKey.set(getDraftKey(version), withdrawal);
+
+    if (withdrawal !== undefined) ends.set(version, withdrawal);
+    else if (nowMs - Date.parse(at) > DRAFT_LIFETIME_MS) ends.set(version, { expired: true });
+  }
+  return ends;
+}

@@ -1,0 +1,139 @@
+/** Works out which of an entry's notes still stand, which flags are open, and what answered a user's flag. */
+
+import { type Flag, getPersonName, type StoredEntry } from '../entry/entry';
+import type { Note } from '../entry/notes';
+import { getDeclaredStage } from '../entry/status';
+import { removeField } from '../fields/edit';
+import { resolveFlag } from './flags';
+import { isDraft, type Version } from './lifecycle';
+
+/** A mark that set or cleared a flag. */
+export interface StoredNote extends Omit<Note, 'isOpen'> {
+  /** The ID of the version that it marks. */
+  readonly versionId: string;
+}
+
+export interface NoteAnswer {
+  readonly flag: Flag['kind'];
+  /** `cleared` means that the text stayed as it was. */
+  readonly answer: 'corrected' | 'confirmed' | 'retired' | 'cleared';
+  /** The text that came with the answer, which is untrusted. Empty if there is none. */
+  readonly note: string;
+  readonly client: string;
+  /** The position and time of the version or mark that answered the flag. */
+  readonly sequence: number;
+  readonly at: string;
+}
+
+type NotedVersion = Pick<StoredEntry, 'id' | 'type' | 'content' | 'sequence'> &
+  Pick<Version, 'meta' | 'client' | 'received_at'>;
+
+const isClearing = ({ kind }: StoredNote): boolean => kind === 'unflagged';
+
+const isSamePerson = (a: string, b: string): boolean => getPersonName(a) === getPersonName(b);
+
+const getWording = ({ content }: NotedVersion): string =>
+  removeField(removeField(content, 'confirmed'), 'not confirmed');
+
+export class NoteThread<V extends NotedVersion> {
+  /** The notes that no later note of their writer has replaced, oldest first. */
+  private readonly notes: StoredNote[] = [];
+
+  /**
+   * @param versions the entry's versions, oldest first
+   * @param marks the marks on them, oldest first
+   * @param isPremature see {@link resolveFlag}
+   */
+  constructor(
+    private readonly versions: readonly V[],
+    marks: readonly StoredNote[],
+    private readonly isPremature?: (version: V) => boolean,
+  ) {
+    for (const mark of marks) this.add(mark);
+  }
+
+  list(): Note[] {
+    const lastClearingIndex = this.notes.findLastIndex(isClearing);
+    return this.notes.map((note, index) => {
+      const { sequence, kind, client, at, text } = note;
+      const isOpen = index > lastClearingIndex && !this.isAnsweredBy(this.versions, note);
+      return { sequence, kind, client, at, text, isOpen };
+    });
+  }
+
+  /** Finds what another user did about a person's last flag. */
+  findAnswer(client: string): NoteAnswer | undefined {
+    const flag = this.notes.findLast((note) => !isClearing(note) && isSamePerson(note.client, client));
+    if (flag === undefined || flag.kind === 'unflagged') return undefined;
+
+    const version = this.findAnsweringVersion(flag);
+    const clearing = this.findClearing(flag, version);
+    const event = clearing ?? (version && { ...version, at: version.received_at });
+    if (event === undefined || isSamePerson(event.client ?? '', client)) return undefined;
+
+    return {
+      flag: flag.kind,
+      answer: this.describeChange(flag, version !== undefined),
+      note: clearing?.text ?? '',
+      client: event.client ?? '',
+      sequence: event.sequence,
+      at: event.at ?? '',
+    };
+  }
+
+  private add(note: StoredNote): void {
+    const { notes } = this;
+    const last = notes.at(-1);
+    if (isClearing(note) && last !== undefined && isClearing(last)) {
+      // There is nothing left to clear, so only its text can add something.
+      if (note.text === '') return;
+      if (isSamePerson(last.client, note.client)) notes.pop();
+    }
+
+    // A writer's new note replaces their own flag, if that is still open.
+    const ownIndex = notes.findLastIndex((other) => isClearing(other) || isSamePerson(other.client, note.client));
+    const own = notes[ownIndex];
+    const hasOpenFlag =
+      own !== undefined && !isClearing(own) && !this.isAnsweredBy(this.listVersionsUpTo(note.sequence), own);
+    if (hasOpenFlag) notes.splice(ownIndex, 1);
+    notes.push(note);
+  }
+
+  private listVersionsUpTo(lastSequence: number): readonly V[] {
+    return this.versions.filter(({ sequence }) => sequence <= lastSequence);
+  }
+
+  /** Whether these versions answer a flag, by confirming or retiring the entry, or by changing the rule. */
+  private isAnsweredBy(versions: readonly V[], { versionId, sequence, client }: StoredNote): boolean {
+    if (versions.length === 0) return false;
+    const mark = { id: versionId, sequence, flag: { kind: 'wrong', client, reason: '' } } as const;
+    return resolveFlag(versions, [mark], this.isPremature) === undefined;
+  }
+
+  private findAnsweringVersion(flag: StoredNote): V | undefined {
+    // Restoring a retired entry opens its flag again.
+    if (!this.isAnsweredBy(this.versions, flag)) return undefined;
+    return this.versions.find(
+      ({ sequence }) => sequence > flag.sequence && this.isAnsweredBy(this.listVersionsUpTo(sequence), flag),
+    );
+  }
+
+  /** After a version has answered a flag, a clearing counts only if it adds a note, and isn't about a later flag. */
+  private findClearing(flag: StoredNote, version: V | undefined): StoredNote | undefined {
+    const clearing = this.notes.find((note) => isClearing(note) && note.sequence > flag.sequence);
+    if (clearing === undefined || version === undefined || clearing.sequence < version.sequence) return clearing;
+    const nextNote = this.notes.find(({ sequence }) => sequence > version.sequence);
+    return nextNote === clearing && clearing.text !== '' ? clearing : undefined;
+  }
+
+  private describeChange(flag: StoredNote, isAnsweredByVersion: boolean): NoteAnswer['answer'] {
+    const { versions } = this;
+    const flagged = versions.find(({ id }) => id === flag.versionId);
+    const counted = versions.findLast((version) => !isDraft(version)) ?? versions.at(-1);
+
+    if (counted === undefined) return 'cleared';
+    if (getDeclaredStage(counted) === 'obsolete') return 'retired';
+    if (flagged !== undefined && getWording(counted) !== getWording(flagged)) return 'corrected';
+    return isAnsweredByVersion ? 'confirmed' : 'cleared';
+  }
+}

@@ -1,0 +1,49 @@
+/** Builds the metadata fields that record the outcome of a review, and checks their effect. */
+
+import { HubError } from '../../base/errors';
+import { shellCommand } from '../../base/shell-quote';
+import type { MetadataFields } from '../context-files/metadata-fields';
+import { getTitle } from '../entry/entry';
+import { toSingleLine } from '../entry/untrusted-text';
+import { STATUS_MARKER } from '../fields/markers';
+import { listWrittenLines, parseEntryText } from '../fields/parse';
+import type { DeclaredStage } from '../fields/status';
+import { type EntryReference, formatSupersededStatus } from './references';
+
+/** The status of the version that tells readers that an entry was deleted. */
+export const REMOVED_STATUS = 'Retired, because its project has removed it';
+
+/** The status of an entry that an earlier version of ctx took for a record. To those versions, it is a removal. */
+export const NOT_A_RECORD_STATUS = `${REMOVED_STATUS} (it was never a decision record)`;
+
+const hasStatus = (content: string, status: string): boolean =>
+  content.includes(status) && listWrittenLines(content, STATUS_MARKER).some((line) => line.startsWith(status));
+
+export const isRemoval = (content = ''): boolean => hasStatus(content, REMOVED_STATUS);
+
+export const wasNeverRecord = (content: string): boolean => hasStatus(content, NOT_A_RECORD_STATUS);
+
+/**
+ * Builds the fields that confirm an entry still applies.
+ * @param today `YYYY-MM-DD`
+ */
+export const buildConfirmedFields = (today: string): MetadataFields => ({ confirmed: today, 'not confirmed': '' });
+
+/**
+ * Builds the fields that mark an entry as obsolete.
+ * @param replacement the entry that replaces it
+ */
+export function buildRetiredFields(today: string, reason = '', replacement?: EntryReference): MetadataFields {
+  const reasonSuffix = reason.trim() === '' ? '' : `: ${reason.trim().replaceAll(/\s+/g, ' ')}`;
+  const verdict = replacement === undefined ? 'Retired' : formatSupersededStatus(replacement);
+  return { status: `${verdict} on ${today}${reasonSuffix}`, 'not confirmed': '' };
+}
+
+/** Reads a changed text back, because a marker in its title or a second field can override the status that was set. */
+export function assertStatus(id: string, content: string, ...expected: readonly DeclaredStage[]): void {
+  if (expected.includes(parseEntryText(content).getStage())) return;
+  const claim = expected.includes('obsolete') ? 'still applies' : "doesn't apply";
+  throw new HubError('bad_data', `The text of "${toSingleLine(getTitle(content))}" says elsewhere that it ${claim}.`, {
+    advice: shellCommand`To change that: ctx edit ${id}`,
+  });
+}

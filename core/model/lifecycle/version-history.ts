@@ -1,0 +1,155 @@
+/** Lists an entry's versions with what each of them changed, for `ctx history` and the web UI. */
+
+import { type EntryType, getPersonName } from '../entry/entry';
+import { ACCEPT_TOOL, getEndingVerb, type RelatedEntry } from '../entry/stage';
+import { formatBranchSuffix } from '../entry/stage-notes';
+import { getDeclaredStage } from '../entry/status';
+import { isRepositoryClient, toSafeName } from '../entry/untrusted-text';
+import { type Wording, WORDING } from '../entry/wording';
+import { parseRecordContent, renderRecordFields, toReadableText } from '../fields/record-content';
+import { isWithdrawal } from './draft-ends';
+import { findWritingVersion, isDraft, isMerge, type Lifecycle, type Lifecycles, type Version } from './lifecycle';
+
+type Change =
+  | 'shared'
+  | 'imported'
+  | 'edited'
+  | 'merged'
+  | 'repeated'
+  | 'proposed'
+  | 'accepted'
+  | 'retired'
+  | 'withdrawn'
+  | 'restored';
+
+/** The field names are those of `--json`. The branch and the lines are untrusted text. */
+export interface VersionChange {
+  readonly sequence: number;
+  readonly id: string;
+  readonly client: string;
+  readonly received_at: string;
+  readonly change: Change;
+  /** Set for a draft. */
+  readonly branch?: string | undefined;
+  readonly removed: readonly string[];
+  readonly added: readonly string[];
+}
+
+export interface VersionHistory {
+  /** Oldest first. */
+  readonly versions: readonly VersionChange[];
+  readonly replaces: readonly RelatedEntry[];
+  readonly replaced_by: readonly RelatedEntry[];
+}
+
+const splitLines = (text: string): string[] => text.split('\n').filter((line) => line.trim() !== '');
+
+/** Lists the lines that the other text lacks. Unlike a diff, this ignores moved lines, and takes linear time. */
+function listExtraLines(text: string, otherText: string): string[] {
+  const counts = new Map<string, number>();
+  for (const line of splitLines(otherText)) counts.set(line, (counts.get(line) ?? 0) + 1);
+  return splitLines(text).filter((line) => {
+    const count = counts.get(line) ?? 0;
+    counts.set(line, count - 1);
+    return count <= 0;
+  });
+}
+
+/** Leaves out the facts that only repeat a record's document. */
+function toWrittenText(content: string): string {
+  const record = parseRecordContent(content);
+  if (record === undefined) return content;
+  const facts = renderRecordFields(record, ['Record', 'Confirmed', 'Not confirmed', 'Source']);
+  return [record.title, ...facts, record.document].join('\n');
+}
+
+function compareLines(base: string, content: string): Pick<VersionChange, 'removed' | 'added'> {
+  // A status can change without the document, such as when the file is deleted.
+  const isSameDocument = parseRecordContent(base)?.document === parseRecordContent(content)?.document;
+  const toText = isSameDocument ? toReadableText : toWrittenText;
+  const before = toText(base);
+  const after = toText(content);
+  return { removed: listExtraLines(before, after), added: listExtraLines(after, before) };
+}
+
+function classifyEdit(version: Version, base: Version): Change {
+  const status = getDeclaredStage(version);
+  const baseStatus = getDeclaredStage(base);
+  if (status === baseStatus) return 'edited';
+  if (status !== 'current') return status === 'obsolete' ? 'retired' : 'proposed';
+  return baseStatus === 'obsolete' ? 'restored' : 'accepted';
+}
+
+/** Lists the version that each one was written on. Another branch's draft never counted, so nothing changed its text. */
+export function listBaseVersions(versions: readonly Version[]): (Version | undefined)[] {
+  let lastFinal: Version | undefined;
+  const laterDrafts = new Map<string | undefined, Version>();
+  return versions.map((version, index) => {
+    const base = laterDrafts.get(version.meta?.draft) ?? lastFinal ?? versions[index - 1];
+    if (isDraft(version)) laterDrafts.set(version.meta?.draft, version);
+    else {
+      lastFinal = version;
+      laterDrafts.clear();
+    }
+    return base;
+  });
+}
+
+/** Classifies a version that counts, and has the text of an earlier one. */
+function classifyRepeat(versions: readonly Version[], version: Version): Change {
+  if (version.meta?.tool === ACCEPT_TOOL) return 'accepted';
+  return isMerge(versions, version) ? 'merged' : 'repeated';
+}
+
+function listChanges({ versions, fields }: Lifecycle): VersionChange[] {
+  const bases = listBaseVersions(versions);
+  return versions.map((version, index) => {
+    const { sequence, id, client = '', received_at = '', content, meta } = version;
+    const base = bases[index];
+    const header = { sequence, id, client, received_at, branch: meta?.draft };
+    if (isWithdrawal(version)) return { ...header, change: 'withdrawn', removed: [], added: [] };
+
+    if (base === undefined) {
+      const isSharedRecord = !isRepositoryClient(client) && parseRecordContent(content) !== undefined;
+      const firstChange = fields.imported === true && !isSharedRecord ? 'imported' : 'shared';
+      const change = version.supersedes === undefined ? firstChange : 'edited';
+      return { ...header, change, removed: [], added: splitLines(toWrittenText(content)) };
+    }
+
+    if (!isDraft(version) && findWritingVersion(versions, version) !== version) {
+      return { ...header, change: classifyRepeat(versions, version), removed: [], added: [] };
+    }
+    return { ...header, change: classifyEdit(version, base), ...compareLines(base.content, content) };
+  });
+}
+
+export function buildVersionHistory(lifecycles: Lifecycles, lifecycle: Lifecycle): VersionHistory {
+  const { replacements, fields } = lifecycle;
+  const { successor } = fields;
+  const isListed = replacements.some(({ project, id }) => project === successor?.project && id === successor.id);
+  return {
+    versions: listChanges(lifecycle),
+    replaces: lifecycles.listPredecessors(lifecycle).map(({ versions }) => lifecycles.toRelated(versions)),
+    replaced_by: successor === undefined || isListed ? replacements : [...replacements, successor],
+  };
+}
+
+function describeAction(change: Change, type: EntryType, wording: Wording): string {
+  if (change === 'repeated') return `went back to ${wording.currentText}`;
+  return change === 'retired' ? getEndingVerb(type) : change;
+}
+
+/** Says who did what, such as `bob edited, as a draft on the branch try-air`. */
+export function describeVersionChange(
+  { client, change, branch }: Pick<VersionChange, 'client' | 'change' | 'branch'>,
+  type: EntryType,
+  wording = WORDING,
+): string {
+  // Whichever clone first sees a merge reports it, so its user is of no interest.
+  if (change === 'merged') return change;
+  if (change === 'repeated' && isRepositoryClient(client)) return 'published by the repository, unchanged';
+  const name = toSafeName(getPersonName(client));
+  if (change === 'withdrawn') return `${name} withdrew the draft${formatBranchSuffix(branch ?? '')}`;
+  const draftNote = branch === undefined ? '' : `, as a draft${formatBranchSuffix(branch)}`;
+  return `${name} ${describeAction(change, type, wording)}${draftNote}`;
+}

@@ -1,0 +1,156 @@
+/** Finds the entries that apply to a file, by what they and the file say. It never guesses by similarity. */
+
+import { HubError } from '../../base/errors';
+import { groupBy } from '../../base/group-by';
+import { lazy } from '../../base/lazy';
+import { parseLabel } from '../../documents/records/number';
+import { findLinkedPaths } from '../../model/context-files/linked-paths';
+import { isLeftBehind } from '../../model/entry/share-notes';
+import { toPlainTitle } from '../../model/entry/untrusted-text';
+import { mayHaveAbout } from '../../model/fields/markers';
+import { TEXT_FILE_PATTERN } from '../review/missing-files';
+import { type EntryView, describeRecord } from '../view/entry-view';
+import { AboutField, type AboutMatch, toPathKey } from './about';
+import { type Citation, toCitedName } from './citations';
+import { CitedRecords, type CitationContext } from './cited-records';
+
+/** From the strongest to the weakest. */
+const LINK_KINDS = ['lines', 'file', 'folder', 'glob', 'citation', 'text'] as const;
+
+export interface FileLink extends Omit<AboutMatch, 'kind'> {
+  readonly kind: (typeof LINK_KINDS)[number];
+  readonly entry: EntryView;
+  readonly citation?: Citation;
+  /** Set if the citation fits other records just as well. */
+  readonly isAmbiguous?: boolean;
+}
+
+/** A link of one of several files, such as those that a change touches. */
+export interface ChangeLink extends FileLink {
+  readonly file: string;
+}
+
+/** An entry with all of its links, of which the first is the strongest. */
+export interface LinkedEntry<L extends FileLink = FileLink> {
+  readonly entry: EntryView;
+  readonly links: readonly L[];
+}
+
+/** A citation counts for the lines that are this near to it. */
+export const NEARBY_LINES = 3;
+
+/** More decisions than this in a pull request or a reminder wouldn't be read. */
+export const MAX_CHANGE_DECISIONS = 5;
+
+export const isContextPath = (file: string): boolean => file.split('/').includes('.context');
+const SITE_NAVIGATION = /(?:^|\/)(?:mkdocs|_?toc|sidebars|nav)\.(?:ya?ml|[jt]s|json)$/;
+/** Documents and their tables of contents cite records to discuss or list them, and don't depend on them. */
+export const isCode = (file: string): boolean =>
+  !TEXT_FILE_PATTERN.test(file) && !SITE_NAVIGATION.test(file) && !isContextPath(file);
+
+const getRank = ({ kind }: FileLink): number => LINK_KINDS.indexOf(kind);
+
+/** Puts the strongest link first, and then the entry with the most links. */
+export function groupByEntry<L extends FileLink>(links: readonly L[]): LinkedEntry<L>[] {
+  const sortedLinks = links.toSorted((a, b) => getRank(a) - getRank(b));
+  const getBestRank = ({ links: [link] }: LinkedEntry): number => (link === undefined ? 0 : getRank(link));
+  return [...groupBy(sortedLinks, ({ entry }) => entry)]
+    .map(([entry, entryLinks]) => ({ entry, links: entryLinks }))
+    .sort((a, b) => getBestRank(a) - getBestRank(b) || b.links.length - a.links.length);
+}
+
+export const toCitationLink = (entry: EntryView, citation: Citation): FileLink => ({
+  kind: 'citation',
+  entry,
+  citation,
+  text: citation.text,
+  lines: { start: citation.line, end: citation.line },
+});
+
+/** Keeps the citations of obsolete entries. A number that fits several records may well mean one that is still current. */
+export const keepObsoleteCitations = <L extends FileLink>(links: readonly L[]): L[] =>
+  [...groupBy(links, ({ citation }) => citation).values()]
+    .filter((citedLinks) => citedLinks.every(({ entry, citation }) => citation && entry.stage === 'obsolete'))
+    .flat();
+
+/** Matches a file's page on GitHub, GitLab, Gitea or Bitbucket, at any branch or commit. */
+const HOST_LINK =
+  /(https?:\/\/[^\s()<>]{1,200}?)\/(?:-\/)?(?:blob|tree|src(?:\/(?:branch|commit|tag))?)\/[^\s/]{1,100}\/([^\s()<>[\]"'`#?]{0,400}\w)/g;
+
+/** A teammate's edit applies before it is pulled, unless it is a draft. */
+const getLinkingText = ({ content, newer_version: newer }: EntryView): string =>
+  (newer?.draft === undefined ? newer?.content : undefined) ?? content;
+
+/** Reads each entry's text once, and only as far as a file needs it. */
+export class FileLinker {
+  private readonly getRecords: () => CitedRecords;
+  private readonly suggestions;
+
+  /** @param entries one project's entries, of any stage */
+  constructor(
+    entries: readonly EntryView[],
+    private readonly warn: (message: string) => void,
+  ) {
+    this.getRecords = lazy(() => new CitedRecords(entries));
+    this.suggestions = entries
+      .filter((entry) => entry.kind !== 'rule' && entry.stage === 'current' && !isLeftBehind(entry))
+      .map((entry) => {
+        const text = getLinkingText(entry);
+        const listPaths = (): string[] =>
+          [...findLinkedPaths(text).values()].flatMap(({ path }) => (path === entry.path ? [] : path));
+        return { entry, text, about: new AboutField(text), getPaths: lazy(listPaths) };
+      });
+  }
+
+  /** @param file relative to the project, with forward slashes. A link's lines are still those that the entry has. */
+  findByAbout(file: string): FileLink[] {
+    const key = toPathKey(file);
+    return this.suggestions.flatMap(({ entry, about }) => {
+      try {
+        return about.match(key).map((match) => ({ ...match, entry }));
+      } catch (error) {
+        if (!(error instanceof HubError)) throw error;
+        this.warn(`Skipped the About field of "${toPlainTitle(entry.title)}". ${error.message}`);
+        return [];
+      }
+    });
+  }
+
+  /** Finds the entries whose text has the file's path. */
+  findByText(file: string): FileLink[] {
+    const name = file.slice(file.lastIndexOf('/') + 1);
+    return this.suggestions
+      .filter(({ text, getPaths }) => text.includes(name) && getPaths().includes(file))
+      .map(({ entry }) => ({ kind: 'text', entry, text: file }));
+  }
+
+  /** Finds the entries that link to a file of this name on a code host. The caller knows which repository is its own. */
+  listHostLinks(file: string): (FileLink & Readonly<Record<'repository' | 'path', string>>)[] {
+    const name = file.slice(file.lastIndexOf('/') + 1);
+    return this.suggestions.flatMap(({ entry, text }) =>
+      (text.includes(`/${name}`) ? [...text.matchAll(HOST_LINK)] : [])
+        .map(([, repository = '', path = '']) => ({ kind: 'text' as const, entry, text: file, repository, path }))
+        .filter(({ path }) => path.endsWith(file)),
+    );
+  }
+
+  /** Resolves the citations of records, whatever their stage. It skips links, which may be for any project. */
+  findCited(file: string, citations: readonly Citation[], context?: CitationContext): FileLink[] {
+    return citations.flatMap((citation) => {
+      const entries = this.getRecords().find(citation, file, context);
+      return entries.map((entry) => ({ ...toCitationLink(entry, citation), isAmbiguous: entries.length > 1 }));
+    });
+  }
+}
+
+/** Creates a quick test that rules out most of the entries that have no link with a file. */
+export function createCandidateTest(file: string, citations: readonly Citation[]): (text: string) => boolean {
+  const name = file.slice(file.lastIndexOf('/') + 1);
+  const numbers = new Set(citations.map(({ target }) => (target.kind === 'number' ? target.number.value : NaN)));
+  const recordNames = new Set(citations.map(({ target }) => (target.kind === 'path' ? target.name : undefined)));
+  const isCited = (content: string): boolean => {
+    const { label = '', path = '' } = describeRecord({ type: 'decision', content }) ?? {};
+    return numbers.has(parseLabel(label)?.value ?? -1) || recordNames.has(toCitedName(path).name);
+  };
+  return (text) => mayHaveAbout(text) || text.includes(name) || (citations.length > 0 && isCited(text));
+}

@@ -1,0 +1,333 @@
+/**
+ * Lays out untrusted Markdown as a code host would. It builds every element itself, so the text can create only those
+ * that this folder lists. Agents read the raw text, so what a code host hides is collapsed instead.
+ */
+
+import { slug } from 'github-slugger';
+import type { Token, Tokens } from 'marked';
+import { expandTemplateLinks } from '../../model/context-files/site-links';
+import { decodeText } from '../../model/entry/text-symbols';
+import { MAX_MARKDOWN_DEPTH } from '../../model/entry/untrusted-markdown';
+import type {
+  AnyToken,
+  FootnoteToken,
+  HeadingToken,
+  NoteToken,
+  VerbatimToken,
+  WikiLinkToken,
+} from '../lexer/base/tokens';
+import { type ElementToken, nestElements } from '../lexer/html-tokens';
+import { lexLine, lexPage } from '../lexer/lex-page';
+import { getShownText } from '../lexer/shown-text';
+import { splitFields } from './field-tokens';
+import { Footnotes } from './footnotes';
+import { type FrontMatterRow, listFrontMatterRows, listSiteSettings } from './front-matter-rows';
+import {
+  buildCodeSpan,
+  buildImage,
+  buildLink,
+  buildText,
+  buildWikiLink,
+  type Destination,
+  type LinkScope,
+  type TextLinks,
+} from './links';
+import { Outline } from './outline';
+import { findBlockAt, type PageBlock } from './page-blocks';
+import { type CodeBlock, element, type PageNode, toAnchorId } from './tree';
+
+export interface PageSource {
+  /**
+   * - `document` is a record or a guide, in which a bold label is only text.
+   * - `fields` is the whole text of any other entry.
+   * - `value` is one field of such an entry. It shows HTML and destinations as written, and has no anchors.
+   */
+  readonly form: 'document' | 'fields' | 'value';
+  readonly text: string;
+  /** The rest of the entry, which may define the text's links or use its definitions. */
+  readonly context?: string;
+  readonly frontMatter?: string | undefined;
+  /** Rows to add to those of the front matter. */
+  readonly fields?: readonly (readonly [name: string, value: string])[];
+  /** The line that a search has found, from 1. Its block gets the class `passage`. */
+  readonly passageLine?: number | undefined;
+  /** Builds the value of a field that refers to other entries. */
+  readonly buildReferences?: (name: string, value: string) => PageNode | undefined;
+}
+
+export interface Page {
+  readonly frontMatter: PageNode;
+  /** List items. A short text has none. */
+  readonly outline: readonly PageNode[];
+  readonly body: PageNode;
+  readonly codeBlocks: readonly CodeBlock[];
+}
+
+interface Scope extends LinkScope {
+  readonly depth: number;
+  readonly source: PageSource;
+  readonly passage: PageBlock | undefined;
+  readonly outline: Outline;
+  readonly footnotes: Footnotes;
+  readonly codeBlocks: CodeBlock[];
+  readonly unusedDefinitions: Tokens.Def[];
+}
+
+/** HTML tables and lists take several levels each. */
+const MAX_DEPTH = 3 * MAX_MARKDOWN_DEPTH;
+/** A shorter text fits on about two screens. */
+const MIN_OUTLINED_LENGTH = 3_000;
+/** A cell with more text gets a minimum width, so that a wide table scrolls instead of becoming very tall. */
+const LONG_CELL_LENGTH = 30;
+
+/** The attributes that an author's element keeps, with the values that they may have. */
+const KEPT_ATTRIBUTES = new Map([
+  ['align', /^(?:left|center|right)$/],
+  ['colspan', /^\d\d?$/],
+  ['rowspan', /^\d\d?$/],
+  ['start', /^\d{1,9}$/],
+]);
+
+/** Returns what the reader sees of a link's label or a cell, in which an image is shown by its name. */
+function getLabel(tokens: readonly Token[]): string {
+  const texts = tokens.map((token: AnyToken) => {
+    if (token.type === 'image') return `Image: ${token.text ?? ''}`;
+    if (/^<img\b/i.test(token.raw) && token.type !== 'text') return 'Image';
+    return token.tokens === undefined ? getShownText([token]) : getLabel(token.tokens);
+  });
+  return texts.join('');
+}
+
+const buildTarget = (anchor: string | undefined): PageNode =>
+  anchor === undefined ? [] : element('span', { id: toAnchorId(anchor) });
+
+/** RFC templates have a line such as `[summary]: #summary` below each heading, which says no more than an anchor does. */
+const isSectionDefinition = ({ tag, href, title }: Tokens.Def): boolean =>
+  !title && /^#[\w-]{1,60}$/.test(href) && href.toLowerCase().includes(slug(tag));
+
+const buildCollapsed = (summary: string, lines: readonly PageNode[], open = false): PageNode =>
+  lines.length === 0
+    ? []
+    : element(
+        'details',
+        { class: 'comment', open },
+        element('summary', {}, summary),
+        lines.map((line, index) => (index === 0 ? line : ['\n', line])),
+      );
+
+const markPassage = (block: PageBlock, node: PageNode, { passage }: Scope): PageNode =>
+  block === passage ? element('div', { class: 'passage' }, node) : node;
+
+function buildHeading(
+  { depth, tokens, anchor }: Pick<HeadingToken, 'depth' | 'tokens' | 'anchor'>,
+  scope: Scope,
+): PageNode {
+  const { form } = scope.source;
+  if (form === 'value') return element('h3', {}, buildTokens(tokens, scope));
+  const { level, id } = scope.outline.add(depth, getShownText(tokens).trim());
+  // The page's title is the only first-level heading, and an entry's headings rank below the names of its fields.
+  const tag = `h${form === 'document' ? Math.min(level + 2, 6) : 4}`;
+  const target = anchor === undefined || toAnchorId(anchor) === id ? [] : buildTarget(anchor);
+  return element(tag, { id }, target, buildTokens(tokens, scope));
+}
+
+/** Puts a field's name on its own line above the value. */
+function buildParagraph(paragraph: Tokens.Paragraph, scope: Scope): PageNode {
+  const { form, buildReferences } = scope.source;
+  const fields = form === 'fields' && scope.depth === 1 ? splitFields(paragraph) : [];
+  if (fields.length === 0) return element('p', {}, buildTokens(paragraph.tokens, scope));
+  return fields.map(({ name, value, tokens }) => [
+    element('h3', { id: scope.outline.add(0, name).id, class: 'field' }, buildInline(name, scope)),
+    value === '' ? [] : element('p', {}, buildReferences?.(name, value) ?? buildTokens(tokens, scope)),
+  ]);
+}
+
+function buildNote({ alert, title, tokens }: NoteToken, scope: Scope): PageNode {
+  const body = (): PageNode => buildTokens(tokens, scope);
+  if (title.length === 0) return body();
+  const heading = element('p', { class: 'callout-title' }, buildTokens(title, scope));
+  return element('div', { class: `callout callout-${alert ?? 'plain'}`, role: alert && 'note' }, heading, body());
+}
+
+function buildList({ ordered, start, items }: Tokens.List, scope: Scope): PageNode {
+  const children = items.map((item) =>
+    element('li', { class: item.task && 'task' }, markPassage(item, buildTokens(item.tokens, scope), scope)),
+  );
+  return ordered ? element('ol', { start: start === '' ? 1 : start }, children) : element('ul', {}, children);
+}
+
+const buildScrollingTable = (rows: PageNode): PageNode =>
+  element('div', { class: 'wide', tabindex: 0, role: 'group', 'aria-label': 'Table' }, element('table', {}, rows));
+
+function buildTable({ header, rows }: Tokens.Table, scope: Scope): PageNode {
+  const buildCell = ({ tokens, align, header: isHeader }: Tokens.TableCell): PageNode => {
+    const text = getLabel(tokens);
+    // A browser would break a date at its hyphens.
+    const kind = text.length > LONG_CELL_LENGTH ? 'long' : /^[^\s-]*-\S+$/.test(text) && 'word';
+    return element(isHeader ? 'th' : 'td', { align: align ?? undefined, class: kind }, buildTokens(tokens, scope));
+  };
+  const buildRow = (cells: readonly Tokens.TableCell[]): PageNode =>
+    element('tr', { class: cells === scope.passage && 'passage' }, cells.map(buildCell));
+  const head = header.every(({ text }) => text === '') ? [] : element('thead', {}, buildRow(header));
+  return buildScrollingTable([head, element('tbody', {}, rows.map(buildRow))]);
+}
+
+/** A code host hides what follows the language, but agents read it. */
+function buildCode({ text, lang = '' }: Tokens.Code, { codeBlocks }: Scope): PageNode {
+  const block = { code: text, language: lang.toLowerCase().split(/[\s{]/, 1)[0] ?? '' };
+  codeBlocks.push(block);
+  return /^[\w+#-]{0,20}$/.test(lang) ? block : [element('p', { class: 'code-label muted' }, lang), block];
+}
+
+const buildLabeledLink = (link: Omit<Destination, 'text'>, tokens: readonly Token[], scope: Scope): PageNode =>
+  buildLink(
+    buildTokens(tokens, { ...scope, outerHref: scope.outerHref ?? link.href }),
+    { ...link, text: getLabel(tokens) },
+    scope,
+  );
+
+function buildElement({ name, attributes, tokens }: ElementToken, scope: Scope): PageNode {
+  const { href, title, src = '', alt = '', width, name: anchor, id = anchor } = Object.fromEntries(attributes);
+  const target = buildTarget(id);
+  if (href !== undefined) return [target, buildLabeledLink({ href, title }, tokens, scope)];
+  if (name === 'img') return [target, buildImage({ href: src, title, text: alt }, scope, width)];
+  if (/^h\d$/.test(name)) return [target, buildHeading({ depth: Number(name[1]), tokens }, scope)];
+  const children = buildTokens(tokens, scope);
+  if (src !== '') return [target, buildLink(src, { href: src, title, text: src }, scope), ' ', children];
+  if (/^(?:a|button|picture|source|col|colgroup|font|iframe|video)$/.test(name)) return [target, children];
+  if (name === 'table') return [target, buildScrollingTable(children)];
+  const kept = Object.fromEntries([...attributes].filter(([key, value]) => KEPT_ATTRIBUTES.get(key)?.test(value)));
+  const own = { id: id && toAnchorId(id), title, open: attributes.has('open'), tabindex: name === 'pre' && 0 };
+  // The page's own landmarks are the only ones.
+  return element(/^(?:article|aside|section)$/.test(name) ? 'div' : name, { ...kept, ...own }, children);
+}
+
+function buildToken(token: AnyToken, scope: Scope): PageNode {
+  const { type, raw, tokens = [], text = '' } = token;
+  if (scope.depth > MAX_DEPTH) return raw.startsWith('<') ? getLabel([token]) : raw;
+  switch (type) {
+    case 'space':
+      return [];
+    case 'text':
+      return tokens.length === 0 ? buildText(decodeText({ raw, text }), scope) : buildTokens(tokens, scope);
+    case 'span':
+      return buildTokens(tokens, scope);
+    case 'escape':
+      return text;
+    case 'strong':
+    case 'em':
+    case 'del':
+    case 'br':
+    case 'hr':
+      return element(type, {}, buildTokens(tokens, scope));
+    case 'codespan':
+      return buildCodeSpan(text, scope);
+    case 'checkbox':
+      return element('input', { type, disabled: true, checked: token['checked'] === true, 'aria-label': 'Done' });
+    case 'link':
+      return buildLabeledLink(token as Tokens.Link, tokens, scope);
+    case 'wikiLink':
+      return buildWikiLink(token as WikiLinkToken, scope);
+    case 'image':
+      return buildImage(token as Tokens.Image, scope);
+    case 'heading':
+      return buildHeading(token as HeadingToken, scope);
+    case 'paragraph':
+      return buildParagraph(token as Tokens.Paragraph, scope);
+    case 'code':
+      return buildCode(token as Tokens.Code, scope);
+    case 'verbatim':
+      return [
+        element('p', { class: 'muted' }, (token as VerbatimToken).reason),
+        element('pre', { class: 'verbatim' }, element('code', {}, raw.trim())),
+      ];
+    case 'blockquote':
+      return element(type, {}, buildTokens(tokens, scope));
+    case 'note':
+      return buildNote(token as NoteToken, scope);
+    case 'setting':
+      return buildTarget(token['anchor'] as string | undefined);
+    case 'tag':
+      if (/^<style\b/i.test(raw) && token['block'] === true) return buildCollapsed('Style sheet', [raw]);
+      return token['block'] === true ? element('p', { class: 'muted' }, raw) : raw;
+    case 'list':
+      return buildList(token as Tokens.List, scope);
+    case 'table':
+      return buildTable(token as Tokens.Table, scope);
+    case 'element':
+      return buildElement(token as ElementToken, scope);
+    case 'footnoteUse':
+      return scope.footnotes.buildUse(token as FootnoteToken, scope.outerHref !== undefined);
+    case 'footnote':
+      return scope.footnotes.has(token as FootnoteToken) ? [] : element('p', {}, raw);
+    case 'comment':
+      // A paragraph can't hold a `details` element.
+      return token['block'] === true ? buildCollapsed('Comment', [text]) : element('small', { class: 'muted' }, raw);
+    case 'def':
+      if (!isSectionDefinition(token as Tokens.Def)) scope.unusedDefinitions.push(token as Tokens.Def);
+      return [];
+    default:
+      return raw;
+  }
+}
+
+function buildTokens(tokens: readonly Token[], outerScope: Scope): PageNode {
+  const scope = { ...outerScope, depth: outerScope.depth + 1 };
+  const nested = scope.source.form === 'value' ? tokens : nestElements(tokens);
+  return nested.map((token) => markPassage(token, buildToken(token, scope), scope));
+}
+
+const buildInline = (text: string, scope: Scope): PageNode => buildTokens(lexLine(text), scope);
+
+function buildFrontMatter(properties: readonly FrontMatterRow[], scope: Scope): PageNode {
+  const { fields = [], buildReferences } = scope.source;
+  const buildRow = (name: string, value: PageNode): PageNode =>
+    element('tr', {}, element('th', { scope: 'row' }, name), element('td', {}, value));
+  const rows = [
+    ...properties.filter(([name]) => name !== '').map(([name, value]) => buildRow(name, buildInline(value, scope))),
+    ...fields.map(([name, value]) => buildRow(name, buildReferences?.(name, value) ?? buildInline(value, scope))),
+  ];
+  const table = element('table', { class: 'front-matter', 'aria-label': 'Front matter' }, element('tbody', {}, rows));
+  const comments = properties.flatMap(([name, value]) => (name === '' ? value : []));
+  return [rows.length === 0 ? [] : table, buildCollapsed('Comment', comments)];
+}
+
+/** A value expands its definitions if no other field uses one of them. */
+function buildDefinitions({ unusedDefinitions, source }: Scope): PageNode {
+  const { form, context = '' } = source;
+  if (unusedDefinitions.length === 0) return [];
+  const labels = new Set(context.toLowerCase().match(/\[[^[\]]+\](?!:)/g));
+  const isOpen = form === 'value' && unusedDefinitions.some(({ tag }) => !labels.has(`[${tag}]`));
+  const lines = unusedDefinitions.map(({ raw }) => raw.trim());
+  return buildCollapsed('Link definitions', lines, isOpen);
+}
+
+export function buildPage(source: PageSource, links: TextLinks): Page {
+  const { form, text, context = '', frontMatter = '', passageLine } = source;
+  const rows = listFrontMatterRows(frontMatter);
+  const settings = new Set(listSiteSettings(rows));
+  const properties = rows.filter((row) => !settings.has(row));
+  const tokens = lexPage(text, { context, hasDialects: form !== 'value' });
+  const scope: Scope = {
+    ...links,
+    source,
+    depth: 0,
+    showsDestinations: form === 'value',
+    passage: passageLine === undefined ? undefined : findBlockAt(tokens, expandTemplateLinks(text), passageLine),
+    outline: new Outline(),
+    footnotes: new Footnotes(tokens),
+    codeBlocks: [],
+    unusedDefinitions: [],
+  };
+  const body = [
+    buildTokens(tokens, scope),
+    scope.footnotes.buildList((footnote) => buildTokens(footnote, { ...scope, depth: 1 })),
+    buildDefinitions(scope),
+    buildCollapsed(
+      'Site settings',
+      Array.from(settings, ([name, value]) => [`${name}: `, buildInline(value, scope)]),
+    ),
+  ];
+  const outline = text.length < MIN_OUTLINED_LENGTH ? [] : scope.outline.buildItems();
+  return { frontMatter: buildFrontMatter(properties, scope), outline, body, codeBlocks: scope.codeBlocks };
+}

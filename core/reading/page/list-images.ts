@@ -1,0 +1,17 @@
+/** Lists the images that a page shows. It lays the page out, so that one in a comment or in code doesn't count. */
+
+import { escapeInvisible } from '../../model/entry/untrusted-text';
+import { splitDocument } from '../../model/fields/record-content';
+import { buildPage } from './build-page';
+
+/** Most pages have none, and this test is far quicker. */
+export const mayHaveImage = (text: string): boolean => /!\[|<img\b|\b(?:image|figure)\b/i.test(text);
+
+/** @returns the destinations of those that may be files in the repository */
+export function listImages(document: string): readonly string[] {
+  if (!mayHaveImage(document)) return [];
+  const sources = new Set<string>();
+  const { frontMatter, body: text } = splitDocument(escapeInvisible(document));
+  buildPage({ form: 'document', text, frontMatter }, { findImage: (src) => void sources.add(src) });
+  return [...sources];
+}

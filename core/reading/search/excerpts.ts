@@ -1,0 +1,107 @@
+/** Extracts fields and short plain-text excerpts from an entry's text, in linear time. */
+
+import { splitRecord } from '../../documents/records/formats/decision-record';
+import { findHeadings } from '../../documents/records/formats/section-tree';
+import { summarize } from '../../documents/records/summary';
+import { getTitle } from '../../model/entry/entry';
+import { toSingleLine } from '../../model/entry/untrusted-text';
+import { omitFields } from '../../model/fields/edit';
+import { isBookkeepingField, toFieldKey } from '../../model/fields/labels';
+import { parseEntryText } from '../../model/fields/parse';
+import { toPlainText, MAX_CONVERTED_CHARS, toPlainLine } from '../../model/fields/plain';
+import { listPageFields, parseRecordContent, toPageMarkdown } from '../../model/fields/record-content';
+import { nameOptions } from './chosen-option';
+import { removeLineLabel } from './field-labels';
+
+/** A reference doesn't fit in the short status, so it stays in the fields, where it becomes a link. */
+const shortenStatus = (status: string): string =>
+  /^Superseded by .*\)/.test(status) ? 'Superseded' : toSingleLine(toPlainText(status), 40);
+
+/** Splits an entry into fields. No text is omitted, because users rely on this view to review what agents read. */
+export function parseEntryFields(content: string) {
+  const record = parseRecordContent(content);
+  if (record !== undefined) {
+    const fields = listPageFields(record).map((name) => ({ name, text: record.fields.get(name) ?? '' }));
+    const status = record.fields.get('Status');
+    return { status: status && shortenStatus(status), fields: [{ name: '', text: toPageMarkdown(record) }, ...fields] };
+  }
+  const title = getTitle(content);
+  // The heading truncates a long title, so keep the full title in the body.
+  const start = toSingleLine(title).endsWith('…') ? 0 : title.length;
+  const text = parseEntryText(content);
+  const ownFields = text.fields.filter(({ span }) => span.start >= start);
+  const leadingText = content.slice(start, ownFields[0]?.span.start).trim();
+  const [paragraph] = text.findAll('status');
+  const statusField = ownFields.find(({ span }) => span.start === paragraph?.span.start);
+  const status = statusField && shortenStatus(statusField.value.split('\n\n', 1)[0] ?? '');
+  const shownFields = ownFields.filter((field) => field !== statusField || field.value !== status);
+  const fields = shownFields.map(({ name, value }) => ({ name, text: value }));
+  return { status, fields: leadingText === '' ? fields : [{ name: '', text: leadingText }, ...fields] };
+}
+
+/** The fields that best summarize an entry. */
+const CONCLUSION_FIELDS = ['decision', 'lesson'];
+const HEADING = /^ {0,3}#{1,6} /m;
+
+const MAX_PASSAGE_CHARS = 200;
+const MAX_SUMMARY_CHARS = 400;
+
+/** Returns the first words of a text with sections, up to a heading. */
+function selectLead(text: string): string {
+  if (!HEADING.test(text)) return text;
+  const headings = findHeadings(text);
+  const sections = headings.map(({ end }, index) => text.slice(end, headings[index + 1]?.start));
+  return [text.slice(0, headings[0]?.start), ...sections].find((lead) => lead.trim() !== '') ?? text;
+}
+
+/** Sums up a text with sections as an ADR, or else with its first words that are neither labels nor a table. */
+function summarizeDocument(title: string, body: string): string {
+  if (!HEADING.test(body)) return '';
+  const record = splitRecord(`# Title\n${body}`);
+  const sections = record.parts.filter(
+    ({ name, text }) => text.startsWith('\n') && !isBookkeepingField(toFieldKey(name)),
+  );
+  const texts = [record.body, ...sections.map(({ text }) => text)];
+  return summarize(title, record) || (texts.find((text) => /^[^|]/.test(text.trim())) ?? '');
+}
+
+/** Returns a one-line summary that doesn't repeat the entry's title. */
+export function extractSummary(content: string): string {
+  const record = parseRecordContent(content);
+  if (record !== undefined)
+    return toSingleLine(
+      nameOptions(toPlainText(record.summary), () => record.document),
+      MAX_SUMMARY_CHARS,
+    );
+  const { raw, fields } = parseEntryText(content.slice(0, MAX_CONVERTED_CHARS));
+  const title = getTitle(raw);
+  const ownFields = fields.filter(({ key, span }) => span.start > 0 && !isBookkeepingField(key));
+  const shortMetadata = fields.filter(
+    ({ key, span, value }) => span.start > 0 && isBookkeepingField(key) && !value.includes('\n'),
+  );
+  const listValues = (name: string): string[] => ownFields.filter(({ key }) => key === name).map(({ value }) => value);
+  const texts = [
+    ...CONCLUSION_FIELDS.flatMap(listValues),
+    summarizeDocument(title, omitFields(raw, shortMetadata).slice(title.length)),
+    ...listValues('context'),
+    raw.slice(title.length, fields.find(({ span }) => span.start > 0)?.span.start),
+    // An author's own label, such as "Supersedes", is part of what the field says.
+    ...ownFields.map(({ value, span }) => value && removeLineLabel(raw.slice(span.start, span.end))),
+  ];
+  const plainTitle = toPlainLine(title).toLowerCase();
+  for (const text of texts) {
+    const summary = toPlainText(selectLead(text));
+    if (summary !== '' && !summary.toLowerCase().startsWith(plainTitle))
+      return toSingleLine(
+        nameOptions(summary, () => raw),
+        MAX_PASSAGE_CHARS,
+      );
+  }
+  return '';
+}
+
+/** Like {@link extractSummary}, but drops a last sentence that doesn't fit. */
+export function extractSentences(content: string): string {
+  const summary = extractSummary(content);
+  return (summary.endsWith('…') ? /^.{40,}[.!?](?= \p{Lu})/u.exec(summary)?.[0] : undefined) ?? summary;
+}

@@ -1,0 +1,56 @@
+/** Finds the passage of a guide that matches a search best, and its line in the file. */
+
+import type { GuideView } from '../../documents/guides/guide';
+import { toDocumentLine, toFileLine } from '../../documents/guides/line-map';
+import { measureCoverage } from './heading-fit';
+import { type PartSearch, readBestPart, readPartAt } from './page-parts';
+import {
+  buildPassage,
+  findBestMatch,
+  getMatchLength,
+  getSourceLength,
+  type Passage,
+  type SectionFactors,
+} from './passage';
+import type { Hit } from './rank';
+
+export interface GuidePassage extends Passage {
+  /** The line of the file on which the match starts. */
+  readonly line: number;
+  readonly documentLine: number;
+}
+
+const MIN_TITLE_COVERAGE = 0.5;
+const SECTION_FACTORS: SectionFactors = [[/^(?:links|references|related|see also|(?:table of )?contents)$/i, 0.3]];
+
+/** @param position the result's place in its list, from 0 */
+export function findGuidePassage({ entry, match, via }: Hit<GuideView>, position: number): GuidePassage {
+  const { document, lineMap } = entry;
+  // If the title is the question, the page starts with the answer, and later sections only repeat its words.
+  const title = measureCoverage(match, entry.title) > MIN_TITLE_COVERAGE ? entry.title : '';
+  const search: PartSearch = {
+    match,
+    isGuide: true,
+    room: getSourceLength(position),
+    isOpening: () => true,
+    findBest: (sentences, startsPage) =>
+      findBestMatch(sentences, match, getMatchLength(position), {
+        sectionFactors: SECTION_FACTORS,
+        title: startsPage ? title : '',
+      }),
+  };
+
+  const similarLine = via === 'meaning' ? entry.similar?.line : undefined;
+  const similarPart =
+    similarLine === undefined ? undefined : readPartAt(document, toDocumentLine(lineMap, similarLine), search);
+  const part = similarPart ?? readBestPart(document, search);
+
+  const { sentences = [], matching: best = [] } = part ?? {};
+  const matching = best.length > 0 ? best : sentences.slice(0, 1);
+  const documentLine = (matching[0] && part?.findLine(matching[0])) ?? 1;
+  return {
+    ...buildPassage(sentences, matching, match, position),
+    line: matching.length === 0 ? 1 : toFileLine(lineMap, documentLine),
+    documentLine,
+  };
+}

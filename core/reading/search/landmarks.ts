@@ -1,0 +1,81 @@
+/**
+ * Skims a page for its headings, code fences and words. `scanBlocks` and `lexPage` are exact, but too slow for
+ * every candidate of a search. A mistake here, such as a heading in a comment, only affects a guess.
+ */
+
+import { splitFence } from '../../base/code-fence';
+import { decodeEntities } from '../../model/entry/text-symbols';
+
+const LANDMARK = /^(?:(#{1,6}) |[ \t]*(?:```|~~~)|(=|-)\2{2,}[ \t]*$).{0,400}/gm;
+const MAX_HEADING_LENGTH = 400;
+
+export type Landmark =
+  /** Its `line` starts with `#` signs, even if the heading is underlined. */
+  | { readonly kind: 'heading'; readonly start: number; readonly level: number; readonly line: string }
+  /** Its `openingLine` is that of the code block that starts here, and absent if one ends. */
+  | { readonly kind: 'fence'; readonly start: number; readonly openingLine: string | undefined };
+
+export const getFence = (line = ''): string => splitFence(line)?.fence ?? '';
+
+/** @returns the line that opens the code block that the text after `line` is in */
+function followFence(openingLine: string | undefined, line: string): string | undefined {
+  const { fence = '', info = '' } = splitFence(line) ?? {};
+  if (openingLine === undefined) return info.includes('`') ? undefined : line;
+  return info === '' && fence.startsWith(getFence(openingLine)) ? undefined : openingLine;
+}
+
+function readUnderlined(document: string, underlineStart: number, level: number): Landmark[] {
+  const start = document.lastIndexOf('\n', underlineStart - 2) + 1;
+  const text = document.slice(start, underlineStart).trim();
+  const isHeading = /^[^-=#>|`~]/.test(text) && text.length <= MAX_HEADING_LENGTH;
+  return isHeading ? [{ kind: 'heading', start, level, line: `${'#'.repeat(level)} ${text}` }] : [];
+}
+
+export function findLandmarks(document: string): Landmark[] {
+  const landmarks: Landmark[] = [];
+  let openingLine: string | undefined;
+  for (const { 0: line, 1: hashes, 2: underline, index: start } of document.matchAll(LANDMARK)) {
+    if (hashes === undefined && underline === undefined) {
+      openingLine = followFence(openingLine, line.trim());
+      landmarks.push({ kind: 'fence', start, openingLine });
+      continue;
+    }
+
+    const isInCode = openingLine !== undefined;
+    if (isInCode) continue;
+    if (hashes === undefined) landmarks.push(...readUnderlined(document, start, underline === '=' ? 1 : 2));
+    else landmarks.push({ kind: 'heading', start, level: hashes.length, line });
+  }
+  return landmarks;
+}
+
+export const listHeadingLines = (document: string): string[] =>
+  findLandmarks(document)
+    .filter((landmark) => landmark.kind === 'heading')
+    .map(({ line }) => line);
+
+const IMAGE_LABEL = /!\[[^[\]]*\](?=[([])/;
+const LINK_ADDRESS = /\]\([^()]*\)/;
+const HTML_TAG = /<\/?[a-z]\w*(?:\s[\w-]+=[^<>]*)?\/?>/;
+const SITE_TAG = /\{[#:%{][^{}]*\}/;
+const ADDRESS_OR_TAG = new RegExp(
+  [IMAGE_LABEL, LINK_ADDRESS, HTML_TAG, SITE_TAG].map(({ source }) => source).join('|'),
+  'gi',
+);
+
+/** Roughly removes what a page doesn't show as words. */
+export const skimText = (markdown: string): string =>
+  decodeEntities(markdown.replaceAll(ADDRESS_OR_TAG, '').replaceAll(/[*`[]/g, ''));
+
+/** A line in a table of contents has the right words, but no answer. Neither has a badge or a breadcrumb trail. */
+const NAVIGATION = /^\[[^[\]]*\]\(#[^()]*\)$|^\[!\[|^\[[^[\]]*\]\([^()]*\) [/>›] [^.\n]{0,200}$/;
+
+export const isNavigation = (paragraph: string): boolean => NAVIGATION.test(paragraph);
+
+const DIAGRAM_LANGUAGE =
+  /^[\s{.]*(?:mermaid|plantuml|puml|uml|c4\w*|structurizr|dot|graphviz|d2|ditaa|nomnoml|(?:block|seq|act|nw)diag|kroki)\b/i;
+const DIAGRAM_START = /^\s*(?:@startuml|sequenceDiagram|(?:graph|flowchart) (?:T[BD]|LR)|digraph\b)/;
+
+/** @param language what follows the opening fence */
+export const isDiagram = (language: string, code: string): boolean =>
+  DIAGRAM_LANGUAGE.test(language) || DIAGRAM_START.test(code.slice(0, 200));

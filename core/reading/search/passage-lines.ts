@@ -1,0 +1,229 @@
+/** Widens a matching passage to what a reader needs around it, and lays it out in lines. */
+
+import { getAt } from '../../base/get-at';
+import { escapeLine, toSingleLine } from '../../model/entry/untrusted-text';
+import { type Sentence, toLabel } from './sentences';
+import { GAP, markGaps, type TableCompleter } from './table-rows';
+
+export interface PassageLine {
+  /** Escaped. It starts with its indentation and its list marker. */
+  readonly text: string;
+  /** Code must not be wrapped, because people copy it. */
+  readonly isCode: boolean;
+}
+
+/** About this much text fits in an indented row of a terminal with 100 columns. */
+const ROW_LENGTH = 90;
+
+export const countRows = ({ length }: string): number => Math.ceil(length / ROW_LENGTH);
+
+const sumRows = (lines: readonly PassageLine[]): number => lines.reduce((sum, { text }) => sum + countRows(text), 0);
+
+/** Shortens one line of text to a number of rows, at the end of a word. */
+export function fitToRows(text: string, rows: number): string {
+  const line = toSingleLine(text, rows * ROW_LENGTH);
+  return line.length < rows * ROW_LENGTH ? line : line.replace(/ \S{0,30}…$/, ' …');
+}
+
+interface Range {
+  readonly start: number;
+  /** Exclusive. */
+  readonly end: number;
+}
+
+/** Adds what the sentences can't be understood without: the words that introduce a list, and a table's header. */
+function addContext(sentences: readonly Sentence[]): Sentence[] {
+  return [...new Set(sentences.flatMap((sentence) => [...sentence.leadIns, sentence.header ?? [], sentence].flat()))];
+}
+
+function toLines(shown: readonly Sentence[]): PassageLine[] {
+  const margin = Math.min(...shown.map(({ indent }) => indent));
+  const lines: PassageLine[] = [];
+  for (const [index, { text, block, headings, isCode, startsLine, indent, marker }] of shown.entries()) {
+    const previous = shown[index - 1];
+    if (previous !== undefined && previous.headings !== headings)
+      lines.push({ text: toLabel(headings.at(-1) ?? ''), isCode: false });
+    const continued = previous?.block === block && !startsLine ? lines.pop() : undefined;
+    const opening = continued === undefined ? ' '.repeat(indent - margin) + marker : `${continued.text} `;
+    lines.push({ text: opening + text, isCode });
+  }
+  return lines;
+}
+
+/** @param chosen the range's sentences, unless a table's rows were exchanged */
+function layOut(
+  sentences: readonly Sentence[],
+  { start, end }: Range,
+  chosen: readonly Sentence[] = sentences.slice(start, end),
+): PassageLine[] {
+  const lines = toLines(markGaps(addContext(chosen), sentences));
+  // A part of a script must not pass for all of it.
+  const splitsCode = (index: number): boolean =>
+    sentences[index]?.isCode === true &&
+    sentences[index].block === sentences[index - 1]?.block &&
+    lines.some(({ isCode }) => isCode);
+  const omission = { text: GAP, isCode: true };
+  if (splitsCode(start))
+    lines.splice(
+      lines.findIndex(({ isCode }) => isCode),
+      0,
+      omission,
+    );
+  return splitsCode(end) ? [...lines, omission] : lines;
+}
+
+/** An entry's fields, such as its status, are no part of the text above them. */
+const isInSubsection = ({ headings, isInField }: Sentence, parents: readonly string[]): boolean =>
+  !isInField && headings.length > parents.length && parents.every((name, level) => headings[level] === name);
+
+/** A range of sentences that grows within its section, for as long as it fits. */
+class Widening {
+  private range: Range;
+  private readonly headings: readonly string[] | undefined;
+
+  constructor(
+    private readonly sentences: readonly Sentence[],
+    first: number,
+    private readonly maxRows: number,
+  ) {
+    this.range = { start: first, end: first + 1 };
+    this.headings = sentences[first]?.headings;
+  }
+
+  /** @param matchEnd the end of the sentences that match */
+  run(matchEnd: number): Range {
+    const { sentences } = this;
+    while (this.range.end < matchEnd) if (!this.extendTo(this.range.end + 1)) break;
+    if (this.finishBlock() && this.isDangling()) this.growDown(false);
+    // The command often stands above the sentence that matches, and its own introduction above that.
+    const isBelowCode = sentences[this.findBlockStart(this.range.start) - 1]?.isCode === true;
+    if (isBelowCode && sentences[this.range.end]?.isCode !== true) for (let step = 0; step < 3; step++) this.growUp();
+    let hasGrown = true;
+    while (hasGrown) hasGrown = [this.growDown(false), this.growUp()].includes(true);
+    do hasGrown = this.growDown(true);
+    while (hasGrown);
+    const { start, end } = this.range;
+    if (!this.isDangling()) return this.range;
+    // The match itself must stay, so it gets one line too many instead.
+    return { start, end: end > matchEnd ? end - 1 : end + 1 };
+  }
+
+  /** Whether the range ends with a table's header, or with words that introduce what follows. */
+  private isDangling(): boolean {
+    const [last, next] = this.sentences.slice(this.range.end - 1, this.range.end + 1);
+    if (last === undefined || next?.headings !== last.headings) return false;
+    return next.header === last || (!last.isCode && last.text.endsWith(':'));
+  }
+
+  /**
+   * Adds the next paragraph, item or code block, or as much of it as fits.
+   * @returns whether all of it fits
+   */
+  private growDown(includesSubsections: boolean): boolean {
+    const { headings = [] } = this;
+    const next = this.sentences[this.range.end];
+    if (next === undefined) return false;
+    if (next.headings !== headings && !(includesSubsections && isInSubsection(next, headings))) return false;
+    if (!this.extendTo(this.range.end + 1) || !this.finishBlock()) return false;
+    return this.isDangling() ? this.growDown(includesSubsections) : true;
+  }
+
+  /** Adds the paragraph, item or code block above. Of code, it adds all or nothing, unless it has started in it. */
+  private growUp(): boolean {
+    const { start, end } = this.range;
+    const previous = this.sentences[start - 1];
+    if (previous === undefined || previous.headings !== this.headings) return false;
+    const isDivisible = !previous.isCode || previous.block === this.sentences[start]?.block;
+    return (
+      this.accept({ start: this.findBlockStart(start - 1), end }) ||
+      (isDivisible && this.accept({ start: start - 1, end }))
+    );
+  }
+
+  private finishBlock(): boolean {
+    const { sentences } = this;
+    const isSameBlock = (): boolean =>
+      sentences[this.range.end]?.block === sentences[this.range.end - 1]?.block &&
+      sentences[this.range.end]?.headings === sentences[this.range.end - 1]?.headings;
+    while (isSameBlock()) if (!this.extendTo(this.range.end + 1)) return false;
+    return true;
+  }
+
+  private findBlockStart(index: number): number {
+    const { block, headings } = this.sentences[index] ?? {};
+    return this.sentences.findIndex((sentence) => sentence.block === block && sentence.headings === headings);
+  }
+
+  private extendTo(end: number): boolean {
+    return this.accept({ start: this.range.start, end });
+  }
+
+  private accept(range: Range): boolean {
+    const rows = sumRows(layOut(this.sentences, range));
+    if (rows <= this.maxRows) this.range = range;
+    return rows <= this.maxRows;
+  }
+}
+
+/** Finds the first short code block below a range, in its section or a subsection, with the words that introduce it. */
+function findCommand(sentences: readonly Sentence[], { start, end }: Range): Range | undefined {
+  const { headings = [] } = sentences[start] ?? {};
+  const index = sentences.findIndex(
+    (sentence, position) =>
+      position >= end && (sentence.isCode || (sentence.headings !== headings && !isInSubsection(sentence, headings))),
+  );
+  const first = sentences[index];
+  if (first === undefined || (first.headings !== headings && !isInSubsection(first, headings))) return undefined;
+  const hasIntroduction = sentences[index - 1]?.headings === first.headings;
+  return {
+    start: index - Number(hasIntroduction),
+    end: sentences.findLastIndex(({ block }) => block === first.block) + 1,
+  };
+}
+
+/** Prose can fill a passage before it reaches the command that the reader came for, so some of it is then left out. */
+function layOutWithCommand(
+  sentences: readonly Sentence[],
+  matching: Range,
+  maxRows: number,
+  tables: TableCompleter,
+): PassageLine[] {
+  const widen = (rows: number): Range => new Widening(sentences, matching.start, rows).run(matching.end);
+  const range = widen(maxRows);
+  const fitsRows = (shown: readonly Sentence[]): boolean => sumRows(layOut(sentences, range, shown)) <= maxRows;
+  const chosen = tables.complete(sentences.slice(range.start, range.end), fitsRows);
+  const lines = layOut(sentences, range, chosen);
+  const command = chosen.some(({ isCode, header }) => isCode || header !== undefined)
+    ? undefined
+    : findCommand(sentences, range);
+  if (command === undefined) return lines;
+  const { headings } = getAt(sentences, command.start);
+  const gap = headings === sentences[range.start]?.headings ? GAP : toLabel(headings.at(-1) ?? '');
+  const commandLines = [{ text: gap, isCode: false }, ...layOut(sentences, command)];
+  const shorter = widen(maxRows - sumRows(commandLines));
+  const result = [...layOut(sentences, shorter), ...commandLines];
+  const fits = sumRows(commandLines) <= maxRows / 2 && sumRows(result) <= maxRows;
+  return fits && shorter.end >= matching.end && shorter.end <= command.start ? result : lines;
+}
+
+/**
+ * Returns the lines around the sentences that match.
+ * @param matching consecutive sentences of one section
+ */
+export function widenPassage(
+  sentences: readonly Sentence[],
+  matching: readonly Sentence[],
+  maxRows: number,
+  tables: TableCompleter,
+): PassageLine[] {
+  const [first] = matching;
+  if (first === undefined) return [];
+  const start = sentences.indexOf(first);
+  return layOutWithCommand(sentences, { start, end: start + matching.length }, maxRows, tables).map(
+    ({ text, isCode }) => {
+      const indentation = /^ */.exec(text)?.[0] ?? '';
+      const isWhole = isCode && countRows(text) <= maxRows;
+      return { text: isWhole ? escapeLine(text) : indentation + fitToRows(text, maxRows), isCode };
+    },
+  );
+}

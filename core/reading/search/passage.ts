@@ -1,0 +1,175 @@
+/** Finds the passage of a text that matches a search best. */
+
+import { getTitle } from '../../model/entry/entry';
+import { toSingleLine } from '../../model/entry/untrusted-text';
+import { renderLabel } from '../../model/fields/labels';
+import { type PassageLine, widenPassage } from './passage-lines';
+import type { Match } from './rank';
+import { type Sentence, toLabel } from './sentences';
+import { markGaps, TableCompleter } from './table-rows';
+
+/** How many rows of a terminal the text of each result gets. With their titles, the first five fit on a screen. */
+const RESULT_ROWS = [10, 5, 3];
+export const MIN_ROWS = 2;
+/** Later entries show only what was decided. */
+export const DETAILED_RESULTS = RESULT_ROWS.length;
+/** Words that are within this many characters count as one match. */
+const MATCH_LENGTHS = [560, 320, 320];
+const SOURCE_ROW_LENGTH = 100;
+const MIN_MATCH_LENGTH = 200;
+const MAX_HEADING_LENGTH = 80;
+
+/** A word that the title has is all over the text, so the query's other words say more about where the answer is. */
+const TITLE_TERM_FACTOR = 0.5;
+const CODE_FACTOR = 0.6;
+/** Outweighs all terms together. */
+export const PHRASE_WEIGHT = 1_000;
+/** The first pattern that matches a passage's headings says how likely it is to hold what applies now. */
+export type SectionFactors = readonly (readonly [RegExp, number])[];
+const SECTION_FACTORS: SectionFactors = [
+  [/^(?:status|date|source|links|references|related|see also|(?:table of )?contents)\b/i, 0.3],
+  [/\b(?:options?|alternatives?|rejected|pros and cons)\b/i, 0.7],
+  [/\b(?:context|background|problem|motivation|drivers)\b/i, 0.8],
+  [/\b(?:decisions?|outcome|solution|proposal|lesson)\b/i, 1.2],
+];
+
+export interface Passage {
+  /** The escaped headings that it stands under. They keep a rejected option from passing for the decision. */
+  readonly headings: readonly string[];
+  /** What matches, with as much of its section as fits. */
+  readonly lines: readonly PassageLine[];
+  /** One escaped line for a list with little room: the headings, and the text from the match on. */
+  readonly brief: string;
+}
+
+/** Returns the sentences from `start` on that fit, within one section. */
+function takeSentences(sentences: readonly Sentence[], start: number, maxLength: number): readonly Sentence[] {
+  const { headings, isCode, text = '' } = sentences[start] ?? {};
+  let end = start + 1;
+  let length = text.length;
+  for (let next = sentences[end]; next !== undefined; next = sentences[++end]) {
+    length += next.text.length + 1;
+    if (next.headings !== headings || next.isCode !== isCode || length > maxLength) break;
+  }
+  return sentences.slice(start, end);
+}
+
+export const getMatchLength = (position: number): number => MATCH_LENGTHS[position] ?? MIN_MATCH_LENGTH;
+export const getResultRows = (position: number): number => RESULT_ROWS[position] ?? MIN_ROWS;
+
+/** Markup makes a passage's source somewhat longer than its rows. */
+export const getSourceLength = (position: number): number => getResultRows(position) * SOURCE_ROW_LENGTH;
+
+/** Returns a function that says how strongly some of the query's terms point to a passage. */
+export function weighTerms({ findTerms, weights, content }: Match): (terms?: readonly string[]) => number {
+  const titleTerms = new Set(findTerms(getTitle(content)));
+  return (terms = []) =>
+    [...new Set(terms)].reduce(
+      (sum, term) => sum + (weights.get(term) ?? 0) * (titleTerms.has(term) ? TITLE_TERM_FACTOR : 1),
+      0,
+    );
+}
+
+/**
+ * Returns the sentences that match best, up to the last one that adds a word of the query.
+ * @param options its `title` counts as a heading of the first section
+ */
+export function findBestMatch(
+  sentences: readonly Sentence[],
+  match: Match,
+  maxLength: number,
+  { sectionFactors = SECTION_FACTORS, title = '' } = {},
+): readonly Sentence[] | undefined {
+  const { findTerms, phrases } = match;
+  const termsBySentence = new Map(sentences.map((sentence) => [sentence, findTerms(sentence.text)]));
+  const weigh = weighTerms(match);
+  let best = { sentences: [] as readonly Sentence[], score: 0 };
+  let headingTerms: readonly string[] = [];
+  for (const [start, first] of sentences.entries()) {
+    const phraseCount = phrases.filter((phrase) => phrase.test(first.text)).length;
+    const ownWeight = weigh(termsBySentence.get(first)) + PHRASE_WEIGHT * phraseCount;
+    const startsSection = first.headings !== sentences[start - 1]?.headings;
+    if (ownWeight === 0 && !startsSection) continue;
+    const taken = takeSentences(sentences, start, maxLength);
+    // A standard heading such as "Context" says nothing about the topic, and the finder ignores it as a label.
+    if (startsSection) headingTerms = findTerms(first.headings.map((name) => `\n${renderLabel(name)}`).join(''));
+    if (start === 0) headingTerms = [...headingTerms, ...findTerms(title)];
+    const weight = weigh([...headingTerms, ...taken.flatMap((sentence) => termsBySentence.get(sentence) ?? [])]);
+    const [, factor = 1] = sectionFactors.find(([pattern]) => first.headings.some((name) => pattern.test(name))) ?? [];
+    // A section that is named after the subject says more than a line that mentions it.
+    const leadWeight = Math.max(ownWeight / 4, startsSection ? weigh(headingTerms) / 3 : 0);
+    const score = (weight + leadWeight) * factor * (first.isCode ? CODE_FACTOR : 1);
+    if (score > best.score) best = { sentences: taken, score };
+  }
+  const seenTerms = new Set<string>();
+  const addsTerm = best.sentences.map((sentence) => {
+    const { size } = seenTerms;
+    for (const term of termsBySentence.get(sentence) ?? []) seenTerms.add(term);
+    return seenTerms.size > size;
+  });
+  return best.score === 0 ? undefined : best.sentences.slice(0, Math.max(0, addsTerm.lastIndexOf(true)) + 1);
+}
+
+const toHeading = (name: string): string => toSingleLine(name, MAX_HEADING_LENGTH);
+
+/** A line of a list, a table or a script has no period at its end. */
+const joinLines = (lines: readonly PassageLine[]): string =>
+  lines
+    .map(({ text, isCode }, index) =>
+      isCode || index === lines.length - 1 || /[.!?:;,。…]["”)]?$/.test(text) ? text : `${text};`,
+    )
+    .join(' ');
+
+function formatBrief(sentences: readonly Sentence[], maxLength: number): string {
+  const { headings = [], leadIns = [] } = sentences[0] ?? {};
+  const heading = [...headings, ...leadIns.map(({ text }) => text.replace(/[:.]$/, ''))].map(toHeading).join(' › ');
+  const isDangling = sentences.length > 1 && sentences.at(-1)?.text.endsWith(':') === true;
+  const text = joinLines(isDangling ? sentences.slice(0, -1) : sentences);
+  return (heading === '' ? '' : `${heading}: `) + toSingleLine(text, maxLength + sentences.length);
+}
+
+/** In a guide, the answer is often the command that follows the matching words. */
+function addCode(taken: readonly Sentence[], sentences: readonly Sentence[], maxLength: number): readonly Sentence[] {
+  const last = taken.at(-1);
+  if (last === undefined || last.isCode) return taken;
+  const start = sentences.indexOf(last) + 1;
+  const next = sentences[start];
+  const room = taken.reduce((rest, { text }) => rest - text.length, maxLength);
+  const fits = next?.isCode === true && next.headings === last.headings && next.text.length <= room;
+  return fits ? [...taken, ...takeSentences(sentences, start, room)] : taken;
+}
+
+/** @param matching consecutive sentences of one section */
+export function buildPassage(
+  sentences: readonly Sentence[],
+  matching: readonly Sentence[],
+  match: Match,
+  position: number,
+  rows = getResultRows(position),
+): Passage {
+  const [first] = matching;
+  const maxLength = getMatchLength(position);
+  const following = first === undefined ? [] : takeSentences(sentences, sentences.indexOf(first), maxLength);
+  const tables = new TableCompleter(sentences, matching, match);
+  const fitsBrief = (shown: readonly Sentence[]): boolean => joinLines(shown).length <= maxLength;
+  const brief = markGaps(tables.complete(addCode(following, sentences, maxLength), fitsBrief), sentences);
+  return {
+    headings: (first?.headings ?? []).map(toHeading),
+    lines: widenPassage(sentences, matching, rows, tables),
+    brief: formatBrief(brief, maxLength),
+  };
+}
+
+/** Lists a passage's lines with its heading at their start. */
+export function listPassageLines({ headings, lines }: Passage): readonly PassageLine[] {
+  const heading = headings.join(' › ');
+  const [first, ...others] = lines;
+  if (heading === '' || first === undefined) return lines;
+  const startsWithProse = !first.isCode && !/^(?:[- ]|\d+\. )| \| /.test(first.text);
+  if (!startsWithProse) return [{ text: toLabel(heading), isCode: false }, ...lines];
+  return [{ text: `${toLabel(heading)} ${first.text}`, isCode: false }, ...others];
+}
+
+/** Returns a whole passage as one line. */
+export const toPassageText = (passage: Passage): string =>
+  joinLines(listPassageLines(passage).map((line) => ({ ...line, text: line.text.trim() })));

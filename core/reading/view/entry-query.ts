@@ -1,0 +1,107 @@
+/** Selects entries. Clients and the hub turn their options into an {@link EntryQuery}. */
+
+import { getPersonName } from '../../model/entry/entry';
+import type { EntryKind } from '../../model/entry/entry-kind';
+import type { EntryType } from '../../model/entry/entry-types';
+import type { Stage } from '../../model/entry/stage';
+import { type EntryView, getNewestSequence, isInCheckout } from './entry-view';
+
+/** The value that each filter takes. */
+interface FilterValues {
+  source: EntryView['source'];
+  types: readonly EntryType[];
+  /** Unlike `types`, this tells rules from conventions. */
+  kind: EntryKind;
+  project: string;
+  since: Date;
+  until: Date;
+  stage: Stage;
+  /** A name such as `ada` or `ada@laptop`, or whole words from the name of a record's author. */
+  author: string;
+}
+
+type FilterName = keyof FilterValues;
+
+/** An entry, or what a group of entries has in common. */
+export type Filterable = Pick<EntryView, 'type' | 'kind'> & Partial<EntryView>;
+
+/** @param project the reader's project, to which local entries belong */
+type Predicate<Name extends FilterName> = (entry: Filterable, value: FilterValues[Name], project: string) => boolean;
+
+const toWords = (name: string): string => ` ${name.toLowerCase().replace(/^@/, '')} `;
+
+const FILTERS: { readonly [Name in FilterName]: Predicate<Name> } = {
+  source: (entry, source) => entry.source === source,
+  types: ({ type }, types) => types.includes(type),
+  kind: (entry, kind) => entry.kind === kind,
+  project: ({ origin }, name, project) => (origin ?? project) === name,
+  since: ({ createdAt }, since) => createdAt !== undefined && Date.parse(createdAt) >= since.getTime(),
+  until: ({ createdAt }, until) => createdAt !== undefined && Date.parse(createdAt) <= until.getTime(),
+  stage: (entry, stage) => entry.stage === stage,
+  author: ({ author, authors = [] }, name) =>
+    (author !== undefined && [author, getPersonName(author)].includes(name)) ||
+    authors.some((fullName) => toWords(fullName).includes(toWords(name))),
+};
+
+type Filters = { readonly [Name in FilterName]?: FilterValues[Name] | undefined };
+
+export interface EntryQuery extends Filters {
+  /** Makes the source `local` include the checkout's decision records. */
+  readonly includesRecords?: boolean | undefined;
+  readonly includesEarlierVersions?: boolean | undefined;
+  /** Includes expired and withdrawn drafts. By default, only a query for drafts, an author or earlier versions does. */
+  readonly includesDormant?: boolean | undefined;
+  /** Makes a list include the received entries that are too old for the export. A search always does. */
+  readonly includesOlder?: boolean | undefined;
+  /** Lets a list skip entries whose text fails this test, before the slow work of describing them. It may keep some. */
+  readonly isCandidate?: ((text: string) => boolean) | undefined;
+  /** Keeps the newest entries of a list, or the best of a search. */
+  readonly limit?: number | undefined;
+}
+
+/** A query for a search that also finds guides. */
+export interface MixedQuery extends EntryQuery {
+  readonly isGuidesOnly?: boolean | undefined;
+}
+
+export const listActiveFilters = (query: EntryQuery): FilterName[] =>
+  (Object.keys(FILTERS) as FilterName[]).filter((name) => query[name] !== undefined);
+
+/** A guide has no type, date, stage or author, so it can't meet those filters. */
+export const allowsGuides = (query: EntryQuery): boolean =>
+  listActiveFilters(query).every((name) => name === 'source' || name === 'project');
+
+const bindFilter =
+  <Name extends FilterName>(name: Name, value: FilterValues[Name] | undefined) =>
+  (entry: Filterable, project: string): boolean =>
+    value === undefined || FILTERS[name](entry, value, project);
+
+/**
+ * Creates the test that an entry must pass.
+ * @param project the reader's project
+ */
+export function createEntryTest(query: EntryQuery, project = ''): (entry: Filterable) => boolean {
+  const wantsCheckout = query.source === 'local' && query.includesRecords === true;
+  const tests = listActiveFilters(query).map((name) =>
+    name === 'source' && wantsCheckout ? isInCheckout : bindFilter(name, query[name]),
+  );
+  const includesDormant =
+    query.includesDormant === true ||
+    query.stage === 'draft' ||
+    query.author !== undefined ||
+    query.includesEarlierVersions === true;
+  return (entry) =>
+    (includesDormant || entry.dormant !== true) &&
+    (query.includesEarlierVersions === true || entry.superseded_by === undefined) &&
+    tests.every((test) => test(entry, project));
+}
+
+/** Sorts entries newest first. Undated entries come last, and the hub's numbers decide a tie. */
+export function sortNewestFirst<E extends EntryView>(entries: readonly E[]): E[] {
+  const getOrder = (entry: E): number => getNewestSequence(entry) ?? Number.MAX_SAFE_INTEGER;
+  return entries.toSorted((a, b) => {
+    const timeA = a.createdAt ?? '';
+    const timeB = b.createdAt ?? '';
+    return Number(timeB > timeA) - Number(timeB < timeA) || getOrder(b) - getOrder(a);
+  });
+}

@@ -1,0 +1,337 @@
+/** An entry as readers get it. Every surface shows this result, and none adjusts it. */
+
+import { getRecordNumber, formatLabel } from '../../documents/records/number';
+import type { TaskState } from '../../model/context-files/model';
+import { findFutureSkew } from '../../model/entry/clock-skew';
+import { type Flag, type StoredEntry, getTitle } from '../../model/entry/entry';
+import type { EntryKind } from '../../model/entry/entry-kind';
+import { formatEntryName } from '../../model/entry/entry-name';
+import { getCreationTime, getIdTime, getEntryTime } from '../../model/entry/entry-time';
+import type { EntryType } from '../../model/entry/entry-types';
+import type { ProjectReplacement } from '../../model/entry/entry-warnings';
+import type { HeldState } from '../../model/entry/held-files';
+import { type ArrivedEntry, type News, toArrivedEntry } from '../../model/entry/read-mark';
+import { RECORD_EXTENSION } from '../../model/entry/record-source';
+import { type ShareFields, isLeftBehind } from '../../model/entry/share-notes';
+import type { ShareState, NewerVersion } from '../../model/entry/share-state';
+import { type LifecycleFields, type Stage, getStage } from '../../model/entry/stage';
+import { getDeclaredStage } from '../../model/entry/status';
+import { escapeLine } from '../../model/entry/untrusted-text';
+import { getSourcePath } from '../../model/fields/parse';
+import { parseRecordContent } from '../../model/fields/record-content';
+import type { DeclaredStage } from '../../model/fields/status';
+import { type Replacement, type Lifecycle, type Version, toProjectReplacements } from '../../model/lifecycle/lifecycle';
+import { describeStatus } from './status-remarks';
+
+export interface RuleProvenance {
+  /** Where the rule is defined or pinned, relative to the project. */
+  readonly file: string;
+  readonly isFollowed: boolean;
+}
+
+/** What a project's files say about an entry or rule. */
+export interface FileEntry {
+  /** The ID stored in the file, or an ID derived from the project, type and heading. */
+  readonly id: string;
+  readonly type: EntryType;
+  readonly title: string;
+  readonly content: string;
+  /** The status declared in the text. See `getDeclaredStage`. */
+  readonly declaredStage: DeclaredStage;
+  /** The date as it is written. */
+  readonly date: string | undefined;
+  readonly tags: readonly string[];
+  readonly section?: string | undefined;
+  readonly state?: TaskState | undefined;
+  readonly file: string;
+  /** The 1-based line number. */
+  readonly line: number;
+  readonly rule?: RuleProvenance | undefined;
+  /** Set for a rule that the project follows. */
+  readonly origin?: string | undefined;
+  /** Set for a decision record that is read where its team keeps it, and not from `.context`. */
+  readonly isRecord?: boolean | undefined;
+  /** Set for a record of a mirrored project that the hub doesn't have. */
+  readonly isDraft?: boolean | undefined;
+}
+
+/**
+ * For a received entry, the text is the one that counts, and `file` is the export, in which `line` is 0 if the entry is
+ * too old to be there. A record that stands for the same text in an unconnected checkout has that `file` instead.
+ * Names in snake case are those of `--json`, which `entry-json.ts` lists.
+ */
+export interface EntryView extends FileEntry, LifecycleFields, ShareFields {
+  readonly source: 'local' | 'hub' | 'record';
+  /** What a record's team calls it, such as `ADR-41`. An imported copy has it too. */
+  readonly label?: string | undefined;
+  /** The file of that record, relative to its project. Untrusted text. */
+  readonly path?: string | undefined;
+  /** The qualified name `project/id`. Set if another project has the same ID. */
+  readonly name?: string | undefined;
+  readonly kind: EntryKind;
+  readonly stage: Stage;
+  /** When the entry was written (RFC 3339, in UTC), if anything tells. */
+  readonly createdAt: string | undefined;
+  /** Absent unless the entry was shared, merged or replaced after its project's first import. */
+  readonly news?: News | undefined;
+  /** Set if a user has flagged the entry as outdated or wrong. */
+  readonly flag?: Flag | undefined;
+  /** The entries of any project that have taken its place. */
+  readonly replacements: readonly Replacement[];
+  /** The other projects that use their own replacement. The entry still applies in the project that owns it. */
+  readonly replaced_for?: readonly ProjectReplacement[] | undefined;
+  /** The shared entries whose place it has taken, each with the sequence number of its newest version. */
+  readonly predecessors: readonly { readonly number: number; readonly sequence: number; readonly label?: string }[];
+  /** For a local entry, the sequence numbers of its shared versions, oldest first. */
+  readonly shared_as?: readonly number[] | undefined;
+
+  // The remaining fields describe the version of a received entry.
+  readonly client?: string | undefined;
+  readonly sequence?: number | undefined;
+  readonly received_at?: string | undefined;
+  /** Set if the timestamp was in the future when the hub received it. */
+  readonly clock_skew_ms?: number | undefined;
+  readonly supersedes?: string | undefined;
+  /** For an earlier version, the ID of the newest. */
+  readonly superseded_by?: string | undefined;
+}
+
+export type ReceivedView = EntryView &
+  ArrivedEntry & { readonly number: number; readonly first_id: string; readonly createdAt: string };
+
+export type FlaggedView = ReceivedView & { readonly flag: Flag };
+
+/** How one of the project's own entries relates to what was shared. */
+export interface ShareFacts {
+  readonly state: ShareState;
+  readonly isMirrored?: true;
+  readonly newerVersion?: NewerVersion | undefined;
+  /** The shared and queued versions, oldest first. */
+  readonly versions: readonly {
+    readonly id: string;
+    readonly sequence?: number | undefined;
+    readonly redacted?: boolean | undefined;
+  }[];
+}
+
+interface CommonFacts {
+  /** The entry among the others, as far as the reader knows them. In a checkout, that includes its files. */
+  readonly lifecycle: Lifecycle;
+  readonly predecessors?: readonly Lifecycle[];
+  readonly flag?: Flag | undefined;
+  readonly share?: ShareFacts | undefined;
+  readonly name?: string | undefined;
+  readonly held?: HeldState | undefined;
+  readonly isProjectArchived?: boolean | undefined;
+}
+
+interface FileFacts extends CommonFacts {
+  readonly file: FileEntry;
+  /** The entry's shared versions, as readers in other projects get them. */
+  readonly shared?: Lifecycle | undefined;
+}
+
+export interface VersionFacts extends CommonFacts {
+  readonly version: StoredEntry;
+  /** Set for a record that the reader's checkout has too. An edit there changes its text, but not its stage. */
+  readonly inCheckout?: { readonly editedContent?: string } | undefined;
+  readonly location?: Pick<FileEntry, 'file' | 'line'> | undefined;
+}
+
+/** Lists the versions that have a number. A withheld version that this folder never received has the number 0. */
+export const listNumberedVersions = (versions: ShareFacts['versions'] = []) =>
+  versions.map(({ id, sequence = 0, redacted }) => ({ id, sequence, redacted })).filter(({ sequence }) => sequence > 0);
+
+/** Presents a file's text to `Lifecycles`, as the only version of an entry that isn't shared. */
+export function toFileVersion({ id, type, content, declaredStage, date = '' }: FileEntry, origin: string): Version {
+  return { origin, id, type, content, declaredStage, timestamp: date, sequence: Infinity, isInFile: true };
+}
+
+/** A date in a file names no time zone, so the time that its readers have keeps `--since` the same everywhere. */
+function findCreationTime({ id, date }: FileEntry, shared: Lifecycle | undefined): string | undefined {
+  const newest = shared?.versions.at(-1);
+  if (newest?.received_at !== undefined) return getCreationTime({ ...newest, received_at: newest.received_at });
+
+  const hasTime = date !== undefined && date.length > 'YYYY-MM-DD'.length;
+  const timeMs = date === undefined ? getIdTime(id) : getEntryTime({ id, date: hasTime ? date : `${date}-235959` });
+  return timeMs === undefined ? undefined : new Date(timeMs).toISOString();
+}
+
+/** In its own checkout, a file's text and status apply. The hub adds who wrote it, and whether it counts. */
+function describeFile({ file, lifecycle, shared, share }: FileFacts) {
+  const { id, type, title, content, declaredStage, date, tags, section, state, line, rule, origin } = file;
+  const { author, imported, edited, draft, proposed, successor: sharedSuccessor } = shared?.fields ?? {};
+  const hasNewestText = share?.state === 'shared';
+
+  // A shared entry can replace this one without changing its text.
+  const isReplaced = hasNewestText && sharedSuccessor !== undefined && (draft ?? proposed) === undefined;
+  const isObsolete = isReplaced || (state ?? 'open') !== 'open' || declaredStage === 'obsolete';
+  const activeStage = file.isDraft === true ? 'draft' : declaredStage;
+  const stage: Stage = isObsolete ? 'obsolete' : activeStage;
+
+  const isUnsharedRecord = file.isRecord === true && (share?.versions ?? []).length === 0;
+  const source: EntryView['source'] = isUnsharedRecord ? 'record' : 'local';
+  const kind: EntryView['kind'] = rule === undefined ? type : 'rule';
+
+  const numberedVersions = listNumberedVersions(share?.versions);
+  const first = numberedVersions.find(({ redacted }) => redacted !== true);
+  const createdAt = findCreationTime(file, shared);
+  // A mirror's versions outlive it, so only the share state knows whether a merge will publish an edit.
+  const mirrored = hasNewestText ? (share.isMirrored ?? shared?.fields.mirrored) : share?.isMirrored;
+
+  const isReplacedInFile = declaredStage === 'obsolete' && lifecycle.fields.successor !== undefined;
+  const sharedReplacement = isReplaced ? shared?.fields : undefined;
+  const replacement = isReplacedInFile ? lifecycle.fields : sharedReplacement;
+
+  return {
+    source,
+    ...(file.isRecord === true && { isRecord: true }),
+    kind,
+    stage,
+    id,
+    type,
+    title,
+    content,
+    declaredStage,
+    date,
+    tags,
+    section,
+    state,
+    file: file.file,
+    line,
+    rule,
+    origin,
+    number: first?.sequence,
+    first_id: first?.id,
+    author,
+    imported,
+    edited,
+    mirrored,
+    record: shared?.fields.record,
+    createdAt,
+    news: shared?.news,
+    shared_as: numberedVersions.length === 0 ? undefined : numberedVersions.map(({ sequence }) => sequence),
+    // Otherwise, the file has other text than the draft, and its share state says so.
+    draft: hasNewestText && draft?.branch !== undefined ? draft : undefined,
+    // In a mirrored project, a file with the merged text is up to date, whatever drafts follow it.
+    proposed: hasNewestText && share.isMirrored && proposed?.content !== content ? proposed : undefined,
+    successor: replacement?.successor,
+    ...(replacement?.isSuccessorRetired && { isSuccessorRetired: true as const }),
+  };
+}
+
+/** The newest version stands for the entry, and has the text that counts. An earlier one keeps its own, and gets no notes. */
+function describeReceived({ version, lifecycle, location, inCheckout }: VersionFacts) {
+  const { fields, shown, versions, news } = lifecycle;
+  const { stage, number = version.sequence, first_id: firstId = version.id, author, imported } = fields;
+  const newestId = versions.at(-1)?.id;
+  const isNewest = newestId === version.id;
+
+  const text = isNewest ? shown : (versions.find(({ id }) => id === version.id) ?? version);
+  // A mirrored entry keeps its date until a draft is merged.
+  const { timestamp } = isNewest && fields.mirrored === true ? shown : version;
+  const content = inCheckout?.editedContent ?? text.content;
+
+  return {
+    source: 'hub' as const,
+    file: '',
+    line: 0,
+    ...location,
+    ...toArrivedEntry(version, isNewest ? news : undefined),
+    supersedes: version.supersedes,
+    createdAt: getCreationTime({ timestamp, received_at: version.received_at }),
+    ...(inCheckout && { isRecord: true }),
+    ...findFutureSkew(version),
+    ...(isNewest ? fields : { stage, author, imported, superseded_by: newestId }),
+    type: version.type,
+    title: getTitle(content),
+    content,
+    declaredStage: getDeclaredStage(text),
+    number,
+    first_id: firstId,
+    date: timestamp.slice(0, 'YYYY-MM-DD'.length),
+    tags: [],
+  };
+}
+
+/** A record keeps its own date after an edit. A copy, or what 0.7.0 mirrored, tells only its path and number. */
+export function describeRecord({ type, content }: Pick<FileEntry, 'type' | 'content'>) {
+  if (type !== 'decision') return undefined;
+  const record = parseRecordContent(content);
+  if (record !== undefined) {
+    const { label, path, authors, date } = record;
+    return { label, path, authors, ...(date !== undefined && { date }) };
+  }
+
+  const source = getSourcePath(content) ?? '';
+  const number = getRecordNumber(content);
+  const isFile = RECORD_EXTENSION.test(source) && !source.includes('://');
+  return {
+    label: number && formatLabel(number),
+    path: isFile ? source : undefined,
+  };
+}
+
+/** Derives an entry from its versions, its flag and its file, if it has one. */
+export function buildEntryView(facts: VersionFacts): ReceivedView;
+export function buildEntryView(facts: FileFacts): EntryView;
+export function buildEntryView(facts: FileFacts | VersionFacts): EntryView {
+  const { lifecycle, predecessors = [], flag, share, name, isProjectArchived, held } = facts;
+  const otherReplacements = toProjectReplacements(lifecycle);
+  const entry = 'file' in facts ? describeFile(facts) : describeReceived(facts);
+  // `ctx check` enforces a rule in the project's files, whatever has become of its source.
+  const isRuleInEffect = 'file' in facts && facts.file.rule !== undefined;
+  const isMergedRecord = held === 'unpublished' && entry.isRecord === true && entry.stage === 'draft';
+
+  return {
+    ...entry,
+    ...(held && { held }),
+    ...(isMergedRecord && { stage: entry.declaredStage, draft: undefined }),
+    ...describeRecord(entry),
+    ...describeStatus(entry, lifecycle.replacements),
+    ...(isProjectArchived === true && !isRuleInEffect && { archived: true as const }),
+    name,
+    flag,
+    share_state: share?.state,
+    newer_version: share?.newerVersion,
+    replacements: lifecycle.replacements,
+    replaced_for: otherReplacements.length === 0 ? undefined : otherReplacements,
+    predecessors: predecessors.map(({ versions }) => {
+      const { sequence, content } = versions.at(-1) ?? versions[0];
+      const label = parseRecordContent(content)?.label;
+      return { number: versions[0].sequence, sequence, ...(label && { label }) };
+    }),
+  };
+}
+
+/** Returns the number by which people know an entry. That of a retracted version still identifies a local entry. */
+export const getEntryNumber = ({ number, sequence, superseded_by, shared_as }: EntryView): number | undefined =>
+  superseded_by === undefined ? (number ?? shared_as?.at(-1)) : sequence;
+
+/**
+ * Returns what people call an entry: `ADR-41`, `shop/ADR-41`, `#12` or a record's path. Any other entry has only its ID.
+ * @param project the reader's project
+ */
+export function getShortName(entry: EntryView, project: string): string {
+  const { label, origin = project, source, path, id, name = id } = entry;
+  if (label !== undefined && entry.superseded_by === undefined)
+    return origin === project ? label : `${origin}/${label}`;
+  const number = getEntryNumber(entry);
+  return formatEntryName({ number }, source === 'record' && path !== undefined ? escapeLine(path) : name);
+}
+
+/** Returns the project to show beside an entry's name. It is empty for a name such as `shop/ADR-41`, which says it. */
+export const getOriginBeside = (name: string, { origin = '', label }: EntryView): string =>
+  label !== undefined && name.endsWith(label) ? '' : origin;
+
+/** Returns the sequence number of the newest shared version, which read marks and the hub's requests use. */
+export const getNewestSequence = ({ sequence, shared_as }: EntryView): number | undefined =>
+  sequence ?? shared_as?.at(-1);
+
+/** Whether the reader's own files have the entry. That includes a record for which the hub's entry stands. */
+export const isInCheckout = ({ source, isRecord }: Partial<EntryView>): boolean =>
+  source !== 'hub' || isRecord === true;
+
+/** Whether an agent may act on the entry after reading only its title. */
+export const isReliable = (entry: EntryView): boolean =>
+  getStage(entry) === 'current' && entry.archived !== true && entry.flag === undefined && !isLeftBehind(entry);

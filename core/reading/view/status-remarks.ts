@@ -1,0 +1,33 @@
+/** What readers are told about a record's status, beyond its stage. */
+
+import type { LifecycleFields, RelatedEntry, Stage } from '../../model/entry/stage';
+import { toSingleLine } from '../../model/entry/untrusted-text';
+import { parseRecordContent } from '../../model/fields/record-content';
+import { findOpeningWarning } from '../../model/fields/record-warning';
+import { findRejection, findRetiringSentence, statesRetirement } from '../../model/fields/status-doubt';
+
+const MAX_DOUBT_LENGTH = 240;
+
+interface RemarkedEntry extends Pick<LifecycleFields, 'successor'> {
+  readonly content: string;
+  readonly stage: Stage;
+}
+
+/** @param replacements the entries that say that they replace it */
+export function describeStatus(
+  { content, stage, successor }: RemarkedEntry,
+  replacements: readonly RelatedEntry[],
+): Pick<LifecycleFields, 'doubt' | 'rejection' | 'retired_by'> | undefined {
+  const record = parseRecordContent(content);
+  if (record === undefined) return undefined;
+  if (stage !== 'obsolete') {
+    const sentence = findRetiringSentence(record) ?? findOpeningWarning(record.document);
+    // A double quote would let the sentence pass for ctx's own words.
+    return sentence === undefined
+      ? undefined
+      : { doubt: toSingleLine(sentence.replaceAll('"', "'"), MAX_DOUBT_LENGTH) };
+  }
+  if (successor === undefined) return { rejection: findRejection(record) };
+  const claimant = replacements.findLast(({ project }) => project === successor.project);
+  return statesRetirement(record) ? undefined : { retired_by: claimant };
+}

@@ -1,9 +1,0 @@
-/** Lets a search find words as a page shows them. */
-
-import { CHARACTER_REFERENCE, decodeEntities } from '../entry/text-symbols';
-
-/** Decodes `Ger&auml;te`. The references follow on a line of their own, because code shows them as they are written. */
-export function toSearchedText(text: string): string {
-  const references = text.includes('&') ? text.match(CHARACTER_REFERENCE) : null;
-  return references === null ? text : `${decodeEntities(text)}\n${references.join(' ')}`;
-}

@@ -1,0 +1,60 @@
+import assert from 'node:assert/strict';
+import { mentionsUser } from '../../../../../core/model/entry/mentions';
+import { recordContent } from '../../../../support/record-content';
+
+const MENTIONS = [
+  '@ada please look',
+  'Ask @Ada.',
+  'Is that right, @ada?',
+  '(@ada) and **@ada**',
+  '_@ada_',
+  "@ada's idea",
+  'cc:@ada',
+  '@bob/@ada',
+  '@ada/@bob',
+  '- [ ] @ada: check it',
+  '> @ada wrote this',
+  '## For @ada',
+  '| Owner | @ada |',
+  '[@ada](https://example.org/people)',
+  'A lone ` before\n\n@ada and ` after',
+  '请@ada看一下',
+];
+
+const OTHER_TEXTS = [
+  'ada, without the sign',
+  '@adam',
+  '@ada.lovelace',
+  '@ada-bot',
+  '@ada_2',
+  'bob@ada',
+  'bob@ada.example.org',
+  '@ada@social.example',
+  'https://example.org/@ada',
+  'https://example.org/?user=@ada',
+  '[a profile](/@ada)',
+  'example.org/@ada',
+  'Install @ada/parser',
+  '`@ada`',
+  '``a ` @ada``',
+  '```\n@ada\n```',
+  '~~~js\n@ada\n~~~',
+  '    @ada',
+  '<!-- @ada -->',
+  '\\@ada',
+];
+
+describe('a mention', () => {
+  for (const text of MENTIONS)
+    it(`is in ${JSON.stringify(text)}`, () => assert.ok(mentionsUser(`Title\n\n${text}`, 'ada@laptop')));
+
+  for (const text of OTHER_TEXTS)
+    it(`isn't in ${JSON.stringify(text)}`, () => assert.ok(!mentionsUser(`Title\n\n${text}`, 'ada@laptop')));
+
+  it('can be in the title, or in a decision record', () => {
+    assert.ok(mentionsUser('A question for @ada.l', 'ada.l@laptop'));
+    assert.ok(mentionsUser(`${recordContent({ label: 'ADR-1' })}\n\nAsk @ada first.`, 'ada@laptop'));
+  });
+
+  it('needs a user', () => assert.ok(!mentionsUser('Title @ all', '')));
+});
