@@ -1,4 +1,4 @@
-/** Checks every source file's imports against the layer map in ARCHITECTURE.md. */
+/** Checks every source file's imports against the layers in the folder map. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -6,6 +6,7 @@ import path from 'node:path';
 import { listSourceFiles } from '../support/source-files';
 
 const root = process.cwd();
+const FOLDER_MAP = 'docs/internals/folder-map.md';
 
 interface Rule {
   readonly folder: string;
@@ -73,9 +74,9 @@ const RULES: readonly Rule[] = [
   { folder: 'extension', packages: /^(node:|vscode$|vscode-languageclient|vscode-languageserver|uuid$)/ },
 ];
 
-/** Returns the folders in the ARCHITECTURE.md layer map, from lowest to highest. */
+/** Returns the folders in the map, from lowest to highest. */
 function readLayers(): readonly string[] {
-  const rows = [...read('ARCHITECTURE.md').matchAll(/^\| `([a-z/-]+)\/` *\|([^|]+)\|/gm)];
+  const rows = [...read(FOLDER_MAP).matchAll(/^\| `([a-z/-]+)\/` *\|([^|]+)\|/gm)];
   return rows.flatMap(([, parent = '', folders = '']) =>
     [...folders.matchAll(/`([^`]+)`/g)].map(([, folder = '']) => path.posix.join(parent, folder)),
   );
@@ -184,7 +185,7 @@ const removeComments = (code: string): string => code.replaceAll(/\/\*[\s\S]*?\*
 function violations(file: string, code: string): string[] {
   const rule = RULES.find((layer) => inside(file, layer.folder));
   const folder = path.posix.dirname(file);
-  assert.ok(rule !== undefined && LAYERS.includes(folder), `${folder} is not in the map of ARCHITECTURE.md`);
+  assert.ok(rule !== undefined && LAYERS.includes(folder), `${folder} is not in ${FOLDER_MAP}`);
   const wrong = importsOf(code).flatMap((specifier) => {
     if (!specifier.startsWith('.')) return rule.packages.test(specifier) ? [] : [`${file} imports ${specifier}`];
     const target = path.posix.join(folder, specifier);
