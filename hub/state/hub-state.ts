@@ -2,8 +2,8 @@
  * The hub's state machine. `plan` computes a batch's effects, and `commit` applies them once they are durable.
  *
  * Invariants of this folder:
- * - A command's effect depends only on the state and on the command, which carries its own times and IDs. Otherwise,
- *   the nodes of a cluster would write different logs.
+ * - A batch's effect depends only on the state and on the batch, which carries its own times and IDs. Otherwise, the
+ *   nodes of a cluster would write different logs.
  * - Planning changes nothing. If the write then fails, a retry is stored, instead of being reported as a duplicate.
  * - A command may be delivered twice after a leader change, and the second one must add no entry or token.
  * - The client table is immutable, and has only digests of tokens. Each change makes a table with a higher version.

@@ -5,7 +5,7 @@
  * Invariants of this folder:
  * - Erased text is remembered only as keyed hashes. Otherwise, the hub would keep what it was told to forget.
  * - Lines are compared in their reduced form, so that rewrapping or reformatting doesn't bring one back.
- * - Every reason for a hold is listed, because an operator's release covers them all.
+ * - Every secret and withheld line in a document is listed, because an operator's release covers them all.
  * - No message repeats the text of a finding, because that may be the secret.
  */
 
@@ -40,14 +40,14 @@ const KEY_LINES = 8;
 
 type RawFinding = Omit<Finding, 'line'> & { readonly lineText: string };
 
-/** A record's summary repeats a part of its document, but not line by line, so it is left out if possible. */
+/** A record's fields repeat parts of its document, but not line by line. They are scanned only if that has no secret. */
 function chooseScannedText(content: string): string {
   const record = parseRecordContent(content);
   if (record === undefined) return content;
 
   const [title = ''] = content.split('\n', 1);
-  const withoutSummary = `${title}\n\n${record.document}`;
-  return findSecret(withoutSummary) === undefined ? content : withoutSummary;
+  const withoutFields = `${title}\n\n${record.document}`;
+  return findSecret(withoutFields) === undefined ? content : withoutFields;
 }
 
 function listSecrets(content: string): readonly RawFinding[] {

@@ -9,13 +9,13 @@
  *
  * The invariants of this folder:
  *
- * 1. Planning changes no entry and shares nothing, so a surface can show a plan and then drop it.
- * 2. A plan applies only to the text and the version that it was made for. If either has changed in this folder since,
- *    the step fails with `locked`. Otherwise, it could overwrite an edit, or send text that was just retracted. The
- *    outbox's sender checks for teammates' versions.
+ * 1. Planning changes no entry and stores nothing on the hub, so a surface can show a plan and then drop it.
+ * 2. A step fails with `locked` if its base was retracted, or another version was queued, since it was planned. One that
+ *    writes a file or has asked a question also fails if the text has changed. Otherwise, it could overwrite an edit, or
+ *    send text that was just retracted. The outbox's sender checks for teammates' versions.
  * 3. Files are written first, and a version is in the outbox before it is sent, so an unreachable hub loses nothing.
- * 4. A change sends only itself. An earlier edit in the same file may be private, and retracted text must not return.
- *    `share-rules.ts` says when the user is asked.
+ * 4. A change queues only itself, because an earlier edit in the same file may be private, and retracted text must not
+ *    return. `share-rules.ts` and `Policy` say when such an edit goes along.
  * 5. A retirement isn't sent without the entry that replaces it, or readers would be left with neither.
  *
  * Modules are loaded on demand, because most commands need neither the rule engine nor a connection.

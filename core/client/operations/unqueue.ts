@@ -95,7 +95,7 @@ async function undoRetirement(
     return;
   }
 
-  // The retirement has taken the place of other queued text, which is still to be sent.
+  // The retirement may have taken the place of other queued text, which is still to be sent.
   const version = buildVersion({ id, type, content, versions }, new Date());
   await outbox.add([meta === undefined ? version : { meta, ...version }]);
 }

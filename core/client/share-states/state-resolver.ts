@@ -4,16 +4,17 @@
  *
  * The invariants of this folder:
  *
- * 1. Text counts as an edit only if it is based on the newest version that counts. Otherwise, an outdated checkout would
- *    undo a teammate's correction for every reader. See `version-base.ts`.
+ * 1. Without a mirror, an entry's text counts as an edit only if it is based on the newest version that counts.
+ *    Otherwise, an outdated checkout would undo a teammate's correction for every reader. See `version-base.ts`.
  * 2. Retracted or hidden text never counts as an edit, even if this folder never received the version. Files and
  *    commits keep such text, so the next `ctx share --changed` would publish it again.
  * 3. An item that no file has is deleted only if this branch or folder once had it. It may also be on another branch,
  *    in a file that ctx doesn't read, or behind a merge conflict, and retiring it would take it from its readers.
  * 4. A version is called unmerged only if Git leaves no doubt, because the user may then retire it. See
  *    `merge-location.ts`.
- * 5. Cached evidence may depend only on the refs and the inputs that are hashed with it. Anything else, such as the
- *    files of another worktree, is read again for each query, or the state would stay wrong until a ref changes.
+ *
+ * Evidence is cached until a ref or one of its hashed inputs changes. Whatever else it depends on can be out of date
+ * until then, so the files of another worktree are read again for each query.
  */
 
 import { onHubError } from '../../base/errors';

@@ -3,9 +3,10 @@
  * Every surface shows this result.
  *
  * Invariants of this folder:
- * - The result depends only on the versions that the reader may see, and not on the order in which entries are asked
- *   about. Otherwise, a list and a search could disagree.
- * - A draft or a proposal never changes what readers get as current. A retirement waits until its successor counts.
+ * - Only the versions that the reader may see have a say. Shared entries get the same result in whichever order they are
+ *   asked about. Otherwise, a list and a search could disagree.
+ * - A draft never changes what readers get as current. A retirement waits until its successor is neither a draft nor a
+ *   proposal.
  * - A chain of replacements has one end, even if it is a cycle. An entry that was restored beside it names the conflict.
  * - Another project's replacement applies only in that project.
  */
@@ -85,7 +86,7 @@ interface Step {
 interface Succession {
   /** The last successor, or the entry itself. */
   readonly end: Versions;
-  /** Whether the successors lead back to the entry. It is then in effect, even if it says that it was superseded. */
+  /** Whether the entry is the end of a cycle of successors. It is then in effect, even if it says that it was replaced. */
   readonly hasWonCycle: boolean;
 }
 

@@ -2,10 +2,10 @@
  * Reconstructs access permissions after a restore, using the backup, the surviving client table and the audit logs.
  *
  * Invariants of this folder:
- * - A change that the audit log records is never undone. Otherwise, a restore would let a revoked token back in.
- * - If a record is missing or unreadable, or the order of two is unclear, the stricter result applies.
+ * - A recorded change that reduces access is never undone. Otherwise, a restore would let a revoked token back in.
+ * - If an `access_state` record is missing or unreadable, or the order of two is unclear, the stricter result applies.
  * - The audit log has no usable token. One that only the log knows is disabled, and has to be replaced.
- * - Whatever can't be replayed becomes a `RedoItem`, so that the operator hears of it.
+ * - A disabled token, an unreadable line and a gap in the log each become a `RedoItem`, so that the operator hears of it.
  */
 
 import { HubError } from '../../../core/base/errors';
@@ -46,7 +46,7 @@ const CHANGE_KINDS =
   'revocations, removals, role changes, read limits, replaced tokens, used invitations and redactions';
 
 function isFromOtherHub(lines: readonly AuditLine[], hubId: string): boolean {
-  const hubs = new Set(lines.map(({ hub }) => hub).filter((hub) => hub !== undefined));
+  const hubs = new Set(lines.map(({ hub }) => hub).filter((hub) => typeof hub === 'string'));
   // Events that have no recovery record don't say which hub they came from.
   const hasLegacyEvents = lines.some(
     ({ hub, recorded: recordedVersion }) => hub === undefined && recordedVersion === undefined,
