@@ -3,14 +3,14 @@
 import type { JSX } from 'preact';
 import { formatEntryName } from '../../core/model/entry/entry-name';
 import { HELD_LABELS } from '../../core/model/entry/held-files';
-import { type Stage, getStateLabel } from '../../core/model/entry/stage';
+import { nameState, type Stage } from '../../core/model/entry/stage';
 import { capitalize } from '../../core/model/fields/labels';
 import type { ChainRow } from '../../core/model/protocol/web-api';
 import { formatFullDay, Link } from './components';
 import { entryHref } from './state';
 
 export const getStageName = (stage: Stage, isArchived = false, rejection?: string): string =>
-  capitalize(getStateLabel({ stage, rejection, archived: isArchived ? true : undefined }) ?? stage);
+  capitalize(nameState(stage, { rejection, archived: isArchived ? true : undefined }) ?? stage);
 
 interface EntryIndexProps {
   readonly title: string;

@@ -103,13 +103,19 @@ export type StagedEntry = Parameters<typeof getDeclaredStage>[0] &
 export const getStage = (entry: StagedEntry): Stage =>
   (entry.superseded_by === undefined ? entry.stage : undefined) ?? getDeclaredStage(entry);
 
-/** Returns the released word for a stage, which agents and pipes get, or nothing for an entry that applies. */
-export function getStageLabel(entry: Partial<StagedEntry>): string | undefined {
+type LabeledStage = Pick<StagedEntry, 'superseded_by' | 'rejection' | 'archived'>;
+
+function nameStage(stage: Stage, entry: LabeledStage): string | undefined {
   if (entry.superseded_by !== undefined) return 'earlier version';
-  const stage = entry.stage ?? getDeclaredStage({ ...entry, content: entry.content ?? '' });
   if (stage !== 'current') return entry.rejection ?? stage;
   return entry.archived === true ? 'archived' : undefined;
 }
+
+const findStage = (entry: Partial<StagedEntry>): Stage =>
+  entry.stage ?? getDeclaredStage({ ...entry, content: entry.content ?? '' });
+
+/** Returns the released word for a stage, which agents and pipes get, or nothing for an entry that applies. */
+export const getStageLabel = (entry: Partial<StagedEntry>): string | undefined => nameStage(findStage(entry), entry);
 
 /** Says what someone did to an entry that is now obsolete. */
 export const getEndingVerb = (type: EntryType | undefined): string => (type === 'task' ? 'closed' : 'retired');
@@ -123,16 +129,25 @@ export interface StateFields extends Partial<StagedEntry> {
   readonly finished?: string | undefined;
 }
 
-/** Returns the word that people read for an entry's state on every surface, or nothing for an entry that applies. */
-export function getStateLabel(entry: StateFields): string | undefined {
-  const { type, content = '', successor, source, finished } = entry;
-  const label = getStageLabel(entry);
+/**
+ * Returns the word that people read for an entry's state on every surface, or nothing for an entry that applies. It reads
+ * no text, so that the web UI's bundle needs no status words.
+ */
+export function nameState(stage: Stage, entry: StateFields): string | undefined {
+  const { type, successor, source, finished } = entry;
+  const label = nameStage(stage, entry);
   // An ADR becomes a draft only when it is shared.
   if (label === 'draft' && source === 'record') return 'not shared';
   if (label !== 'obsolete') return label;
-  const taskState = type === 'task' ? (finished ?? findFinishedState(content)) : undefined;
-  if (taskState !== undefined) return taskState.toLowerCase();
+  if (type === 'task' && finished !== undefined) return finished.toLowerCase();
   return successor === undefined ? 'retired' : 'replaced';
+}
+
+/** Like {@link nameState}, but reads from the entry's text what its fields don't say. */
+export function getStateLabel(entry: StateFields): string | undefined {
+  const { type, content = '' } = entry;
+  const finished = type === 'task' ? (entry.finished ?? findFinishedState(content)) : undefined;
+  return nameState(findStage(entry), { ...entry, finished });
 }
 
 /** Whether a draft edit or retirement is waiting to be merged. */
