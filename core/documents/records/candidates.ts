@@ -37,7 +37,8 @@ export interface Candidate {
 export const isGeneralFolder = (folder: string): boolean => /^(?:docs?|)$/.test(getName(folder));
 
 const MAIN_NAME = /^(?:readme|index|adr|decision(?: record)?|rf[cd]|proposal)$/;
-const ATTACHMENTS =
+/** Matches a path, from the records' home, that leads through a folder of notes or other attachments. */
+export const ATTACHMENTS =
   /(?:^|\/)[._]?(?:assets|attachments|images?|img|diagrams|appendi\w+|evidence|research|reviews?|notes|meetings?|minutes|examples?)(?:\/|$)/i;
 
 /** Finds the record in a folder such as `0012-queue`. A numbered folder with numbered files is a topic or a year. */

@@ -3,6 +3,7 @@
 import { groupBy } from '../../../core/base/group-by';
 import { isIndexName, removeExtension } from '../../../core/documents/guides/page-names';
 import type { GuideGlob } from '../../../core/documents/guides/settings';
+import { ATTACHMENTS, listAncestors } from '../../../core/documents/records/candidates';
 import { getNameNumber } from '../../../core/documents/records/number';
 import { findHome, getName, getParent, isSerialName, listParents } from '../../../core/documents/records/paths';
 import type { RecordFiles } from '../../../core/documents/records/record';
@@ -32,18 +33,29 @@ function isAmongRecords(page: string): boolean {
 
 const listPageKeys = (page: string): readonly string[] => [page, ...listParents(page)].map(toKey);
 
+/** Discovery takes `notes/0007-pricing.md` for a note only while a folder above it has a record with that number. */
+function listNoteKeys(page: string): readonly string[] {
+  const keys: string[] = [];
+  for (const place of [page, ...listParents(page)]) {
+    const folder = getParent(place);
+    const homes = listAncestors(folder).filter((home) => ATTACHMENTS.test(folder.slice(home.length)));
+    keys.push(...homes.map((home) => toKey(`${home}/${getName(place)}`)));
+  }
+  return keys;
+}
+
 /** Lists the files that are records, or may be. */
 export const listRecordFiles = (readings: readonly RecordFiles[]): readonly string[] =>
   readings.flatMap(({ taken, doubtful }) => [...taken, ...doubtful]);
 
-/** Keeps the records that have a chapter or a translation, such as `queue.de.md`, among the documents. */
+/** Keeps the records that have a chapter, a note or a translation, such as `queue.de.md`, among the documents. */
 export function keepRecordsWithChapters(records: readonly string[], documents: readonly string[]): readonly string[] {
   const recordsByKey = groupBy(records, toRecordKey);
   const recordsByStem = groupBy(records, removeExtension);
   const owners = new Set<string>();
   for (const page of documents) {
     const originals = recordsByStem.get(removeExtension(page).replace(/[._][a-z]{2}(?:[-_][a-z]{2,4})?$/i, '')) ?? [];
-    const ownRecords = listPageKeys(page).flatMap((key) => recordsByKey.get(key) ?? []);
+    const ownRecords = [...listPageKeys(page), ...listNoteKeys(page)].flatMap((key) => recordsByKey.get(key) ?? []);
     for (const record of [...originals, ...ownRecords]) if (record !== page) owners.add(record);
   }
   return [...owners].sort();

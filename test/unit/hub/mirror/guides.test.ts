@@ -150,6 +150,22 @@ describe("a mirror's guides", () => {
     assert.deepEqual(listGuides(mirror), ['README.md', chapter]);
   });
 
+  it('include no note on a held record that was deleted, and none becomes a record', async () => {
+    const notes = ['docs/adr/notes/0007-pricing.md', 'docs/adr/reviews/0008-costs/README.md'];
+    const records = ['docs/adr/0007-queue.md', 'docs/adr/0008-cron.md'];
+    const files = Object.fromEntries([
+      ...notes.map((file) => [file, formatGuide(`Page ${file}`)] as const),
+      ...records.map((file) => [file, formatAdr(`Record ${file}`, secretSamples(1)[0]?.text)] as const),
+    ]);
+    const mirror = new Mirror(files, { guides: true });
+    await mirror.pass();
+    assert.deepEqual([listGuides(mirror), mirror.listShown()], [['README.md'], {}]);
+
+    const { held } = await mirror.pass(Object.fromEntries(records.map((file) => [file, undefined])));
+    assert.deepEqual([listGuides(mirror), mirror.listShown()], [['README.md'], {}]);
+    assert.deepEqual(held.map(({ file }) => file).sort(), notes);
+  });
+
   it('include no chapter of a deleted record that --records left out, until the chapter moves', async () => {
     const chapter = 'platform/0004-rent/terms.md';
     const files = { [ADR]: TEXT, 'platform/0004-rent.md': formatAdr('Rent'), [chapter]: formatGuide('Terms') };
