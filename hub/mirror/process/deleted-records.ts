@@ -79,6 +79,7 @@ export async function markFormerChapters(
   chains: ProjectChains,
   items: readonly TipItem[],
   deletedRecords: readonly string[],
+  readHistory: HistoryReader,
 ): Promise<readonly TipItem[]> {
   const isNewRecord = ({ kind, id }: TipItem): boolean => {
     const shown = chains.find(id)?.shown;
@@ -94,7 +95,12 @@ export async function markFormerChapters(
 
   const tree = { paths: [...files.paths, ...deletedRecords], read };
   const recordFiles = new Set((await readRecords(tree, { folders: settings.records })).files.taken);
-  return items.map((item) =>
-    isNewRecord(item) && !recordFiles.has(item.file) ? { ...item, isFormerChapter: true } : item,
-  );
+  const chapters = items.filter((item) => isNewRecord(item) && !recordFiles.has(item.file));
+
+  // A record that has moved, as from `0002-buy.md` to `0002-buy/README.md`, isn't its own chapter.
+  const { formerPaths } = await readHistory(chapters.map(({ file }) => file));
+  const isMoved = ({ file }: TipItem): boolean =>
+    (formerPaths.get(file) ?? []).some((path) => deletedRecords.includes(path));
+  const marked = new Set(chapters.filter((item) => !isMoved(item)));
+  return items.map((item) => (marked.has(item) ? { ...item, isFormerChapter: true } : item));
 }

@@ -284,7 +284,7 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
   const withheldRecords = await findWithheldRecords({ readHistory, listVersions }, tip, chains, items);
   const missingRecords = (settings.unpublishedRecords ?? []).filter((file) => !files.exists(file));
   const goneRecords = [...new Set([...withheldRecords, ...missingRecords])];
-  const markedItems = await markFormerChapters(request, tip, chains, upgrade.markItems(), goneRecords);
+  const markedItems = await markFormerChapters(request, tip, chains, upgrade.markItems(), goneRecords, readHistory);
 
   const plan = planPass({
     project,

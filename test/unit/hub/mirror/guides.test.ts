@@ -166,6 +166,17 @@ describe("a mirror's guides", () => {
     assert.deepEqual(held.map(({ file }) => file).sort(), notes);
   });
 
+  it('include the chapters of a held record once it is cleaned and moved into their folder', async () => {
+    const chapter = 'docs/adr/0002-buy/price.md';
+    const text = formatAdr('Buy', 'We buy the hall this year.\n\n'.repeat(20));
+    const files = { [chapter]: formatGuide('Price'), 'docs/adr/0002-buy.md': `${text}${secretSamples(1)[0]?.text}\n` };
+    const mirror = new Mirror(files, { guides: true });
+    await mirror.pass();
+    const { held } = await mirror.pass({ 'docs/adr/0002-buy.md': undefined, 'docs/adr/0002-buy/README.md': text });
+    assert.deepEqual([held, Object.values(mirror.listShown())], [[], ['Buy']]);
+    assert.deepEqual(listGuides(mirror), ['README.md', chapter]);
+  });
+
   it('include no chapter of a deleted record that --records left out, until the chapter moves', async () => {
     const chapter = 'platform/0004-rent/terms.md';
     const files = { [ADR]: TEXT, 'platform/0004-rent.md': formatAdr('Rent'), [chapter]: formatGuide('Terms') };
