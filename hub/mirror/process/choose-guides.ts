@@ -43,7 +43,8 @@ export async function listMirroredPages({ tip, request }: PassFacts): Promise<Pa
 export async function createRecordGuard(facts: PassFacts, { settings }: Pages): Promise<RecordGuard> {
   const { tip, unpublishedFiles, deletedRecords } = facts;
   const published = tip.records.all.map(({ path }) => path).filter((path) => !unpublishedFiles.has(path));
-  return new RecordGuard(await tip.records.listReadings(), new Set(published), settings.added, deletedRecords);
+  const intact = new Set(published.filter((path) => !deletedRecords.includes(path)));
+  return new RecordGuard(await tip.records.listReadings(), intact, settings.added, deletedRecords);
 }
 
 function createReader(clone: string, files: TipFiles): PageReader {

@@ -1,9 +1,11 @@
 /**
  * Finds the deleted records that readers didn't get. Their chapters must not reach readers because of the deletion. The
  * log knows a record that was withheld, but not one that was never published, so each pass notes those for the next.
+ * A record also counts as deleted if its file is no longer a record, or has only a title such as "Removed".
  */
 
 import { onHubError } from '../../../core/base/errors';
+import { groupBy } from '../../../core/base/group-by';
 import { isImportable } from '../../../core/documents/records/formats/source-locations';
 import { deriveRecordId } from '../../../core/documents/records/identity';
 import { getParent } from '../../../core/documents/records/paths';
@@ -20,6 +22,22 @@ import type { Chain, ProjectChains, TipItem } from './tip';
 /** Discovery only has to take it for a record. */
 const STAND_IN = Buffer.from('# Withheld\n\n## Status\n\nAccepted\n\n## Context\n\nNone.\n\n## Decision\n\nNone.\n');
 
+/** Lists the files that are records or may be, with and without `--records`. */
+async function listPossibleRecords({ records }: Tip): Promise<readonly string[]> {
+  // This limit keeps only the guides from readers, and their plan reports it.
+  return listRecordFiles(await records.listReadings().catch(onHubError(() => [records.files], 'too_large')));
+}
+
+/** Keeps the paths at which the tip has no record, or only a title. */
+export async function keepDeleted(tip: Tip, paths: readonly string[]): Promise<readonly string[]> {
+  if (paths.length === 0) return [];
+
+  const present = new Set(await listPossibleRecords(tip));
+  for (const [path, records] of groupBy(tip.records.all, (record) => record.path))
+    if (records.every(({ document }) => document === '')) present.delete(path);
+  return paths.filter((path) => !present.has(path));
+}
+
 /** Deleting the file retires the last text that readers have, which doesn't correct a later one. */
 function isLastTextWithheld({ versions }: Chain): boolean {
   const last = versions.findLast(({ meta, content }) => meta?.draft === undefined && !isRemoval(content));
@@ -35,7 +53,7 @@ function guessMainFiles(paths: readonly string[]): string[] {
 /** A redacted version no longer names its file, but its ID comes from a path that the file once had. */
 export async function findWithheldRecords(
   { readHistory, listVersions }: { readHistory: HistoryReader; listVersions: VersionLister },
-  { files }: Tip,
+  tip: Tip,
   chains: ProjectChains,
   items: readonly TipItem[],
 ): Promise<readonly string[]> {
@@ -44,8 +62,8 @@ export async function findWithheldRecords(
   if (lostChains.size === 0) return [];
 
   const pathsInHistory = (await listVersions()).map(({ path }) => path);
-  const paths = new Set([...pathsInHistory, ...guessMainFiles(files.paths)]);
-  const missingPaths = [...paths].filter((path) => !files.exists(path));
+  const paths = new Set([...pathsInHistory, ...guessMainFiles(tip.files.paths)]);
+  const missingPaths = await keepDeleted(tip, [...paths]);
   const { formerPaths } = await readHistory(missingPaths);
   const isLost = (path: string): boolean => lostChains.has(chains.find(deriveRecordId({ path, key: '' }, sha256)));
   return missingPaths.filter((path) => [path, ...(formerPaths.get(path) ?? [])].some(isLost));
@@ -53,18 +71,17 @@ export async function findWithheldRecords(
 
 /**
  * Lists the records with chapters that readers don't get after this pass, including those that were deleted.
- * @param missingRecords those of the last pass that the tip doesn't have
+ * @param missingRecords those of the last pass that have been deleted
  */
 export async function listUnpublishedRecords(
-  { files, records }: Tip,
+  tip: Tip,
   readHistory: HistoryReader,
   unpublishedFiles: ReadonlySet<string>,
   missingRecords: readonly string[],
 ): Promise<readonly string[]> {
+  const { files, records } = tip;
   const published = new Set(records.all.map(({ path }) => path).filter((path) => !unpublishedFiles.has(path)));
-  // This limit keeps only the guides from readers, and their plan reports it.
-  const readings = await records.listReadings().catch(onHubError(() => [records.files], 'too_large'));
-  const present = listRecordFiles(readings).filter((path) => !published.has(path));
+  const present = (await listPossibleRecords(tip)).filter((path) => !published.has(path));
 
   const { formerPaths } = await readHistory(missingRecords.length === 0 ? [] : [...published]);
   const renamed = new Set([...formerPaths.values()].flat());
@@ -93,7 +110,7 @@ export async function markFormerChapters(
     return contents;
   };
 
-  const tree = { paths: [...files.paths, ...deletedRecords], read };
+  const tree = { paths: [...new Set([...files.paths, ...deletedRecords])], read };
   const recordFiles = new Set((await readRecords(tree, { folders: settings.records })).files.taken);
   const chapters = items.filter((item) => isNewRecord(item) && !recordFiles.has(item.file));
 

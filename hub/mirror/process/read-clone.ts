@@ -35,7 +35,7 @@ import { isRemoval } from '../../../core/model/lifecycle/verdicts';
 import { findLogLines } from '../../../core/model/protocol/log-line';
 import type { CallRequest, FileProblem, PassPlan, PlanRequest, ProjectInfo, ProjectLog } from '../messages';
 import { readBaseline } from './baseline';
-import { findWithheldRecords, listUnpublishedRecords, markFormerChapters } from './deleted-records';
+import { findWithheldRecords, keepDeleted, listUnpublishedRecords, markFormerChapters } from './deleted-records';
 import { createDoubtFinder, type FormerPaths, type Tip } from './doubts';
 import type { PassFacts } from './guide-sources';
 import { createLegacyLayout } from './legacy-layout';
@@ -282,7 +282,7 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
     );
 
   const withheldRecords = await findWithheldRecords({ readHistory, listVersions }, tip, chains, items);
-  const missingRecords = (settings.unpublishedRecords ?? []).filter((file) => !files.exists(file));
+  const missingRecords = await keepDeleted(tip, settings.unpublishedRecords ?? []);
   const goneRecords = [...new Set([...withheldRecords, ...missingRecords])];
   const markedItems = await markFormerChapters(request, tip, chains, upgrade.markItems(), goneRecords, readHistory);
 
@@ -307,7 +307,7 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
   const { versions } = plan;
   const unpublishedFiles = new Set([...plan.held, ...plan.problems].map(({ file }) => file));
   const unpublishedRecords = await listUnpublishedRecords(tip, readHistory, unpublishedFiles, missingRecords);
-  const deletedRecords = [...withheldRecords, ...unpublishedRecords.filter((file) => !files.exists(file))];
+  const deletedRecords = [...withheldRecords, ...unpublishedRecords.filter((file) => missingRecords.includes(file))];
 
   const entryPlan: PassPlan = {
     ...plan,

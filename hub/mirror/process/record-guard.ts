@@ -86,7 +86,8 @@ export class RecordGuard {
 
   /** Lists the records that a page is a chapter of. */
   listOwners(page: string): readonly string[] {
-    return listPageKeys(page).flatMap((key) => this.recordsByKey.get(key) ?? []);
+    const records = listPageKeys(page).flatMap((key) => this.recordsByKey.get(key) ?? []);
+    return records.filter((record) => record !== page);
   }
 
   /** Readers had only parts of a page that explains records, so the rest waits until an operator adds it by its name. */

@@ -177,6 +177,31 @@ describe("a mirror's guides", () => {
     assert.deepEqual(listGuides(mirror), ['README.md', chapter]);
   });
 
+  for (const cause of ['held', 'redacted'])
+    it(`include no chapter of a ${cause} record whose file was emptied, and none becomes a record`, async () => {
+      const chapters = ['docs/adr/0002-buy/price.md', 'docs/adr/0003-sell.de.md', 'platform/0004-rent/terms.md'];
+      const records = ['docs/adr/0002-buy/README.md', 'docs/adr/0003-sell.md', 'platform/0004-rent.md'];
+      const decision = cause === 'held' ? secretSamples(1)[0]?.text : undefined;
+      const files = Object.fromEntries([
+        ...chapters.map((file) => [file, formatGuide(`Page ${file}`)] as const),
+        ...records.map((file) => [file, formatAdr(`Record ${file}`, decision)] as const),
+      ]);
+      const mirror = new Mirror(files, { guides: true });
+      await mirror.pass();
+      if (cause === 'redacted') redactAll(mirror);
+
+      for (const text of ['# Removed\n', '']) {
+        await mirror.pass(Object.fromEntries(records.map((file) => [file, text])));
+        const pages = listGuides(mirror).filter((file) => chapters.includes(file));
+        const titles = Object.values(mirror.listShown()).filter((title) => title.startsWith('Page'));
+        assert.deepEqual([pages, titles], [[], []]);
+      }
+
+      if (cause === 'redacted') return;
+      await mirror.pass({ 'platform/0004-rent.md': formatAdr('Rent') });
+      assert.ok(listGuides(mirror).includes('platform/0004-rent/terms.md'));
+    });
+
   it('include no chapter of a deleted record that --records left out, until the chapter moves', async () => {
     const chapter = 'platform/0004-rent/terms.md';
     const files = { [ADR]: TEXT, 'platform/0004-rent.md': formatAdr('Rent'), [chapter]: formatGuide('Terms') };
