@@ -142,8 +142,8 @@ export async function planImages(
   const { files } = facts.tip;
   const getBlob = (path: string): string => files.getBlob(path) ?? '';
   const finder = new ImageFinder(files.paths, facts.request.settings.folder);
-  const shadowed = new ShadowedImages(files, facts.request.settings.shadowedImages);
   const publishedPages = await listPublishedPages(facts, choice.paths);
+  const shadowed = new ShadowedImages(files, finder, publishedPages, facts.request.settings.shadowedImages);
   const uses = listUses(facts, choice, finder, shadowed, publishedPages);
 
   const paths = [...new Set(listPaths(uses.filter(({ problem }) => problem === undefined)))];
@@ -190,6 +190,6 @@ export async function planImages(
     }),
   );
   const count = new Set(decided.filter(({ listed }) => listed.file !== undefined).map(({ path }) => path)).size;
-  const shadowedImages = shadowed.listKeys(finder, publishedPages);
+  const shadowedImages = shadowed.listKeys();
   return { report: { count, held, skipped }, plan: { pages, withheld }, shadowedImages };
 }

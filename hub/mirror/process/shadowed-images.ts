@@ -1,7 +1,7 @@
 /**
- * An image's path may match files in several folders, of which the first is shown. The others are shadowed, and stay so
- * while their content is in the project. Otherwise, deleting a blurred screenshot would publish the original from the
- * next folder. Git's history can't decide that, because a force-push may have removed the first file from it.
+ * An image's path may match files in several folders, of which the first is shown. The others are shadowed, and must not
+ * take its place. Otherwise, deleting a blurred screenshot would publish the original from the next folder. Each pass
+ * notes them for the next, because a force-push may remove the first file from Git's history.
  */
 
 import { posix } from 'node:path';
@@ -15,41 +15,59 @@ import type { TipFiles } from './tip-files';
 const isExactPath = (src: string, page: string, path: string): boolean =>
   !src.startsWith('/') && posix.join(getParent(page), src) === path;
 
+const hash = (text: string): string => sha256Hex(text).slice(0, 8);
+
+/** A key is a match (see `toMatch`), and a hash of the path of the file that came before it. */
+const getMatch = (key: string): string => key.split(' ', 2).join(' ');
+
 export class ShadowedImages {
-  private readonly keys: ReadonlySet<string>;
+  /** The keys of the files that a page passes over at the tip. */
+  private readonly currentKeys = new Set<string>();
+  /** The keys of the files that are still in the project, but no longer behind the one that shadowed them. */
+  private readonly exposedKeys: readonly string[];
+  private readonly blockedMatches: ReadonlySet<string>;
+  /** The matches that a page finds first. */
+  private readonly foundMatches = new Set<string>();
 
   /** @param storedKeys what {@link listKeys} returned in the last pass */
   constructor(
     private readonly files: TipFiles,
+    private readonly finder: ImageFinder,
+    pages: readonly IllustratedPage[],
     storedKeys: readonly string[] = [],
   ) {
+    for (const { path, sources } of pages) for (const src of sources) this.addLink(src, path);
+
     const blobs = new Set(files.paths.map(files.getBlob));
-    this.keys = new Set(storedKeys.filter((key) => blobs.has(key.split(' ')[0])));
+    this.exposedKeys = storedKeys.filter((key) => blobs.has(key.split(' ')[0]) && !this.currentKeys.has(key));
+    this.blockedMatches = new Set(this.exposedKeys.map(getMatch));
   }
 
   has(src: string, page: string, path: string): boolean {
-    return !isExactPath(src, page, path) && this.keys.has(this.toKey(src, path));
+    return !isExactPath(src, page, path) && this.blockedMatches.has(this.toMatch(src, path));
   }
 
-  /** Adds the files that these pages pass over, unless another page finds them in the same way. */
-  listKeys(finder: ImageFinder, pages: readonly IllustratedPage[]): readonly string[] | undefined {
-    const passedOver = new Set<string>();
-    const found = new Set<string>();
-    for (const { path: page, sources } of pages) {
-      for (const src of sources) {
-        const path = finder.find(src, page) ?? '';
-        if (!isExactPath(src, page, path)) found.add(this.toKey(src, path));
-        for (const match of finder.listMatches(src, page))
-          if (this.files.getBlob(match) !== this.files.getBlob(path)) passedOver.add(this.toKey(src, match));
-      }
-    }
-    const newKeys = [...passedOver].filter((key) => !found.has(key));
-    const keys = [...new Set([...this.keys, ...newKeys])].sort();
-    return keys.length === 0 ? undefined : keys;
+  /** Leaves out the files that readers get through the same link on another page. */
+  listKeys(): readonly string[] | undefined {
+    const isShown = (match: string): boolean => this.foundMatches.has(match) && !this.blockedMatches.has(match);
+    const keys = [...this.exposedKeys, ...this.currentKeys].filter((key) => !isShown(getMatch(key)));
+    return keys.length === 0 ? undefined : keys.sort();
+  }
+
+  private addLink(src: string, page: string): void {
+    const { files, finder } = this;
+    const path = finder.find(src, page) ?? '';
+    if (!isExactPath(src, page, path)) this.foundMatches.add(this.toMatch(src, path));
+    for (const other of finder.listMatches(src, page))
+      if (files.getBlob(other) !== files.getBlob(path)) this.currentKeys.add(this.toKey(src, other, path));
   }
 
   /** It names neither the page nor the file, so it outlasts a move of either. */
-  private toKey(src: string, path: string): string {
-    return `${this.files.getBlob(path) ?? ''} ${sha256Hex(src).slice(0, 8)}`;
+  private toMatch(src: string, path: string): string {
+    return `${this.files.getBlob(path) ?? ''} ${hash(src)}`;
+  }
+
+  private toKey(src: string, path: string, firstPath: string): string {
+    return `${this.toMatch(src, path)} ${hash(firstPath)}`;
   }
 }

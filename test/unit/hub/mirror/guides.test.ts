@@ -249,15 +249,23 @@ describe("a mirror's guides", () => {
     assert.deepEqual(listShownImages(renamed), [false]);
   });
 
-  it('keep an image that another page has a nearer namesake of', async () => {
+  it('show an image that another page has a nearer namesake of', async () => {
     const page = '# Start\n\n![](/logo.svg)\n';
-    const images = { 'static/logo.svg': draw('Shop'), 'admin/static/logo.svg': draw('Admin') };
-    const mirror = new Mirror(
-      { ...images, 'docs/a.md': page, 'admin/docs/a.md': page },
-      { guides: true, images: true },
-    );
+    const images = { 'static/logo.svg': draw('Shop'), 'docs/static/logo.svg': draw('Docs') };
+    const mirror = new Mirror({ ...images, 'docs/a.md': page }, { guides: true, images: true });
     await mirror.pass();
-    assert.deepEqual(listShownImages(await mirror.pass()), [true, true]);
+    assert.deepEqual(listShownImages(await mirror.pass({ 'README.md': page })), [true, true]);
+    assert.deepEqual(listShownImages(await mirror.pass({ 'docs/a.md': undefined })), [true]);
+  });
+
+  it("show no namesake in a purged image's place while another page still has its own", async () => {
+    const page = '# Start\n\n![](img/a.svg)\n';
+    const files = { 'docs/img/a.svg': draw('Original'), 'docs/ship/img/a.svg': draw('Cropped') };
+    const pages = { 'docs/pay/a.md': page, 'docs/ship/a.md': page };
+    const mirror = new Mirror({ ...files, ...pages }, { guides: true, images: true });
+    await mirror.pass({ 'docs/pay/img/a.svg': draw('Blurred') });
+    mirror.upstream.git('reset', '-q', '--hard', 'HEAD~');
+    assert.deepEqual(listShownImages(await mirror.pass()).sort(), [false, true]);
   });
 
   it("don't count a page that explains records, when an organization is scanned", async () => {
