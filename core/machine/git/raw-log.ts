@@ -7,7 +7,7 @@ import { splitNul } from './stream';
 export const RAW_LOG: readonly string[] = [...PLAIN_LOG, '--format=%H', '--raw', '-z', '--no-abbrev', '--no-renames'];
 
 /** On the side where the file doesn't exist, its blob and its mode are all zeros. */
-interface RawChange {
+export interface RawChange {
   readonly commit: string;
   readonly path: string;
   readonly oldBlob: string;

@@ -1,9 +1,11 @@
 /** Decides which file each image of a published page stands for. Every pass does that anew, also for unchanged pages. */
 
 import { groupBy } from '../../../core/base/group-by';
+import { lazy } from '../../../core/base/lazy';
 import type { Pages } from '../../../core/documents/guides/find-guides';
 import { createImageGuard } from '../../../core/documents/guides/image-rules';
 import { readGitBlobs } from '../../../core/machine/git/changes';
+import { ImageHistory } from '../../../core/machine/git/image-history';
 import { toSingleLine } from '../../../core/model/entry/untrusted-text';
 import { type ImageFile, type ListedImage, MAX_IMAGE_BYTES } from '../../../core/model/protocol/images';
 import { ImageFinder } from '../../../core/reading/page/image-finder';
@@ -140,10 +142,13 @@ export async function planImages(
   readonly shadowedImages: readonly string[] | undefined;
 }> {
   const { files } = facts.tip;
+  const { clone, settings } = facts.request;
   const getBlob = (path: string): string => files.getBlob(path) ?? '';
-  const finder = new ImageFinder(files.paths, facts.request.settings.folder);
+  const finder = new ImageFinder(files.paths, settings.folder);
   const publishedPages = await listPublishedPages(facts, choice.paths);
-  const shadowed = new ShadowedImages(files, finder, publishedPages, facts.request.settings.shadowedImages);
+  const shadowed = new ShadowedImages(files, finder, publishedPages, settings.shadowedImages);
+  const readHistory = lazy(() => ImageHistory.read(clone, facts.prefix));
+  await shadowed.addFromHistory(readHistory, settings.folder);
   const uses = listUses(facts, choice, finder, shadowed, publishedPages);
 
   const paths = [...new Set(listPaths(uses.filter(({ problem }) => problem === undefined)))];

@@ -1,13 +1,15 @@
 /**
  * An image's path may match files in several folders, of which the first is shown. The others are shadowed, and must not
  * take its place. Otherwise, deleting a blurred screenshot would publish the original from the next folder. Each pass
- * notes them for the next, because a force-push may remove the first file from Git's history.
+ * notes them for the next, because a force-push may remove the first file from Git's history. The history in turn
+ * has the files that no pass has seen.
  */
 
 import { posix } from 'node:path';
 import { getParent } from '../../../core/documents/records/paths';
 import { sha256Hex } from '../../../core/machine/files/sha256';
-import type { ImageFinder } from '../../../core/reading/page/image-finder';
+import type { ImageHistory } from '../../../core/machine/git/image-history';
+import { ImageFinder } from '../../../core/reading/page/image-finder';
 import type { IllustratedPage } from './image-pages';
 import type { TipFiles } from './tip-files';
 
@@ -24,8 +26,8 @@ export class ShadowedImages {
   /** The keys of the files that a page passes over at the tip. */
   private readonly currentKeys = new Set<string>();
   /** The keys of the files that are still in the project, but no longer behind the one that shadowed them. */
-  private readonly exposedKeys: readonly string[];
-  private readonly blockedMatches: ReadonlySet<string>;
+  private readonly exposedKeys: string[];
+  private readonly blockedMatches: Set<string>;
   /** The matches that a page finds first. */
   private readonly foundMatches = new Set<string>();
 
@@ -33,7 +35,7 @@ export class ShadowedImages {
   constructor(
     private readonly files: TipFiles,
     private readonly finder: ImageFinder,
-    pages: readonly IllustratedPage[],
+    private readonly pages: readonly IllustratedPage[],
     storedKeys: readonly string[] = [],
   ) {
     for (const { path, sources } of pages) for (const src of sources) this.addLink(src, path);
@@ -41,6 +43,22 @@ export class ShadowedImages {
     const blobs = new Set(files.paths.map(files.getBlob));
     this.exposedKeys = storedKeys.filter((key) => blobs.has(key.split(' ')[0]) && !this.currentKeys.has(key));
     this.blockedMatches = new Set(this.exposedKeys.map(getMatch));
+  }
+
+  /** Adds the files that a page finds only because another one was deleted. Most projects need no history for that. */
+  async addFromHistory(readHistory: () => Promise<ImageHistory>, projectFolder: string): Promise<void> {
+    for (const { path: page, sources } of this.pages) {
+      for (const src of sources) {
+        const path = this.finder.find(src, page);
+        if (path === undefined || isExactPath(src, page, path) || this.has(src, page, path)) continue;
+
+        const deleted = (await readHistory()).listDeletedNamesakes(path, this.files.getBlob(path) ?? '');
+        const firstPath = new ImageFinder([...deleted, path], projectFolder).find(src, page);
+        if (firstPath === undefined || firstPath === path) continue;
+        this.exposedKeys.push(this.toKey(src, path, firstPath));
+        this.blockedMatches.add(this.toMatch(src, path));
+      }
+    }
   }
 
   has(src: string, page: string, path: string): boolean {

@@ -220,7 +220,6 @@ describe("a mirror's guides", () => {
     const files = Object.fromEntries([...shown, ...namesakes].map((file) => [file, draw(file)]));
     const copy = { 'docs/images/e.svg': draw('docs/pay/e.svg') };
     const mirror = new Mirror({ ...files, ...copy, 'docs/pay/refunds.md': page }, { guides: true, images: true });
-    await mirror.pass();
 
     const deletions = Object.fromEntries(shown.map((file) => [file, undefined]));
     const plan = await mirror.pass({ ...deletions, 'docs/images/d.svg': draw('Moved and edited') });
@@ -235,6 +234,17 @@ describe("a mirror's guides", () => {
       'docs/pay/refunds.md': page.replace('img/a.svg', '../img/a.svg'),
     });
     assert.deepEqual(listShownImages(repaired), [true, true, false, true, true]);
+  });
+
+  it('show no namesake of an image that came and went between two passes, also once it is purged', async () => {
+    const page = { 'docs/pay/refunds.md': '# Pay\n\n![](img/a.svg)\n' };
+    const mirror = new Mirror({ 'docs/img/a.svg': draw('Original') }, { guides: true, images: true });
+    await mirror.pass();
+    mirror.upstream.merge({ ...page, 'docs/pay/img/a.svg': draw('Blurred') });
+    assert.deepEqual(listShownImages(await mirror.pass({ 'docs/pay/img/a.svg': undefined })), [false]);
+
+    mirror.upstream.git('reset', '-q', '--hard', 'HEAD~2');
+    assert.deepEqual(listShownImages(await mirror.pass(page)), [false]);
   });
 
   it("show no namesake after a force-push, or once the page's folder is renamed", async () => {
