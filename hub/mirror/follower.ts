@@ -22,7 +22,7 @@ import {
   toCallFailure,
   toHubError,
 } from './pass-context';
-import { isCurrentPass, type PassResult, planClone } from './run-pass';
+import { isCurrentPass, isDecidedForOtherCommit, type PassResult, planClone } from './run-pass';
 import { reportUnreachable } from './sharing/reach';
 
 interface Reading {
@@ -43,6 +43,8 @@ interface Following {
   lastPass?: PassResult | undefined;
   /** The settings that the last pass started with. They may have changed while it ran. */
   lastSettings?: StoredMirror;
+  /** Whether the last pass added no guides, because the runner's decisions were about another commit. */
+  isPartial?: boolean;
   /** Whether the clone has commits that the runner may never see, and so never report as lost. */
   hasUnpublished?: boolean;
   failure?: CallFailure | undefined;
@@ -194,7 +196,12 @@ export class Follower {
     };
     const prune = (): Promise<void> => context.process.call('prune', { clone }, signal);
     const { lastPass, lastSettings = mirror } = following;
-    if (hasSameSettings(lastSettings, mirror) && (await isCurrentPass(context, mirror, commit, lastPass))) {
+    const canComplete = following.isPartial === true && !isDecidedForOtherCommit(mirror, commit);
+    if (
+      !canComplete &&
+      hasSameSettings(lastSettings, mirror) &&
+      (await isCurrentPass(context, mirror, commit, lastPass))
+    ) {
       // The guides are current, so a failure only means another attempt at the next check.
       if (following.hasUnpublished === true)
         await fetchCommit()
@@ -205,10 +212,11 @@ export class Follower {
     await retryWithNewClone(clone, async () => {
       await fetchCommit();
       const settings = { ...mirror, guideCommit: commit, pinnedPaths: await this.findPinnedPaths(mirror, task) };
-      const { report, applied } = await planClone(context, settings, commit, signal, false).finally(prune);
+      const { report, applied, isPartial } = await planClone(context, settings, commit, signal, false).finally(prune);
       if (applied instanceof HubError) throw applied;
       following.lastPass = { ...report, publishedIds: [], retired: [] };
       following.lastSettings = mirror;
+      following.isPartial = isPartial;
     });
   }
 

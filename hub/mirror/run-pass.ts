@@ -162,18 +162,39 @@ async function saveGuideDecisions(
 async function saveUnpublishedRecords(
   context: PassContext,
   { project, publisher }: StoredMirror,
-  unpublishedRecords: readonly string[],
+  commit: string,
+  found: readonly string[],
 ): Promise<void> {
-  if (isDeepStrictEqual(findMirror(context, project)?.unpublishedRecords ?? [], unpublishedRecords)) return;
+  const { guides, guideCommit, unpublishedRecords: known = [] } = findMirror(context, project) ?? {};
+  // Other nodes use the list for `guideCommit`, which may still have the chapters that this commit has deleted.
+  const kept = guides === true && guideCommit !== commit ? known : [];
+  const unpublishedRecords = [...new Set([...kept, ...found])].sort();
+  if (isDeepStrictEqual(known, unpublishedRecords)) return;
   await changeMirror(context, project, (stored) =>
     stored.publisher === publisher ? { ...stored, unpublishedRecords } : stored,
   );
 }
 
 /**
+ * Whether the runner's stored decisions are about another commit, as they are until it reports a new one. They may no
+ * longer name a chapter or an image that this commit still has. A runner with 0.10.0 shares no decisions or kept lines.
+ */
+export const isDecidedForOtherCommit = ({ guideCommit, keptLines }: StoredMirror, commit: string): boolean =>
+  keptLines !== undefined && guideCommit !== commit;
+
+const keepRemovals = (update: GuideUpdate): GuideUpdate => ({
+  ...update,
+  changed: [],
+  chapters: undefined,
+  isFirst: false,
+  images: undefined,
+});
+
+/**
  * Plans a pass from the clone, and stores its guides. A failure of those doesn't keep the entries from readers.
  * @param isRunner otherwise, the pass only follows the runner's decisions
- * @returns in `applied` false if the guides' plan was outdated, or their failure
+ * @returns in `applied` false if the guides' plan was outdated, or their failure, and in `isPartial` whether a
+ * follower has only taken guides away
  */
 export async function planClone(
   context: PassContext,
@@ -187,7 +208,9 @@ export async function planClone(
   await hub.engine.catchUp();
   await context.sync();
   const guideRevision = context.guides.getRevision(project);
-  const { keptLines, unpublishedRecords, shadowedImages } = findMirror(context, project) ?? mirror;
+  const current = findMirror(context, project) ?? mirror;
+  const { keptLines, unpublishedRecords, shadowedImages } = current;
+  const isPartial = !isRunner && mirror.guides === true && isDecidedForOtherCommit(current, commit);
   const guides =
     mirror.guides === true ? await context.guides.prepare(project, keptLines, mirror.images === true) : undefined;
   const counts = await hub.lines.count(project);
@@ -206,22 +229,24 @@ export async function planClone(
   const applyGuides = async (update: GuideUpdate): Promise<boolean> => {
     const apply = (changes: GuideUpdate): Promise<boolean> =>
       context.guides.apply(project, changes, guideRevision, signal);
+    // A node without an index says so in searches. It may create an empty one only if there is nothing to add.
+    if (isPartial) return apply({ ...keepRemovals(update), isFirst: update.isFirst && update.changed.length === 0 });
     if (!isRunner || plan.guideCheck === undefined) return apply(update);
     if (guideRevision !== context.guides.getRevision(project)) return false;
     await saveGuideDecisions(context, mirror, { ...plan.guideCheck, keptLines: update.keptLines }).catch(
       async (error: unknown) => {
         // Taking a guide away must not wait for a full disk.
-        await apply({ ...update, changed: [], chapters: undefined, isFirst: false, images: undefined });
+        await apply(keepRemovals(update));
         throw error;
       },
     );
     return apply(update);
   };
   const applied = guideUpdate && (await applyGuides(guideUpdate).catch(toHubError));
-  if (applied === true) context.guides.indexedCommits.set(project, commit);
-  if (isRunner) await saveUnpublishedRecords(context, mirror, plan.unpublishedRecords);
+  if (applied === true && !isPartial) context.guides.indexedCommits.set(project, commit);
+  if (isRunner) await saveUnpublishedRecords(context, mirror, commit, plan.unpublishedRecords);
   const report: PassResult = { ...plan, commit, guideRevision, counts };
-  return { versions, report, applied };
+  return { versions, report, applied, isPartial };
 }
 
 async function publishClone(

@@ -9,12 +9,15 @@ import { ALL_GUIDES } from '../../../hub/state/guide-holds';
 import { hasGit, removeTempDirs } from '../../support/processes';
 import { secretSamples } from '../../support/secret-samples';
 import { formatGuide } from '../../support/served-guides';
-import { newUpstream, type Upstream } from '../../support/upstream';
+import { formatAdr, newUpstream, type Upstream } from '../../support/upstream';
 import { type Runner, startRunners } from './runners';
 
 const excluding = (folder: string) => ({ '.context/project.yml': `name: shop\nexcludeGuides:\n  - ${folder}/**\n` });
 const LINE = 'Our largest customer is leaving at the end of this quarter.';
 const SALARIES = formatGuide('Salaries');
+const RECORD = 'docs/platform/0004-rent.md';
+const CHAPTER = 'docs/platform/0004-rent/terms.md';
+const HELD_RECORD = { [RECORD]: formatAdr('Rent', secretSamples(1)[0]?.text), [CHAPTER]: formatGuide('Terms') };
 
 async function listGuides({ service }: Runner): Promise<readonly string[] | undefined> {
   await service.load();
@@ -74,6 +77,27 @@ describe('the nodes that follow a mirror (needs Git)', function () {
     await runner.deliver();
     assert.deepEqual(await listGuides(follower), ['docs/a.md', 'docs/c.md']);
   });
+
+  for (const [name, files, expected] of [
+    ['adds a page', { 'docs/c.md': formatGuide('C') }, ['docs/a.md', 'docs/c.md']],
+    ['breaks the settings', { '.context/project.yml': 'excludeGuides: [\n' }, []],
+  ] as const)
+    it(`keep back a deleted record's chapter until a commit is reported that deletes it and ${name}`, async () => {
+      const [runner, follower] = hub.runners;
+      for (const change of [HELD_RECORD, { [RECORD]: undefined }]) {
+        shop.merge(change);
+        await runner.service.update();
+      }
+      assert.deepEqual(await listGuides(follower), ['docs/a.md']);
+
+      shop.merge({ [CHAPTER]: undefined, ...files });
+      runner.heldKind = 'mirror_pass';
+      runner.link = 'stalled';
+      await runner.perform(() => runner.service.update());
+      assert.deepEqual(await listGuides(follower), ['docs/a.md']);
+      await runner.deliver();
+      assert.deepEqual(await listGuides(follower), expected);
+    });
 
   it('keep a folder excluded that was renamed while the project was hidden', async () => {
     const [runner, follower] = hub.runners;
