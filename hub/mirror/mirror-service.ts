@@ -18,6 +18,7 @@ import { describeMirror } from '../state/mirrors';
 import type { Newcomer } from './choose-project';
 import { Clones, type CloneSource, removeClone } from './clones';
 import { Follower } from './follower';
+import { inheritLists } from './inherit-lists';
 import { MAX_MIRRORS } from './limits';
 import type { CallFailure, HeldEntry } from './messages';
 import { MirrorProcess } from './mirror-process';
@@ -258,12 +259,7 @@ export class MirrorService {
     const { project } = settings;
     let previous: StoredMirror | undefined;
     await context.mirrors.update(async (mirrors) => {
-      const {
-        allowed = [],
-        keptLines,
-        unpublishedRecords,
-        shadowedImages,
-      } = this.findExisting(settings, project) ?? {};
+      const { allowed = [], keptLines } = this.findExisting(settings, project) ?? {};
       const others = mirrors.filter((mirror) => mirror.project !== project);
       if (others.length >= MAX_MIRRORS)
         throw new HubError('too_large', `A hub can run at most ${MAX_MIRRORS} mirrors.`);
@@ -271,7 +267,7 @@ export class MirrorService {
       if (previous !== undefined) await context.guides.copyHolds(project, previous.folder, settings.folder);
       const position = context.hub.engine.head();
       const runner = context.sharing.nodeId;
-      const kept = { allowed, keptLines, unpublishedRecords, shadowedImages };
+      const kept = { allowed, keptLines, ...inheritLists(previous, settings.folder) };
       const mirror = await setPublisher(context, { ...settings, ...kept, position, paused: false, runner });
       this.passes.start(project);
       return [...others, mirror];

@@ -10,8 +10,9 @@ import { changeGuidePaths, changesGuidePaths } from './added-guides';
 import { createUnrelatedError, parseBranchName } from './address';
 import { chooseProject, type Newcomer } from './choose-project';
 import type { CloneSource } from './clones';
+import { inheritLists } from './inherit-lists';
 import type { BranchTip, GuideRequest, GuideUpdate, PassPlan, PassReport, ProjectInfo, Remote } from './messages';
-import { getRemote, isArchived, type PassContext, retryWithNewClone } from './pass-context';
+import { findMirror, getRemote, isArchived, type PassContext, retryWithNewClone } from './pass-context';
 import { readProjectLog } from './project-log';
 import { findBaseline, findLastCommit } from './run-pass';
 
@@ -174,11 +175,7 @@ export async function previewMirror(
   if (isUnrelated && request.continues === true) throw createUnrelatedError(settings);
   const planRequest = {
     clone: context.clones.getPath(source),
-    settings: {
-      ...settings,
-      unpublishedRecords: existing?.unpublishedRecords,
-      shadowedImages: existing?.shadowedImages,
-    },
+    settings: { ...settings, ...inheritLists(findMirror(context, project), folder) },
     log: await readProjectLog(hub, project, await hub.lines.count(project)),
     allowed: existing?.allowed ?? [],
     guides: await context.guides.prepare(project, existing?.keptLines, true),

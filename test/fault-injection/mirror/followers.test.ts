@@ -99,6 +99,20 @@ describe('the nodes that follow a mirror (needs Git)', function () {
       assert.deepEqual(await listGuides(follower), expected);
     });
 
+  it("keep back a deleted record's chapter once the mirror has another folder", async () => {
+    const [runner, follower] = hub.runners;
+    for (const change of [HELD_RECORD, { [RECORD]: undefined }]) {
+      shop.merge(change);
+      await runner.service.update();
+    }
+
+    shop.merge({ 'docs/ours': undefined });
+    const request = { url: shop.dir, folder: 'docs', project: 'shop', guides: true, addGuides: ['platform', 'a.md'] };
+    const preview = await runner.service.preview(request);
+    await runner.service.add(preview.settings);
+    assert.deepEqual([preview.guides?.count, await listGuides(follower)], [1, ['a.md']]);
+  });
+
   it('keep a folder excluded that was renamed while the project was hidden', async () => {
     const [runner, follower] = hub.runners;
     await runner.service.context.guides.mark({ project: 'shop', path: ALL_GUIDES, mark: 'hidden' });
