@@ -5,13 +5,15 @@
  * To follow a pass, start at `planFromClone` in `read-clone.ts`. Every file here keeps these invariants:
  *
  * 1. A pass only plans. It reads the clone and a copy of the project's log, and the hub stores what it returns.
+ *    It writes only a disposable cache, `ctx-origins.json`, into the clone (`origins.ts`).
  * 2. The tip wins over the hub's versions, whatever their times. Only an upgrade makes a text wait (`upgrade.ts`).
  * 3. Git still has what the hub has retracted, redacted or hidden, so a pass would publish it again unless it is held
  *    back. New text is checked for that, and for secrets: entries, records and rules in `find-hold.ts`, guides in
  *    `hold-guide.ts`, and images in `plan-images.ts`.
  * 4. Withheld text can't return by another route: under a new name (`find-hold.ts`), as a guide (`guide-sources.ts`,
  *    `record-guard.ts`), or as the chapter of a deleted record (`deleted-records.ts`).
- * 5. An operator releases a key, which names what was found. The release doesn't cover a finding with another key.
+ * 5. An operator releases a key, and nothing with another key. For an entry, a record or a rule, the key names the whole
+ *    text, so any edit needs a new release. For a guide or an image, it names what was found.
  * 6. The hub has only hashes of erased text, and a hash matches only the layout that it was made from. So the
  *    `former-*.ts` files and `legacy-layout.ts` must keep giving the results of the released versions.
  * 7. Unreadable isn't deleted. If an entry may only be out of the pass's reach, it isn't retired (`doubts.ts`).
