@@ -108,12 +108,12 @@ story('sharing', () => {
 
   it('shares a new entry although its file has a merge conflict elsewhere', async () => {
     const file = project('alpha').files.task;
-    const conflict = '\n<<<<<<< HEAD\n- [ ] Ours\n=======\n- [ ] Theirs\n>>>>>>> topic\n';
+    const conflict = '\n### Later\n\n<<<<<<< HEAD\n- [ ] Ours\n=======\n- [ ] Theirs\n>>>>>>> topic\n';
     fs.appendFileSync(file, conflict);
     try {
       shared(await run('shareTask', { title: 'Resolve the conflict later' }));
     } finally {
-      fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace(/^(?:[<=>]{7}.*|- \[ \] (?:Ours|Theirs))\n/gm, ''));
+      fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace(/\n### Later\n[^]*?>{7} topic\n/, ''));
     }
   });
 
