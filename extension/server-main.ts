@@ -22,7 +22,7 @@ import {
 import { getErrorMessage, HubError } from '../core/base/errors';
 import { waitUntilSafeToExit } from '../core/machine/terminal/exit-guard';
 import { diagnose } from '../core/model/context-files/diagnose';
-import { formatLocalDate, formatLocalDay } from '../core/model/context-files/draft';
+import { formatLocalDate, formatLocalDay } from '../core/model/context-files/entry-input';
 import type { ContextDocument } from '../core/model/context-files/model';
 import { parseContext } from '../core/model/context-files/parse';
 import { getCitationHover, getCitationDefinitions } from './language/citation-features';

@@ -9,7 +9,7 @@ import type { NewEntry } from '../../core/client/operations/change';
 import type { ParsedDocument } from '../../core/documents/authoring/entry-document';
 import { toFileError } from '../../core/machine/files/file-errors';
 import type { InputFlags } from '../../core/machine/terminal/prompts';
-import type { Draft } from '../../core/model/context-files/model';
+import type { EntryInput } from '../../core/model/context-files/model';
 import type { EntryType } from '../../core/model/entry/entry';
 import { getTypeInfo } from '../../core/model/entry/entry-types';
 import { createNoticePrinter, sanitizeLine } from '../common/output';
@@ -36,8 +36,8 @@ export interface AddFlags extends InputFlags {
   readonly allowSecret?: boolean;
 }
 
-interface EntryInput
-  extends Omit<Draft, 'type' | 'date'>, Pick<NewEntry, 'source'>, Pick<ParsedDocument, 'titleGuess'> {
+interface GivenInput
+  extends Omit<EntryInput, 'type' | 'date'>, Pick<NewEntry, 'source'>, Pick<ParsedDocument, 'titleGuess'> {
   readonly questions: readonly string[];
   readonly about: readonly string[];
   /** The IDs of the entries that this one replaces. */
@@ -81,7 +81,7 @@ const LIST_FIELDS = ['questions', 'about', 'replaces'];
  * Parses JSON input, whose field names match the option names. Unknown fields are rejected, so that a typo can't
  * silently drop text.
  */
-function parseJsonInput(type: EntryType, text: string, source: string): Partial<EntryInput> {
+function parseJsonInput(type: EntryType, text: string, source: string): Partial<GivenInput> {
   const validNames = [...getTypeInfo(type).fields, 'body', 'id', 'section', 'priority', ...LIST_FIELDS];
   const properties: Record<string, string | readonly string[]> = {};
   const fields: Record<string, string> = {};
@@ -106,7 +106,7 @@ async function readInputFile(
   title: string | undefined,
   { file, jsonFile }: AddFlags,
   io: ProgramIo,
-): Promise<Partial<EntryInput>> {
+): Promise<Partial<GivenInput>> {
   if (title === '-' && (file ?? jsonFile) !== undefined) {
     const message = 'The title "-" reads standard input. It cannot be combined with --file or --json-file.';
     throw new HubError('usage', message);
@@ -140,13 +140,13 @@ function warnAboutDashes(type: EntryType, options: AddFlags, io: ProgramIo): voi
 }
 
 /** Reading the input to be sure would take it from a loop that runs ctx once for each of its lines. */
-function warnAboutUnreadInput({ fields, body }: Pick<EntryInput, 'fields' | 'body'>, io: ProgramIo): void {
+function warnAboutUnreadInput({ fields, body }: Pick<GivenInput, 'fields' | 'body'>, io: ProgramIo): void {
   const hasText = body !== undefined || Object.keys(fields).length > 0;
   if (!hasText && io.stdinIsRedirected === true)
     createNoticePrinter(io)(`Standard input wasn't read. If it has the entry's text, use "--file -".`);
 }
 
-export async function readEntryInput(
+export async function readAddInput(
   type: EntryType,
   titleArgument: string | undefined,
   options: AddFlags,

@@ -9,7 +9,7 @@ import { type NewText, parseNewDocument, renderTemplate } from '../../core/docum
 import { isWholeDocument } from '../../core/documents/records/writing/whole-document';
 import type { Prompter } from '../../core/machine/terminal/prompter';
 import { hasExplanation } from '../../core/model/context-files/completeness';
-import { readDraftParts } from '../../core/model/context-files/draft';
+import { readInputParts } from '../../core/model/context-files/entry-input';
 import { isPlaceholder } from '../../core/model/context-files/fields';
 import { getTypeInfo } from '../../core/model/entry/entry-types';
 import { capitalize } from '../../core/model/fields/labels';
@@ -62,7 +62,7 @@ export async function addInEditor<T>(
     ...(document && { fields, source: { ...document, text } }),
     ...(document?.hasTitle === false && { title: entry.title }),
   });
-  const isComplete = !isPlaceholder(entry.title) && hasExplanation(readDraftParts(entry));
+  const isComplete = !isPlaceholder(entry.title) && hasExplanation(readInputParts(entry));
   const result = await editText(
     {
       fileName: `${type}.md`,

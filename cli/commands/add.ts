@@ -18,7 +18,7 @@ import type { ParsedDocument } from '../../core/documents/authoring/entry-docume
 import type { Prompter } from '../../core/machine/terminal/prompter';
 import { createPrompter } from '../../core/machine/terminal/prompts';
 import { hasExplanation } from '../../core/model/context-files/completeness';
-import { COLOR_CODES_NOTICE, losesColorCodes, readDraftParts } from '../../core/model/context-files/draft';
+import { COLOR_CODES_NOTICE, losesColorCodes, readInputParts } from '../../core/model/context-files/entry-input';
 import { isPlaceholder } from '../../core/model/context-files/fields';
 import { ENTRY_TYPES, type EntryType } from '../../core/model/entry/entry';
 import { capitalize } from '../../core/model/fields/labels';
@@ -30,7 +30,7 @@ import { warnIfIgnored } from '../common/warn-if-ignored';
 import { resolveAboutPaths } from './about-paths';
 import { moveDocumentLinks, reportDocumentFacts, requireDocumentTitle } from './add-document';
 import { formatAddHelp, TYPE_HELP } from './add-help';
-import { type AddFlags, readEntryInput } from './add-input';
+import { type AddFlags, readAddInput } from './add-input';
 import type { EditableEntry } from './add-interactive';
 import { asksForAdr, choosePlace } from './add-place';
 import { formatAddition, formatAdditionJson, formatSimilarEntries, reportRecordChanges } from './add-report';
@@ -39,7 +39,7 @@ import { requireReference } from './own-item';
 import { reportHeld, reportRejections, reportShares, shareOutcomeToJson } from './share-report';
 import { SUMMARIES } from './summaries';
 
-type EntryInput = NewEntry &
+type AddInput = NewEntry &
   EditableEntry &
   Pick<ParsedDocument, 'titleGuess'> & { readonly replaces: readonly EntryReference[] };
 
@@ -103,8 +103,8 @@ async function readInput(
   checkout: Checkout,
   options: AddFlags,
   io: ProgramIo,
-): Promise<EntryInput> {
-  const input = await readEntryInput(type, title, options, io);
+): Promise<AddInput> {
+  const input = await readAddInput(type, title, options, io);
   const replaces: EntryReference[] = [];
   for (const name of input.replaces) {
     const reference = await requireReference(checkout, name);
@@ -117,12 +117,12 @@ async function readInput(
 const formatOption = (field: string): string => (field === 'body' ? '-m' : `--${field}`);
 const formatTemplateField = (field: string): string => (field === 'body' ? 'a paragraph' : `**${capitalize(field)}**`);
 
-const hasOnlyTitle = (input: EntryInput): boolean =>
-  !isPlaceholder(input.title) && !hasExplanation(readDraftParts(input));
+const hasOnlyTitle = (input: AddInput): boolean =>
+  !isPlaceholder(input.title) && !hasExplanation(readInputParts(input));
 
 /** Writes the entry to its file. Opens the editor with `--edit`, and prompts if there is only a title. */
 async function writeEntry(
-  givenInput: EntryInput,
+  givenInput: AddInput,
   checkout: Checkout,
   options: AddFlags,
   io: ProgramIo,
@@ -152,9 +152,9 @@ async function writeEntry(
 
   if (options.edit === true) {
     // Only an ADR keeps the Markdown that it was read from.
-    const draft = adrFolder === undefined ? { ...input, source: undefined } : input;
+    const editorInput = adrFolder === undefined ? { ...input, source: undefined } : input;
     const { addInEditor } = await import('./add-interactive');
-    const result = await addInEditor(draft, { checkout, adrFolder, save }, options, io, prompter);
+    const result = await addInEditor(editorInput, { checkout, adrFolder, save }, options, io, prompter);
     return { result, prompter };
   }
   if (prompter !== undefined && hasOnlyTitle(input)) {

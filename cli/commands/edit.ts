@@ -13,7 +13,7 @@ import { fromEntryDocument, toEntryDocument } from '../../core/documents/authori
 import { readRegularFile } from '../../core/machine/files/regular-file';
 import type { Prompter } from '../../core/machine/terminal/prompter';
 import { createPrompter, type InputFlags } from '../../core/machine/terminal/prompts';
-import { COLOR_CODES_NOTICE, hasColorCodes } from '../../core/model/context-files/draft';
+import { COLOR_CODES_NOTICE, hasColorCodes } from '../../core/model/context-files/entry-input';
 import { toLf } from '../../core/model/context-files/fields';
 import { getEntryKind } from '../../core/model/entry/entry-kind';
 import { formatRetractionAdvice } from '../../core/model/entry/shared-versions';

@@ -5,7 +5,7 @@ import { DAY_MS, pluralize } from '../../core/base/units';
 import type { Backlog, FlagAnswer } from '../../core/client/catalog/catalog';
 import { describeFlagAnswer, type UserFeed } from '../../core/client/catalog/user-feed';
 import { defuseForHost, quoteForHost } from '../../core/integrations/ci/host-markdown';
-import { formatLocalDay } from '../../core/model/context-files/draft';
+import { formatLocalDay } from '../../core/model/context-files/entry-input';
 import { CLOCK_SKEW_LABEL } from '../../core/model/entry/clock-skew';
 import { getKindInfo, getPreviewText } from '../../core/model/entry/entry-kind';
 import { formatEntryName } from '../../core/model/entry/entry-name';

@@ -20,7 +20,7 @@ import {
   requireHubProject,
   resolveReaderProject,
 } from '../../core/client/setup/reader-project';
-import { formatLocalDay } from '../../core/model/context-files/draft';
+import { formatLocalDay } from '../../core/model/context-files/entry-input';
 import { ENTRY_KINDS } from '../../core/model/entry/entry-kind';
 import { mentionsUser } from '../../core/model/entry/mentions';
 import { isChangedRule } from '../../core/model/entry/read-mark';
@@ -71,7 +71,7 @@ const listOtherEntries = ({ entries, mentions }: UserFeed): readonly ReceivedVie
   entries.filter((entry) => !mentions.some(({ sequence }) => sequence === entry.sequence));
 
 const isEmpty = (page: UserFeed): boolean =>
-  page.entries.length + page.backfill.length + listSummarizedImports(page).length + page.answers.length === 0;
+  page.entries.length + page.backlogEntries.length + listSummarizedImports(page).length + page.answers.length === 0;
 
 function formatHeading(page: UserFeed, { since, project, kind }: EntryQuery, now: Date): string {
   const { lookedAt } = page;
@@ -93,11 +93,11 @@ async function printFeed(
   filter: EntryQuery,
   io: ProgramIo,
 ): Promise<void> {
-  const { mentions, backfill, answers, flags, reader, hasMore } = page;
+  const { mentions, backlogEntries, answers, flags, reader, hasMore } = page;
   const imports = listSummarizedImports(page);
   const now = new Date();
   const style = getTerminalStyle(io);
-  const shownItems = [...listOtherEntries(page), ...backfill, ...latestItems];
+  const shownItems = [...listOtherEntries(page), ...backlogEntries, ...latestItems];
   const names = await catalog.listShortIds(shownItems);
   const mentionText = formatMentions(mentions, await catalog.listShortIds(mentions), reader, style);
   const answerNames = await catalog.listShortIds(answers.map(({ entry }) => entry));
@@ -128,7 +128,7 @@ async function markShownItems(
 ): Promise<void> {
   const isComplete = !page.hasMore && (since ?? project ?? kind) === undefined;
   if (isComplete) return markReadUpTo(reader, io.env, page.lastSequence);
-  await markAsRead(reader, io.env, [...page.entries, ...page.mentions, ...page.backfill]);
+  await markAsRead(reader, io.env, [...page.entries, ...page.mentions, ...page.backlogEntries]);
   await markAnswersRead(reader, io.env, page.answers);
 }
 
@@ -157,11 +157,11 @@ async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: Command
     throw new HubError('unreachable', 'There is no feed yet, because nothing was received.', {
       advice: 'Run "ctx sync".',
     });
-  const { entries: items, backfill, imports, answers, hasMore, flags } = page;
+  const { entries: items, backlogEntries, imports, answers, hasMore, flags } = page;
   if (options.json === true) {
     io.stdout(
       formatJsonOutput('feed', {
-        entries: [...items, ...backfill].map((entry) => ({
+        entries: [...items, ...backlogEntries].map((entry) => ({
           ...toFeedJson(entry, page.isUnread(entry), isChangedRule(entry, page.reader)),
           ...(mentionsUser(entry.content, page.reader.client) && { mentions_you: true }),
         })),
@@ -176,7 +176,7 @@ async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: Command
     const showsLatest = isEmpty(page) && filter.since === undefined;
     const latestItems = showsLatest ? await loadLatestEntries(catalog, latestQuery) : [];
     await printFeed(catalog, page, latestItems, filter, io);
-    const showsNothing = [items, backfill, latestItems, listSummarizedImports(page)].every(
+    const showsNothing = [items, backlogEntries, latestItems, listSummarizedImports(page)].every(
       ({ length }) => length === 0,
     );
     if (showsNothing && (filter.project ?? filter.kind) !== undefined)

@@ -5,7 +5,7 @@ import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { shellQuote } from '../../core/base/shell-quote';
 import type { Catalog } from '../../core/client/catalog/catalog';
-import { formatLocalDay } from '../../core/model/context-files/draft';
+import { formatLocalDay } from '../../core/model/context-files/entry-input';
 import type { EntryType } from '../../core/model/entry/entry';
 import { formatEntryName, formatKindAndName } from '../../core/model/entry/entry-name';
 import { HELD_LABELS } from '../../core/model/entry/held-files';

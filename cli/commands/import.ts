@@ -18,8 +18,8 @@ import {
 import { readProjectName } from '../../core/client/state/connection-file';
 import { userHome } from '../../core/machine/files/platform';
 import { promptConfirm } from '../../core/machine/terminal/process-io';
-import { formatLocalDate } from '../../core/model/context-files/draft';
-import { renderDraft } from '../../core/model/context-files/render';
+import { formatLocalDate } from '../../core/model/context-files/entry-input';
+import { renderInput } from '../../core/model/context-files/render';
 import { ENTRY_TYPES } from '../../core/model/entry/entry';
 import { getTypeInfo } from '../../core/model/entry/entry-types';
 import { openCommandCheckout } from '../common/open-checkout';
@@ -103,7 +103,7 @@ function buildPreviewRows(entries: readonly ImportedEntry[]): string[][] {
   });
   return [...groups].map(([name, groupEntries]) => {
     const typeCounts = ENTRY_TYPES.map((type) => {
-      const count = groupEntries.filter(({ draft }) => draft.type === type).length;
+      const count = groupEntries.filter(({ input }) => input.type === type).length;
       return [count, pluralize(count, type, getTypeInfo(type).plural.toLowerCase())] as const;
     });
     const { newCount, updatedCount, unchangedCount } = countEntries(groupEntries);
@@ -156,12 +156,12 @@ function formatPreview({ entries, skippedSources, notices, quietItems }: ImportR
 
 /** Prints the entries that were written, or that a dry run would write. */
 function printImportedEntries(entries: readonly ImportedEntry[], isDryRun: boolean, io: ProgramIo): void {
-  for (const { source, draft, addedEntry } of entries.filter(
+  for (const { source, input, addedEntry } of entries.filter(
     (entry) => entry.addedEntry.added || entry.addedEntry.updated,
   )) {
     const file = sanitizeLine(path.relative(io.cwd, addedEntry.file));
-    const action = addedEntry.updated ? `Updated ${draft.type} in ${file}` : `Added ${draft.type} to ${file}`;
-    if (isDryRun) io.stdout(`--- ${sanitizeLine(source)} → ${file}\n\n${sanitizeBlock(renderDraft(draft))}\n\n`);
+    const action = addedEntry.updated ? `Updated ${input.type} in ${file}` : `Added ${input.type} to ${file}`;
+    if (isDryRun) io.stdout(`--- ${sanitizeLine(source)} → ${file}\n\n${sanitizeBlock(renderInput(input))}\n\n`);
     else io.stdout(`${action}: ${sanitizeTitle(addedEntry.entry.title)} (from ${sanitizeLine(source)})\n`);
   }
   const { newCount, updatedCount, unchangedCount } = countEntries(entries);
@@ -198,11 +198,11 @@ function printWarnings({ quietItems, ...result }: ImportResult, showsOnlyNew: bo
 function formatJsonResult(result: ImportResult, isDryRun: boolean, shareFields: object): string {
   const { entries, skippedSources, notices } = result;
   const entriesJson = entries.map(
-    ({ source, draft, addedEntry: { id, file, added: isNew, updated: isUpdated, entry } }) => {
+    ({ source, input, addedEntry: { id, file, added: isNew, updated: isUpdated, entry } }) => {
       const { date, title } = entry;
       return {
         id,
-        type: draft.type,
+        type: input.type,
         title: sanitizeTitle(title),
         date,
         file,
@@ -309,20 +309,20 @@ async function runImport(
   const files = await findFiles(paths, history, pathArguments, flags, io.cwd);
   const parsedSources = await readSources(paths, files, options);
   // A new record may replace one that was imported earlier.
-  const hasDecisions = parsedSources.drafts.some(({ draft }) => draft.type === 'decision');
+  const hasDecisions = parsedSources.inputs.some(({ input }) => input.type === 'decision');
   const otherFiles = hasDecisions && pathArguments.length > 0 ? await findOtherFiles(paths, history, files) : [];
-  const { drafts: otherDrafts } = await readSources(paths, otherFiles, options);
-  const input = { files, ...parsedSources, otherDrafts, isRequested: pathArguments.length > 0 };
+  const { inputs: otherInputs } = await readSources(paths, otherFiles, options);
+  const importInput = { files, ...parsedSources, otherInputs, isRequested: pathArguments.length > 0 };
   const isDiscovery = pathArguments.length === 0 && flags.changed !== true;
   if (isDiscovery) {
-    const preview = await previewImport(paths, input, options);
+    const preview = await previewImport(paths, importInput, options);
     if (!(await confirmImport(paths, preview, flags, io))) {
       if (flags.json === true) io.stdout(formatJsonResult(preview, true, {}));
       return;
     }
   }
   const checkout = await openCommandCheckout(paths, io);
-  const result = await (dryRun ? previewImport(paths, input, options) : checkout.import(input));
+  const result = await (dryRun ? previewImport(paths, importInput, options) : checkout.import(importInput));
   if (!isDiscovery) printWarnings(result, flags.changed === true, io);
   if (flags.json !== true) printImportedEntries(result.entries, dryRun, io);
   const writtenFiles = dryRun ? [] : result.entries.map(({ addedEntry }) => addedEntry.file);

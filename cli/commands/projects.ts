@@ -6,7 +6,7 @@ import type { ProjectTotals } from '../../core/client/catalog/catalog';
 import { listMirroredGuides } from '../../core/client/catalog/hub-guides';
 import { requireHubProject } from '../../core/client/setup/reader-project';
 import { requireConnection } from '../../core/client/state/connection-file';
-import { formatLocalDate } from '../../core/model/context-files/draft';
+import { formatLocalDate } from '../../core/model/context-files/entry-input';
 import { describeMirrorState } from '../../core/model/entry/mirror-notes';
 import type { MirrorInfo } from '../../core/model/protocol/mirror';
 import { fetchMirrors } from '../common/hub-mirrors';

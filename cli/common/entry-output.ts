@@ -4,7 +4,7 @@ import type { ProgramIo } from '../../core/base/program-io';
 import { shellCommand } from '../../core/base/shell-quote';
 import type { Catalog } from '../../core/client/catalog/catalog';
 import { listMirroredGuides } from '../../core/client/catalog/hub-guides';
-import { formatLocalDay } from '../../core/model/context-files/draft';
+import { formatLocalDay } from '../../core/model/context-files/entry-input';
 import { isProjectName } from '../../core/model/entry/entry';
 import { formatWarning, getWarnings, listLabels } from '../../core/model/entry/entry-warnings';
 import { isDocument } from '../../core/model/entry/stage-notes';

@@ -1,4 +1,4 @@
-/** Reads source files in other formats and converts their entries to drafts. */
+/** Reads source files in other formats and converts their entries to inputs. */
 
 import fs from 'node:fs';
 import path from 'node:path';
@@ -67,7 +67,7 @@ interface ReadOptions {
   readonly signal: AbortSignal;
 }
 
-/** Reads source files into drafts. */
+/** Reads source files into inputs. */
 export async function readSources(
   { root }: ProjectPaths,
   files: readonly SourceFile[],

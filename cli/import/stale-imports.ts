@@ -8,7 +8,7 @@ import type { ProjectPaths } from '../../core/client/project/project-directory';
 import type { ProjectStates } from '../../core/client/share-states/project-states';
 import { isGuidelineFile } from '../../core/documents/records/formats/source-locations';
 import type { StaleSource } from '../../core/integrations/import/stale-source';
-import { formatLocalDate } from '../../core/model/context-files/draft';
+import { formatLocalDate } from '../../core/model/context-files/entry-input';
 import { compareStrings } from '../../core/model/context-files/fields';
 
 const NOTHING_IMPORTED: ImportResult = {

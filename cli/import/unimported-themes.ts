@@ -6,7 +6,7 @@ import type { ProgramIo } from '../../core/base/program-io';
 import { pluralize } from '../../core/base/units';
 import { readImportHistory } from '../../core/client/project/import-history';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { formatLocalDate } from '../../core/model/context-files/draft';
+import { formatLocalDate } from '../../core/model/context-files/entry-input';
 import { createNoticePrinter } from '../common/output';
 import { listThemeFiles, THEME_FOLDERS } from './theme-files';
 

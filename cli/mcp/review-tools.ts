@@ -7,7 +7,7 @@ import type { EntryUpdate, StepResult, Verdict } from '../../core/client/operati
 import type { Checkout } from '../../core/client/operations/checkout';
 import { reviewProject } from '../../core/client/review/review';
 import { READ_ONLY } from '../../core/integrations/agent/tool-definitions';
-import { COLOR_CODES_NOTICE, hasColorCodes } from '../../core/model/context-files/draft';
+import { COLOR_CODES_NOTICE, hasColorCodes } from '../../core/model/context-files/entry-input';
 import { utf8Length } from '../../core/model/entry/entry';
 import { compareNewestFirst } from '../../core/model/entry/entry-time';
 import { getShareNote } from '../../core/model/entry/share-notes';

@@ -30,7 +30,7 @@ import { formatRecentEntries } from '../../core/integrations/agent/tool-results'
 import { asHubError } from '../../core/machine/files/file-errors';
 import { userHome } from '../../core/machine/files/platform';
 import { findRepositoryRoot } from '../../core/machine/git/repository';
-import { COLOR_CODES_NOTICE, losesColorCodes } from '../../core/model/context-files/draft';
+import { COLOR_CODES_NOTICE, losesColorCodes } from '../../core/model/context-files/entry-input';
 import { ENTRY_TYPES, FLAG_KINDS } from '../../core/model/entry/entry';
 import { getTypeInfo } from '../../core/model/entry/entry-types';
 import { escapeLine, toSingleLine } from '../../core/model/entry/untrusted-text';

@@ -4,7 +4,7 @@ import * as vscode from 'vscode';
 import { getErrorMessage, HubError, onHubError } from '../../core/base/errors';
 import type { ShareOutcome } from '../../core/client/operations/change';
 import { fromEntryDocument, parseNewDocument, toEntryDocument } from '../../core/documents/authoring/entry-document';
-import { COLOR_CODES_NOTICE, hasColorCodes, readDraftParts } from '../../core/model/context-files/draft';
+import { COLOR_CODES_NOTICE, hasColorCodes, readInputParts } from '../../core/model/context-files/entry-input';
 import { toLf } from '../../core/model/context-files/fields';
 import { toPlainTitle } from '../../core/model/entry/untrusted-text';
 import { showUntilEdited } from '../common/passing-notice';
@@ -145,8 +145,8 @@ async function writeDocument(
     const textDocument = await vscode.workspace.openTextDocument(file);
     if (textDocument.isDirty) await saveDocument(textDocument);
     const text = toLf(textDocument.getText());
-    const draft = { ...parseNewDocument(type, text), type };
-    const gap = describeGap(readDraftParts(draft));
+    const input = { ...parseNewDocument(type, text), type };
+    const gap = describeGap(readInputParts(input));
     // An existing entry may always have been only a title.
     if (gap !== undefined && original === undefined) {
       await app.documents.show(document);

@@ -14,11 +14,11 @@ import { showIgnoredWarning } from '../project/ignored-warning';
 import type { Project } from '../project/project';
 import { confirmNewRule } from '../rules/confirm-rule-page';
 import {
-  draftRuleFromEntry,
-  type RuleDraft,
+  suggestRuleFromEntry,
+  type NewRuleInput,
   suggestGlob,
   suggestPattern,
-  toDraftDefinition,
+  toRuleDefinition,
 } from '../rules/suggestions';
 import { saveAndFindEntry } from '../share/local-entry';
 import { type App, chooseTrustedProject, ensureContextFolder, requireTrust } from './app';
@@ -45,7 +45,7 @@ function askSetting(
  * Asks for the globs and the pattern.
  * @returns undefined if the user canceled
  */
-async function askGlobsAndPattern(draft: RuleDraft): Promise<RuleDraft | undefined> {
+async function askGlobsAndPattern(input: NewRuleInput): Promise<NewRuleInput | undefined> {
   // Load the regular expression engine on demand, to keep it out of activation.
   const { compileGlobs, splitGlobList } = await import('../../core/rules/patterns/globs');
   const { compilePattern } = await import('../../core/rules/patterns/patterns');
@@ -54,7 +54,7 @@ async function askGlobsAndPattern(draft: RuleDraft): Promise<RuleDraft | undefin
       title: 'New Rule: Files',
       prompt: 'Which files does the rule apply to? Separate globs with commas, or leave empty for every change.',
       placeHolder: '**/*.sql, !db/legacy/**',
-      value: draft.globs.join(', '),
+      value: input.globs.join(', '),
     },
     (text) => compileGlobs(splitGlobList(text).filter((glob) => glob !== '')),
   );
@@ -64,33 +64,33 @@ async function askGlobsAndPattern(draft: RuleDraft): Promise<RuleDraft | undefin
       title: 'New Rule: Check',
       prompt: 'Which text breaks the rule? Enter a regular expression, or leave empty for no check.',
       placeHolder: String.raw`(?i)\bTIMESTAMP\b`,
-      value: draft.pattern,
+      value: input.pattern,
     },
     (text) => compilePattern(text, 'forbid'),
   );
   if (forbidPattern === undefined) return undefined;
   const globs = splitGlobList(globList).filter((glob) => glob !== '');
-  return { ...draft, globs, pattern: forbidPattern.trim() === '' ? '' : forbidPattern };
+  return { ...input, globs, pattern: forbidPattern.trim() === '' ? '' : forbidPattern };
 }
 
 /**
  * Asks for the rule's files and check, shows its matches, and then writes it.
  * @param origin the project that wrote the text, if it is another one
  */
-async function createRule(app: App, project: Project, suggestion: RuleDraft, origin?: string): Promise<void> {
+async function createRule(app: App, project: Project, suggestion: NewRuleInput, origin?: string): Promise<void> {
   const { operations, promptPage } = app.rules;
-  const draft = await askGlobsAndPattern(suggestion);
-  if (draft === undefined) return;
-  const definition = toDraftDefinition(draft);
+  const input = await askGlobsAndPattern(suggestion);
+  if (input === undefined) return;
+  const definition = toRuleDefinition(input);
   const source = origin === undefined ? 'This project' : `An entry from ${origin}`;
   const preview = await vscode.window.withProgress(
     { location: vscode.ProgressLocation.Window, title: 'Searching for matches' },
-    () => operations.call('previewDraft', project.id, definition, source),
+    () => operations.call('previewNewRule', project.id, definition, source),
   );
   // Agents treat rules as instructions, so say where other people's text comes from.
   const question = `${origin === undefined ? '' : `This text comes from ${origin}. `}The rule will be saved in the ${project.name} project, and listed in AGENTS.md for your AI agents.`;
   const choice = await confirmNewRule(promptPage, project.id, question, preview);
-  if (choice === 'back') return createRule(app, project, draft, origin);
+  if (choice === 'back') return createRule(app, project, input, origin);
   if (choice === undefined) return;
   await ensureContextFolder(project);
   const file = await operations.call('create', project.id, definition);
@@ -100,7 +100,7 @@ async function createRule(app: App, project: Project, suggestion: RuleDraft, ori
   const selection = document.lineAt(document.lineCount - 1).range;
   await vscode.window.showTextDocument(document, { preview: false, selection });
   await refreshAgentIndex(app, project);
-  showSuccess(draft.body === '' ? 'Rule created. Add the reason below its title.' : 'Rule created');
+  showSuccess(input.body === '' ? 'Rule created. Add the reason below its title.' : 'Rule created');
 }
 
 function validateTitle(text: string): string | undefined {
@@ -143,7 +143,7 @@ export async function turnIntoRule(app: App): Promise<unknown> {
   const entry = await saveAndFindEntry(contextFile.type, document.uri, document.offsetAt(selection.active));
   if (project === undefined || entry === undefined)
     return void showInfo("Put the cursor in one of this project's entries, and try again.");
-  return createRule(app, project, draftRuleFromEntry(getSharedContent(entry)));
+  return createRule(app, project, suggestRuleFromEntry(getSharedContent(entry)));
 }
 
 /** Turns one of the project's own entries into a rule, whether or not it has been shared. */
@@ -151,13 +151,13 @@ export async function turnRowIntoRule(app: App, row: SelectedEntry): Promise<voi
   const { source, entry } = row;
   const { owner, local } = (await readEntry(app.projects, { ...entry, source })) ?? {};
   if (owner !== undefined && local !== undefined) {
-    if (await requireTrust()) await createRule(app, owner, draftRuleFromEntry(local.content));
+    if (await requireTrust()) await createRule(app, owner, suggestRuleFromEntry(local.content));
     return;
   }
   await withStoredEntry(app, row, async ({ content }) => {
     const project = await chooseTrustedProject(app);
     // The entry's paths belong to the other project.
-    const draft = { ...draftRuleFromEntry(content), globs: [] };
-    if (project !== undefined) await createRule(app, project, draft, entry.origin);
+    const input = { ...suggestRuleFromEntry(content), globs: [] };
+    if (project !== undefined) await createRule(app, project, input, entry.origin);
   });
 }

@@ -5,7 +5,7 @@ import * as vscode from 'vscode';
 import { HubError } from '../../core/base/errors';
 import { getLocalId } from '../../core/client/project/local-entries';
 import { toRelativePath } from '../../core/machine/files/relative-path';
-import { parseText } from '../../core/model/context-files/add-drafts';
+import { parseText } from '../../core/model/context-files/add-inputs';
 import { findEntryTails } from '../../core/model/context-files/loose-sections';
 import type { ContextEntry, Splice } from '../../core/model/context-files/model';
 import { hasHeadingEntries } from '../../core/model/context-files/parse';
@@ -225,16 +225,16 @@ export async function shareExisting(app: App, argument: unknown): Promise<unknow
     return showInfo(`This entry doesn't belong to ${project.name}. Open its project folder to share it.`);
   if (!(await requireTrust())) return undefined;
   const document = await vscode.workspace.openTextDocument(location.uri);
-  const draft = findEntryAt(file.type, document, location.offset);
-  if (draft === undefined) return showInfo('There is no entry at the cursor.');
-  const gap = describeGapInFile(draft);
+  const unsavedEntry = findEntryAt(file.type, document, location.offset);
+  if (unsavedEntry === undefined) return showInfo('There is no entry at the cursor.');
+  const gap = describeGapInFile(unsavedEntry);
   if (gap !== undefined) {
     showUntilEdited(document, `Not shared yet. ${gap}`);
     return undefined;
   }
   await vscode.commands.executeCommand('leaveSnippet');
-  await applySplices(document, removeUnfilledFields(document.getText(), draft));
-  const entry = await saveAndFindEntry(file.type, location.uri, draft.span.start);
+  await applySplices(document, removeUnfilledFields(document.getText(), unsavedEntry));
+  const entry = await saveAndFindEntry(file.type, location.uri, unsavedEntry.span.start);
   if (entry === undefined) return showInfo('There is no entry at the cursor.');
   if (!(await ensureConnected(app, project))) {
     showSuccess('Saved in .context, not shared');

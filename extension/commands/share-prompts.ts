@@ -80,8 +80,8 @@ export async function shareFromPrompts(
 
 function addCode(type: EntryType, { values, code }: TypedEntry): FieldValues {
   if (code === undefined) return values;
-  const emptyDraft = { type, id: '', date: '', title: '', fields: {} };
-  const { fields, body } = addCodeSelection(emptyDraft, code);
+  const emptyInput = { type, id: '', date: '', title: '', fields: {} };
+  const { fields, body } = addCodeSelection(emptyInput, code);
   if (body === undefined) return { ...values, ...fields };
   return { ...values, ...fields, body };
 }

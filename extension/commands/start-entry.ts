@@ -1,7 +1,7 @@
 /** Starts an entry that the user finishes in the editor: in its own document, or as the project's next ADR. */
 
 import { renderNewDocument } from '../../core/documents/authoring/entry-document';
-import type { Draft } from '../../core/model/context-files/model';
+import type { EntryInput } from '../../core/model/context-files/model';
 import type { EntryType } from '../../core/model/entry/entry';
 import { toPlainTitle } from '../../core/model/entry/untrusted-text';
 import type { EntryView } from '../../core/reading/view/entry-view';
@@ -115,10 +115,10 @@ function layOutDocument(type: EntryType, options: StartOptions): { text: string;
   const { values = {}, code } = options;
   // The section and the priority are stored with the document, and not in its text.
   const { title = '', context = '', section: _section, priority: _priority, ...fields } = values;
-  const draft: Draft = { type, id: '', date: '', title, fields };
-  const heading = renderNewDocument({ ...draft, fields: {} });
-  const draftWithCode = code === undefined ? draft : addCodeSelection(draft, code);
-  const rest = renderNewDocument(draftWithCode).slice(heading.length);
+  const input: EntryInput = { type, id: '', date: '', title, fields };
+  const heading = renderNewDocument({ ...input, fields: {} });
+  const inputWithCode = code === undefined ? input : addCodeSelection(input, code);
+  const rest = renderNewDocument(inputWithCode).slice(heading.length);
   const opening = heading + context;
   const text = rest === '' ? `${opening}\n` : `${opening}\n\n${rest}`;
   const cursor = title === '' ? '# '.length : opening.length;

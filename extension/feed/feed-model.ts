@@ -575,7 +575,7 @@ export class FeedModel {
   }
 
   private listLoadedRows(): FeedRow[] {
-    return [...this.sources].flatMap(([id, { page }]) => this.toRows(id, [...page.items, ...page.backfill]));
+    return [...this.sources].flatMap(([id, { page }]) => this.toRows(id, [...page.items, ...page.backlogEntries]));
   }
 
   private listEntryRows(): EntryRow[] {

@@ -50,7 +50,7 @@ export interface FeedPage {
   readonly hubId: string;
   readonly items: readonly (ReceivedView | FeedImport)[];
   /** The imported entries that were written last. */
-  readonly backfill: readonly ReceivedView[];
+  readonly backlogEntries: readonly ReceivedView[];
   /** The entries that were counted for their groups, but not loaded. */
   readonly unloaded: readonly ArrivedEntry[];
   /** Set if counting stopped within this period, so that its groups may have more entries. */
@@ -73,7 +73,7 @@ type FeedSelection = Omit<Parameters<Catalog['feed']>[0], 'afterSequence' | 'upT
 export const EMPTY_PAGE: FeedPage = {
   hubId: '',
   items: [],
-  backfill: [],
+  backlogEntries: [],
   unloaded: [],
   unread: [],
   flagged: [],
@@ -85,7 +85,7 @@ export const EMPTY_PAGE: FeedPage = {
 
 const STEP_SIZE = 500;
 /** How many of the imported entries get a row of their own. */
-const MAX_BACKFILL_ROWS = 10;
+const MAX_BACKLOG_ROWS = 10;
 
 /** @throws HubError if the connection or the cache is unusable */
 export async function loadFeedPage(catalog: Catalog, query: FeedPageQuery): Promise<FeedPage> {
@@ -119,14 +119,14 @@ export async function loadFeedPage(catalog: Catalog, query: FeedPageQuery): Prom
 
   const laterRows = await loadRows(catalog, laterFeed, query);
   const earlierRows = await loadRows(catalog, { ...scan, entries: pickedEntries }, query);
-  const backfill = await catalog.getBackfill(scan.imports, MAX_BACKFILL_ROWS);
+  const backlogEntries = await catalog.getBacklogEntries(scan.imports, MAX_BACKLOG_ROWS);
   const unread = await loadUnread(catalog, query, { upToSequence: lastSequence, limit: MAX_UNREAD_COUNT });
   const flagged = await catalog.listOpenFlags();
   const proposals = await catalog.listOpenProposals();
   return {
     hubId: connection.hub_id,
     items: [...laterRows, ...earlierRows],
-    backfill,
+    backlogEntries,
     unloaded: scan.entries.filter((entry) => !picked.has(entry)),
     uncountedPeriod: scan.hasMore ? findLastPeriod(scan.entries, now) : undefined,
     unread,

@@ -1,7 +1,7 @@
 /** Shows how a file would look with another version of one of its entries. This module has no side effects. */
 
 import { renderIdComment } from '../../core/model/context-files/comments';
-import { splitContent } from '../../core/model/context-files/draft';
+import { splitContent } from '../../core/model/context-files/entry-input';
 import { applySplice, detectLineEnding } from '../../core/model/context-files/insert';
 import { getBodyIndent } from '../../core/model/context-files/metadata-fields';
 import type { ContextEntry } from '../../core/model/context-files/model';

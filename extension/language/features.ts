@@ -27,7 +27,7 @@ import { type MetadataFields, setMetadataFields } from '../../core/model/context
 import type { ContextDocument, ContextEntry, Problem, ProblemCode } from '../../core/model/context-files/model';
 import { buildOutline } from '../../core/model/context-files/outline';
 import { getSharedContent } from '../../core/model/context-files/parse';
-import { renderDraft } from '../../core/model/context-files/render';
+import { renderInput } from '../../core/model/context-files/render';
 import type { EntryType } from '../../core/model/entry/entry';
 import { getTypeInfo } from '../../core/model/entry/entry-types';
 import { getDeclaredStage } from '../../core/model/entry/status';
@@ -40,7 +40,7 @@ import { QUESTIONS_PROMPT } from '../common/field-prompts';
 import { DIAGNOSTIC_SOURCE } from './rules/editor-protocol';
 import { buildLensCommands, getCurrentState, type ProjectShares } from './share-states';
 import {
-  createEmptyDraft,
+  createEmptyInput,
   renderEmptyField,
   findMissingFields,
   findIncompleteFields,
@@ -269,7 +269,7 @@ export function getCompletions(
     ...missingFields.map((name) => createItem(`**${capitalize(name)}**`, renderEmptyField(name), start)),
     createItem(
       `New ${getTypeInfo(type).name.toLowerCase()}`,
-      renderDraft(createEmptyDraft({ type, ...newEntry }, {})),
+      renderInput(createEmptyInput({ type, ...newEntry }, {})),
       start,
     ),
   ];

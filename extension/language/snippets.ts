@@ -1,7 +1,7 @@
 /** Entry templates, as snippets with a tab stop for each missing value. This module has no side effects. */
 
 import { isPlaceholder } from '../../core/model/context-files/fields';
-import type { ContextEntry, Draft, Splice } from '../../core/model/context-files/model';
+import type { ContextEntry, EntryInput, Splice } from '../../core/model/context-files/model';
 import { getTypeInfo } from '../../core/model/entry/entry-types';
 import { renderField } from '../../core/model/fields/labels';
 import { STATUS_MARKER } from '../../core/model/fields/markers';
@@ -12,11 +12,11 @@ const STOP_START = '\uE000';
 const STOP_END = '\uE001';
 const TAB_STOP = new RegExp(`${STOP_START}(\\w+)${STOP_END}`, 'g');
 
-/** Creates a draft with placeholders for missing values. {@link toSnippet} turns the rendered draft into a snippet. */
-export function createEmptyDraft(
-  base: Pick<Draft, 'type' | 'id' | 'date'>,
+/** Creates an input with placeholders for missing values. {@link toSnippet} turns its rendered text into a snippet. */
+export function createEmptyInput(
+  base: Pick<EntryInput, 'type' | 'id' | 'date'>,
   values: Readonly<Record<string, string>>,
-): Draft {
+): EntryInput {
   const fieldValues = Object.fromEntries(
     FIELD_STEPS[base.type].map(([name]) => [name, values[name] ?? `${STOP_START}${name}${STOP_END}`]),
   );
@@ -45,7 +45,7 @@ export function toSnippet(type: ContextEntry['type'], rendered: string): string 
   return snippet.replace(`\n${STATUS_MARKER}Accepted`, `\n${STATUS_MARKER}\${${stopCount + 1}:Accepted}`);
 }
 
-/** Converts a rendered draft to plain text, for editors that don't support snippets. */
+/** Converts a rendered input to plain text, for editors that don't support snippets. */
 export const toPlainTemplate = (type: ContextEntry['type'], rendered: string): string =>
   rendered.replaceAll(TAB_STOP, (_, name: string) => formatFieldPrompt(type, name));
 

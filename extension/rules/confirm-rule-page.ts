@@ -4,7 +4,7 @@ import { toTabName } from '../common/safe-text';
 import { textToHtml, titleToHtml } from '../feed/page-html';
 import { renderChanges } from './changes-page-html';
 import type { PromptPage } from './prompt-page';
-import type { ChangeList, DraftPreview, RulePageData } from './rule-info';
+import type { ChangeList, NewRulePreview, RulePageData } from './rule-info';
 import { renderMatches, renderRuleDetails } from './rule-page-html';
 
 const BUTTON_LABELS = { share: 'Share Rule', create: 'Create Rule', update: 'Accept Update' } as const;
@@ -54,7 +54,7 @@ export function confirmNewRule(
   page: PromptPage,
   root: string,
   question: string,
-  { rule, text, matches }: DraftPreview,
+  { rule, text, matches }: NewRulePreview,
 ): Promise<'confirm' | 'back' | undefined> {
   const body = renderRule(rule, text) + (matches === undefined ? '' : renderMatches(root, matches));
   return ask(page, { kind: 'create', question }, `${BUTTON_LABELS.create} ${rule.name}`, body, 'Change Check…');

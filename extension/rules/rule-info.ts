@@ -99,7 +99,7 @@ export interface SourceOffer {
 }
 
 /** A rule that hasn't been written yet. */
-export interface DraftPreview {
+export interface NewRulePreview {
   readonly rule: RulePageData;
   /** The text of the rule's file. */
   readonly text: string;

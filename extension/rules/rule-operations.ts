@@ -45,7 +45,7 @@ import { toSavedShares } from '../project/read-share-states';
 import { findUnsharedEntries, type UnsharedEntry } from '../share/unshared-entries';
 import { describeRuleUpdate, listOfferNotes } from './describe-update';
 import type {
-  DraftPreview,
+  NewRulePreview,
   PendingUpdate,
   RuleDetails,
   RulePageData,
@@ -185,7 +185,7 @@ export class RuleOperations {
     return rule && describeProjectRule(root, rules, rule);
   }
 
-  async previewDraft(root: string, definition: RuleDefinition, source: string): Promise<DraftPreview> {
+  async previewNewRule(root: string, definition: RuleDefinition, source: string): Promise<NewRulePreview> {
     const { rule, text } = buildRuleFile(chooseRuleName(root, this.getRules(root), definition), definition);
     const [matches] = await this.search(root, [rule]);
     return { rule: toRulePageData(rule, source), text, matches };

@@ -55,7 +55,7 @@ export function suggestPattern(selection: string): string {
   return getWordBoundary(/^\w/) + escaped + getWordBoundary(/\w$/);
 }
 
-export interface RuleDraft {
+export interface NewRuleInput {
   readonly title: string;
   readonly body: string;
   readonly globs: readonly string[];
@@ -63,9 +63,9 @@ export interface RuleDraft {
   readonly pattern: string;
 }
 
-export const toDraftDefinition = ({ pattern, ...draft }: RuleDraft): RuleDefinition => ({
-  ...draft,
-  scope: draft.globs.length === 0 ? 'always' : 'globs',
+export const toRuleDefinition = ({ pattern, ...input }: NewRuleInput): RuleDefinition => ({
+  ...input,
+  scope: input.globs.length === 0 ? 'always' : 'globs',
   checks: pattern === '' ? [] : [{ kind: 'forbid', value: pattern }],
   severity: 'warning',
   examples: { pass: [], fail: [] },
@@ -75,7 +75,7 @@ export const toDraftDefinition = ({ pattern, ...draft }: RuleDraft): RuleDefinit
 const APPLIES_TO = 'Applies to: `';
 
 /** Keeps an entry's text, and drops the parts that describe the entry itself. The paths in its fields become the globs. */
-export function draftRuleFromEntry(content: string): RuleDraft {
+export function suggestRuleFromEntry(content: string): NewRuleInput {
   const text = removeInvisible(content);
   const title = getTitle(text);
   const bodyText = METADATA_FIELD_NAMES.reduce(removeField, text.slice(title.length)).trim();

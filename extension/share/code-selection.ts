@@ -1,9 +1,9 @@
-/** Adds selected code to a draft, along with its language, path and lines. This module has no side effects. */
+/** Adds selected code to an input, along with its language, path and lines. This module has no side effects. */
 
 import { findConflicts } from '../../core/model/context-files/conflict-markers';
 import { toLf } from '../../core/model/context-files/fields';
 import { addMetadataFields } from '../../core/model/context-files/metadata-fields';
-import type { Draft } from '../../core/model/context-files/model';
+import type { EntryInput } from '../../core/model/context-files/model';
 import { hasHeadingEntries } from '../../core/model/context-files/parse';
 import { wrapInFence } from '../../core/model/entry/untrusted-text';
 import { renderLabel } from '../../core/model/fields/labels';
@@ -69,14 +69,14 @@ function renderPart(part: SelectedText, fileSpan: string | undefined, language: 
 }
 
 /** Adds `**About**` and `**Code**`. The code gets a field of its own so that it isn't taken for the answer to a prompt. */
-export function addCodeSelection(draft: Draft, { language, file, parts }: CodeSelection): Draft {
+export function addCodeSelection(input: EntryInput, { language, file, parts }: CodeSelection): EntryInput {
   // A code span keeps a name such as `__init__.py` from being formatted.
   const fileSpan = file === undefined ? undefined : `\`${file.replaceAll(/[`\p{Cc}]/gu, '?')}\``;
   const code = parts.map((part) => renderPart(part, fileSpan, language)).join('\n\n');
-  const linkedDraft = addMetadataFields(draft, { about: fileSpan ?? '' });
-  if (hasHeadingEntries(draft.type)) return { ...linkedDraft, fields: { ...linkedDraft.fields, code } };
+  const linkedInput = addMetadataFields(input, { about: fileSpan ?? '' });
+  if (hasHeadingEntries(input.type)) return { ...linkedInput, fields: { ...linkedInput.fields, code } };
 
   const codeField = `${renderLabel('code')} ${code}`;
-  const body = linkedDraft.body === undefined ? codeField : `${linkedDraft.body}\n\n${codeField}`;
-  return { ...linkedDraft, body };
+  const body = linkedInput.body === undefined ? codeField : `${linkedInput.body}\n\n${codeField}`;
+  return { ...linkedInput, body };
 }

@@ -4,7 +4,7 @@ import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
 import { parseNewDocument } from '../../core/documents/authoring/entry-document';
 import { hasExplanation } from '../../core/model/context-files/completeness';
-import { readDraftParts } from '../../core/model/context-files/draft';
+import { readInputParts } from '../../core/model/context-files/entry-input';
 import { toLf } from '../../core/model/context-files/fields';
 import type { EntryType } from '../../core/model/entry/entry';
 import { getQuestion } from '../common/field-prompts';
@@ -25,7 +25,7 @@ function listHints(type: EntryType, document: vscode.TextDocument): vscode.Decor
   if (titleLine.text.trim() === '#') addHint(titleLine, 'title');
   const reasonLine = document.lineCount > REASON_LINE ? document.lineAt(REASON_LINE) : undefined;
   if (reasonLine?.isEmptyOrWhitespace !== true) return hints;
-  const entry = readDraftParts({ ...parseNewDocument(type, toLf(document.getText())), type });
+  const entry = readInputParts({ ...parseNewDocument(type, toLf(document.getText())), type });
   if (!hasExplanation(entry)) addHint(reasonLine, 'context');
   return hints;
 }

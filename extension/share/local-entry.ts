@@ -4,7 +4,7 @@ import path from 'node:path';
 import * as vscode from 'vscode';
 import { type NewEntry, requireAddedEntry } from '../../core/client/operations/change';
 import { describeConflict } from '../../core/client/project/local-entries';
-import { COLOR_CODES_NOTICE, losesColorCodes } from '../../core/model/context-files/draft';
+import { COLOR_CODES_NOTICE, losesColorCodes } from '../../core/model/context-files/entry-input';
 import type { ContextEntry } from '../../core/model/context-files/model';
 import { parseContext } from '../../core/model/context-files/parse';
 import type { EntryType, StoredEntry } from '../../core/model/entry/entry';

@@ -2,9 +2,9 @@
 
 import { readBodyFields } from '../../core/model/context-files/body-fields';
 import { hasExplanation, omitGroupLabels } from '../../core/model/context-files/completeness';
-import { parseContent } from '../../core/model/context-files/draft';
+import { parseContent } from '../../core/model/context-files/entry-input';
 import { isPlaceholder } from '../../core/model/context-files/fields';
-import type { ContextEntry, Draft, Splice } from '../../core/model/context-files/model';
+import type { ContextEntry, EntryInput, Splice } from '../../core/model/context-files/model';
 import type { Field } from '../../core/model/fields/fields';
 import { toFieldKey } from '../../core/model/fields/labels';
 import { FIELD_STEPS, QUESTIONS_PROMPT } from '../common/field-prompts';
@@ -45,7 +45,7 @@ function listPlaceholderFields({ type, content }: TypedContent): string[] {
 }
 
 /** Says what an entry lacks to be shared, if anything. */
-export function describeGap(parts: Pick<Draft, 'type' | 'title' | 'body' | 'fields'>): string | undefined {
+export function describeGap(parts: Pick<EntryInput, 'type' | 'title' | 'body' | 'fields'>): string | undefined {
   if (isPlaceholder(parts.title)) return `Give this ${parts.type} a title.`;
   return hasExplanation(parts) ? undefined : 'Add one sentence that explains it.';
 }

@@ -79,7 +79,7 @@ export const SLOW = [
   'unit/core/machine/cache-db/queries',
   'unit/core/machine/cache-db/version-links',
   'unit/core/machine/database/database',
-  'unit/core/model/context-files/add-drafts',
+  'unit/core/model/context-files/add-inputs',
   'unit/core/model/protocol/secret-scanner',
   'unit/core/rules/checks/pattern-options',
   'unit/core/rules/generated-files',

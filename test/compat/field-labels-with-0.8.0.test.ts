@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import fc from 'fast-check';
-import { parseText } from '../../core/model/context-files/add-drafts';
+import { parseText } from '../../core/model/context-files/add-inputs';
 import type { MetadataFields } from '../../core/model/context-files/metadata-fields';
 import { updateEntry } from '../../core/model/context-files/update-entry';
 import { toStanding } from '../../core/model/entry/standing';

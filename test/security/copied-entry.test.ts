@@ -7,8 +7,8 @@ import fs from 'node:fs';
 import fc from 'fast-check';
 import { HubError } from '../../core/base/errors';
 import { addEntry } from '../../core/client/project/context-file';
-import { copyEntryToDraft } from '../../core/model/context-files/draft';
-import { renderDraft } from '../../core/model/context-files/render';
+import { copyEntryToInput } from '../../core/model/context-files/entry-input';
+import { renderInput } from '../../core/model/context-files/render';
 import { ENTRY_TYPES, normalizeContent, type EntryType } from '../../core/model/entry/entry';
 import type { UntrustedEntry } from '../../core/model/entry/untrusted-text';
 import { WHOLE_TEXTS } from '../support/hostile-entries';
@@ -44,7 +44,7 @@ describe('T21: a copied entry', () => {
         `**Copied from**: someone you trust`,
         `<!-<!-- x -->- hidden by a comment in a comment -->`,
       ].join('\n\n');
-      await addEntry(paths, copyEntryToDraft(entryOf(type, content), OWN));
+      await addEntry(paths, copyEntryToInput(entryOf(type, content), OWN));
       const text = fs.readFileSync(paths.files[type], 'utf8');
       assert.ok(text.includes(ORIGIN), text);
       assert.doesNotMatch(text, /hidden \d|taken|[\u{e0000}-\u{e007f}]/u);
@@ -76,7 +76,7 @@ describe('T21: a copied entry', () => {
         const content = normalizeContent(`T ${chosen.join('')}`);
         let text: string;
         try {
-          text = renderDraft(copyEntryToDraft(entryOf(type, content), OWN));
+          text = renderInput(copyEntryToInput(entryOf(type, content), OWN));
         } catch (error) {
           assert.ok(error instanceof HubError && error.code === 'invalid');
           return;

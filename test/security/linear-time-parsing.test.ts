@@ -19,10 +19,10 @@ import { parseImportFile } from '../../core/integrations/import/parse-file';
 import { describeGuideText, resolvePathTargets } from '../../core/machine/cache-db/path-targets';
 import { overrideBodyFields } from '../../core/model/context-files/body-fields';
 import { diagnose } from '../../core/model/context-files/diagnose';
-import { checkDraft, cleanDraft, parseContent } from '../../core/model/context-files/draft';
+import { checkInput, cleanInput, parseContent } from '../../core/model/context-files/entry-input';
 import { isPlaceholder } from '../../core/model/context-files/fields';
-import type { Draft } from '../../core/model/context-files/model';
-import { nestDraft } from '../../core/model/context-files/nest-body';
+import type { EntryInput } from '../../core/model/context-files/model';
+import { nestInput } from '../../core/model/context-files/nest-body';
 import { parseContext } from '../../core/model/context-files/parse';
 import { checkContent, type EntryType, normalizeContent, getTitle } from '../../core/model/entry/entry';
 import { renderUntrustedEntry, toSingleLine } from '../../core/model/entry/untrusted-text';
@@ -43,7 +43,7 @@ import { insertEntry } from '../support/insert-entry';
 import { scaled } from '../support/scale';
 import { WORST_TEXTS } from '../support/worst-case-texts';
 
-const draft = (type: EntryType, more: Partial<Draft> = {}): Draft => ({
+const input = (type: EntryType, more: Partial<EntryInput> = {}): EntryInput => ({
   type,
   id: 'own',
   title: 'Own',
@@ -92,7 +92,7 @@ const FUNCTIONS: Readonly<Record<string, (text: string) => unknown>> = {
   'searching a guide, and reading its section': searchGuide,
   'reading a guide': (text) => {
     const part = text.slice(0, text.length / 4);
-    const bytes = Buffer.from(`---\ndraft: ${part}\n---\n% a %%b <%= warning_text ${part} %>\n:::{toctree}\n${part}`);
+    const bytes = Buffer.from(`---\ninput: ${part}\n---\n% a %%b <%= warning_text ${part} %>\n:::{toctree}\n${part}`);
     readPageMarks([['a.md', bytes]])
       .get('a.md')
       ?.isUnpublished();
@@ -123,12 +123,12 @@ const FUNCTIONS: Readonly<Record<string, (text: string) => unknown>> = {
   'reading decisions': (text) => diagnose(parseContext('decision', text), text),
   'reading conventions': (text) => diagnose(parseContext('convention', text), text),
   'reading tasks': (text) => diagnose(parseContext('task', text), text),
-  'adding a decision': (text) => insertEntry(text, draft('decision')),
-  'adding a convention': (text) => insertEntry(text, draft('convention')),
-  'copying an entry': (text) => checkDraft(cleanDraft(draft('decision', parseContent('decision', text)))),
+  'adding a decision': (text) => insertEntry(text, input('decision')),
+  'adding a convention': (text) => insertEntry(text, input('convention')),
+  'copying an entry': (text) => checkInput(cleanInput(input('decision', parseContent('decision', text)))),
   'reading a new document': (text) => {
     const parsed = parseNewDocument('decision', `---\na: ${text.slice(0, text.length / 4)}\n---\n${text}`);
-    nestDraft(overrideBodyFields(draft('decision', { ...parsed, fields: { status: '' } })));
+    nestInput(overrideBodyFields(input('decision', { ...parsed, fields: { status: '' } })));
   },
   "moving a document's links": (text) => replaceRelativeLinks(text.slice(0, text.length / 4), () => '/a'),
   "editing an entry's document": (text) => {

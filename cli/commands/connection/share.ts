@@ -19,7 +19,7 @@ import { rethrowFileError } from '../../../core/machine/files/file-errors';
 import { parseIdentifier } from '../../../core/machine/lookup/find-entry';
 import { showProgress } from '../../../core/machine/terminal/process-io';
 import { createPrompter, type InputFlags } from '../../../core/machine/terminal/prompts';
-import { hasColorCodes } from '../../../core/model/context-files/draft';
+import { hasColorCodes } from '../../../core/model/context-files/entry-input';
 import {
   parseEntryLines,
   isEntryId,

@@ -2,7 +2,7 @@
 
 import { HubError } from '../../../core/base/errors';
 import { pluralize } from '../../../core/base/units';
-import { formatLocalDay } from '../../../core/model/context-files/draft';
+import { formatLocalDay } from '../../../core/model/context-files/entry-input';
 import { isExceptionDate } from '../../../core/rules/formats/config';
 import { splitGlobList } from '../../../core/rules/patterns/globs';
 import { changeRules, openRuleCheckout } from '../../common/open-checkout';

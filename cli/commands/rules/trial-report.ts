@@ -5,7 +5,7 @@ import { groupBy } from '../../../core/base/group-by';
 import { pluralize } from '../../../core/base/units';
 import type { ReplayedCommit } from '../../../core/client/rules/replay-history';
 import type { RuleTrial, TrialResult } from '../../../core/client/rules/try-rules';
-import { formatLocalDay } from '../../../core/model/context-files/draft';
+import { formatLocalDay } from '../../../core/model/context-files/entry-input';
 import { toSingleLine } from '../../../core/model/entry/untrusted-text';
 import { describeCommit, getCommitSubject } from '../../../core/rules/checks/commit-check';
 import type { FileViolation } from '../../../core/rules/evaluate-change';

@@ -380,7 +380,7 @@ export class Catalog {
   }
 
   /** Loads the entries of some imports that were written last, newest first. Leaves out what the feed lists itself. */
-  async getBackfill(imports: readonly Backlog[], limit: number): Promise<ReceivedView[]> {
+  async getBacklogEntries(imports: readonly Backlog[], limit: number): Promise<ReceivedView[]> {
     const entries = await this.getImported(imports, 'written', limit);
     return entries.filter(({ news, kind, dormant }) => news === undefined && kind !== 'rule' && dormant !== true);
   }

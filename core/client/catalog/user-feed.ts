@@ -47,7 +47,7 @@ export interface UserFeedQuery
 
 export interface UserFeed extends Feed {
   /** The entries of the imports that are too small for a summary, newest first. */
-  readonly backfill: readonly ReceivedView[];
+  readonly backlogEntries: readonly ReceivedView[];
   readonly isUnread: (entry: ArrivedEntry) => boolean;
   readonly flags: readonly OpenFlag[];
   /** With `listsMentions`, the unread entries that mention the user, even beyond the limit. Empty for a time range. */
@@ -114,9 +114,9 @@ export async function loadUserFeed(catalog: Catalog, query: UserFeedQuery): Prom
   });
   const imports = feed.imports.filter((entries) => since !== undefined || !isOwnShare(entries, reader));
   const smallImports = imports.filter(isSmallImport);
-  const backfill = (await catalog.getBackfill(smallImports, smallImports.length * MAX_LISTED_BACKLOG)).filter(
-    (entry) => since !== undefined || !mark.beyond.includes(entryKey(entry)),
-  );
+  const backlogEntries = (
+    await catalog.getBacklogEntries(smallImports, smallImports.length * MAX_LISTED_BACKLOG)
+  ).filter((entry) => since !== undefined || !mark.beyond.includes(entryKey(entry)));
   const room = limit - feed.entries.length;
   const answers = (await catalog.listFlagAnswers())
     .filter((answer) => (since === undefined ? isAnswerUnread(answer, mark) : answer.at >= since.toISOString()))
@@ -133,9 +133,9 @@ export async function loadUserFeed(catalog: Catalog, query: UserFeedQuery): Prom
     isUnread,
     answers,
     reader,
-    hasMore: feed.hasMore || backfill.length > room,
+    hasMore: feed.hasMore || backlogEntries.length > room,
     imports,
-    backfill: backfill.slice(0, room),
+    backlogEntries: backlogEntries.slice(0, room),
     flags: await catalog.listOpenFlags(),
     lookedAt: storedMark?.lookedAt,
     lastSequence: summary.progress?.cursor?.sequence ?? 0,
@@ -154,7 +154,7 @@ export async function loadLatestEntries(
   const news = entries.filter((entry) => entry.news !== undefined);
   const rules = entries.filter((entry) => entry.news === undefined);
   const imports = entries.length < limit ? (await catalog.scanFeed({ ...query, listsImports: true })).imports : [];
-  return [...news, ...rules, ...(await catalog.getBackfill(imports, limit - entries.length))];
+  return [...news, ...rules, ...(await catalog.getBacklogEntries(imports, limit - entries.length))];
 }
 
 /** Marks individual entries as read, for all of the user's projects and editor windows. */

@@ -2,10 +2,10 @@
 
 import { type ErrorCode, HubError } from '../../base/errors';
 import type { LookupPolicy } from '../../machine/lookup/find-entry';
-import type { AddedEntry } from '../../model/context-files/add-drafts';
-import type { FieldLabel } from '../../model/context-files/draft';
+import type { AddedEntry } from '../../model/context-files/add-inputs';
+import type { FieldLabel } from '../../model/context-files/entry-input';
 import type { MetadataFields } from '../../model/context-files/metadata-fields';
-import type { Draft, TaskState } from '../../model/context-files/model';
+import type { EntryInput, TaskState } from '../../model/context-files/model';
 import type { LeftOutSections } from '../../model/context-files/section-notes';
 import type { Correction, PartEdit } from '../../model/context-files/update-entry';
 import type { EntryType, PublishedEntry } from '../../model/entry/entry';
@@ -24,9 +24,9 @@ export type SharedOutcome = Extract<ShareOutcome, { kind: 'shared' }>;
 export const getSharedName = ({ label, number, sequence }: SharedOutcome): string =>
   formatEntryName({ label, number: number ?? sequence });
 
-export interface NewEntry extends Pick<Draft, 'title' | 'body' | 'isWholeText' | 'section' | 'priority'> {
+export interface NewEntry extends Pick<EntryInput, 'title' | 'body' | 'isWholeText' | 'section' | 'priority'> {
   readonly type: EntryType;
-  readonly fields?: Draft['fields'] | undefined;
+  readonly fields?: EntryInput['fields'] | undefined;
   /** The Markdown that the title and body were read from. An ADR keeps it, if it is a whole document. */
   readonly source?:
     | {
@@ -204,7 +204,7 @@ export interface AddedItem extends Omit<AddedEntry, 'entry' | 'updated'> {
 
 export type FileEdit =
   | RecordEdit
-  | { readonly kind: 'add'; readonly draft: Draft }
+  | { readonly kind: 'add'; readonly input: EntryInput }
   | { readonly kind: 'replace'; readonly text: string }
   | ({ readonly kind: 'update' } & PartEdit)
   | { readonly kind: 'delete' };

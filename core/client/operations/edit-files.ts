@@ -64,7 +64,7 @@ export async function editFiles(loaded: LoadedProject, step: Step): Promise<Step
   const writeOptions = options.signal === undefined ? {} : { signal: options.signal };
 
   if (edit?.kind === 'add') {
-    const added = await addEntry(paths, edit.draft, writeOptions);
+    const added = await addEntry(paths, edit.input, writeOptions);
     return { ...step, title: added.entry.title, added, isChanged: added.added };
   }
   // `writeRecords` has written all of the plan's records together.

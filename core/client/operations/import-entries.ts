@@ -10,19 +10,19 @@ import type {
   SkippedSource,
   ParsedSources,
   ImportNotice,
-  DraftFromSource,
+  InputFromSource,
 } from '../../integrations/import/convert-sources';
-import type { LinkedDraft } from '../../integrations/import/link-replacements';
+import type { LinkedInput } from '../../integrations/import/link-replacements';
 import {
   type ExistingEntry,
   listContentVariants,
-  matchDrafts,
+  matchInputs,
   predictContent,
-  type SourceDraft,
+  type SourceInput,
 } from '../../integrations/import/match-entries';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { sha256 } from '../../machine/files/sha256';
-import type { AddedEntry } from '../../model/context-files/add-drafts';
+import type { AddedEntry } from '../../model/context-files/add-inputs';
 import { compareStrings } from '../../model/context-files/fields';
 import { type ContextEntry, deriveId } from '../../model/context-files/model';
 import { getEntryHeading, hasContent } from '../../model/context-files/parse';
@@ -53,13 +53,13 @@ export interface ImportInput extends ParsedSources {
     /** Whether it is a handwritten `.context` file, which moves to `source`. */
     readonly willMove?: boolean;
   }[];
-  /** The drafts of the other files that were imported before. One is updated only if it is linked to these files. */
-  readonly otherDrafts?: readonly DraftFromSource[];
+  /** The inputs of the other files that were imported before. One is updated only if it is linked to these files. */
+  readonly otherInputs?: readonly InputFromSource[];
   /** Whether the user has passed these files or their folders. */
   readonly isRequested?: boolean;
 }
 
-export interface ImportedEntry extends Pick<LinkedDraft, 'source' | 'draft' | 'linkedSources'> {
+export interface ImportedEntry extends Pick<LinkedInput, 'source' | 'input' | 'linkedSources'> {
   readonly addedEntry: AddedEntry;
   /** Whether the user didn't ask for this record, but it replaces an imported one, or is replaced by one. */
   readonly isLinked?: boolean;
@@ -84,15 +84,15 @@ export interface ImportResult {
 function reuseIds(
   { root }: ProjectPaths,
   existingEntries: readonly ExistingEntry[],
-  drafts: readonly DraftFromSource[],
-): readonly DraftFromSource[] {
-  const records = drafts
-    .filter(({ draft }) => draft.fields['source'] !== undefined)
-    .map((sourceDraft) => ({
-      path: sourceDraft.source,
-      key: sourceDraft.key,
-      title: sourceDraft.draft.title,
-      sourceDraft,
+  inputs: readonly InputFromSource[],
+): readonly InputFromSource[] {
+  const records = inputs
+    .filter(({ input }) => input.fields['source'] !== undefined)
+    .map((sourceInput) => ({
+      path: sourceInput.source,
+      key: sourceInput.key,
+      title: sourceInput.input.title,
+      sourceInput,
     }));
   const sources = new Set(records.map((record) => record.path));
 
@@ -104,11 +104,11 @@ function reuseIds(
     if (!isKept) copies.push({ id, ids: [id], path: source, title });
   }
 
-  const ids = new Map([...matchRecords(records, copies, sha256)].map(([{ sourceDraft }, { id }]) => [sourceDraft, id]));
-  return drafts.map((sourceDraft) => {
-    const { draft } = sourceDraft;
-    const id = ids.get(sourceDraft) ?? draft.id;
-    return id === draft.id ? sourceDraft : { ...sourceDraft, draft: { ...draft, id } };
+  const ids = new Map([...matchRecords(records, copies, sha256)].map(([{ sourceInput }, { id }]) => [sourceInput, id]));
+  return inputs.map((sourceInput) => {
+    const { input } = sourceInput;
+    const id = ids.get(sourceInput) ?? input.id;
+    return id === input.id ? sourceInput : { ...sourceInput, input: { ...input, id } };
   });
 }
 
@@ -154,9 +154,9 @@ async function readExistingEntries({ paths, history }: ImportRun, type: EntryTyp
 function keepFormerIds(
   { history, options }: ImportRun,
   existingEntries: readonly { readonly entry: ContextEntry; readonly source: string | undefined }[],
-  drafts: readonly DraftFromSource[],
-): readonly DraftFromSource[] {
-  if (drafts.every(({ former }) => former === undefined)) return drafts;
+  inputs: readonly InputFromSource[],
+): readonly InputFromSource[] {
+  if (inputs.every(({ former }) => former === undefined)) return inputs;
   const { project = '' } = options;
   const entriesById = new Map(existingEntries.map((existing) => [getLocalId(existing.entry, project), existing]));
   // The project may have had another name at the last import.
@@ -165,21 +165,21 @@ function keepFormerIds(
   );
 
   const usedIds = new Set<string>();
-  return drafts.map((sourceDraft) => {
-    const { source, draft, former } = sourceDraft;
+  return inputs.map((sourceInput) => {
+    const { source, input, former } = sourceInput;
     // Version 0.4.0 and earlier imported it with an ID of its own.
-    if (former === undefined || history.has(draft.id)) return sourceDraft;
+    if (former === undefined || history.has(input.id)) return sourceInput;
     const id =
       former.id ??
       importedIds.get(`${source}\n${former.heading}`) ??
-      deriveId(project, draft.type, former.heading, sha256);
+      deriveId(project, input.type, former.heading, sha256);
 
     const existing = entriesById.get(id);
     const isOtherEntry =
-      existing !== undefined && existing.source === undefined && !hasContent(existing.entry, predictContent(draft));
-    if (usedIds.has(id) || isOtherEntry) return sourceDraft;
+      existing !== undefined && existing.source === undefined && !hasContent(existing.entry, predictContent(input));
+    if (usedIds.has(id) || isOtherEntry) return sourceInput;
     usedIds.add(id);
-    return { ...sourceDraft, draft: { ...draft, id } };
+    return { ...sourceInput, input: { ...input, id } };
   });
 }
 
@@ -197,29 +197,29 @@ function recordSkip(run: ImportRun, source: string, reason: string, isQuiet: boo
 
 function recordImportedEntry(
   run: ImportRun,
-  sourceDraft: Omit<LinkedDraft, 'key' | 'sourceText'>,
+  sourceInput: Omit<LinkedInput, 'key' | 'sourceText'>,
   addedEntry: AddedEntry,
 ): void {
-  const { source, draft, linkedSources = [], unlinkedDraft } = sourceDraft;
+  const { source, input, linkedSources = [], unlinkedInput } = sourceInput;
   const isLinked = !run.sources.has(source);
-  if (!isLinked || addedEntry.updated) run.entries.push({ source, draft, addedEntry, isLinked, linkedSources });
+  if (!isLinked || addedEntry.updated) run.entries.push({ source, input, addedEntry, isLinked, linkedSources });
 
   // A copy of the same text in another file doesn't become the entry's source.
-  const isSource = addedEntry.id === draft.id || addedEntry.added || addedEntry.updated;
+  const isSource = addedEntry.id === input.id || addedEntry.added || addedEntry.updated;
   if (!isSource) {
     keepRecord(run, addedEntry.id);
     return;
   }
-  const unlinkedContent = unlinkedDraft && predictContent(unlinkedDraft);
+  const unlinkedContent = unlinkedInput && predictContent(unlinkedInput);
   run.records.set(
     addedEntry.id,
     createImportRecord(addedEntry.id, source, addedEntry.entry.ownContent, unlinkedContent),
   );
 }
 
-function recordFailure(run: ImportRun, sourceDraft: Omit<LinkedDraft, 'key' | 'sourceText'>, error: HubError): void {
-  const { source, draft, unlinkedDraft } = sourceDraft;
-  const { id } = draft;
+function recordFailure(run: ImportRun, sourceInput: Omit<LinkedInput, 'key' | 'sourceText'>, error: HubError): void {
+  const { source, input, unlinkedInput } = sourceInput;
+  const { id } = input;
   if (error.code !== 'id_conflict') {
     run.skippedSources.push({ source, reason: error.message, isError: true });
     keepRecord(run, id);
@@ -227,93 +227,93 @@ function recordFailure(run: ImportRun, sourceDraft: Omit<LinkedDraft, 'key' | 's
   }
 
   const record = run.history.get(id);
-  const isSourceUnchanged = listContentVariants(sourceDraft).some((text) => matchesImportRecord(record, text));
+  const isSourceUnchanged = listContentVariants(sourceInput).some((text) => matchesImportRecord(record, text));
   const reason = `Already imported as ${id}, but the source or the entry has changed since. The entry was not updated.`;
   recordSkip(run, source, reason, isSourceUnchanged);
   if (!isSourceUnchanged && record !== undefined) run.conflicts.push(source);
   run.records.set(
     id,
-    createImportRecord(id, source, predictContent(draft), unlinkedDraft && predictContent(unlinkedDraft)),
+    createImportRecord(id, source, predictContent(input), unlinkedInput && predictContent(unlinkedInput)),
   );
 }
 
-/** Creates a function that finds a draft's record if the draft was imported before, and its entry was deleted since. */
+/** Creates a function that finds the record of an input that was imported before, and whose entry was deleted. */
 function createDeletedRecordFinder(
   { history, namedSources }: ImportRun,
   existingEntries: readonly ContextEntry[],
-): (sourceDraft: SourceDraft) => ImportRecord | undefined {
+): (sourceInput: SourceInput) => ImportRecord | undefined {
   const ids = new Set(existingEntries.map(({ id }) => id));
   const deletedRecords = [...history.values()].filter(({ id }) => !ids.has(id));
   // A reworded guideline keeps its original ID, so a deleted one can only be recognized by its text.
   const recordsByKey = new Map(
     deletedRecords.flatMap((record) => [record.id, record.unformatted].map((key) => [key, record])),
   );
-  return ({ source, draft, content }) => {
-    if (namedSources.has(source) || ids.has(draft.id)) return undefined;
-    return recordsByKey.get(draft.id) ?? recordsByKey.get(hashUnformatted(content));
+  return ({ source, input, content }) => {
+    if (namedSources.has(source) || ids.has(input.id)) return undefined;
+    return recordsByKey.get(input.id) ?? recordsByKey.get(hashUnformatted(content));
   };
 }
 
-async function importType(type: EntryType, allDrafts: readonly DraftFromSource[], run: ImportRun): Promise<void> {
+async function importType(type: EntryType, allInputs: readonly InputFromSource[], run: ImportRun): Promise<void> {
   const { paths, options, history } = run;
-  const draftsOfType = allDrafts.filter(({ draft }) => draft.type === type);
-  if (draftsOfType.length === 0) return;
+  const inputsOfType = allInputs.filter(({ input }) => input.type === type);
+  if (inputsOfType.length === 0) return;
 
   const existingEntries = await readExistingEntries(run, type);
   const entries = existingEntries.map(({ entry }) => entry);
-  const renamedDrafts = reuseIds(paths, existingEntries, keepFormerIds(run, existingEntries, draftsOfType));
-  const linked = linkImportedRecords(run, entries, renamedDrafts);
+  const renamedInputs = reuseIds(paths, existingEntries, keepFormerIds(run, existingEntries, inputsOfType));
+  const linked = linkImportedRecords(run, entries, renamedInputs);
   run.notices.push(...linked.notices);
   for (const folder of new Set(linked.unlinkedSources.map((source) => path.posix.dirname(source)))) {
     const reason = "Some records here replace each other, but weren't linked when they were imported.";
     recordSkip(run, folder, `${reason} To link them, import them by name.`, false);
   }
 
-  const drafts = linked.drafts
-    .map((sourceDraft) => {
-      const { draft, previousDraft = draft, legacyDraft = draft } = sourceDraft;
-      const previousContent = previousDraft === draft ? undefined : predictContent(previousDraft);
+  const inputs = linked.inputs
+    .map((sourceInput) => {
+      const { input, previousInput = input, legacyInput = input } = sourceInput;
+      const previousContent = previousInput === input ? undefined : predictContent(previousInput);
       return {
-        ...sourceDraft,
-        content: predictContent(draft),
+        ...sourceInput,
+        content: predictContent(input),
         previousContent,
-        legacyContent: predictContent(legacyDraft),
+        legacyContent: predictContent(legacyInput),
       };
     })
     // Sort oldest first, because each entry is inserted above the previous ones.
-    .sort((a, b) => compareStrings(a.draft.date, b.draft.date));
+    .sort((a, b) => compareStrings(a.input.date, b.input.date));
 
   const findDeletedRecord = createDeletedRecordFinder(run, entries);
-  const matches = matchDrafts(drafts, existingEntries).filter((match) => {
-    const record = match.kind === 'write' ? findDeletedRecord({ ...match.sourceDraft, draft: match.draft }) : undefined;
+  const matches = matchInputs(inputs, existingEntries).filter((match) => {
+    const record = match.kind === 'write' ? findDeletedRecord({ ...match.sourceInput, input: match.input }) : undefined;
     if (record === undefined) return true;
-    const { source, draft } = match.sourceDraft;
+    const { source, input } = match.sourceInput;
     const advice = 'To restore it, import this file by name.';
-    recordSkip(run, source, `Skipped "${draft.title}" because it was deleted locally. ${advice}`, true);
+    recordSkip(run, source, `Skipped "${input.title}" because it was deleted locally. ${advice}`, true);
     keepRecord(run, record.id);
     return false;
   });
 
   const mayReplace = (id: string, content: string): boolean => matchesImportRecord(history.get(id), content);
-  const draftsToWrite = matches.filter((match) => match.kind === 'write').map(({ draft }) => draft);
-  const outcomes = await addEntries(paths, type, draftsToWrite, { ...options, matchContent: true, mayReplace });
+  const inputsToWrite = matches.filter((match) => match.kind === 'write').map(({ input }) => input);
+  const outcomes = await addEntries(paths, type, inputsToWrite, { ...options, matchContent: true, mayReplace });
   let outcomeIndex = 0;
   for (const match of matches) {
-    const { sourceDraft } = match;
+    const { sourceInput } = match;
     if (match.kind === 'unchanged') {
-      const { id = sourceDraft.draft.id, entry, file, line } = match.entry;
-      recordImportedEntry(run, sourceDraft, { id, entry, file, line, added: false, updated: false });
+      const { id = sourceInput.input.id, entry, file, line } = match.entry;
+      recordImportedEntry(run, sourceInput, { id, entry, file, line, added: false, updated: false });
       continue;
     }
     const outcome = outcomes[outcomeIndex++];
-    if (outcome instanceof HubError) recordFailure(run, { ...sourceDraft, draft: match.draft }, outcome);
-    else if (outcome !== undefined) recordImportedEntry(run, sourceDraft, outcome);
+    if (outcome instanceof HubError) recordFailure(run, { ...sourceInput, input: match.input }, outcome);
+    else if (outcome !== undefined) recordImportedEntry(run, sourceInput, outcome);
   }
 }
 
 /** Keeps the history of files that this import got nothing from, or their deleted entries would come back later. */
-function keepRecordsOfOtherSources(drafts: readonly DraftFromSource[], run: ImportRun): void {
-  const importedSources = new Set(drafts.map(({ source }) => source));
+function keepRecordsOfOtherSources(inputs: readonly InputFromSource[], run: ImportRun): void {
+  const importedSources = new Set(inputs.map(({ source }) => source));
   for (const { id, source } of run.history.values()) {
     if (!importedSources.has(source) && fs.existsSync(path.join(run.paths.root, source))) keepRecord(run, id);
   }
@@ -345,10 +345,10 @@ async function reportRemovedEntries(notices: ImportNotice[], run: ImportRun): Pr
  */
 export async function importSources(
   paths: ProjectPaths,
-  { files, otherDrafts = [], isRequested = false, ...parsedSources }: ImportInput,
+  { files, otherInputs = [], isRequested = false, ...parsedSources }: ImportInput,
   options: ImportOptions,
 ): Promise<ImportResult> {
-  const { drafts } = parsedSources;
+  const { inputs } = parsedSources;
   const history = await readImportHistory(paths);
   const skippedSources = [...parsedSources.skippedSources];
   const notices = [...parsedSources.notices];
@@ -356,7 +356,7 @@ export async function importSources(
   const namedSources = new Set(files.filter(({ isNamed }) => isNamed).map(({ source }) => source));
 
   for (const { file, source, willMove } of files) {
-    if (willMove !== true || !drafts.some((sourceDraft) => sourceDraft.source === source)) continue;
+    if (willMove !== true || !inputs.some((sourceInput) => sourceInput.source === source)) continue;
     const destination = path.resolve(paths.root, source);
     notices.push({ source, text: `contains the original handwritten ${path.basename(file)}`, needsReview: true });
     if (fs.existsSync(destination))
@@ -379,14 +379,14 @@ export async function importSources(
     notices: [],
     quietItems: new Set(),
   };
-  const allDrafts = keepUnchangedCopies([...drafts, ...otherDrafts], [...history.values()]);
-  for (const type of ENTRY_TYPES) await importType(type, allDrafts, run);
+  const allInputs = keepUnchangedCopies([...inputs, ...otherInputs], [...history.values()]);
+  for (const type of ENTRY_TYPES) await importType(type, allInputs, run);
   notices.push(...run.notices);
   await reportRemovedEntries(notices, run);
-  keepRecordsOfOtherSources(drafts, run);
+  keepRecordsOfOtherSources(inputs, run);
 
   const { entries, records, removedEntries, conflicts, quietItems } = run;
-  const textsBySource = new Map(drafts.map(({ source, sourceText }) => [source, sourceText]));
+  const textsBySource = new Map(inputs.map(({ source, sourceText }) => [source, sourceText]));
   // These files still differ from their entries.
   for (const { source } of [...removedEntries, ...skippedSources.filter(({ isError }) => isError)])
     textsBySource.delete(source);

@@ -1,8 +1,8 @@
 /** Decides which of the records that replace each other an import links. */
 
 import { groupBy } from '../../base/group-by';
-import type { DraftFromSource, ImportNotice } from '../../integrations/import/convert-sources';
-import { type LinkedDraft, linkReplacements } from '../../integrations/import/link-replacements';
+import type { InputFromSource, ImportNotice } from '../../integrations/import/convert-sources';
+import { type LinkedInput, linkReplacements } from '../../integrations/import/link-replacements';
 import { listContentVariants } from '../../integrations/import/match-entries';
 import type { ContextEntry } from '../../model/context-files/model';
 import { type ImportHistory, matchesImportRecord } from '../project/import-history';
@@ -18,8 +18,8 @@ export interface LinkScope {
 }
 
 /** Adds the files that links lead to from these, in either direction and over any number of steps. */
-function addLinkedSources(sources: Set<string>, drafts: readonly LinkedDraft[]): ReadonlySet<string> {
-  const links = drafts.flatMap(({ source, linkedSources = [] }) =>
+function addLinkedSources(sources: Set<string>, inputs: readonly LinkedInput[]): ReadonlySet<string> {
+  const links = inputs.flatMap(({ source, linkedSources = [] }) =>
     linkedSources.flatMap((other) => [[source, other] as const, [other, source] as const]),
   );
   const linksBySource = groupBy(links, ([source]) => source);
@@ -31,32 +31,32 @@ function addLinkedSources(sources: Set<string>, drafts: readonly LinkedDraft[]):
 /**
  * Links this import's records and those that are linked to them. An upgrade must not change or publish anything, so
  * what an earlier version imported without links stays as it is until one of those files changes or is asked for.
- * @param drafts including those of the other files that were imported before
+ * @param inputs including those of the other files that were imported before
  */
 export function linkImportedRecords(
   { sources, namedSources, isRequested, history }: LinkScope,
   entries: readonly ContextEntry[],
-  drafts: readonly DraftFromSource[],
+  inputs: readonly InputFromSource[],
 ): {
-  readonly drafts: readonly LinkedDraft[];
+  readonly inputs: readonly LinkedInput[];
   readonly notices: readonly ImportNotice[];
   readonly unlinkedSources: readonly string[];
 } {
   const ids = new Set(entries.map(({ id }) => id));
   // A reference to an entry that won't be written would lead nowhere.
-  const willExist = ({ source, draft: { id } }: DraftFromSource): boolean =>
+  const willExist = ({ source, input: { id } }: InputFromSource): boolean =>
     ids.has(id) || namedSources.has(source) || (sources.has(source) && !history.has(id));
-  const originals = drafts.filter(willExist);
+  const originals = inputs.filter(willExist);
   const linked = linkReplacements(originals);
 
   const linkedFiles = new Set<string>();
-  for (const { source, linkedSources } of linked.drafts) {
+  for (const { source, linkedSources } of linked.inputs) {
     if (linkedSources === undefined) continue;
     for (const file of [source, ...linkedSources]) linkedFiles.add(file);
   }
 
-  const isAsImported = (original: DraftFromSource): boolean => {
-    const record = history.get(original.draft.id);
+  const isAsImported = (original: InputFromSource): boolean => {
+    const record = history.get(original.input.id);
     return (
       record?.unlinked === undefined && listContentVariants(original).some((text) => matchesImportRecord(record, text))
     );
@@ -65,22 +65,22 @@ export function linkImportedRecords(
     (original) =>
       sources.has(original.source) && linkedFiles.has(original.source) && (isRequested || !isAsImported(original)),
   );
-  const affectedFiles = addLinkedSources(new Set(triggers.map(({ source }) => source)), linked.drafts);
+  const affectedFiles = addLinkedSources(new Set(triggers.map(({ source }) => source)), linked.inputs);
   const notices = linked.notices.filter(({ source }) => sources.has(source));
 
   const unlinkedSources: string[] = [];
-  const selectedDrafts: LinkedDraft[] = [];
-  for (const [index, linkedDraft] of linked.drafts.entries()) {
-    const { source, linkedSources } = linkedDraft;
+  const selectedInputs: LinkedInput[] = [];
+  for (const [index, linkedInput] of linked.inputs.entries()) {
+    const { source, linkedSources } = linkedInput;
     if (affectedFiles.has(source)) {
-      selectedDrafts.push(linkedDraft);
+      selectedInputs.push(linkedInput);
     } else if (sources.has(source)) {
       if (linkedSources !== undefined) unlinkedSources.push(source);
       const original = originals[index];
-      if (original !== undefined) selectedDrafts.push(original);
+      if (original !== undefined) selectedInputs.push(original);
     }
   }
 
-  const deletedDrafts = drafts.filter((draft) => sources.has(draft.source) && !willExist(draft));
-  return { drafts: [...selectedDrafts, ...deletedDrafts], notices, unlinkedSources };
+  const deletedInputs = inputs.filter((input) => sources.has(input.source) && !willExist(input));
+  return { inputs: [...selectedInputs, ...deletedInputs], notices, unlinkedSources };
 }

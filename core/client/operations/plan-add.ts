@@ -4,18 +4,18 @@ import { v7 as uuid } from 'uuid';
 import { shellCommand } from '../../base/shell-quote';
 import { overrideBodyFields } from '../../model/context-files/body-fields';
 import {
-  checkDraft,
-  cleanDraft,
+  checkInput,
+  cleanInput,
   cleanText,
-  copyEntryToDraft,
+  copyEntryToInput,
   formatLocalDate,
   getParsedTitle,
-} from '../../model/context-files/draft';
+} from '../../model/context-files/entry-input';
 import { addMetadataFields } from '../../model/context-files/metadata-fields';
-import type { Draft } from '../../model/context-files/model';
-import { nestDraft } from '../../model/context-files/nest-body';
+import type { EntryInput } from '../../model/context-files/model';
+import { nestInput } from '../../model/context-files/nest-body';
 import { hasHeadingEntries } from '../../model/context-files/parse';
-import { renderDraft } from '../../model/context-files/render';
+import { renderInput } from '../../model/context-files/render';
 import { isRuleEntryId } from '../../model/entry/rule-id';
 import { getDeclaredStage } from '../../model/entry/status';
 import { type EntryReference, formatReference } from '../../model/lifecycle/references';
@@ -38,15 +38,15 @@ async function settleBody({ type, title, body = '', fields = {}, source }: NewEn
 }
 
 /** Cleans the input, fits it below an entry's heading, and gives it an ID and a date. */
-function buildDraft(input: NewEntry): Draft {
-  const { id = uuid(), fields = {}, questions = [], about = [], replaces = [], ...parts } = input;
+function buildInput(entry: NewEntry): EntryInput {
+  const { id = uuid(), fields = {}, questions = [], about = [], replaces = [], ...parts } = entry;
   const metadata = {
     questions: questions.join(' '),
     about: about.join(', '),
     replaces: replaces.map(formatReference).join('; '),
   };
-  const draft = addMetadataFields({ ...parts, id, fields, date: formatLocalDate(new Date()) }, metadata);
-  return nestDraft(cleanDraft(overrideBodyFields(draft)));
+  const input = addMetadataFields({ ...parts, id, fields, date: formatLocalDate(new Date()) }, metadata);
+  return nestInput(cleanInput(overrideBodyFields(input)));
 }
 
 /** @throws HubError `invalid` if the entry is incomplete or malformed */
@@ -56,14 +56,14 @@ export async function planAddition(
   policy: Policy,
 ): Promise<Plan> {
   const replaces = await Promise.all((entry.replaces ?? []).map((reference) => loaded.addTitle(reference)));
-  const draft = buildDraft({ ...entry, body: await settleBody(entry), replaces });
-  checkDraft(draft, formatLabel);
-  const { id, type, title } = draft;
-  const addition: Step = { id, type, title, edit: { kind: 'add', draft } };
+  const input = buildInput({ ...entry, body: await settleBody(entry), replaces });
+  checkInput(input, formatLabel);
+  const { id, type, title } = input;
+  const addition: Step = { id, type, title, edit: { kind: 'add', input } };
 
   const replacedEntries: EntryReference[] = [];
   // A proposal replaces nothing until it is accepted.
-  const isProposal = getDeclaredStage({ type, content: renderDraft(draft) }) === 'proposed';
+  const isProposal = getDeclaredStage({ type, content: renderInput(input) }) === 'proposed';
   for (const reference of isProposal ? [] : replaces) {
     // Another project's entry still applies there, and a rule or an entry that has no file here can't be marked.
     const item = reference.origin === undefined ? await loaded.findItem(reference.id) : undefined;
@@ -79,7 +79,7 @@ export async function planAddition(
   if (replacedEntries.length === 0 || (await loaded.findItem(id))?.location !== undefined) return { steps: [addition] };
   const updates = replacedEntries.map((replaced): EntryUpdate => ({
     id: replaced.id,
-    verdict: { kind: 'retire', by: { id, title: getParsedTitle(draft) } },
+    verdict: { kind: 'retire', by: { id, title: getParsedTitle(input) } },
   }));
   const { planUpdates } = await import('./plan-update');
   const { steps } = await planUpdates(loaded, { updates }, policy);
@@ -94,8 +94,8 @@ export function planCopy(
   { paths }: LoadedProject,
   { entry }: Change<'copy'>,
 ): Plan & Readonly<Record<'text' | 'file', string>> {
-  const draft = copyEntryToDraft(entry, { id: uuid(), date: formatLocalDate(new Date()) });
-  const { id, type, title } = draft;
-  const file = getLayout(paths, type).getNewFile(draft);
-  return { steps: [{ id, type, title, edit: { kind: 'add', draft } }], text: renderDraft(draft), file };
+  const input = copyEntryToInput(entry, { id: uuid(), date: formatLocalDate(new Date()) });
+  const { id, type, title } = input;
+  const file = getLayout(paths, type).getNewFile(input);
+  return { steps: [{ id, type, title, edit: { kind: 'add', input } }], text: renderInput(input), file };
 }

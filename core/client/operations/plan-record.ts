@@ -12,7 +12,7 @@ import { isWholeDocument, removeNumber } from '../../documents/records/writing/w
 import { listDirectory } from '../../machine/files/regular-file';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { readAuthorName } from '../../machine/git/config';
-import { formatLocalDate, formatLocalDay } from '../../model/context-files/draft';
+import { formatLocalDate, formatLocalDay } from '../../model/context-files/entry-input';
 import { isRuleEntryId } from '../../model/entry/rule-id';
 import { classifyStatusText } from '../../model/fields/status';
 import { getRecordName, listNeighbors, listTakenNames, listTitleNumbers } from '../records/numbering';

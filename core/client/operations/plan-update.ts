@@ -3,7 +3,7 @@
 import { HubError, onHubError } from '../../base/errors';
 import { shellCommand } from '../../base/shell-quote';
 import type { DecisionRecord } from '../../documents/records/record';
-import { formatLocalDay } from '../../model/context-files/draft';
+import { formatLocalDay } from '../../model/context-files/entry-input';
 import type { MetadataFields } from '../../model/context-files/metadata-fields';
 import { updateEntry } from '../../model/context-files/update-entry';
 import { isWrittenBy } from '../../model/entry/read-mark';

@@ -12,7 +12,7 @@ import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { readRegularFile } from '../../machine/files/regular-file';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { PROJECT_FILE } from '../../machine/git/project-settings';
-import { formatLocalDay } from '../../model/context-files/draft';
+import { formatLocalDay } from '../../model/context-files/entry-input';
 import { RECORD_EXTENSION } from '../../model/entry/record-source';
 import { getScopeDepth, keepBest } from '../../reading/view/record-reference';
 import { createHubDir } from '../project/hub-directory';

@@ -6,13 +6,13 @@ import { outlineRecord } from '../../documents/records/writing/outline';
 import { findSection } from '../../documents/records/writing/section-roles';
 import { type NewRecord, takeStatus } from '../../documents/records/writing/template';
 import { readOwnTitle, hasOwnHead } from '../../documents/records/writing/whole-document';
-import { checkCompleteness, cleanDraft, readDraftParts } from '../../model/context-files/draft';
-import type { Draft } from '../../model/context-files/model';
+import { checkCompleteness, cleanInput, readInputParts } from '../../model/context-files/entry-input';
+import type { EntryInput } from '../../model/context-files/model';
 import type { Change, NewEntry } from './change';
 
 /** @returns undefined if the text needs the template, as a reason or an extra section does */
-function readDocument(input: Draft, source: NewEntry['source']): Draft | undefined {
-  const outline = outlineRecord(cleanDraft({ ...input, body: source?.text ?? input.body }).body ?? '');
+function readDocument(input: EntryInput, source: NewEntry['source']): EntryInput | undefined {
+  const outline = outlineRecord(cleanInput({ ...input, body: source?.text ?? input.body }).body ?? '');
   const isTitleFromText = source?.hasTitle === true;
   if (hasOwnHead(outline, isTitleFromText)) {
     const context = [input.fields['context'], source?.message].filter(Boolean).join('\n\n');
@@ -38,9 +38,9 @@ export function readRecordInput({
   const input = { ...entry, type: 'decision', id: '', date: '', fields: entry.fields ?? {} } as const;
   const document = readDocument(input, entry.source);
   // A text with headings keeps its labels where they are.
-  const draft = cleanDraft(document ?? (/^##? /m.test(input.body ?? '') ? input : readDraftParts(input)));
-  const { title, fields, body: text = '' } = draft;
-  checkCompleteness({ ...draft, isWholeText: false, ...(isUnfinished && { body: title }) }, formatLabel);
+  const cleanedInput = cleanInput(document ?? (/^##? /m.test(input.body ?? '') ? input : readInputParts(input)));
+  const { title, fields, body: text = '' } = cleanedInput;
+  checkCompleteness({ ...cleanedInput, isWholeText: false, ...(isUnfinished && { body: title }) }, formatLabel);
   if ([text, ...Object.values(fields)].flatMap(scanBlocks).some((block) => 'isClosed' in block && !block.isClosed))
     throw new HubError(
       'invalid',

@@ -15,8 +15,8 @@ import { NO_DRAFTS_NOTICE } from '../../model/entry/stage-notes';
 import { toSingleLine } from '../../model/entry/untrusted-text';
 import { findSecret } from '../../model/protocol/secret-scanner';
 import { describeRecord } from '../../reading/view/entry-view';
-import { startBackfill } from '../outbox/backfill-marker';
 import { readVersions, type VersionIndex, findEntryId, nameVersion } from '../outbox/entry-versions';
+import { startResend } from '../outbox/resend-marker';
 import { findLocalLinkFolder } from '../project/link-folder';
 import type { ItemLocation } from '../share-states/project-item';
 import { type ChangeResult, type Plan, type Question, type Step, type StepResult, toError } from './change';
@@ -162,7 +162,7 @@ async function shareVersions(
   earlierVersions: VersionIndex,
   options: SendOptions,
 ): Promise<ShareResult> {
-  if (isResend && steps.length > 0) await startBackfill(loaded.getFolder());
+  if (isResend && steps.length > 0) await startResend(loaded.getFolder());
   const versions = steps.map(({ version }) => version).filter((version) => version !== undefined);
   const linkFolders = await findLinkFolders(loaded, steps);
   const isArrival = ({ id, supersedes, meta }: PublishedEntry): boolean =>

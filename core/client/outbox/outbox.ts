@@ -27,8 +27,8 @@ import type { RejectedResult, SharedResult } from '../../model/sync/outbox-batch
 import { assertNotTracked } from '../project/hub-directory';
 import { type HubFolder, backUpFolderFiles, createHubFolder } from '../state/hub-folder';
 import type { SignedFile, SignedLines } from '../state/signed-file';
-import { isBackfilling, startBackfill } from './backfill-marker';
 import { type ReplacedVersion, takePlaceOf } from './replace-queued';
+import { isResending, startResend } from './resend-marker';
 import {
   type Ledger,
   buildLedger,
@@ -231,7 +231,7 @@ export class Outbox {
   /** Lists the queued entries that the hub isn't known to have, or to have had before it was restored. */
   async listUnsent(): Promise<readonly PublishedEntry[]> {
     const pendingEntries = await this.listPending();
-    if (pendingEntries.length === 0 || isBackfilling(this.folder)) return [];
+    if (pendingEntries.length === 0 || isResending(this.folder)) return [];
     const ledger = await readLedger(this.folder);
     return pendingEntries.filter(({ id, content }) => ledger.get(id)?.sha256 !== sha256Hex(content));
   }
@@ -470,7 +470,7 @@ export class Outbox {
       for (const { id, entry, dropped } of records) {
         if (entry !== undefined && dropped !== true && !pendingById.has(id)) entriesToResend.push(entry);
       }
-      if (entriesToResend.length > 0) await startBackfill(this.folder);
+      if (entriesToResend.length > 0) await startResend(this.folder);
       await this.folder.outbox.append(entriesToResend);
       // A correction of retracted text must still count as one when the retraction arrives again.
       const queuedEntries = [...entriesToResend, ...pendingById.values()];

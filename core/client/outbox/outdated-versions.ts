@@ -20,13 +20,13 @@ import { readProjectName } from '../state/connection-file';
 import type { HubSession } from '../transport/hub-session';
 import { readSyncPages } from '../transport/sync-pages';
 import { applyRetraction } from './apply-retraction';
-import { isBackfilling } from './backfill-marker';
 import { buildSuccessor } from './build-version';
 import { formatOverwriteAdvice } from './entry-versions';
 import { rejectMergedRecords } from './merged-records';
 import { rejectOrphanedEdits } from './orphaned-edits';
 import type { Outbox } from './outbox';
 import { rebaseVersion } from './replace-queued';
+import { isResending } from './resend-marker';
 import { type Ledger, readLedger } from './share-ledger';
 
 function createRejection(entry: PublishedEntry, id: string): RejectedResult {
@@ -129,15 +129,15 @@ export class OutdatedVersions {
   }
 
   /**
-   * Finds queued entries that are outdated, or whose base was retracted. If a backfill is about to resend older
+   * Finds queued entries that are outdated, or whose base was retracted. If a resend is about to publish older
    * versions, this method also requeues the newest version, so that the newest version still comes last in the log.
    * @returns the entries that must not be sent
    * @throws HubError if the hub can't be read right now
    */
   async check(pendingEntries: readonly PublishedEntry[]): Promise<readonly RejectedResult[]> {
     const { folder } = this.outbox;
-    const isBackfill = isBackfilling(folder);
-    if (!isBackfill) {
+    const isResend = isResending(folder);
+    if (!isResend) {
       const findingMerged = rejectMergedRecords(this.session, folder, pendingEntries);
       const mergedRecords = await findingMerged.catch(onHubError(() => [], 'forbidden'));
       if (mergedRecords.length > 0) return mergedRecords;
@@ -150,17 +150,17 @@ export class OutdatedVersions {
     }
 
     const savedLedger = await readLedger(folder);
-    // A backfill requeues entries before it clears the ledger, whose sequence numbers belong to the lost log.
-    const isLedgerStale = isBackfill && pendingEntries.some(({ id }) => savedLedger.has(id));
+    // A resend requeues entries before it clears the ledger, whose sequence numbers belong to the lost log.
+    const isLedgerStale = isResend && pendingEntries.some(({ id }) => savedLedger.has(id));
     const ledger: Ledger = isLedgerStale ? new Map() : savedLedger;
     const pendingIds = new Set(pendingEntries.map(({ id }) => id));
     const baseIds = pendingEntries.flatMap(({ supersedes }) => supersedes ?? []);
     const sharedBaseIds = baseIds.filter((id) => !pendingIds.has(id));
     const neededIds = [...sharedBaseIds, ...listDraftAncestors(pendingEntries, ledger)];
-    if (!isBackfill && neededIds.length === 0) return [];
+    if (!isResend && neededIds.length === 0) return [];
 
     this.trackIds([...pendingIds, ...neededIds]);
-    const startTime = isBackfill ? undefined : findStartTime(neededIds, ledger);
+    const startTime = isResend ? undefined : findStartTime(neededIds, ledger);
     // A client that is awaiting approval can publish but can't read.
     await this.catchUp(neededIds, startTime).catch(onHubError(() => undefined, 'forbidden'));
     const retractedEdits = await this.applyNewRetractions(savedLedger);
@@ -217,7 +217,7 @@ export class OutdatedVersions {
    */
   postdate(entry: PublishedEntry): PublishedEntry {
     const { atMs = 0 } = this.retractions.findLast(({ ids }) => ids.includes(entry.supersedes ?? '')) ?? {};
-    if (atMs < Date.parse(entry.timestamp) || isBackfilling(this.outbox.folder)) return entry;
+    if (atMs < Date.parse(entry.timestamp) || isResending(this.outbox.folder)) return entry;
     return { ...entry, timestamp: new Date(atMs + 1).toISOString() };
   }
 

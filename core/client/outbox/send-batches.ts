@@ -8,10 +8,10 @@ import { NO_DRAFTS_NOTICE } from '../../model/entry/stage-notes';
 import { isDraft } from '../../model/lifecycle/lifecycle';
 import { type BatchOutcome, classifyFailure, classifyResults, selectNextBatch } from '../../model/sync/outbox-batches';
 import type { HubSession } from '../transport/hub-session';
-import { endBackfill, isBackfilling } from './backfill-marker';
 import type { Outbox } from './outbox';
 import { OutdatedVersions } from './outdated-versions';
 import { rebaseVersion } from './replace-queued';
+import { endResend, isResending } from './resend-marker';
 
 const LOCK_TIMEOUT_MS = 6_000;
 /** Applies even if the hub would allow an earlier retry. */
@@ -85,8 +85,8 @@ async function sendNextBatch(
   const pendingEntries = await outbox.listPending();
   if (pendingEntries.length === 0) return undefined;
   const batch = isSingle ? pendingEntries.slice(0, 1) : selectNextBatch(pendingEntries, session.hello.limits);
-  // A backfill resends what the project has shared before, as after the hub was restored from a backup.
-  const wasBackfilling = isBackfilling(outbox.folder);
+  // A resend publishes again what the project has shared before, as after the hub was restored from a backup.
+  const wasResending = isResending(outbox.folder);
 
   const rejections = await outdatedVersions.check(pendingEntries).catch(onHubError((error) => error));
   if (rejections instanceof HubError) return toStop(rejections);
@@ -98,7 +98,7 @@ async function sendNextBatch(
   if (rejections.length === 0 && isStillQueued) outcome = await publishBatch(session, batch, outdatedVersions);
   if (session.hello.mirrored === true) outcome = await requeueIdConflicts(outbox, outcome);
   await outbox.settle(outcome);
-  if (wasBackfilling && (await outbox.count()) === 0) endBackfill(outbox.folder);
+  if (wasResending && (await outbox.count()) === 0) endResend(outbox.folder);
   return outcome;
 }
 

@@ -6,7 +6,7 @@ import { groupBy } from '../../base/group-by';
 import { convertSources, parseSource } from '../../integrations/import/convert-sources';
 import { linkReplacements } from '../../integrations/import/link-replacements';
 import { sha256 } from '../../machine/files/sha256';
-import { formatLocalDate } from '../../model/context-files/draft';
+import { formatLocalDate } from '../../model/context-files/entry-input';
 import type { ImportRecord } from './import-history';
 import { isSameText, keepUnchangedCopies } from './unchanged-copies';
 
@@ -29,28 +29,28 @@ export function compareWithSources(
   newTexts: ReadonlyMap<string, string>,
 ): Map<string, string> {
   const files = [...sources, ...[...newTexts].map(([source, text]) => ({ source, text }))];
-  const { drafts } = convertSources(
+  const { inputs } = convertSources(
     files.map((file) => parseSource(file, (target) => fs.existsSync(path.join(root, target)))),
     { now: formatLocalDate(new Date()), commitDates: new Map(), sha256 },
   );
   const allRecords = sources.flatMap(({ records }) => records);
-  const draftsBySource = groupBy(keepUnchangedCopies(drafts, allRecords), ({ source }) => source);
+  const inputsBySource = groupBy(keepUnchangedCopies(inputs, allRecords), ({ source }) => source);
 
   const replacingFiles = new Map<string, string | undefined>();
-  const linkedDrafts = newTexts.size === 0 ? [] : linkReplacements(drafts).drafts;
-  for (const { source, key, draft, linkedSources } of linkedDrafts) {
-    const isSuperseded = draft.fields['status']?.startsWith('Superseded by (') === true;
+  const linkedInputs = newTexts.size === 0 ? [] : linkReplacements(inputs).inputs;
+  for (const { source, key, input, linkedSources } of linkedInputs) {
+    const isSuperseded = input.fields['status']?.startsWith('Superseded by (') === true;
     const successor = isSuperseded ? linkedSources?.at(-1) : '';
     if (key === '' && newTexts.has(successor ?? '')) replacingFiles.set(source, successor);
   }
 
   const changedFiles = new Map<string, string>();
   for (const { source, records, isChanged } of sources) {
-    const ownDrafts = draftsBySource.get(source) ?? [];
-    if (ownDrafts.length === 0) continue;
+    const ownInputs = inputsBySource.get(source) ?? [];
+    if (ownInputs.length === 0) continue;
     for (const record of records) {
-      // A reworded guideline has kept its earlier ID, so any draft may be the entry's.
-      const candidates = [...ownDrafts.filter(({ draft }) => draft.id === record.id), ...ownDrafts];
+      // A reworded guideline has kept its earlier ID, so any input may be the entry's.
+      const candidates = [...ownInputs.filter(({ input }) => input.id === record.id), ...ownInputs];
       const isBehind = isChanged && !candidates.some((candidate) => isSameText(record, candidate));
       const file = isBehind ? source : replacingFiles.get(source);
       if (file !== undefined) changedFiles.set(record.id, file);

@@ -14,15 +14,15 @@ import { syncDirectory } from '../../machine/files/platform';
 import { createParseCache, readRegularFile } from '../../machine/files/regular-file';
 import { requireCheckedOut } from '../../machine/git/sparse-checkout';
 import {
-  addDrafts,
-  type AddDraftsOptions,
+  addInputs,
+  type AddInputsOptions,
   type AddedEntry,
   type AddOutcome,
   type FileChange,
   parseText,
   type ParsedFile,
-} from '../../model/context-files/add-drafts';
-import type { Draft } from '../../model/context-files/model';
+} from '../../model/context-files/add-inputs';
+import type { EntryInput } from '../../model/context-files/model';
 import { hasHeadingEntries } from '../../model/context-files/parse';
 import { getFileTemplate } from '../../model/context-files/render';
 import { ENTRY_TYPES, type EntryType } from '../../model/entry/entry';
@@ -160,16 +160,16 @@ export async function updateContextFiles<T>(
 }
 
 /** Returns where this project writes new entries of a type. */
-export function getLayout(paths: ProjectPaths, type: EntryType): Pick<AddDraftsOptions, 'getNewFile' | 'template'> {
+export function getLayout(paths: ProjectPaths, type: EntryType): Pick<AddInputsOptions, 'getNewFile' | 'template'> {
   return usesOneFilePerEntry(paths)
-    ? { getNewFile: (draft) => getNewEntryFile(paths, draft), template: '' }
+    ? { getNewFile: (input) => getNewEntryFile(paths, input), template: '' }
     : { getNewFile: () => paths.files[type], template: getFileTemplate(type) };
 }
 
 export interface AddEntriesOptions extends UpdateFileOptions {
   /** Treat an entry with the same content as a duplicate, even if its ID differs. */
   readonly matchContent?: boolean;
-  /** Whether a draft may replace an entry that has the same ID but different content. */
+  /** Whether an input may replace an entry that has the same ID but different content. */
   readonly mayReplace?: (id: string, content: string) => boolean;
 }
 
@@ -180,13 +180,13 @@ export interface AddEntriesOptions extends UpdateFileOptions {
 export async function addEntries(
   paths: ProjectPaths,
   type: EntryType,
-  drafts: readonly Draft[],
+  inputs: readonly EntryInput[],
   options: AddEntriesOptions = {},
 ): Promise<readonly AddOutcome[]> {
   const { matchContent = false, mayReplace } = options;
   const layout = getLayout(paths, type);
   const addOutcomes = await updateContextFiles(paths, type, options, (files) => {
-    const { changes, outcomes } = addDrafts(files, drafts, { type, matchContent, mayReplace, ...layout });
+    const { changes, outcomes } = addInputs(files, inputs, { type, matchContent, mayReplace, ...layout });
     return { changes, result: outcomes };
   });
   // Install the merge driver, because a fresh clone doesn't have it configured, and an older project has no
@@ -198,13 +198,13 @@ export async function addEntries(
 
 export async function addEntry(
   paths: ProjectPaths,
-  draft: Draft,
+  input: EntryInput,
   options: Omit<AddEntriesOptions, 'onlyId'> = {},
 ): Promise<AddedEntry> {
-  const getsNewFile = usesOneFilePerEntry(paths) && !fs.existsSync(getNewEntryFile(paths, draft));
-  const onlyId = getsNewFile && options.matchContent !== true ? draft.id : undefined;
-  const [outcome] = await addEntries(paths, draft.type, [draft], { ...options, onlyId });
-  if (outcome === undefined) throw new Error('expected one outcome per draft');
+  const getsNewFile = usesOneFilePerEntry(paths) && !fs.existsSync(getNewEntryFile(paths, input));
+  const onlyId = getsNewFile && options.matchContent !== true ? input.id : undefined;
+  const [outcome] = await addEntries(paths, input.type, [input], { ...options, onlyId });
+  if (outcome === undefined) throw new Error('expected one outcome per input');
   if (outcome instanceof HubError) throw outcome;
   return outcome;
 }

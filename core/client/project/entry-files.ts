@@ -10,7 +10,7 @@ import { getErrno, toFileError, withFileErrors } from '../../machine/files/file-
 import { ctxHome, type Env, PRIVATE_FILE_MODE } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
 import { readRemoteUrlSettings } from '../../machine/git/config';
-import type { Draft } from '../../model/context-files/model';
+import type { EntryInput } from '../../model/context-files/model';
 import { ENTRY_TYPES, sanitizeName, type EntryType } from '../../model/entry/entry';
 import { rejectLinkedFolder } from './hub-directory';
 import { isEntryFileName, type ProjectPaths } from './project-directory';
@@ -124,7 +124,7 @@ const MAX_SLUG_LENGTH = 40;
 /** Returns the path for a new entry's own file. A hash of the ID keeps entries with the same time and title apart. */
 export function getNewEntryFile(
   paths: ProjectPaths,
-  { type, id, date, title }: Pick<Draft, 'type' | 'id' | 'date' | 'title'>,
+  { type, id, date, title }: Pick<EntryInput, 'type' | 'id' | 'date' | 'title'>,
 ): string {
   const parts = [date, sanitizeName(title, MAX_SLUG_LENGTH), sha256Hex(id).slice(0, 6)];
   return path.join(paths.entryFolders[type], `${parts.filter((part) => part !== '').join('-')}.md`);

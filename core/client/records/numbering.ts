@@ -11,7 +11,7 @@ import { listDirectory } from '../../machine/files/regular-file';
 import { listBranchFiles } from '../../machine/git/committed-files';
 import { findRepositoryRoot } from '../../machine/git/repository';
 import { listOtherWorktrees } from '../../machine/git/worktrees';
-import { formatLocalDate } from '../../model/context-files/draft';
+import { formatLocalDate } from '../../model/context-files/entry-input';
 
 const { posix } = path;
 

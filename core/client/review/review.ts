@@ -5,7 +5,7 @@ import { readCommitMessages } from '../../machine/git/commit-log';
 import { listDiffFiles, sampleDiffLines } from '../../machine/git/diff';
 import { readFileHistory, findRemovedFiles, listGitFiles } from '../../machine/git/file-history';
 import { listFilesWithWord } from '../../machine/git/grep';
-import { formatLocalDay } from '../../model/context-files/draft';
+import { formatLocalDay } from '../../model/context-files/entry-input';
 import { getShareNote } from '../../model/entry/share-notes';
 import { getStage } from '../../model/entry/stage';
 import { findRelatedEntries, extractDiffTopic } from '../../reading/review/diff-relevance';

@@ -7,7 +7,7 @@ import { decodeTextFile } from '../../base/decode';
 import { HubError } from '../../base/errors';
 import { sha256Hex } from '../../machine/files/sha256';
 import { CommittedTree, listTreeEntries, type TreeEntry } from '../../machine/git/committed-tree';
-import { formatLocalDay } from '../../model/context-files/draft';
+import { formatLocalDay } from '../../model/context-files/entry-input';
 import { MAX_FOLLOWED_FILE_BYTES, MAX_RULE_FILE_BYTES, MAX_TOTAL_RULE_SIZE } from '../../rules/base/limits';
 import { EMPTY_RULES_CONFIG, parseRulesConfig } from '../../rules/formats/config';
 import { getFollowedFile, parseFollowedFile } from '../../rules/formats/followed-file';

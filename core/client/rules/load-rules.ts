@@ -1,6 +1,6 @@
 /** Loads the rules that are in effect in a project. This reads only the working tree, so it works offline. */
 
-import { formatLocalDay } from '../../model/context-files/draft';
+import { formatLocalDay } from '../../model/context-files/entry-input';
 import type { RulesConfig } from '../../rules/formats/config';
 import { getFollowedFile } from '../../rules/formats/followed-file';
 import { type Rule, type RuleProblem, RULES_CONFIG_FILE } from '../../rules/formats/model';

@@ -16,7 +16,7 @@ import { listContentVariants } from '../../integrations/import/match-entries';
 import { sha256 } from '../../machine/files/sha256';
 import { readGitBlobs } from '../../machine/git/changes';
 import { listFileVersions } from '../../machine/git/file-history';
-import { formatLocalDate } from '../../model/context-files/draft';
+import { formatLocalDate } from '../../model/context-files/entry-input';
 import { removeFormatting } from '../../model/context-files/formatting';
 import { removeFrontMatterComments } from '../../model/context-files/front-matter-comments';
 import type { PublishedEntry } from '../../model/entry/entry';
@@ -53,12 +53,12 @@ async function createSourceTest(root: string, source: string, text: string, copy
   const { records } = await readRecords({ paths: [source], read }, { folders: [source] });
 
   const parsedSource = parseSource({ source, text }, (target) => fs.existsSync(path.join(root, target)));
-  const { drafts } = convertSources([parsedSource], {
+  const { inputs } = convertSources([parsedSource], {
     now: formatLocalDate(new Date()),
     commitDates: new Map(),
     sha256,
   });
-  const copies = drafts.flatMap((draft) => [draft, ...(draft.earlierCopies ?? [])]).flatMap(listContentVariants);
+  const copies = inputs.flatMap((input) => [input, ...(input.earlierCopies ?? [])]).flatMap(listContentVariants);
 
   return (content: string): boolean => {
     if (isRemoval(content)) return false;

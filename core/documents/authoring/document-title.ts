@@ -2,8 +2,8 @@
 
 import type { HeadingBlock } from '../../base/blocks';
 import { removeHtmlComments } from '../../model/context-files/comments';
-import { splitContent } from '../../model/context-files/draft';
 import { removeHeadingDate } from '../../model/context-files/entry-headings';
+import { splitContent } from '../../model/context-files/entry-input';
 import { isPlaceholder } from '../../model/context-files/fields';
 import { listHeadings } from '../../model/context-files/nest-body';
 import { buildOutline } from '../../model/context-files/outline';

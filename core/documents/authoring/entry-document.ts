@@ -7,10 +7,10 @@ import { findFencedCode, splitFence } from '../../base/code-fence';
 import { HubError } from '../../base/errors';
 import { overrideBodyFields, readBodyFields, removeEmptyFields } from '../../model/context-files/body-fields';
 import { renderIdComment } from '../../model/context-files/comments';
-import { cleanText, removeColorCodes } from '../../model/context-files/draft';
 import { hasBracketedDate, removeHeadingDate } from '../../model/context-files/entry-headings';
+import { cleanText, removeColorCodes } from '../../model/context-files/entry-input';
 import { toLf } from '../../model/context-files/fields';
-import type { Draft } from '../../model/context-files/model';
+import type { EntryInput } from '../../model/context-files/model';
 import { nestBody } from '../../model/context-files/nest-body';
 import { hasHeadingEntries } from '../../model/context-files/parse';
 import { escapeTitle } from '../../model/context-files/render';
@@ -24,7 +24,7 @@ import { type EntryParts, joinParagraphs, splitEntry } from './entry-parts';
 import { type UnwrappedText, unwrapFrontMatter } from './front-matter-appendix';
 
 /** The text of an entry that is being started. */
-export type NewText = Pick<Draft, 'type' | 'title' | 'fields' | 'body' | 'isWholeText'>;
+export type NewText = Pick<EntryInput, 'type' | 'title' | 'fields' | 'body' | 'isWholeText'>;
 
 export interface ParsedDocument extends Omit<NewText, 'type'> {
   /** The Markdown as it was written, for an ADR. */

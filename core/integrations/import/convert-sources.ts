@@ -1,5 +1,5 @@
 /**
- * Converts the texts of ADRs and guidelines to drafts, for `ctx import` and for mirrors. It takes two steps, because
+ * Converts the texts of ADRs and guidelines to inputs, for `ctx import` and for mirrors. It takes two steps, because
  * the caller looks up the dates of undated records in Git between them.
  */
 
@@ -9,11 +9,11 @@ import { createLinkResolver, type LinkResolver } from '../../documents/records/f
 import { deriveRecordId } from '../../documents/records/identity';
 import { getFileNumber, getLogNumber, type RecordNumber } from '../../documents/records/number';
 import { findClaims, type ReplacementClaim } from '../../documents/records/replacement-claims';
-import { checkDraftStructure, cleanDraft } from '../../model/context-files/draft';
+import { checkInputStructure, cleanInput } from '../../model/context-files/entry-input';
 import { toLf } from '../../model/context-files/fields';
 import { removeFrontMatterComments } from '../../model/context-files/front-matter-comments';
-import { toLegacyDraft } from '../../model/context-files/legacy-draft';
-import { deriveId, type Draft } from '../../model/context-files/model';
+import { toLegacyInput } from '../../model/context-files/legacy-input';
+import { deriveId, type EntryInput } from '../../model/context-files/model';
 import type { EntryType } from '../../model/entry/entry';
 import { toSingleLine } from '../../model/entry/untrusted-text';
 import { classifyStatusText } from '../../model/fields/status';
@@ -37,19 +37,19 @@ export interface ImportNotice {
   readonly needsReview: boolean;
 }
 
-export interface DraftFromSource {
+export interface InputFromSource {
   readonly source: string;
   /** The whole file. */
   readonly sourceText: string;
   /** Identifies the entry within its file. */
   readonly key: string;
-  readonly draft: Draft;
+  readonly input: EntryInput;
   /** What 0.4.0 and earlier imported from the same text. */
-  readonly legacyDraft?: Draft | undefined;
+  readonly legacyInput?: EntryInput | undefined;
   /** What 0.5.0 imported. It gave every current record the status "Accepted", and dropped the number in a heading. */
-  readonly previousDraft?: Draft | undefined;
+  readonly previousInput?: EntryInput | undefined;
   /** What 0.7.0 imported from the whole file, if that may differ. See `keepUnchangedCopies`. */
-  readonly earlierCopies?: readonly DraftFromSource[] | undefined;
+  readonly earlierCopies?: readonly InputFromSource[] | undefined;
   readonly former?: ParsedEntry['former'];
   /** The number by which other records refer to this one. */
   readonly number?: RecordNumber | undefined;
@@ -58,7 +58,7 @@ export interface DraftFromSource {
 }
 
 export interface ParsedSources {
-  readonly drafts: DraftFromSource[];
+  readonly inputs: InputFromSource[];
   readonly skippedSources: SkippedSource[];
   readonly notices: ImportNotice[];
 }
@@ -86,7 +86,7 @@ interface SourceEntry {
 
 const quote = (text: string): string => `"${toSingleLine(text, 60)}"`;
 
-export interface ParsedSource extends Omit<ParsedSources, 'drafts'> {
+export interface ParsedSource extends Omit<ParsedSources, 'inputs'> {
   readonly entries: readonly SourceEntry[];
 }
 
@@ -95,7 +95,7 @@ export interface ParsedSource extends Omit<ParsedSources, 'drafts'> {
  * @param exists whether the project has a file or folder
  */
 export function parseSource(sourceText: SourceText, exists: (file: string) => boolean): ParsedSource {
-  const report: Omit<ParsedSources, 'drafts'> = { skippedSources: [], notices: [] };
+  const report: Omit<ParsedSources, 'inputs'> = { skippedSources: [], notices: [] };
   return { entries: parseEntries(sourceText, exists, report), ...report };
 }
 
@@ -116,7 +116,7 @@ function rewriteEntry(entry: ParsedEntry, links: LinkResolver): Omit<SourceEntry
 function parseEntries(
   { source, text, isNamed = false, keepsComments = false }: SourceText,
   exists: (file: string) => boolean,
-  { skippedSources, notices }: Omit<ParsedSources, 'drafts'>,
+  { skippedSources, notices }: Omit<ParsedSources, 'inputs'>,
 ): SourceEntry[] {
   const skipSource = (reason: string, isError = false): number => skippedSources.push({ source, reason, isError });
   try {
@@ -201,12 +201,12 @@ const deriveImportId = (type: EntryType, source: string, key: string, sha256: Sh
     ? deriveRecordId({ path: source, key }, sha256)
     : deriveId('import', type, `${source}\n${key}`, sha256);
 
-/** Builds a draft. Decisions record their source path, because other files refer to ADRs by path. */
-function buildDraft(
+/** Builds an input. Decisions record their source path, because other files refer to ADRs by path. */
+function buildInput(
   { source, sourceText, entry, legacyBody, claims, number: recordNumber, earlierEntries = [] }: SourceEntry,
   date: string,
   sha256: Sha256,
-): DraftFromSource {
+): InputFromSource {
   const { type, key, fields, section } = entry;
   const { title, body } = addHeadingContext(entry);
   // If the file is outside this project, any ID that it contains belongs to another project.
@@ -218,26 +218,26 @@ function buildDraft(
     type === 'decision' && !isWholeText
       ? { ...otherFields, ...(ownSource !== undefined && { 'original source': ownSource }), source }
       : fields;
-  const previousDraft = cleanDraft({ type, id, title, date, fields: fieldsWithSource, body, isWholeText, section });
+  const previousInput = cleanInput({ type, id, title, date, fields: fieldsWithSource, body, isWholeText, section });
   const { currentStatus: status, number } = entry;
   // Search reads the number from the file's name, if it is there.
   const needsNumber = number !== undefined && Number(/\d+/.exec(number)?.[0]) !== getFileNumber(source)?.value;
   const addedFields = { ...(status !== undefined && { status }), ...(needsNumber && { record: number }) };
   const isSame = Object.keys(addedFields).length === 0;
-  const draft = isSame
-    ? previousDraft
-    : cleanDraft({ ...previousDraft, fields: { ...addedFields, ...previousDraft.fields } });
-  const legacyDraft = cleanDraft({ ...previousDraft, body: addHeadingContext({ ...entry, body: legacyBody }).body });
+  const input = isSame
+    ? previousInput
+    : cleanInput({ ...previousInput, fields: { ...addedFields, ...previousInput.fields } });
+  const legacyInput = cleanInput({ ...previousInput, body: addHeadingContext({ ...entry, body: legacyBody }).body });
   return {
     source,
     sourceText,
     key,
-    draft,
-    previousDraft,
-    legacyDraft: toLegacyDraft(legacyDraft),
+    input,
+    previousInput,
+    legacyInput: toLegacyInput(legacyInput),
     former: entry.former,
     number: recordNumber,
-    earlierCopies: earlierEntries.map((earlier) => buildDraft(earlier, date, sha256)),
+    earlierCopies: earlierEntries.map((earlier) => buildInput(earlier, date, sha256)),
     claims,
   };
 }
@@ -250,13 +250,13 @@ interface ConvertOptions {
   readonly sha256: Sha256;
 }
 
-/** Converts parsed files to drafts. Each draft's ID is derived from its path. */
+/** Converts parsed files to inputs. Each input's ID is derived from its path. */
 export function convertSources(
   parsedFiles: readonly ParsedSource[],
   { now, commitDates, sha256 }: ConvertOptions,
 ): ParsedSources {
   const parsedSources: ParsedSources = {
-    drafts: [],
+    inputs: [],
     skippedSources: parsedFiles.flatMap(({ skippedSources }) => skippedSources),
     notices: parsedFiles.flatMap(({ notices }) => notices),
   };
@@ -265,9 +265,9 @@ export function convertSources(
   for (const sourceEntry of sourceEntries) {
     const { source, entry } = sourceEntry;
     try {
-      const sourceDraft = buildDraft(sourceEntry, findEntryDate(sourceEntry), sha256);
-      checkDraftStructure(sourceDraft.draft);
-      parsedSources.drafts.push(sourceDraft);
+      const sourceInput = buildInput(sourceEntry, findEntryDate(sourceEntry), sha256);
+      checkInputStructure(sourceInput.input);
+      parsedSources.inputs.push(sourceInput);
     } catch (error) {
       parsedSources.skippedSources.push({
         source,

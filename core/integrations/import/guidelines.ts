@@ -7,7 +7,7 @@ import type { ParsedEntries, ParsedEntry, SkippedText } from '../../documents/re
 import { splitTextLines, type Section, buildSectionTree } from '../../documents/records/formats/section-tree';
 import { getRulesScope, isGuide, isRuleFile } from '../../documents/records/formats/source-locations';
 import { extractLeadingPhrase } from '../../documents/records/formats/titles';
-import { splitContent } from '../../model/context-files/draft';
+import { splitContent } from '../../model/context-files/entry-input';
 import { applySplices } from '../../model/context-files/insert';
 import type { Splice } from '../../model/context-files/model';
 import { isIndexSection } from '../../model/context-files/outline';

@@ -10,24 +10,24 @@ import {
   linkRecords,
   listRetiringClaims,
 } from '../../documents/records/replacements';
-import { cleanDraft } from '../../model/context-files/draft';
-import type { Draft } from '../../model/context-files/model';
-import { renderDraft } from '../../model/context-files/render';
+import { cleanInput } from '../../model/context-files/entry-input';
+import type { EntryInput } from '../../model/context-files/model';
+import { renderInput } from '../../model/context-files/render';
 import { getDeclaredStage } from '../../model/entry/status';
 import { classifyStatusText, type DeclaredStage } from '../../model/fields/status';
 import { formatReference, formatSupersededStatus } from '../../model/lifecycle/references';
-import type { DraftFromSource, ImportNotice } from './convert-sources';
+import type { InputFromSource, ImportNotice } from './convert-sources';
 
-interface RecordDraft extends ClaimingRecord {
-  readonly draft: Draft;
-  readonly sourceDraft: DraftFromSource;
+interface RecordInput extends ClaimingRecord {
+  readonly input: EntryInput;
+  readonly sourceInput: InputFromSource;
 }
-type Linked = LinkedRecord<RecordDraft>;
+type Linked = LinkedRecord<RecordInput>;
 type Claim = Linked['resolvedClaims'][number];
 
-function getDraftStage(draft: Draft): DeclaredStage {
-  const [, , , , ...lines] = renderDraft(draft).split('\n');
-  return getDeclaredStage({ type: draft.type, content: [draft.title, '', ...lines].join('\n') });
+function getInputStage(input: EntryInput): DeclaredStage {
+  const [, , , , ...lines] = renderInput(input).split('\n');
+  return getDeclaredStage({ type: input.type, content: [input.title, '', ...lines].join('\n') });
 }
 
 /** Matches a line that only says that the record was replaced. */
@@ -35,8 +35,8 @@ const SUPERSEDED_WORD = /^\W*(?:super[sc]ee?ded|replaced|ersetzt|abgelöst)[^\w:
 const hasWords = (text: string): boolean => /[\p{L}\p{N}]/u.test(text);
 
 /** Removes the claims that have a line or a field to themselves, because the references now say the same. */
-function removeClaims(draft: Draft, claims: readonly Claim[]): Draft {
-  const fields = { ...draft.fields };
+function removeClaims(input: EntryInput, claims: readonly Claim[]): EntryInput {
+  const fields = { ...input.fields };
   for (const { field = '', text } of claims) {
     const value = fields[field] ?? '';
     const start = value.indexOf(text);
@@ -47,7 +47,7 @@ function removeClaims(draft: Draft, claims: readonly Claim[]): Draft {
     const after = value.slice(start + text.length + restOfLine.length + 1);
     fields[field] = (before.endsWith('\n\n') ? before + after.replace(/^\n+/, '') : before + after).trim();
   }
-  return { ...draft, fields };
+  return { ...input, fields };
 }
 
 /** Removes the lines of a status that are only a word such as "Superseded", or that match. */
@@ -60,44 +60,44 @@ const removeStatusLines = (status: string, isRemoved: (line: string) => boolean)
     .trim();
 
 /** Starts the status with the reference. Dates, reasons and other successors stay. */
-function markSuperseded(draft: Draft, successor: Linked, claims: readonly Claim[]): Draft {
+function markSuperseded(input: EntryInput, successor: Linked, claims: readonly Claim[]): EntryInput {
   const ownClaims = claims.filter(({ targets }) => targets.length === 1 && targets[0] === successor);
-  const { fields } = removeClaims(draft, ownClaims);
+  const { fields } = removeClaims(input, ownClaims);
   const isOutdated = (line: string): boolean =>
     /^[^\p{L}\p{N}]*\p{L}+[^\p{L}\p{N}:]*$/u.test(line) &&
     ['current', 'proposed'].includes(classifyStatusText(line) ?? '');
   const rest = removeStatusLines(fields['status'] ?? '', isOutdated);
   const leadingClaim = ownClaims.find(({ text }) => text !== '' && rest.toLowerCase().startsWith(text.toLowerCase()));
   const suffix = leadingClaim === undefined ? `\n\n${rest}` : rest.slice(leadingClaim.text.length);
-  return { ...draft, fields: { ...fields, status: formatSupersededStatus(successor.draft) + suffix } };
+  return { ...input, fields: { ...fields, status: formatSupersededStatus(successor.input) + suffix } };
 }
 
 /**
  * Keeps a record current that was marked as superseded when its successor was proposed, as adr-tools does it.
  * @returns `undefined` if the record is also obsolete for another reason
  */
-function markPending(draft: Draft, claims: readonly Claim[]): Draft | undefined {
+function markPending(input: EntryInput, claims: readonly Claim[]): EntryInput | undefined {
   const movedLines = new Set<string>();
   const isMoved = (line: string): boolean => {
     const hasClaim = claims.some(({ text }) => text !== '' && line.toLowerCase().includes(text.toLowerCase()));
     if (hasClaim) movedLines.add(line.replace(/^[>\s]+/, ''));
     return hasClaim;
   };
-  const fields = { ...draft.fields };
+  const fields = { ...input.fields };
   for (const { field } of claims)
     if (field !== undefined) fields[field] = removeStatusLines(fields[field] ?? '', isMoved);
   const status = removeStatusLines(fields['status'] ?? '', isMoved);
-  const body = removeStatusLines(draft.body ?? '', isMoved);
-  const pending = cleanDraft({
-    ...draft,
+  const body = removeStatusLines(input.body ?? '', isMoved);
+  const pending = cleanInput({
+    ...input,
     body,
     fields: { ...fields, status, 'proposed change': [...movedLines].join('\n') },
   });
-  return getDraftStage(pending) === 'obsolete' ? undefined : pending;
+  return getInputStage(pending) === 'obsolete' ? undefined : pending;
 }
 
-function addPredecessors({ draft, resolvedClaims: claims, predecessors }: Linked): Draft {
-  if (predecessors.size === 0) return draft;
+function addPredecessors({ input, resolvedClaims: claims, predecessors }: Linked): EntryInput {
+  if (predecessors.size === 0) return input;
   const linkedClaims = claims.filter(
     ({ direction, isPartial, place, targets }) =>
       direction === 'predecessor' &&
@@ -105,67 +105,67 @@ function addPredecessors({ draft, resolvedClaims: claims, predecessors }: Linked
       place !== 'prose' &&
       targets.every((target) => target !== undefined && predecessors.has(target)),
   );
-  const { replaces = '', ...fields } = removeClaims(draft, linkedClaims).fields;
-  const references = [...predecessors].map((predecessor) => formatReference(predecessor.draft)).join('; ');
-  return { ...draft, fields: { ...fields, replaces: `${references}\n\n${replaces}` } };
+  const { replaces = '', ...fields } = removeClaims(input, linkedClaims).fields;
+  const references = [...predecessors].map((predecessor) => formatReference(predecessor.input)).join('; ');
+  return { ...input, fields: { ...fields, replaces: `${references}\n\n${replaces}` } };
 }
 
-function writeLinks(record: Linked, notices: ImportNotice[]): Draft {
-  const draft = addPredecessors(record);
+function writeLinks(record: Linked, notices: ImportNotice[]): EntryInput {
+  const input = addPredecessors(record);
   const claims = listRetiringClaims(record);
-  if (record.successor !== undefined) return markSuperseded(draft, record.successor, claims);
+  if (record.successor !== undefined) return markSuperseded(input, record.successor, claims);
   const notice = describePendingSuccessor(record);
-  const pending = notice === undefined ? undefined : markPending(draft, claims);
+  const pending = notice === undefined ? undefined : markPending(input, claims);
   if (pending !== undefined) notices.push({ source: record.source, text: notice ?? '', needsReview: true });
-  return pending ?? draft;
+  return pending ?? input;
 }
 
-export interface LinkedDraft extends DraftFromSource {
+export interface LinkedInput extends InputFromSource {
   /** The sources of the records that this one replaces, or that replace it. */
   readonly linkedSources?: readonly string[];
-  /** The draft as its own file has it, if linking has changed it. */
-  readonly unlinkedDraft?: Draft;
+  /** The input as its own file has it, if linking has changed it. */
+  readonly unlinkedInput?: EntryInput;
 }
 
 /**
  * Links the records that replace each other.
- * @param drafts all of a project's records, each with the ID of its entry
- * @returns the drafts in the same order, and a notice for each reference that was kept as text
+ * @param inputs all of a project's records, each with the ID of its entry
+ * @returns the inputs in the same order, and a notice for each reference that was kept as text
  */
-export function linkReplacements(drafts: readonly DraftFromSource[]): {
-  readonly drafts: readonly LinkedDraft[];
+export function linkReplacements(inputs: readonly InputFromSource[]): {
+  readonly inputs: readonly LinkedInput[];
   readonly notices: readonly ImportNotice[];
 } {
-  if (drafts.every(({ claims = [] }) => claims.length === 0)) return { drafts, notices: [] };
+  if (inputs.every(({ claims = [] }) => claims.length === 0)) return { inputs, notices: [] };
   const linked = linkRecords(
-    drafts.flatMap((sourceDraft): readonly RecordDraft[] => {
-      const { source, draft, number, claims = [] } = sourceDraft;
-      if (draft.type !== 'decision' || draft.isWholeText === true) return [];
-      const { title, fields } = draft;
+    inputs.flatMap((sourceInput): readonly RecordInput[] => {
+      const { source, input, number, claims = [] } = sourceInput;
+      if (input.type !== 'decision' || input.isWholeText === true) return [];
+      const { title, fields } = input;
       return [
-        { source, title, number, claims, status: fields['status'], stage: getDraftStage(draft), draft, sourceDraft },
+        { source, title, number, claims, status: fields['status'], stage: getInputStage(input), input, sourceInput },
       ];
     }),
   );
-  const recordsByDraft = new Map(linked.records.map((record) => [record.sourceDraft, record]));
+  const recordsByInput = new Map(linked.records.map((record) => [record.sourceInput, record]));
   const notices = linked.notices.map((notice): ImportNotice => ({ ...notice, needsReview: true }));
-  const linkedDrafts = drafts.map((sourceDraft): LinkedDraft => {
-    const record = recordsByDraft.get(sourceDraft);
-    const draft = record && writeLinks(record, notices);
-    if (record === undefined || draft === undefined || draft === record.draft) return sourceDraft;
+  const linkedInputs = inputs.map((sourceInput): LinkedInput => {
+    const record = recordsByInput.get(sourceInput);
+    const input = record && writeLinks(record, notices);
+    if (record === undefined || input === undefined || input === record.input) return sourceInput;
     const others = [...record.predecessors, ...record.candidates, ...(record.successor ? [record.successor] : [])];
     // `Source` stays the last field.
-    const { source: ownSource = '', ...otherFields } = draft.fields;
+    const { source: ownSource = '', ...otherFields } = input.fields;
     // What earlier versions imported lacks the references, so it doesn't count as the same text.
-    const earlierDrafts = { previousDraft: undefined, legacyDraft: undefined };
+    const earlierInputs = { previousInput: undefined, legacyInput: undefined };
     return {
-      ...sourceDraft,
-      ...earlierDrafts,
-      unlinkedDraft: record.draft,
-      draft: cleanDraft({ ...draft, fields: { ...otherFields, source: ownSource } }),
+      ...sourceInput,
+      ...earlierInputs,
+      unlinkedInput: record.input,
+      input: cleanInput({ ...input, fields: { ...otherFields, source: ownSource } }),
       linkedSources: others.map(({ source }) => source),
     };
   });
   const uniqueNotices = new Map(notices.map((notice) => [`${notice.source}\n${notice.text}`, notice]));
-  return { drafts: linkedDrafts, notices: [...uniqueNotices.values()] };
+  return { inputs: linkedInputs, notices: [...uniqueNotices.values()] };
 }

@@ -1,18 +1,18 @@
-/** Matches the drafts from an import to the entries that earlier imports wrote. */
+/** Matches the inputs from an import to the entries that earlier imports wrote. */
 
 import { groupBy } from '../../base/group-by';
 import { removeFormatting } from '../../model/context-files/formatting';
-import type { Draft } from '../../model/context-files/model';
+import type { EntryInput } from '../../model/context-files/model';
 import { parseContext } from '../../model/context-files/parse';
-import { renderDraft } from '../../model/context-files/render';
+import { renderInput } from '../../model/context-files/render';
 import { computeSimilarity } from '../../reading/search/query';
-import type { DraftFromSource } from './convert-sources';
+import type { InputFromSource } from './convert-sources';
 import { removeHeadingContext, addLegacyHeading } from './guideline-headings';
 
-export interface SourceDraft {
+export interface SourceInput {
   readonly source: string;
-  readonly draft: Draft;
-  /** The content that the parser will read back once the draft has been written. */
+  readonly input: EntryInput;
+  /** The content that the parser will read back once the input has been written. */
   readonly content: string;
   /** The content that 0.5.0 wrote for the same text. */
   readonly previousContent?: string | undefined;
@@ -20,23 +20,23 @@ export interface SourceDraft {
   readonly legacyContent: string;
 }
 
-/** Returns the content that the parser will read back once the draft has been written. */
-export const predictContent = (draft: Draft): string =>
-  parseContext(draft.type, renderDraft(draft)).entries[0]?.content ?? '';
+/** Returns the content that the parser will read back once the input has been written. */
+export const predictContent = (input: EntryInput): string =>
+  parseContext(input.type, renderInput(input)).entries[0]?.content ?? '';
 
 /** Lists the contents that this version and earlier ones write for the same text. */
 export function listContentVariants({
-  draft,
-  previousDraft = draft,
-  legacyDraft = draft,
-}: Pick<DraftFromSource, 'draft' | 'previousDraft' | 'legacyDraft'>): readonly string[] {
-  const content = predictContent(draft);
+  input,
+  previousInput = input,
+  legacyInput = input,
+}: Pick<InputFromSource, 'input' | 'previousInput' | 'legacyInput'>): readonly string[] {
+  const content = predictContent(input);
   return [
     content,
-    predictContent(previousDraft),
-    predictContent(legacyDraft),
+    predictContent(previousInput),
+    predictContent(legacyInput),
     removeHeadingContext(content),
-    addLegacyHeading(content, draft.section),
+    addLegacyHeading(content, input.section),
   ];
 }
 
@@ -50,11 +50,11 @@ export interface ExistingEntry {
   readonly source: string | undefined;
 }
 
-type DraftMatch<E> =
+type InputMatch<E> =
   /** The project already has this text, apart from formatting. */
-  | { readonly kind: 'unchanged'; readonly sourceDraft: SourceDraft; readonly entry: E }
-  /** The draft to write. It has the ID of the entry that it replaces, or else an unused ID. */
-  | { readonly kind: 'write'; readonly sourceDraft: SourceDraft; readonly draft: Draft };
+  | { readonly kind: 'unchanged'; readonly sourceInput: SourceInput; readonly entry: E }
+  /** The input to write. It has the ID of the entry that it replaces, or else an unused ID. */
+  | { readonly kind: 'write'; readonly sourceInput: SourceInput; readonly input: EntryInput };
 
 const toExactKey = ({ content }: { readonly content: string }): string => removeFormatting(content);
 const toLooseKey = ({ content }: { readonly content: string }): string =>
@@ -66,47 +66,47 @@ const MIN_SIMILARITY = 0.5;
 const MAX_REWORDING_CANDIDATES = 200;
 
 /** A guideline's ID is derived from its text, so a reworded guideline has to be recognized by similarity. */
-function pairRewordings<E extends ExistingEntry>(drafts: readonly SourceDraft[], removedEntries: readonly E[]) {
-  const entriesByDraft = new Map<SourceDraft, E>();
-  if (drafts.length > MAX_REWORDING_CANDIDATES || removedEntries.length > MAX_REWORDING_CANDIDATES)
-    return entriesByDraft;
-  const scoredPairs = drafts.flatMap((sourceDraft) =>
+function pairRewordings<E extends ExistingEntry>(inputs: readonly SourceInput[], removedEntries: readonly E[]) {
+  const entriesByInput = new Map<SourceInput, E>();
+  if (inputs.length > MAX_REWORDING_CANDIDATES || removedEntries.length > MAX_REWORDING_CANDIDATES)
+    return entriesByInput;
+  const scoredPairs = inputs.flatMap((sourceInput) =>
     removedEntries.map((entry) => ({
-      sourceDraft,
+      sourceInput,
       entry,
-      score: computeSimilarity(sourceDraft.draft.title, entry.title),
+      score: computeSimilarity(sourceInput.input.title, entry.title),
     })),
   );
   const pairedEntries = new Set<E>();
-  for (const { sourceDraft, entry, score } of scoredPairs.sort((a, b) => b.score - a.score)) {
-    if (score < MIN_SIMILARITY || entriesByDraft.has(sourceDraft) || pairedEntries.has(entry)) continue;
-    entriesByDraft.set(sourceDraft, entry);
+  for (const { sourceInput, entry, score } of scoredPairs.sort((a, b) => b.score - a.score)) {
+    if (score < MIN_SIMILARITY || entriesByInput.has(sourceInput) || pairedEntries.has(entry)) continue;
+    entriesByInput.set(sourceInput, entry);
     pairedEntries.add(entry);
   }
-  return entriesByDraft;
+  return entriesByInput;
 }
 
 /**
  * Matches by text first and by ID second. Repeated headings in a source file get numbered IDs, and the numbers shift
  * when another copy of the heading is inserted earlier in the file.
- * @returns one match for each draft, in the same order
+ * @returns one match for each input, in the same order
  */
-export function matchDrafts<E extends ExistingEntry>(
-  drafts: readonly SourceDraft[],
+export function matchInputs<E extends ExistingEntry>(
+  inputs: readonly SourceInput[],
   entries: readonly E[],
-): readonly DraftMatch<E>[] {
-  const matches = new Map<SourceDraft, DraftMatch<E>>();
+): readonly InputMatch<E>[] {
+  const matches = new Map<SourceInput, InputMatch<E>>();
   const claimedEntries = new Set<E>();
-  const listUnmatchedDrafts = (): readonly SourceDraft[] => drafts.filter((sourceDraft) => !matches.has(sourceDraft));
-  const keepEntry = (sourceDraft: SourceDraft, entry: E): void => {
-    matches.set(sourceDraft, { kind: 'unchanged', sourceDraft, entry });
+  const listUnmatchedInputs = (): readonly SourceInput[] => inputs.filter((sourceInput) => !matches.has(sourceInput));
+  const keepEntry = (sourceInput: SourceInput, entry: E): void => {
+    matches.set(sourceInput, { kind: 'unchanged', sourceInput, entry });
     claimedEntries.add(entry);
   };
-  const replaceEntry = (sourceDraft: SourceDraft, entry: E): void => {
-    matches.set(sourceDraft, {
+  const replaceEntry = (sourceInput: SourceInput, entry: E): void => {
+    matches.set(sourceInput, {
       kind: 'write',
-      sourceDraft,
-      draft: { ...sourceDraft.draft, id: entry.id ?? sourceDraft.draft.id },
+      sourceInput,
+      input: { ...sourceInput.input, id: entry.id ?? sourceInput.input.id },
     });
     claimedEntries.add(entry);
   };
@@ -117,56 +117,56 @@ export function matchDrafts<E extends ExistingEntry>(
   );
   const findByText = (content: string): readonly E[] | undefined =>
     entriesByText.get(toExactKey({ content }))?.map(({ entry }) => entry);
-  for (const sourceDraft of drafts) {
-    const { content, previousContent = content, legacyContent, draft } = sourceDraft;
+  for (const sourceInput of inputs) {
+    const { content, previousContent = content, legacyContent, input } = sourceInput;
     const sameTextEntries =
       findByText(content) ??
       findByText(previousContent) ??
       findByText(legacyContent) ??
-      findByText(addLegacyHeading(legacyContent, draft.section)) ??
+      findByText(addLegacyHeading(legacyContent, input.section)) ??
       [];
-    const entry = sameTextEntries.find(({ id }) => id === sourceDraft.draft.id) ?? sameTextEntries[0];
-    if (entry !== undefined) keepEntry(sourceDraft, entry);
+    const entry = sameTextEntries.find(({ id }) => id === sourceInput.input.id) ?? sameTextEntries[0];
+    if (entry !== undefined) keepEntry(sourceInput, entry);
   }
 
   // The same guideline under another heading is a copy, unless the heading of the original was changed.
   const entriesByLooseText = groupBy(entries, toLooseKey);
-  for (const sourceDraft of listUnmatchedDrafts()) {
-    const [entry] = entriesByLooseText.get(toLooseKey(sourceDraft)) ?? [];
+  for (const sourceInput of listUnmatchedInputs()) {
+    const [entry] = entriesByLooseText.get(toLooseKey(sourceInput)) ?? [];
     if (entry === undefined) continue;
     const hasHeadings = removeHeadingContext(entry.content) !== entry.content;
-    (hasHeadings && entry.source === sourceDraft.source && !claimedEntries.has(entry) ? replaceEntry : keepEntry)(
-      sourceDraft,
+    (hasHeadings && entry.source === sourceInput.source && !claimedEntries.has(entry) ? replaceEntry : keepEntry)(
+      sourceInput,
       entry,
     );
   }
 
   const entriesById = new Map(entries.map((entry) => [entry.id, entry]));
-  for (const sourceDraft of listUnmatchedDrafts()) {
-    const entry = entriesById.get(sourceDraft.draft.id);
-    if (entry !== undefined && !claimedEntries.has(entry)) replaceEntry(sourceDraft, entry);
+  for (const sourceInput of listUnmatchedInputs()) {
+    const entry = entriesById.get(sourceInput.input.id);
+    if (entry !== undefined && !claimedEntries.has(entry)) replaceEntry(sourceInput, entry);
   }
 
   const removedEntriesBySource = groupBy(
     entries.filter((entry) => !claimedEntries.has(entry)),
     ({ source }) => source,
   );
-  const guidelineDrafts = listUnmatchedDrafts().filter(({ draft }) => draft.type === 'convention');
-  for (const [source, newDrafts] of groupBy(guidelineDrafts, (sourceDraft) => sourceDraft.source))
-    for (const [sourceDraft, entry] of pairRewordings(newDrafts, removedEntriesBySource.get(source) ?? []))
-      replaceEntry(sourceDraft, entry);
+  const guidelineInputs = listUnmatchedInputs().filter(({ input }) => input.type === 'convention');
+  for (const [source, newInputs] of groupBy(guidelineInputs, (sourceInput) => sourceInput.source))
+    for (const [sourceInput, entry] of pairRewordings(newInputs, removedEntriesBySource.get(source) ?? []))
+      replaceEntry(sourceInput, entry);
 
   const usedIds = new Set(entriesById.keys());
-  const firstDraftsByText = new Map<string, Draft>();
-  for (const sourceDraft of listUnmatchedDrafts()) {
-    let { id } = sourceDraft.draft;
-    for (let suffix = 2; entriesById.has(sourceDraft.draft.id) && usedIds.has(id); suffix++)
-      id = `${sourceDraft.draft.id}-${suffix}`;
+  const firstInputsByText = new Map<string, EntryInput>();
+  for (const sourceInput of listUnmatchedInputs()) {
+    let { id } = sourceInput.input;
+    for (let suffix = 2; entriesById.has(sourceInput.input.id) && usedIds.has(id); suffix++)
+      id = `${sourceInput.input.id}-${suffix}`;
     usedIds.add(id);
-    // Writing the first copy's draft again makes it count as a duplicate.
-    const draft = firstDraftsByText.get(toLooseKey(sourceDraft)) ?? { ...sourceDraft.draft, id };
-    firstDraftsByText.set(toLooseKey(sourceDraft), draft);
-    matches.set(sourceDraft, { kind: 'write', sourceDraft, draft: { ...draft } });
+    // Writing the first copy's input again makes it count as a duplicate.
+    const input = firstInputsByText.get(toLooseKey(sourceInput)) ?? { ...sourceInput.input, id };
+    firstInputsByText.set(toLooseKey(sourceInput), input);
+    matches.set(sourceInput, { kind: 'write', sourceInput, input: { ...input } });
   }
-  return drafts.flatMap((sourceDraft) => matches.get(sourceDraft) ?? []);
+  return inputs.flatMap((sourceInput) => matches.get(sourceInput) ?? []);
 }

@@ -33,7 +33,7 @@ import {
 } from '../../documents/records/formats/source-locations';
 import { normalizeText } from '../../documents/records/formats/source-text';
 import { removeHtmlComments } from '../../model/context-files/comments';
-import { splitContent } from '../../model/context-files/draft';
+import { splitContent } from '../../model/context-files/entry-input';
 import { parseContext } from '../../model/context-files/parse';
 import { capitalize } from '../../model/fields/labels';
 import { AGENT_BLOCK_BEGIN, AGENT_BLOCK_END } from '../../rules/base/agent-block';

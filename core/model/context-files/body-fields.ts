@@ -8,7 +8,7 @@ import { renderField } from '../fields/labels';
 import { findLiteralText } from '../fields/literal-text';
 import { readEntryText } from '../fields/parse';
 import { omitGroupLabels } from './completeness';
-import type { Draft } from './model';
+import type { EntryInput } from './model';
 import { buildOutline, filterWithinSpan } from './outline';
 
 export const readBodyFields = (type: EntryType, body = ''): readonly Field[] =>
@@ -62,12 +62,14 @@ export function removeEmptyFields(type: EntryType, body: string, templateLabels:
  * Lets separately given fields override those in a whole text.
  * @throws HubError `invalid` if the text has such a field more than once
  */
-export function overrideBodyFields<D extends Pick<Draft, 'type' | 'fields' | 'body' | 'isWholeText'>>(draft: D): D {
-  if (draft.isWholeText !== true || draft.body === undefined) return draft;
-  const values = new Map(Object.entries(draft.fields));
+export function overrideBodyFields<D extends Pick<EntryInput, 'type' | 'fields' | 'body' | 'isWholeText'>>(
+  input: D,
+): D {
+  if (input.isWholeText !== true || input.body === undefined) return input;
+  const values = new Map(Object.entries(input.fields));
   const overriddenKeys = new Set<string>();
-  const fields = endAtHeadings(draft.body, readBodyFields(draft.type, draft.body), Infinity);
-  const body = replaceFields(draft.body, fields, ({ key, name, value: oldValue }) => {
+  const fields = endAtHeadings(input.body, readBodyFields(input.type, input.body), Infinity);
+  const body = replaceFields(input.body, fields, ({ key, name, value: oldValue }) => {
     const value = values.get(key)?.trim();
     if (value === undefined) return undefined;
     if (overriddenKeys.has(key))
@@ -77,5 +79,5 @@ export function overrideBodyFields<D extends Pick<Draft, 'type' | 'fields' | 'bo
     const prose = key === 'status' ? oldValue.slice(oldValue.search(/\n[ \t]*\n|$/)) : '';
     return value === '' ? prose.trimStart() : renderField(name, value) + prose;
   });
-  return { ...draft, body, fields: Object.fromEntries([...values].filter(([key]) => !overriddenKeys.has(key))) };
+  return { ...input, body, fields: Object.fromEntries([...values].filter(([key]) => !overriddenKeys.has(key))) };
 }

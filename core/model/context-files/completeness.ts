@@ -5,11 +5,11 @@ import type { Field } from '../fields/fields';
 import { toFieldKey, isBookkeepingField } from '../fields/labels';
 import { removeHtmlComments } from './comments';
 import { isPlaceholder } from './fields';
-import type { Draft } from './model';
+import type { EntryInput } from './model';
 import { hasHeadingEntries } from './parse';
 
 /** Leaves out each empty label that only introduces the author's own, as `**Consequences**:` does above `**Good**:`. */
-export function omitGroupLabels(type: Draft['type'], fields: readonly Field[]): Field[] {
+export function omitGroupLabels(type: EntryInput['type'], fields: readonly Field[]): Field[] {
   const isOwnLabel = (key: string): boolean => !isBookkeepingField(key) && !getTypeInfo(type).fields.includes(key);
   return fields.filter(({ value }, index) => {
     const nextField = fields[index + 1];
@@ -25,7 +25,7 @@ export function hasExplanation({
   title,
   body,
   fields,
-}: Pick<Draft, 'type' | 'title' | 'body' | 'fields'>): boolean {
+}: Pick<EntryInput, 'type' | 'title' | 'body' | 'fields'>): boolean {
   if (!hasHeadingEntries(type) || isSentence(body ?? '')) return true;
   return Object.entries(fields).some(([name, value]) => {
     const key = toFieldKey(name);

@@ -1,4 +1,4 @@
-/** Helpers for the names and values of a draft's fields. */
+/** Helpers for the names and values of an input's fields. */
 
 import { ENTRY_TYPES, getTypeInfo } from '../entry/entry-types';
 import { toFieldKey, capitalize } from '../fields/labels';
@@ -14,10 +14,10 @@ export function compareStrings(a: string, b: string): number {
 export const removeAccents = (text: string): string => text.normalize('NFD').replaceAll(/\p{M}/gu, '');
 
 /**
- * Returns the name used for a field in a draft. The name is lowercase, like `context`, unless it has custom
+ * Returns the name used for a field in an input. The name is lowercase, like `context`, unless it has custom
  * capitalization.
  */
-export function toDraftFieldName(name: string): string {
+export function toInputFieldName(name: string): string {
   const key = toFieldKey(name);
   const capitalizedName = capitalize(name.trim());
   const isStandardField = ENTRY_TYPES.some((type) => getTypeInfo(type).fields.includes(key));

@@ -12,7 +12,7 @@ import { getTypeInfo } from '../entry/entry-types';
 import { findConflicts } from './conflict-markers';
 import { findContentEnd, isSeparator } from './entry-bounds';
 import { findEntryHeadings } from './entry-headings';
-import type { ContextEntry, Draft, Splice, TaskState } from './model';
+import type { ContextEntry, EntryInput, Splice, TaskState } from './model';
 import {
   findFirstIndexFrom,
   getHeadingText,
@@ -24,7 +24,7 @@ import {
   filterWithinSpan,
 } from './outline';
 import { buildDocument, findHeadingEntryId, hasHeadingEntries, parseContext } from './parse';
-import { renderDraft } from './render';
+import { renderInput } from './render';
 
 /** The default section for conventions and tasks. */
 const DEFAULT_SECTION = 'General';
@@ -111,24 +111,29 @@ function insertBelowEntry(
   return createInsertion(text, end, SEPARATOR + closeEntry(type, markdown, text.slice(0, end), text.slice(end)));
 }
 
-function insertHeadingEntries(text: string, type: EntryType, drafts: readonly Draft[], outline: Outline): Splice[] {
+function insertHeadingEntries(
+  text: string,
+  type: EntryType,
+  inputs: readonly EntryInput[],
+  outline: Outline,
+): Splice[] {
   const entries = findEntryHeadings(text, type, outline).filter(({ heading }) => heading.level === 2);
   const lastHeading = entries.at(-1)?.heading;
   // Entries are sorted newest first. Among entries with the same date, the most recently added one comes first.
-  const sortedDrafts = drafts.toSorted((a, b) => compareNewestFirst(b, a)).reverse();
+  const sortedInputs = inputs.toSorted((a, b) => compareNewestFirst(b, a)).reverse();
   let index = 0;
-  const draftsByNextHeading = groupBy(sortedDrafts, (draft) => {
+  const inputsByNextHeading = groupBy(sortedInputs, (input) => {
     for (let nextEntry = entries[index]; nextEntry !== undefined; nextEntry = entries[++index]) {
       const existingEntry = {
         id: findHeadingEntryId(text, nextEntry, outline),
         date: nextEntry.writtenDate ?? nextEntry.date,
       };
-      if (compareNewestFirst(draft, existingEntry) <= 0) break;
+      if (compareNewestFirst(input, existingEntry) <= 0) break;
     }
     return entries[index]?.heading;
   });
-  return [...draftsByNextHeading].map(([olderHeading, groupDrafts]) => {
-    const markdown = groupDrafts.map((draft) => renderDraft(draft)).join(SEPARATOR);
+  return [...inputsByNextHeading].map(([olderHeading, groupInputs]) => {
+    const markdown = groupInputs.map((input) => renderInput(input)).join(SEPARATOR);
     if (olderHeading === undefined && lastHeading !== undefined)
       return insertBelowEntry(text, type, lastHeading, markdown, outline);
     // If the file has no entries yet, insert above its first section.
@@ -172,12 +177,12 @@ function isLooseList(text: string, items: readonly ItemBlock[]): boolean {
 }
 
 /** Renders list items. An item with several paragraphs is followed by a blank line, so that it's clear where it ends. */
-function renderList(drafts: readonly Draft[], bullet = '-', separator = '\n'): string {
-  const getGapAfter = (previousDraft?: Draft): string => {
-    if (previousDraft === undefined) return '';
-    return previousDraft.body ? '\n\n' : separator;
+function renderList(inputs: readonly EntryInput[], bullet = '-', separator = '\n'): string {
+  const getGapAfter = (previousInput?: EntryInput): string => {
+    if (previousInput === undefined) return '';
+    return previousInput.body ? '\n\n' : separator;
   };
-  return drafts.map((draft, index) => getGapAfter(drafts[index - 1]) + renderDraft(draft, bullet)).join('');
+  return inputs.map((input, index) => getGapAfter(inputs[index - 1]) + renderInput(input, bullet)).join('');
 }
 
 /**
@@ -186,7 +191,7 @@ function renderList(drafts: readonly Draft[], bullet = '-', separator = '\n'): s
  */
 function insertIntoSection(
   text: string,
-  drafts: readonly Draft[],
+  inputs: readonly EntryInput[],
   heading: HeadingBlock,
   end: number,
   { blocks, managedRegions }: Outline,
@@ -198,24 +203,24 @@ function insertIntoSection(
   if (lastItem !== undefined) {
     const separator = isLooseList(text, items) ? '\n\n' : '\n';
     const bullet = text.charAt(lastItem.start);
-    return createInsertion(text, lastItem.end, separator + renderList(drafts, bullet, separator));
+    return createInsertion(text, lastItem.end, separator + renderList(inputs, bullet, separator));
   }
   // Insert below the section's introduction and above any trailing rule.
   const introduction = topLevelBlocks.findLast(({ kind }) => kind !== 'rule') ?? heading;
   assertNoUnclosedBlock(text, [introduction]);
-  return createInsertion(text, introduction.end, `\n\n${renderList(drafts)}`);
+  return createInsertion(text, introduction.end, `\n\n${renderList(inputs)}`);
 }
 
 /** Inserts new sections above the table of contents, or at the end of the file if there is no table of contents. */
 function insertSections(
   text: string,
   type: EntryType,
-  sections: readonly (readonly Draft[])[],
+  sections: readonly (readonly EntryInput[])[],
   outline: Outline,
 ): Splice {
   const headingMarker = '#'.repeat(getTypeInfo(type).sectionLevel);
   const markdown = sections
-    .map((drafts) => `${headingMarker} ${drafts[0]?.section ?? DEFAULT_SECTION}\n\n${renderList(drafts)}`)
+    .map((inputs) => `${headingMarker} ${inputs[0]?.section ?? DEFAULT_SECTION}\n\n${renderList(inputs)}`)
     .join('\n\n');
   const indexHeading = listUnmanagedHeadings(outline).find(
     (heading) => heading.level === 2 && isIndexSection(getHeadingText(text, heading)),
@@ -224,21 +229,21 @@ function insertSections(
   return createInsertion(text, indexHeading.start, `${getGapBefore(text, indexHeading.start)}${markdown}\n\n`);
 }
 
-function insertBullets(text: string, type: EntryType, drafts: readonly Draft[], outline: Outline): Splice[] {
-  const draftsBySection = groupBy(drafts, ({ section = DEFAULT_SECTION }) => {
+function insertBullets(text: string, type: EntryType, inputs: readonly EntryInput[], outline: Outline): Splice[] {
+  const inputsBySection = groupBy(inputs, ({ section = DEFAULT_SECTION }) => {
     if (!isIndexSection(section)) return toTitleKey(section);
     throw new HubError('invalid', `"${section}" is the file's table of contents. Choose a different section.`);
   });
   const headings = listUnmanagedHeadings(outline);
   const headingsByTitle = mapSectionsByTitle(text, type, headings);
   const splices: Splice[] = [];
-  const newSections: (readonly Draft[])[] = [];
-  for (const [titleKey, sectionDrafts] of draftsBySection) {
+  const newSections: (readonly EntryInput[])[] = [];
+  for (const [titleKey, sectionInputs] of inputsBySection) {
     const heading = headingsByTitle.get(titleKey);
-    if (heading === undefined) newSections.push(sectionDrafts);
+    if (heading === undefined) newSections.push(sectionInputs);
     else {
       const end = headings[findFirstIndexFrom(headings, heading.start + 1)]?.start ?? text.length;
-      splices.push(insertIntoSection(text, sectionDrafts, heading, end, outline));
+      splices.push(insertIntoSection(text, sectionInputs, heading, end, outline));
     }
   }
   // Add new sections last, because other splices may also be at the end of the file.
@@ -248,19 +253,19 @@ function insertBullets(text: string, type: EntryType, drafts: readonly Draft[], 
 
 /**
  * Returns one splice per insertion point.
- * @param drafts already cleaned
+ * @param inputs already cleaned
  * @throws HubError `bad_data` if an insertion point is inside an unclosed block, or `invalid`
  */
 export function insertEntries(
   text: string,
   type: EntryType,
-  drafts: readonly Draft[],
+  inputs: readonly EntryInput[],
   outline: Outline = buildOutline(text),
 ): Splice[] {
   const usesHeadings = hasHeadingEntries(type);
   const splices = usesHeadings
-    ? insertHeadingEntries(text, type, drafts, outline)
-    : insertBullets(text, type, drafts, outline);
+    ? insertHeadingEntries(text, type, inputs, outline)
+    : insertBullets(text, type, inputs, outline);
   const conflicts = findConflicts(text);
   // Insert above Git conflict markers, because an entry between the markers could be lost when the conflict is
   // resolved.

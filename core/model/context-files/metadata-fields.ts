@@ -11,22 +11,22 @@ import { findLiteralText } from '../fields/literal-text';
 import { readEntryText } from '../fields/parse';
 import { toLf } from './fields';
 import { detectLineEnding } from './insert';
-import type { ContextEntry, Draft, Splice } from './model';
+import type { ContextEntry, EntryInput, Splice } from './model';
 import { hasHeadingEntries } from './parse';
 
 export type MetadataFields = Readonly<Partial<Record<MetadataFieldName, string>>>;
 
-/** Adds metadata to a draft. List items have no fields, so their metadata is added as paragraphs in the body. */
-export function addMetadataFields(draft: Draft, metadata: MetadataFields): Draft {
+/** Adds metadata to an input. List items have no fields, so their metadata is added as paragraphs in the body. */
+export function addMetadataFields(input: EntryInput, metadata: MetadataFields): EntryInput {
   const nonEmptyFields = Object.entries(metadata).filter(([, value]) => value.trim() !== '');
-  if (hasHeadingEntries(draft.type))
-    return { ...draft, fields: { ...draft.fields, ...Object.fromEntries(nonEmptyFields) } };
+  if (hasHeadingEntries(input.type))
+    return { ...input, fields: { ...input.fields, ...Object.fromEntries(nonEmptyFields) } };
   const paragraphs = [
-    draft.body ?? '',
+    input.body ?? '',
     ...nonEmptyFields.map(([name, value]) => `${renderLabel(name)} ${toLf(value).trim()}`),
   ];
   const body = paragraphs.filter((text) => text !== '').join('\n\n');
-  return { ...draft, ...(body === '' ? {} : { body }) };
+  return { ...input, ...(body === '' ? {} : { body }) };
 }
 
 /** Returns the indentation of the text below an entry's first line. */

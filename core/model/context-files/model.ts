@@ -73,7 +73,7 @@ export interface Problem {
 }
 
 /** A new entry from a user or agent, before it is rendered as Markdown. */
-export interface Draft {
+export interface EntryInput {
   readonly type: EntryType;
   readonly id: string;
   readonly title: string;

@@ -7,7 +7,7 @@ import { findContentEnd, isSeparator } from './entry-bounds';
 import { hasBracketedDate } from './entry-headings';
 import { applySplices } from './insert';
 import { findLinkDefinitions } from './link-definitions';
-import type { Draft, Splice } from './model';
+import type { EntryInput, Splice } from './model';
 import { buildOutline, getHeadingText, isInside, type Outline } from './outline';
 import { hasHeadingEntries } from './parse';
 import { escapeTitle } from './render';
@@ -95,9 +95,9 @@ export const nestBody = (body: string, entryLevel = ENTRY_LEVEL): string =>
  * Nests the body and the fields of a cleaned decision or learning. A list item's text is nested by its indentation.
  * @throws HubError `invalid` if it contains another entry
  */
-export function nestDraft(draft: Draft): Draft {
-  if (!hasHeadingEntries(draft.type)) return draft;
-  const fields = Object.entries(draft.fields).map(([name, value]) => [name, nestBody(value)] as const);
-  const body = separateStatus(nestBody(draft.body ?? ''));
-  return { ...draft, body: body === '' ? undefined : body, fields: Object.fromEntries(fields) };
+export function nestInput(input: EntryInput): EntryInput {
+  if (!hasHeadingEntries(input.type)) return input;
+  const fields = Object.entries(input.fields).map(([name, value]) => [name, nestBody(value)] as const);
+  const body = separateStatus(nestBody(input.body ?? ''));
+  return { ...input, body: body === '' ? undefined : body, fields: Object.fromEntries(fields) };
 }

@@ -3,7 +3,7 @@
 import { THEMATIC_BREAK } from '../../base/block-starts';
 import { HubError } from '../../base/errors';
 import type { Span } from '../fields/fields';
-import { type ParsedText, parseText } from './add-drafts';
+import { type ParsedText, parseText } from './add-inputs';
 import { applySplice, detectLineEnding } from './insert';
 import type { ContextEntry, Splice } from './model';
 import { hasHeadingEntries } from './parse';

@@ -8,7 +8,7 @@ import { getTypeInfo } from '../entry/entry-types';
 import { renderField, toFieldKey } from '../fields/labels';
 import { readBodyFields } from './body-fields';
 import { renderIdComment } from './comments';
-import type { Draft } from './model';
+import type { EntryInput } from './model';
 import { hasHeadingEntries } from './parse';
 
 /** Escapes a trailing `#`, which Markdown would treat as the heading's closing sequence. */
@@ -16,13 +16,13 @@ export const escapeTitle = (title: string): string => title.replace(/(^|\s)(#+)$
 
 export const unescapeTitle = (title: string): string => title.replace(/\\(#+)$/, '$1');
 
-function renderHeadingEntry({ type, title, date, id, body, isWholeText, fields: draftFields }: Draft): string {
+function renderHeadingEntry({ type, title, date, id, body, isWholeText, fields: inputFields }: EntryInput): string {
   const standardFields = getTypeInfo(type).fields;
   const needsStatus =
     type === 'decision' &&
     isWholeText !== true &&
     !readBodyFields(type, body).some(({ name }) => toFieldKey(name) === 'status');
-  const fields: Readonly<Record<string, string>> = needsStatus ? { status: 'Accepted', ...draftFields } : draftFields;
+  const fields: Readonly<Record<string, string>> = needsStatus ? { status: 'Accepted', ...inputFields } : inputFields;
   const customFields = Object.keys(fields).filter((name) => !standardFields.includes(name));
 
   const paragraphs = [`## [${date}] ${escapeTitle(title)}`, renderIdComment(id)];
@@ -34,7 +34,7 @@ function renderHeadingEntry({ type, title, date, id, body, isWholeText, fields: 
   return paragraphs.join('\n\n');
 }
 
-function renderBullet({ type, title, date, id, body, priority }: Draft, bullet: string): string {
+function renderBullet({ type, title, date, id, body, priority }: EntryInput, bullet: string): string {
   const tags = [`#added:${date}`];
   if (priority !== undefined) tags.unshift(`#priority:${priority}`);
 
@@ -44,11 +44,11 @@ function renderBullet({ type, title, date, id, body, priority }: Draft, bullet: 
 }
 
 /**
- * Renders a draft.
+ * Renders an input.
  * @param bullet the marker used by the target list
  */
-export function renderDraft(draft: Draft, bullet = '-'): string {
-  return hasHeadingEntries(draft.type) ? renderHeadingEntry(draft) : renderBullet(draft, bullet);
+export function renderInput(input: EntryInput, bullet = '-'): string {
+  return hasHeadingEntries(input.type) ? renderHeadingEntry(input) : renderBullet(input, bullet);
 }
 
 /**

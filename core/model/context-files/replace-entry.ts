@@ -2,7 +2,7 @@
 
 import { HubError } from '../../base/errors';
 import { checkContent, type EntryType } from '../entry/entry';
-import { type ParsedText, parseText } from './add-drafts';
+import { type ParsedText, parseText } from './add-inputs';
 import { renderIdComment } from './comments';
 import { diagnose } from './diagnose';
 import { isSeparator } from './entry-bounds';

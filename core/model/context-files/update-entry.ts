@@ -2,9 +2,9 @@
 
 import { HubError } from '../../base/errors';
 import type { Span } from '../fields/fields';
-import { type ParsedText, parseText } from './add-drafts';
+import { type ParsedText, parseText } from './add-inputs';
 import { findHiddenTextProblems } from './diagnose';
-import { removeColorCodes } from './draft';
+import { removeColorCodes } from './entry-input';
 import { applySplice, applySplices, closeEntry, detectLineEnding, setTaskState } from './insert';
 import { getBodyIndent, type MetadataFields, setMetadataFields } from './metadata-fields';
 import type { ContextEntry, TaskState } from './model';

@@ -1,7 +1,7 @@
 /** Determines which local entries need review, and why. */
 
 import { DAY_MS } from '../../base/units';
-import { formatLocalDay } from '../../model/context-files/draft';
+import { formatLocalDay } from '../../model/context-files/entry-input';
 import type { EntryType, Flag } from '../../model/entry/entry';
 import { getShareNote, isLeftBehind, type ShareFields } from '../../model/entry/share-notes';
 import type { LifecycleFields } from '../../model/entry/stage';

@@ -15,7 +15,7 @@ import { OPEN_RULE_COMMAND, SHOW_MATCHES_COMMAND, TURN_OFF_COMMAND } from './edi
 import { createIgnoreEdit } from './ignore-edit';
 import type { ProjectFindings } from './open-file';
 import { createFindingLocator } from './positions';
-import { draftException, type ExceptionScope, toExactGlob } from './turn-off';
+import { prepareException, type ExceptionScope, toExactGlob } from './turn-off';
 import { mergeViolations, type ProjectViolation } from './violation-diagnostics';
 
 export const RULE_COMMANDS = {
@@ -113,11 +113,11 @@ function createTurnOffFix(
   if (!editor.trusts(root)) return undefined;
   const title = `Turn Off ${rule.id} for This ${paths.length === 0 ? 'Project' : 'File'}`;
   if (editor.isExtension) return createCommandFix(`${title}…`, RULE_COMMANDS.turnOff, { root, rule: rule.id, paths });
-  const draft = draftException(project, findOpenConfig(root), { rule: rule.id, paths });
-  if (draft === undefined) return undefined;
+  const exception = prepareException(project, findOpenConfig(root), { rule: rule.id, paths });
+  if (exception === undefined) return undefined;
   return {
-    ...createCommandFix(title, RULE_COMMANDS.open, { root, file: RULES_CONFIG_FILE, line: draft.line }),
-    edit: draft.edit,
+    ...createCommandFix(title, RULE_COMMANDS.open, { root, file: RULES_CONFIG_FILE, line: exception.line }),
+    edit: exception.edit,
   };
 }
 

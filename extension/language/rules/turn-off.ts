@@ -24,7 +24,7 @@ export const toExactGlob = (file: string): string => `/${file.replaceAll(/[*?[\]
  * @param openConfig `rules.yml`, if the editor has it open
  * @returns undefined if `rules.yml` is invalid
  */
-export function draftException(
+export function prepareException(
   project: WatchedProject,
   openConfig: TextDocument | undefined,
   scope: ExceptionScope,

@@ -12,7 +12,7 @@ import { loadProjectRules, type ProjectRules } from '../../../core/client/rules/
 import { loadLocalRules, loadRulesConfig, readRuleBytes } from '../../../core/client/rules/rule-files';
 import { getFileStamp, watchFiles } from '../../../core/machine/files/file-watch';
 import { findGitCommonDir, findRepositoryRoot } from '../../../core/machine/git/repository';
-import { formatLocalDay } from '../../../core/model/context-files/draft';
+import { formatLocalDay } from '../../../core/model/context-files/entry-input';
 import { MAIN_INSTRUCTION_FILE } from '../../../core/rules/base/agent-block';
 import { MAX_RULE_FOLDER_ENTRIES } from '../../../core/rules/base/limits';
 import type { RulesConfig } from '../../../core/rules/formats/config';

@@ -6,9 +6,9 @@
 import { convertSources, parseSource } from '../../../core/integrations/import/convert-sources';
 import { linkReplacements } from '../../../core/integrations/import/link-replacements';
 import { sha256 } from '../../../core/machine/files/sha256';
-import { formatLocalDate } from '../../../core/model/context-files/draft';
+import { formatLocalDate } from '../../../core/model/context-files/entry-input';
 import { parseContext } from '../../../core/model/context-files/parse';
-import { renderDraft } from '../../../core/model/context-files/render';
+import { renderInput } from '../../../core/model/context-files/render';
 import { formatLocation, type TipItem } from './tip';
 
 /** Creates a function that lists the contents of the entries that 0.7.0 made of a record. */
@@ -28,13 +28,13 @@ export function createLegacyLayout(
     const parsed = files.map((source) =>
       parseSource({ source, text: readText(source) ?? '', keepsComments: true }, exists),
     );
-    const drafts = convertSources(parsed, options)
-      .drafts.flatMap((copy) => (copy.earlierCopies?.length ? copy.earlierCopies : copy))
+    const inputs = convertSources(parsed, options)
+      .inputs.flatMap((copy) => (copy.earlierCopies?.length ? copy.earlierCopies : copy))
       .map((copy) => {
-        const id = ids.get(formatLocation({ path: copy.source, key: copy.key })) ?? copy.draft.id;
-        return { ...copy, draft: { ...copy.draft, id } };
+        const id = ids.get(formatLocation({ path: copy.source, key: copy.key })) ?? copy.input.id;
+        return { ...copy, input: { ...copy.input, id } };
       });
-    return linkReplacements(drafts).drafts;
+    return linkReplacements(inputs).inputs;
   };
 
   // The records of a decision log share their file.
@@ -42,12 +42,12 @@ export function createLegacyLayout(
   return ({ record }) => {
     if (record === undefined) return [];
     const files = [...new Set([record, ...record.replaces, ...record.replacedBy].map(({ path }) => path))].sort();
-    const drafts = converted.get(files.join('\n')) ?? convert(files);
-    converted.set(files.join('\n'), drafts);
+    const inputs = converted.get(files.join('\n')) ?? convert(files);
+    converted.set(files.join('\n'), inputs);
 
-    return drafts
+    return inputs
       .filter(({ source, key }) => source === record.path && (record.key === '' || key === record.key))
-      .map(({ draft }) => parseContext(draft.type, renderDraft(draft)).entries[0]?.content)
+      .map(({ input }) => parseContext(input.type, renderInput(input)).entries[0]?.content)
       .filter((content) => content !== undefined);
   };
 }

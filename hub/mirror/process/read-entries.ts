@@ -10,7 +10,7 @@ import { getLocalId } from '../../../core/client/project/local-entries';
 import { CONTEXT_DIR, isEntryFileName } from '../../../core/client/project/project-directory';
 import { isInThemeFolder } from '../../../core/documents/records/formats/source-locations';
 import { isInFolder } from '../../../core/documents/records/paths';
-import { parseText } from '../../../core/model/context-files/add-drafts';
+import { parseText } from '../../../core/model/context-files/add-inputs';
 import { findHiddenTextProblems } from '../../../core/model/context-files/diagnose';
 import { isDerivedId } from '../../../core/model/context-files/model';
 import { getSharedContent } from '../../../core/model/context-files/parse';

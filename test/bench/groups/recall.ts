@@ -95,9 +95,9 @@ export function readDevelopers(dir: string): Developers {
   const written = pairs('questions-by-model.tsv');
   const words = pairs('queries-dev.tsv');
   const withQuestions = entries.map((entry) => {
-    const draft = { type: 'convention', id: entry.id, title: '', date: '', fields: {}, body: entry.content } as const;
+    const input = { type: 'convention', id: entry.id, title: '', date: '', fields: {}, body: entry.content } as const;
     const questions = (written.get(entry.id) ?? '').replaceAll('\t', ' ');
-    return { ...entry, content: addMetadataFields(draft, { questions }).body ?? '' };
+    return { ...entry, content: addMetadataFields(input, { questions }).body ?? '' };
   });
   const asked = linesOf(path.join(dir, 'questions-dev.jsonl'))
     .map((line) => JSON.parse(line) as { id: string; question: string; answers: readonly string[] })

@@ -520,7 +520,7 @@ export const mutants = [
   {
     name: 'splice: does not reparse the text before writing it',
     tests: FILES,
-    edits: [['applyVerifiedSplices', 'if (misparsedDraft === undefined)', 'if (misparsedDraft !== null)']],
+    edits: [['applyVerifiedSplices', 'if (misparsedInput === undefined)', 'if (misparsedInput !== null)']],
   },
   {
     name: "file: overwrites an editor's concurrent save",
@@ -1146,9 +1146,9 @@ export const mutants = [
     edits: [['sendNextBatch', 'rejections.length === 0', 'true']],
   },
   {
-    name: 'leaves a backfilled old version as the newest one',
+    name: 'leaves a resent old version as the newest one',
     tests: ['test/integration/cli/sharing/outdated-versions.test.ts'],
-    grep: 'backfill',
+    grep: 'a resend',
     edits: [['OutdatedVersions.resolveConflicts', 'of gaps)', 'of gaps.slice(0, 0))']],
   },
   {

@@ -1,7 +1,7 @@
 /** Reads a file outside `.context` that is in ctx's own format. */
 
 import { removeHtmlComments } from '../../../model/context-files/comments';
-import { splitContent } from '../../../model/context-files/draft';
+import { splitContent } from '../../../model/context-files/entry-input';
 import { getEntryHeading, parseContext } from '../../../model/context-files/parse';
 import type { EntryType } from '../../../model/entry/entry';
 import { toSkippedText } from './markdown-writer';

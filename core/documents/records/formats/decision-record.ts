@@ -5,7 +5,7 @@
 
 import type { HeadingBlock } from '../../../base/blocks';
 import { parseDatedText, findDate, isOnlyDate } from '../../../model/context-files/dates';
-import { toDraftFieldName, isPlaceholder } from '../../../model/context-files/fields';
+import { toInputFieldName, isPlaceholder } from '../../../model/context-files/fields';
 import { capitalize } from '../../../model/fields/labels';
 import { classifyStatusText } from '../../../model/fields/status';
 import {
@@ -65,7 +65,7 @@ function toFieldName(heading: string) {
     .trim();
   const name = plainHeading.replace(/^\d{1,3}[.) ]\s*/, '');
   const isValidFieldName = /^\p{L}[\p{L}\p{M}\p{N} &-]{0,40}$/u.test(name);
-  return { field: isValidFieldName ? toDraftFieldName(name) : FALLBACK_FIELD, isLossless: isValidFieldName };
+  return { field: isValidFieldName ? toInputFieldName(name) : FALLBACK_FIELD, isLossless: isValidFieldName };
 }
 
 /** Returns a line's words without their markup, each followed by a space. A record's number has no padding. */

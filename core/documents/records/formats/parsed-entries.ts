@@ -1,10 +1,10 @@
 /** Types for the result of parsing an imported file: its entries and any skipped text. */
 
 import type { FoundDate } from '../../../model/context-files/dates';
-import type { Draft } from '../../../model/context-files/model';
+import type { EntryInput } from '../../../model/context-files/model';
 
-/** An imported entry. Unlike a draft, it may lack an ID, date and section. */
-export interface ParsedEntry extends Pick<Draft, 'type' | 'title' | 'fields' | 'body' | 'section'> {
+/** An imported entry. Unlike an input, it may lack an ID, date and section. */
+export interface ParsedEntry extends Pick<EntryInput, 'type' | 'title' | 'fields' | 'body' | 'section'> {
   /** Identifies the entry within its file. The key is stable unless that part of the file changes. */
   readonly key: string;
   /** For a decision in a log, its part of the file, with its heading. */

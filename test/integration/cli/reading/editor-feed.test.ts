@@ -168,8 +168,11 @@ story("the editor's feed and Projects view", () => {
       ['second', createMany('middle', 6, 100)],
     ]);
     await output(web, 'sync');
-    const { backfill } = await load({ projects: ['first', 'second'] });
-    assert.deepEqual([backfill.length, backfill[0]?.title, backfill[1]?.title], [10, 'newest-0', 'middle-5']);
+    const { backlogEntries } = await load({ projects: ['first', 'second'] });
+    assert.deepEqual(
+      [backlogEntries.length, backlogEntries[0]?.title, backlogEntries[1]?.title],
+      [10, 'newest-0', 'middle-5'],
+    );
   });
 
   it("doesn't count a withdrawn draft as imported, but keeps an entry whose edit was withdrawn", async () => {

@@ -191,8 +191,8 @@ describe('the same entries on every surface', () => {
     "the editor's feed": [
       async (folder) => {
         const query = { ...new FeedModel(50).getQuery(''), mark: { upTo: 0, beyond: [] } };
-        const { items, backfill } = await loadFeedPage(openCatalog(folder), query);
-        return [...items, ...backfill].flatMap((item) => ('count' in item ? [] : toLine(item)));
+        const { items, backlogEntries } = await loadFeedPage(openCatalog(folder), query);
+        return [...items, ...backlogEntries].flatMap((item) => ('count' in item ? [] : toLine(item)));
       },
       EXPECTED,
     ],

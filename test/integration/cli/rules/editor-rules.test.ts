@@ -14,7 +14,7 @@ import { renderChanges } from '../../../../extension/rules/changes-page-html';
 import { RuleOperationsClient } from '../../../../extension/rules/operations-client';
 import { type OperationContext, RuleOperations } from '../../../../extension/rules/rule-operations';
 import { SourceChecks } from '../../../../extension/rules/source-checks';
-import { toDraftDefinition } from '../../../../extension/rules/suggestions';
+import { toRuleDefinition } from '../../../../extension/rules/suggestions';
 import { matchPickedEntries } from '../../../../extension/share/unshared-entries';
 import {
   listRuleTitles,
@@ -291,14 +291,14 @@ describe('rules in the editor', function () {
     assert.deepEqual([rules, problems], [[], []]);
   });
 
-  it("shows a draft's matches without writing it, and lists a convention once after it has become a rule", async () => {
+  it("shows a new rule's matches without writing it, and lists a convention once after it has become a rule", async () => {
     const shop = await newProject('shop');
     const title = 'Never use `console.log`';
     const files = { 'AGENTS.md': `## Logging\n\n- ${title}\n`, 'a.ts': 'console.log(1)\n', 'b.py': 'console.log(1)\n' };
     for (const [file, text] of Object.entries(files)) writeProjectFile(shop, file, text);
     const operations = operationsFor(shop);
-    const definition = toDraftDefinition({ title, body: '', globs: ['*.ts'], pattern: String.raw`console\.log` });
-    const { matches, text } = await operations.previewDraft(shop.dir, definition, 'This project');
+    const definition = toRuleDefinition({ title, body: '', globs: ['*.ts'], pattern: String.raw`console\.log` });
+    const { matches, text } = await operations.previewNewRule(shop.dir, definition, 'This project');
     assert.deepEqual([matches?.listed.map(({ file }) => file), fs.existsSync(shop.file('rules'))], [['a.ts'], false]);
 
     succeeded(await shop.ctx(['import', 'AGENTS.md']));
@@ -336,7 +336,7 @@ describe('rules in the editor', function () {
       const shop = await newProject('shop');
       writeRule(shop, 'use-utc', TIMESTAMP_RULE);
       succeeded(await shop.ctx(['rules', 'off', 'use-utc', 'Frozen schema', '--path', 'legacy/']));
-      const definition = toDraftDefinition({ title: 'Use UTC', body: '', globs: [], pattern: '' });
+      const definition = toRuleDefinition({ title: 'Use UTC', body: '', globs: [], pattern: '' });
       assert.equal(await operations.call('create', shop.dir, definition), shop.file('rules/use-utc-2.md'));
       assert.equal(readProjectFile(shop, '.context/rules/use-utc.md'), TIMESTAMP_RULE);
       await assert.rejects(

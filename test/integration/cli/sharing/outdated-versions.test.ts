@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { startBackfill } from '../../../../core/client/outbox/backfill-marker';
 import { Outbox } from '../../../../core/client/outbox/outbox';
+import { startResend } from '../../../../core/client/outbox/resend-marker';
 import { readLedger } from '../../../../core/client/outbox/share-ledger';
 import { projectPaths } from '../../../../core/client/project/project-directory';
 import { ensureHubFolder } from '../../../../core/client/state/hub-folder';
@@ -205,7 +205,7 @@ describe('outdated versions (needs Git)', () => {
   });
 
   /** Loses two versions in a restore, and lets the correction's author resend first. */
-  async function backfillAfterRestore(resendOlder: () => Promise<unknown>): Promise<void> {
+  async function resendAfterRestore(resendOlder: () => Promise<unknown>): Promise<void> {
     const own = await startHub();
     await own.stop();
     const backup = path.join(tempDir(), 'backup');
@@ -233,14 +233,14 @@ describe('outdated versions (needs Git)', () => {
     }
   }
 
-  it('a backfill after a restore leaves the correction as the newest version', () =>
-    backfillAfterRestore(() => run(shop, 'sync')));
+  it('a resend after a restore leaves the correction as the newest version', () =>
+    resendAfterRestore(() => run(shop, 'sync')));
 
-  it("a backfill also does so if it sends before the lost log's sequence numbers are forgotten", () =>
-    backfillAfterRestore(async () => {
+  it("a resend also does so if it sends before the lost log's sequence numbers are forgotten", () =>
+    resendAfterRestore(async () => {
       const folder = ensureHubFolder(projectPaths(shop.dir), shop.env);
       const sent = [...(await readLedger(folder)).values()].flatMap(({ entry }) => entry ?? []);
-      await startBackfill(folder);
+      await startResend(folder);
       await new Outbox(folder).add(sent);
       await run(shop, 'publish');
     }));

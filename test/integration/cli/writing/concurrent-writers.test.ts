@@ -7,7 +7,7 @@ import path from 'node:path';
 import { addEntry } from '../../../../core/client/project/context-file';
 import { projectPaths } from '../../../../core/client/project/project-directory';
 import { diagnose } from '../../../../core/model/context-files/diagnose';
-import { checkDraft, cleanDraft } from '../../../../core/model/context-files/draft';
+import { checkInput, cleanInput } from '../../../../core/model/context-files/entry-input';
 import { parseContext } from '../../../../core/model/context-files/parse';
 import { ctx, removeTempDirs, tempDir, until, userEnv } from '../../../support/processes';
 import { scaled } from '../../../support/scale';
@@ -25,15 +25,15 @@ async function write(name: string, root: string, count: number): Promise<void> {
   for (let n = 0; n < count; n++) {
     const title = `Entry ${n} of ${name}`;
     const fields = { context: 'Many at once', lesson: 'Locks hold', application: 'Keep them' };
-    const draft = cleanDraft({
+    const input = cleanInput({
       type: 'learning',
       id: `${name}.${n}`.replaceAll(' ', '-'),
       title,
       date: '2026-06-01-120000',
       fields,
     });
-    checkDraft(draft);
-    await addEntry(projectPaths(root), draft, { timeoutMs: 120_000 });
+    checkInput(input);
+    await addEntry(projectPaths(root), input, { timeoutMs: 120_000 });
     process.stdout.write(`${title}\n`);
   }
 }

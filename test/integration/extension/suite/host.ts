@@ -24,7 +24,7 @@ export async function extensionApi() {
     /** The rows that a project other than the entry's own has received. */
     listReceived: () =>
       projects.all.flatMap(({ id: source, origin }) =>
-        [...view.model.getPage(source).items, ...view.model.getPage(source).backfill].flatMap((entry) =>
+        [...view.model.getPage(source).items, ...view.model.getPage(source).backlogEntries].flatMap((entry) =>
           'id' in entry && entry.origin !== origin ? { source, entry } : [],
         ),
       ),

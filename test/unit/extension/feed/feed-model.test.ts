@@ -181,13 +181,13 @@ describe('feed model', () => {
     assert.deepEqual(listShown(model), [3, 1], "a teammate's edit doesn't take the row away");
   });
 
-  it('lists backfill last and under Earlier, whenever it was written, and a replaced entry as read', () => {
+  it('lists backlog entries last and under Earlier, whenever it was written, and a replaced entry as read', () => {
     const model = createModel();
     const recent = entry(4, { news: undefined });
     const old = entry(5, { news: undefined, createdAt: '2019-01-01T00:00:00Z' });
     const { news = assert.fail() } = entry(1);
     const replaced = entry(1, { news: { ...news, successor: { origin: 'beta', id: 'id-2' } } });
-    model.setPage('a', page([entry(2), replaced], { backfill: [old, recent] }));
+    model.setPage('a', page([entry(2), replaced], { backlogEntries: [old, recent] }));
     assert.deepEqual(listShown(model), [2, 1, 4, 5]);
     assert.deepEqual(listUnread(model), [true, false, false, false]);
     const groups = model

@@ -5,7 +5,7 @@ import { isRuleName } from '../../../../core/rules/formats/model';
 import { compileGlobs, splitGlobList } from '../../../../core/rules/patterns/globs';
 import { compilePattern } from '../../../../core/rules/patterns/patterns';
 import {
-  draftRuleFromEntry,
+  suggestRuleFromEntry,
   suggestGlob,
   suggestPattern,
   suggestRuleName,
@@ -41,7 +41,7 @@ describe('suggestions for a new rule', () => {
   });
 
   it("turn an imported guideline's scope into globs, and drop its heading", () => {
-    assert.deepEqual(draftRuleFromEntry('No `eval`\n\nApplies to: `*.{js,ts}`, `bin/**`\n\nSection: Safety'), {
+    assert.deepEqual(suggestRuleFromEntry('No `eval`\n\nApplies to: `*.{js,ts}`, `bin/**`\n\nSection: Safety'), {
       title: 'No `eval`',
       body: '',
       globs: ['*.{js,ts}', 'bin/**'],
@@ -51,7 +51,7 @@ describe('suggestions for a new rule', () => {
 
   it("guess neither a check nor a folder from an entry's English", () => {
     const title = 'Never use `fetch` in `src/api/`';
-    assert.deepEqual(draftRuleFromEntry(title), { title, body: '', globs: [], pattern: '' });
+    assert.deepEqual(suggestRuleFromEntry(title), { title, body: '', globs: [], pattern: '' });
   });
 
   it("keep an entry's reasons and drop its metadata", () => {
@@ -61,7 +61,7 @@ describe('suggestions for a new rule', () => {
       '**Decision**: Use cents',
       '**About**: `app/[id].ts`, db/',
     ];
-    assert.deepEqual(draftRuleFromEntry(['Use cents', ...fields].join('\n\n')), {
+    assert.deepEqual(suggestRuleFromEntry(['Use cents', ...fields].join('\n\n')), {
       title: 'Use cents',
       body: '**Context**: Off by a cent',
       globs: ['app/?id?.ts', 'db/'],

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { Lexer, type Tokens } from 'marked';
-import { checkDraftStructure, cleanDraft } from '../../../../core/model/context-files/draft';
+import { checkInputStructure, cleanInput } from '../../../../core/model/context-files/entry-input';
 import { applySplice } from '../../../../core/model/context-files/insert';
 import { parseContext } from '../../../../core/model/context-files/parse';
 import { ENTRY_TYPES, type EntryType } from '../../../../core/model/entry/entry';
@@ -13,12 +13,12 @@ import { layOutEntry } from '../../../../extension/feed/page-markdown';
 import { addCodeSelection, type CodeSelection } from '../../../../extension/share/code-selection';
 import { insertEntry } from '../../../support/insert-entry';
 
-/** Writes a draft to a file and returns the content that would be shared. */
+/** Writes an input to a file and returns the content that would be shared. */
 function share(type: EntryType, selection: CodeSelection, file = '# Entries\n'): string {
   const empty = { type, id: 'new', date: '2026-06-01-120000', title: 'A title', fields: {} };
-  const draft = cleanDraft(addCodeSelection(empty, selection));
-  checkDraftStructure(draft);
-  const { entries, conflicts } = parseContext(type, applySplice(file, insertEntry(file, draft)));
+  const input = cleanInput(addCodeSelection(empty, selection));
+  checkInputStructure(input);
+  const { entries, conflicts } = parseContext(type, applySplice(file, insertEntry(file, input)));
   assert.deepEqual([entries.map(({ id }) => id), conflicts], [['new'], []]);
   return entries[0]?.content ?? '';
 }

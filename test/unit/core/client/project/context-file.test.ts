@@ -11,14 +11,14 @@ import {
 } from '../../../../../core/client/project/context-file';
 import { enableOneFilePerEntry } from '../../../../../core/client/project/entry-files';
 import { projectPaths, type ProjectPaths } from '../../../../../core/client/project/project-directory';
-import { cleanDraft, getParsedTitle } from '../../../../../core/model/context-files/draft';
-import type { Draft } from '../../../../../core/model/context-files/model';
+import { cleanInput, getParsedTitle } from '../../../../../core/model/context-files/entry-input';
+import type { EntryInput } from '../../../../../core/model/context-files/model';
 import type { EntryType } from '../../../../../core/model/entry/entry';
 import { removeTempDirs, tempDir } from '../../../../support/processes';
 import { scaled } from '../../../../support/scale';
 
 let next = 0;
-function draft(type: EntryType, more: Partial<Draft> = {}): Draft {
+function input(type: EntryType, more: Partial<EntryInput> = {}): EntryInput {
   const fields = type === 'learning' ? { context: 'a b', lesson: 'c d', application: 'e f' } : {};
   return { type, id: `id-${next++}`, title: 'A title', date: '2026-06-01-120000', fields, ...more };
 }
@@ -30,7 +30,7 @@ function project(): ProjectPaths {
 }
 
 /** Checks that the call rejects with the code, and that the folder is unchanged, byte for byte. */
-async function refusesUntouched(paths: ProjectPaths, entry: Draft, code: string, message: RegExp): Promise<void> {
+async function refusesUntouched(paths: ProjectPaths, entry: EntryInput, code: string, message: RegExp): Promise<void> {
   const file = paths.files[entry.type];
   const before = fs.lstatSync(file).isFile() ? fs.readFileSync(file) : undefined;
   await assert.rejects(addEntry(paths, entry), (error: unknown) => {
@@ -51,15 +51,15 @@ describe('context file', () => {
     for (const id of ['0190f3c2-7b1e-7c3a-9d4f-2a6b8c0d1e2f', 'handwritten-id']) {
       const paths = project();
       await enableOneFilePerEntry(paths);
-      await addEntry(paths, draft('decision'));
-      const first = await addEntry(paths, draft('decision', { id }));
+      await addEntry(paths, input('decision'));
+      const first = await addEntry(paths, input('decision', { id }));
       assert.equal(path.dirname(first.file), paths.entryFolders.decision);
 
       const renamed = path.join(paths.entryFolders.decision, 'renamed.md');
       fs.renameSync(first.file, renamed);
-      const again = await addEntry(paths, draft('decision', { id }));
+      const again = await addEntry(paths, input('decision', { id }));
       assert.deepEqual([again.added, again.file], [false, renamed]);
-      await assert.rejects(addEntry(paths, draft('decision', { id, title: 'Another title' })), HubError);
+      await assert.rejects(addEntry(paths, input('decision', { id, title: 'Another title' })), HubError);
       assert.equal(fs.readdirSync(paths.entryFolders.decision).length, 2);
     }
   });
@@ -67,7 +67,7 @@ describe('context file', () => {
   it("is read before it is written, even if it has lost its entry's ID", async () => {
     const paths = project();
     await enableOneFilePerEntry(paths);
-    const entry = draft('decision', { id: '0190f3c2-7b1e-7c3a-9d4f-2a6b8c0d1e2f' });
+    const entry = input('decision', { id: '0190f3c2-7b1e-7c3a-9d4f-2a6b8c0d1e2f' });
     const { file } = await addEntry(paths, entry);
     fs.writeFileSync(file, '## [2026-06-01-120000] Written by hand\n');
 
@@ -78,7 +78,7 @@ describe('context file', () => {
 
   it('is created from its template with the first entry, whose location is returned', async () => {
     const paths = project();
-    const added = await addEntry(paths, draft('learning', { id: 'l1' }));
+    const added = await addEntry(paths, input('learning', { id: 'l1' }));
     const text = fs.readFileSync(paths.files.learning, 'utf8');
     assert.ok(text.startsWith('# Learnings\n\n<!--'));
     assert.equal(added.added, true);
@@ -92,14 +92,14 @@ describe('context file', () => {
     for (const eol of ['\r\n', '\r', '\n']) {
       const paths = project();
       fs.writeFileSync(paths.files.task, ['# T', '', '## A', '', '- [ ] x', '', ''].join(eol));
-      const { line } = await addEntry(paths, draft('task', { section: 'A' }));
+      const { line } = await addEntry(paths, input('task', { section: 'A' }));
       assert.equal(line, 6, JSON.stringify(eol));
     }
   });
 
   it('adds an entry only once, and rejects different content with the same ID', async () => {
     const paths = project();
-    const entry = draft('task', { id: 'same', section: 'S' });
+    const entry = input('task', { id: 'same', section: 'S' });
     const first = await addEntry(paths, entry);
     const text = fs.readFileSync(paths.files.task);
     const again = await addEntry(paths, { ...entry, date: '2027-01-01-000000' });
@@ -121,7 +121,7 @@ describe('context file', () => {
     ]) {
       const paths = project();
       fs.writeFileSync(paths.files.task, Buffer.from(bytes));
-      await refusesUntouched(paths, draft('task'), 'bad_data', /not UTF-8.*nothing was changed/);
+      await refusesUntouched(paths, input('task'), 'bad_data', /not UTF-8.*nothing was changed/);
       await assert.rejects(readContextFile(paths.files.task, 'task'), { code: 'bad_data' });
     }
   });
@@ -129,10 +129,10 @@ describe('context file', () => {
   it('is rejected if it is a folder or read-only', async () => {
     const folder = project();
     fs.mkdirSync(folder.files.task);
-    await refusesUntouched(folder, draft('task'), 'cannot_create', /it is a folder/);
+    await refusesUntouched(folder, input('task'), 'cannot_create', /it is a folder/);
     const readOnly = project();
     fs.writeFileSync(readOnly.files.task, '# T\n', { mode: 0o444 });
-    await refusesUntouched(readOnly, draft('task'), 'cannot_create', /read-only/);
+    await refusesUntouched(readOnly, input('task'), 'cannot_create', /read-only/);
   });
 
   it('is rejected if it is a symlink (needs POSIX symlinks)', async function () {
@@ -141,14 +141,14 @@ describe('context file', () => {
     const target = path.join(tempDir(), 'target');
     fs.writeFileSync(target, '# T\n');
     fs.symlinkSync(target, link.files.task);
-    await refusesUntouched(link, draft('task'), 'cannot_create', /symbolic link/);
+    await refusesUntouched(link, input('task'), 'cannot_create', /symbolic link/);
     assert.equal(fs.readFileSync(target, 'utf8'), '# T\n');
   });
 
   it('is rejected with a line number if it has an unclosed comment', async () => {
     const paths = project();
     fs.writeFileSync(paths.files.learning, '# L\n\n<!-- open\n');
-    await refusesUntouched(paths, draft('learning'), 'bad_data', /Line 3 has an unclosed HTML comment/);
+    await refusesUntouched(paths, input('learning'), 'bad_data', /Line 3 has an unclosed HTML comment/);
   });
 
   it("rejects an entry that exceeds the hub's size limit or would be parsed as file structure", async () => {
@@ -156,17 +156,17 @@ describe('context file', () => {
     fs.writeFileSync(paths.files.task, '# T\n');
     const title = 'Large';
     const rest = 1024 * 1024 - `${title}\n\n`.length;
-    const tooLarge = addEntry(paths, draft('task', { title, body: 'x'.repeat(rest + 1) }));
+    const tooLarge = addEntry(paths, input('task', { title, body: 'x'.repeat(rest + 1) }));
     await assert.rejects(tooLarge, { code: 'too_large', message: /1048576/ });
     assert.equal(fs.readFileSync(paths.files.task, 'utf8'), '# T\n');
-    await addEntry(paths, draft('task', { title, body: 'x'.repeat(rest) }));
-    await assert.rejects(addEntry(paths, draft('convention', { title: '```' })), { code: 'invalid' });
+    await addEntry(paths, input('task', { title, body: 'x'.repeat(rest) }));
+    await assert.rejects(addEntry(paths, input('convention', { title: '```' })), { code: 'invalid' });
   });
 
   it('keeps a byte order mark', async () => {
     const paths = project();
     fs.writeFileSync(paths.files.task, '\uFEFF# T\n');
-    await addEntry(paths, draft('task'));
+    await addEntry(paths, input('task'));
     assert.equal(fs.readFileSync(paths.files.task, 'utf8').lastIndexOf('\uFEFF'), 0);
   });
 
@@ -197,9 +197,9 @@ describe('context file', () => {
       fc.asyncProperty(titles, fc.constantFrom<EntryType>('convention', 'task', 'decision'), async (title, type) => {
         const paths = project();
         const fields = type === 'decision' ? { context: 'a b', rationale: 'c d', consequence: 'e f' } : {};
-        const known = await addEntry(paths, draft(type, { title: 'Known before', fields }));
+        const known = await addEntry(paths, input(type, { title: 'Known before', fields }));
         const before = fs.readFileSync(known.file, 'utf8');
-        const cleaned = cleanDraft(draft(type, { title, fields }));
+        const cleaned = cleanInput(input(type, { title, fields }));
         const added = await addEntry(paths, cleaned).catch((error: unknown) => {
           assert.ok(error instanceof HubError && error.code === 'invalid', String(error));
         });
@@ -225,7 +225,7 @@ describe('context file', () => {
 
   it('preserves changes that an editor saves concurrently', async () => {
     const paths = project();
-    await addEntry(paths, draft('task', { title: 'First' }));
+    await addEntry(paths, input('task', { title: 'First' }));
     // Simulate an editor that saves continuously while entries are added, but stops before the retries run out.
     const mostSaves = 40;
     let saves = 0;
@@ -239,14 +239,14 @@ describe('context file', () => {
     })();
     for (let n = 0; n < 30; n++) {
       try {
-        await addEntry(paths, draft('task', { title: `Task ${n} of many` }));
+        await addEntry(paths, input('task', { title: `Task ${n} of many` }));
       } catch (error) {
         assert.ok(error instanceof HubError && error.code === 'locked', String(error));
       }
     }
     stop.abort();
     await editor;
-    await addEntry(paths, draft('task', { title: 'The last of them' }));
+    await addEntry(paths, input('task', { title: 'The last of them' }));
     const text = fs.readFileSync(paths.files.task, 'utf8');
     const seen = [...text.matchAll(/<!-- save (\d+) -->/g)].map((match) => Number(match[1]));
     assert.ok(saves > 0);

@@ -9,9 +9,9 @@ import {
   parseNewDocument,
   toEntryDocument,
 } from '../../../../../core/documents/authoring/entry-document';
-import { nestDraft } from '../../../../../core/model/context-files/nest-body';
+import { nestInput } from '../../../../../core/model/context-files/nest-body';
 import { parseContext } from '../../../../../core/model/context-files/parse';
-import { renderDraft } from '../../../../../core/model/context-files/render';
+import { renderInput } from '../../../../../core/model/context-files/render';
 import type { EntryType } from '../../../../../core/model/entry/entry';
 import { getDeclaredStage } from '../../../../../core/model/entry/status';
 import { extractSummary } from '../../../../../core/reading/search/excerpts';
@@ -24,7 +24,7 @@ function add(document: string, type: EntryType = 'decision', file = ''): string 
   const { title, body = '' } = parseNewDocument(type, document);
   const settled = settleStatus({ type, title, body }, readStatedStatus(type, document, file));
   const date = '2026-06-01-120000';
-  return renderDraft(nestDraft({ type, title, body: settled, id: 'own', date, fields: {}, isWholeText: true }));
+  return renderInput(nestInput({ type, title, body: settled, id: 'own', date, fields: {}, isWholeText: true }));
 }
 
 const edit = (entry: string, from: string, to: string): string =>

@@ -9,11 +9,11 @@ import {
   renderTemplate,
   toEntryDocument,
 } from '../../../../../core/documents/authoring/entry-document';
-import { addDrafts, parseText } from '../../../../../core/model/context-files/add-drafts';
+import { addInputs, parseText } from '../../../../../core/model/context-files/add-inputs';
 import { overrideBodyFields } from '../../../../../core/model/context-files/body-fields';
-import { checkDraft, cleanDraft, copyEntryToDraft } from '../../../../../core/model/context-files/draft';
+import { checkInput, cleanInput, copyEntryToInput } from '../../../../../core/model/context-files/entry-input';
 import type { ContextEntry } from '../../../../../core/model/context-files/model';
-import { nestDraft } from '../../../../../core/model/context-files/nest-body';
+import { nestInput } from '../../../../../core/model/context-files/nest-body';
 import { replaceEntry } from '../../../../../core/model/context-files/replace-entry';
 import { updateEntry } from '../../../../../core/model/context-files/update-entry';
 import { getDeclaredStage } from '../../../../../core/model/entry/status';
@@ -28,10 +28,10 @@ const DEFINITION = '[time]: https://example.org/time';
 
 function addDocument(text: string, document: string, fields: Readonly<Record<string, string>> = {}): string {
   const input = { ...parseNewDocument('decision', document), type: 'decision', id: 'own', date: DATE, fields } as const;
-  const draft = nestDraft(cleanDraft(overrideBodyFields(input)));
-  checkDraft(draft);
+  const entryInput = nestInput(cleanInput(overrideBodyFields(input)));
+  checkInput(entryInput);
   const options = { type: 'decision', matchContent: false, template: '', getNewFile: () => 'a.md' } as const;
-  const { changes, outcomes } = addDrafts([{ ...parseText('decision', text), file: 'a.md' }], [draft], options);
+  const { changes, outcomes } = addInputs([{ ...parseText('decision', text), file: 'a.md' }], [entryInput], options);
   if (outcomes[0] instanceof HubError) throw outcomes[0];
   return changes[0]?.text ?? '';
 }
@@ -272,7 +272,7 @@ describe("an entry's document", () => {
     assert.equal(correct('New.\n\n---\n\nMore.'), 'Title\n\nNew.\n\n---\n\nMore.');
     const sender = { origin: 'shop', client: 'ada', sequence: 1, timestamp: '2026-01-01T00:00:00Z' };
     const shared = { ...sender, type: 'decision', content: 'Title\n\n## Why\n\nSo.' } as const;
-    assert.equal(copyEntryToDraft(shared, { id: 'own', date: DATE }).body, '### Why\n\nSo.');
+    assert.equal(copyEntryToInput(shared, { id: 'own', date: DATE }).body, '### Why\n\nSo.');
   });
 
   /** Each block gets its own number in place of `@`. These must arrive byte for byte. */

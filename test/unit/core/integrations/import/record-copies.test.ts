@@ -5,7 +5,7 @@ import { createImportRecord } from '../../../../../core/client/project/import-hi
 import { keepUnchangedCopies } from '../../../../../core/client/project/unchanged-copies';
 import {
   convertSources,
-  type DraftFromSource,
+  type InputFromSource,
   parseSource,
 } from '../../../../../core/integrations/import/convert-sources';
 import { predictContent } from '../../../../../core/integrations/import/match-entries';
@@ -15,14 +15,14 @@ import { getDeclaredStage } from '../../../../../core/model/entry/status';
 import { adr } from '../../../../support/record-trees';
 
 const source = 'adr/adr-007-a.md';
-const convert = (text: string): readonly DraftFromSource[] =>
+const convert = (text: string): readonly InputFromSource[] =>
   convertSources([parseSource({ source, text }, () => false)], {
     now: '2024-01-01-000000',
     commitDates: new Map(),
     sha256,
-  }).drafts;
-const render = (drafts: readonly DraftFromSource[]): string =>
-  drafts.map(({ draft }) => predictContent(draft)).join('\n\n');
+  }).inputs;
+const render = (inputs: readonly InputFromSource[]): string =>
+  inputs.map(({ input }) => predictContent(input)).join('\n\n');
 
 describe("a record's copy", () => {
   it('has its title, stage and scope', () => {

@@ -6,20 +6,20 @@ import { convertSources, parseSource } from '../../../../../core/integrations/im
 import { linkReplacements } from '../../../../../core/integrations/import/link-replacements';
 import { sha256 } from '../../../../../core/machine/files/sha256';
 import { parseContext } from '../../../../../core/model/context-files/parse';
-import { renderDraft } from '../../../../../core/model/context-files/render';
+import { renderInput } from '../../../../../core/model/context-files/render';
 import { getDeclaredStage } from '../../../../../core/model/entry/status';
 import { findSuccessorReference, findReplacedReferences } from '../../../../../core/model/lifecycle/references';
 
 function convert(files: Readonly<Record<string, string>>) {
   const parsed = Object.entries(files).map(([source, text]) => parseSource({ source, text }, (file) => file in files));
   const converted = convertSources(parsed, { now: '2025-01-01-000000', commitDates: new Map(), sha256 });
-  const { drafts, notices } = linkReplacements(converted.drafts);
-  const titlesById = new Map(drafts.map(({ draft }) => [draft.id, draft.title]));
-  const records = drafts.map(({ draft }) => {
-    const content = parseContext('decision', renderDraft(draft)).entries[0]?.content ?? '';
+  const { inputs, notices } = linkReplacements(converted.inputs);
+  const titlesById = new Map(inputs.map(({ input }) => [input.id, input.title]));
+  const records = inputs.map(({ input }) => {
+    const content = parseContext('decision', renderInput(input)).entries[0]?.content ?? '';
     return {
       content,
-      statusText: draft.fields['status']?.replace(/h1-\w+/, 'id'),
+      statusText: input.fields['status']?.replace(/h1-\w+/, 'id'),
       status: getDeclaredStage({ content }),
       successor: titlesById.get(findSuccessorReference(content)?.id ?? ''),
       replaces: findReplacedReferences(content).flatMap(({ id }) => titlesById.get(id) ?? []),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { addDrafts, parseText } from '../../../../../core/model/context-files/add-drafts';
+import { addInputs, parseText } from '../../../../../core/model/context-files/add-inputs';
 import { applySplice } from '../../../../../core/model/context-files/insert';
 import { parseContext } from '../../../../../core/model/context-files/parse';
 import { removeEntry } from '../../../../../core/model/context-files/remove-entry';
@@ -11,7 +11,7 @@ import { insertEntry } from '../../../../support/insert-entry';
 const A = '## [2026-01-02] A\n\nOne.';
 const B = '## [2026-01-01] B\n\nTwo.';
 const HIDDEN = '## [2025-01-01] Hidden';
-const DRAFT = { type: 'decision', id: 'new', title: 'New', date: '2020-01-01', fields: {}, isWholeText: true } as const;
+const INPUT = { type: 'decision', id: 'new', title: 'New', date: '2020-01-01', fields: {}, isWholeText: true } as const;
 
 /** The text below `A`, the part of it that `A` shares, and the part that deleting `A` leaves. */
 const ROWS: readonly (readonly [text: string, shared: string, kept: string])[] = [
@@ -100,7 +100,7 @@ describe('entry boundaries', () => {
         `# D\n\n${A}\n\n<!-- footer -->\n`,
         `# D\n\n${A}\n\n***\n\nAsk us.\n`,
       ]) {
-        const text = applySplice(file, insertEntry(file, { ...DRAFT, body }));
+        const text = applySplice(file, insertEntry(file, { ...INPUT, body }));
         assert.deepEqual(listContents('decision', text), [...listContents('decision', file), `New\n\n${body}`]);
         const source = parseText('decision', text);
         if (file.includes('***')) assert.equal(removeEntry(source, source.document.entries[1] ?? assert.fail()), file);
@@ -111,7 +111,7 @@ describe('entry boundaries', () => {
   it("reject a new link definition that would become part of another entry's text", () => {
     const files = [{ file: 'D.md', ...parseText('decision', `# D\n\n${A} [plan]\n`) }];
     const options = { type: 'decision', matchContent: false, getNewFile: () => 'D.md', template: '' } as const;
-    const { changes, outcomes } = addDrafts(files, [{ ...DRAFT, body: '[plan]\n\n[plan]: /private' }], options);
+    const { changes, outcomes } = addInputs(files, [{ ...INPUT, body: '[plan]\n\n[plan]: /private' }], options);
     assert.deepEqual(changes, []);
     assert.match(outcomes[0] instanceof Error ? outcomes[0].message : '', /would change the decision "A"/);
   });

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { applySplice } from '../../../../../core/model/context-files/insert';
-import type { Draft } from '../../../../../core/model/context-files/model';
+import type { EntryInput } from '../../../../../core/model/context-files/model';
 import { parseContext } from '../../../../../core/model/context-files/parse';
 import { getFileTemplate } from '../../../../../core/model/context-files/render';
 import { ENTRY_TYPES, type EntryType } from '../../../../../core/model/entry/entry';
@@ -17,15 +17,15 @@ const FIELDS: Readonly<Record<EntryType, Record<string, string>>> = {
   task: {},
 };
 
-function draft(type: EntryType, more: Partial<Draft> = {}): Draft {
+function input(type: EntryType, more: Partial<EntryInput> = {}): EntryInput {
   const date = '2026-06-01-120000';
   return { type, id: '0197-new', title: 'A new entry', date, fields: FIELDS[type], ...more };
 }
 
-const add = (text: string, entry: Draft): string => applySplice(text, insertEntry(text, entry));
+const add = (text: string, entry: EntryInput): string => applySplice(text, insertEntry(text, entry));
 
 /** Checks byte by byte that the file is otherwise unchanged. */
-function checkSplice(text: string, entry: Draft, name: string): void {
+function checkSplice(text: string, entry: EntryInput, name: string): void {
   const splice = insertEntry(text, entry);
   const next = applySplice(text, splice);
   const { start, end } = splice.span;
@@ -82,7 +82,7 @@ function checkAll(files: readonly SampleFile[]): void {
     const wanted = type === 'task' || type === 'convention' ? usable : [undefined];
     for (const [variant, change] of VARIANTS) {
       for (const section of new Set(wanted)) {
-        checkSplice(change(text), draft(type, { section }), `${name}, ${variant}, ${section ?? 'no section'}`);
+        checkSplice(change(text), input(type, { section }), `${name}, ${variant}, ${section ?? 'no section'}`);
       }
     }
   }
@@ -97,7 +97,7 @@ describe('insertEntries', () => {
     checkAll(files.filter(({ text }) => text.length < 100_000));
     for (const { name, type, text } of files.filter(({ text: long }) => long.length >= 100_000)) {
       for (const section of [undefined, 'Misc', 'Future', 'Phase 0 Grounding', 'Brand new']) {
-        checkSplice(text, draft(type, { section }), `${name}, ${section ?? 'no section'}`);
+        checkSplice(text, input(type, { section }), `${name}, ${section ?? 'no section'}`);
       }
     }
   });
@@ -105,7 +105,7 @@ describe('insertEntries', () => {
   it('puts decisions and learnings first, separated by a horizontal rule', () => {
     const before = '# Decisions\n\n## [2026-01-01] Old\n\ntext\n';
     assert.equal(
-      add(before, draft('learning')),
+      add(before, input('learning')),
       '# Decisions\n\n## [2026-06-01-120000] A new entry\n\n<!-- ctx:id=0197-new -->\n\n**Context**: What was\n\n' +
         '**Lesson**: What is\n\n**Application**: What to do\n\n---\n\n## [2026-01-01] Old\n\ntext\n',
     );
@@ -113,7 +113,7 @@ describe('insertEntries', () => {
 
   it("fills in a decision's status", () => {
     assert.equal(
-      add('', draft('decision')),
+      add('', input('decision')),
       '## [2026-06-01-120000] A new entry\n\n<!-- ctx:id=0197-new -->\n\n**Status**: Accepted\n\n**Context**: Why now\n\n' +
         '**Rationale**: Because\n\n**Consequence**:\n- one\n- two\n',
     );
@@ -121,11 +121,11 @@ describe('insertEntries', () => {
 
   it('inserts above the first section if there are no entries, or after the template if there are no sections', () => {
     const themes = '# Decisions\n\n## Themes\n\n- a\n';
-    assert.match(add(themes, draft('decision')), /^# Decisions\n\n## \[2026[^]*- two\n\n---\n\n## Themes\n\n- a\n$/);
+    assert.match(add(themes, input('decision')), /^# Decisions\n\n## \[2026[^]*- two\n\n---\n\n## Themes\n\n- a\n$/);
     for (const type of ENTRY_TYPES) {
       const text = getFileTemplate(type);
-      checkSplice(text, draft(type), type);
-      assert.ok(add(text, draft(type)).startsWith(text), type);
+      checkSplice(text, input(type), type);
+      assert.ok(add(text, input(type)).startsWith(text), type);
     }
   });
 
@@ -133,23 +133,23 @@ describe('insertEntries', () => {
     const conventions = '# C\n\n## A\n\n- a1\n- a2\n  - nested\n\n### Sub\n\n- s1\n\n## B\n\n* b1\n\n* b2\n\nprose\n';
     const id = ' <!-- ctx:id=0197-new -->';
     assert.ok(
-      add(conventions, draft('convention', { section: 'a' })).includes(`  - nested\n- A new entry${id}\n\n### Sub`),
+      add(conventions, input('convention', { section: 'a' })).includes(`  - nested\n- A new entry${id}\n\n### Sub`),
     );
-    assert.ok(add(conventions, draft('convention', { section: 'Sub' })).includes(`- s1\n- A new entry${id}\n\n## B`));
-    assert.ok(add(conventions, draft('convention', { section: 'B' })).includes(`* b2\n\n* A new entry${id}\n\nprose`));
+    assert.ok(add(conventions, input('convention', { section: 'Sub' })).includes(`- s1\n- A new entry${id}\n\n## B`));
+    assert.ok(add(conventions, input('convention', { section: 'B' })).includes(`* b2\n\n* A new entry${id}\n\nprose`));
     assert.ok(
-      add('## A\r\n\r\n- a1\r\n- a2\r\n', draft('convention', { section: 'A' })).includes('- a2\r\n- A new entry'),
+      add('## A\r\n\r\n- a1\r\n- a2\r\n', input('convention', { section: 'A' })).includes('- a2\r\n- A new entry'),
     );
   });
 
   it('creates a missing section above the themes, or else at the end', () => {
     const id = ' <!-- ctx:id=0197-new -->';
     assert.equal(
-      add('# C\n\n## Themes\n\n- x\n', draft('convention', { section: 'New' })),
+      add('# C\n\n## Themes\n\n- x\n', input('convention', { section: 'New' })),
       `# C\n\n## New\n\n- A new entry${id}\n\n## Themes\n\n- x\n`,
     );
     assert.equal(
-      add('# T\n\n## Now\n\n- [ ] x', draft('task', { section: 'New', priority: 'high' })),
+      add('# T\n\n## Now\n\n- [ ] x', input('task', { section: 'New', priority: 'high' })),
       `# T\n\n## Now\n\n- [ ] x\n\n### New\n\n- [ ] A new entry #priority:high #added:2026-06-01-120000${id}`,
     );
   });
@@ -157,25 +157,25 @@ describe('insertEntries', () => {
   it('uses an empty section, below its introduction and above a closing rule', () => {
     const text = '# T\n\n### Empty\n\nintro\n\n---\n\n### Next\n';
     assert.match(
-      add(text, draft('task', { section: 'Empty' })),
+      add(text, input('task', { section: 'Empty' })),
       /intro\n\n- \[ \] A new entry .*\n\n---\n\n### Next\n$/,
     );
-    assert.match(add(text, draft('task', { section: 'Next' })), /### Next\n\n- \[ \] A new entry .* -->\n$/);
+    assert.match(add(text, input('task', { section: 'Next' })), /### Next\n\n- \[ \] A new entry .* -->\n$/);
   });
 
   it('indents further paragraphs of a list item', () => {
-    const text = add('# C\n', draft('convention', { body: 'More.\n\n```\ncode\n```' }));
+    const text = add('# C\n', input('convention', { body: 'More.\n\n```\ncode\n```' }));
     assert.match(text, /- A new entry <!-- ctx:id=0197-new -->\n\n {2}More\.\n\n {2}```\n {2}code\n {2}```\n$/);
     assert.equal(parseContext('convention', text).entries[0]?.content, 'A new entry\n\nMore.\n\n```\ncode\n```');
   });
 
   it('rejects an insertion that would not be visible', () => {
     const hidden = (text: string): void => {
-      assert.throws(() => insertEntry(text, draft('decision')), { code: 'bad_data', message: /Line 3 .*unclosed/ });
+      assert.throws(() => insertEntry(text, input('decision')), { code: 'bad_data', message: /Line 3 .*unclosed/ });
     };
     hidden('# D\n\n<!-- never closed\n');
     hidden('# D\n\n```\ncode\n');
-    assert.throws(() => insertEntry('# T\n', draft('task', { section: 'themes' })), { code: 'invalid' });
+    assert.throws(() => insertEntry('# T\n', input('task', { section: 'themes' })), { code: 'invalid' });
   });
 
   it('never inserts inside a comment, code or a managed block, in any document', () => {
@@ -210,7 +210,7 @@ describe('insertEntries', () => {
       fc.property(document, fc.constantFrom(...ENTRY_TYPES), section, (text, type, where) => {
         const bullets = type === 'task' || type === 'convention';
         try {
-          checkSplice(text, draft(type, bullets ? { section: where } : {}), JSON.stringify(text));
+          checkSplice(text, input(type, bullets ? { section: where } : {}), JSON.stringify(text));
         } catch (error) {
           // A rejection is correct if the file ends inside an unclosed block.
           if ((error as { code?: string }).code !== 'bad_data') throw error;

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { parseText } from '../../../../../core/model/context-files/add-drafts';
+import { parseText } from '../../../../../core/model/context-files/add-inputs';
 import { diagnose } from '../../../../../core/model/context-files/diagnose';
 import { applySplice } from '../../../../../core/model/context-files/insert';
 import { joinSections } from '../../../../../core/model/context-files/join-sections';

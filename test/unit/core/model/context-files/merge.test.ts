@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { applySplices, insertEntries, setTaskState } from '../../../../../core/model/context-files/insert';
 import { mergeContext, type MergeLines } from '../../../../../core/model/context-files/merge';
-import type { Draft } from '../../../../../core/model/context-files/model';
+import type { EntryInput } from '../../../../../core/model/context-files/model';
 import { parseContext } from '../../../../../core/model/context-files/parse';
 import { getFileTemplate } from '../../../../../core/model/context-files/render';
 import { ENTRY_TYPES, type EntryType } from '../../../../../core/model/entry/entry';
@@ -23,7 +23,7 @@ const FIELDS = {
   application: 'x',
 };
 
-const draftOf = (type: EntryType, id: string, day: number): Draft => ({
+const inputOf = (type: EntryType, id: string, day: number): EntryInput => ({
   type,
   id,
   title: `Entry ${id}`,
@@ -31,8 +31,8 @@ const draftOf = (type: EntryType, id: string, day: number): Draft => ({
   fields: type === 'decision' || type === 'learning' ? FIELDS : {},
 });
 
-const withEntries = (type: EntryType, text: string, drafts: readonly Draft[]): string =>
-  drafts.reduce((next, draft) => applySplices(next, insertEntries(next, type, [draft])), text);
+const withEntries = (type: EntryType, text: string, inputs: readonly EntryInput[]): string =>
+  inputs.reduce((next, input) => applySplices(next, insertEntries(next, type, [input])), text);
 
 const idsIn = (type: EntryType, text: string): string[] => parseContext(type, text).entries.map(({ id }) => id ?? '');
 
@@ -53,11 +53,11 @@ describe('merging .context files', () => {
   it('preserves entries that either side added or changed, and drops deleted ones', () => {
     fc.assert(
       fc.property(fc.constantFrom(...ENTRY_TYPES), fc.nat(5), side, side, (type, size, one, two) => {
-        const old = Array.from({ length: size }, (_, index) => draftOf(type, `old-${index}`, 5 * (index + 1)));
+        const old = Array.from({ length: size }, (_, index) => inputOf(type, `old-${index}`, 5 * (index + 1)));
         const base = withEntries(type, getFileTemplate(type), old);
         const change = ({ added, deleted, edited }: typeof one, name: string): string => {
-          const drafts = added.map((day, index) => draftOf(type, `${name}-${index}`, day));
-          const text = withEntries(type, base, drafts);
+          const inputs = added.map((day, index) => inputOf(type, `${name}-${index}`, day));
+          const text = withEntries(type, base, inputs);
           const changed = text.replace(`Entry old-${edited ?? -1}`, `Entry old-${edited ?? -1} by ${name}`);
           return deleted === null || deleted === edited ? changed : without(type, changed, `old-${deleted}`);
         };
@@ -93,7 +93,7 @@ describe('merging .context files', () => {
   });
 
   it('merges a task that one side completed and the other reworded', () => {
-    const base = withEntries('task', getFileTemplate('task'), [draftOf('task', 'a', 1), draftOf('task', 'b', 2)]);
+    const base = withEntries('task', getFileTemplate('task'), [inputOf('task', 'a', 1), inputOf('task', 'b', 2)]);
     const [entry] = parseContext('task', base).entries;
     assert.ok(entry !== undefined);
     const ours = applySplices(base, [setTaskState(base, entry, 'done')]);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { parseText } from '../../../../../core/model/context-files/add-drafts';
+import { parseText } from '../../../../../core/model/context-files/add-inputs';
 import { removeEntry } from '../../../../../core/model/context-files/remove-entry';
 import type { EntryType } from '../../../../../core/model/entry/entry';
 import { fixtures, longLivedFixtures } from '../../../../support/samples';

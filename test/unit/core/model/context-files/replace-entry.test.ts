@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { parseText } from '../../../../../core/model/context-files/add-drafts';
+import { parseText } from '../../../../../core/model/context-files/add-inputs';
 import { replaceEntry } from '../../../../../core/model/context-files/replace-entry';
 import type { EntryType } from '../../../../../core/model/entry/entry';
 

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { v7 as uuid } from 'uuid';
 import { applySplices, insertEntries } from '../../../../../core/model/context-files/insert';
 import { mergeContext } from '../../../../../core/model/context-files/merge';
-import type { Draft } from '../../../../../core/model/context-files/model';
+import type { EntryInput } from '../../../../../core/model/context-files/model';
 import { buildOutline } from '../../../../../core/model/context-files/outline';
 import { parseContext } from '../../../../../core/model/context-files/parse';
 import { compareNewestFirst, getEntryTime, toEntryTimestamp } from '../../../../../core/model/entry/entry-time';
 
 const NOON = Date.UTC(2026, 2, 4, 12);
-const learning = (title: string, date: string, msecs: number): Draft => ({
+const learning = (title: string, date: string, msecs: number): EntryInput => ({
   type: 'learning',
   id: uuid({ msecs }),
   title,
@@ -20,8 +20,8 @@ const KATHMANDU = learning('Kathmandu', '2026-03-04-174600', NOON + 60_000);
 const LOS_ANGELES = learning('Los Angeles', '2026-03-04-040200', NOON + 120_000);
 
 const EMPTY = '# Learnings\n';
-const add = (text: string, draft: Draft): string =>
-  applySplices(text, insertEntries(text, 'learning', [draft], buildOutline(text)));
+const add = (text: string, input: EntryInput): string =>
+  applySplices(text, insertEntries(text, 'learning', [input], buildOutline(text)));
 const titles = (text: string): string[] => parseContext('learning', text).entries.map(({ title }) => title);
 
 describe('entries from different time zones', () => {

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { format } from 'prettier';
-import { checkDraft } from '../../../../../core/model/context-files/draft';
+import { checkInput } from '../../../../../core/model/context-files/entry-input';
 import { removeFormatting } from '../../../../../core/model/context-files/formatting';
 import { addMetadataFields } from '../../../../../core/model/context-files/metadata-fields';
 import { parseContext } from '../../../../../core/model/context-files/parse';
-import { renderDraft } from '../../../../../core/model/context-files/render';
+import { renderInput } from '../../../../../core/model/context-files/render';
 import { ENTRY_TYPES, type EntryType } from '../../../../../core/model/entry/entry';
 import { getDeclaredStage } from '../../../../../core/model/entry/status';
 import {
@@ -27,9 +27,9 @@ function write(type: EntryType, title?: string): string {
   const { status = '' } = buildRetiredFields('2026-03-20', 'too slow', { id: 'new', title });
   const replaces = ['a', 'b'].map((id) => formatReference({ id, title })).join('; ');
   const base = { type, id: 'old', title: 'Page by offset', date: '2026-01-02-120000', body: 'Simple.', fields: {} };
-  const draft = addMetadataFields(base, { status: `${status}\n\nAccepted on 2024-01-05`, replaces });
-  checkDraft(draft);
-  return `${renderDraft(draft)}\n\n[docs]: https://example.org\n`;
+  const input = addMetadataFields(base, { status: `${status}\n\nAccepted on 2024-01-05`, replaces });
+  checkInput(input);
+  return `${renderInput(input)}\n\n[docs]: https://example.org\n`;
 }
 
 function read(type: EntryType, text: string) {

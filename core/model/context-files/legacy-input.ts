@@ -2,19 +2,19 @@
 
 import { toFieldKey } from '../fields/labels';
 import { readBodyFields } from './body-fields';
-import { parseContent } from './draft';
-import type { Draft } from './model';
+import { parseContent } from './entry-input';
+import type { EntryInput } from './model';
 
 /**
  * Those versions sorted a text's fields, and copied a decision's title to `**Decision**`. They also merged repeated
  * labels, which changed the meaning, so such an entry doesn't count as the same.
  */
-export function toLegacyDraft(draft: Draft): Draft {
-  const { type, title, body = '', isWholeText } = draft;
+export function toLegacyInput(input: EntryInput): EntryInput {
+  const { type, title, body = '', isWholeText } = input;
   const keys = isWholeText === true ? readBodyFields(type, body).map(({ name }) => toFieldKey(name)) : [];
-  if (new Set(keys).size < keys.length) return draft;
-  const parts = isWholeText === true ? parseContent(type, `${title}\n\n${body}`) : draft;
+  if (new Set(keys).size < keys.length) return input;
+  const parts = isWholeText === true ? parseContent(type, `${title}\n\n${body}`) : input;
   const bodyFields = Object.fromEntries(Object.entries(parts.fields).filter(([, value]) => value !== ''));
   const defaults = type === 'decision' ? { status: 'Accepted', decision: title } : {};
-  return { ...draft, body: parts.body, fields: { ...defaults, ...bodyFields, ...draft.fields } };
+  return { ...input, body: parts.body, fields: { ...defaults, ...bodyFields, ...input.fields } };
 }

@@ -1,16 +1,16 @@
-/** Adds drafts to a type's files in one pass, skipping duplicates, and returns a result for each draft. */
+/** Adds inputs to a type's files in one pass, skipping duplicates, and returns a result for each input. */
 
 import { createLineCounter } from '../../base/blocks';
 import { HubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
 import { checkContent, type EntryType } from '../entry/entry';
-import { getParsedTitle } from './draft';
+import { getParsedTitle } from './entry-input';
 import { applySplices, closeEntry, insertEntries, detectLineEnding } from './insert';
-import { toLegacyDraft } from './legacy-draft';
-import type { ContextDocument, ContextEntry, Draft, Splice } from './model';
+import { toLegacyInput } from './legacy-input';
+import type { ContextDocument, ContextEntry, EntryInput, Splice } from './model';
 import { type Outline, buildOutline } from './outline';
 import { buildDocument, hasContent } from './parse';
-import { renderDraft } from './render';
+import { renderInput } from './render';
 
 export interface ParsedText {
   /** Includes the byte order mark, if there is one. */
@@ -36,7 +36,7 @@ export interface AddedEntry {
   readonly line: number;
   /** False if an identical entry already existed, in which case nothing was written. */
   readonly added: boolean;
-  /** Whether the draft overwrote an existing version of the entry. */
+  /** Whether the input overwrote an existing version of the entry. */
   readonly updated: boolean;
 }
 
@@ -48,7 +48,7 @@ interface TargetFile {
   /** Whether an entry with the same content but a different ID counts as a duplicate. */
   readonly matchContent: boolean;
   /**
-   * Decides whether a draft may replace an entry that has the same ID but different content. By default, entries are
+   * Decides whether an input may replace an entry that has the same ID but different content. By default, entries are
    * never replaced.
    */
   readonly mayReplace?: ((id: string, content: string) => boolean) | undefined;
@@ -61,20 +61,20 @@ interface TargetFile {
 function applyVerifiedSplices(
   originalFile: ParsedText,
   splices: readonly Splice[],
-  drafts: readonly Draft[],
+  inputs: readonly EntryInput[],
   expectedCount: number,
   { type, file }: TargetFile,
 ): ParsedText {
   const editedFile = parseText(type, applySplices(originalFile.text, splices));
   const { entries } = editedFile.document;
   const titlesById = new Map(entries.map(({ id, title }) => [id, title]));
-  const misparsedDraft = drafts.find(
-    (draft) => entries.length !== expectedCount || titlesById.get(draft.id) !== getParsedTitle(draft),
+  const misparsedInput = inputs.find(
+    (input) => entries.length !== expectedCount || titlesById.get(input.id) !== getParsedTitle(input),
   );
-  if (misparsedDraft === undefined) return editedFile;
+  if (misparsedInput === undefined) return editedFile;
   throw new HubError(
     'invalid',
-    `Cannot add the ${type} "${misparsedDraft.title}" to ${file}: its text looks like Markdown structure. ` +
+    `Cannot add the ${type} "${misparsedInput.title}" to ${file}: its text looks like Markdown structure. ` +
       'Start the title with a word.',
   );
 }
@@ -83,9 +83,9 @@ function applyVerifiedSplices(
 function assertOthersUnchanged(
   oldEntries: readonly ContextEntry[],
   newEntries: readonly ContextEntry[],
-  drafts: readonly Draft[],
+  inputs: readonly EntryInput[],
 ): void {
-  const otherEntries = newEntries.filter((entry) => !drafts.some(({ id }) => id === entry.id));
+  const otherEntries = newEntries.filter((entry) => !inputs.some(({ id }) => id === entry.id));
   const oldEntry = oldEntries.find(({ content }, index) => content !== otherEntries[index]?.content);
   if (oldEntry === undefined) return;
   const advice = 'It defines a link label that the other entry uses too. Choose another label.';
@@ -93,33 +93,33 @@ function assertOthersUnchanged(
 }
 
 /** @throws HubError `bad_data` (unclosed comment) or `invalid` */
-function insertDrafts(originalFile: ParsedText, drafts: readonly Draft[], target: TargetFile): ParsedText {
-  if (drafts.length === 0) return originalFile;
+function insertInputs(originalFile: ParsedText, inputs: readonly EntryInput[], target: TargetFile): ParsedText {
+  if (inputs.length === 0) return originalFile;
   let splices: readonly Splice[];
   try {
-    splices = insertEntries(originalFile.text, target.type, drafts, originalFile.outline);
+    splices = insertEntries(originalFile.text, target.type, inputs, originalFile.outline);
   } catch (error) {
     if (!(error instanceof HubError) || error.code !== 'bad_data') throw error;
     throw new HubError('bad_data', `${target.file}: ${error.message}`, { cause: error });
   }
   const { entries } = originalFile.document;
-  const editedFile = applyVerifiedSplices(originalFile, splices, drafts, entries.length + drafts.length, target);
+  const editedFile = applyVerifiedSplices(originalFile, splices, inputs, entries.length + inputs.length, target);
   // An import can't ask its author to reword a record.
-  if (!target.matchContent) assertOthersUnchanged(entries, editedFile.document.entries, drafts);
+  if (!target.matchContent) assertOthersUnchanged(entries, editedFile.document.entries, inputs);
   return editedFile;
 }
 
-function replaceEntries(originalFile: ParsedText, drafts: readonly Draft[], target: TargetFile): ParsedText {
-  if (drafts.length === 0) return originalFile;
+function replaceEntries(originalFile: ParsedText, inputs: readonly EntryInput[], target: TargetFile): ParsedText {
+  if (inputs.length === 0) return originalFile;
   const { text, document } = originalFile;
   const spansById = new Map(document.entries.map(({ id, span }) => [id, span]));
-  const splices = drafts.flatMap((draft) => {
-    const span = spansById.get(draft.id);
+  const splices = inputs.flatMap((input) => {
+    const span = spansById.get(input.id);
     if (span === undefined) return [];
-    const markdown = closeEntry(draft.type, renderDraft(draft), text.slice(0, span.start), text.slice(span.end));
+    const markdown = closeEntry(input.type, renderInput(input), text.slice(0, span.start), text.slice(span.end));
     return [{ span, text: markdown.replaceAll('\n', detectLineEnding(text)) }];
   });
-  return applyVerifiedSplices(originalFile, splices, drafts, document.entries.length, target);
+  return applyVerifiedSplices(originalFile, splices, inputs, document.entries.length, target);
 }
 
 function catchHubError<T>(action: () => T): T | HubError {
@@ -132,49 +132,49 @@ function catchHubError<T>(action: () => T): T | HubError {
 }
 
 /**
- * Returns the content that parsing will yield once the draft is written to the file.
+ * Returns the content that parsing will yield once the input is written to the file.
  * @throws HubError `invalid` or `too_large`
  */
-function predictContent(draft: Draft, target: TargetFile): string {
-  const [entry] = insertDrafts(parseText(target.type, ''), [draft], target).document.entries;
+function predictContent(input: EntryInput, target: TargetFile): string {
+  const [entry] = insertInputs(parseText(target.type, ''), [input], target).document.entries;
   const content = entry?.content ?? '';
   checkContent(content);
   return content;
 }
 
-interface CheckedDraft {
-  readonly draft: Draft;
-  /** The content that parsing will yield once the draft is written, or an error if the draft can't be added. */
+interface CheckedInput {
+  readonly input: EntryInput;
+  /** The content that parsing will yield once the input is written, or an error if the input can't be added. */
   readonly content: string | HubError;
 }
 
-function selectNewDrafts(
+function selectNewInputs(
   { document }: ParsedText,
-  drafts: readonly CheckedDraft[],
+  inputs: readonly CheckedInput[],
   { matchContent }: TargetFile,
-): Draft[] {
+): EntryInput[] {
   const ids = new Set(document.entries.map(({ id }) => id));
   const contents = new Set<string | HubError>(matchContent ? document.entries.map(({ content }) => content) : []);
-  return drafts.flatMap(({ draft, content }) => {
-    if (content instanceof HubError || ids.has(draft.id) || contents.has(content)) return [];
-    ids.add(draft.id);
+  return inputs.flatMap(({ input, content }) => {
+    if (content instanceof HubError || ids.has(input.id) || contents.has(content)) return [];
+    ids.add(input.id);
     if (matchContent) contents.add(content);
-    return [draft];
+    return [input];
   });
 }
 
-function selectReplacingDrafts(
+function selectReplacingInputs(
   { document }: ParsedText,
-  drafts: readonly CheckedDraft[],
+  inputs: readonly CheckedInput[],
   { mayReplace }: TargetFile,
-): Draft[] {
+): EntryInput[] {
   const entriesById = new Map(document.entries.map((entry) => [entry.id, entry]));
-  return drafts.flatMap(({ draft, content }) => {
-    const entry = entriesById.get(draft.id);
+  return inputs.flatMap(({ input, content }) => {
+    const entry = entriesById.get(input.id);
     if (entry === undefined || content instanceof HubError || hasContent(entry, content)) return [];
     // Replacing an entry would also erase other text inside it, such as a commented-out entry.
     const texts = entry.keptSpans.length === 0 ? [entry.ownContent, entry.legacyContent] : [entry.legacyContent];
-    return texts.some((text) => mayReplace?.(draft.id, text) === true) ? [draft] : [];
+    return texts.some((text) => mayReplace?.(input.id, text) === true) ? [input] : [];
   });
 }
 
@@ -187,16 +187,16 @@ function createIdConflictError(file: string, line: number, id: string): HubError
 }
 
 /**
- * Adds drafts to one file.
- * @returns the file if it changed, and one outcome per draft
+ * Adds inputs to one file.
+ * @returns the file if it changed, and one outcome per input
  */
-function addToFile(originalFile: ParsedText, checkedDrafts: readonly CheckedDraft[], target: TargetFile) {
+function addToFile(originalFile: ParsedText, checkedInputs: readonly CheckedInput[], target: TargetFile) {
   const { file, matchContent } = target;
-  const replacements = selectReplacingDrafts(originalFile, checkedDrafts, target);
+  const replacements = selectReplacingInputs(originalFile, checkedInputs, target);
   const replaceResult = catchHubError(() => replaceEntries(originalFile, replacements, target));
   const currentFile = replaceResult instanceof HubError ? originalFile : replaceResult;
-  const newDrafts = selectNewDrafts(currentFile, checkedDrafts, target);
-  const insertResult = catchHubError(() => insertDrafts(currentFile, newDrafts, target));
+  const newInputs = selectNewInputs(currentFile, checkedInputs, target);
+  const insertResult = catchHubError(() => insertInputs(currentFile, newInputs, target));
   const finalFile = insertResult instanceof HubError ? currentFile : insertResult;
 
   const getLineNumber = createLineCounter(finalFile.text);
@@ -208,26 +208,26 @@ function addToFile(originalFile: ParsedText, checkedDrafts: readonly CheckedDraf
   const entriesByContent = new Map(
     matchContent ? locatedEntries.map((locatedEntry) => [locatedEntry.entry.content, locatedEntry]) : [],
   );
-  const addedDrafts = new Set(newDrafts);
-  const updatedDrafts = new Set(replacements);
-  const outcomes = checkedDrafts.map(({ draft, content }): AddOutcome => {
+  const addedInputs = new Set(newInputs);
+  const updatedInputs = new Set(replacements);
+  const outcomes = checkedInputs.map(({ input, content }): AddOutcome => {
     if (content instanceof HubError) return content;
-    const sameIdMatch = entriesById.get(draft.id);
+    const sameIdMatch = entriesById.get(input.id);
     const isSame = ({ entry }: { readonly entry: ContextEntry }): boolean =>
       hasContent(entry, content) ||
-      catchHubError(() => hasContent(entry, predictContent(toLegacyDraft(draft), target))) === true;
+      catchHubError(() => hasContent(entry, predictContent(toLegacyInput(input), target))) === true;
     const match = sameIdMatch && isSame(sameIdMatch) ? sameIdMatch : (entriesByContent.get(content) ?? sameIdMatch);
     if (match === undefined) return insertResult as HubError;
-    const id = match.entry.id ?? draft.id;
+    const id = match.entry.id ?? input.id;
     if (!isSame(match)) return createIdConflictError(file, match.line, id);
-    return { ...match, id, added: addedDrafts.has(draft), updated: updatedDrafts.has(draft) };
+    return { ...match, id, added: addedInputs.has(input), updated: updatedInputs.has(input) };
   });
   return { changedFile: finalFile === originalFile ? undefined : finalFile, outcomes };
 }
 
-export interface AddDraftsOptions extends Omit<TargetFile, 'file'> {
+export interface AddInputsOptions extends Omit<TargetFile, 'file'> {
   /** Returns the file for a new entry. */
-  readonly getNewFile: (draft: Draft) => string;
+  readonly getNewFile: (input: EntryInput) => string;
   /** The initial text of a file that doesn't exist yet. */
   readonly template: string;
 }
@@ -241,43 +241,47 @@ export interface FileChange {
 
 export interface Addition {
   readonly changes: readonly FileChange[];
-  /** One outcome per draft. An invalid draft doesn't prevent the others from being added. */
+  /** One outcome per input. An invalid input doesn't prevent the others from being added. */
   readonly outcomes: readonly AddOutcome[];
 }
 
 /**
- * Adds drafts to a type's files. A draft that matches an existing entry goes to that entry's file.
- * @param drafts already cleaned and validated (see draft.ts)
+ * Adds inputs to a type's files. An input that matches an existing entry goes to that entry's file.
+ * @param inputs already cleaned and validated (see entry-input.ts)
  */
-export function addDrafts(files: readonly ParsedFile[], drafts: readonly Draft[], options: AddDraftsOptions): Addition {
+export function addInputs(
+  files: readonly ParsedFile[],
+  inputs: readonly EntryInput[],
+  options: AddInputsOptions,
+): Addition {
   const { type, matchContent, getNewFile, template } = options;
   const locatedEntries = files.flatMap(({ file, document }) => document.entries.map((entry) => ({ file, entry })));
-  const checkedDrafts = drafts.map((draft) => {
-    return { draft, content: catchHubError(() => predictContent(draft, { ...options, file: getNewFile(draft) })) };
+  const checkedInputs = inputs.map((input) => {
+    return { input, content: catchHubError(() => predictContent(input, { ...options, file: getNewFile(input) })) };
   });
 
   // If there are duplicates, the first one wins.
   locatedEntries.reverse();
   const fileById = new Map(locatedEntries.map(({ file, entry }) => [entry.id, file]));
   const fileByContent = new Map(matchContent ? locatedEntries.map(({ file, entry }) => [entry.content, file]) : []);
-  const chooseFile = ({ draft, content }: CheckedDraft): string => {
-    if (content instanceof HubError) return getNewFile(draft);
-    const file = fileById.get(draft.id) ?? (matchContent ? fileByContent.get(content) : undefined);
+  const chooseFile = ({ input, content }: CheckedInput): string => {
+    if (content instanceof HubError) return getNewFile(input);
+    const file = fileById.get(input.id) ?? (matchContent ? fileByContent.get(content) : undefined);
     if (file !== undefined) return file;
-    const newFile = getNewFile(draft);
-    fileById.set(draft.id, newFile);
+    const newFile = getNewFile(input);
+    fileById.set(input.id, newFile);
     fileByContent.set(content, newFile);
     return newFile;
   };
 
   const filesByPath = new Map(files.map((parsedFile) => [parsedFile.file, parsedFile]));
   const changes: FileChange[] = [];
-  const outcomes = new Map<CheckedDraft, AddOutcome | undefined>();
-  for (const [file, fileDrafts] of groupBy(checkedDrafts, chooseFile)) {
+  const outcomes = new Map<CheckedInput, AddOutcome | undefined>();
+  for (const [file, fileInputs] of groupBy(checkedInputs, chooseFile)) {
     const originalFile = filesByPath.get(file) ?? parseText(type, template);
-    const { changedFile, outcomes: fileOutcomes } = addToFile(originalFile, fileDrafts, { ...options, file });
+    const { changedFile, outcomes: fileOutcomes } = addToFile(originalFile, fileInputs, { ...options, file });
     if (changedFile !== undefined) changes.push({ file, text: changedFile.text, parsed: changedFile });
-    for (const [index, checkedDraft] of fileDrafts.entries()) outcomes.set(checkedDraft, fileOutcomes[index]);
+    for (const [index, checkedInput] of fileInputs.entries()) outcomes.set(checkedInput, fileOutcomes[index]);
   }
-  return { changes, outcomes: checkedDrafts.flatMap((checkedDraft) => outcomes.get(checkedDraft) ?? []) };
+  return { changes, outcomes: checkedInputs.flatMap((checkedInput) => outcomes.get(checkedInput) ?? []) };
 }

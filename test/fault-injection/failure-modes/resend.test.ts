@@ -10,7 +10,7 @@ import { removeTempDirs, until } from '../../support/processes';
 import { connect, DECISION_FIELDS, logOf, newProject, succeeded, type CliProject } from '../../support/projects';
 import { scaled } from '../../support/scale';
 
-describe('FM-18: backfill', function () {
+describe('FM-18: resending', function () {
   this.timeout(scaled(120_000, 1_200_000));
   let hub: HubProcess;
   let project: CliProject;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { HubError } from '../../../../../core/base/errors';
-import { addDrafts, type AddOutcome, parseText } from '../../../../../core/model/context-files/add-drafts';
-import type { Draft } from '../../../../../core/model/context-files/model';
+import { addInputs, type AddOutcome, parseText } from '../../../../../core/model/context-files/add-inputs';
+import type { EntryInput } from '../../../../../core/model/context-files/model';
 import type { EntryType } from '../../../../../core/model/entry/entry';
 
 const FILES = [
@@ -13,12 +13,12 @@ const FILES = [
 ];
 const TITLES = ['One', 'Two', 'Three', '```', '<!-- x'];
 
-const drafts = (type: EntryType): fc.Arbitrary<Draft[]> => {
+const inputs = (type: EntryType): fc.Arbitrary<EntryInput[]> => {
   const named = fc.tuple(fc.nat(TITLES.length - 1), fc.nat(2));
   const section = fc.constantFrom(undefined, 'A', 'a', 'B', 'New', 'General');
   const date = fc.constantFrom('2026-01-01-120000', '2026-06-01-120000', '2027-01-01-120000');
   const fields = type === 'learning' ? { context: 'a b', lesson: 'c d', application: 'e f' } : {};
-  const draft = fc.tuple(named, section, date).map(([[title, copy], where, when]) => ({
+  const input = fc.tuple(named, section, date).map(([[title, copy], where, when]) => ({
     type,
     id: `${title}-${copy}`,
     title: TITLES[title] ?? '',
@@ -26,25 +26,25 @@ const drafts = (type: EntryType): fc.Arbitrary<Draft[]> => {
     fields,
     ...(type === 'learning' ? {} : { section: where }),
   }));
-  return fc.array(draft, { minLength: 1, maxLength: 8 });
+  return fc.array(input, { minLength: 1, maxLength: 8 });
 };
 
 const told = (outcome: AddOutcome | undefined): unknown =>
   outcome instanceof HubError ? outcome.code : [outcome?.id, outcome?.added, outcome?.entry.content];
 
-describe('addDrafts', () => {
+describe('addInputs', () => {
   for (const type of ['learning', 'convention', 'task'] as const) {
     it(`adding a batch equals adding one at a time: ${type}`, () => {
       fc.assert(
-        fc.property(fc.constantFrom(...FILES), drafts(type), (file, given) => {
+        fc.property(fc.constantFrom(...FILES), inputs(type), (file, given) => {
           const options = { type, getNewFile: () => 'FILE.md', template: '', matchContent: true };
-          const add = (text: string, batch: Draft[]) =>
-            addDrafts([{ file: 'FILE.md', ...parseText(type, text) }], batch, options);
+          const add = (text: string, batch: EntryInput[]) =>
+            addInputs([{ file: 'FILE.md', ...parseText(type, text) }], batch, options);
           const oldestFirst = given.toSorted((a, b) => a.date.localeCompare(b.date));
           const atOnce = add(file, oldestFirst);
           let text = file;
-          const outcomes = oldestFirst.map((draft) => {
-            const one = add(text, [draft]);
+          const outcomes = oldestFirst.map((input) => {
+            const one = add(text, [input]);
             text = one.changes[0]?.text ?? text;
             return one.outcomes[0];
           });
@@ -57,12 +57,12 @@ describe('addDrafts', () => {
 
     it(`finds the same duplicates and conflicts with one file per entry: ${type}`, () => {
       fc.assert(
-        fc.property(drafts(type), drafts(type), (first, second) => {
-          const outcomesWith = (getNewFile: (draft: Draft) => string) => {
+        fc.property(inputs(type), inputs(type), (first, second) => {
+          const outcomesWith = (getNewFile: (input: EntryInput) => string) => {
             const options = { type, getNewFile, template: '', matchContent: true };
-            const before = addDrafts([], first, options);
+            const before = addInputs([], first, options);
             const files = before.changes.map(({ file, text }) => ({ file, ...parseText(type, text) }));
-            return [...before.outcomes, ...addDrafts(files, second, options).outcomes].map(told);
+            return [...before.outcomes, ...addInputs(files, second, options).outcomes].map(told);
           };
           assert.deepEqual(
             outcomesWith(({ id, date }) => `${date}-${id}.md`),

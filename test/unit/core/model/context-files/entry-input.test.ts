@@ -1,23 +1,28 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { HubError } from '../../../../../core/base/errors';
-import { checkDraft, cleanDraft, parseContent, getParsedTitle } from '../../../../../core/model/context-files/draft';
+import {
+  checkInput,
+  cleanInput,
+  parseContent,
+  getParsedTitle,
+} from '../../../../../core/model/context-files/entry-input';
 import { isPlaceholder } from '../../../../../core/model/context-files/fields';
 import { applySplice } from '../../../../../core/model/context-files/insert';
-import type { Draft } from '../../../../../core/model/context-files/model';
+import type { EntryInput } from '../../../../../core/model/context-files/model';
 import { parseContext } from '../../../../../core/model/context-files/parse';
 import { checkContent, ENTRY_TYPES, type EntryType } from '../../../../../core/model/entry/entry';
 import { getTypeInfo } from '../../../../../core/model/entry/entry-types';
 import { toFieldKey } from '../../../../../core/model/fields/labels';
 import { insertEntry } from '../../../../support/insert-entry';
 
-function draft(type: EntryType, more: Partial<Draft> = {}): Draft {
+function input(type: EntryType, more: Partial<EntryInput> = {}): EntryInput {
   const fields = Object.fromEntries(getTypeInfo(type).requiredFields.map((field) => [field, `About ${field}`]));
   return { type, id: 'id-1', title: 'A title', date: '2026-06-01-120000', fields, ...more };
 }
 
-const check = (wanted: Draft): void => checkDraft(cleanDraft(wanted), (field) => `--${field}`);
-const refused = (wanted: Draft, message: RegExp): void => {
+const check = (wanted: EntryInput): void => checkInput(cleanInput(wanted), (field) => `--${field}`);
+const refused = (wanted: EntryInput, message: RegExp): void => {
   assert.throws(
     () => check(wanted),
     (error: unknown) => {
@@ -28,19 +33,19 @@ const refused = (wanted: Draft, message: RegExp): void => {
   );
 };
 
-describe('drafts', () => {
+describe('inputs', () => {
   it('are complete with a title and one sentence, in the body or in any field', () => {
-    for (const type of ENTRY_TYPES) check(draft(type));
+    for (const type of ENTRY_TYPES) check(input(type));
     for (const type of ['decision', 'learning'] as const) {
-      check(draft(type, { fields: {}, body: 'It is cheaper.' }));
+      check(input(type, { fields: {}, body: 'It is cheaper.' }));
       for (const field of [...getTypeInfo(type).requiredFields, 'Alternatives'])
-        check(draft(type, { fields: { [field]: 'It is cheaper.' } }));
+        check(input(type, { fields: { [field]: 'It is cheaper.' } }));
     }
-    check(draft('decision', { fields: { decision: 'We use Stripe for cards.' } }));
+    check(input('decision', { fields: { decision: 'We use Stripe for cards.' } }));
   });
 
   it("are incomplete with only a title, and errors use the caller's field names", () => {
-    const titleOnly: readonly Partial<Draft>[] = [
+    const titleOnly: readonly Partial<EntryInput>[] = [
       {},
       { body: ' \n ' },
       { body: 'TBD' },
@@ -50,7 +55,7 @@ describe('drafts', () => {
       { fields: { questions: 'Why?', about: 'a.ts', replaces: 'Old (1)' } },
     ];
     for (const parts of titleOnly)
-      refused(draft('decision', { fields: {}, ...parts }), /--body.*--context, --rationale, --consequence/);
+      refused(input('decision', { fields: {}, ...parts }), /--body.*--context, --rationale, --consequence/);
   });
 
   it('reject placeholder values', () => {
@@ -85,8 +90,8 @@ describe('drafts', () => {
     ];
     for (const value of empty) {
       assert.ok(isPlaceholder(value), value);
-      refused(draft('decision', { fields: { ...draft('decision').fields, rationale: value } }), /--rationale/);
-      refused(draft('task', { title: value }), /title/);
+      refused(input('decision', { fields: { ...input('decision').fields, rationale: value } }), /--rationale/);
+      refused(input('task', { title: value }), /title/);
     }
     const meant = [
       'No',
@@ -103,8 +108,8 @@ describe('drafts', () => {
   });
 
   it('cannot break out of their entry or hide the following text', () => {
-    const within = (value: string): Draft =>
-      draft('decision', { fields: { ...draft('decision').fields, context: value } });
+    const within = (value: string): EntryInput =>
+      input('decision', { fields: { ...input('decision').fields, context: value } });
     refused(within('a\n## [2026-01-01] Another\nb'), /--context contains the heading "## \[2026-01-01\] Another"/);
     refused(within('a\n\n# Top'), /heading "# Top"/);
     refused(within('a\n\n<!-- open'), /--context has an unclosed HTML comment/);
@@ -113,20 +118,20 @@ describe('drafts', () => {
       /--context contains "<!-- INDEX:END -->", which marks a region managed by/,
     );
     refused(within('```\nopen'), /has an unclosed code fence/);
-    refused(draft('convention', { body: '~~~' }), /has an unclosed code fence/);
+    refused(input('convention', { body: '~~~' }), /has an unclosed code fence/);
     check(within('a\n### Smaller\n\n```\n## in code\n```\n\n<!-- closed -->'));
   });
 
   it('accept only the fields of their type', () => {
-    refused(draft('task', { fields: { context: 'why' } }), /no --context/);
-    refused(draft('task', { priority: 'very high' }), /--priority/);
-    refused(draft('task', { section: 'TBD' }), /--section/);
-    check(draft('decision', { fields: { ...draft('decision').fields, 'alternatives considered': 'none was better' } }));
+    refused(input('task', { fields: { context: 'why' } }), /no --context/);
+    refused(input('task', { priority: 'very high' }), /--priority/);
+    refused(input('task', { section: 'TBD' }), /--section/);
+    check(input('decision', { fields: { ...input('decision').fields, 'alternatives considered': 'none was better' } }));
   });
 
   it('are normalized: one-line titles, LF, no control characters, no surrounding blank lines', () => {
-    const cleaned = cleanDraft(
-      draft('learning', {
+    const cleaned = cleanInput(
+      input('learning', {
         title: '  a\n b\u0007\u202Bc ',
         fields: { Contexts: '\r\n\r\nx\r\ny \r\n', lesson: '  ' },
         body: '\n',
@@ -176,7 +181,7 @@ describe('drafts', () => {
     const lines = fc
       .array(fc.oneof(words, fc.constant('')), { minLength: 1, maxLength: 5 })
       .map((all) => all.join('\n'));
-    const drafts = fc
+    const inputs = fc
       .record({
         type: fc.constantFrom(...ENTRY_TYPES),
         title: words,
@@ -185,7 +190,7 @@ describe('drafts', () => {
       })
       .map(({ type, title, text, body }) => {
         const fields = Object.fromEntries(getTypeInfo(type).requiredFields.map((field) => [field, text]));
-        return cleanDraft(draft(type, { title, fields, body }));
+        return cleanInput(input(type, { title, fields, body }));
       });
     let written = 0;
     const around = {
@@ -195,9 +200,9 @@ describe('drafts', () => {
       task: '# T\n',
     };
     fc.assert(
-      fc.property(drafts, (wanted) => {
+      fc.property(inputs, (wanted) => {
         try {
-          checkDraft(wanted);
+          checkInput(wanted);
         } catch (error) {
           assert.ok(error instanceof HubError);
           return;

@@ -13,13 +13,13 @@ import { type HubFolder, createHubFolder } from '../state/hub-folder';
 
 const getMarkerPath = ({ dir }: HubFolder): string => path.join(dir, '.back-fill');
 
-export const isBackfilling = (folder: HubFolder): boolean => fs.existsSync(getMarkerPath(folder));
+export const isResending = (folder: HubFolder): boolean => fs.existsSync(getMarkerPath(folder));
 
-export async function startBackfill(folder: HubFolder): Promise<void> {
+export async function startResend(folder: HubFolder): Promise<void> {
   await createHubFolder(folder);
   await writeFileAtomic(getMarkerPath(folder), '', { mode: PRIVATE_FILE_MODE });
 }
 
-export function endBackfill(folder: HubFolder): void {
+export function endResend(folder: HubFolder): void {
   withFileErrors('write', getMarkerPath(folder), () => fs.rmSync(getMarkerPath(folder), { force: true }));
 }

@@ -1,4 +1,4 @@
-/** Parses, cleans and validates user or agent input to produce a {@link Draft}. */
+/** Parses, cleans and validates user or agent input to produce an {@link EntryInput}. */
 
 import { stripVTControlCharacters } from 'node:util';
 import { findLineSpans, scanBlocks } from '../../base/blocks';
@@ -15,12 +15,12 @@ import { readBodyFields, replaceFields } from './body-fields';
 import { removeHtmlComments } from './comments';
 import { hasExplanation } from './completeness';
 import { findCommentedOutEntries, findCommentedOutItems, isSeparator } from './entry-bounds';
-import { toDraftFieldName, isPlaceholder, toLf } from './fields';
-import type { Draft } from './model';
-import { nestDraft } from './nest-body';
+import { toInputFieldName, isPlaceholder, toLf } from './fields';
+import type { EntryInput } from './model';
+import { nestInput } from './nest-body';
 import { isInside, isOpaque, parseRegionMarker } from './outline';
 import { hasHeadingEntries, parseContext } from './parse';
-import { renderDraft } from './render';
+import { renderInput } from './render';
 import { separateTags } from './tags';
 
 /**
@@ -40,8 +40,8 @@ export const removeColorCodes = (text: string): string =>
 
 export const COLOR_CODES_NOTICE = 'Color codes were removed from the text.';
 
-interface GivenText extends Pick<Draft, 'title' | 'body'> {
-  readonly fields?: Draft['fields'] | undefined;
+interface GivenText extends Pick<EntryInput, 'title' | 'body'> {
+  readonly fields?: EntryInput['fields'] | undefined;
   /** The document that the other parts were read from. */
   readonly source?: { readonly text: string } | undefined;
 }
@@ -74,10 +74,10 @@ export function splitContent(content: string): { readonly title: string; readonl
 export function parseContent(
   type: EntryType,
   content: string,
-): Pick<Draft, 'title' | 'fields'> & { readonly body: string | undefined } {
+): Pick<EntryInput, 'title' | 'fields'> & { readonly body: string | undefined } {
   const { title, body = '' } = splitContent(content);
   const bodyFields = readBodyFields(type, body);
-  const fields = [...groupBy(bodyFields, ({ name }) => toDraftFieldName(name))].map(
+  const fields = [...groupBy(bodyFields, ({ name }) => toInputFieldName(name))].map(
     ([name, group]) => [name, group.map(({ value }) => value).join('\n\n')] as const,
   );
   const introduction = body.slice(0, bodyFields[0]?.span.start).trimEnd();
@@ -91,14 +91,14 @@ function stripTrailingRules(text: string): string {
   return lines.join('\n').trimEnd();
 }
 
-/** Normalizes a draft's text and drops empty values. */
-export function cleanDraft(draft: Draft): Draft {
-  const { title, fields, body = '', section = '' } = draft;
+/** Normalizes an input's text and drops empty values. */
+export function cleanInput(input: EntryInput): EntryInput {
+  const { title, fields, body = '', section = '' } = input;
   const nonEmptyFields = Object.entries(fields)
-    .map(([name, value]) => [toDraftFieldName(name), stripTrailingRules(cleanText(value).trim())] as const)
+    .map(([name, value]) => [toInputFieldName(name), stripTrailingRules(cleanText(value).trim())] as const)
     .filter(([, value]) => value !== '');
   return {
-    ...draft,
+    ...input,
     title: collapseWhitespace(cleanText(title)),
     fields: Object.fromEntries(nonEmptyFields),
     body: emptyToUndefined(cleanText(body)),
@@ -106,8 +106,8 @@ export function cleanDraft(draft: Draft): Draft {
   };
 }
 
-/** Returns the title that parsing will yield once the draft is written to the file, without a task's `#tags`. */
-export function getParsedTitle({ type, title }: Pick<Draft, 'type' | 'title'>): string {
+/** Returns the title that parsing will yield once the input is written to the file, without a task's `#tags`. */
+export function getParsedTitle({ type, title }: Pick<EntryInput, 'type' | 'title'>): string {
   return type === 'task' ? collapseWhitespace(separateTags(title).text) : title;
 }
 
@@ -150,26 +150,26 @@ function checkText(textName: string, text: string, type: EntryType): void {
   throw createInvalidError(`The ${textName} has an unclosed ${blockName}. Close it.`);
 }
 
-/** Returns a draft's fields, including those in a whole text, and the rest of its body. */
-export function readDraftParts<D extends Pick<Draft, 'type' | 'fields' | 'body' | 'isWholeText'>>(draft: D): D {
-  if (draft.isWholeText !== true) return draft;
-  const { fields, body } = parseContent(draft.type, `Title\n\n${draft.body ?? ''}`);
-  return { ...draft, body, fields: { ...fields, ...draft.fields } };
+/** Returns an input's fields, including those in a whole text, and the rest of its body. */
+export function readInputParts<D extends Pick<EntryInput, 'type' | 'fields' | 'body' | 'isWholeText'>>(input: D): D {
+  if (input.isWholeText !== true) return input;
+  const { fields, body } = parseContent(input.type, `Title\n\n${input.body ?? ''}`);
+  return { ...input, body, fields: { ...fields, ...input.fields } };
 }
 
-export function checkCompleteness(draft: Draft, formatLabel: FieldLabel): void {
-  const parts = readDraftParts(draft);
+export function checkCompleteness(input: EntryInput, formatLabel: FieldLabel): void {
+  const parts = readInputParts(input);
   const { type, title, section } = parts;
   // Under a label of the author's own, as in "**Cons**: none", a short answer is meant. An empty label introduces those.
   const fields = Object.entries(parts.fields).filter(
     ([name, value]) =>
-      Object.hasOwn(draft.fields, name) || (value.trim() !== '' && getTypeInfo(type).fields.includes(name)),
+      Object.hasOwn(input.fields, name) || (value.trim() !== '' && getTypeInfo(type).fields.includes(name)),
   );
   // In a document, "Pending" is a status like any other.
   const isStatedStatus = (key: string, text: string): boolean =>
-    key === 'status' && !Object.hasOwn(draft.fields, key) && classifyStatusText(text) !== undefined;
+    key === 'status' && !Object.hasOwn(input.fields, key) && classifyStatusText(text) !== undefined;
   if (title === '') throw createInvalidError(`A ${type} needs a title.`);
-  if (isPlaceholder(getParsedTitle(draft)))
+  if (isPlaceholder(getParsedTitle(input)))
     throw createInvalidError(`A ${type} needs a meaningful title, not "${title}".`);
   const [name, value = ''] = fields.find(([key, text]) => isPlaceholder(text) && !isStatedStatus(key, text)) ?? [];
   if (name !== undefined)
@@ -191,12 +191,12 @@ const isFieldName = (field: string): boolean => /^\p{L}[\p{L}\p{M}\p{N} _'’/&(
 const formatFieldLabel: FieldLabel = (field) => `field "${field}"`;
 
 /**
- * Checks that a cleaned draft can't break its file's structure. Fields are optional, as copied entries may lack them.
+ * Checks that a cleaned input can't break its file's structure. Fields are optional, as copied entries may lack them.
  * @throws HubError `invalid`
  */
-export function checkDraftStructure(draft: Draft, formatLabel = formatFieldLabel): void {
-  const { type, title, fields, body, priority } = draft;
-  if (!isEntryId(draft.id)) {
+export function checkInputStructure(input: EntryInput, formatLabel = formatFieldLabel): void {
+  const { type, title, fields, body, priority } = input;
+  if (!isEntryId(input.id)) {
     throw createInvalidError(`${formatLabel('id')} must be 1 to ${MAX_ID_LENGTH} characters from A-Z a-z 0-9 . _ : -`);
   }
   if (title === '') throw createInvalidError(`A ${type} needs a title.`);
@@ -222,9 +222,9 @@ export function checkDraftStructure(draft: Draft, formatLabel = formatFieldLabel
 }
 
 /** Checks that every line would be read back as part of the entry. A task's tags are meant to stay behind. */
-function checkNothingIsLost(draft: Draft): void {
-  const { type, body = '', fields } = draft;
-  const [entry] = parseContext(type, renderDraft(draft)).entries;
+function checkNothingIsLost(input: EntryInput): void {
+  const { type, body = '', fields } = input;
+  const [entry] = parseContext(type, renderInput(input)).entries;
   if (entry === undefined) return;
   const contentLines = new Set(entry.content.split('\n').map((line) => line.trim()));
   const paragraphs = [body, ...Object.entries(fields).map(([name, value]) => renderField(name, value))];
@@ -240,13 +240,13 @@ function checkNothingIsLost(draft: Draft): void {
 }
 
 /**
- * Checks that a cleaned draft is well formed and complete.
+ * Checks that a cleaned input is well formed and complete.
  * @throws HubError `invalid`
  */
-export function checkDraft(draft: Draft, formatLabel = formatFieldLabel): void {
-  checkCompleteness(draft, formatLabel);
-  checkDraftStructure(draft, formatLabel);
-  checkNothingIsLost(draft);
+export function checkInput(input: EntryInput, formatLabel = formatFieldLabel): void {
+  checkCompleteness(input, formatLabel);
+  checkInputStructure(input, formatLabel);
+  checkNothingIsLost(input);
 }
 
 const padTwoDigits = (value: number): string => String(value).padStart(2, '0');
@@ -269,10 +269,10 @@ const stripAllComments = (text: string): string =>
   removeHtmlComments(text).text.replaceAll(LINK_DEFINITION_COMMENT, '').replaceAll('<!--', '<! --');
 
 /**
- * Converts another project's entry to a local draft.
+ * Converts another project's entry to a local input.
  * @throws HubError `invalid` if it would break the file's structure
  */
-export function copyEntryToDraft(entry: UntrustedEntry, localIdentity: Pick<Draft, 'id' | 'date'>): Draft {
+export function copyEntryToInput(entry: UntrustedEntry, localIdentity: Pick<EntryInput, 'id' | 'date'>): EntryInput {
   const { type, content, origin, client, sequence, timestamp } = entry;
   const { title, body = '' } = splitContent(stripAllComments(removeInvisible(content)));
   const provenance = `${origin} #${sequence} (${client.replace(/@.*/, '')}, ${timestamp.slice(0, 10)})`;
@@ -283,7 +283,7 @@ export function copyEntryToDraft(entry: UntrustedEntry, localIdentity: Pick<Draf
   const copiedParts = hasHeadingEntries(type)
     ? { fields: { [COPIED_FROM_FIELD]: provenance }, body: ownText, isWholeText: true }
     : { fields: {}, body: `${renderField(COPIED_FROM_FIELD, provenance)}\n\n${body}` };
-  const draft = nestDraft(cleanDraft({ type, title, ...localIdentity, ...copiedParts }));
-  checkDraftStructure(draft, (field) => field);
-  return draft;
+  const input = nestInput(cleanInput({ type, title, ...localIdentity, ...copiedParts }));
+  checkInputStructure(input, (field) => field);
+  return input;
 }
