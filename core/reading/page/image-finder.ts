@@ -13,33 +13,45 @@ const MDX_CALL = /^\{(?:require|useBaseUrl)\(['"]([^'"]+)['"]\)(?:\.default)?\}$
 /** Docusaurus, Astro and VuePress accept these for the site's root, or for its `src` folder. */
 const ROOT_ALIAS = /^(?:@site|@source|@|~)\//;
 const ANTORA_PAGE = /^((?:.*\/)?modules)\/([^/]+)\/(?:pages|partials)\//;
+const PROJECT_ROOT: readonly string[] = [];
 
 /** Code hosts tell letter cases apart, but the machines on which many sites are built don't. */
 const toKey = (path: string): string => path.normalize().toLowerCase();
 
-/** Antora keeps images in a folder of the page's module, or of the one before a colon. */
-function listAntoraPaths(path: string, from: string): readonly string[] {
-  const [, modules, ownModule] = ANTORA_PAGE.exec(from) ?? [];
-  const [, module = ownModule, name] = /^(?:([\w-]+):)?(.*)$/s.exec(path) ?? [];
-  return modules === undefined ? [] : ['images', 'assets/images'].map((home) => `${modules}/${module}/${home}/${name}`);
+/** Lists where a path leads from each of these folders, unless that is outside the project. */
+function resolveFrom(folders: readonly (readonly string[])[], path: string): string[] {
+  const paths: string[] = [];
+  for (const folder of folders) {
+    const names = joinPath(folder, path);
+    if (names !== undefined) paths.push(names.join('/'));
+  }
+  return paths;
 }
 
-/** @returns undefined if the path leaves the project */
-const join = (folder: readonly string[], path: string): string | undefined => joinPath(folder, path)?.join('/');
+/** Antora keeps images in a folder of the page's module, or of the one before a colon. */
+function listAntoraPaths(path: string, from: string): string[] {
+  const [, modules, ownModule] = ANTORA_PAGE.exec(from) ?? [];
+  if (modules === undefined) return [];
+
+  const [, module = ownModule, name = ''] = /^(?:([\w-]+):)?(.*)$/s.exec(path) ?? [];
+  const folders = ['images', 'assets/images'].map((home) => `${modules}/${module}/${home}`.split('/'));
+  return resolveFrom(folders, name);
+}
 
 /** Lists where a path leads from these folders of each site that the page may belong to. */
-function listSitePaths(path: string, from: string, folders: readonly string[]): string[] {
-  const paths = listRoots(from).flatMap((root) => folders.map((folder) => join(root, `${folder}/${path}`)));
-  return paths.filter((candidate) => candidate !== undefined);
+function listSitePaths(path: string, from: string, siteFolders: readonly string[]): string[] {
+  const folders: string[][] = [];
+  for (const root of listRoots(from))
+    for (const folder of siteFolders) folders.push(folder === '' ? root : [...root, ...folder.split('/')]);
+  return resolveFrom(folders, path);
 }
 
-function listRelativePaths(path: string, from: string): (string | undefined)[] {
-  const candidates = [
-    join(getFolder(from), path),
-    // Most sites serve `setup.md` as `setup/`, which adds a level.
-    join(removeExtension(from).split('/'), path),
-    ...listAntoraPaths(path, from).map((candidate) => join([], candidate)),
-  ];
+function listRelativePaths(path: string, from: string): string[] {
+  // Most sites serve `setup.md` as `setup/`, which adds a level.
+  const servedFolder = removeExtension(from).split('/');
+  const candidates = resolveFrom([getFolder(from), servedFolder], path);
+  candidates.push(...listAntoraPaths(path, from));
+
   // Middleman's `image_tag` starts in the folder `images`.
   if (!path.startsWith('.')) candidates.push(...listSitePaths(path, from, [...SERVED_FOLDERS, 'images']));
   return candidates;
@@ -79,10 +91,14 @@ export class ImageFinder {
   private match(href: string, from: string): Readonly<Record<'byPath' | 'byName', readonly string[]>> {
     const { file, isWikiLink } = splitHref(href.replace(MDX_CALL, '$1'));
     const path = file.replaceAll('\\', '/');
-    const byPath = this.listCandidates(path, from).flatMap((candidate) => {
-      const spellings = this.getPathsByKey().get(toKey(candidate)) ?? [];
-      return this.paths.has(candidate) ? [candidate, ...spellings] : spellings;
-    });
+
+    const byPath: string[] = [];
+    for (const candidate of this.listCandidates(path, from)) {
+      // The exact spelling comes before the others.
+      if (this.paths.has(candidate)) byPath.push(candidate);
+      byPath.push(...(this.getPathsByKey().get(toKey(candidate)) ?? []));
+    }
+
     // For any other link, a file of the same name might be the old copy of a screenshot that had to go.
     return { byPath, byName: isWikiLink ? this.listByName(path) : [] };
   }
@@ -90,14 +106,13 @@ export class ImageFinder {
   /** The most likely come first. */
   private listCandidates(path: string, from: string): readonly string[] {
     if (ROOT_ALIAS.test(path)) return listSitePaths(path.replace(ROOT_ALIAS, ''), from, ['', 'src', 'website']);
-    const candidates = path.startsWith('/') ? this.listRootPaths(path, from) : listRelativePaths(path, from);
-    return candidates.filter((candidate) => candidate !== undefined);
+    return path.startsWith('/') ? this.listRootPaths(path, from) : listRelativePaths(path, from);
   }
 
-  private listRootPaths(path: string, from: string): (string | undefined)[] {
-    const candidates: (string | undefined)[] = [];
+  private listRootPaths(path: string, from: string): string[] {
+    // On a code host, such a path starts at the top of the repository.
     const prefix = this.projectFolder === '' ? '/' : `/${this.projectFolder}/`;
-    if (path.startsWith(prefix)) candidates.push(join([], path.slice(prefix.length)));
+    const candidates = path.startsWith(prefix) ? resolveFrom([PROJECT_ROOT], path.slice(prefix.length)) : [];
     candidates.push(...listSitePaths(path, from, SERVED_FOLDERS));
 
     // A site may be served below a name of its own, as in `/handbook/images/flow.png`.
