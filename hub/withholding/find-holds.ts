@@ -9,7 +9,7 @@
  * - No message repeats the text of a finding, because that may be the secret.
  */
 
-import { parseRecordContent } from '../../core/model/fields/record-content';
+import { parseRecordContent, renderRecordFields } from '../../core/model/fields/record-content';
 import { findSecret, findSecrets } from '../../core/model/protocol/secret-scanner';
 import { listPassages, type ComparableText } from './comparable-lines';
 import { createLineFinder } from './line-finder';
@@ -40,14 +40,27 @@ const KEY_LINES = 8;
 
 type RawFinding = Omit<Finding, 'line'> & { readonly lineText: string };
 
-/** A record's fields repeat parts of its document, but not line by line. They are scanned only if that has no secret. */
+/** These fields of a record can have text that its document doesn't: its path, and the author of a commit. */
+const OWN_FIELDS = ['Source', 'Authors'];
+
+/**
+ * A record's other fields repeat parts of its document, but not line by line. One is left out if the document has the
+ * same kinds of secret, or those would be listed twice.
+ */
 function chooseScannedText(content: string): string {
   const record = parseRecordContent(content);
   if (record === undefined) return content;
 
-  const [title = ''] = content.split('\n', 1);
-  const withoutFields = `${title}\n\n${record.document}`;
-  return findSecret(withoutFields) === undefined ? content : withoutFields;
+  const withoutFields = `${record.title}\n\n${record.document}`;
+  const listedKinds = new Set(findSecrets(withoutFields).map(({ kind }) => kind));
+  if (listedKinds.size === 0) return content;
+
+  const fields = renderRecordFields(
+    record,
+    [...record.fields.keys()].filter((name) => !OWN_FIELDS.includes(name)),
+  );
+  const withNewKinds = fields.filter((field) => findSecrets(field).some(({ kind }) => !listedKinds.has(kind)));
+  return [withoutFields, ...withNewKinds, ...renderRecordFields(record, OWN_FIELDS)].join('\n\n');
 }
 
 function listSecrets(content: string): readonly RawFinding[] {

@@ -339,6 +339,14 @@ describe("a mirror's pass", () => {
       assert.equal((await mirror.pass({ [CRON]: formatAdr('Cron', SECRET) })).held[0]?.reason, 'withdrawn');
     });
 
+    it("lists a secret in a record's path beside the one in its text, and none twice", async () => {
+      const token = `ghp_${'aB3dE6gH9jK2mN5pQ8'.repeat(2)}`;
+      const { held } = await new Mirror({
+        [`docs/adr/0001-${token}.md`]: formatAdr('Cron', token.replace('aB3', 'zY7')),
+      }).pass();
+      assert.match(held[0]?.message ?? '', /on line 15, and 1 line that ctx can't locate\.$/);
+    });
+
     it("reports a suspect's line in the file", async () => {
       const text = formatAdr('Cron', '<!-- A\nnote -->\n\nLog in with the\npassword: `k9Xq2LmP`\nand wait.');
       const { held } = await new Mirror({ [CRON]: text.replaceAll('\n', '\r\n') }).pass();
