@@ -1,7 +1,7 @@
 /**
  * Finds the deleted records that readers didn't get. Their chapters must not reach readers because of the deletion. The
  * log knows a record that was withheld, but not one that was never published, so each pass notes those for the next.
- * A record also counts as deleted if its file is no longer a record, or has only a title such as "Removed".
+ * A record also counts as deleted if its file is no longer a record, or has only a stub such as "This was removed".
  */
 
 import { onHubError } from '../../../core/base/errors';
@@ -10,9 +10,10 @@ import { isImportable } from '../../../core/documents/records/formats/source-loc
 import { deriveRecordId } from '../../../core/documents/records/identity';
 import { getParent } from '../../../core/documents/records/paths';
 import { readRecords } from '../../../core/documents/records/read-records';
-import type { FileTree } from '../../../core/documents/records/record';
+import type { DecisionRecord, FileTree } from '../../../core/documents/records/record';
 import { sha256 } from '../../../core/machine/files/sha256';
 import type { HistoryReader, VersionLister } from '../../../core/machine/git/document-history';
+import { splitDocument } from '../../../core/model/fields/record-content';
 import { isRemoval } from '../../../core/model/lifecycle/verdicts';
 import type { PlanRequest } from '../messages';
 import type { Tip } from './doubts';
@@ -28,14 +29,25 @@ async function listPossibleRecords({ records }: Tip): Promise<readonly string[]>
   return listRecordFiles(await records.listReadings().catch(onHubError(() => [records.files], 'too_large')));
 }
 
-/** Keeps the paths at which the tip has no record, or only a title. */
+/**
+ * Whether a file's records have at most one paragraph, apart from headings. That may be a whole decision, but it is
+ * more often a note that the text is gone, and holding chapters back is the safer mistake.
+ */
+function isStub(records: readonly DecisionRecord[]): boolean {
+  const blocks = records.flatMap(({ document }) => splitDocument(document).body.split(/^(?:#.*|[ \t]*)$/m));
+  return blocks.filter((block) => block.trim() !== '').length <= 1;
+}
+
+/** Keeps the paths at which the tip has no record, or only a stub. */
 export async function keepDeleted(tip: Tip, paths: readonly string[]): Promise<readonly string[]> {
   if (paths.length === 0) return [];
 
   const present = new Set(await listPossibleRecords(tip));
-  for (const [path, records] of groupBy(tip.records.all, (record) => record.path))
-    if (records.every(({ document }) => document === '')) present.delete(path);
-  return paths.filter((path) => !present.has(path));
+  const recordsByPath = groupBy(tip.records.all, (record) => record.path);
+  return paths.filter((path) => {
+    const records = recordsByPath.get(path);
+    return records === undefined ? !present.has(path) : isStub(records);
+  });
 }
 
 /** Deleting the file retires the last text that readers have, which doesn't correct a later one. */

@@ -1,11 +1,9 @@
 /** Decides which file each image of a published page stands for. Every pass does that anew, also for unchanged pages. */
 
 import { groupBy } from '../../../core/base/group-by';
-import { lazy } from '../../../core/base/lazy';
 import type { Pages } from '../../../core/documents/guides/find-guides';
 import { createImageGuard } from '../../../core/documents/guides/image-rules';
 import { readGitBlobs } from '../../../core/machine/git/changes';
-import { ImageHistory } from '../../../core/machine/git/image-history';
 import { toSingleLine } from '../../../core/model/entry/untrusted-text';
 import { type ImageFile, type ListedImage, MAX_IMAGE_BYTES } from '../../../core/model/protocol/images';
 import { ImageFinder } from '../../../core/reading/page/image-finder';
@@ -30,7 +28,7 @@ import type { ChosenGuides } from './choose-guides';
 import type { PassFacts } from './guide-sources';
 import { readImageFormat } from './image-format';
 import { type IllustratedPage, listPublishedPages, listWithheldPages } from './image-pages';
-import { ShadowedImages } from './shadowed-images';
+import { type ImageLink, ShadowedImages } from './shadowed-images';
 
 export interface GuideChoice {
   readonly pages: Pages;
@@ -56,19 +54,16 @@ const DELETED = 'deleted or moved; to show another file of that name, use a rela
 function listUses(
   { tip: { files } }: PassFacts,
   choice: GuideChoice,
-  finder: ImageFinder,
   shadowed: ShadowedImages,
-  pages: readonly IllustratedPage[],
+  links: readonly ImageLink[],
 ): Use[] {
   const guard = createImageGuard(choice.pages, choice.chosen.leftOut);
   const uses: Use[] = [];
-  for (const page of pages) {
-    for (const src of page.sources) {
-      const path = finder.find(src, page.path);
-      if (path === undefined) uses.push({ page, src, problem: "not among the project's files" });
-      else if (shadowed.has(src, page.path, path)) uses.push({ page, src, problem: DELETED });
-      else uses.push({ page, src, path, problem: files.isLink(path) ? 'a symbolic link' : guard(path, page.path) });
-    }
+  for (const link of links) {
+    const { page, src, path } = link;
+    if (path === undefined) uses.push({ page, src, problem: "not among the project's files" });
+    else if (shadowed.has(link)) uses.push({ page, src, problem: DELETED });
+    else uses.push({ page, src, path, problem: files.isLink(path) ? 'a symbolic link' : guard(path, page.path) });
   }
   return uses;
 }
@@ -142,14 +137,17 @@ export async function planImages(
   readonly shadowedImages: readonly string[] | undefined;
 }> {
   const { files } = facts.tip;
-  const { clone, settings } = facts.request;
+  const { settings } = facts.request;
   const getBlob = (path: string): string => files.getBlob(path) ?? '';
   const finder = new ImageFinder(files.paths, settings.folder);
-  const publishedPages = await listPublishedPages(facts, choice.paths);
-  const shadowed = new ShadowedImages(files, finder, publishedPages, settings.shadowedImages);
-  const readHistory = lazy(() => ImageHistory.read(clone, facts.prefix));
-  await shadowed.addFromHistory(readHistory, settings.folder);
-  const uses = listUses(facts, choice, finder, shadowed, publishedPages);
+
+  const links: ImageLink[] = [];
+  for (const page of await listPublishedPages(facts, choice.paths))
+    for (const src of page.sources) links.push({ page, src, path: finder.find(src, page.path) });
+
+  const shadowed = new ShadowedImages(files, finder, links, settings.shadowedImages);
+  await shadowed.addFromHistory(facts);
+  const uses = listUses(facts, choice, shadowed, links);
 
   const paths = [...new Set(listPaths(uses.filter(({ problem }) => problem === undefined)))];
   // The folder that `excludeGuides` has lost may have images too.

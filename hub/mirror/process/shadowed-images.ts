@@ -6,16 +6,26 @@
  */
 
 import { posix } from 'node:path';
+import { lazy } from '../../../core/base/lazy';
 import { getParent } from '../../../core/documents/records/paths';
 import { sha256Hex } from '../../../core/machine/files/sha256';
-import type { ImageHistory } from '../../../core/machine/git/image-history';
+import { ImageHistory } from '../../../core/machine/git/image-history';
 import { ImageFinder } from '../../../core/reading/page/image-finder';
+import type { PassFacts } from './guide-sources';
 import type { IllustratedPage } from './image-pages';
 import type { TipFiles } from './tip-files';
 
+/** An image on a page. */
+export interface ImageLink {
+  readonly page: IllustratedPage;
+  readonly src: string;
+  /** The file that it stands for at the tip, if any. */
+  readonly path: string | undefined;
+}
+
 /** No other file can come before the one that a relative path names. */
-const isExactPath = (src: string, page: string, path: string): boolean =>
-  !src.startsWith('/') && posix.join(getParent(page), src) === path;
+const isExactPath = ({ page, src, path }: ImageLink): boolean =>
+  !src.startsWith('/') && posix.join(getParent(page.path), src) === path;
 
 const hash = (text: string): string => sha256Hex(text).slice(0, 8);
 
@@ -23,65 +33,74 @@ const hash = (text: string): string => sha256Hex(text).slice(0, 8);
 const getMatch = (key: string): string => key.split(' ', 2).join(' ');
 
 export class ShadowedImages {
-  /** The keys of the files that a page passes over at the tip. */
-  private readonly currentKeys = new Set<string>();
-  /** The keys of the files that are still in the project, but no longer behind the one that shadowed them. */
-  private readonly exposedKeys: string[];
-  private readonly blockedMatches: Set<string>;
-  /** The matches that a page finds first. */
-  private readonly foundMatches = new Set<string>();
+  /** The keys for the next pass. */
+  private readonly keys = new Set<string>();
+  /** The links whose file is first only because another one is gone. */
+  private readonly blockedLinks = new Set<ImageLink>();
+  /** The links for which another file could have come first. */
+  private readonly inexactLinks: readonly ImageLink[];
 
   /** @param storedKeys what {@link listKeys} returned in the last pass */
   constructor(
     private readonly files: TipFiles,
-    private readonly finder: ImageFinder,
-    private readonly pages: readonly IllustratedPage[],
+    finder: ImageFinder,
+    links: readonly ImageLink[],
     storedKeys: readonly string[] = [],
   ) {
-    for (const { path, sources } of pages) for (const src of sources) this.addLink(src, path);
+    this.inexactLinks = links.filter((link) => link.path !== undefined && !isExactPath(link));
 
+    for (const { page, src, path = '' } of links) {
+      for (const other of finder.listMatches(src, page.path))
+        if (files.getBlob(other) !== files.getBlob(path)) this.keys.add(this.toKey(src, other, path));
+    }
+
+    // These files are still in the project, but no longer behind the one that shadowed them.
     const blobs = new Set(files.paths.map(files.getBlob));
-    this.exposedKeys = storedKeys.filter((key) => blobs.has(key.split(' ')[0]) && !this.currentKeys.has(key));
-    this.blockedMatches = new Set(this.exposedKeys.map(getMatch));
+    const exposedKeys = storedKeys.filter((key) => blobs.has(key.split(' ')[0]) && !this.keys.has(key));
+    for (const key of exposedKeys) this.keys.add(key);
+
+    const exposedMatches = new Set(exposedKeys.map(getMatch));
+    for (const link of this.inexactLinks)
+      if (exposedMatches.has(this.toMatch(link.src, link.path))) this.blockedLinks.add(link);
   }
 
   /** Adds the files that a page finds only because another one was deleted. Most projects need no history for that. */
-  async addFromHistory(readHistory: () => Promise<ImageHistory>, projectFolder: string): Promise<void> {
-    for (const { path: page, sources } of this.pages) {
-      for (const src of sources) {
-        const path = this.finder.find(src, page);
-        if (path === undefined || isExactPath(src, page, path) || this.has(src, page, path)) continue;
+  async addFromHistory({ request, prefix, readHistory }: PassFacts): Promise<void> {
+    const readImageHistory = lazy(() => ImageHistory.read(request.clone, prefix));
+    const readPageHistory = lazy(() => readHistory(this.inexactLinks.map(({ page }) => page.path)));
 
-        const deleted = (await readHistory()).listDeletedNamesakes(path, this.files.getBlob(path) ?? '');
-        const firstPath = new ImageFinder([...deleted, path], projectFolder).find(src, page);
-        if (firstPath === undefined || firstPath === path) continue;
-        this.exposedKeys.push(this.toKey(src, path, firstPath));
-        this.blockedMatches.add(this.toMatch(src, path));
-      }
+    for (const link of this.inexactLinks) {
+      if (this.has(link)) continue;
+      const { page, src, path = '' } = link;
+      const deleted = (await readImageHistory()).listDeletedNamesakes(path, this.files.getBlob(path) ?? '');
+      if (deleted.length === 0) continue;
+
+      // The page may have been in another folder while the deleted file was there.
+      const formerPages = (await readPageHistory()).formerPaths.get(page.path) ?? [];
+      const finder = new ImageFinder([...deleted, path], request.settings.folder);
+      const firstPaths = [page.path, ...formerPages].map((from) => finder.find(src, from));
+      const shadowingPath = firstPaths.find((firstPath) => firstPath !== undefined && firstPath !== path);
+      if (shadowingPath === undefined) continue;
+
+      this.keys.add(this.toKey(src, path, shadowingPath));
+      this.blockedLinks.add(link);
     }
   }
 
-  has(src: string, page: string, path: string): boolean {
-    return !isExactPath(src, page, path) && this.blockedMatches.has(this.toMatch(src, path));
+  has(link: ImageLink): boolean {
+    return this.blockedLinks.has(link);
   }
 
   /** Leaves out the files that readers get through the same link on another page. */
   listKeys(): readonly string[] | undefined {
-    const isShown = (match: string): boolean => this.foundMatches.has(match) && !this.blockedMatches.has(match);
-    const keys = [...this.exposedKeys, ...this.currentKeys].filter((key) => !isShown(getMatch(key)));
+    const shownLinks = this.inexactLinks.filter((link) => !this.has(link));
+    const shownMatches = new Set(shownLinks.map(({ src, path }) => this.toMatch(src, path)));
+    const keys = [...this.keys].filter((key) => !shownMatches.has(getMatch(key)));
     return keys.length === 0 ? undefined : keys.sort();
   }
 
-  private addLink(src: string, page: string): void {
-    const { files, finder } = this;
-    const path = finder.find(src, page) ?? '';
-    if (!isExactPath(src, page, path)) this.foundMatches.add(this.toMatch(src, path));
-    for (const other of finder.listMatches(src, page))
-      if (files.getBlob(other) !== files.getBlob(path)) this.currentKeys.add(this.toKey(src, other, path));
-  }
-
-  /** It names neither the page nor the file, so it outlasts a move of either. */
-  private toMatch(src: string, path: string): string {
+  /** A match is a link's text and a file's content. It names no path, so it outlasts a move of the page or the file. */
+  private toMatch(src: string, path = ''): string {
     return `${this.files.getBlob(path) ?? ''} ${hash(src)}`;
   }
 

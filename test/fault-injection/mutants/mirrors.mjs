@@ -61,7 +61,7 @@ export const mirrorPassMutants = [
   {
     name: "images: a namesake takes a deleted image's place",
     tests: IMAGES,
-    edits: [['listUses', 'shadowed.has(src, page.path, path)', 'false']],
+    edits: [['listUses', 'shadowed.has(link)', 'false']],
   },
   {
     name: 'images: an SVG skips the check for secrets',

@@ -178,7 +178,7 @@ describe("a mirror's guides", () => {
   });
 
   for (const cause of ['held', 'redacted'])
-    it(`include no chapter of a ${cause} record whose file was emptied, and none becomes a record`, async () => {
+    it(`include no chapter of a ${cause} record whose file was emptied or cut to a sentence, and none becomes a record`, async () => {
       const chapters = ['docs/adr/0002-buy/price.md', 'docs/adr/0003-sell.de.md', 'platform/0004-rent/terms.md'];
       const records = ['docs/adr/0002-buy/README.md', 'docs/adr/0003-sell.md', 'platform/0004-rent.md'];
       const decision = cause === 'held' ? secretSamples(1)[0]?.text : undefined;
@@ -190,7 +190,11 @@ describe("a mirror's guides", () => {
       await mirror.pass();
       if (cause === 'redacted') redactAll(mirror);
 
-      for (const text of ['# Removed\n', '']) {
+      for (const text of [
+        '---\nstatus: rejected\n---\n# Buy\n\n## Decision\n\nWe removed\nthis one.\n',
+        '# Removed\n',
+        '',
+      ]) {
         await mirror.pass(Object.fromEntries(records.map((file) => [file, text])));
         const pages = listGuides(mirror).filter((file) => chapters.includes(file));
         const titles = Object.values(mirror.listShown()).filter((title) => title.startsWith('Page'));
@@ -257,6 +261,33 @@ describe("a mirror's guides", () => {
     assert.deepEqual(listShownImages(await mirror.pass()), [false]);
     const renamed = await mirror.pass({ 'docs/pay/refunds.md': undefined, 'docs/billing/refunds.md': page });
     assert.deepEqual(listShownImages(renamed), [false]);
+  });
+
+  it("show no namesake of an image that no pass saw, if the page's folder was renamed", async () => {
+    const page = '# Pay\n\n![](img/a.svg)\n';
+    const files = {
+      'docs/pay/refunds.md': page,
+      'docs/pay/img/a.svg': draw('Blurred'),
+      'docs/img/a.svg': draw('Original'),
+    };
+    const mirror = new Mirror(files, { guides: true, images: true });
+    mirror.upstream.merge({ 'docs/pay/img/a.svg': undefined });
+    const renamed = await mirror.pass({ 'docs/pay/refunds.md': undefined, 'docs/billing/refunds.md': page });
+    assert.deepEqual(listShownImages(renamed), [false]);
+  });
+
+  it("keep a page's image when another page's nearer namesake is deleted", async () => {
+    const page = '# Start\n\n![](/logo.svg)\n';
+    const images = { 'static/logo.svg': draw('Shop'), 'docs/static/logo.svg': draw('Docs') };
+    const mirror = new Mirror({ ...images, 'docs/a.md': page, 'README.md': page }, { guides: true, images: true });
+    await mirror.pass();
+    for (const files of [{ 'docs/static/logo.svg': undefined }, undefined]) {
+      const pages = (await mirror.pass(files)).guideUpdate?.images?.pages ?? [];
+      assert.deepEqual(
+        pages.filter(({ images: [image] }) => image?.file !== undefined).map(({ key }) => key),
+        ['guide README.md'],
+      );
+    }
   });
 
   it('show an image that another page has a nearer namesake of', async () => {
