@@ -18,7 +18,7 @@ import type { PassContext } from '../../../hub/mirror/pass-context';
 import { SharedState } from '../../../hub/mirror/sharing/shared-state';
 import { MirrorAdmin } from '../../../hub/server/mirror-admin';
 import { type Command, COMMAND_VERSION } from '../../../hub/state/commands';
-import { tempDir } from '../../support/processes';
+import { CTX, tempDir } from '../../support/processes';
 
 const NODE_IDS = ['one', 'two', 'three'];
 
@@ -130,7 +130,7 @@ export async function startRunners() {
   for (const name of ['mirror.js', 'page-index.js']) {
     // Another test's process may be using the link.
     const link = path.join(__dirname, `${name}.${process.pid}`);
-    fs.symlinkSync(path.resolve('dist', name), link);
+    fs.symlinkSync(path.join(path.dirname(CTX), name), link);
     fs.renameSync(link, path.join(__dirname, name));
   }
   const folder = path.join(tempDir('ctx-log'), 'data');
