@@ -79,6 +79,7 @@ export async function discoverProvider({ issuer, client_id, client_secret }: Ope
   // With the full URL, the library leaves the issuer check to us. Ours is exact, and can name the right issuer.
   const url = new URL(`${requireIssuerUrl(issuer).replace(/\/$/, '')}/.well-known/openid-configuration`);
   const advice = "Ask the hub's operator to check the issuer.";
+
   const configuration = await openid
     .discovery(url, client_id, client_secret, undefined, {
       [openid.customFetch]: (target, options) => fetchFromProvider(target, options as RequestInit),
@@ -102,14 +103,10 @@ export async function discoverProvider({ issuer, client_id, client_secret }: Ope
         cause: error,
       });
     });
+
   const actualIssuer = configuration.serverMetadata().issuer;
   if (actualIssuer === issuer) return configuration;
   const escapedIssuer = escapeLine(actualIssuer.slice(0, MAX_MESSAGE_LENGTH));
-  throw new HubError(
-    'config',
-    `The provider at ${issuer} calls itself "${escapedIssuer}", and the two must be identical.`,
-    {
-      advice,
-    },
-  );
+  const problem = `The provider at ${issuer} calls itself "${escapedIssuer}", and the two must be identical.`;
+  throw new HubError('config', problem, { advice });
 }

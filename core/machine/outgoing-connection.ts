@@ -151,6 +151,7 @@ export async function openConnection(options: ConnectionOptions): Promise<Outgoi
     return { socket: (await handshake?.(socket, signal)) ?? socket, isProxied: via !== undefined };
   };
   if (proxy === undefined || alwaysUsesProxy) return tryRoute(proxy);
+
   const direct = tryRoute(undefined);
   // A proxy can read plain HTTP, including its tokens, so a slow direct route is no reason to use it.
   const headStart =
@@ -161,6 +162,7 @@ export async function openConnection(options: ConnectionOptions): Promise<Outgoi
       if (connection === undefined) signal.throwIfAborted();
       return connection ?? tryRoute(proxy);
     });
+
   try {
     const winner = await Promise.any([direct, proxied]);
     // The other route may have connected at the same moment.

@@ -17,22 +17,24 @@ export interface AlternativeTerms {
  * @returns `undefined` if the index has no such terms
  */
 export function lookUpAlternatives(sql: Sqlite, word: QueryWord, isKnown: boolean): AlternativeTerms | undefined {
-  const terms = new Set([...listShorterTerms(word), ...(isKnown ? [] : listRespelledTerms(word))]);
+  const terms = new Set(listShorterTerms(word));
+  if (!isKnown) for (const term of listRespelledTerms(word)) terms.add(term);
   terms.delete(word.term);
   const otherRows = sql.all(
     'select term, doc from json_each(?) cross join terms on term = value',
     JSON.stringify([...terms]),
   );
+
   const longerRows = sql.all(
     'select term, doc from terms where term > ? and term < ?',
     word.text,
     `${word.text}\uFFFF`,
   );
-  const expressions = [
-    ...otherRows.map(({ term }) => quoteTerm(String(term))),
-    ...(longerRows.length === 0 ? [] : [`${quoteTerm(word.text)} *`]),
-  ];
+
+  const expressions = otherRows.map(({ term }) => quoteTerm(String(term)));
+  if (longerRows.length > 0) expressions.push(`${quoteTerm(word.text)} *`);
   if (expressions.length === 0) return undefined;
+
   const counts = new Map([...otherRows, ...longerRows].map(({ term, doc }) => [String(term), Number(doc)]));
   return { match: joinWithOr(expressions), counts };
 }

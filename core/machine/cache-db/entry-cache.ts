@@ -132,12 +132,14 @@ function linkVersions(sql: Sqlite, origin: string, versions: readonly StoredEntr
   const headIds = new Set([...ids].flatMap((id) => sql.all(headsQuery, origin, id).map(({ head }) => String(head))));
   // Fast path: almost every entry has only one version.
   if (headIds.size === 1) return;
+
   const heads = [...headIds].flatMap((id) =>
     sql.all('select id, sequence from entries where +origin = ? and id = ?', origin, id),
   );
   const [newestId = '', ...olderIds] = heads
     .sort((a, b) => Number(b['sequence']) - Number(a['sequence']))
     .map(({ id }) => String(id));
+
   for (const olderId of olderIds) {
     sql.run('update entries set newest = ? where +origin = ? and id = ?', newestId, origin, olderId);
     sql.run('update entries set newest = ? where origin = ? and newest = ?', newestId, origin, olderId);
@@ -167,6 +169,7 @@ function withOriginalTimestamp(sql: Sqlite, entry: StoredEntry): StoredEntry {
 function insertEntry(sql: Sqlite, receivedEntry: StoredEntry): boolean {
   const { sequence, id, origin, type, supersedes } = receivedEntry;
   if (sql.all('select 1 from entries where sequence = ?', sequence).length > 0) return false;
+
   const entry = withOriginalTimestamp(sql, receivedEntry);
   const line = serializeEntry(entry);
   const values = [
@@ -181,6 +184,7 @@ function insertEntry(sql: Sqlite, receivedEntry: StoredEntry): boolean {
     toStanding(getDeclaredStage(entry)),
   ];
   sql.run('insert into entries values (?, ?, ?, ?, ?, ?, ?, ?, ?)', ...values);
+
   sql.run(UPDATE_TOTALS, 1, entry.content.length);
   sql.run('insert into copied values (?, ?, ?, ?)', type, sequence, origin, Math.ceil(line.length / SLOT_LENGTH));
   addToIndex(sql, entry);
@@ -549,6 +553,7 @@ export class EntryCache {
     const notes = groupBy((await source.read(selectAllNotes)) ?? [], ({ origin, versionId }) =>
       entryKey({ origin, id: versionId }),
     );
+
     const batchQuery = 'select line from entries where sequence > ? order by sequence limit ?';
     let lastEntry: StoredEntry | undefined;
     for (let afterSequence = 0; ;) {
@@ -556,19 +561,23 @@ export class EntryCache {
       const batch = (rows ?? []).map(({ line }) => parseStoredEntry(line));
       if (batch.length === 0) return lastEntry;
       afterSequence = batch.at(-1)?.sequence ?? afterSequence;
+
       const includedEntries = batch.filter(isIncluded);
       lastEntry = includedEntries.at(-1) ?? lastEntry;
+
       await this.write((sql) => {
         // If an entry comes before the cursor but isn't in the cache, it must have been hidden or retracted.
         const cachedSequence = selectSyncProgress(sql)?.cursor?.sequence ?? 0;
         const entries = includedEntries.filter(({ sequence }) => sequence > cachedSequence);
         addUnlessRetracted(sql, entries);
+
         insertNotes(
           sql,
           entries
             .flatMap((entry) => notes.get(entryKey(entry)) ?? [])
             .filter(({ sequence }) => sequence <= lastNoteSequence),
         );
+
         for (const entry of entries) {
           const flag = flags[entryKey(entry)];
           if (flag === undefined) continue;

@@ -103,6 +103,7 @@ export class EntryReader {
     const source = facts === undefined && checkout?.find(version) === undefined ? this.inCheckout : this.shared;
     const lifecycle = this.findLifecycle(row, source);
     const flags = this.getFlags();
+
     return buildEntryView({
       version,
       lifecycle,

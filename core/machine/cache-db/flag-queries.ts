@@ -84,16 +84,18 @@ const getRowKey = (row: SqlRow): string => entryKey({ origin: String(row['origin
 /** Selects the last mark on each version, including earlier versions that the subscription doesn't cover. */
 function selectMarks(sql: Sqlite, versions: readonly StoredEntry[], flags: EntryFlags): FlagMark[] {
   const sequencesById = new Map(versions.map(({ id, sequence }) => [id, sequence]));
-  return versions.flatMap(({ origin, type, id: versionId, supersedes }) => {
+  const marks: FlagMark[] = [];
+  for (const { origin, type, id: versionId, supersedes } of versions) {
     const ids = supersedes === undefined || sequencesById.has(supersedes) ? [versionId] : [supersedes, versionId];
-    return ids.flatMap((id) => {
+    for (const id of ids) {
       const flag = flags[entryKey({ origin, id })];
       const position = selectMarkPosition(sql, origin, id);
       // Flags that an earlier release stored, or that were copied from another cache, have no recorded position.
       const sequence = position?.type === type ? position.sequence : flag && sequencesById.get(id);
-      return sequence === undefined ? [] : [{ id, sequence, flag }];
-    });
-  });
+      if (sequence !== undefined) marks.push({ id, sequence, flag });
+    }
+  }
+  return marks;
 }
 
 export function createPrematurityTest({ lifecycles }: CachedVersions): (version: Version) => boolean {
@@ -112,12 +114,14 @@ export const hasFlags = (sql: Sqlite, origin: string | undefined): boolean =>
 export function selectFlags(sql: Sqlite): EntryFlags {
   const rows = sql.all('select origin, id, flag from flags where instr(id, ?) = 0', POSITION_SUFFIX);
   if (rows.length === 0) return {};
+
   const storedFlags = Object.fromEntries(rows.map((row) => [getRowKey(row), JSON.parse(String(row['flag'])) as Flag]));
   const currentFlags = new Map(Object.entries(storedFlags));
   const flaggedVersions = sql
     .all(FLAGGED_VERSIONS)
     .map(({ head, line }) => ({ head: String(head), entry: JSON.parse(String(line)) as StoredEntry }));
   const isPremature = createPrematurityTest(new CachedVersions(sql));
+
   // A flag never moves to a version of another type, whose readers may not be allowed to read the flag.
   for (const chain of groupBy(flaggedVersions, ({ head, entry }) => `${entry.origin} ${entry.type} ${head}`).values()) {
     const versions = chain.map(({ entry }) => entry);
@@ -127,5 +131,6 @@ export function selectFlags(sql: Sqlite): EntryFlags {
       else currentFlags.set(key, flag);
     }
   }
+
   return Object.fromEntries(currentFlags);
 }

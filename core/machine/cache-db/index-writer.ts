@@ -84,11 +84,13 @@ export function updateIndex(sql: Sqlite): boolean {
   if (!names.has('checked_statuses')) sql.exec(CHECKED_STATUSES_SCHEMA);
   if (!names.has('checked_count')) sql.exec(CHECKED_COUNT_SCHEMA);
   createPartialIndexes(sql, names);
+
   const [state] = sql.all('select version, index_state.entries done, totals.entries total from index_state, totals');
   const indexedCount = Number(state?.['done']);
   const totalCount = Number(state?.['total']);
   const isOutdated = Number(state?.['version']) < INDEX_VERSION;
   if (!isOutdated && indexedCount >= totalCount) return updateStatuses(sql, totalCount);
+
   if (isOutdated) sql.exec('delete from checked_statuses');
   // Entries that a rebuild hasn't reached yet aren't in the index, so they don't start the rebuild again.
   const staleCount = Number(sql.all('select count(*) n from words_docsize')[0]?.['n']) - indexedCount;
@@ -96,6 +98,7 @@ export function updateIndex(sql: Sqlite): boolean {
     sql.exec(`insert into words (words) values ('delete-all'); delete from extra_terms;
       update index_state set version = ${INDEX_VERSION}, entries = 0`);
   }
+
   const batch = selectStaleBatch(sql, 'extra_terms');
   for (const { line, has_terms: hasTerms } of batch) {
     const entry = JSON.parse(String(line)) as StoredEntry;

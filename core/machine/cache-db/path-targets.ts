@@ -125,26 +125,31 @@ export function resolvePathTargets(
     return new PageFinder([...records, ...guides]);
   });
   const getFolderFinder = lazy(() => createFolderFinder(guides));
+
   const findPlace = (href: string, literal: LinkedPath | undefined): LinkedPlace | undefined => {
     if (IMAGE_LINK.test(href)) return literal;
     const from = page?.path ?? '';
     const pagePath = getFinder().find(href, from);
     const guideFolder = pagePath === undefined ? getFolderFinder()(href, from) : undefined;
     if (guideFolder !== undefined) return { path: guideFolder.slice(0, -1), guideFolder };
+
     const path = pagePath ?? literal?.path;
     const heading = literal?.line === undefined ? splitHref(href).heading : '';
     return path === undefined ? undefined : { path, line: literal?.line, ...(heading !== '' && { heading }) };
   };
+
   const paths = new Map<string, LinkedPlace>(text.paths);
   for (const [href, literal] of listPageLinks(text)) {
     const place = findPlace(href, literal);
     if (place !== undefined) paths.set(href, place);
   }
+
   const toTarget = (linked: LinkedPlace): PathTarget => {
     const { path, heading, isUncertain } = linked;
     const fragment = heading === undefined ? '' : `#${encodeURIComponent(heading.toWellFormed())}`;
     const url = isUncertain === true ? undefined : filesUrl && toCodeHostUrl(filesUrl, linked) + fragment;
     if (!isPage(path)) return { ...linked, url };
+
     const record = path === source ? undefined : sql && selectRecord(sql, path, getSources()?.get(path));
     return { ...linked, url, record, guide: record === undefined ? getGuides().get(path) : undefined };
   };

@@ -89,9 +89,9 @@ export function selectNewestEntries(
 ): CachedEntry[] {
   const condition = `${buildViewCondition(view)} and written >= ?${project === undefined ? '' : ' and origin = ?'}`;
   const query = `select ${CACHED_ENTRY_COLUMNS} from ${includesOlder ? 'entries' : EXPORTED_ENTRIES} where ${condition} order by sequence`;
-  return sql
-    .all(query, ...getViewValues(view), since ?? '', ...(project === undefined ? [] : [project]))
-    .map(toCachedEntry);
+  const values = [...getViewValues(view), since ?? ''];
+  if (project !== undefined) values.push(project);
+  return sql.all(query, ...values).map(toCachedEntry);
 }
 
 /** Whether there are entries that {@link selectNewestEntries} leaves out by default, other than older versions. */
@@ -204,6 +204,7 @@ export function selectEntriesByReference(sql: Sqlite, view: CacheView, reference
   // Given the choice, SQLite would use the index on `type`, and read every entry.
   const selectById = (condition: string, ...values: SqlValue[]): CachedEntry[] =>
     selectWhere(`sequence in (select sequence from entries indexed by by_id where ${condition})`, ...values);
+
   if (id.startsWith('*')) return selectById('substr(id, ?) = ?', 1 - id.length, id.slice(1));
   const numberMatches = /^\d{1,15}$/.test(id) ? selectWhere('sequence = ?', Number(id)) : [];
   if (numberMatches.length > 0) return numberMatches;
@@ -266,12 +267,14 @@ export function selectPossiblyLocalEntries(
       JSON.stringify(ids),
     ),
   );
+
   const localSequences: number[] = [];
   const otherSequences: number[] = [];
   for (const sequence of sameOrigin) {
     const sequences = sameId.delete(sequence) ? localSequences : otherSequences;
     if (sequence > afterSequence) sequences.push(sequence);
   }
+
   const versionsQuery =
     'select entries.id, origin, sequence, supersedes from json_each(?) cross join entries on sequence = value';
   return {
@@ -346,14 +349,15 @@ function buildMatchExpressions(terms: readonly TermLookup[]): readonly string[] 
     );
     return rarestTerms.map(({ match }) => match);
   };
+
   const selectiveTerms = selectRarestTerms(MAX_SELECTIVE_COUNT);
   const commonTerms = selectRarestTerms(2 * MAX_SELECTIVE_COUNT, selectiveTerms.length);
   if (commonTerms.length === 0) return selectiveTerms.length === 0 ? [] : [joinWithOr(selectiveTerms)];
+
   const rareTerms = (indexedTerms[0]?.count ?? 0) > MAX_RARE_COUNT ? [] : selectRarestTerms(MAX_RARE_COUNT);
-  return [
-    `${joinWithOr(selectiveTerms)} AND ${joinWithOr([...rareTerms, ...matchAnyTwo(selectiveTerms.slice(rareTerms.length)), ...commonTerms])}`,
-    joinWithOr(selectiveTerms),
-  ];
+  const pairs = matchAnyTwo(selectiveTerms.slice(rareTerms.length));
+  const anySelective = joinWithOr(selectiveTerms);
+  return [`${anySelective} AND ${joinWithOr([...rareTerms, ...pairs, ...commonTerms])}`, anySelective];
 }
 
 /** Builds the condition for the rows of the index that match an expression and pass the filter. */
@@ -424,6 +428,7 @@ function addBestMatches(
   const excludedProjects: string[] = [];
   let ranking = rankMatches(sql, expression, filter, view, excludedProjects, limit);
   const { archivedProjects = new Set() } = view;
+
   for (let round = 0; round < MAX_ROUNDS;) {
     // Later rounds only fill the places that one project may not take.
     const count = round === 0 ? maxCandidates : Math.ceil((1 - MAX_PROJECT_SHARE) * maxCandidates);
@@ -434,16 +439,19 @@ function addBestMatches(
       ranking = rankMatches(sql, expression, filter, view, excludedProjects, limit);
       topRows = selectTopRows();
     }
+
     const countsByProject = new Map<string, number>();
     for (const { sequence, origin } of topRows as readonly EntryVersion[]) {
       sequences.add(sequence);
       countsByProject.set(origin, (countsByProject.get(origin) ?? 0) + 1);
     }
+
     const dominantProjects = [...countsByProject]
       .filter(([, projectCount]) => projectCount > MAX_PROJECT_SHARE * count)
       .map(([origin]) => origin);
     const hasArchived = [...countsByProject.keys()].some((origin) => archivedProjects.has(origin));
     if (topRows.length < count || (dominantProjects.length === 0 && !hasArchived)) break;
+
     // Archived entries rank last, so the round is repeated without them.
     excludedProjects.push(...(hasArchived ? archivedProjects : dominantProjects));
     if (!hasArchived) round++;
@@ -529,6 +537,7 @@ function addAlternativeMatches(
   countOtherMatches: MatchCounter,
 ): Pick<CorpusStats, 'knownTerms' | 'alternativeFrequencies'> {
   const { limit = Infinity } = filter;
+
   const unknownWords = words.filter(({ term }) => {
     if (countOtherMatches(term, 1) > 0) return false;
     const lookup = lookups[terms.indexOf(term)];
@@ -538,6 +547,7 @@ function addAlternativeMatches(
   const lastWords = knownWords.filter(
     ({ isLast, term }) => isLast && sequences.size < getMaxCandidates(limit) && countOtherMatches(term, limit) < limit,
   );
+
   const typedMatches = lookups.filter(({ count }) => count > 0 && count < MAX_RARE_COUNT).map(({ match }) => match);
   const alternativeFrequencies = new Map<string, number>();
   for (const word of [...unknownWords.slice(-MAX_CORRECTED_WORDS), ...lastWords]) {
@@ -548,6 +558,7 @@ function addAlternativeMatches(
     const expression = `${alternatives.match} AND ${joinWithOr([alternatives.match, ...typedMatches])}`;
     addBestMatches(sequences, sql, expression, filter, view, getMaxCandidates(limit));
   }
+
   return { knownTerms: new Set(knownWords.map(({ term }) => term)), alternativeFrequencies };
 }
 
@@ -559,7 +570,8 @@ function selectNumberedRecords(sql: Sqlite, { numbers = [] }: Query, filter: Sea
   return sql
     .all(`select line from entries where sequence in (select rowid from words where ${condition})`, ...values)
     .map(({ line }) => parseStoredEntry(line))
-    .flatMap(({ sequence, content }) => (hasRecordNumber(content, numbers) ? [sequence] : []));
+    .filter(({ content }) => hasRecordNumber(content, numbers))
+    .map(({ sequence }) => sequence);
 }
 
 const MAX_TITLE_MATCHES = 500;
@@ -572,14 +584,15 @@ function selectTitledEntries(
   filter: SearchFilter,
   view: CacheView,
 ): number[] {
-  const matches = lookups.flatMap(({ count, match }) => (count === 0 ? [] : match));
+  const matches = lookups.filter(({ count }) => count !== 0).map(({ match }) => match);
   if (titleKey === undefined || matches.length === 0) return [];
   const { condition, values } = buildMatchCondition(`(telling : (${matches.join(' AND ')}))`, filter, view, []);
   const query = `select sequence, substr(line ->> 'content', 1, 500) start from entries
     where sequence in (select rowid from words where ${condition} order by rowid desc limit ${MAX_TITLE_MATCHES})`;
   return sql
     .all(query, ...values)
-    .flatMap(({ sequence, start }) => (toTitleKey(getTitle(String(start))) === titleKey ? Number(sequence) : []));
+    .filter(({ start }) => toTitleKey(getTitle(String(start))) === titleKey)
+    .map(({ sequence }) => Number(sequence));
 }
 
 /** Selects the candidates to score for a query, along with each term's document frequency. */
@@ -596,6 +609,7 @@ export function selectSearchCandidates(
   const viewFilter = { ...filter, types: filter.types?.filter((type) => view.types.includes(type)) ?? view.types };
   const { limit = Infinity } = filter;
   const maxCandidates = getMaxCandidates(limit);
+
   const bestSequences = new Set<number>();
   for (const expression of buildMatchExpressions(terms))
     if (bestSequences.size < maxCandidates)
@@ -605,20 +619,20 @@ export function selectSearchCandidates(
   for (const sequence of selectNumberedRecords(sql, searchQuery, viewFilter, view)) bestSequences.add(sequence);
   for (const sequence of selectTitledEntries(sql, searchQuery, terms, viewFilter, view)) bestSequences.add(sequence);
   const wordStats = addAlternativeMatches(bestSequences, sql, searchQuery, terms, viewFilter, view, countOtherMatches);
+
   const candidates = sql
     .all(
       `select ${CACHED_ENTRY_COLUMNS} from entries where sequence in (select value from json_each(?))`,
       JSON.stringify([...bestSequences]),
     )
     .map(toCachedEntry);
+
   if (phrases.length > 0 && candidates.filter(({ entry }) => containsPhrases(entry.content, phrases)).length < limit) {
     const candidateSequences = new Set(candidates.map(({ entry }) => entry.sequence));
-    candidates.push(
-      ...selectPhraseMatches(sql, searchQuery, view, maxCandidates).filter(
-        ({ entry }) => !candidateSequences.has(entry.sequence),
-      ),
-    );
+    const phraseMatches = selectPhraseMatches(sql, searchQuery, view, maxCandidates);
+    candidates.push(...phraseMatches.filter(({ entry }) => !candidateSequences.has(entry.sequence)));
   }
+
   const [totals] = sql.all('select entries, length from totals');
   const corpusStats: CorpusStats = {
     entries: Number(totals?.['entries']),

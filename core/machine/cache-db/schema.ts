@@ -1,4 +1,15 @@
-/** The cache database's schema and migrations. */
+/**
+ * The cache database's schema and migrations. Older versions of ctx share the file, so the stored names can't change:
+ *
+ * - `entries` has a row for each version. `line` is its JSON, `written` its time in UTC, and `standing` the stage that it
+ *   declares. `newest` is the ID of the entry's newest version, or null in that version's own row.
+ * - `copied` lists the entries to export. `places` is the number of export slots that an entry takes.
+ * - `words` is the full-text index. `telling` has the terms of the primary text, such as the title, `rest` those of the
+ *   body, and `labels` the entry's project and type.
+ * - `flags` has each version's flag as JSON.
+ * - `state` has one row, with the sync's progress as JSON.
+ * - `taken_back` lists the IDs that were retracted.
+ */
 
 import { REPLACES_MARKER } from '../../model/fields/markers';
 
@@ -40,7 +51,7 @@ export const CACHE_SCHEMA = [
    create table flags (origin text, id text, flag text not null, primary key (origin, id)) without rowid;
    create table state (value text not null);`,
   'alter table entries rename column day to written;',
-  // Record retractions so that every project can erase its own copies, even if only one project received the mark.
+  // Record retractions so that every project can erase its own copies, even if only one project was told of them.
   'create table taken_back (origin text not null, at text not null, ids text not null);',
   // Precompute each entry's status and the total text length, instead of computing them for every search.
   `alter table entries add column standing text;
@@ -74,9 +85,13 @@ export const CHECKED_COUNT_SCHEMA = `
 
 /**
  * Tracks the terms that older versions of ctx don't index. This isn't a migration, so those versions can still use the
- * file. When any version removes an entry, it erases only the basic terms, and the trigger erases the rest. FTS5 counts
- * each `delete` as one row, so the trigger inserts an empty row first. If the row is still in the index, the whole cache
- * is being cleared and the trigger has nothing to erase.
+ * file.
+ *
+ * When any version removes an entry, it erases only the basic terms from the index, and the trigger erases the rest:
+ * 1. If the entry is still in the index, the whole cache is being cleared. The trigger then only drops its extra terms'
+ *    row, which leaves nothing for the next steps to do.
+ * 2. It inserts an empty row into the index, because FTS5 counts each `delete` as the removal of one row.
+ * 3. It deletes the extra terms from the index, and then from their table.
  */
 export const EXTRA_TERMS_SCHEMA = `
   create table extra_terms (sequence integer primary key, telling text, rest text, labels text);
@@ -108,8 +123,8 @@ export const TERM_COUNTS_SCHEMA = `
 
 /**
  * Holds the flags and answers, and the position in the log up to which they are complete. This isn't a migration either.
- * The triggers erase a version's notes whichever version of ctx deletes it or records its retraction. The second is for
- * a version that the subscription doesn't cover, whose notes arrive all the same.
+ * The triggers erase a version's notes whichever version of ctx deletes it or records its retraction. Deletion alone
+ * isn't enough: notes also arrive for versions that the subscription doesn't cover, which have no row to delete.
  */
 export const NOTES_SCHEMA = `
   create table notes (

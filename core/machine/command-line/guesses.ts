@@ -13,15 +13,19 @@ function applyGuess([pattern, advice, error]: Guess, args: readonly string[], me
   const rejectedOption = /unknown option '([^'=]+)/.exec(message)?.[1] ?? '';
   const optionIndex = args.findIndex((arg) => arg.startsWith('-'));
   const words = optionIndex === -1 ? args : args.slice(0, optionIndex);
+
   const matchesWord = (alternatives: string, index: number): boolean =>
     alternatives === '*' ? index < words.length : alternatives.split('|').includes(words[index]?.toLowerCase() ?? '');
   if (!patternWords.every(matchesWord)) return undefined;
   // An option without a command is one of ctx itself.
   if (patternWords.length === 0 && words.length > 0) return undefined;
+
   // `ctx rules` takes an unknown command for a path, and rejects that command's options first.
   const isUnknownCommand = UNKNOWN_COMMAND.test(message) || (words[0] === 'rules' && rejectedOption !== '');
-  if (!(optionPattern?.split('|').includes(rejectedOption) ?? error?.test(message) ?? isUnknownCommand))
-    return undefined;
+  const isExpectedError =
+    optionPattern?.split('|').includes(rejectedOption) ?? error?.test(message) ?? isUnknownCommand;
+  if (!isExpectedError) return undefined;
+
   const getWord = (index: number, fallback: string): string =>
     PLAIN_WORD.test(words[index] ?? '') ? (words[index] ?? '') : fallback;
   // After a known command, the next word may be a title or a path.

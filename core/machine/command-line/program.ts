@@ -108,11 +108,14 @@ export type CommandGroups = Readonly<Record<string, readonly string[]>>;
  */
 export function groupCommands(parent: Command, groups: CommandGroups, briefGroups: CommandGroups = {}): void {
   const findCommands = (names: readonly string[]): Command[] =>
-    names.flatMap((name) => parent.commands.find((command) => command.name() === name) ?? []);
+    names
+      .map((name) => parent.commands.find((command) => command.name() === name))
+      .filter((command) => command !== undefined);
   const describedCommands = Object.entries(groups).flatMap(([heading, names]) =>
     findCommands(names).map((command) => command.helpGroup(`${heading}:`)),
   );
   const briefCommands = findCommands(Object.values(briefGroups).flat());
+
   parent.configureHelp({
     visibleCommands: () => [...describedCommands, ...briefCommands],
     // By default, Commander orders the groups by when their first command was added.
@@ -121,6 +124,7 @@ export function groupCommands(parent: Command, groups: CommandGroups, briefGroup
       return new Help().groupItems(items, items, getGroup);
     },
   });
+
   const briefLines = Object.entries(briefGroups).map(([label, names]) => `  ${label.padEnd(15)}${names.join(', ')}`);
   if (briefLines.length > 0) parent.addHelpText('after', `\nMore commands:\n${briefLines.join('\n')}`);
 }

@@ -117,11 +117,13 @@ function detectFormat(text: string, layout: SheetLayout) {
 
 /** Returns the value columns: those with a matching header, and unnamed ones that follow those or the key. */
 function findValueColumns(columnHeaders: readonly string[], keyColumn: number, { valueHeader }: SheetLayout): number[] {
+  const valueColumns: number[] = [];
   let isValueColumn = false;
-  return columnHeaders.flatMap((name, column) => {
+  for (const [column, name] of columnHeaders.entries()) {
     if (column === keyColumn || name !== '') isValueColumn = column === keyColumn || valueHeader.test(name);
-    return isValueColumn && column !== keyColumn ? [column] : [];
-  });
+    if (isValueColumn && column !== keyColumn) valueColumns.push(column);
+  }
+  return valueColumns;
 }
 
 /** Finds the key in a table without a header. Skips a column of row numbers, unless the numbers could be the keys. */

@@ -120,10 +120,12 @@ function loadWasmBuild(): SqliteBuild {
   const { Database } = require('node-sqlite3-wasm') as {
     readonly Database: new (file: string, options: { readonly readOnly: boolean }) => DatabaseHandle;
   };
+
   // Compile what every query needs now, so that it doesn't happen while other processes are waiting for the lock.
   const warmUp = new Database(':memory:', { readOnly: false });
   warmUp.exec('select 1 from sqlite_master');
   warmUp.close();
+
   return {
     open: (file, readOnly) => {
       const handle = new Database(file, { readOnly });
@@ -164,12 +166,14 @@ export const loadSqlite = (driver: SqliteDriver = 'node'): void => void getBuild
 export function openSqlite(file: string, isReadOnly: boolean, driver: SqliteDriver = 'node'): Sqlite {
   const { open, toArguments } = getBuild(driver);
   const handle = open(file, isReadOnly);
+
   const statements = new Map<string, Statement>();
   const prepare = (sql: string): Statement => {
     const statement = statements.get(sql) ?? handle.prepare(sql);
     statements.set(sql, statement);
     return statement;
   };
+
   return {
     all: (sql, ...values) => prepare(sql).all(...toArguments(values)) as readonly SqlRow[],
     run: (sql, ...values) => void prepare(sql).run(...toArguments(values)),

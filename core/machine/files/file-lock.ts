@@ -260,11 +260,13 @@ function createHeldLock(file: string, nonce: string, onLost?: () => void): FileL
       onLost?.();
     }
   };
+
   let pendingHeartbeat: Promise<void> | undefined;
   const timer = setInterval(() => {
     // A failed heartbeat doesn't affect processes on this machine, because they check our PID and start time instead.
     pendingHeartbeat = sendHeartbeat().catch(() => undefined);
   }, TOUCH_INTERVAL_MS).unref();
+
   const release = async (): Promise<void> => {
     clearInterval(timer);
     await pendingHeartbeat;
@@ -314,11 +316,13 @@ export async function acquireLock(file: string, options: LockOptions = {}): Prom
   const nonce = randomBytes(8).toString('hex');
   const getPresumedDeadAtMs = createHeartbeatWatcher(options.watchMs ?? 3 * TOUCH_INTERVAL_MS);
   const readFileClock = createFileClock(file);
+
   try {
     fs.mkdirSync(path.dirname(file), { recursive: true });
     for (;;) {
       signal?.throwIfAborted();
       if (createExclusive(file, nonce, options.survivesPowerCut)) return createHeldLock(file, nonce, onLost);
+
       const holder = await readHolder(file);
       if (holder === undefined) continue;
       const deadAtMs = getPresumedDeadAtMs(holder);
@@ -332,9 +336,11 @@ export async function acquireLock(file: string, options: LockOptions = {}): Prom
         await removeLeftovers(file, await readFileClock());
         continue;
       }
+
       const deadline = deadAtMs === Infinity ? startMs + timeoutMs : Math.max(startMs + timeoutMs, deadAtMs);
       if (now >= deadline || (now >= startMs + SUSPENDED_TIMEOUT_MS && isHolderSuspended(holder)))
         throw createLockedError(file, holder, resourceName);
+
       // Checking whether the lock file exists is much cheaper than trying to take the lock, so poll frequently only for
       // its existence.
       const nextAttemptMs = nowMs() + DEFAULT_PAUSE_MS;

@@ -33,15 +33,19 @@ export function watchFiles(files: readonly string[], onChange: () => void): () =
       onChange();
     }, DEBOUNCE_MS).unref();
   };
-  const watchers = [...new Set(files.map((file) => path.dirname(file)))].flatMap((folder) => {
+
+  const watchers: fs.FSWatcher[] = [];
+  for (const folder of new Set(files.map((file) => path.dirname(file)))) {
     try {
       const watcher = fs.watch(folder, { persistent: false }, scheduleCheck);
-      return [watcher.on('error', () => watcher.close())];
+      watcher.on('error', () => watcher.close());
+      watchers.push(watcher);
     } catch {
-      return []; // The folder doesn't exist yet, or the watch limit was reached. Polling still detects changes.
+      // The folder doesn't exist yet, or the watch limit was reached. Polling still detects changes.
     }
-  });
+  }
   const pollTimer = setInterval(scheduleCheck, POLL_MS).unref();
+
   return () => {
     clearInterval(pollTimer);
     clearTimeout(debounceTimer);

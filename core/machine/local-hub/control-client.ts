@@ -83,17 +83,18 @@ export async function requestLocalHub(
       advice: `Start one with "${formatStartCommand(dataDir)}", or use a different --data-dir.`,
     });
   }
+
   try {
     const { status, body } = await sendControlRequest(hub.file, action, parameters, timeoutMs, signal);
     const responseBody = JSON.parse(body) as { readonly error?: WireError<ErrorCode> };
     if (status === 200) return responseBody;
+
     if (status === 404) {
       const problem = `The hub on ${dataDir} runs ctx ${hub.file.version}, which doesn't support this command.`;
       throw new HubError('unsupported_version', problem, { advice: 'Upgrade the hub, and restart it.' });
     }
-    throw responseBody.error === undefined
-      ? new HubError('internal', `The hub returned HTTP ${status}.`)
-      : fromWireError(responseBody.error);
+    if (responseBody.error === undefined) throw new HubError('internal', `The hub returned HTTP ${status}.`);
+    throw fromWireError(responseBody.error);
   } catch (error) {
     signal?.throwIfAborted();
     if (error instanceof HubError) throw error;

@@ -21,9 +21,11 @@ const EVENT_NAME = /"event":"(?:hub_start|register|sign_in|renew)"/;
 export async function readHubHistory(dataDir: string): Promise<readonly z.infer<typeof eventSchema>[]> {
   // A hub with `--audit stdout` has no log, and one that can't write its log raises its own alert.
   const read = (name: string): Promise<string> => fsp.readFile(path.join(dataDir, name), 'utf8').catch(() => '');
-  return (await Promise.all(['audit.jsonl.1', 'audit.jsonl'].map(read)))
+  const texts = await Promise.all(['audit.jsonl.1', 'audit.jsonl'].map(read));
+  return texts
     .flatMap((text) => text.split('\n').filter((line) => EVENT_NAME.test(line)))
-    .flatMap((line) => eventSchema.safeParse(tryParseJson(line)).data ?? []);
+    .map((line) => eventSchema.safeParse(tryParseJson(line)).data)
+    .filter((event) => event !== undefined);
 }
 
 export const findLastStart = async (dataDir: string) =>

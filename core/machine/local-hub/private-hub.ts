@@ -72,6 +72,7 @@ export async function planOpening(dataDir: string, { port }: HubFile, env: Env):
   if (saved === undefined || findMissingFlags(saved, env).length > 0) return undefined;
   // A cluster's nodes know each other by their addresses.
   if ([...Object.keys(saved.options), ...saved.not_saved].includes('--cluster-secret-file')) return undefined;
+
   const wasOpen = (await readHubHistory(dataDir)).some(
     (line) => line.event === 'hub_start' && !isLoopbackAddress(line.address),
   );
@@ -79,6 +80,7 @@ export async function planOpening(dataDir: string, { port }: HubFile, env: Env):
     wasOpen && !hasProtections(saved)
       ? ' If the hub used to run with approval, sign-in or TLS options, start it in a terminal with those instead.'
       : '';
+
   return {
     explanation:
       `Opening the hub lets other machines on your network connect to port ${port}, even after a restart. Connections ` +

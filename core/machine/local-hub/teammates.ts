@@ -72,6 +72,7 @@ export async function loadRemoteUsers(dataDir: string): Promise<(members: Member
       if (isOpen) registeredWhileOpen.add(line.client_id);
     } else if (!isLoopbackHost(line.from)) signedInRemotely.add(`${line.by}@${line.machine}`);
   }
+
   const isRemote = ({ name, machines, invitations }: Members['people'][number]): boolean =>
     machines.some(
       (machine) =>
@@ -85,10 +86,11 @@ export async function loadRemoteUsers(dataDir: string): Promise<(members: Member
     const project = parseRepositoryInvitee(client);
     return project === undefined ? getPersonName(client) : `the CI jobs of ${project}`;
   };
-  return (members) => [
-    ...new Set([
-      ...members.people.filter(isRemote).map(({ name }) => name),
-      ...listOutsideClients(members).flatMap(({ id, client }) => (registeredWhileOpen.has(id) ? getName(client) : [])),
-    ]),
-  ];
+
+  return (members) => {
+    const names = new Set(members.people.filter(isRemote).map(({ name }) => name));
+    for (const { id, client } of listOutsideClients(members))
+      if (registeredWhileOpen.has(id)) names.add(getName(client));
+    return [...names];
+  };
 }

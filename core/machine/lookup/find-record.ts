@@ -17,13 +17,16 @@ const MAX_LISTED_CANDIDATES = 10;
 function createAmbiguityError(text: string, candidates: readonly EntryView[], project: string): HubError {
   const getPrefix = ({ origin = project, isRecord }: EntryView): string =>
     origin === project || isRecord === true ? '' : `${origin}/`;
-  const [labels, paths] = (['label', 'path'] as const).map((field) =>
-    candidates.flatMap((entry) => (entry[field] === undefined ? [] : getPrefix(entry) + entry[field])),
-  );
+  const listNames = (field: 'label' | 'path'): string[] =>
+    candidates.filter((entry) => entry[field] !== undefined).map((entry) => `${getPrefix(entry)}${entry[field]}`);
+  // Use the first kind of name that tells all candidates apart.
   const names =
-    [labels, paths].find((list) => new Set(list).size === candidates.length) ??
+    [listNames('label'), listNames('path')].find((list) => new Set(list).size === candidates.length) ??
     candidates.map(({ id, name = id }) => name);
-  const list = [...names.slice(0, MAX_LISTED_CANDIDATES), ...(names.length > MAX_LISTED_CANDIDATES ? ['…'] : [])];
+
+  const list = names.slice(0, MAX_LISTED_CANDIDATES);
+  if (names.length > MAX_LISTED_CANDIDATES) list.push('…');
+
   const problem = `"${text.trim()}" is ambiguous: ${names.length} ADRs match it.`;
   return new HubError('usage', escapeLine(`${problem} Use one of these: ${list.join(', ')}`));
 }

@@ -28,6 +28,7 @@ export async function guardFromExit<T>(work: () => Promise<T>): Promise<T> {
   const holdSignal = (signal: NodeJS.Signals): void => {
     if (process.listenerCount(signal) <= pendingTasks.size) fatalSignal = signal;
   };
+
   let resolveTask = (): void => undefined;
   const task = new Promise<void>((resolve) => (resolveTask = resolve));
   const release = (): void => {
@@ -38,6 +39,7 @@ export async function guardFromExit<T>(work: () => Promise<T>): Promise<T> {
     const signal = fatalSignal;
     if (signal !== undefined) void waitUntilSafeToExit().then(() => process.kill(process.pid, signal));
   };
+
   pendingTasks.add(task);
   for (const signal of SIGNALS) process.prependListener(signal, holdSignal);
   const timer = setTimeout(release, MAX_DELAY_MS);

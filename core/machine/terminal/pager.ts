@@ -23,6 +23,7 @@ export async function printPaged(text: string, io: ProgramIo): Promise<void> {
     io.stdout(text);
     return;
   }
+
   // `less` needs R to show colors. Otherwise cmd.exe would prefer a `less.bat` in the repository to the real pager.
   const env = {
     LV: '-c',
@@ -33,6 +34,7 @@ export async function printPaged(text: string, io: ProgramIo): Promise<void> {
   const pager = spawn(command, { env, cwd: io.cwd, shell: true, stdio: ['pipe', 'inherit', 'inherit'] });
   // The user may quit before the pager has read everything.
   pager.stdin.on('error', ignore).end(text);
+
   // Ctrl-C is meant for the pager. If ctx exited, the shell and the pager would both read the keyboard.
   process.on('SIGINT', ignore);
   const hasRun = await once(pager, 'exit').then(
@@ -41,6 +43,7 @@ export async function printPaged(text: string, io: ProgramIo): Promise<void> {
   );
   process.off('SIGINT', ignore);
   if (hasRun) return;
+
   io.stderr(`ctx: warning: the pager (${command}) could not be started. Check CTX_PAGER and PAGER.\n`);
   io.stdout(text);
 }

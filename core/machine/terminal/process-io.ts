@@ -24,6 +24,7 @@ async function readStdin(waitOptions?: StdinWait): Promise<string> {
   const chunks: Buffer[] = [];
   const { stdin } = process;
   const getText = (): string => Buffer.concat(chunks).toString('utf8');
+
   let timer: NodeJS.Timeout | undefined;
   if (waitOptions !== undefined) {
     timer = setTimeout(() => {
@@ -32,6 +33,7 @@ async function readStdin(waitOptions?: StdinWait): Promise<string> {
       setImmediate(() => chunks.length === chunkCount && stdin.destroy());
     }, waitOptions.idleMs);
   }
+
   try {
     for await (const chunk of stdin as AsyncIterable<Buffer>) {
       chunks.push(chunk);
@@ -44,6 +46,7 @@ async function readStdin(waitOptions?: StdinWait): Promise<string> {
   } finally {
     clearTimeout(timer);
   }
+
   // A caller that leaves the input open may have stopped in the middle of a character.
   return waitOptions === undefined ? decodeInput(Buffer.concat(chunks)) : getText();
 }
@@ -180,11 +183,13 @@ export async function promptSecret(question: string, signal: AbortSignal): Promi
   });
   // In raw mode, the terminal doesn't send SIGINT for Ctrl-C, so send the signal ourselves.
   prompt.once('SIGINT', () => process.kill(process.pid, 'SIGINT'));
+
   let timer: NodeJS.Timeout | undefined;
   const timeout = new Promise<undefined>(
     (resolve) => (timer = setTimeout(() => resolve(undefined), FIRST_KEY_TIMEOUT_MS)),
   );
   process.stdin.once('keypress', () => clearTimeout(timer));
+
   process.stderr.write(question);
   try {
     const text = await Promise.race([readLine(prompt, '', signal), timeout]);

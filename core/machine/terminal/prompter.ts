@@ -75,6 +75,7 @@ export class Prompter {
     const { stdin, stderr, env } = process;
     const input = (await import('node:readline')).createInterface({ input: stdin, output: stderr, historySize: 0 });
     const canMarkPastes = input.terminal && env['TERM'] !== 'dumb';
+
     let isPasting = false;
     let lines: string[] = [];
     const onKey = (_text: unknown, key?: readline.Key): void => {
@@ -83,6 +84,7 @@ export class Prompter {
     };
     stdin.on('keypress', onKey);
     if (canMarkPastes) stderr.write(MARK_PASTES);
+
     input.on('line', (line) => {
       lines.push(line);
       if (isPasting) return;
@@ -92,6 +94,7 @@ export class Prompter {
     });
     // In raw mode, the terminal doesn't send SIGINT for Ctrl-C, so send the signal ourselves.
     input.on('SIGINT', () => process.kill(process.pid, 'SIGINT'));
+
     input.once('close', () => {
       stdin.off('keypress', onKey);
       if (canMarkPastes) stderr.write(STOP_MARKING_PASTES);
