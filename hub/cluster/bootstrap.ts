@@ -68,13 +68,15 @@ function deriveClusterId(members: readonly Member[]): string {
 function planBootstrap(info: FormingNode, peerInfos: readonly NodeInfo[]): Bootstrap | { readonly waitFor: string } {
   const { uid, address, peers } = info;
   const isLocalNode = (member: Member): boolean => member.uid === uid;
-  const existingMembers = peerInfos.flatMap((peerInfo) => (peerInfo.state === 'member' ? peerInfo : []));
+
+  const existingMembers = peerInfos.filter((peerInfo) => peerInfo.state === 'member');
   for (const { cluster, hub, hub_key: hubKey, members } of existingMembers) {
     const localMember = members.find(isLocalNode);
     if (localMember !== undefined) return { cluster, hub, hubKey, node: localMember.id, members, isFounder: false };
   }
   if (existingMembers.length > 0)
     return { waitFor: `this node to be added to the cluster: ctx hub peer add ${shellQuote(address)}` };
+
   const missingPeers = peers.filter(
     (peer) => peer !== address && !peerInfos.some((peerInfo) => peerInfo.address === peer),
   );
@@ -84,6 +86,7 @@ function planBootstrap(info: FormingNode, peerInfos: readonly NodeInfo[]): Boots
   );
   if (mismatchedPeer !== undefined)
     return { waitFor: `${mismatchedPeer.address}, which was started with a different --peers list` };
+
   const founders = [info, ...peerInfos].sort((a, b) => (a.address < b.address ? -1 : 1));
   const members = founders.map((founder, index) => ({ id: index + 1, uid: founder.uid, address: founder.address }));
   const cluster = deriveClusterId(members);
@@ -102,12 +105,14 @@ export async function bootstrapCluster({ config, signal, warn, bootstrapView }: 
       (peer) =>
         new PeerLink({ address: peer, channel: 'bulk', secret, identity, findRejectionReason: () => undefined }),
     );
+
   let lastMessage = '';
   try {
     for (;;) {
       if (signal.aborted) throw new HubError('going_away', 'Startup was canceled before the cluster formed.');
       const plan = planBootstrap(info, await requestPeerInfos(links));
       if ('cluster' in plan) return plan;
+
       const downReason = links.find((link) => !link.isOpen)?.downReason;
       const message = `Waiting for ${plan.waitFor}${downReason === undefined ? '' : ` (${downReason})`}`;
       if (message !== lastMessage) {
@@ -152,6 +157,7 @@ export async function openBootstrapServer(options: JoinOptions, info: FormingNod
         : Promise.reject(new HubError('no_leader', 'This node has not joined the cluster yet.')),
     onClose: () => undefined,
   });
+
   const server = http.createServer();
   addTls(server, key);
   const sockets = new Set<Socket>();
@@ -159,16 +165,19 @@ export async function openBootstrapServer(options: JoinOptions, info: FormingNod
     sockets.add(socket);
     socket.on('close', () => sockets.delete(socket));
   });
+
   if (bootstrapView !== undefined) server.on('request', bootstrapView.handleRequest);
   server.on('upgrade', (request, stream, head) => {
     if (isPeerPath(request.url)) peerServer.upgrade(request, stream, head, () => undefined);
     else stream.destroy();
   });
+
   await once(server.listen({ host, port }), 'listening').catch((error: unknown) => {
     throw new HubError('cannot_create', `Cannot listen on ${host}:${port}: ${getErrorMessage(error)}.`, {
       cause: error,
     });
   });
+
   return async () => {
     peerServer.close();
     const closePromise = new Promise((resolve) => server.close(resolve));

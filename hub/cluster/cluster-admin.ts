@@ -110,6 +110,7 @@ export class ClusterAdmin {
       this.machine.clusterState.members.find(({ uid }) => uid === info.uid);
     const existingMember = findAddedMember();
     if (existingMember !== undefined) return `${address} is already node ${existingMember.id}.`;
+
     // Reject a previously removed node, because it would get a new ID but still have the state from its old membership.
     if (info.state === 'member' && info.node < this.machine.clusterState.nextId) {
       throw createInvalidError(
@@ -123,6 +124,7 @@ export class ClusterAdmin {
       );
     }
     this.assertBelowNodeLimit();
+
     const id = this.machine.clusterState.nextId;
     const context = Buffer.from(JSON.stringify({ id, uid: info.uid, address } satisfies Member));
     await this.proposeChange({ kind: 'add-learner', node: id, context }, deadline);
@@ -226,6 +228,7 @@ export class ClusterAdmin {
   private async transferLeadership(candidates: readonly number[] | undefined): Promise<boolean> {
     const localNodeId = this.directory.identity.node;
     if (this.replica.role !== 'leader') return true;
+
     const listActiveSuccessors = () => this.listSuccessors().filter(([, { recentlyActive }]) => recentlyActive);
     // The leader resets `recentlyActive` once per election timeout, so wait for the next heartbeat response.
     const heartbeatDeadline = performance.now() + ELECTION_TIMEOUT_MS;
@@ -235,6 +238,7 @@ export class ClusterAdmin {
       performance.now() < heartbeatDeadline
     )
       await delay(POLL_MS);
+
     const deadline = performance.now() + TRANSFER_TIMEOUT_MS;
     for (const [id] of listActiveSuccessors()) {
       if (candidates?.includes(id) === false) continue;

@@ -70,6 +70,7 @@ export function decodeBatch(data: Uint8Array): CommandBatch {
       'The cluster uses commands from a newer version of ctx. Upgrade this node.',
     );
   }
+
   const batch = parseWithSchema(batchSchema, value, 'bad_data', 'A Raft entry contains no commands');
   const readNextContent = (entryId: string): Uint8Array => {
     const start = lineEnd + 1;
@@ -78,6 +79,7 @@ export function decodeBatch(data: Uint8Array): CommandBatch {
     if (start > 0 && decodeJsonString(content) !== undefined) return content;
     throw new HubError('bad_data', `A Raft entry is missing the content of ${entryId}.`);
   };
+
   const commands = batch.commands.map((command) =>
     command.kind === 'publish'
       ? { ...command, entries: command.entries.map((entry) => ({ ...entry, content: readNextContent(entry.id) })) }

@@ -29,7 +29,8 @@ type RejectedLine = z.infer<typeof lineSchema>;
 
 /** Reads saved entries. A torn last line is skipped, because its entry is still in the Raft log or the pending file. */
 export async function readRejectedLines(file: string): Promise<readonly RejectedLine[]> {
-  return (await readValues(file)).flatMap((value) => lineSchema.safeParse(value).data ?? []);
+  const values = await readValues(file);
+  return values.map((value) => lineSchema.safeParse(value).data).filter((line) => line !== undefined);
 }
 
 const hasText = ({ content }: RejectedLine): boolean => typeof content === 'string' && content.trim() !== '';
@@ -66,12 +67,13 @@ export class RejectedEntries {
 
   /** Saves the entries durably. Don't remove them from the Raft log until the returned promise resolves. */
   async save(entries: readonly RaftEntry[], rejectedAt: Date): Promise<void> {
-    const publishedEntries = entries.flatMap((entry) =>
-      entry.kind !== 'data'
-        ? []
-        : decodeBatch(entry.data).commands.flatMap((command) => (command.kind === 'publish' ? command.entries : [])),
-    );
+    const publishedEntries = entries
+      .filter((entry) => entry.kind === 'data')
+      .flatMap(({ data }) => decodeBatch(data).commands)
+      .filter((command) => command.kind === 'publish')
+      .flatMap((command) => command.entries);
     if (publishedEntries.length === 0) return;
+
     this.saveCount++;
     const rejectionFields = { rejected_at: rejectedAt.toISOString(), reason: REJECTION_REASON };
     const lines = publishedEntries.map((entry) => ({

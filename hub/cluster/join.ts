@@ -36,6 +36,7 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNode> {
   const { advertise, peers } = config;
   const nodeFile = await readNodeFile(disk, folder);
   if (nodeFile?.lost !== undefined) throw createLostDataError(nodeFile.lost);
+
   if (nodeFile?.joined !== undefined) {
     const { address } = nodeFile;
     // Warn on every start, because the operator may have removed `--host` since the first start.
@@ -45,12 +46,14 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNode> {
     const message = `The cluster knows this node as ${address}, not ${advertise}. To change its address, remove the node and add it again.`;
     throw new HubError('config', message);
   }
+
   if (nodeFile === undefined) await assertNotLostNode(disk, folder);
   if (advertise === undefined || !peers.includes(advertise)) {
     const message =
       "On its first start, a node needs --advertise <this node's address> and --peers <all addresses, including this node's>.";
     throw new HubError('usage', message);
   }
+
   const files = dataFiles(folder);
   const meta = (await readMeta(disk, files))?.meta;
   const hasGaps = meta !== undefined && meta.gaps.length > 0;
@@ -59,6 +62,7 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNode> {
     // The directory is new or left over from an interrupted bootstrap.
     return becomeMember(options, nodeFile?.address === advertise ? nodeFile : createNodeFile(advertise));
   }
+
   if (peers.length > 1) {
     throw new HubError(
       'config',
@@ -74,6 +78,7 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNode> {
       { advice: `Start a new cluster and import the entries: ctx hub import ${shellQuote(files.entries)}.` },
     );
   }
+
   const store = await openStore({ ...options, now: Date.now });
   // Convert a single hub to a one-node cluster with the same log. It is safe to generate a new UID, because no peer
   // knows the old one.

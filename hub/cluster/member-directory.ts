@@ -193,11 +193,13 @@ export class MemberDirectory extends EventEmitter<DirectoryEvents> {
    * members are connected.
    */
   describeUnreachable(prefix = ', '): string {
-    const descriptions = this.listOtherMembers().flatMap(({ id, address }) => {
+    const descriptions: string[] = [];
+    for (const { id, address } of this.listOtherMembers()) {
       const reason = this.connections.get(id)?.bulk.downReason;
-      return reason === undefined ? [] : [`${address} (${reason})`];
-    });
+      if (reason !== undefined) descriptions.push(`${address} (${reason})`);
+    }
     if (descriptions.length === 0) return '';
+
     const omittedCount = descriptions.length - MAX_LISTED_MEMBERS;
     return `${prefix}unreachable: ${descriptions.slice(0, MAX_LISTED_MEMBERS).join(', ')}${omittedCount > 0 ? ` and ${omittedCount} more` : ''}`;
   }
@@ -229,10 +231,14 @@ export class MemberDirectory extends EventEmitter<DirectoryEvents> {
 
   /** Returns a message for each member that is excluded because its last reported version is too old. */
   listVersionProblems(): readonly string[] {
-    return this.listOtherMembers().flatMap(({ id, address }) => {
+    const problems: string[] = [];
+    for (const { id, address } of this.listOtherMembers()) {
       const version = this.versions.get(id) ?? this.commandVersion;
-      return version >= this.commandVersion ? [] : (this.findVersionProblem(address, version) ?? []);
-    });
+      if (version >= this.commandVersion) continue;
+      const problem = this.findVersionProblem(address, version);
+      if (problem !== undefined) problems.push(problem);
+    }
+    return problems;
   }
 
   /**

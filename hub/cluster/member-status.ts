@@ -117,12 +117,14 @@ export function toPeerRow(
 ): PeerRow {
   const { id, address, info, problem, roundTripMs = 0 } = response;
   if (info === undefined) return { node: id, address, voter: isVoter, reachable: false, why: problem };
+
   const lag = Math.max(0, headSequence - info.sequence);
   const versionProblem =
     isStalled && response.isOlder === true
       ? `it runs ctx ${info.version} and has stopped replicating, probably at a change that needs a newer version; upgrade it`
       : undefined;
   const stall = info.stalled === true && info.leader !== NO_NODE ? 'it has not applied the newest changes' : undefined;
+
   return {
     node: id,
     address,
@@ -168,6 +170,6 @@ export function toPeerRows(
 function findVoters(responses: readonly MemberResponse[], localInfo: MemberInfo): readonly number[] {
   if (localInfo.applied > 0) return localInfo.voters;
   const otherResponses = responses.filter(({ id }) => id !== localInfo.node);
-  const infos = otherResponses.flatMap(({ info }) => info ?? []);
+  const infos = otherResponses.map(({ info }) => info).filter((info) => info !== undefined);
   return infos.sort((a, b) => b.applied - a.applied)[0]?.voters ?? otherResponses.map(({ id }) => id);
 }

@@ -172,11 +172,13 @@ export async function openNodeData(options: Pick<JoinOptions, 'disk' | 'folder' 
   const metaFile = await readMeta(disk, dataFiles(folder));
   if (metaFile === undefined) throw createLostDataError(`${dataFiles(folder).meta} is missing`);
   const watermark = parseRaftWatermark(metaFile.meta.raft);
+
   const logFolder = raftLogFolder(folder);
   const missingLogReason = `The Raft log in ${logFolder} is missing, but this node had applied entry ${watermark?.index ?? 0}`;
   const createMissingError =
     watermark === undefined ? undefined : (): HubError => createLostDataError(missingLogReason);
   const raftLog = await RaftLog.open({ disk, folder: logFolder, warn, createMissingError });
+
   let store: Store | undefined;
   try {
     if (watermark !== undefined && watermark.snapshot !== 'begun') {
@@ -187,11 +189,13 @@ export async function openNodeData(options: Pick<JoinOptions, 'disk' | 'folder' 
     if (watermark === undefined && raftLog.recoveredLog.base.index > 0) {
       throw createLostDataError(`${dataFiles(folder).meta} does not record the applied index of ${logFolder}`);
     }
+
     await truncateToWatermark(disk, folder, warn);
     store = await openStore({ ...options, now: Date.now, rejectClientEdits: true });
     await store.redactMarked();
     const isRedacting = await store.isRedacting();
     if (watermark === undefined) return { store, raft: raftLog, state: NO_STATE, isRedacting };
+
     requireClients(folder, raftLog, watermark, store);
     const { term, index, configuration, members, nextId } = watermark;
     const state = { term, index, configuration, members, nextId };

@@ -76,6 +76,7 @@ function buildNode(options: RaftEngineOptions, node: JoinedNode, nodeData: NodeD
   const { store, state: clusterState, isRedacting } = nodeData;
   const { log, recoveredLog } = nodeData.raft;
   const { config, folder, warn, crash, commandVersion = COMMAND_VERSION } = options;
+
   const state = store.createState();
   const closeController = new AbortController();
   const directory = new MemberDirectory(node, config.secret, commandVersion, () => getMinNodeVersion(state.clients));
@@ -85,6 +86,7 @@ function buildNode(options: RaftEngineOptions, node: JoinedNode, nodeData: NodeD
   const saveReplacement = (address: string): Promise<void> =>
     updateNodeFile(options.disk, folder, { replaced_by: address });
   const splitCheck = new SplitCheck(node, saveReplacement, warn);
+
   const replica = new Replica({
     id: node.identity.node,
     log,
@@ -103,12 +105,14 @@ function buildNode(options: RaftEngineOptions, node: JoinedNode, nodeData: NodeD
       else crash(error);
     },
   });
+
   const engine = new RaftEngine(replica, machine, directory);
   const admin = new ClusterAdmin(replica, machine, directory);
   const incomingCheck = new IncomingEntryCheck(machine, warn);
   const removalCheck = new RemovalCheck(directory, machine, crash);
   const freshness = new Freshness(config.maxAuthAgeMs, () => performance.now());
   const components = { store, directory, machine, replica, rejectedEntries, freshness };
+
   const getInfo = (): Promise<MemberInfo> => getMemberInfo({ options, state, log, ...components });
   const peerMonitor = new PeerMonitor(directory, getInfo, crash);
   const checks = { incomingCheck, removalCheck, splitCheck, peerMonitor };
@@ -123,6 +127,7 @@ function buildNode(options: RaftEngineOptions, node: JoinedNode, nodeData: NodeD
 function connectEvents(parts: NodeParts): void {
   const { directory, machine, replica, engine, health, peerMonitor, splitCheck, commitWatch } = parts;
   machine.on('members', (members) => directory.update(members, machine.clusterState.nextId));
+
   directory.on('changed', () => {
     health.update();
     peerMonitor.pollInBackground();
@@ -132,6 +137,7 @@ function connectEvents(parts: NodeParts): void {
   directory.on('undelivered', (node) => replica.act((core) => core.reportUnreachable(node)));
   directory.on('closed', (node) => replica.handleDisconnect(node));
   directory.on('opened', () => engine.handleClusterChange());
+
   replica.on('applied', (entry, results) => engine.handleApplied(entry, results));
   replica.on('applied', () => commitWatch.confirmApplied());
   replica.on('changed', () => {
@@ -214,12 +220,14 @@ function createLogEngine(parts: NodeParts, peerServer: PeerServer): LogEngine {
 
 async function closeNode(parts: NodeParts, peerServer: PeerServer): Promise<void> {
   const { store, closeController, directory, rejectedEntries, replica, engine, admin, removalCheck } = parts;
+
   parts.peerMonitor.close();
   parts.commitWatch.close();
   await engine.drain();
   closeController.abort();
   admin.close();
   removalCheck.close();
+
   try {
     await replica.close();
   } finally {

@@ -81,11 +81,14 @@ export class PeerMonitor {
     const responses = await this.directory.requestMembers(localInfo);
     const [earlierResponses = []] = this.history;
     const rows = toPeerRows(responses, localInfo, earlierResponses);
+
     // A poll that waited for a timeout can finish after a newer one.
     if (pollNumber < this.latestPollNumber) return rows;
     this.latestPollNumber = pollNumber;
     this.latestResponses = responses;
-    this.alerts = rows.flatMap((row) => toPeerAlert(row, responses, earlierResponses, localInfo) ?? []);
+    this.alerts = rows
+      .map((row) => toPeerAlert(row, responses, earlierResponses, localInfo))
+      .filter((alert) => alert !== undefined);
     return rows;
   }
 }

@@ -72,6 +72,7 @@ async function recoverFrom({ store, raft, state: clusterState }: NodeData, nodeF
   const { format, uid, address } = nodeFile;
   const { node } = nodeFile.joined;
   const { log, recoveredLog } = raft;
+
   const state = store.createState();
   const previousSequence = state.head.sequence;
   const pendingEntries = recoveredLog.entries.filter(({ index }) => index > clusterState.index);
@@ -79,8 +80,11 @@ async function recoverFrom({ store, raft, state: clusterState }: NodeData, nodeF
     Promise.reject(new HubError('no_leader', 'There are no peers to read from.'));
   const machine = new StateMachine({ store, state, cluster: clusterState, fetchLines: rejectFetch });
   for (const entry of pendingEntries) await machine.apply(entry);
+
   const lastPosition = pendingEntries.at(-1) ?? clusterState;
-  const changedNodeIds = pendingEntries.flatMap((entry) => (entry.kind === 'configuration' ? entry.change.node : []));
+  const changedNodeIds = pendingEntries
+    .filter((entry) => entry.kind === 'configuration')
+    .map(({ change }) => change.node);
   const base = { term: Math.max(recoveredLog.hardState.term, lastPosition.term) + 1, index: lastPosition.index + 1 };
   const contacts = [{ id: node, uid, address }];
   const watermark: RaftWatermark = {
@@ -92,14 +96,17 @@ async function recoverFrom({ store, raft, state: clusterState }: NodeData, nodeF
     snapshot: 'installed',
     clients: state.clients.version,
   };
+
   await store.writeWatermark('in use', watermark);
   const hardState = { term: base.term, vote: 0, commit: base.index };
   await log.write({ restore: base, hardState, entries: [], sync: true });
   await log.close();
+
   const joined = { cluster: randomUUID(), node, contacts };
   const former_clusters = [...(nodeFile.former_clusters ?? []), nodeFile.joined.cluster];
   // Clear `lost` and `replaced_by`, which are only about the old cluster.
   await writeNodeFile(nodeDisk, folder, { format, uid, address, joined, former_clusters });
+
   const { sequence } = state.head;
   // These entries were only in this node's Raft log, and may or may not have been committed.
   const rescuedCount = sequence - previousSequence;

@@ -186,6 +186,7 @@ export class RaftEngine {
     this.forwardedBatches.set(batch, leader);
     // The outcome is unknown until the leader responds.
     for (const openCommand of batch) openCommand.unconfirmedAttempts++;
+
     // `isCurrent` returns false once the batch has been resent to a new leader. From then on, results from the old
     // leader are still accepted, but errors from the old leader are ignored.
     const isCurrent = (): boolean => this.forwardedBatches.has(batch);

@@ -38,11 +38,12 @@ export class SplitCheck {
   listAlerts(): readonly AlertCause[] {
     const { error } = this;
     if (error !== undefined) return [toAlertCause('split_cluster', error)];
-    const addresses = [...this.oldNodes].flatMap(([address, seenAt]) =>
-      performance.now() - seenAt < SILENCE_MS ? address : [],
-    );
+
+    const addresses: string[] = [];
+    for (const [address, seenAt] of this.oldNodes) if (performance.now() - seenAt < SILENCE_MS) addresses.push(address);
+    if (addresses.length === 0) return [];
     const what = `Nodes from before "ctx hub recover --force" are still running: ${addresses.join(', ')}.`;
-    return addresses.length === 0 ? [] : [{ name: 'split_cluster', what }];
+    return [{ name: 'split_cluster', what }];
   }
 
   handleStranger({ cluster, address }: PeerIdentity): void {

@@ -169,9 +169,11 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
     const cachedBatch = this.decodedBatches.get(index);
     this.decodedBatches.delete(index);
     const batch = cachedBatch?.data === data ? cachedBatch.batch : decodeBatch(data);
+
     const { store, state } = this.deps;
     const plan = state.plan(batch.commands, batch.receivedAt, await this.createEntryLookup(batch));
     if (plan.lines.length > 0) await store.append(plan.lines, 'lazily');
+
     // clients.json may be newer than the watermark. Replaying an old registration must not undo a later revocation,
     // even briefly.
     const isNewerThanTable = index > (state.clients.appliedIndex ?? 0);
@@ -180,6 +182,7 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
     // A `publish` that is replayed against a later table would be refused, although the other nodes have stored it.
     if (clients !== state.clients && endsEpoch(state.clients, clients)) await this.writeWatermark('in use');
     if (clients !== state.clients) await store.replaceClients(clients);
+
     // Don't use `await` after this point, so that a snapshot's contents always match the snapshot's index.
     this.pendingRedactions.push(...plan.redactedSequences);
     plan.commit();

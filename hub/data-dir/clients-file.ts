@@ -84,6 +84,7 @@ export function decodeClients(file: string, bytes: Uint8Array) {
   requireFormat(file, value);
   const parseResult = fileSchema.safeParse(value);
   if (!parseResult.success) throw createCorruptionError(describeSchemaError(parseResult.error));
+
   const { version, clients: records, people, checksum, applied_index: appliedIndex } = parseResult.data;
   for (const [kind, names] of [
     ['client', records.map(({ id }) => id)],
@@ -92,6 +93,7 @@ export function decodeClients(file: string, bytes: Uint8Array) {
     const duplicateName = names.find((name, index) => names.indexOf(name) !== index);
     if (duplicateName !== undefined) throw createCorruptionError(`${kind} ${duplicateName} occurs twice`);
   }
+
   const rawFile = value as { readonly clients: readonly unknown[]; readonly people?: readonly unknown[] };
   const { erased_lines, ended_sessions, shared_items } = parseResult.data;
   const table = withEndedSessions(
@@ -157,11 +159,12 @@ function describeChanges(oldTable: ClientTable, newTable: ClientTable): readonly
     new Map(records.map((record) => [record.id, record]));
   const oldClients = indexById(oldTable);
   const newClients = indexById(newTable);
-  const changes = [...new Map([...oldClients, ...newClients]).values()].flatMap((record) => {
+  const changes: string[] = [];
+  for (const record of new Map([...oldClients, ...newClients]).values()) {
     const { id, project, client } = oldClients.get(record.id) ?? record;
     const change = describeClientChange(oldClients.get(id), newClients.get(id));
-    return change === undefined ? [] : [`${project} ${client} (${id}) ${change}`];
-  });
+    if (change !== undefined) changes.push(`${project} ${client} (${id}) ${change}`);
+  }
   return [...changes, ...describeUserChanges(oldTable.people, newTable.people)];
 }
 
@@ -171,16 +174,18 @@ function describeUserChanges(
 ): readonly string[] {
   const isActive = (people: readonly PersonRecord[], userName: string): boolean =>
     people.some(({ name, removed_at }) => name === userName && removed_at === undefined);
-  const names = [...new Set([...oldPeople, ...newPeople].map(({ name }) => name))];
-  return names.flatMap((name) => {
-    const wasActive = isActive(oldPeople, name);
+  const getRole = (people: readonly PersonRecord[], userName: string): string =>
+    people.find(({ name }) => name === userName)?.role ?? 'none';
+
+  const changes: string[] = [];
+  for (const name of new Set([...oldPeople, ...newPeople].map((person) => person.name))) {
     const isNowActive = isActive(newPeople, name);
-    if (wasActive !== isNowActive) return [`${name} ${isNowActive ? 'added' : 'removed'}`];
-    const [oldRole, newRole] = [oldPeople, newPeople].map(
-      (people) => people.find((person) => person.name === name)?.role,
-    );
-    return oldRole === newRole ? [] : [`${name} role changed from ${oldRole ?? 'none'} to ${newRole ?? 'none'}`];
-  });
+    const oldRole = getRole(oldPeople, name);
+    const newRole = getRole(newPeople, name);
+    if (isActive(oldPeople, name) !== isNowActive) changes.push(`${name} ${isNowActive ? 'added' : 'removed'}`);
+    else if (oldRole !== newRole) changes.push(`${name} role changed from ${oldRole} to ${newRole}`);
+  }
+  return changes;
 }
 
 export function describeActiveClients({ people, records }: ClientTable): string {
@@ -234,6 +239,7 @@ export async function openClients(
   const isOlder = minVersion !== 'raft' && table.version < minVersion;
   // A crash between writing clients.json and writing its reference copy leaves the copy one version behind.
   if (!isEdited && !isOlder && table.version >= (referenceTable?.version ?? 0)) return table;
+
   const changes = referenceTable === undefined ? [] : describeChanges(referenceTable, table);
   const problem = isEdited ? 'was edited manually' : 'is older than the last version that the hub wrote';
   const details = changes.length === 0 ? '' : `: ${changes.join(', ')}`;
@@ -251,6 +257,7 @@ export async function openClients(
         'or restore all files from a backup: ctx hub restore <dir>',
     );
   }
+
   warn(`${files.clients} ${problem}; ${isEdited ? 'applying the edit' : 'using it anyway'}${details}.`);
   const { records, people } = table;
   const version = Math.max(table.version, referenceTable?.version ?? 0) + 1;

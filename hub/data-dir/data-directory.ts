@@ -69,11 +69,13 @@ async function checkPrivate(disk: Disk, file: string, kind: 'file' | 'folder', v
       `${file} is not a ${kind === 'file' ? 'regular file' : 'directory'}. Remove it, or choose another --data-dir.`,
     );
   }
+
   const userId = process.getuid?.();
   if (userId !== undefined && info.uid !== userId) {
     const advice = `Run the hub as that user${kind === 'folder' ? ', or use a new subdirectory as --data-dir' : ''}.`;
     throw new HubError('config', `${file} belongs to another user (uid ${info.uid}). ${advice}`);
   }
+
   const isGroupAllowed = volumeGroup !== undefined && info.gid === volumeGroup;
   if (isOpenToOthers(isGroupAllowed ? info.mode & ~GROUP_ACCESS : info.mode)) {
     const requiredMode = kind === 'folder' ? '700' : '600';

@@ -54,12 +54,15 @@ function recordGuideMarks(engine: LogEngine, audit: AuditLog): void {
   const recordChanges = (): void => {
     const items = (engine.clients.table.sharedItems ?? []).filter((item) => !recorded.has(item));
     for (const item of items) recorded.add(item);
-    const lines = items.flatMap((item) => {
+
+    const lines = [];
+    for (const item of items) {
       const mark = toGuideMark(item);
-      return mark === undefined ? [] : { hub: engine.hubId, ...mark, revision: item.revision };
-    });
+      if (mark !== undefined) lines.push({ hub: engine.hubId, ...mark, revision: item.revision });
+    }
     if (lines.length > 0) audit.record(GUIDE_STATE, lines);
   };
+
   recordChanges();
   engine.onClients(recordChanges);
 }
@@ -75,6 +78,7 @@ function recordClients(engine: LogEngine, audit: AuditLog, keyPin: string): () =
     const accessHash = hashAccess(table);
     if (accessHash === lastRecord?.state) return;
     const rows = encodeRows(table);
+
     const ids = [...new Set([...(lastRecord?.rows.keys() ?? []), ...rows.keys()])];
     const changedIds = ids.filter((id) => lastRecord?.rows.get(id) !== rows.get(id));
     const { version } = table;
@@ -88,9 +92,11 @@ function recordClients(engine: LogEngine, audit: AuditLog, keyPin: string): () =
     };
     // Write a separate line for each row, because log collectors split long lines.
     const lines = changedIds.map((id) => ({ ...header, id, row: rows.get(id) ?? '' }));
+
     audit.record(ACCESS_STATE, lines.length === 0 ? [header] : lines);
     lastRecord = { rows, state: accessHash, version };
   };
+
   recordChanges();
   engine.onClients(recordChanges);
   return () => lastRecord?.version ?? 0;

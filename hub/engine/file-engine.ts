@@ -30,10 +30,12 @@ export async function openFileEngine(options: FileEngineOptions): Promise<LogEng
   await store.redactMarked();
   const isRedacting = await store.isRedacting();
   if (isRedacting) await store.endRedaction();
+
   const engine = new FileEngine(store, { ...options, now });
   const { state, loop } = engine;
   // Recovery may have found acknowledged entries. Advance the watermark so that a later recovery can't truncate them.
   await engine.advanceWatermark();
+
   return {
     ...createStoreAccessors(store, state),
     ...loop.engineMethods,

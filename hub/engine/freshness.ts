@@ -9,11 +9,17 @@
 import { HubError } from '../../core/base/errors';
 import { formatDuration } from '../config/cluster-config';
 
-/** A busy node is always a little behind, and an election with one split vote confirms nothing for almost this long. */
+/**
+ * How far a node may fall behind before it counts as stalled. A busy node is always a little behind, and no node can
+ * confirm anything during an election, which takes almost this long if one vote is split.
+ */
 const MAX_LAG_MS = 5_000;
 /** The most that the time between two ticks adds to the lag. */
 const MAX_TICK_MS = 1_000;
-/** How long a revocation waits for the other nodes before it names them. A client waits 5 seconds for the response. */
+/**
+ * How long a revocation waits for the other nodes to apply it. The response then names those that haven't, and must
+ * arrive within the 5 seconds that a client waits.
+ */
 export const CONFIRM_TIMEOUT_MS = 2_000;
 
 export interface Moment {
@@ -31,7 +37,7 @@ export class Freshness {
   private appliedAtMs: number | undefined;
   /** The monotonic time up to which this node knows that it has missed no change to access. */
   private trustedAtMs: number;
-  /** Until then, {@link trustedAtMs} only assumes that the node had missed nothing when it started. */
+  /** While this is false, {@link trustedAtMs} only assumes that the node had missed nothing when it started. */
   private hasConfirmedAccess = false;
 
   constructor(
@@ -56,13 +62,19 @@ export class Freshness {
     this.confirmAccess(moment);
   }
 
-  /** Records that nothing that was committed at that moment, and isn't applied yet, changes access or withholds text. */
+  /**
+   * Records that the node knows every change to access, and every withholding of text, that was committed at that moment.
+   * Other changes may still be waiting to be applied.
+   */
   confirmAccess({ monotonicMs }: Moment): void {
     this.trustedAtMs = Math.max(this.trustedAtMs, monotonicMs);
     this.hasConfirmedAccess = true;
   }
 
-  /** Call this when the node can't catch up. If it never has since it started, it may have been behind for any time. */
+  /**
+   * Call this when the node can't catch up. If it has confirmed nothing since it started, nothing says how old its data
+   * is, so it stops trusting tokens at once.
+   */
   distrustStart(): void {
     if (!this.hasConfirmedAccess) this.trustedAtMs = -Infinity;
   }

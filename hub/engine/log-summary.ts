@@ -65,7 +65,8 @@ export class LogSummary {
    * @throws HubError if the log cannot be read
    */
   async findLastMark(key: string): Promise<MarkLine | undefined> {
-    const changes = [...(await this.findVersions(key))].flatMap((version) => this.lastChanges.get(version) ?? []);
+    const versions = [...(await this.findVersions(key))];
+    const changes = versions.map((version) => this.lastChanges.get(version)).filter((change) => change !== undefined);
     return changes.sort((a, b) => a.sequence - b.sequence).at(-1)?.mark;
   }
 

@@ -186,12 +186,15 @@ async function findEntryById(context: MarkContext, origin: string | undefined, r
     origin === undefined && reference.startsWith(ANY_PROJECT) ? reference.slice(ANY_PROJECT.length) : reference;
   const exactMatch = origin === undefined ? undefined : await engine.find({ origin, id });
   if (exactMatch !== undefined || author.ownership !== undefined) return exactMatch;
+
   const [, digits] = ENTRY_NUMBER.exec(id) ?? [];
   if (digits !== undefined) return findEntryBySequence(context, origin, Number(digits));
+
   const ruleName = id.toLowerCase().replace(RULE_ID_PREFIX, '');
   const ruleId = isRuleName(ruleName) ? toRuleEntryId(ruleName, sha256Hex) : id;
   const rule = origin === undefined ? undefined : await engine.find({ origin, id: ruleId });
   if (rule !== undefined) return rule;
+
   const idPrefix = id.toLowerCase();
   // Every project has the same labels.
   const number = origin === undefined ? undefined : parseLabel(id);
@@ -204,11 +207,13 @@ async function findEntryById(context: MarkContext, origin: string | undefined, r
   );
   const firstMatch = matchingEntries.find((entry) => entry.id === id) ?? matchingEntries[0];
   if (firstMatch === undefined || (firstMatch.id === id && origin !== undefined)) return firstMatch;
+
   const versions = await summary.findVersions(entryKey(firstMatch));
   const otherMatches = matchingEntries.filter(
     (entry) => !versions.has(entryKey(entry)) && (firstMatch.id !== id || entry.id === id),
   );
   if (otherMatches.length === 0) return firstMatch;
+
   const entryLabels = [firstMatch, ...otherMatches]
     .slice(0, 5)
     .map((entry) => `${entryKey(entry)} (${entry.type}, ${entry.client})`);
@@ -431,6 +436,7 @@ export async function withholdAgain(engine: LogEngine, withheld: WithheldEntries
     client: OPERATOR.client,
     content: 'Reapplied after a restore',
   };
+
   let count = 0;
   for (const mark of ['redacted', 'hidden'] as const) {
     const unmarkedEntries = entries.filter((entry) => withheld.get(entryKey(entry)) === mark);
@@ -441,6 +447,7 @@ export async function withholdAgain(engine: LogEngine, withheld: WithheldEntries
     if (mark === 'redacted') await eraseNotesOf(eraser, unmarkedEntries, 'unsupported_version');
     count += unmarkedEntries.length;
   }
+
   for (const note of await eraser.summary.findNotes())
     if (withheld.get(entryKey(note)) === 'erased_note') await eraseNote(eraser, note);
   return count;

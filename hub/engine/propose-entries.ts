@@ -36,10 +36,12 @@ export async function proposeEntries<T extends PublishedEntry>(
       rejections.set(entry, { kind: 'refused', id: entry.id, error });
     }
   }
+
   const results =
     acceptedEntries.length > 0
       ? (await executeCommand(engine, { kind: 'publish', entries: acceptedEntries, epoch }, 'published')).entries
       : [];
+
   const resultIterator = results.values();
   return entries.map((entry) => {
     const result = rejections.get(entry) ?? resultIterator.next().value;

@@ -19,10 +19,12 @@ export async function findWithheldParents(
   if (withheldKeys.size === 0) return [];
   const findIfWithheld = async (origin: string, id: string | undefined): Promise<LogLine | undefined> =>
     id !== undefined && withheldKeys.has(entryKey({ origin, id })) ? log.find({ origin, id }) : undefined;
+
   const parents: WithheldVersion[] = [];
   for (const line of lines) {
     const { origin, type } = line;
     if (!isEntryType(type)) continue;
+
     const parent = await findIfWithheld(origin, parseLineTail(line).supersedes);
     const ancestorIds = new Set<string>();
     for (let version = parent; version !== undefined;) {
@@ -32,6 +34,7 @@ export async function findWithheldParents(
       ancestorIds.add(supersedes);
       version = await findIfWithheld(origin, supersedes);
     }
+
     const supersedes = [...ancestorIds].at(-1);
     if (parent !== undefined && supersedes !== undefined)
       parents.push({ origin, type, id: parent.id, sequence: parent.sequence, supersedes });

@@ -117,16 +117,19 @@ export async function backUpData(
     watermark,
     log_inode: 0,
   };
+
   const writeFiles = async (targetFiles: DataFiles): Promise<Meta> => {
     await closeAfter(await openRecoveredLog(disk, sourceFiles), (log) =>
       createFile(disk, targetFiles.entries, (copy) =>
         copyRange(log, 0, watermark.length, copy, 0, (doneBytes) => onProgress?.(doneBytes / 2, watermark.length)),
       ),
     );
+
     const hubId = await readWholeFile(disk, sourceFiles.hubId);
     if (hubId === undefined)
       throw new HubError('bad_data', `${sourceFiles.hubId} is missing. Restore it from a backup.`);
     await writeNewFile(disk, targetFiles.hubId, hubId);
+
     // Copy the audit log first, because a restore assumes that the client table reflects every change in the audit log.
     await copyAudit(disk, folder, targetFiles.folder);
     await checkClients(disk, sourceFiles);
@@ -136,11 +139,13 @@ export async function backUpData(
     await writeNewFile(disk, targetFiles.clients, clientsBytes);
     const table = clients === undefined ? NO_CLIENTS : decodeClients(sourceFiles.clients, clients).table;
     await writeSavedMirrors(disk, targetFiles.folder, await readSavedMirrors(disk, table, folder));
+
     // Back up the hub key, because clients use it to recognize the restored hub.
     const key = await readWholeFile(disk, sourceFiles.hubKey);
     if (key !== undefined) await writeNewFile(disk, targetFiles.hubKey, key);
     return meta;
   };
+
   const advice = ` For details, run: ctx hub verify --data-dir ${shellQuote(folder)}`;
   return backUp(options, writeFiles, () => readRedactedSequences(disk, sourceFiles), advice);
 }
@@ -164,6 +169,7 @@ export function backUpLines(options: LinesBackup): Promise<BackupReport> {
   const created_at = now.toISOString();
   const gaps: Gap[] = [];
   let end = toWatermark(emptyLogEnd(hubId));
+
   const writeLines = async (file: DiskFile): Promise<void> => {
     for await (const page of lines) {
       for (const { sequence, digest, bytes } of page) {
@@ -177,6 +183,7 @@ export function backUpLines(options: LinesBackup): Promise<BackupReport> {
       end = { ...end, length: end.length + bytes.length };
     }
   };
+
   const writeFiles = async (targetFiles: DataFiles): Promise<Meta> => {
     await createFile(disk, targetFiles.entries, writeLines);
     await writeHubId(disk, targetFiles, hubId);
@@ -186,5 +193,6 @@ export function backUpLines(options: LinesBackup): Promise<BackupReport> {
     await writeSavedMirrors(disk, targetFiles.folder, await readSavedMirrors(disk, clients, folder));
     return { format: DATA_FORMAT, hub_id: hubId, created_at, closed: true, log_inode: 0, watermark: end, gaps };
   };
+
   return backUp(options, writeFiles, async () => new Set(getRedactedSequences((await options.marks()).map(parseMark))));
 }

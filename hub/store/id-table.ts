@@ -115,6 +115,7 @@ export class IdTable {
     for (const fingerprint of fingerprints) ends[fingerprint >>> 24] = (ends[fingerprint >>> 24] ?? 0) + 1;
     for (let partition = 1; partition < PARTITIONS; partition++)
       ends[partition] = (ends[partition] ?? 0) + (ends[partition - 1] ?? 0);
+
     const ordinals = new Uint32Array(fingerprints.length);
     for (let ordinal = fingerprints.length - 1; ordinal >= 0; ordinal--) {
       const partition = (fingerprints[ordinal] ?? 0) >>> 24;
@@ -122,6 +123,7 @@ export class IdTable {
       ends[partition] = index;
       ordinals[index] = ordinal;
     }
+
     // `ends` now holds the start offset of each partition.
     this.partitions.forEach((partition, partitionIndex) =>
       partition.insertAll(

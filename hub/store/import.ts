@@ -166,9 +166,11 @@ export class LegacyEntryConverter {
     const content = convertContent(line.content);
     const { id, supersedes } = this.resolveVersion(line.id, { type, origin, content });
     const meta = convertMeta(line);
+
     if (origin !== line.origin) this.renamedProjects.set(line.origin, origin);
     if (id !== line.id) this.changedIdCount++;
     if (content !== line.content) this.changedContentCount++;
+
     return {
       id,
       type,

@@ -38,6 +38,7 @@ export class LineTable {
       if (block !== undefined) block.crc = crc32(bytes.subarray(crcOffset, endOffset), block.crc);
       crcOffset = endOffset;
     };
+
     for (const length of lengths) {
       if (
         block === undefined ||
@@ -49,11 +50,13 @@ export class LineTable {
         block = { number: this.blocks.length, first: count, end: count, offset, endOffset: offset, crc: 0 };
         this.blocks.push(block);
       }
+
       if (this.count === this.lengths.length) {
         const largerLengths = new Uint32Array(Math.ceil(this.count * GROWTH_FACTOR) + INITIAL_CAPACITY);
         largerLengths.set(this.lengths);
         this.lengths = largerLengths;
       }
+
       this.lengths[this.count] = length;
       block.end = ++this.count;
       this.length += length;

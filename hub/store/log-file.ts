@@ -53,6 +53,7 @@ export class LogFile {
       const sizeMismatch = `expected ${this.length} bytes but found ${size}`;
       throw this.fail('another process is writing to this file', sizeMismatch);
     }
+
     try {
       await writeFully(this.file, batch, this.length);
     } catch (error) {
@@ -64,6 +65,7 @@ export class LogFile {
       const message = `The hub could not write ${this.path} (${getErrorMessage(error)}). Nothing was stored.`;
       throw new HubError('store_failed', message, { cause: error });
     }
+
     this.diskFullError = undefined;
     this.hasUnsyncedBytes = true;
     if (sync !== 'lazily') await this.flush();

@@ -97,6 +97,7 @@ export class LogRanges {
     const firstOrdinal = this.countLinesUpTo(sequence);
     const block = firstOrdinal < lines.count ? lines.findBlock(firstOrdinal) : undefined;
     if (block === undefined || !this.corruptBlocks.has(block.number)) return undefined;
+
     const tryReadLine = (ordinal: number): Promise<StoredLine | undefined> =>
       this.readLine(ordinal).catch(onHubError(() => undefined));
     const bytes = await this.log.read(block.offset, block.endOffset);
@@ -115,6 +116,7 @@ export class LogRanges {
       previousLine = line;
       offset = end + 1;
     }
+
     const nextLine = block.end < lines.count ? await tryReadLine(block.end) : undefined;
     const lastSequence = nextLine === undefined ? previousLine?.sequence : nextLine.sequence - 1;
     return {
@@ -246,6 +248,7 @@ export class LogRanges {
       blocks.set(block, loadedBlock);
       loadedBlock.bytes.fill(SPACE, offset - block.offset, offset - block.offset + length);
     }
+
     this.rewriteCount++;
     const writePromise = this.log.rewrite((file) => blankTexts(file, locations));
     this.pendingRewrite = writePromise.then(

@@ -77,6 +77,7 @@ async function openMeta({ disk, now }: StoreOptions, files: DataFiles): Promise<
       files,
     );
   }
+
   const mismatch = await findIdentityMismatch(disk, files, metaFile.meta);
   if (mismatch !== undefined) throw mismatch;
   if (logInfo === undefined) {
@@ -129,6 +130,7 @@ export async function openStore(options: StoreOptions): Promise<Store> {
   const files = await prepareDataDirectory(disk, folder);
   const { meta, isEdited } = await openMeta(options, files);
   await resumeRedaction(disk, files);
+
   const checkpoint = await loadUsableCheckpoint(options, files, meta);
   const { lines, ids, marks } = checkpoint ?? createEmptyTables();
   const { file, end } = await recoverLog({
@@ -150,6 +152,7 @@ export async function openStore(options: StoreOptions): Promise<Store> {
       );
     },
   });
+
   try {
     if (isEdited) {
       warn(`${files.meta} was modified outside the hub. It still matches the log, so the hub is using it.`);
@@ -158,6 +161,7 @@ export async function openStore(options: StoreOptions): Promise<Store> {
     // In a cluster, the Raft log controls access, so a copied directory is harmless.
     const logInode = rejectClientEdits ? meta.log_inode : (await disk.stat(files.entries))?.inode;
     if (meta.log_inode !== undefined && meta.log_inode !== logInode) warn(formatCopyWarning(files, clients));
+
     const log = new LogFile(file, files.entries, end.length);
     const tables = { lines, ids, marks };
     return new Store({ disk, files, meta, logInode, log, tables, end, clients, warn, checkpoint, reserve });

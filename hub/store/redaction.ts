@@ -87,7 +87,7 @@ export async function resumeRedaction(disk: Disk, files: DataFiles): Promise<voi
 }
 
 export const getRedactedSequences = (marks: readonly Mark[]): readonly number[] =>
-  marks.flatMap(({ kind, sequences = [] }) => (kind === 'redacted' ? sequences : []));
+  marks.filter(({ kind }) => kind === 'redacted').flatMap(({ sequences = [] }) => sequences);
 
 export async function readRedactedSequences(disk: Disk, files: DataFiles): Promise<ReadonlySet<number>> {
   const sequences = new Set<number>();
@@ -153,6 +153,7 @@ export async function blankCopies(
  */
 function findCopies(bytes: Buffer, { id, origin }: TextLocation, text: Uint8Array): readonly Range[] {
   const ranges: Range[] = [];
+
   const idPrefix = Buffer.from(`{"id":"${id}",`);
   for (
     let matchOffset = bytes.indexOf(idPrefix);
@@ -170,6 +171,7 @@ function findCopies(bytes: Buffer, { id, origin }: TextLocation, text: Uint8Arra
     if (statedOrigin === origin)
       ranges.push({ offset, length: (closingQuote === -1 ? lineEnd : closingQuote) - offset });
   }
+
   const contentField = Buffer.concat([CONTENT_PREFIX, text, Buffer.from('"')]);
   for (
     let matchOffset = bytes.indexOf(contentField);

@@ -100,12 +100,14 @@ export async function planRestore(
     : undefined;
   const isNode = (await disk.stat(path.join(targetFiles.folder, 'raft'))) !== undefined;
   const backupClients = (await readClientTable(backupFiles.clients)) ?? NO_CLIENTS;
+
   const localFiles = listAuditFiles(targetFiles.folder);
   const localHistory = await readAuditHistory(localFiles);
   const otherFiles = auditFiles.flatMap((file) => [...listRotatedFiles(file), file]);
   const history =
     otherFiles.length === 0 ? localHistory : await readAuditHistory([...new Set([...localFiles, ...otherFiles])]);
   const localLines = new Set(localHistory.lines.map((line) => JSON.stringify(line)));
+
   const backupTime = await findBackupTime(backupDir, meta, backupClients);
   const access = restoreAccess({
     hubId: meta.hub_id,
@@ -126,6 +128,7 @@ export async function planRestore(
   const isKeyReplaced =
     key !== undefined && access.key !== undefined && parseHubKey(key.toString()).trust !== access.key;
   const hasAdminToken = (await disk.stat(targetFiles.adminToken)) !== undefined;
+
   const mirrorRecords = access.table.records.filter(isActiveMirror);
   const saved = await readSavedMirrors(disk, NO_CLIENTS, backupDir);
   const surviving = await readSavedMirrors(disk, survivingClients ?? NO_CLIENTS, isSameHub ? dataDir : undefined);
@@ -135,6 +138,17 @@ export async function planRestore(
   );
   const replayedHolds = replayGuideMarks(saved.holds, history.lines, backupTime);
   const accessSource = history.lastTime === '' ? 'the backup' : 'the backup and the audit log';
+
+  const redoItems = [...access.redoItems];
+  for (const { project, archived_at } of mirrorRecords) {
+    // An archived mirror has nothing to resume, and adding it again would undo the archiving.
+    if (archived_at !== undefined) continue;
+    const settings = mirrors.find((mirror) => mirror.project === project);
+    redoItems.push(createMirrorRedoItem(project, settings));
+  }
+  if (isKeyReplaced) redoItems.push(REPLACED_KEY);
+  if (!hasAdminToken) redoItems.push(NEW_ADMIN_TOKEN);
+
   return {
     backupFiles,
     targetFiles,
@@ -151,20 +165,7 @@ export async function planRestore(
     holds: addHolds(replayedHolds, surviving.holds),
     organizations: mergeLists(ORGANIZATION_LIST, saved.organizations, surviving.organizations),
     clientsSource: survivingClients === undefined ? accessSource : 'the replaced hub',
-    redoItems: [
-      ...access.redoItems,
-      // An archived mirror has nothing to resume, and adding it again would undo the archiving.
-      ...mirrorRecords
-        .filter(({ archived_at }) => archived_at === undefined)
-        .map(({ project: name }) =>
-          createMirrorRedoItem(
-            name,
-            mirrors.find(({ project }) => project === name),
-          ),
-        ),
-      ...(isKeyReplaced ? [REPLACED_KEY] : []),
-      ...(hasAdminToken ? [] : [NEW_ADMIN_TOKEN]),
-    ],
+    redoItems,
   };
 }
 

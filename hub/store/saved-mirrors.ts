@@ -35,21 +35,19 @@ export async function readSavedMirrors(
   dataDir: string | undefined,
 ): Promise<SavedMirrors> {
   async function read<Item>(list: ListFile<Item>, isStale: (item: Item) => boolean = () => false) {
-    const shared = (table.sharedItems ?? []).flatMap(({ key, value }) =>
-      key.startsWith(`${list.sharedPrefix} `) && typeof value === 'object'
-        ? (list.itemSchema.safeParse({ ...NO_POSITION, ...value }).data ?? [])
-        : [],
-    );
+    const shared: Item[] = [];
+    for (const { key, value } of table.sharedItems ?? []) {
+      if (!key.startsWith(`${list.sharedPrefix} `) || typeof value !== 'object') continue;
+      const result = list.itemSchema.safeParse({ ...NO_POSITION, ...value });
+      if (result.success) shared.push(result.data);
+    }
+
     const { items, isCopy } =
       dataDir === undefined ? { items: [], isCopy: false } : await readListOrNothing(list, disk, dataDir);
     // After a rollback, the table may have lost its items.
     if (isCopy && table.sharedItems !== undefined) return shared;
-    return mergeLists(
-      list,
-      items,
-      shared,
-      items.filter((item) => !isStale(item)),
-    );
+    const currentItems = items.filter((item) => !isStale(item));
+    return mergeLists(list, items, shared, currentItems);
   }
   const publishers = new Set(table.records.filter(isActiveMirror).map(({ id }) => id));
   const mirrors = await read(MIRROR_LIST, ({ publisher }) => !publishers.has(publisher));

@@ -141,6 +141,7 @@ export class PeerLink {
     });
     this.ws = ws;
     this.closeReason = undefined;
+
     let trust: Trust = '';
     let liftByteLimit = (): void => undefined;
     ws.once('upgrade', ({ socket }: IncomingMessage) => {
@@ -150,6 +151,7 @@ export class PeerLink {
       });
     });
     ws.on('error', (error) => (this.closeReason ??= describeConnectionError(error)));
+
     const handshakeTimer = setTimeout(() => this.disconnect(ws, 'it is not responding'), PEER_HANDSHAKE_MS);
     ws.on('close', () => {
       clearTimeout(handshakeTimer);

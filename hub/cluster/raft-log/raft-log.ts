@@ -74,6 +74,7 @@ export class RaftLog {
     const { disk, folder, createMissingError } = options;
     if (createMissingError !== undefined && (await disk.stat(folder)) === undefined) throw createMissingError();
     await createDataFolders(disk, folder);
+
     const { segments, recoveredLog, durableBytes } = await recoverSegments(options);
     const lastSegment = segments.at(-1);
     if (lastSegment === undefined) {
@@ -82,6 +83,7 @@ export class RaftLog {
       const file = await createSegment(options, 1, recoveredLog);
       return { log: new RaftLog(options, segments, file, recoveredLog), recoveredLog };
     }
+
     const segmentFile = segmentPath(folder, lastSegment.number);
     const file = await disk.open(segmentFile, 'update');
     const end = await file.size();
@@ -90,6 +92,7 @@ export class RaftLog {
     if (end > durableBytes)
       await writeFully(file, await readFully(file, durableBytes, end - durableBytes), durableBytes);
     await file.sync();
+
     return {
       log: new RaftLog(options, segments, new LogFile(file, segmentFile, end), recoveredLog),
       recoveredLog,
@@ -187,11 +190,10 @@ export class RaftLog {
  * written before its entries, and a commit index is written after the entries that it covers.
  */
 function toRecords({ hardState, restore, entries }: RaftWrite, storedState: HardState): readonly LogRecord[] {
-  const contentRecords: readonly LogRecord[] = [
-    ...(restore === undefined ? [] : [{ type: 'restore', payload: encodeJsonPayload(restore) } as const]),
-    ...entries.map((entry) => ({ type: 'entry', payload: encodeEntry(entry) }) as const),
-  ];
+  const contentRecords = entries.map((entry): LogRecord => ({ type: 'entry', payload: encodeEntry(entry) }));
+  if (restore !== undefined) contentRecords.unshift({ type: 'restore', payload: encodeJsonPayload(restore) });
   if (hardState === undefined) return contentRecords;
+
   const lastRetainedIndex = restore === undefined ? (entries[0]?.index ?? Infinity) - 1 : storedState.commit;
   const commit = Math.min(hardState.commit, lastRetainedIndex);
   const firstRecord = toHardStateRecord({ ...hardState, commit });
@@ -216,6 +218,7 @@ async function createSegment(
     toHardStateRecord(hardState),
   ];
   const bytes = Buffer.concat(records.map((record) => encodeRecord(0, record)));
+
   const segmentFile = segmentPath(folder, segmentNumber);
   const file = await disk.open(segmentFile, 'create');
   try {

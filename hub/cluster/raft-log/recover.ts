@@ -36,12 +36,14 @@ export async function recoverSegments(options: RecoverSegmentsOptions) {
   const segments: Segment[] = [];
   /** The number of bytes in the last segment that are known to be durable. */
   let durableBytes = 0;
+
   const segmentNumbers = parseSegmentNumbers(await disk.list(folder));
   for (const segmentNumber of segmentNumbers) {
     const file = segmentPath(folder, segmentNumber);
     const bytes = (await readWholeFile(disk, file)) ?? Buffer.alloc(0);
     const records = readRecords(bytes);
     const end = records.at(-1)?.end ?? 0;
+
     if (segmentNumber !== segmentNumbers.at(-1)) {
       if (end < bytes.length) throwCorrupt(file, end);
     } else if (records.length < INITIAL_RECORD_COUNT && findRecord(bytes, end) === undefined) {
@@ -51,6 +53,7 @@ export async function recoverSegments(options: RecoverSegmentsOptions) {
       await disk.syncFolder(folder);
       break;
     } else await truncateTornWrite(options, file, bytes, end);
+
     checkFormat(file, records[0]);
     const entryIndexes = records
       .filter(({ type }) => type === 'entry')
@@ -59,6 +62,7 @@ export async function recoverSegments(options: RecoverSegmentsOptions) {
     durableBytes = records.at(-1)?.durableBytes ?? 0;
     segments.push({ number: segmentNumber, lastIndex: entryIndexes.reduce((a, b) => Math.max(a, b), 0) });
   }
+
   // A segment's last index may belong to an entry that was later overwritten, so cap it at the end of the log.
   for (const segment of segments) segment.lastIndex = Math.min(segment.lastIndex, replay.lastIndex);
   return { segments, durableBytes, recoveredLog: replay.result(folder) };

@@ -43,8 +43,11 @@ export function applyConfigurationChange(
   configuration: Configuration,
   { kind, node }: ConfigurationChange,
 ): Configuration {
-  const updateIds = (ids: readonly NodeId[], shouldInclude: boolean): readonly NodeId[] =>
-    sortIds(...ids.filter((id) => id !== node), ...(shouldInclude ? [node] : []));
+  const updateIds = (ids: readonly NodeId[], shouldInclude: boolean): readonly NodeId[] => {
+    const otherIds = ids.filter((id) => id !== node);
+    return shouldInclude ? sortIds(...otherIds, node) : sortIds(...otherIds);
+  };
+
   const voters = updateIds(configuration.voters, kind === 'add-voter');
   if (voters.length === 0) throw new Error('removed all voters');
   return { ...configuration, voters, learners: updateIds(configuration.learners, kind === 'add-learner') };

@@ -89,6 +89,7 @@ export class RawNode {
       startElection(state);
       return;
     }
+
     state.ticksSinceHeartbeat += 1;
     if (state.ticksSinceElection >= options.electionTicks) {
       state.ticksSinceElection = 0;
@@ -96,6 +97,7 @@ export class RawNode {
       // Abort a transfer that timed out, so clients aren't blocked any longer (thesis §3.10).
       state.transferTarget = NO_NODE;
     }
+
     if (!this.isLeader || state.ticksSinceHeartbeat < options.heartbeatTicks) return;
     state.ticksSinceHeartbeat = 0;
     broadcastHeartbeat(state);
@@ -184,6 +186,7 @@ export class RawNode {
     const { outbox, log, options } = this.state;
     const softState = this.hasSoftStateChanged ? this.softState : undefined;
     this.lastSoftState = this.softState;
+
     const { stableIndex } = log;
     const persist = this.activeWrite === undefined && this.needsWrite ? this.startWrite() : undefined;
     // If the output includes a write, that write's entries can be applied too. Otherwise, only durable entries can be
@@ -193,6 +196,7 @@ export class RawNode {
       options.limits.maxApplyBytes,
     );
     log.markApplying(entriesToApply.at(-1)?.index ?? 0);
+
     const messages = outbox.now.splice(0);
     const reads = outbox.reads.splice(0);
     const now = { messages, reads, apply: entriesToApply.filter(({ index }) => index <= stableIndex) };
@@ -200,6 +204,7 @@ export class RawNode {
       const afterPersist = { messages: outbox.afterPersist.splice(0), apply: entriesToApply.slice(now.apply.length) };
       return { softState, persist, now, afterPersist };
     }
+
     if (this.activeWrite === undefined) {
       // Nothing is left to write, so send the messages that were waiting for a write to finish.
       messages.push(...outbox.afterPersist.splice(0));

@@ -18,6 +18,7 @@ function enterTerm(state: RaftState, term: number): void {
     state.term = term;
     state.vote = NO_NODE;
   }
+
   state.leader = NO_NODE;
   state.ticksSinceElection = 0;
   state.ticksSinceHeartbeat = 0;
@@ -28,6 +29,7 @@ function enterTerm(state: RaftState, term: number): void {
   state.pendingConfigurationIndex = 0;
   state.uncommittedBytes = 0;
   state.reads = new Map();
+
   for (const node of state.progress.keys()) {
     const progress = new Progress(state.log.lastIndex + 1, limits);
     if (node === id) progress.match = state.log.lastIndex;
@@ -90,6 +92,7 @@ function requestVotes(state: RaftState, campaign: Campaign): void {
     state.role = 'candidate';
     state.vote = id;
   }
+
   const request = {
     kind: 'request-vote',
     preVote: isPreVote,

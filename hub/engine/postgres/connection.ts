@@ -152,6 +152,7 @@ export class PgConnection {
     if (serverInfo === undefined) throw this.createUnreachableError('it returned no server information');
     await this.query(TERMINATE_STALE_QUERY, [this.name]);
     if (serverInfo.standby) throw this.createUnreachableError('it is a read-only standby');
+
     const standbyNote =
       serverInfo.standbys === '' ? 'no synchronous standby' : `synchronous standbys ${serverInfo.standbys}`;
     const hiddenSettings = REQUIRED_SETTINGS.filter((_, index) => (serverInfo.settings[index] ?? '') === '').map(
@@ -159,6 +160,7 @@ export class PgConnection {
     );
     const unverifiedNote = hiddenSettings.length === 0 ? '' : ` (cannot verify ${hiddenSettings.join(' and ')})`;
     this.description = `PostgreSQL ${serverInfo.version} at ${this.server.location}${unverifiedNote}, ${standbyNote}`;
+
     REQUIRED_SETTINGS.forEach(([name, allowedValues], index) => {
       const value = serverInfo.settings[index] ?? '';
       if (value === '' || (allowedValues as readonly string[]).includes(value) || (name === 'fsync' && serverInfo.neon))

@@ -47,6 +47,7 @@ async function isAlreadyImported(
        (select count(*)::int from ${schema}.nodes where seen > now() - interval '20 seconds') as hubs
      from ${schema}.hub for update`,
   );
+
   if (existingHub === undefined) return false;
   if (existingHub.id === hub.hubId && existingHub.digest === hub.head.digest) return true;
   if (existingHub.hubs > 0)

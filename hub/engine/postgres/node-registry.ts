@@ -174,7 +174,8 @@ export class NodeRegistry implements HubProcesses {
 
   /** A hub that restarts after a crash has two rows for a while. */
   addresses(): readonly string[] {
-    return [...new Set(this.liveNodes.flatMap(({ address }) => address ?? []))];
+    const addresses = this.liveNodes.map(({ address }) => address);
+    return [...new Set(addresses.filter((address) => typeof address === 'string'))];
   }
 
   otherAddresses(): readonly string[] {

@@ -66,10 +66,12 @@ export async function openPostgresEngine(options: PostgresEngineOptions): Promis
   const log = new PostgresLog(url, hubId, processes);
   const engine = await openSharedEngine({ log, processes, maxAuthAgeMs, crash, clock });
   if (localNode === undefined) return engine;
+
   // If the database isn't writable now, the next client table change will record the required version.
   await log.requireVersionFor(engine.clients.table).catch((error: unknown) => {
     warn(`Cannot record the minimum hub version in the database: ${getErrorMessage(error)}`);
   });
+
   const announceClients = (): void => processes.announceClients(engine.clients.table.version);
   engine.onClients(announceClients);
   announceClients();

@@ -68,6 +68,7 @@ export async function openSharedEngine(options: SharedEngineOptions): Promise<Lo
   const engine = new SharedEngine(options);
   const { state, loop } = engine;
   await engine.withRetries(() => engine.start());
+
   return {
     ...loop.engineMethods,
     hubId: log.hubId,
@@ -264,11 +265,13 @@ class SharedEngine {
     const { head, clientsVersion, isSameHistory } = await statements.readPosition(state.head);
     if (!isSameHistory || head.sequence < state.head.sequence || clientsVersion < state.clients.version)
       throw createDivergedError();
+
     if (clientsVersion > state.clients.version) {
       const changes = await statements.readClientChanges(state.clients.version);
       state.adopt(state.head, withChanges(state.clients, clientsVersion, changes));
       this.loop.emit('clients');
     }
+
     while (state.head.sequence < head.sequence) {
       const lines = await statements.readAfter(state.head.sequence, head.sequence, PAGE_BYTES);
       const lastLine = lines.at(-1);
@@ -276,6 +279,7 @@ class SharedEngine {
       state.adopt({ sequence: lastLine.sequence, digest: lastLine.digest });
       this.loop.emit('lines', lines);
     }
+
     this.logAlert = undefined;
     this.freshness.confirmApplied(moment);
   }
@@ -294,6 +298,7 @@ class SharedEngine {
     let mayHaveSucceeded = false;
     // Publishing usually succeeds without the write lock. Marks, client changes and a mirror's epoch depend on the current state.
     let needsLock = batch.some(({ command }) => command.kind !== 'publish' || command.epoch !== undefined);
+
     while (batch.length > 0) {
       try {
         const isStored = needsLock
@@ -351,6 +356,7 @@ class SharedEngine {
     const receivedAt = new Date(this.options.clock.now()).toISOString();
     const plan = this.state.plan(commands, receivedAt, (key) => existingEntries.get(key));
     const { lines, redactedSequences, clients } = plan;
+
     if (lines.length > 0) {
       if (!(await statements.append(this.state.head, lines, redactedSequences))) return false;
       // Only a successful append clears the alert, because a client change may succeed even when there is no room for
@@ -358,6 +364,7 @@ class SharedEngine {
       this.writeAlert = undefined;
     } else if (clients === undefined) await statements.confirm();
     else if (!(await statements.changeClients(this.state.clients, clients))) return false;
+
     plan.commit();
     this.logAlert = undefined;
     resolveBatch(batch, plan.results);

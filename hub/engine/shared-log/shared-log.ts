@@ -106,14 +106,15 @@ export const ENDED_SESSIONS_ID = 'ended_sessions';
 
 type Rows = ReadonlyMap<string, Row>;
 
-const toClientRows = ({ records, people, erasedLines = [], endedSessions, sharedItems = [] }: ClientTable): Rows =>
-  new Map<string, Row>([
-    ...records.map((record) => [record.id, record] as const),
-    ...people.map((person) => [`${PERSON_ID_PREFIX}${person.name}`, person] as const),
-    ...erasedLines.map((group) => [group.key, group] as const),
-    ...sharedItems.map((item) => [`item:${item.key}`, item] as const),
-    ...(endedSessions === undefined ? [] : [[ENDED_SESSIONS_ID, endedSessions] as const]),
-  ]);
+function toClientRows({ records, people, erasedLines = [], endedSessions, sharedItems = [] }: ClientTable): Rows {
+  const rows = new Map<string, Row>();
+  for (const record of records) rows.set(record.id, record);
+  for (const person of people) rows.set(`${PERSON_ID_PREFIX}${person.name}`, person);
+  for (const group of erasedLines) rows.set(group.key, group);
+  for (const item of sharedItems) rows.set(`item:${item.key}`, item);
+  if (endedSessions !== undefined) rows.set(ENDED_SESSIONS_ID, endedSessions);
+  return rows;
+}
 
 /** Returns the changes from `oldTable` to `newTable`. Records are immutable, so they are compared by identity. */
 export function diffClientTables(oldTable: ClientTable, newTable: ClientTable): readonly ClientChange[] {
@@ -136,6 +137,7 @@ export function withChanges(table: ClientTable, version: number, changes: readon
     if (record === undefined) rows.delete(id);
     else rows.set(id, record);
   }
+
   const records: ClientRecord[] = [];
   const people: PersonRecord[] = [];
   const groups: HashGroup[] = [];
@@ -148,6 +150,7 @@ export function withChanges(table: ClientTable, version: number, changes: readon
     else if (isHashGroup(row)) groups.push(row);
     else records.push(withCurrentName(row));
   }
+
   const tableWithItems = withSharedItems({ version, records, people }, items);
   const tableWithGroups = withErasedLines(tableWithItems, groups);
   return withEndedSessions(tableWithGroups, endedSessions);

@@ -42,12 +42,14 @@ function classifyLog(
     reason,
     endsMidLine: badLine !== undefined,
   });
+
   const isTruncated = fileBytes < watermark.length;
   const expectedLength = isClosed ? Infinity : watermark.length;
   // If the file is too short, report the truncation rather than the incomplete last line.
   const remainingLength = badLine?.reason === MISSING_NEWLINE ? 0 : fileBytes;
   const durableLength = isTruncated ? remainingLength : expectedLength;
   if (badLine !== undefined && (hasLaterBatch || badLine.offset < durableLength)) return { kind: 'damaged', badLine };
+
   const extraEntries = end.sequence - watermark.sequence;
   const extraBytes = fileBytes - watermark.length;
   if (isTruncated)

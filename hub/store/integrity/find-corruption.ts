@@ -175,6 +175,7 @@ class LogScanner {
       );
       return;
     }
+
     openRegion.statedCursor = cursor;
     if (parts.batchFirst > expectedSequence)
       openRegion.lastLaterSequence = Math.max(openRegion.lastLaterSequence, parts.sequence);

@@ -66,6 +66,7 @@ export class ChainChecker {
     const { sequence, batchFirst } = parts;
     const { expectedSequence, head } = this;
     if (sequence !== expectedSequence) return `expected sequence ${expectedSequence} but found ${sequence}`;
+
     const anchorHash = this.gaps.get(head.sequence + 1)?.next_sha256;
     let digest: string;
     if (anchorHash === undefined) {
@@ -85,6 +86,7 @@ export class ChainChecker {
       }
       digest = readDigest(bytes, parts);
     }
+
     if (!hasIntactContent(bytes, parts)) return 'its content does not match its hash';
     this.head = { sequence, digest };
     return parts;

@@ -68,6 +68,7 @@ export async function openRecoveredLog(disk: Disk, files: DataFiles, length?: nu
   const locations = await filterValidLocations(log, pendingLocations);
   const size = await log.size();
   const lacksFinalNewline = size > 0 && size + 1 === length && (await readFully(log, size - 1, 1))[0] !== LF;
+
   return {
     ...log,
     size: async () => (lacksFinalNewline ? size + 1 : log.size()),
@@ -76,6 +77,7 @@ export async function openRecoveredLog(disk: Disk, files: DataFiles, length?: nu
       const toBufferOffset = (fileOffset: number): number => Math.min(Math.max(0, fileOffset - position), count);
       for (const { offset, length } of locations)
         buffer.fill(SPACE, toBufferOffset(offset), toBufferOffset(offset + length));
+
       if (!lacksFinalNewline || position + count !== size || count === buffer.length) return count;
       buffer[count] = LF;
       return count + 1;

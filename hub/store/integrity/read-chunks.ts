@@ -32,12 +32,14 @@ export async function* readChunks(file: DiskFile, startOffset = 0, endOffset = I
     window.copyWithin(0, byteCount, filledBytes);
     filledBytes -= byteCount;
   };
+
   for (let position = startOffset; position < endOffset;) {
     if (filledBytes === window.length) window = Buffer.concat([window], 2 * filledBytes);
     const bytesRead = await file.read(window.subarray(filledBytes, filledBytes + endOffset - position), position);
     if (bytesRead === 0) break;
     position += bytesRead;
     filledBytes += bytesRead;
+
     if (skippedBytes > 0) {
       const end = window.subarray(0, filledBytes).indexOf(LF) + 1;
       const droppedBytes = end === 0 ? filledBytes : end;
@@ -48,6 +50,7 @@ export async function* readChunks(file: DiskFile, startOffset = 0, endOffset = I
       offset += skippedBytes;
       skippedBytes = 0;
     }
+
     const end = window.subarray(0, filledBytes).lastIndexOf(LF) + 1;
     if (end > 0) {
       yield { bytes: window.subarray(0, end), offset };
@@ -58,6 +61,7 @@ export async function* readChunks(file: DiskFile, startOffset = 0, endOffset = I
       drop(filledBytes);
     }
   }
+
   if (skippedBytes > 0)
     yield { bytes: window.subarray(0, 0), offset, problem: describeOversizedLine(skippedBytes + filledBytes) };
   else if (filledBytes > 0) yield { bytes: window.subarray(0, filledBytes), offset, problem: MISSING_NEWLINE };

@@ -93,9 +93,9 @@ export async function planRepair(options: RepairOptions) {
   checkAllowed(options, corruptRegions);
 
   const recorded_at = now.toISOString();
-  const gaps = corruptRegions.flatMap(({ lostRange, nextSha256 }): readonly Gap[] =>
-    lostRange === undefined ? [] : [{ ...lostRange, recorded_at, next_sha256: nextSha256 }],
-  );
+  const gaps: Gap[] = [];
+  for (const { lostRange, nextSha256 } of corruptRegions)
+    if (lostRange !== undefined) gaps.push({ ...lostRange, recorded_at, next_sha256: nextSha256 });
   const knownGaps = matchingMeta?.gaps ?? [];
   const lastAcknowledgedSequence = matchingMeta?.watermark.sequence ?? 0;
   // Check for acknowledged entries that are missing from the end of the log.
@@ -166,6 +166,7 @@ async function removeRegions(options: RepairOptions, { corruptRegions, fileBytes
   const { disk, files } = options;
   const temporaryFile = `${files.entries}.new`;
   await removeIfExists(disk, temporaryFile);
+
   await closeAfter(await disk.open(files.entries, 'read'), (log) =>
     createFile(disk, temporaryFile, async (copy) => {
       let readOffset = 0;
@@ -178,6 +179,7 @@ async function removeRegions(options: RepairOptions, { corruptRegions, fileBytes
       await appendToQuarantine(options, log, corruptRegions);
     }),
   );
+
   await disk.syncFolder(files.folder);
   await disk.rename(temporaryFile, files.entries);
   await disk.syncFolder(files.folder);
@@ -253,15 +255,18 @@ export async function acceptManualQuarantine(
   const { disk, files, now, warn } = options;
   const movedCount = countManuallyQuarantined((await readWholeFile(disk, files.quarantine)) ?? Buffer.alloc(0));
   if (movedCount === 0) return false;
+
   const repairOptions = { disk, files, now, quarantine: false, acceptGap: true, rebuildMeta: false };
   const plan = await planRepair(repairOptions).catch(onHubError(() => undefined));
   if (plan === undefined) return false; // The log has other corruption, which startup reports.
   const lostCount = plan.gaps.reduce((sum, { first, last }) => sum + last - first + 1, 0);
   if (lostCount === 0 || lostCount > movedCount) return false;
+
   await applyRepair(repairOptions, plan);
   await appendTo(disk, files.quarantine, (file, end) =>
     writeFully(file, Buffer.from(`\n{"accepted_at":"${now.toISOString()}"}\n`), end),
   );
+
   const gapList = plan.gaps
     .map(({ first, last }) => (first === last ? String(first) : `${first} to ${last}`))
     .join(', ');

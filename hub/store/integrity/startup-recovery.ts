@@ -79,6 +79,7 @@ export async function recoverLog(options: RecoverOptions): Promise<{ readonly fi
   const examination = await examineLog(disk, files, meta, options);
   const { state, end, fileBytes } = examination;
   assertRecoverable(files, examination);
+
   const file = await disk.open(files.entries, 'update');
   try {
     if (await appendMissingNewline(file, fileBytes)) {
@@ -92,6 +93,7 @@ export async function recoverLog(options: RecoverOptions): Promise<{ readonly fi
           `They were never acknowledged, and have been saved to ${savedFile}.`,
       );
     }
+
     if (!meta.closed) {
       // After a failed fsync and a crash, data past the watermark may be marked clean in the page cache without ever
       // reaching the disk. Rewrite that data so that the next fdatasync actually flushes it.

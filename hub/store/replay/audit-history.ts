@@ -20,7 +20,7 @@ interface CorruptLine {
 }
 
 export interface AuditHistory {
-  /** The lines that record access changes or marks, oldest first, without duplicates. */
+  /** The lines that record access changes or marks (such as hiding or redacting), oldest first, without duplicates. */
   readonly lines: readonly AuditLine[];
   /** Unreadable lines that may have recorded access changes or marks. */
   readonly corruptLines: readonly CorruptLine[];
