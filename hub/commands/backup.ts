@@ -138,6 +138,7 @@ async function runBackup(run: BackupRun, destination: string): Promise<void> {
   const url = readDatabaseUrl(flags.engineUrlFile, io);
   if (destination === '') throw new HubError('usage', 'The backup path must not be empty.');
   const destinationPath = path.resolve(io.cwd, destination);
+
   const keepCount = flags.keep === undefined ? undefined : parseKeepCount(flags.keep);
   if (keepCount !== undefined) fs.mkdirSync(destinationPath, { recursive: true, mode: 0o700 });
   const timestampedName = `ctx-hub-${new Date().toISOString().replaceAll(/[-:.]/g, '')}`;
@@ -146,15 +147,19 @@ async function runBackup(run: BackupRun, destination: string): Promise<void> {
     run.requireDirectory();
     assertOutside(dataDir, target);
   }
+
   const report = await run.withProgress('Copying', `The backup to ${target} failed`, (update) =>
     url === undefined ? backUp(run, target, update) : backUpDatabase(run, url, target, update),
   );
+
   // Prune only timestamped backups, and only after the new backup is complete.
-  const backupNames =
-    keepCount === undefined ? [] : fs.readdirSync(destinationPath).filter((name) => TIMESTAMPED_NAME.test(name));
-  for (const name of backupNames.sort().slice(0, -(keepCount ?? 0))) {
-    fs.rmSync(path.join(destinationPath, name), { recursive: true, force: true });
+  if (keepCount !== undefined) {
+    const backupNames = fs.readdirSync(destinationPath).filter((name) => TIMESTAMPED_NAME.test(name));
+    for (const name of backupNames.sort().slice(0, -keepCount)) {
+      fs.rmSync(path.join(destinationPath, name), { recursive: true, force: true });
+    }
   }
+
   const { entries, bytes, sequence } = report;
   const text = `Backed up ${pluralize(entries, 'entry', 'entries')} (${bytes} bytes, up to sequence ${sequence}) to ${target}\n`;
   run.printResult('hub_backup', { folder: target, entries, bytes, sequence }, text);

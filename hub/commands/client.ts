@@ -119,6 +119,7 @@ Examples:
 
 export function addClientCommands(hub: Command, context: HubCommandContext): void {
   const clientCommand = hub.command('client').description('Manage clients and their read limits');
+
   addRemoteFlags(addHubCommand(clientCommand, context, 'list', 'List registered clients', HELP.list, listClients));
   addRemoteFlags(
     addHubCommand(
@@ -130,6 +131,7 @@ export function addClientCommands(hub: Command, context: HubCommandContext): voi
       revokeClient,
     ),
   );
+
   addHubCommand(
     clientCommand,
     context,

@@ -82,6 +82,7 @@ export async function requestHub<K extends HubResponse['kind']>(
     const response = await requestLocalHub(dataDir, action, parameters, timeoutMs);
     return parseServerMessage({ ...(response as object), kind, request: 0 }) as Extract<HubResponse, { kind: K }>;
   }
+
   if (flags.addr === undefined && flags.dataDir !== undefined) throw createNotRunningError(dataDir);
   return withSession(openRemoteSession(run), (session) =>
     session.request(body, kind).catch(

@@ -80,21 +80,26 @@ async function importAll(
 ): Promise<void> {
   let batch: ImportLine[] = [];
   let batchChars = 0;
+
   const withheld = await readWithheldEntries(file);
   for await (const line of readImport(file, converter, onRead)) {
-    if ('reason' in line) tally.rejectLine(line);
-    else if (withheld.has(entryKey(line.entry))) {
-      tally.rejectLine({ lineNumber: line.lineNumber, reason: 'a later line redacts or hides it' });
-    } else {
-      const entryChars = line.entry.content.length;
-      if (batch.length === MAX_BATCH_ENTRIES || (batch.length > 0 && batchChars + entryChars > MAX_BATCH_CHARS)) {
-        await tally.importBatch(batch, importer);
-        batch = [];
-        batchChars = 0;
-      }
-      batch.push(line);
-      batchChars += entryChars;
+    if ('reason' in line) {
+      tally.rejectLine(line);
+      continue;
     }
+    if (withheld.has(entryKey(line.entry))) {
+      tally.rejectLine({ lineNumber: line.lineNumber, reason: 'a later line redacts or hides it' });
+      continue;
+    }
+
+    const entryChars = line.entry.content.length;
+    if (batch.length === MAX_BATCH_ENTRIES || (batch.length > 0 && batchChars + entryChars > MAX_BATCH_CHARS)) {
+      await tally.importBatch(batch, importer);
+      batch = [];
+      batchChars = 0;
+    }
+    batch.push(line);
+    batchChars += entryChars;
   }
   await tally.importBatch(batch, importer);
 }
@@ -127,6 +132,7 @@ async function importFile(run: CommandRun, source: string): Promise<void> {
   const file = path.resolve(io.cwd, source);
   const stats = fs.statSync(file, { throwIfNoEntry: false });
   if (stats?.isFile() !== true) throw new HubError('usage', `There is no file ${file}.`);
+
   const tally = new Tally();
   const converter = new LegacyEntryConverter();
   const importPromise = run.withProgress('Importing', `The import of ${file} failed`, (update) =>
@@ -137,6 +143,7 @@ async function importFile(run: CommandRun, source: string): Promise<void> {
     const progressNote = `Stopped after line ${tally.lastLineNumber} of ${file} (${tally.stored} stored); running it again is safe.`;
     throw new HubError(error.code, `${error.message} ${progressNote}`, { cause: error, outcome: error.outcome });
   });
+
   const { stored, duplicate, refused, reportedLines } = tally;
   for (const { lineNumber, reason } of reportedLines)
     io.stderr(`ctx: ${escapeInvisible(`${file}: line ${lineNumber} was not imported: ${reason}`)}\n`);
@@ -145,6 +152,7 @@ async function importFile(run: CommandRun, source: string): Promise<void> {
     const verb = unreportedCount === 1 ? 'was' : 'were';
     io.stderr(`ctx: ${escapeInvisible(file)}: ${pluralize(unreportedCount, 'more line')} ${verb} not imported.\n`);
   }
+
   const { changedIdCount, changedContentCount } = converter;
   const projects = [...converter.renamedProjects].map(([from, to]) => ({ from, to }));
   const fields = {
@@ -198,6 +206,7 @@ async function listOrReplayRejected({
   const lines = (await readRejectedLines(rejectedPath(dataDir))).map((line) => rejectedSchema.parse(line));
   // Skip entries whose text was erased.
   const entries = lines.filter(({ content }) => content.trim() !== '');
+
   if (flags.replay === true) {
     const counts = { stored: 0, duplicate: 0, refused: 0 };
     const stampedEntries = entries.map((entry) => stampedSchema.parse(entry) as StampedEntry);
@@ -210,6 +219,7 @@ async function listOrReplayRejected({
     printResult('rejected_replayed', counts, text);
     return;
   }
+
   const rows = entries.map(({ id, origin, type, rejected_at, content }) => [
     id,
     origin,

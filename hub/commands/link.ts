@@ -63,7 +63,7 @@ function buildLink(info: RepositoryInfo, flags: LinkFlags): RepositoryLink {
 async function readRepositories({ flags, io }: CommandRun<LinkFlags>): Promise<readonly RepositoryInfo[]> {
   const { from, repository, repositoryId, ownerId } = flags;
   if (from !== undefined) {
-    if ((repository ?? repositoryId ?? ownerId ?? flags.codeHost) !== undefined)
+    if ([repository, repositoryId, ownerId, flags.codeHost].some((flag) => flag !== undefined))
       throw new HubError(
         'usage',
         '--from cannot be combined with --code-host, --repository, --repository-id or --owner-id.',
@@ -71,6 +71,7 @@ async function readRepositories({ flags, io }: CommandRun<LinkFlags>): Promise<r
     if (from === '-') return parseRepositoryList(await io.readStdin(), 'Standard input');
     return readRepositoryList(path.resolve(io.cwd, from), escapeLine(from));
   }
+
   if (repositoryId === undefined || ownerId === undefined)
     throw new HubError('usage', 'Specify the repository with --from, or with both --repository-id and --owner-id.');
   const host = LINK_HOSTS.find((name) => name === (flags.codeHost ?? 'github').toLowerCase());
@@ -79,6 +80,7 @@ async function readRepositories({ flags, io }: CommandRun<LinkFlags>): Promise<r
       'usage',
       '--code-host must be github or gitlab. On other hosts, use: ctx hub invite --repository',
     );
+
   const ids = { owner_id: ownerId.trim(), repository_id: repositoryId.trim() };
   return [{ host, issuer: DEFAULT_ISSUERS[host], ...ids, repository: repository ?? '' }];
 }
@@ -96,12 +98,14 @@ async function planLinks(run: CommandRun<LinkFlags>, name: string | undefined) {
     const problem = `A project has one repository, but ${repositories.length} were listed.`;
     throw new HubError('usage', problem, { advice: 'Leave out the name.' });
   }
+
   const plannedLinks = new Map<string, PlannedLink>();
   for (const info of repositories) {
     const link = buildLink(info, run.flags);
     const defaultName = path.posix.basename(link.folder === '' ? link.repository : link.folder);
     if (name === undefined && defaultName === '') throw new HubError('usage', 'Specify the project to link.');
     const project = name === undefined ? toProjectName(normalizeProjectName(defaultName)) : parseProject(name);
+
     const plannedLink = plannedLinks.get(project)?.link ?? link;
     if (!isSameRepository(plannedLink, link)) {
       const problem = `${describeRepository(plannedLink)} and ${describeRepository(link)} would both be named ${project}, so nothing was linked.`;
@@ -117,10 +121,12 @@ const fetchClients = async (run: CommandRun<HubFlags>) =>
 
 type Client = Awaited<ReturnType<typeof fetchClients>>[number];
 
-const listActiveLinks = (clients: readonly Client[]) =>
-  clients.flatMap(({ client_id, project, link, revoked_at }) =>
-    link === undefined || revoked_at !== undefined ? [] : { client_id, project, ...link },
-  );
+function listActiveLinks(clients: readonly Client[]) {
+  const links = [];
+  for (const { client_id, project, link, revoked_at } of clients)
+    if (link !== undefined && revoked_at === undefined) links.push({ client_id, project, ...link });
+  return links;
+}
 
 const fetchLinks = async (run: CommandRun<HubFlags>) => listActiveLinks(await fetchClients(run));
 
@@ -188,6 +194,7 @@ async function applyLink(
 async function linkRepositories(run: CommandRun<LinkFlags>, name: string | undefined): Promise<void> {
   const { addr: _addr, tokenFile: _tokenFile, dataDir: _dataDir, json: _json, ...linkFlags } = run.flags;
   if (name === undefined && Object.keys(linkFlags).length === 0) return listLinks(run);
+
   const plannedLinks = await planLinks(run, name);
   const clientsByProject = groupBy(await fetchClients(run), ({ project }) => project);
   for (const [project, { link, isPublic, isListed }] of plannedLinks) {
@@ -195,6 +202,7 @@ async function linkRepositories(run: CommandRun<LinkFlags>, name: string | undef
       const clients = clientsByProject.get(project) ?? [];
       checkLink(project, link, clients, !isListed || name !== undefined || run.flags.takeOver === true);
       await applyLink(run, project, link, clients.some(isRepositoryToken));
+
       if (isPublic && !link.allow_public_reads) {
         const advice = 'To let them, link it again with --allow-public-reads.';
         run.io.stderr(

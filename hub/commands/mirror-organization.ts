@@ -40,6 +40,7 @@ async function requestWithProgress<T>(run: MirrorRun, label: string, action: str
       progress.update(done, total);
     }
   };
+
   // The request itself reports a hub that doesn't respond.
   poll().catch(() => undefined);
   try {
@@ -62,6 +63,7 @@ export async function addOrganization(run: MirrorRun, settings: OrganizationRequ
   if (settings.guides === true && organization.allGuides !== true) throw createOldHubError();
   if (settings.images === true && organization.images !== true) throw createOldHubError();
   if (flags.guides === true) await suggestSemanticSearch(run.dataDir, io);
+
   if (flags.dryRun === true) {
     run.printResult(
       'hub_organization_preview',
@@ -71,14 +73,17 @@ export async function addOrganization(run: MirrorRun, settings: OrganizationRequ
     return undefined;
   }
   printPreview(run, formatOrganizationPreview(preview, chooseWording(run.io)));
+
   const hasGuides =
     guideOnlyCount > 0 || additions.some((addition) => addition.preview.guides?.isMoreThanReadme === true);
   const guides = organization.guides === undefined && hasGuides ? await askAboutGuides(run, 'guides') : undefined;
   // That makes more repositories projects, so it needs another preview.
   if (guides === true) return addOrganization(run, { ...settings, guides });
+
   const isUndecided = organization.guides === true && organization.images === undefined;
   const images = isUndecided ? await askAboutImages(run, countImages(preview)) : undefined;
   if (images === true) return addOrganization(run, { ...settings, images });
+
   const declined = { declinesGuides: guides === false, declinesImages: images === false };
   if (await confirm(run, 'Mirror the organization?', 'mirror the organization'))
     return requestWithProgress<MirrorList>(run, 'Publishing', 'org_add', { planId, ...declined });
@@ -97,17 +102,19 @@ export async function runOrganization(run: MirrorRun, address: string): Promise<
   const { tokenFile, include, exclude, guides, images, dryRun } = run.flags;
   const kind = findStopped(run.flags);
   const url = parseOrganizationAddress(address);
-  if (
+  const isStopped =
     kind !== undefined &&
     dryRun !== true &&
-    (await request<{ readonly stopped: boolean }>(run, `org_stop_${kind}`, { url })).stopped
-  ) {
+    (await request<{ readonly stopped: boolean }>(run, `org_stop_${kind}`, { url })).stopped;
+  if (isStopped) {
     run.io.stderr(`Stopped publishing the ${kind} of ${url}.\n`);
-    if ((tokenFile ?? include ?? exclude ?? run.flags.private) === undefined && guides !== true) {
+    const hasSettings = [tokenFile, include, exclude, run.flags.private].some((flag) => flag !== undefined);
+    if (!hasSettings && guides !== true) {
       printMirrors(run, await request<MirrorList>(run, 'list'), false);
       return;
     }
   }
+
   const list = await addOrganization(run, {
     url,
     guides,

@@ -56,6 +56,7 @@ export function printMirrors(
   isUpdate: boolean,
 ): void {
   if (notice !== undefined) run.io.stderr(`ctx: ${notice}\n`);
+
   const followedUrls = new Set(organizations.map(({ organization }) => organization.url));
   const isFolded = (mirror: MirrorList['mirrors'][number]): boolean =>
     followedUrls.has(mirror.settings?.member?.organization ?? '') && isUneventful(mirror);
@@ -66,15 +67,16 @@ export function printMirrors(
     }),
     ...mirrors.filter((mirror) => !isFolded(mirror)).map((mirror) => formatMirror(mirror, isUpdate, run.printedLines)),
   ];
+
   const json = {
     mirrors: mirrors.map(toMirrorJson),
     ...(organizations.length > 0 && { organizations: organizations.map(toOrganizationJson) }),
   };
   run.printResult('hub_mirrors', json, blocks.join('\n') || `${NO_MIRRORS}\n`);
-  const [code] = [
-    ...[...organizations, ...mirrors].flatMap(({ failure }) => failure?.code ?? []),
-    ...organizations.flatMap(({ outcome }) => outcome?.problems.flatMap((problem) => problem.code ?? []) ?? []),
-  ];
+
+  const failures = [...organizations, ...mirrors].map(({ failure }) => failure);
+  const problems = organizations.flatMap(({ outcome }) => outcome?.problems ?? []);
+  const code = [...failures, ...problems].find((problem) => problem?.code !== undefined)?.code;
   if (isUpdate && code !== undefined) run.exit.code = ERROR_CODE_INFO[code].exit;
 }
 

@@ -34,7 +34,8 @@ const formatProblem = ({ file, message }: FileProblem): string => `${file}: ${me
 /** `--records` replaces the folders that a mirror reads, so the command repeats them. */
 function formatAddCommand(settings: MirrorSettings, { recordFolders }: PassReport, added: readonly string[]): string {
   const { url, project, branch, followsDefault, folder, records } = settings;
-  const paths = new Set([...(records.length > 0 ? records : recordFolders), ...added]);
+  const knownPaths = records.length > 0 ? records : recordFolders;
+  const paths = new Set([...knownPaths, ...added]);
 
   const options: string[] = [];
   if (followsDefault === false) options.push('--branch', branch);

@@ -73,6 +73,7 @@ async function addMirror(run: MirrorRun, source: PreviewRequest): Promise<readon
   if (io.stderrIsTty) io.stderr('Fetching the repository…\n');
   const preview = await requestPreview(run, source);
   if (flags.guides === true) await suggestSemanticSearch(run.dataDir, io);
+
   const isReread = source.reread === true;
   if (flags.dryRun === true) {
     run.printResult(
@@ -82,6 +83,7 @@ async function addMirror(run: MirrorRun, source: PreviewRequest): Promise<readon
     );
     return [];
   }
+
   const giveUp = async (error: HubError): Promise<never> => {
     await request(run, 'discard', preview.settings);
     throw error;
@@ -90,11 +92,13 @@ async function addMirror(run: MirrorRun, source: PreviewRequest): Promise<readon
   const missing = preview.problems.find(({ file }) => flags.records !== undefined && source.records?.includes(file));
   if (missing !== undefined)
     return giveUp(new HubError('bad_data', escapeLine(`${missing.file}: ${missing.message} Nothing was changed.`)));
+
   printPreview(run, formatPreview(preview, isReread, chooseWording(run.io)));
   const mirrorVerb = preview.replaces === 'mirror' ? 'change' : 'add';
   const [question, verb] = isReread ? ['Publish this?', 'reread'] : ['Mirror it?', mirrorVerb];
   if (!(await confirm(run, question, `${verb} the mirror`)))
     return giveUp(new HubError('usage', 'Nothing was changed.'));
+
   const { settings, guides: found } = preview;
   const guides =
     settings.guides ??
@@ -136,21 +140,23 @@ async function runAdd(run: MirrorRun, address: string): Promise<void> {
   const url = parseAddress(run, address);
   const project = run.flags.project === undefined ? undefined : requireProjectName(run.flags.project);
   const root = await chooseFolder(run, project);
+
   if (stopped !== undefined && dryRun !== true) {
-    const { settings } =
-      (await requestMirrors(run, 'list')).find((mirror) =>
-        project === undefined
-          ? mirror.settings?.folder === root && normalizeRemoteUrl(mirror.settings.url) === normalizeRemoteUrl(url)
-          : mirror.project === project,
-      ) ?? {};
+    const isNamedMirror = (mirror: MirrorStatus): boolean => {
+      if (project !== undefined) return mirror.project === project;
+      return mirror.settings?.folder === root && normalizeRemoteUrl(mirror.settings.url) === normalizeRemoteUrl(url);
+    };
+    const settings = (await requestMirrors(run, 'list')).find(isNamedMirror)?.settings;
     if (settings?.[stopped] === true) {
       const mirrors = await stopPublishing(run, settings.project, stopped);
-      if (settings.url === url && settings.folder === root && (branch ?? records ?? reread) === undefined) {
+      const hasSettings = [branch, records, reread].some((flag) => flag !== undefined);
+      if (settings.url === url && settings.folder === root && !hasSettings) {
         printMirrors(run, { mirrors }, false);
         return;
       }
     }
   }
+
   const mirrors = await addMirror(run, {
     url,
     folder: root,
@@ -174,6 +180,7 @@ async function runExtras(run: MirrorRun, name: string): Promise<void> {
   const mirror = (await requestMirrors(run, 'list')).find((status) => status.project === project);
   if (mirror === undefined) throw createNotMirroredError(project);
   if (mirror.settings === undefined) throw createOtherNodeError([mirror]);
+
   if (stopped !== undefined) {
     const mirrors = await stopPublishing(run, project, stopped);
     if (guides !== true) {
@@ -181,6 +188,7 @@ async function runExtras(run: MirrorRun, name: string): Promise<void> {
       return;
     }
   }
+
   if (mirror.state === 'paused' || mirror.state === 'archived')
     throw new HubError(
       'config',
@@ -200,15 +208,17 @@ function skip({ io, exit }: MirrorRun, name: string, { code, message }: HubError
 
 async function runResume(run: MirrorRun): Promise<void> {
   const list = await request<MirrorList>(run, 'list');
-  const pausedUrls = (list.organizations ?? []).flatMap(({ state, organization }) =>
-    state === 'paused' ? organization.url : [],
-  );
+  const pausedUrls = (list.organizations ?? [])
+    .filter(({ state }) => state === 'paused')
+    .map(({ organization }) => organization.url);
+
   // An organization resumes its own mirrors, with one preview.
   const paused = list.mirrors.filter(({ state, settings }) => {
     const { organization = '', pause } = settings?.member ?? {};
     return state === 'paused' && pause === undefined && !pausedUrls.includes(organization);
   });
   if (paused.length + pausedUrls.length === 0) throw new HubError('usage', 'No mirror is paused by a restore.');
+
   // One repository or organization that is gone must not keep the others paused.
   const mirrors: MirrorStatus[] = [];
   for (const url of pausedUrls) {
@@ -220,6 +230,7 @@ async function runResume(run: MirrorRun): Promise<void> {
     if (mirror.settings)
       mirrors.push(...(await addMirror(run, toRepeatRequest(mirror.settings)).catch(onHubError(keepPaused))));
   }
+
   const { organizations = [] } = await request<MirrorList>(run, 'list');
   printMirrors(run, { mirrors, organizations }, true);
 }
@@ -262,9 +273,9 @@ async function runReread(run: MirrorRun): Promise<void> {
  */
 async function findProject(run: MirrorRun, name: string): Promise<string | undefined> {
   if (!name.includes('/')) return requireProjectName(name);
-  const projects = (await requestMirrors(run, 'list')).flatMap(({ project, settings }) =>
-    settings !== undefined && normalizeRemoteUrl(settings.url) === normalizeRemoteUrl(name) ? project : [],
-  );
+  const projects = (await requestMirrors(run, 'list'))
+    .filter(({ settings }) => settings !== undefined && normalizeRemoteUrl(settings.url) === normalizeRemoteUrl(name))
+    .map(({ project }) => project);
   if (projects.length <= 1) return projects[0];
   throw new HubError('usage', `That repository has several projects. Name one of them: ${projects.join(', ')}`);
 }
@@ -327,6 +338,7 @@ function checkFlags(flags: MirrorFlags, address: string | undefined): void {
       'usage',
       'Use only one of an address, --org, --now, --allow, --archive, --remove, --reread and --resume.',
     );
+
   if (org === undefined && count(flags.tokenFile, flags.include, flags.exclude, flags.private) > 0)
     throw new HubError('usage', '--token-file, --include, --exclude and --private need --org.');
   if (dryRun === true && count(address, org, reread) === 0 && !changesPaths)
@@ -334,18 +346,17 @@ function checkFlags(flags: MirrorFlags, address: string | undefined): void {
       'usage',
       '--dry-run works only with an address, --org, --reread, --add-guides or --drop-guides. Nothing was changed.',
     );
+
   if (flags.guides === false && flags.images === true) throw new HubError('usage', '--images needs --guides.');
   const extra = flags.guides ?? flags.images;
   const extraName = flags.guides === undefined ? 'images' : 'guides';
-  if (
-    extra !== undefined &&
-    count(address, org) === 0 &&
-    (project === undefined || count(reread, now, resume, allow, archive, remove) > 0)
-  )
+  const hasOnlyProject = project !== undefined && count(reread, now, resume, allow, archive, remove) === 0;
+  if (extra !== undefined && count(address, org) === 0 && !hasOnlyProject)
     throw new HubError(
       'usage',
       `Use --${extraName} and --no-${extraName} with an address, with --org, or with only --project.`,
     );
+
   const takesProject = changesPaths || count(allow, reread) > 0 || (extra !== undefined && org === undefined);
   const settings = [takesProject ? undefined : project, branch, folder, records, findRecords];
   if (address === undefined && count(...settings) > 0)

@@ -44,11 +44,13 @@ async function moveHub(run: CommandRun<CommandFlags<'engineUrlFile'>>): Promise<
   const { io, flags, dataDir } = run;
   const url = requireDatabaseUrl(flags.engineUrlFile, io);
   const { location } = url;
+
   const result = await run.withLock(async () => {
     await assertNotClusterNode(nodeDisk, dataDir, CLUSTER_ADVICE);
     const previousMarker = await readDatabaseMarker(nodeDisk, dataDir);
     // It's safe to run the command again after an interrupted move.
     if (previousMarker !== location) await assertNotInDatabase(nodeDisk, dataDir);
+
     return run.withProgress('Moving', `The hub in ${dataDir} was not moved`, async (update) => {
       await requireMovable(dataDir, update);
       const { importHub } = await import('../engine/postgres/import-hub');
@@ -71,6 +73,7 @@ async function moveHub(run: CommandRun<CommandFlags<'engineUrlFile'>>): Promise<
         });
     });
   });
+
   const text = `Moved the hub, up to sequence ${result.sequence}, and ${pluralize(result.clients, 'client')} to ${location}\n`;
   run.printResult('hub_move', result, text);
   if (flags.json === true) return;

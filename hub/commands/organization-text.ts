@@ -32,9 +32,9 @@ const MAX_DETAILS = 3;
 
 type Findings = Pick<OrganizationPlan, 'hiddenCount' | 'leftOut' | 'problems' | 'unusedGlobs'>;
 
-/** Pairs a text with whether it applies. */
+/** Returns the texts that apply. */
 const select = (...items: readonly (readonly [applies: boolean, text: string])[]): string[] =>
-  items.flatMap(([applies, text]) => (applies ? text : []));
+  items.filter(([applies]) => applies).map(([, text]) => text);
 
 function formatSettings({ include, exclude, includesPrivate, guides, images }: Organization): string {
   return [
@@ -55,7 +55,7 @@ function formatFindings({ hiddenCount = 0, leftOut, problems, unusedGlobs }: Fin
     [leftOut.excluded, 'by --include or --exclude'],
     [leftOut.removed, 'removed by an operator (add each by its address)'],
   ];
-  const counts = reasons.flatMap(([names, reason]) => (names.length === 0 ? [] : `${names.length} ${reason}`));
+  const counts = reasons.filter(([names]) => names.length > 0).map(([names, reason]) => `${names.length} ${reason}`);
   return [
     ...select([counts.length > 0, `Left out: ${counts.join(', ')}`]),
     ...select([leftOut.empty.length > 0, `  Without ${adr}s: ${toSingleLine(leftOut.empty.join(', '), 300)}`]),
@@ -124,10 +124,12 @@ function formatGuideChanges(preview: OrganizationPreview): string[] {
     [organization.guides !== true && count > 0, pluralize(count, 'guide')],
     [guideOnlyCount > 0, `${pluralize(guideOnlyCount, 'repository', 'repositories')} with only guides`],
   );
+
   const starts = guideStarts.flatMap((start) => [
     `${start.preview.settings.project}: ${pluralize(countGuides(start.preview), 'guide')}`,
     ...listGuideDetails(start),
   ]);
+
   return [
     ...formatList('Already mirrored, and now with these guides:', starts, Infinity),
     ...formatList(
@@ -160,6 +162,7 @@ export function formatOrganizationPreview(preview: OrganizationPreview, wording:
   const publishing = [...additions, ...(preview.guideStarts ?? [])];
   const readers = [...new Set(publishing.flatMap((addition) => addition.preview.readers))].sort();
   const isUnencrypted = organization.tokenFile !== undefined && organization.url.startsWith('http:');
+
   return formatLines(`Mirror ${organization.url}: ${formatSettings(organization)}`, [
     `Found: ${pluralize(repositoryCount, 'repository', 'repositories')}`,
     `To mirror: ${additions.length}`,
@@ -227,20 +230,19 @@ export function formatOrganization(
     );
     return `  ${[summarizeMirror(mirror), ...changes].join(', ')}`;
   };
-  return formatLines(`${organization.url}: ${state === 'ok' ? 'up to date' : state}`, [
-    `Follows ${formatSettings(organization)}`,
-    ...describeRunner(status.node),
-    ...select([organization.tokenFile !== undefined, `Token file: ${organization.tokenFile}`]),
-    ...(outcome
-      ? [
-          `${pluralize(outcome.repositoryCount, 'repository', 'repositories')}, last listed ${formatUtcTime(outcome.checkedAt)}`,
-        ]
-      : []),
-    ...[failure?.problem, failure?.advice].flatMap((line) => line ?? []),
-    ...(members.length > 0 ? ['Mirrors:', ...members.map(formatMember)] : []),
-    ...formatAwaitingGuides(status, members),
-    ...omitPrinted(outcome ? formatFindings(outcome, wording) : [], printedLines),
-  ]);
+
+  const lines = [`Follows ${formatSettings(organization)}`, ...describeRunner(status.node)];
+  if (organization.tokenFile !== undefined) lines.push(`Token file: ${organization.tokenFile}`);
+  if (outcome) {
+    const repositories = pluralize(outcome.repositoryCount, 'repository', 'repositories');
+    lines.push(`${repositories}, last listed ${formatUtcTime(outcome.checkedAt)}`);
+  }
+  if (failure !== undefined) lines.push(failure.problem);
+  if (failure?.advice !== undefined) lines.push(failure.advice);
+  if (members.length > 0) lines.push('Mirrors:', ...members.map(formatMember));
+  lines.push(...formatAwaitingGuides(status, members));
+  lines.push(...omitPrinted(outcome ? formatFindings(outcome, wording) : [], printedLines));
+  return formatLines(`${organization.url}: ${state === 'ok' ? 'up to date' : state}`, lines);
 }
 
 const toSettingsJson = ({ url, host, tokenFile, include, exclude, includesPrivate, guides, images }: Organization) => ({

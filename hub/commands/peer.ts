@@ -102,6 +102,7 @@ export function addPeerCommands(hub: Command, context: HubCommandContext): void 
       printResult('hub_peers', { peers }, formatPeerTable(peers));
     },
   );
+
   addHubCommand(peerCommand, context, 'add <address>', 'Add a node to the cluster', HELP.add, (run, address = '') =>
     changeCluster(run, 'peer_add', { address: parseHubAddress(address).text }),
   );
@@ -114,6 +115,7 @@ export function addPeerCommands(hub: Command, context: HubCommandContext): void 
     (run, node = '') =>
       changeCluster(run, 'peer_remove', { peer: /^\d+$/.test(node) ? node : parseHubAddress(node).text }),
   );
+
   addHubCommand(hub, context, 'stepdown', 'Transfer leadership to another node', HELP.stepdown, (run) =>
     changeCluster(run, 'stepdown', {}),
   );

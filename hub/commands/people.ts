@@ -67,11 +67,13 @@ async function requestInvitation(
       `${name} is not a user name. For a CI token, run: ctx hub invite --repository ${project}`,
     );
   }
+
   const valid_ms = expires === undefined ? undefined : parseDuration(expires, '--expires');
   const addresses = address?.split(',').map((item) => item.trim());
   const options = { name, machine, role: role === undefined ? undefined : parseRole(role), valid_ms, addresses };
   const browser = run.flags.browser === true ? true : undefined;
   const invitation = await requestHub(run, { kind: 'person_invite', ...options, browser }, 'invited');
+
   // An older hub ignores the field, and returns an invitation that would grant more than was asked for.
   if (browser && invitation.browser === undefined)
     throw new HubError(
@@ -105,6 +107,7 @@ async function inviteUser(run: CommandRun<InviteFlags>, name: string): Promise<v
   const { io, flags } = run;
   const invitation = await requestInvitation(run, name);
   const { line: inviteCode, expires_at, only_here, adopted: adoptedClients } = invitation;
+
   if (flags.json === true) io.stdout(formatInvitationJson(name, invitation));
   else if (flags.browser === true) {
     io.stdout(`${inviteCode}\n`);
@@ -120,6 +123,7 @@ async function inviteUser(run: CommandRun<InviteFlags>, name: string): Promise<v
     );
     await suggestMirror(run);
   }
+
   if (adoptedClients.length > 0) {
     io.stderr(
       `ctx: these clients were registered under that name and now belong to ${name}: ${adoptedClients.join(', ')}\n`,
@@ -143,6 +147,7 @@ async function inviteAgent(run: CommandRun<InviteFlags>, name: string): Promise<
       'unsupported_version',
       "This hub's version doesn't support agent tokens. Upgrade the hub first.",
     );
+
   const { addresses, trust } = parseInvitation(inviteCode);
   const url = `https://${agent_address ?? addresses[0] ?? ''}/mcp`;
   const header = `Authorization: Bearer ${getToken()}`;
@@ -153,6 +158,7 @@ async function inviteAgent(run: CommandRun<InviteFlags>, name: string): Promise<
     `${url}\n${header}\n\nctx join ${shellQuote(accessString)}\n`,
   );
   if (run.flags.json === true) return;
+
   const certificateNote = agent_address === undefined ? ', and a hub with a certificate (--tls-cert)' : '';
   run.io.stderr(
     `\nAn agent that uses MCP over HTTP needs the URL and the header${certificateNote}. A CI job with ctx needs the join ` +
@@ -169,6 +175,7 @@ async function inviteRepository(run: CommandRun<InviteFlags>, repository: string
       `"${repository}" is not a valid project name. Use the repository's name without its owner, such as shop.`,
     );
   }
+
   const addresses = run.flags.address?.split(',').map((item) => parseHubAddress(item.trim()).text);
   const {
     line: hubAccessString,
@@ -180,6 +187,7 @@ async function inviteRepository(run: CommandRun<InviteFlags>, repository: string
     addresses === undefined
       ? hubAccessString
       : `${addresses.join(',')}${hubAccessString.slice(hubAccessString.indexOf('/'))}`;
+
   run.printResult('hub_repository', { project, client, line: accessString }, `ctx join ${shellQuote(accessString)}\n`);
   if (run.flags.json === true) return;
   run.io.stderr(
@@ -195,12 +203,14 @@ async function inviteAll(run: CommandRun<InviteFlags>, file: string): Promise<vo
   const { io, flags, exit } = run;
   const invitees = parseInviteFile(readSmallFileBytes(path.resolve(io.cwd, file)), file);
   if (invitees.length === 0) io.stderr(`ctx: ${file} contains no names, so nobody was invited.\n`);
+
   let lastInvitation: InviteResponse | undefined;
   for (const { line: lineNumber, name, role } of invitees) {
     if (name === '') {
       io.stderr(`ctx: ${file}: skipped line ${lineNumber}, which has no name.\n`);
       continue;
     }
+
     try {
       const invitation = await requestInvitation(run, name, role);
       lastInvitation = invitation;
@@ -212,6 +222,7 @@ async function inviteAll(run: CommandRun<InviteFlags>, file: string): Promise<vo
       exit.code = error.codeInfo.exit;
     }
   }
+
   warnAboutCertificate(run, lastInvitation);
   if (lastInvitation?.only_here === true) await warnAboutPrivateHub(run);
 }
@@ -344,21 +355,25 @@ export function addPeopleCommands(hub: Command, context: HubCommandContext): voi
     if (browser === true && (repository ?? agent) !== undefined)
       throw new HubError('usage', '--browser cannot be combined with --agent or --repository.');
     if (repository !== undefined) {
-      if ((name ?? from ?? role ?? expires ?? agent) === undefined) return inviteRepository(run, repository);
+      const hasUserOptions = [name, from, role, expires, agent].some((option) => option !== undefined);
+      if (!hasUserOptions) return inviteRepository(run, repository);
       throw new HubError('usage', '--repository cannot be combined with a name, --from, --role, --expires or --agent.');
     }
+
     if ((name === undefined) === (from === undefined))
       throw new HubError('usage', 'Specify either a name, as in "ctx hub invite ada", or --from <file>.');
     if (agent === true) {
       if (name !== undefined && (role ?? expires) === undefined) return inviteAgent(run, name);
       throw new HubError('usage', '--agent requires a name, and cannot be combined with --from, --role or --expires.');
     }
+
     // Don't restart the hub for a request that it would reject.
     if (role !== undefined) parseRole(role);
     if (expires !== undefined) parseDuration(expires, '--expires');
     if (name === undefined || isPersonName(name)) await offerToOpenHub(run);
     return name === undefined ? inviteAll(run, from ?? '') : inviteUser(run, name);
   };
+
   addRemoteFlags(
     addHubCommand(hub, context, 'invite [name]', 'Create an invitation for a user', HELP.invite, runInvite),
   )
@@ -373,6 +388,7 @@ export function addPeopleCommands(hub: Command, context: HubCommandContext): voi
       '--address <addresses>',
       "Hub address to put in the invitation, if the hub doesn't know its public address",
     );
+
   addRemoteFlags(addHubCommand(hub, context, 'people', 'List users', HELP.people, listPeople)).option(
     '--unused <time>',
     "Only users who haven't connected within this period, such as 90d",
@@ -383,6 +399,7 @@ export function addPeopleCommands(hub: Command, context: HubCommandContext): voi
   )
     .option('--hide', 'Also hide all entries that the user wrote')
     .option('--invited', 'Also remove everyone that the user invited');
+
   addRemoteFlags(addHubCommand(hub, context, 'audit', 'Show the audit log', HELP.audit, showAuditLog))
     .option('--since <time>', 'Only events within this period, such as 12h or 7d')
     .option('--person <name>', 'Only events that involve this user');

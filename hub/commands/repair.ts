@@ -36,6 +36,7 @@ async function verify({ io, dataDir, printResult, withProgress }: CommandRun): P
     if ((await findLocalHub(dataDir)).kind !== 'running') break;
     inspection = await inspect();
   }
+
   const { examination, meta, files, problems, regions } = inspection;
   const { state, end: logEnd, fileBytes } = examination;
   const fields = {
@@ -49,10 +50,12 @@ async function verify({ io, dataDir, printResult, withProgress }: CommandRun): P
     bad_regions: regions.map(toRegionJson),
     faults: problems,
   };
+
   const gapLabels = meta.gaps.map(({ first, last }) => (first === last ? String(first) : `${first}-${last}`));
   const gapNote = gapLabels.length === 0 ? '' : ` Previously lost sequence numbers: ${gapLabels.join(', ')}.`;
   const intactMessage = `${files.folder}: intact, ${pluralize(logEnd.lines, 'entry', 'entries')} in ${fileBytes} bytes.${gapNote}\n`;
   printResult('hub_verify', fields, problems.length === 0 ? intactMessage : '');
+
   if (state.kind === 'torn') {
     const { offset } = state.badLine;
     const tornMessage = `${files.entries} ends with ${pluralize(fileBytes - offset, 'byte')} at byte ${offset} that were never acknowledged`;
@@ -60,6 +63,7 @@ async function verify({ io, dataDir, printResult, withProgress }: CommandRun): P
       'a write in progress, or one that a crash interrupted. The next start removes them and keeps a copy.';
     io.stderr(`${tornMessage}: ${explanation}\n`);
   }
+
   if (problems.length === 0) return;
   // Suggest a repair only for problems that a repair can fix. For example, a repair never changes clients.json.
   let mode: string | undefined;

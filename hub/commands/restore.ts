@@ -93,17 +93,21 @@ async function runRestore(run: RestoreRun, backupDir: string): Promise<void> {
   const { io, flags, dataDir, printResult } = run;
   const failureMessage = `The backup ${backupDir} cannot be restored`;
   await prepareDataDirectory(nodeDisk, dataDir);
+
   const restorePromise = run.withLock(async () => {
     await rejectDatabaseHub(backupDir, dataDir);
     if (flags.force !== true) await assertNotClusterNode(nodeDisk, dataDir, CLUSTER_NODE_ADVICE);
+
     const auditFiles = (flags.auditFile ?? []).map((file) => path.resolve(io.cwd, file));
     const plan = await run.withProgress('Reading', failureMessage, (update) =>
       planRestore(nodeDisk, path.resolve(io.cwd, backupDir), dataDir, auditFiles, new Date(), update),
     );
     await requireConsent(plan, run);
+
     const previousDataDir = await applyRestore(nodeDisk, plan, new Date());
     // A cluster node has just become a single hub, so its saved options would start the wrong kind.
     if (flags.force === true) await fsp.rm(savedStartPath(dataDir), { force: true });
+
     // Before 0.6.0, a hub didn't log its protections.
     const { protections } = (await findLastStart(path.resolve(io.cwd, backupDir))) ?? {};
     if (protections !== '' && (await readSavedStart(dataDir)) === undefined) {
@@ -113,6 +117,7 @@ async function runRestore(run: RestoreRun, backupDir: string): Promise<void> {
           : `the hub ran with ${protections.replaceAll(' ', ', ')}. A backup has no options, so`;
       io.stderr(`ctx: warning: ${warning} add them when you start it.\n`);
     }
+
     const { sequence } = plan.end;
     const redoItems = [...plan.redoItems, ...(await repeatWithholding(run, plan))];
     const text = `Restored ${pluralize(sequence, 'entry', 'entries')} to ${dataDir}. Start the hub: ${formatStartCommand(dataDir)}\n`;
@@ -123,6 +128,7 @@ async function runRestore(run: RestoreRun, backupDir: string): Promise<void> {
     );
     if (previousDataDir !== undefined) io.stderr(`The previous data was saved in ${previousDataDir}.\n`);
   });
+
   await restorePromise.catch((error: unknown) => {
     throw asIoError(error, failureMessage);
   });

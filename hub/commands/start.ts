@@ -120,12 +120,14 @@ async function runStart(command: Command, context: HubCommandContext): Promise<n
   const { daemon, daemonChild, dataDir: dataDirFlag } = command.opts<Flags>();
   const dataDir = resolveDataDir(dataDirFlag, io);
   await assertNotRunning(dataDir);
+
   // The daemon's child process inherits the environment, which may also set `--daemon`.
   const isParent = daemon === true && daemonChild !== true;
   const note = (message: string): void => io.stderr(`ctx: ${message}\n`);
   const departedHub = daemonChild === true ? undefined : await checkForOldCopy(io, dataDir);
   if (departedHub !== undefined)
     note(`warning: ${departedHub.notice} To move back to this copy, run "ctx join" with its address.`);
+
   // The parent plans the start to report problems, and its child arrives at the same plan.
   const background =
     isParent || daemonChild === true ? await planBackgroundStart(command, dataDir, io, note) : undefined;
@@ -133,6 +135,7 @@ async function runStart(command: Command, context: HubCommandContext): Promise<n
   const config = parseHubConfig(flags, io);
   printConfigWarnings(config, flags, io);
   if (daemonChild !== true) await warnAboutLostProtections(dataDir, config.protections, note);
+
   if (!isParent) return serveHub(config, flags, context, background);
   const exitCode = await startDaemon(dataDir, context);
   // A start that only reuses these options doesn't wait, so that the hub is back as quickly as without them.
@@ -212,6 +215,7 @@ export async function stopHub(dataDir: string, io: ProgramIo): Promise<void> {
     const problem = `The hub for ${dataDir} (process ${pid}) is not responding on ${address}`;
     throw new HubError('unreachable', `${problem}. If it is hung, kill the process.`);
   }
+
   const lockContents = readLock(dataDir);
   let failureNote = '';
   // A stopping hub may close the connection before its response is sent, so wait for it to exit anyway.
@@ -221,6 +225,7 @@ export async function stopHub(dataDir: string, io: ProgramIo): Promise<void> {
   });
   if (response !== undefined && response.status !== 200)
     throw new HubError('internal', `The stop request failed with HTTP ${response.status}.`);
+
   if (!(await waitForExit(dataDir, hub.file, lockContents))) {
     const timeoutNote = `is still running after ${EXIT_TIMEOUT_MS / 1_000} s`;
     throw new HubError('timeout', `The hub on ${dataDir} (process ${pid}) ${timeoutNote}.${failureNote}`);

@@ -96,6 +96,7 @@ async function getLocalReport(run: StatusRun): Promise<Report> {
   const departedHub = await findAddressedDepartedHub(run);
   if (departedHub !== undefined)
     return (await getProjectHubReport(io)) ?? requestReport(departedHub.address, openRemoteSession(run));
+
   const hub = await findLocalHub(dataDir);
   const location = dataDir;
   switch (hub.kind) {
@@ -114,6 +115,7 @@ async function getLocalReport(run: StatusRun): Promise<Report> {
       const peers = firstStatus.engine === 'raft' ? await requestPeers(dataDir) : undefined;
       // Listing the peers has updated the alerts about them.
       const status = peers === undefined ? firstStatus : await requestStatus();
+
       // A node that still runs a version before 0.4.0 raises no alerts about its peers.
       const hasPeerProblem = status.version !== CTX_VERSION && peers?.some(({ why }) => why !== undefined) === true;
       const state = toHealthState(status.problems.length > 0 || hasPeerProblem);
@@ -134,6 +136,7 @@ async function getRemoteReport(address: string, { io, flags }: StatusRun): Promi
     location,
     error: new HubError('unreachable', message, { cause }),
   });
+
   let healthResponse;
   try {
     healthResponse = await sendHttpRequest(location, '/healthz', options);
@@ -142,20 +145,21 @@ async function getRemoteReport(address: string, { io, flags }: StatusRun): Promi
     const reason = `${describeSocketError(error)}. Check the address, the firewall, and that the hub is running.`;
     return createStoppedReport(`No hub is responding at ${location}: ${reason}`, error);
   }
+
   const health = parseHealth(healthResponse.body);
   if (health === undefined)
     return createStoppedReport(`The server at ${location} is not a ctx hub (HTTP ${healthResponse.status}).`);
   if (!health.ok) return { state: 'waiting', location, waitReason: 'It is not ready yet' };
   const state = toHealthState(health.degraded);
   if (tokenText === undefined) return { state, location };
+
   const statusResponse = await sendHttpRequest(location, '/v1/status', { ...options, token });
   if (statusResponse.status === 401)
     throw new HubError('unauthenticated', `The hub at ${location} rejected the token.`);
   // A node that has been behind for too long accepts only the admin token.
   if (statusResponse.status === 503) {
-    const message =
-      refusalSchema.safeParse(tryParseJson(statusResponse.body)).data?.error.message ??
-      'It gave no details (HTTP 503).';
+    const refusal = refusalSchema.safeParse(tryParseJson(statusResponse.body)).data;
+    const message = refusal?.error.message ?? 'It gave no details (HTTP 503).';
     return { state: 'degraded', location, refusal: toSingleLine(message, MAX_REFUSAL_LENGTH) };
   }
   return { state, location, status: parseStatus(statusResponse.body) };
@@ -167,6 +171,7 @@ function formatReport({ status, waitReason, refusal, location, state, peers, mir
   if (status === undefined) {
     return `Hub at ${location}: ${state === 'stopped' ? 'not running' : `${state} (use --token-file for details)`}\n`;
   }
+
   const { engine, role, database, data_dir, problems, troubles } = status;
   const rows: readonly (readonly [string, string | undefined])[] = [
     ['Hub', `${status.address}  ${state}`],
@@ -186,6 +191,7 @@ function formatReport({ status, waitReason, refusal, location, state, peers, mir
     ),
     ...(status.notes ?? []).map((note) => ['Note', note] as const),
   ];
+
   const lines = rows.map(([name, value]) => (value === undefined ? '' : `${`${name}:`.padEnd(10)} ${value}\n`));
   return lines.join('') + (peers === undefined ? '' : `\n${formatPeerTable(peers)}`);
 }

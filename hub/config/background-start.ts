@@ -41,18 +41,24 @@ const getFlag = (option: Option): string => option.long ?? '';
 
 /** Returns the options from one source, in their saved form. */
 function collectOptions(command: Command, source: 'cli' | 'env', cwd: string): SavedStart['options'] {
-  const entries = command.options.flatMap((option): [string, SavedStart['options'][string]][] => {
+  const options: Record<string, SavedStart['options'][string]> = {};
+  for (const option of command.options) {
     const name = option.attributeName();
-    if (command.getOptionValueSource(name) !== source || COMMAND_FLAGS.has(getFlag(option))) return [];
+    if (command.getOptionValueSource(name) !== source || COMMAND_FLAGS.has(getFlag(option))) continue;
+
     const value = command.getOptionValue(name) as boolean | string | readonly string[];
-    // A flag and its negation share a value.
-    if (typeof value === 'boolean') return value === option.negate ? [] : [[getFlag(option), true]];
+    if (typeof value === 'boolean') {
+      // A flag and its negation share a value.
+      if (value !== option.negate) options[getFlag(option)] = true;
+      continue;
+    }
+
     // An empty variable is usually an unused line of a template, and must not replace a saved protection.
-    if (source === 'env' && String(value).trim() === '') return [];
+    if (source === 'env' && String(value).trim() === '') continue;
     const isPath = /<(?:file|dir)>/.test(option.flags);
-    return [[getFlag(option), isPath ? path.resolve(cwd, String(value)) : value]];
-  });
-  return Object.fromEntries(entries);
+    options[getFlag(option)] = isPath ? path.resolve(cwd, String(value)) : value;
+  }
+  return options;
 }
 
 function applyOptions(command: Command, options: SavedStart['options'], dataDir: string): void {
@@ -124,6 +130,7 @@ export async function planBackgroundStart(
   const fromEnv = collectOptions(command, 'env', cwd);
   const noteIgnored = (reason: string): void =>
     note(`warning: ignoring the options saved in ${savedStartPath(dataDir)}, because ${reason}.`);
+
   const { start, isCopy = false } = (await readSavedStartOrCopy(dataDir, noteIgnored)) ?? {};
   const previous = isCopy ? undefined : start;
   const carried = start && isCopy ? selectPortableOptions(start, Object.keys({ ...given, ...fromEnv }), env) : {};
@@ -133,12 +140,14 @@ export async function planBackgroundStart(
       shellCommand`the data directory was copied or moved, so the hub keeps only these options: ${toArguments(carried)}`,
     );
   else if (isCopy) noteIgnored('the data directory was copied or moved');
+
   const isAbsent = (flag: string): boolean => !(flag in given || flag in fromEnv);
   // Lost protections get a warning of their own.
   const isDropped = (flag: string): boolean => isCopy && isAbsent(flag) && !isProtection(flag);
   const dropped = toArguments(filterOptions(start?.options ?? {}, isDropped));
   if (dropped.length > 0)
     note(shellCommand`the original also had these options, which you may need to add: ${dropped}`);
+
   const isReusing = previous !== undefined && Object.keys(given).every((flag) => ADJUSTING_FLAGS.has(flag));
   const isTurnedOff = (flag: string): boolean =>
     flag.includes('-semantic-') && command.getOptionValue('semanticSearch') === false;
@@ -158,18 +167,17 @@ export async function planBackgroundStart(
     if ((flag in previous.options || previous.not_saved.includes(flag)) && isAbsent(flag) && !isTurnedOff(flag))
       note(`warning: these options replace those of the last start, so the hub now runs without ${flag}.`);
   }
+
   const isUnsavable = (flag: string): boolean => flag === SECRET_FLAG || ONE_TIME_FLAGS.includes(flag);
   const { engine, engineUrlFile } = command.opts<Partial<Record<'engine' | 'engineUrlFile', string>>>();
+  const unsavedFlags = [...Object.keys(given).filter(isUnsavable), ...Object.keys(fromEnv)];
+  if (engine !== undefined && engineUrlFile === undefined) unsavedFlags.push(DATABASE_URL);
   const saved = {
     options: filterOptions(
       { ...(isReusing && previous.options), ...carried, ...given },
       (flag) => !isUnsavable(flag) && !isTurnedOff(flag),
     ),
-    not_saved: [
-      ...Object.keys(given).filter(isUnsavable),
-      ...Object.keys(fromEnv),
-      ...(engine !== undefined && engineUrlFile === undefined ? [DATABASE_URL] : []),
-    ],
+    not_saved: unsavedFlags,
   };
   return { saved, isHostReused: '--host' in reused };
 }

@@ -144,6 +144,7 @@ export function parseHubConfig(flags: StartFlags, io: ProcessContext) {
   if (host === '') throw new HubError('usage', '--host must not be empty.');
   const database = parseDatabaseConfig(flags, io);
   const dataDir = resolveDataDir(flags.dataDir, io);
+
   const certificate =
     tlsCert === undefined || tlsKey === undefined
       ? undefined
@@ -151,6 +152,7 @@ export function parseHubConfig(flags: StartFlags, io: ProcessContext) {
   if (certificate === undefined && (tlsCert ?? tlsKey) !== undefined) {
     throw new HubError('usage', '--tls-cert and --tls-key must be used together.');
   }
+
   return {
     dataDir,
     /** The directory that contains `hub.key` and `admin.token`. Hubs that share a database also share these files. */
@@ -171,7 +173,8 @@ export function parseHubConfig(flags: StartFlags, io: ProcessContext) {
     approveRegistrations: flags.approveRegistrations ?? false,
     /** The flags in use that protect the hub, without their values. */
     protections: Object.entries(flags)
-      .flatMap(([name, value]) => (value === false || String(value) === '' ? [] : [toFlag(name)]))
+      .filter(([, value]) => value !== false && String(value) !== '')
+      .map(([name]) => toFlag(name))
       .filter(isProtection),
     auditToStdout: shouldAuditToStdout(flags),
     /** A token that grants access to the metrics only. */

@@ -107,11 +107,13 @@ export function parseSsoConfig(flags: SsoFlags, cwd = '.'): SsoConfig | undefine
     ssoRequireAny = [],
     ssoRedirectUri = DEFAULT_REDIRECT_URI,
   } = flags;
+
   // A deployment's template often sets an unused variable to an empty string.
   const isSet = ([name, value]: [string, unknown]): boolean => name.startsWith('sso') && String(value) !== '';
   if (!Object.entries(flags).some(isSet)) return undefined;
   if (ssoIssuer.trim() === '' || ssoClientId.trim() === '')
     throw new HubError('usage', 'The --sso options need both --sso-issuer and --sso-client-id.');
+
   const alternatives = ssoRequireAny.map((text) => parseRequiredClaim(text, '--sso-require-any'));
   const requiredClaims = ssoRequire.map((text) => [parseRequiredClaim(text, '--sso-require')]);
   if (alternatives.length > 0) requiredClaims.push(alternatives);
@@ -122,6 +124,7 @@ export function parseSsoConfig(flags: SsoFlags, cwd = '.'): SsoConfig | undefine
         'At a public provider such as Google, "everyone" means anyone with an account.',
     );
   }
+
   if (!isLoopbackRedirect(ssoRedirectUri))
     throw new HubError('usage', '--sso-redirect-uri must be an address such as http://127.0.0.1:8765/callback.');
   const client = {

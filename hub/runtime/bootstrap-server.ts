@@ -24,6 +24,7 @@ export function createBootstrapView(deps: BootstrapDeps): BootstrapView {
   const auth = new Authenticator(new ClientDirectory(NO_CLIENTS), () => undefined, controlToken);
   const gate = new RequestGate(config.guard, auth, audit, log);
   const writeQueue = new SerialQueue();
+
   return {
     handleRequest: createHttpHandler({
       gate,

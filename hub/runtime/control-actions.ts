@@ -59,6 +59,7 @@ export function createControlActions(deps: ControlDeps): ReadonlyMap<string, Con
     access: await deps.clientAdmin.grant(client_id, change, 'control'),
     ...(await reportUnconfirmedNodes(deps.engine)),
   });
+
   const adminKinds = Object.keys(ADMIN_REQUESTS).filter((kind) => kind !== 'join');
   const adminActions = adminKinds.map((kind): [string, ControlAction] => [
     kind,
@@ -67,6 +68,7 @@ export function createControlActions(deps: ControlDeps): ReadonlyMap<string, Con
       return handleAdminRequest(deps, request, LOCAL_OPERATOR, 'this machine');
     },
   ]);
+
   const requireCluster = (): ClusterNode => {
     if (deps.openedEngine.cluster !== undefined) return deps.openedEngine.cluster;
     throw new HubError(
@@ -79,6 +81,7 @@ export function createControlActions(deps: ControlDeps): ReadonlyMap<string, Con
     deps.audit.note('cluster', { ...request, message });
     return { message };
   };
+
   const actions: Readonly<Record<string, ControlAction>> = {
     stop: createStopAction(() => deps.stop()),
     client_approve: createAction(clientIdSchema, ({ client_id }) => grant(client_id, { approve: true })),

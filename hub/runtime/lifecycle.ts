@@ -44,6 +44,7 @@ interface StartOptions extends ExposureOptions {
 
 type CleanupStep = () => void | Promise<void>;
 
+/** Starts a hub, and closes whatever was already opened if that fails. */
 export async function startHub(options: StartOptions) {
   const cleanupSteps: CleanupStep[] = [];
   const cleanUp = async (): Promise<void> => {
@@ -81,6 +82,7 @@ async function rejectNewKey(file: string, { engine }: OpenedEngine): Promise<voi
   throw new HubError('config', `${problem}.`, { advice });
 }
 
+/** Opens everything that the server needs: the data directory, the logs, the keys and tokens, and the engine. */
 async function prepareHub(options: StartOptions, addCleanup: (step: CleanupStep) => void) {
   const { config, version, crash, onWaiting } = options;
   const { dataDir, secretsDir } = config;
@@ -91,19 +93,19 @@ async function prepareHub(options: StartOptions, addCleanup: (step: CleanupStep)
   await prepareDataDirectory(nodeDisk, dataDir);
   const lock = await lockDataDirectory(dataDir, crash);
   addCleanup(lock.release);
-  const createWriteErrorHandler =
-    (logName: string) =>
-    (error: Error | undefined): void =>
-      alerts.report(logName, error && { name: 'hub_log', what: `${logName} cannot be written: ${error.message}.` });
-  // It is safe to refer to `alerts` here: the logger reports failures only when it writes, and nothing is logged before
-  // `alerts` is created.
-  const log = options.openLog(createWriteErrorHandler("The hub's log"));
+
+  // Raises the alert, or clears it when there is no error. It is safe to refer to `alerts` here: the logger reports
+  // failures only when it writes, and nothing is logged before `alerts` is created.
+  const reportWriteError = (logName: string, error: Error | undefined): void =>
+    alerts.report(logName, error && { name: 'hub_log', what: `${logName} cannot be written: ${error.message}.` });
+  const log = options.openLog((error) => reportWriteError("The hub's log", error));
   const alerts = new Alerts(log);
   addCleanup(() => alerts.close());
   const audit = config.auditToStdout
     ? createStdoutAuditLog()
-    : openAuditLog(dataDir, createWriteErrorHandler('audit.jsonl'));
+    : openAuditLog(dataDir, (error) => reportWriteError('audit.jsonl', error));
   addCleanup(audit.close);
+
   // Validate the certificate first, because reading the log may take a while.
   if (config.certificate !== undefined) openCertificate(config.certificate);
   await createDataFolders(nodeDisk, secretsDir).catch(rethrowFileError('create', secretsDir));
@@ -130,6 +132,7 @@ async function prepareHub(options: StartOptions, addCleanup: (step: CleanupStep)
       reader_token: readerToken.text(),
       trust: key.trust,
     });
+
   const sharedDeps = { config, nonce, controlToken, audit, log, crash, stop };
   const openedEngine = await openEngine({
     ...options,
@@ -144,9 +147,13 @@ async function prepareHub(options: StartOptions, addCleanup: (step: CleanupStep)
     warn: (message) => log.warn(message),
   });
   addCleanup(() => openedEngine.engine.close());
-  if (!hadKey && key.trust === initialTrust && !config.newKey) await rejectNewKey(hubKeyFile, openedEngine);
-  const { storedToken: storedAdminToken, tokenText: adminToken } = await openAdminToken(secretsDir, key.trust);
-  if (adminToken !== undefined) audit.note('admin_token_made', { token_id: storedAdminToken.id });
+
+  // A node that joins a cluster replaces the key that it generated with the cluster's.
+  const hasGeneratedKey = !hadKey && key.trust === initialTrust;
+  if (hasGeneratedKey && !config.newKey) await rejectNewKey(hubKeyFile, openedEngine);
+  const { storedToken: storedAdminToken, tokenText: newAdminToken } = await openAdminToken(secretsDir, key.trust);
+  if (newAdminToken !== undefined) audit.note('admin_token_made', { token_id: storedAdminToken.id });
+
   alerts.addSource(openedEngine.engine.alerts);
   const accessRecorder = await recordAccess(openedEngine.engine, audit, key.trust);
   const recordingDeps = {
@@ -162,35 +169,40 @@ async function prepareHub(options: StartOptions, addCleanup: (step: CleanupStep)
     adminToken: storedAdminToken,
     readerToken,
   };
-  return { deps, reserve, adminToken, stopSignal: stopController.signal, saveEndpoint };
+  return { deps, reserve, newAdminToken, stopSignal: stopController.signal, saveEndpoint };
 }
 
+/** Starts the server and the background checks. */
 async function openHub(options: StartOptions, addCleanup: (step: CleanupStep) => void, cleanUp: CleanupStep) {
-  const { deps, reserve, adminToken, stopSignal, saveEndpoint } = await prepareHub(options, addCleanup);
+  const { deps, reserve, newAdminToken, stopSignal, saveEndpoint } = await prepareHub(options, addCleanup);
   const { config, version, log, audit, openedEngine, alerts } = deps;
   const { dataDir } = config;
+
   // Import lazily, because the module is large and other commands don't need it.
   const { RunningHub } = await import('./running-hub');
   const host = chooseHost(deps, options);
-  const only_here = isOnlyHere(deps, host);
-  const hub = new RunningHub(deps, only_here);
+  const isOnlyOnThisMachine = isOnlyHere(deps, host);
+  const hub = new RunningHub(deps, isOnlyOnThisMachine);
   // Closing the hub closes its server and engine, in the right order.
   addCleanup(() => hub.close());
   if (config.certificate !== undefined) {
     const report = alerts.report.bind(alerts, 'certificate');
     addCleanup(watchCertificate(config.certificate, report, (certificate) => hub.useCertificate(certificate)));
   }
+
   const port = await hub.listen(host, config.port);
   const { address } = hub;
   audit.note('hub_start', { version, address, protections: config.protections.join(' ') });
   const savedStart = await recordStart(deps, port, options);
-  if (only_here) await watchLockout(deps, port, savedStart, options);
-  await saveEndpoint({ address, port, only_here });
+  if (isOnlyOnThisMachine) await watchLockout(deps, port, savedStart, options);
+  await saveEndpoint({ address, port, only_here: isOnlyOnThisMachine });
+
   // `watchDisk` also restores the disk space reserve, which startup may have used.
   addCleanup(watchDisk(openedEngine.engine, dataDir, reserve, alerts));
   addCleanup(() => removeHubFile(dataDir));
   if (config.database !== undefined)
     addCleanup(watchAdminToken(config.secretsDir, (storedAdminToken) => hub.replaceAdminToken(storedAdminToken)));
+
   log.info({ version, address, data_dir: dataDir, head: openedEngine.engine.head().sequence }, 'hub started');
   addCleanup(() => audit.note('hub_stop'));
   return {
@@ -198,7 +210,7 @@ async function openHub(options: StartOptions, addCleanup: (step: CleanupStep) =>
     /**
      * The admin token and its trust suffix, if the token was created during this startup. The token is shown only once.
      */
-    adminToken,
+    adminToken: newAdminToken,
     /** Aborted when local control asks the hub to stop. */
     stopSignal,
     stop: async (): Promise<void> => {

@@ -18,6 +18,7 @@ export function watchMirrors(
   // This comes from the replicated state, so any node reports a mirror whose own node is down.
   const countStale = (): number =>
     clients.listMirrors().filter((record) => describeMirror(record, Date.now()).stale).length;
+
   alerts.addSource(() => {
     const count = countStale();
     const what = `${pluralize(count, 'mirror is', 'mirrors are')} stale, so readers may lack what was merged.`;
@@ -28,6 +29,7 @@ export function watchMirrors(
     const what = `${pluralize(count, "organization isn't", "organizations aren't")} being followed, so readers may lack new repositories.`;
     return count === 0 ? [] : [{ name: 'mirror', what }];
   });
+
   const countFindings = (kind: 'held' | 'problems'): number =>
     service.passes.listPasses().reduce((count, pass) => count + pass[kind].length, 0);
   metrics.addMetric('mirrors', 'Mirrored projects.', () => clients.listMirrors().length);

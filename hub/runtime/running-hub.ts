@@ -166,15 +166,12 @@ export class RunningHub {
     engine.onClients(() => sessions.recheck());
     engine.onClients(() => sessions.reportArchived());
     engine.onClients(() => sessions.reportHeld());
-    engine.onClients(() =>
-      sessions.reportGuides(
-        engine.clients
-          .listMirrors()
-          .flatMap(({ project, last_pass, archived_at }) =>
-            last_pass?.has_guides === true && archived_at === undefined ? project : [],
-          ),
-      ),
-    );
+    engine.onClients(() => {
+      const mirrorsWithGuides = engine.clients
+        .listMirrors()
+        .filter(({ last_pass, archived_at }) => last_pass?.has_guides === true && archived_at === undefined);
+      sessions.reportGuides(mirrorsWithGuides.map(({ project }) => project));
+    });
     const stats = new HubStats(
       { nodes: () => this.getNodeSamples(), log: engine, listeners: () => this.feed.counts().listeners },
       crash,
@@ -268,6 +265,7 @@ export class RunningHub {
       sso: config.sso,
       crash,
     };
+
     const clientAdmin = new ClientAdmin(context);
     const peopleAdmin = new PeopleAdmin({
       ...context,
@@ -275,6 +273,7 @@ export class RunningHub {
       isOnlyHere: this.isOnlyHere,
       getConnectionInfo: () => ({ ...this.getPublicAddress(), certificate: this.certificate?.cert }),
     });
+
     const signIn = new WebUiSignIn(
       auth,
       engine.hubId,
@@ -283,6 +282,7 @@ export class RunningHub {
     );
     const signInLimiter = new RateLimiter(SIGN_IN_BURST, 1 / 60);
     const { publishBurst, publishPerSecond, publishBytesPerDay } = config.limits;
+
     return {
       ...context,
       engine: { ...engine, propose: metrics.withTiming(engine.propose, stats.recordPublishLatency) },
@@ -420,6 +420,7 @@ export class RunningHub {
     const alerts = this.deps.alerts.list();
     const { engine, database, role } = openedEngine.engine.status();
     const notes = openedEngine.engine.notes?.() ?? [];
+
     return {
       hub: openedEngine.engine.hubId,
       instance: this.instanceId,
@@ -499,6 +500,7 @@ export class RunningHub {
     const { role, mayBeBehind } = engine.status();
     const gaps = (engine.gaps?.() ?? []).slice(-MAX_REPORTED_GAPS).map(({ first, last }) => ({ first, last }));
     const archived = listReadableArchivedProjects(engine.clients, this.auth, identity);
+
     const helloFields: Omit<Hello, 'time'> = {
       kind: 'hello',
       versions: [PROTOCOL_VERSION],
@@ -552,6 +554,7 @@ export class RunningHub {
       () => server.connections.count,
     );
     metrics.addMetric('auth_failures_total', 'Requests without a valid token.', () => gate.failureCount);
+
     metrics.addMetric('clients', 'Registered clients.', () => this.countActiveClients());
     metrics.addMetric('log_sequence', 'Entries in the log.', () => engine.head().sequence);
     metrics.addMetric('write_fault', '1 if the hub cannot write, otherwise 0.', () =>
@@ -560,9 +563,11 @@ export class RunningHub {
     metrics.addMetric('leader', '1 if this hub is the leader, otherwise 0.', () =>
       engine.status().role === 'leader' ? 1 : 0,
     );
+
     metrics.addMetric('problems', 'Active alerts, as shown by ctx hub status.', () => alerts.list().length);
     metrics.addAlertMetrics(alerts);
     metrics.addMetric('sessions_limit', 'Maximum number of open sessions.', () => config.limits.maxSessions);
+
     if (config.database === undefined) {
       metrics.addMetric('log_bytes', 'Log size in bytes.', () => engine.durableEnd().length);
     }

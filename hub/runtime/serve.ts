@@ -95,6 +95,7 @@ export async function serveHub(
   const progress = showProgress(io, READING_LOG_LABEL);
   // On Windows, a folder can't be renamed or deleted while it is a process's working directory.
   if (sendReport !== undefined) process.chdir(path.parse(config.dataDir).root);
+
   let hub: StartedHub;
   try {
     hub = await startHub({
@@ -127,6 +128,7 @@ export async function serveHub(
   } finally {
     progress.end();
   }
+
   // From here on the hub keeps running, even if its standard output is closed.
   process.stdout
     .removeAllListeners('error')
@@ -134,6 +136,7 @@ export async function serveHub(
   const text = formatStartupMessage(hub, config, flags.json === true, sendReport !== undefined || io.stdoutIsTty);
   if (sendReport === undefined) io.stdout(text);
   else sendReport({ kind: 'serving', text });
+
   const stopSignal = AbortSignal.any([hub.stopSignal, io.signal]);
   if (!stopSignal.aborted) await once(stopSignal, 'abort');
   setTimeout(() => crash(new Error(`shutdown took more than ${STOP_DEADLINE_MS} ms`)), STOP_DEADLINE_MS).unref();
@@ -174,11 +177,13 @@ export async function startDaemon(
     stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
     windowsHide: true,
   });
+
   const progress = showProgress(io, READING_LOG_LABEL);
   // An interrupt cancels startup.
   const cancel = (): void => void child.kill();
   io.signal.addEventListener('abort', cancel);
   let timer: NodeJS.Timeout | undefined;
+
   const startupMessage = new Promise<string>((resolve, reject) => {
     const fail = (reason: string): void =>
       reject(new HubError('cannot_create', `The hub did not start: ${reason}. See ${hubLogPath(dataDir)}`));
@@ -190,6 +195,7 @@ export async function startDaemon(
       }, PROGRESS_TIMEOUT_MS);
     };
     restartTimeout();
+
     child.once('error', (error) => fail(error.message));
     child.once('exit', (code, signal) => fail(`the process exited with ${signal ?? `code ${code ?? '?'}`}`));
     child.on('message', (message) => {
@@ -206,6 +212,7 @@ export async function startDaemon(
       }
     });
   });
+
   const text = await startupMessage.finally(() => {
     clearTimeout(timer);
     io.signal.removeEventListener('abort', cancel);
