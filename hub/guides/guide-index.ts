@@ -90,6 +90,7 @@ export class GuideIndex {
     const replacedPaths = new Set([...removed, ...changed.map((guide) => guide.path)]);
     const builder = new TermTableBuilder();
     const guides: GuideFile['guides'][number][] = [];
+
     try {
       const previous = this.load(project) && readGuideFile(file);
       for (const [row, guide] of previous?.guides.entries() ?? []) {
@@ -97,6 +98,7 @@ export class GuideIndex {
         builder.copyRow(previous.terms, row);
         guides.push(guide);
       }
+
       for (const guide of changed) {
         await yieldToQueries();
         const view = toGuideView(guide, project);
@@ -113,6 +115,7 @@ export class GuideIndex {
         };
         guides.push({ info, json: encodeGuide(guide) });
       }
+
       fs.mkdirSync(this.folder, { recursive: true, mode: 0o700 });
       writeGuideFile(file, { guides, chapters: chapters ?? previous?.chapters ?? [], terms: builder.build() });
     } catch (error) {
@@ -120,6 +123,7 @@ export class GuideIndex {
       this.remove(project);
       throw new HubError('io_failed', `Cannot store the guides of ${project}: ${getErrorMessage(error)}`);
     }
+
     this.forget(project);
     this.load(project);
   }
@@ -141,15 +145,12 @@ export class GuideIndex {
 
   /** Lists the guides that were changed last. */
   listRecent(projects: readonly string[], limit: number): RecentGuide[] {
-    const guides = projects.flatMap((project) =>
-      (this.load(project)?.guides ?? []).map(({ path: file, title, changed, facts }) => ({
-        project,
-        path: file,
-        title,
-        changed,
-        facts,
-      })),
-    );
+    const guides: RecentGuide[] = [];
+    for (const project of projects) {
+      for (const { path: file, title, changed, facts } of this.load(project)?.guides ?? [])
+        guides.push({ project, path: file, title, changed, facts });
+    }
+
     const compare = (a: RecentGuide, b: RecentGuide): number =>
       compareStrings(b.changed ?? '', a.changed ?? '') ||
       compareStrings(a.project, b.project) ||
@@ -173,6 +174,7 @@ export class GuideIndex {
   search(projects: readonly string[], request: GuideSearchRequest): FoundGuides {
     const { query: text, all_words, limit, abridge, checkout } = request;
     const ownHashes = new Set(checkout?.path_hashes);
+
     const places: { readonly project: string; readonly info: GuideInfo; readonly range: TextRange }[] = [];
     const lengths: number[] = [];
     const rows = new Map<string, (number | undefined)[]>();
@@ -185,6 +187,7 @@ export class GuideIndex {
       });
       if (positions !== undefined) rows.set(project, positions);
     }
+
     const exactText = all_words === true ? text : (text.match(QUOTED_PHRASE)?.join(' ') ?? '');
     const corpus: GuideCorpus = {
       lengths,
@@ -194,6 +197,7 @@ export class GuideIndex {
       listPhraseCandidates: () => listPhraseCandidates(corpus, exactText),
       maxReads: MAX_PHRASE_READS,
     };
+
     const query = all_words === true ? parseAllWordsQuery(text) : parseQuery(text);
     const unsearched = projects.filter((project) => !rows.has(project));
     const found = { ...selectGuideCandidates(corpus, query, limit), terms: query.terms, unsearched };

@@ -20,15 +20,22 @@ export function listPhraseCandidates({ lengths, findPostings }: GuideCorpus, tex
     .filter((word) => word.length >= MIN_WORD_LENGTH && PLAIN_WORD.test(word))
     .sort((a, b) => b.length - a.length)
     .slice(0, MAX_WORDS);
+
   const patterns = words.map((word) => {
     const lower = word.toLowerCase();
     // An unfinished word can be longer than the stem of the whole one.
     const stems = Array.from(lower.slice(MIN_WORD_LENGTH - 1), (_, cut) => lower.slice(0, -cut - 1));
     return new RegExp(`${lower}|${toWordTerm(lower)}|^(?:${stems.join('|')})$`);
   });
+
   const anyPattern = new RegExp(patterns.map(({ source }) => source).join('|'));
-  const classify = (term: string): number[] | undefined =>
-    anyPattern.test(term) ? patterns.flatMap((pattern, group) => (pattern.test(term) ? group : [])) : undefined;
+  const classify = (term: string): number[] | undefined => {
+    if (!anyPattern.test(term)) return undefined;
+    const groups: number[] = [];
+    for (const [group, pattern] of patterns.entries()) if (pattern.test(term)) groups.push(group);
+    return groups;
+  };
+
   const postings = words.length === 0 ? [] : findPostings(words.length, classify);
   const matches = postings.map((values) => new Set(listPositions(values)));
   return [...lengths.keys()].filter((position) => matches.every((positions) => positions.has(position)));

@@ -7,36 +7,49 @@ import { getAt } from '../../core/base/get-at';
 import type { Postings } from '../../core/reading/search/rank';
 import { COUNT_BITS, MAX_COUNT, type TermClassifier, type TermTable } from '../../core/reading/search/term-table';
 
-/** A project's term table, ordered by term instead of by row. */
+/** A project's term table, ordered by term instead of by row. A row is a guide, and a cell is one term in one guide. */
 interface ProjectTerms {
   /** Each term's index in the shared vocabulary. */
   termIds: Uint32Array;
-  /** Where each term's cells start, and then where the last one's end. */
+  /** The cells of term `n` go from `starts[n]` up to `starts[n + 1]`. */
   readonly starts: Uint32Array;
-  /** Each cell has a row, and the term's count in the lowest byte. */
+  /** Each cell has its row in the high bits, and how often the term occurs there in the lowest byte. */
   readonly cells: Uint32Array;
 }
 
-/** For each project to search, the position that each row has in the postings. A row without one is left out. */
+/**
+ * For each project to search, the position that each row has in the postings. Positions number the guides of all those
+ * projects together. A row without one is left out.
+ */
 export type RowPositions = ReadonlyMap<string, readonly (number | undefined)[]>;
 
+/** Orders a table's cells by term, with a counting sort. The table's cells have a term where the result's have a row. */
 function invert({ vocabulary, cells, rowEnds }: TermTable): Omit<ProjectTerms, 'termIds'> {
+  // Count each term's cells. The running total is then where each term's range ends.
   const starts = new Uint32Array(vocabulary.length + 1);
-  for (const cell of cells) starts[cell >>> COUNT_BITS] = (starts[cell >>> COUNT_BITS] ?? 0) + 1;
+  for (const cell of cells) {
+    const term = cell >>> COUNT_BITS;
+    starts[term] = (starts[term] ?? 0) + 1;
+  }
   for (let term = 1; term < starts.length; term++) starts[term] = (starts[term] ?? 0) + (starts[term - 1] ?? 0);
-  // Each term's range is filled from its end, which leaves its start behind.
+
+  // Fill each range backward, so that every offset ends up at its range's start.
   const inverted = new Uint32Array(cells.length);
   for (const [row, end] of rowEnds.entries()) {
     for (const cell of cells.subarray(rowEnds[row - 1] ?? 0, end)) {
-      const offset = (starts[cell >>> COUNT_BITS] ?? 0) - 1;
-      starts[cell >>> COUNT_BITS] = offset;
+      const term = cell >>> COUNT_BITS;
+      const offset = (starts[term] ?? 0) - 1;
+      starts[term] = offset;
       inverted[offset] = (row << COUNT_BITS) | (cell & MAX_COUNT);
     }
   }
   return { starts, cells: inverted };
 }
 
-/** One byte for each term fits in the processor's cache, and every project's terms are looked up in it. */
+/**
+ * Returns a byte for each term of the vocabulary, which is 1 if the search wants that term. Every project's terms are
+ * looked up in it, and bytes keep it small enough for the processor's cache.
+ */
 function markTerms(vocabulary: readonly string[], classify: TermClassifier): Uint8Array {
   const marks = new Uint8Array(vocabulary.length);
   for (let id = 0; id < marks.length; id++) if (classify(vocabulary[id] ?? '') !== undefined) marks[id] = 1;
@@ -68,6 +81,7 @@ export class TermIndex {
   private readonly projects = new Map<string, ProjectTerms>();
   private idsByTerm = new Map<string, number>();
   private vocabulary: string[] = [];
+  /** The vocabulary's size when unused terms were last dropped. They are dropped again once it has doubled. */
   private compactSize = 0;
 
   set(project: string, table: TermTable): void {
@@ -80,15 +94,18 @@ export class TermIndex {
     this.projects.delete(project);
   }
 
+  /** Returns postings for each group of terms, such as the forms of one query word. `classify` gives a term's groups. */
   findPostings(rows: RowPositions, positionCount: number, groupCount: number, classify: TermClassifier): Postings[] {
     const countsByGroup = Array.from({ length: groupCount }, () => new Uint32Array(positionCount));
     const isWanted = markTerms(this.vocabulary, classify);
+
     for (const [project, { termIds, starts, cells }] of this.projects) {
       const positions = rows.get(project);
       if (positions === undefined) continue;
-      for (const term of listMarked(termIds, isWanted)) {
-        for (const group of classify(getAt(this.vocabulary, termIds[term] ?? 0)) ?? [])
-          addCounts(cells.subarray(starts[term], starts[term + 1]), positions, getAt(countsByGroup, group));
+      for (const termIndex of listMarked(termIds, isWanted)) {
+        const term = getAt(this.vocabulary, termIds[termIndex] ?? 0);
+        for (const group of classify(term) ?? [])
+          addCounts(cells.subarray(starts[termIndex], starts[termIndex + 1]), positions, getAt(countsByGroup, group));
       }
     }
     return countsByGroup.map(toPostings);

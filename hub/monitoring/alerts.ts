@@ -91,6 +91,7 @@ export class Alerts {
         since,
       });
     }
+
     // Update `activeAlerts` before logging, because a logging failure calls back into this class.
     this.activeAlerts = currentAlerts;
     for (const alert of currentAlerts.values()) {

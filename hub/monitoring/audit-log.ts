@@ -79,7 +79,8 @@ export const listRotatedFiles = (file: string): readonly string[] =>
 /** The files of a data directory's audit log, oldest first. */
 export function listAuditFiles(dataDir: string): readonly string[] {
   const file = auditPath(dataDir);
-  return [...listRotatedFiles(file), ...(fs.existsSync(file) ? [file] : [])];
+  const rotatedFiles = listRotatedFiles(file);
+  return fs.existsSync(file) ? [...rotatedFiles, file] : rotatedFiles;
 }
 
 export function openAuditLog(dataDir: string, onWriteError: WriteErrorHandler) {

@@ -135,6 +135,7 @@ export function openCertificate({ certFile, keyFile }: CertificateFiles) {
       throw new HubError('config', `${file} cannot be used for TLS: ${reason}.`, { cause: error });
     }
   };
+
   const certificate = parseOrThrow(
     certFile,
     () => new X509Certificate(cert),
@@ -145,6 +146,7 @@ export function openCertificate({ certFile, keyFile }: CertificateFiles) {
   if (!certificate.checkPrivateKey(privateKey)) {
     throw new HubError('config', `${keyFile} cannot be used for TLS: it is not the private key for ${certFile}.`);
   }
+
   // Validate the whole chain, because the file may be only partly written.
   parseOrThrow(certFile, () => tls.createSecureContext({ cert, key }), 'its chain is corrupt or its key is too weak');
   return { cert, key, validFrom: new Date(certificate.validFrom), validTo: new Date(certificate.validTo) };
@@ -199,6 +201,7 @@ export function addTls(server: http.Server, hubCertificate: Certificate): (certi
   const httpListeners = server.listeners('connection') as ((this: http.Server, socket: Socket) => void)[];
   server.removeAllListeners('connection');
   const serve = (socket: Socket): void => httpListeners.forEach((listener) => listener.call(server, socket));
+
   const toSecureOptions = ({ cert, key }: Certificate): tls.SecureContextOptions => ({
     ...EMPTY_CA_OPTIONS,
     cert,
@@ -215,6 +218,7 @@ export function addTls(server: http.Server, hubCertificate: Certificate): (certi
   const thirdPartyServer = tls.createServer(options, serve);
   for (const tlsServer of [clientServer, thirdPartyServer])
     tlsServer.on('tlsClientError', (_error, socket) => socket.destroy());
+
   server.on('connection', (socket: Socket) => {
     const dropConnection = (): void => void socket.destroy();
     const handshakeTimer = setTimeout(dropConnection, UPGRADE_TIMEOUT_MS).unref();
@@ -226,6 +230,7 @@ export function addTls(server: http.Server, hubCertificate: Certificate): (certi
       const isTls = initialBytes[0] === TLS_HANDSHAKE_RECORD;
       // The ClientHello may arrive in several chunks.
       if (isTls && initialBytes.length < 5 + readNumber(initialBytes, 3, 2)) return void socket.once('readable', read);
+
       clearTimeout(handshakeTimer);
       socket.unshift(initialBytes);
       if (isTls) (isThirdPartyClient(initialBytes) ? thirdPartyServer : clientServer).emit('connection', socket);
@@ -233,6 +238,7 @@ export function addTls(server: http.Server, hubCertificate: Certificate): (certi
     };
     socket.on('error', dropConnection).once('readable', read);
   });
+
   return (certificate) => {
     thirdPartyServer.setSecureContext(toSecureOptions(certificate));
     // If the operator's certificate uses the hub key, serve it to ctx clients too, because they check only the key.

@@ -29,6 +29,7 @@ export async function createEmbedder(files: ModelFiles): Promise<Embed> {
   env.wasm.wasmBinary = fs.readFileSync(path.join(__dirname, 'onnxruntime.wasm'));
   const session = await InferenceSession.create(files.weights);
   const tokenizer = new Tokenizer(JSON.parse(files.tokenizer.toString('utf8')) as object, {});
+
   const embed: Embed = async (text) => {
     const { ids: allIds } = tokenizer.encode(text);
     // The last token marks the end of the text.
@@ -42,6 +43,7 @@ export async function createEmbedder(files: ModelFiles): Promise<Embed> {
     });
     return poolTokens(output['last_hidden_state']?.data as Float32Array);
   };
+
   // The first run compiles the model's operators, which no query should wait for.
   await embed('ready');
   return embed;

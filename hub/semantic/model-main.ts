@@ -56,7 +56,8 @@ const parseLines = (lines: Uint8Array): readonly StoredEntry[] =>
   Buffer.from(lines)
     .toString('utf8')
     .split('\n')
-    .flatMap((line) => (line === '' ? [] : [JSON.parse(line) as StoredEntry]));
+    .filter((line) => line !== '')
+    .map((line) => JSON.parse(line) as StoredEntry);
 
 async function serve(): Promise<never> {
   const file = new VectorFile(options.vectorFile, (text) => send({ kind: 'warning', text }));

@@ -74,9 +74,11 @@ export class VectorIndex {
       const versions = this.versionsByKey.get(entryKey({ origin, id: supersedes })) ?? [];
       for (const key of [id, supersedes]) this.versionsByKey.set(entryKey({ origin, id: key }), versions);
     }
+
     for (const entry of receivedEntries) this.addEntry(entry);
     for (const { kind, sequences = [] } of marks) {
-      for (const entry of sequences.flatMap((sequence) => this.entries.get(sequence) ?? [])) {
+      for (const entry of sequences.map((sequence) => this.entries.get(sequence))) {
+        if (entry === undefined) continue;
         if (kind === 'shown') entry.isHidden = false;
         if (kind === 'hidden' || kind === 'redacted') entry.isHidden = true;
         if (kind === 'redacted') this.entries.delete(entry.sequence);
@@ -93,17 +95,27 @@ export class VectorIndex {
   findSimilar(query: Float32Array, reader: ReadFilter, filters: readonly SimilarFilter[]): SimilarEntries {
     const { vectors } = this;
     const entries = this.listCurrent(reader).filter((entry) => filters.some((filter) => matchesFilter(entry, filter)));
-    const compare = (entry: IndexedEntry, hasSections: boolean): ScoredEntry[] => {
-      const hashes = hasSections ? [...entry.hashes, ...entry.sectionHashes] : entry.hashes;
-      const best = vectors.findBest(query, hashes);
-      return best === undefined ? [] : [{ entry, similarity: best.similarity }];
+    const score = (candidates: readonly IndexedEntry[], hasSections: boolean): ScoredEntry[] => {
+      const scored: ScoredEntry[] = [];
+      for (const entry of candidates) {
+        const hashes = hasSections ? [...entry.hashes, ...entry.sectionHashes] : entry.hashes;
+        const best = vectors.findBest(query, hashes);
+        if (best !== undefined) scored.push({ entry, similarity: best.similarity });
+      }
+      return scored;
     };
+
+    // With too many sections to scan, only the best entries are compared by their sections too.
     const sectionCount = entries.reduce((sum, { sectionHashes }) => sum + sectionHashes.length, 0);
-    const scoredEntries = entries.flatMap((entry) => compare(entry, sectionCount <= MAX_SCANNED_SECTIONS));
-    const bestEntries = new Set(filters.flatMap((filter) => selectBest(scoredEntries, filter)));
-    const similarEntries = [...bestEntries]
-      .flatMap(({ entry }) => compare(entry, true))
-      .map(({ entry: { sequence, id }, similarity }): SimilarEntry => ({ sequence, id, similarity }));
+    const scoredEntries = score(entries, sectionCount <= MAX_SCANNED_SECTIONS);
+    const selected = new Set(filters.flatMap((filter) => selectBest(scoredEntries, filter)));
+    const bestEntries = Array.from(selected, ({ entry }) => entry);
+    const similarEntries = score(bestEntries, true).map(({ entry: { sequence, id }, similarity }): SimilarEntry => ({
+      sequence,
+      id,
+      similarity,
+    }));
+
     return {
       entries: similarEntries.sort((a, b) => b.similarity - a.similarity),
       indexing: entries.some(
@@ -124,6 +136,7 @@ export class VectorIndex {
     const record = hashes.length === 0 ? undefined : parseRecordContent(stored.content);
     const sections = record === undefined ? [] : listSectionTexts(record.title, splitDocument(record.document).body);
     const sectionHashes = sections.map(({ text }) => this.vectors.add(text, 'section'));
+
     const kind = getEntryKind(stored);
     const day = getUtcTimestamp(stored).slice(0, 10);
     const versions = this.versionsByKey.get(entryKey(stored)) ?? [];
@@ -139,6 +152,7 @@ export class VectorIndex {
       versions,
       isHidden: false,
     };
+
     versions.push(entry);
     this.entries.set(sequence, entry);
   }

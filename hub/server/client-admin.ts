@@ -142,6 +142,7 @@ export class ClientAdmin {
     const { clients } = engine;
     const { project, client, person } = fields;
     checkNames(project, client);
+
     const isActive = (record: ClientRecord): boolean => record.revoked_at === undefined && record.project === project;
     const existingClient = clients
       .list()
@@ -157,22 +158,19 @@ export class ClientAdmin {
       created_at: new Date().toISOString(),
     };
     await this.proposeRegistration(record);
+
     const isReader = person !== undefined && clients.person(person)?.role === 'reader';
     const otherUsers = isReader ? [] : clients.listProjectUsers(project).filter((name) => name !== (person ?? client));
     // Find clients that use the same project name for a different repository.
-    const isOtherRepository = ({
-      id: otherId,
-      project: name,
-      repository: otherRepository = repository,
-    }: ClientRecord): boolean =>
-      name === project &&
-      otherRepository !== repository &&
-      repository !== undefined &&
-      clients.findActive(otherId) !== undefined;
+    const isOtherRepository = (other: ClientRecord): boolean => {
+      if (other.project !== project || repository === undefined || other.repository === undefined) return false;
+      return other.repository !== repository && clients.findActive(other.id) !== undefined;
+    };
     const conflictingClients = isReader ? [] : clients.list().filter(isOtherRepository);
     const conflictingUsers = [
       ...new Set(conflictingClients.map((candidate) => candidate.person ?? candidate.client)),
     ].sort();
+
     const otherUserFields = otherUsers.length === 0 ? {} : { also: otherUsers.join(', ') };
     audit.note('register', { by: actor, client_id: id, project, client, ...otherUserFields });
     return { token: newToken.text(id), clientId: id, others: otherUsers, strangers: conflictingUsers };

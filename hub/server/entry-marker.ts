@@ -119,6 +119,7 @@ export class EntryMarker {
     const author = { ...this.toMarkAuthor(identity), beforeWithhold: (version: StoredEntry) => versions.push(version) };
     const applyMark = () => markEntries(engine, hiddenEntries.sequences, request, author, summary);
     const report = await this.userQueue.run(actor, applyMark);
+
     const { origin, id, person, since } = request.of;
     const selectionFields = Object.entries({ origin, entry_id: id, person, since }).filter(
       ([, value]) => value !== undefined,
@@ -129,6 +130,7 @@ export class EntryMarker {
       count: report.count,
       ...(Object.fromEntries(selectionFields) as object),
     });
+
     await this.guides.settled();
     const [first] = versions;
     if (first === undefined) return report;
@@ -148,7 +150,8 @@ export class EntryMarker {
     const lines = new Set(withheldLines);
     const guides = await this.guides.keepLines(project, lines);
     const entries = await findEntriesWith(this.context, project, lines, author.readFilter, ownKeys);
-    const repeats = toRepeats([...entries, ...(mayReadGuides(author, project) ? guides : [])]);
+    const readableGuides = mayReadGuides(author, project) ? guides : [];
+    const repeats = toRepeats([...entries, ...readableGuides]);
     return repeats.length === 0 ? {} : { repeats };
   }
 

@@ -30,6 +30,7 @@ export function sendGuardPage({ url = '' }: IncomingMessage, response: ServerRes
 <p>Haven’t joined yet? Ask a teammate for an invitation.</p>
 </main>
 `;
+
   response.setHeader('connection', 'close');
   response.setHeader(
     'content-security-policy',

@@ -69,6 +69,7 @@ export async function answerGuideSearch(readable: ReadableGuides, body: unknown)
   const request = parseWithSchema(SEARCH_REQUEST, body, 'invalid', 'Invalid request');
   const [found, entries] = await Promise.all([readable.search(request), findSimilarEntries(readable, request)]);
   const { terms, documentFrequencies: frequencies, entries: total, length, unsearched } = found;
+
   const meaning = {
     checkout_similar: found.checkoutSimilarities?.map((similar) => similar ?? null),
     similar_entries: entries.similar,
@@ -80,6 +81,7 @@ export async function answerGuideSearch(readable: ReadableGuides, body: unknown)
     counts,
     abridged: guide.abridged,
   }));
+
   let bytes = measureJson({ ...response, related: found.related && [], partial: true });
   const fits = (guide: WireGuide): boolean => {
     bytes += measureJson(guide);
@@ -105,9 +107,10 @@ export async function answerGuideList(readable: ReadableGuides, body: unknown): 
     const { guides, filesUrl, unsearched } = await readable.list(project);
     return { counts: [], guides, files_url: filesUrl, unsearched };
   }
+
   const counts = await readable.count();
   return {
-    counts: [...counts].flatMap(([name, count]) => (count === 0 ? [] : { project: name, count })),
+    counts: [...counts].filter(([, count]) => count !== 0).map(([name, count]) => ({ project: name, count })),
     guides: [],
     unsearched: readable.listProjects().filter((name) => !counts.has(name)),
   };

@@ -102,7 +102,11 @@ export function sendReply(
     (error: unknown) => {
       if (error instanceof HubError) {
         sendJson(response, error.codeInfo.http, { error: toWireError(error, error.code) });
-      } else if (request.errored === null || error !== request.errored) crash(error);
+        return;
+      }
+      // A client that drops its connection isn't a fault of the hub.
+      const isConnectionError = request.errored !== null && error === request.errored;
+      if (!isConnectionError) crash(error);
     },
   );
 }

@@ -67,6 +67,7 @@ export async function findJobHolds(
   const { engine, hiddenEntries } = context;
   const holds = new Map<PublishedEntry, HubError>();
   await engine.catchUp();
+
   const groups = listHashGroups(engine.clients.table, project);
   let readable: ReadonlySet<string> = new Set();
   const withheld = new WithheldText({
@@ -76,6 +77,7 @@ export async function findJobHolds(
     isReadable: (line) => readable.has(line),
   });
   if (withheld.isEmpty) return holds;
+
   const check = (entry: PublishedEntry): readonly Finding[] =>
     findHolds({ kind: isRuleVersion(entry) ? 'rule' : 'entry', text: entry.content }, withheld);
   // A secret alone is the sender's to allow, as for any entry.
@@ -85,6 +87,7 @@ export async function findJobHolds(
     .filter((entry) => !isAdoptionEntry(entry) && !hiddenEntries.keys.has(entryKey({ origin: project, id: entry.id })))
     .filter((entry) => check(entry).some(isLine));
   if (suspects.length === 0) return holds;
+
   // Reading all versions is slow, and is needed only now.
   readable = await findReadable(
     context,
@@ -94,6 +97,7 @@ export async function findJobHolds(
   // The names need a key, which a project with only hidden lines doesn't have yet.
   if (groups.length === 0) await storeHashes(engine, project, 'operator', []).catch(onHubError(() => undefined));
   const names = await createHoldNames(context, project);
+
   for (const entry of suspects) {
     const findings = check(entry);
     const name = names.create(findings.filter(isLine).map(({ text }) => text));

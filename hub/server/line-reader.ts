@@ -100,6 +100,7 @@ export class LineReader {
     let { position, filter } = await this.resolveStart(cursor, requestedFilter);
     const lastSequence =
       to === undefined ? this.log.head().sequence : (await this.resolveStart(to, requestedFilter)).position;
+
     let endCursor = cursor;
     let scannedBytes = 0;
     let pageBytes = 0;
@@ -108,17 +109,20 @@ export class LineReader {
       const range = await this.read(owner, position, READ_BYTES);
       if (range.lastSequence === position) break;
       const scannedLines = range.lines.filter((line) => line.sequence <= lastSequence);
+
       if (!range.isIntact) filter = getPartialFilter(filter);
       const matchingLines = this.filterVisible(filter, scannedLines).filter(
         (line) => ids === undefined || isVersionOrListed(line, ids),
       );
       lines.push(...matchingLines);
+
       scannedBytes += sumBytes(scannedLines);
       pageBytes += sumBytes(matchingLines);
       position = Math.min(range.lastSequence, lastSequence);
       const lastLine = scannedLines.at(-1);
       if (lastLine !== undefined) endCursor = toReaderCursor(filter, lastLine);
     }
+
     const withheld = await this.findWithheldParents(filter, lines);
     return {
       // An entry may have been hidden in the meantime.

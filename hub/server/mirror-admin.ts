@@ -126,6 +126,7 @@ export class MirrorAdmin {
     const { engine } = this.context;
     const { id, last_pass } = engine.clients.findMirror(project) ?? {};
     if (id !== publisher || last_pass === undefined) return;
+
     const {
       has_failed = false,
       has_guides = false,
@@ -135,6 +136,7 @@ export class MirrorAdmin {
     } = last_pass;
     const guides = this.publishesGuides(project);
     if (guides === has_guides) return;
+
     // If this fails, the next report makes up for it.
     executeCommand(
       engine,

@@ -132,6 +132,7 @@ export class PeopleAdmin {
     if (caller.kind !== 'control') await engine.catchUp();
     const project = parseRepositoryInvitee(name);
     if (project !== undefined) return this.inviteRepository(project, request, caller);
+
     checkUserName(name);
     if (valid_ms > MAX_INVITATION_TTL_MS)
       throw new HubError('invalid', 'An invitation can be valid for at most 90 days.');
@@ -139,6 +140,7 @@ export class PeopleAdmin {
     if (isLink) this.checkLinkRequest(request);
     const existingPerson = engine.clients.person(name);
     if (this.deps.sso?.isRequired === true && request.machine === undefined) throw this.createSignInRequiredError();
+
     // An invited machine has no expiry, so it would let this user keep their role after leaving the company.
     if (existingPerson?.identity !== undefined) requireHubHost(caller, 'invite a user who signs in with an account');
     // The command states the role that is checked here, so it fails if the user is promoted in the meantime.
@@ -150,6 +152,7 @@ export class PeopleAdmin {
       requireHubHost(caller, 'invite users with the admin token, because this hub requires approval for registrations');
     }
     const limits = this.getInheritedLimits(name, caller);
+
     const code = isLink ? createLinkSecret() : randomBytes(16).toString('base64url');
     const nowMs = Date.now();
     const expires_at = new Date(nowMs + valid_ms).toISOString();
@@ -162,6 +165,7 @@ export class PeopleAdmin {
       expires_at,
       ...(caller.person !== undefined && 'client' in caller ? { by: caller.client } : {}),
     };
+
     // If any node is too old to let an agent or a browser join, fail now, before creating a user or an invitation.
     const minVersion = isLink ? BROWSER_VERSION : request.machine && RESTRICTED_TOKEN_VERSION;
     const { person } = await executeCommand(engine, { kind: 'invite', name, role, invitation, minVersion }, 'person');
@@ -169,6 +173,7 @@ export class PeopleAdmin {
       // The invitation hasn't been returned yet, so it can't be used before the limits apply.
       await executeCommand(engine, { kind: 'grant', clientId: name, access: { limits } }, 'granted');
     }
+
     audit.note('invite', {
       by: getAuditName(caller),
       person: name,
@@ -178,6 +183,7 @@ export class PeopleAdmin {
     });
     const joinResult =
       request.machine && (await this.join({ ...request.machine, is_agent: true }, invitation.id, remoteAddress));
+
     const { addresses, trust, certificate } = getConnectionInfo();
     const inviteAddresses = requestedAddresses.length === 0 ? addresses : requestedAddresses;
     const link = isLink ? findLinkOrigin({ addresses: inviteAddresses, trust }, certificate) : undefined;
@@ -259,6 +265,7 @@ export class PeopleAdmin {
     const { clients } = this.deps.engine;
     const { types, origins } = clients.person(caller.person)?.access ?? {};
     if (types === undefined && origins === undefined) return undefined;
+
     const callerLimits = this.getReadLimits(caller.person);
     const isExistingUser = clients.person(name) !== undefined;
     const adoptedClients = clients
@@ -271,6 +278,7 @@ export class PeopleAdmin {
           ...access,
           origins: access?.origins && [...access.origins, project],
         }));
+
     if (inviteeLimits.every((limits) => isWithin(limits, callerLimits))) return { types, origins };
     throw new HubError(
       'forbidden',
@@ -292,7 +300,7 @@ export class PeopleAdmin {
     caller: Identity,
   ): Promise<AdminResponse> {
     const invitees = findInvitees(this.deps.engine.clients.table, { name, machine });
-    const targets = [{ name, machine }, ...(includeInvitees === true ? invitees : [])];
+    const targets = includeInvitees === true ? [{ name, machine }, ...invitees] : [{ name, machine }];
     await Promise.all(targets.map((target) => this.removeTarget(target, caller)));
     return {
       kind: 'removed',
@@ -338,13 +346,17 @@ export class PeopleAdmin {
 
   private toPersonInfo(person: PersonRecord, clients: readonly ClientRecord[]): PersonInfo {
     const { name, role, created_at, invited_by, machines, invitations, identity, access, removed_at } = person;
-    const lastSeenDays = [...machines, ...clients].flatMap(({ last_seen }) => last_seen ?? []).toSorted();
+    const lastSeenDays = [...machines, ...clients]
+      .map(({ last_seen }) => last_seen)
+      .filter((day) => day !== undefined)
+      .toSorted();
     const currentTime = nowAsIso();
     const projects = [...new Set(clients.filter(isActive).map(({ project }) => project))];
     const usersByProject = projects.map((project) => {
       const users = this.deps.engine.clients.listProjectUsers(project).slice(0, MAX_LISTED_USERS + 1);
       return [project, users.filter((user) => getPersonName(user) !== name).slice(0, MAX_LISTED_USERS)] as const;
     });
+
     return {
       name,
       role,

@@ -63,6 +63,7 @@ function explainDenial(identity: SessionIdentity, action: Action): string {
   const { person = 'This client', role, credential } = identity;
   const { permissions } = ACCESS_RULES[action];
   const minRole = permissions[credential];
+
   if (credential === 'agent') {
     return `${person}'s token is read-only. For write access, join with your own invitation: ctx hub invite <your name>`;
   }
@@ -74,6 +75,7 @@ function explainDenial(identity: SessionIdentity, action: Action): string {
       return `/mcp does not accept ${CREDENTIAL_DESCRIPTIONS[credential]}. Use ${acceptedCredentials}.`;
     return `This token is not allowed to send "${action}", which requires ${acceptedCredentials}.`;
   }
+
   if (credential === 'machine' && action === 'mark') {
     return 'Only an operator can do this outside a project. Run "ctx retract" or "ctx flag" from your project.';
   }

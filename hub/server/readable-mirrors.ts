@@ -37,13 +37,15 @@ export function listReadableMirrors(
 ): readonly MirrorInfo[] | undefined {
   const allMirrors = clients.listMirrors();
   if (allMirrors.length === 0) return undefined;
+
   const filter = auth.getReadFilter(identity);
-  const mirrors = allMirrors.flatMap((record) => {
+  const mirrors: MirrorInfo[] = [];
+  for (const record of allMirrors) {
     const mirror = describeMirror(record, Date.now());
-    if (canReadProject(filter, record.project)) return mirror;
-    // A guest or a pending client can publish to a project that it can't read.
     const { project, branch, stale } = mirror;
-    return project === getOwnProject(identity) ? { project, branch, stale } : [];
-  });
+    if (canReadProject(filter, record.project)) mirrors.push(mirror);
+    // A guest or a pending client can publish to a project that it can't read.
+    else if (project === getOwnProject(identity)) mirrors.push({ project, branch, stale });
+  }
   return mirrors.length === 0 ? undefined : mirrors;
 }

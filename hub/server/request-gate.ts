@@ -107,9 +107,11 @@ export class RequestGate {
       this.rejections.record(remoteAddress, `sign-in of ${person} expired`, { person });
       throw createSignInExpiredError(owner.expiresAt);
     }
+
     this.failureCount++;
     this.rejections.record(remoteAddress, 'token');
     if (this.failureLimiter.tryConsume(remoteAddress, 1, performance.now()) === 0) return 401;
+
     if (this.delayedResponseCount >= MAX_DELAYED_AUTH_FAILURES) {
       request.socket.destroy();
       return new Promise(() => undefined);

@@ -335,12 +335,14 @@ export class Session {
     const requestNumber = request.request;
     const { quota, hiddenEntries, countEvent } = this.context;
     const identity = this.requireClient();
+
     try {
       const redactedEntries = entries.filter(({ id }) => hiddenEntries.isRedacted({ origin: identity.project, id }));
       this.spend(entries.length + redactedEntries.length * REDACTED_RESEND_COST);
       const quotaOwner = identity.person ?? identity.client;
       const requestBytes = this.pendingRequests.get(requestNumber) ?? 0;
       await quota?.assertAvailable(quotaOwner, requestBytes);
+
       const jobEntries = entries.filter((entry) => isFromJob(identity, entry));
       const holds = jobEntries.length > 0 ? await findJobHolds(this.context, identity.project, jobEntries) : undefined;
       const results = await handlePublish(this.context, identity, entries, { holds });
@@ -385,6 +387,7 @@ export class Session {
       throw new HubError('invalid', 'This session is already listening. Open another session.');
     };
     assertNotListening();
+
     const filter = this.buildFilter(request);
     const startCursor = await this.findStartCursor(request);
     const listener = await feed.listen(
@@ -394,6 +397,7 @@ export class Session {
       (error) => this.endWith(error),
       getAuditName(this.identity),
     );
+
     // Check again, because the session's state may have changed while the cursor was being validated.
     assertNotListening();
     if (!this.socket.isOpen()) return;
@@ -402,10 +406,12 @@ export class Session {
     this.watchesArchived = request.watch_archived === true;
     this.watchesHeld = request.watch_held === true;
     this.watchesGuides = request.watch_guides === true;
+
     // These may have changed since the `hello`.
     this.reportArchived();
     this.reportHeld();
     this.reportGuides();
+
     this.respond({ kind: 'listening', request: request.request, head: engine.head() });
     // Send the starting cursor, because the client needs to know its position even if no entries follow.
     if (startCursor !== undefined && request.cursor === undefined)

@@ -44,6 +44,7 @@ export async function linkRepository(
   await keys.checkAvailable(requireIssuerUrl(link.issuer));
   // The issuer decides how long that takes, and the caller may have been removed in the meantime.
   await requireUnlimitedOperator(context, caller);
+
   const previousClient = engine.clients
     .list()
     .find((record) => record.project === project && isRepositoryClient(record) && record.revoked_at === undefined);
@@ -54,8 +55,10 @@ export async function linkRepository(
     'applied',
   );
   await engine.catchUp();
+
   const client_id = findLink(engine.clients.table, project)?.id ?? id;
   if (client_id === previousClient?.id) return { client_id, revoked_token: false };
+
   const actor = getAuditName(caller);
   if (previousClient !== undefined) audit.note('revoke', { client_id: previousClient.id, by: actor });
   audit.note('link', { by: actor, client_id, project, ...link, allow_public_reads: String(link.allow_public_reads) });
@@ -71,10 +74,12 @@ export async function linkAccount(
   checkUserName(name);
   if (sso === undefined) throw SSO_OFF_ERROR;
   await requireUnlimitedOperator(context, caller);
+
   const { role = 'writer' } = engine.clients.person(name) ?? {};
   // Otherwise, an operator's stolen laptop could be used to take over the other operators.
   if (role === 'operator' && caller.kind !== 'control' && caller.person !== name)
     throw new HubError('forbidden', "You must be on the hub's machine to link another operator's account.");
+
   const account = parseWithSchema(accountSchema, { issuer: sso.client.issuer, subject }, 'invalid', 'Invalid account');
   const now = new Date();
   const expires_at = new Date(now.getTime() + sso.maxAgeMs).toISOString();

@@ -80,15 +80,18 @@ export class WebSignInRoutes {
       response.setHeader('set-cookie', signIn.expiredCookie);
       return this.signOut(request).then((): SignedOut => ({ ended: true }), onHubError(describeFailedSignOut));
     }
+
     if (request.method !== 'POST') return allowOnly(response, 'GET, POST, DELETE');
     const parameters = await readJsonBody(request, MAX_BODY_BYTES);
     if (parameters === undefined) return 413;
     const { code, link } = parameters;
+
     const redemption =
       typeof link === 'string'
         ? await this.redeemLink(link, getRemoteAddress(gate.guard, request))
         : await this.redeemCode(typeof code === 'string' ? code : '');
     if (redemption === undefined) return gate.rejectUnauthenticated(request);
+
     const { identity, cookie, session } = redemption;
     if (needsTabSession(request.headers)) return { ...this.describeUser(identity), session };
     response.setHeader('set-cookie', cookie);
@@ -148,6 +151,7 @@ export class WebSignInRoutes {
     if (request.method !== 'GET') return allowOnly(response, 'GET');
     const { gate } = this.context;
     const remoteAddress = getRemoteAddress(gate.guard, request);
+
     const redirect = async (): Promise<void> => {
       if (this.sso === undefined)
         throw new HubError(
@@ -156,6 +160,7 @@ export class WebSignInRoutes {
         );
       sendRedirect(response, await step(this.sso, remoteAddress));
     };
+
     await redirect().catch(
       onHubError((error) => {
         recordRejection(gate, remoteAddress, 'browser sign-in', error);

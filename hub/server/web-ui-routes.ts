@@ -133,6 +133,7 @@ export class WebUiRoutes {
     const [path = '', ...queryParts] = (request.url ?? '').split('?');
     const query = new URLSearchParams(queryParts.join('?'));
     const send = (replyPromise: Promise<Reply>): void => sendReply(replyPromise, request, response, this.context.crash);
+
     if (path === '/mcp') send(this.handleMcp(request, response));
     else if (path === SIMILAR_PATH) send(this.handleSimilar(request, response));
     else if (path === GUIDE_SEARCH_PATH) send(this.handleGuides(answerGuideSearch, request, response));
@@ -169,26 +170,31 @@ export class WebUiRoutes {
     if (path === WEB_SIGN_IN_PATH && request.method !== 'GET') return this.signInRoutes.signInOrOut(request, response);
     const isAdminPost = path === '/v1/hub' && request.method === 'POST';
     if (request.method !== 'GET' && !isAdminPost) return allowOnly(response, path === '/v1/hub' ? 'GET, POST' : 'GET');
+
     const identity = await gate.identify(request);
     if (identity === 503) return 503;
     if (identity === undefined) signIn.rejectIfExpired(request.headers);
     // Require the cookie, because a token such as the admin token may have fewer permissions than a browser session.
     if (identity?.credential !== 'page') return 401;
     this.requireTrust(identity);
+
     if (engine.status().mayBeBehind === true) response.setHeader(BEHIND_HEADER, 'true');
     const renewedCookie = signIn.renewCookie(request.headers);
     if (renewedCookie !== undefined) response.setHeader('set-cookie', renewedCookie);
+
     if (path === WEB_SIGN_IN_PATH) return this.signInRoutes.describeUser(identity);
     const isOperator = hasPermission(identity, 'page_hub');
     if (path === '/v1/hub') {
       if (!isOperator) return 404;
       return isAdminPost ? this.administer(identity, request) : this.getOverview();
     }
+
     if (!hasPermission(identity, 'page_entries') || auth.access(identity)?.pending === true) return 403;
     if (path === IMAGE_PATH)
       return this.imageQueue.run(identity.person ?? identity.id, () =>
         sendImage(this.getImages(identity), query, request, response),
       );
+
     // Look up read access when the query runs, because it can change while the query is queued.
     const runQuery = (): Promise<Reply> =>
       this.runQuery(path, query, { ...auth.getReadFilter(identity), isOperator }, identity, response);
@@ -274,10 +280,12 @@ export class WebUiRoutes {
     const { auth, engine, lastSeen } = this.context;
     const identity = await this.identifyReader('mcp', request, response);
     if (typeof identity === 'number') return identity;
+
     // The body may be an array, because MCP revision 2025-03-26 allows batches.
     const message = await readJsonValue(request, MAX_BODY_BYTES);
     if (message === undefined) return 413;
     lastSeen.record(identity.id);
+
     // Import lazily, because most hubs have no remote MCP clients.
     const { handleMcpRequest } = await import('../mcp/mcp-route');
     const runQuery: AgentQuery = async (query) => {
@@ -328,25 +336,28 @@ export class WebUiRoutes {
       return query.has('exist') ? { exist: report.sources.length > 0 } : report;
     }
     if (path === '/v1/overview') return this.searchIndex.overview(reader);
+
     const [, , collection, name, part] = path.split('/');
     if (name !== undefined && collection === 'projects')
       return this.describeProject(normalizeProjectName(name), reader, guides);
     if (part === 'mentions') return (await this.searchIndex.mentions(Number(name), reader)) ?? 404;
     if (name !== undefined) return this.describeEntry(Number(name), reader, identity);
+
     const entryQuery = parseQuery(query);
-    return entryQuery === undefined
-      ? 400
-      : this.searchIndex.list(entryQuery, reader, guides, this.createSimilarFinder(identity));
+    if (entryQuery === undefined) return 400;
+    return this.searchIndex.list(entryQuery, reader, guides, this.createSimilarFinder(identity));
   }
 
   private async listProjects(reader: WebReader, guides: ReadableGuides): Promise<readonly ProjectRow[]> {
     const rows = await this.searchIndex.projects(reader);
     const guideCounts = await guides.count();
+
     // A project whose guides are on another node has no count. Its page says where they are.
     const guideOnlyRows = guides
       .listProjects()
       .filter((project) => guideCounts.get(project) !== 0 && !rows.some((row) => row.project === project))
       .map((project) => toEmptyRow(project, this.context.engine.clients.findMirror(project)?.created_at ?? ''));
+
     const listUsers = (project: string): readonly string[] =>
       this.context.engine.clients
         .listProjectUsers(project)

@@ -27,7 +27,8 @@ import { SignInError } from './sign-in-error';
  */
 export function createAttempt(page: string, now: Date, method?: SecretMethod): string {
   const parts = [now.getTime(), randomBytes(16).toString('base64url'), Buffer.from(page).toString('base64url')];
-  return [...parts, ...(method === undefined ? [] : [method])].join('.');
+  if (method !== undefined) parts.push(method);
+  return parts.join('.');
 }
 
 interface Attempt {
@@ -65,6 +66,7 @@ export class BrowserSso {
     const { issuer } = config.client;
     const openid = await import('openid-client');
     const provider = await configureClient(await this.getServer(), { client_id: this.web.clientId });
+
     const parameters = {
       redirect_uri: this.web.redirectUri,
       scope: selectScopes(provider, listClaimNames(config), config.scopes),
@@ -73,6 +75,7 @@ export class BrowserSso {
       code_challenge: await openid.calculatePKCECodeChallenge(this.derive('verifier', attempt)),
       code_challenge_method: 'S256',
     };
+
     try {
       const { href } = openid.buildAuthorizationUrl(provider, parameters);
       if (!isSecureUrl(href)) throw new Error('it does not use HTTPS');
@@ -119,6 +122,7 @@ export class BrowserSso {
     const { context, config } = this;
     const openid = await import('openid-client');
     const server = await this.getServer();
+
     const { clientId, secret, redirectUri } = this.web;
     const { method } = parseAttempt(attempt);
     const client = { client_id: clientId, client_secret: secret, secret_method: method ?? this.lastMethod };
@@ -128,6 +132,7 @@ export class BrowserSso {
       expectedState: this.derive('state', attempt),
       expectedNonce: nonce,
     };
+
     let idToken: string;
     try {
       const result = await requestTokens(server, client, (provider) =>

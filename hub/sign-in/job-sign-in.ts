@@ -25,6 +25,7 @@ function createUnlinkedError(reason: SignInErrorReason, claims: Claims, request:
   const { repository, repositoryId, ownerId, workflowRef, workflowPrefix } = readJobClaims(host, claims);
   const project = toProjectName(path.posix.basename(folder === '' ? repository : folder));
   const workflow = workflowRef.startsWith(workflowPrefix) ? workflowRef.slice(workflowPrefix.length) : '';
+
   const flagValues = {
     'code-host': host,
     issuer: claims.iss,
@@ -32,19 +33,13 @@ function createUnlinkedError(reason: SignInErrorReason, claims: Claims, request:
     'repository-id': repositoryId,
     'owner-id': ownerId,
   };
-  const flags = [
-    ...Object.entries(flagValues).flatMap(([name, value]) =>
-      typeof value === 'string' && /^[\w.:/-]{1,150}$/.test(value) ? `--${name} ${value}` : [],
-    ),
-    // Without one of these, the command would link something else, so they are quoted instead of left out.
-    ...Object.entries({
-      folder,
-      branch,
-      workflow: workflow.split('@refs/')[0],
-    }).flatMap(([name, value = '']) =>
-      value === '' ? [] : `--${name} ${escapeLine(shellQuote(value.slice(0, MAX_LINK_FIELD_LENGTH)))}`,
-    ),
-  ];
+  const flags: string[] = [];
+  for (const [name, value] of Object.entries(flagValues))
+    if (typeof value === 'string' && /^[\w.:/-]{1,150}$/.test(value)) flags.push(`--${name} ${value}`);
+  // Without one of these, the command would link something else, so they are quoted instead of left out.
+  for (const [name, value = ''] of Object.entries({ folder, branch, workflow: workflow.split('@refs/')[0] }))
+    if (value !== '') flags.push(`--${name} ${escapeLine(shellQuote(value.slice(0, MAX_LINK_FIELD_LENGTH)))}`);
+
   const problem = `The repository ${quoteClaim(repository)} at ${quoteClaim(claims.iss)} is not linked to this hub.`;
   const folderNote = folder === '' ? '' : ' Each folder needs its own link.';
   const advice = `Ask an operator to run: ctx hub link ${project} ${flags.join(' ')}`;

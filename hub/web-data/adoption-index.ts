@@ -50,6 +50,7 @@ export class AdoptionIndex {
   report(query: AdoptionQuery, reader: ReadFilter): Promise<AdoptionReport> {
     return this.queryQueue.run(async () => {
       const selectedVersions = await this.selectVersions(await this.readNewLines());
+
       // Nothing is awaited from here on, so an entry can't be hidden between this check and the response.
       const isShown = (sequence: number): boolean => !this.hiddenSequences.has(sequence);
       const isVisible = ({ origin, sequence }: AdoptionVersion): boolean =>
@@ -57,13 +58,17 @@ export class AdoptionIndex {
       const groups = [...this.groups.values()].filter(
         (group) => canRead(reader, group) && group.sequences.some(isShown),
       );
+
+      const adoptions = [];
+      for (const entry of selectedVersions.filter(isVisible)) {
+        const adoption = this.adoptions.get(entry.sequence);
+        if (adoption !== undefined) adoptions.push({ entry, adoption });
+      }
+
       const input = {
         projects: new Set(groups.map(({ origin }) => origin)),
         ruleVersions: [...this.ruleVersions.values()].filter(isVisible),
-        adoptions: selectedVersions.filter(isVisible).flatMap((entry) => {
-          const adoption = this.adoptions.get(entry.sequence);
-          return adoption === undefined ? [] : [{ entry, adoption }];
-        }),
+        adoptions,
         today: new Date().toISOString().slice(0, 'YYYY-MM-DD'.length),
       };
       return this.buildReport(input, query);
@@ -86,13 +91,15 @@ export class AdoptionIndex {
       this.cursor = undefined;
       this.cachedReport = undefined;
     }
+
     const head = log.head();
     let newestAdoptions: StoredEntry[] = [];
     for (let position = this.cursor?.sequence ?? 0; position < head.sequence;) {
       const { lines, lastSequence } = await this.readPage(position);
       const newAdoptions = lines
         .filter(({ sequence }) => sequence <= head.sequence)
-        .flatMap((line) => this.indexLine(line) ?? []);
+        .map((line) => this.indexLine(line))
+        .filter((entry) => entry !== undefined);
       if (newAdoptions.length > 0) newestAdoptions = selectAdoptionVersions([...newestAdoptions, ...newAdoptions]);
       position = lastSequence > position ? lastSequence : head.sequence;
     }

@@ -197,7 +197,10 @@ function search(
 
 function parseLogLines(lines: Uint8Array): ReturnType<typeof classifyIncoming> {
   const text = Buffer.from(lines).toString('utf8');
-  const entries = text.split('\n').flatMap((line) => (line === '' ? [] : [JSON.parse(line) as StoredEntry]));
+  const entries = text
+    .split('\n')
+    .filter((line) => line !== '')
+    .map((line) => JSON.parse(line) as StoredEntry);
   return classifyIncoming(entries, { origin: '', types: ENTRY_TYPES });
 }
 
@@ -333,6 +336,7 @@ export class EntryIndex {
     const identified = await findIdentifiedEntry(this.createSource(reader), q);
     const searchQuery = parseQuery(q);
     const isSearch = searchQuery.terms.length > 0 || searchQuery.phrases.length > 0;
+
     return this.read((sql) => {
       const view = createReaderView(sql, reader, meaning);
       const allCounts = this.getEntryCounts(sql, reader);
@@ -342,11 +346,13 @@ export class EntryIndex {
         isSearch
           ? findAnswer(entryQuery).entries.map(({ entry }) => toEntryCount(entry))
           : filterCounts(allCounts, entryQuery);
+
       const isGuidesOnly = query.guides === 'only';
       const guideFilters = { isGuidesOnly, limit: MAX_SEARCH_RESULTS };
       const answerFilters = isGuidesOnly ? guideFilters : filters;
       const answer = isGuidesOnly || isSearch ? findAnswer(answerFilters) : undefined;
       const { results = [], entries: hits, notices } = answer ?? {};
+
       const matchingEntries = hits?.map(({ entry }) => entry);
       const counts = matchingEntries?.map(toEntryCount) ?? getCounts(filters);
       const rows =
@@ -354,6 +360,7 @@ export class EntryIndex {
         selectRecentEntries(sql, filters, reader, this.places.find(sql), after);
       const anyKindCounts = (filters.types ?? query.guides) === undefined ? counts : getCounts(withAnyKind(filters));
       const firstEntry = after === 0 ? rows[0] : undefined;
+
       return {
         total: sumEntryCounts(counts),
         all: sumEntryCounts(allCounts),
@@ -466,7 +473,8 @@ export class EntryIndex {
         }),
       );
       const otherLookups = lookups.filter((_, index) => matchesById[index]?.length === 0);
-      const results = [...entries, ...otherLookups.flatMap(({ guide }) => guide ?? [])];
+      const guides = otherLookups.map(({ guide }) => guide).filter((guide) => guide !== undefined);
+      const results = [...entries, ...guides];
       const heldIds = ids.filter((_, index) => matchesById[index]?.length === 0 && lookups[index]?.isHeld === true);
       const notices = [
         ...heldIds.map((id) => `${toSingleLine(id, 200)}: ${HELD_GUIDE_NOTICE}`),
@@ -490,7 +498,7 @@ export class EntryIndex {
     const versions = await this.read((sql) => selectNamedVersions(sql, id, reader));
     const names = versions.length > 1 && versions.every((version) => version.id === id) ? versions.map(entryKey) : [id];
     const matches = await lookUpEntries(this.createSource(reader), names, { requiresFullId: true });
-    return matches.flatMap((match) => (match ? getRequestedVersion(id, match) : []));
+    return matches.filter((match) => match !== undefined).map((match) => getRequestedVersion(id, match));
   }
 
   private createSource(reader: IndexReader): EntrySource {
@@ -504,7 +512,9 @@ export class EntryIndex {
         load((sql) => references.flatMap((name) => selectNamedVersions(sql, name.replace(/^.*\//, ''), reader))),
       loadRecords: (reference) =>
         load((sql) =>
-          selectReferencedRecords(sql, reference).flatMap(({ entry }) => (canRead(reader, entry) ? entry : [])),
+          selectReferencedRecords(sql, reference)
+            .map(({ entry }) => entry)
+            .filter((entry) => canRead(reader, entry)),
         ),
     };
   }
@@ -538,11 +548,13 @@ export class EntryIndex {
       selectEntriesWhere(sql, reader, `origin = ? and ${condition}`, origin, value).map((other) =>
         toEntryLink(toShownEntry(view, other)),
       );
+
     const newestVersion = selectNewestVersion(sql, entry, reader);
     const flags = entry.flag === undefined ? [] : [entry.flag.kind];
     const originalFields = parseEntryFields(escapeInvisible(content)).fields;
     const { status, fields } = parseEntryFields(escapeInvisible(addReferenceTitles(sql, entry, reader)));
     const link = toEntryLink(entry);
+
     return {
       ...link,
       rule: link.kind === 'rule' ? readSharedRule(content) : undefined,
@@ -571,7 +583,7 @@ export class EntryIndex {
       history: toPageHistory(view.entries.listChanges(version), version.type),
       ...toPageNotes(view.entries.listNotes(version)),
       chain: listChainRows(view.entries, version),
-      flags: [...(isHidden ? (['hidden'] as const) : []), ...flags],
+      flags: isHidden ? ['hidden', ...flags] : flags,
       replaces: supersedes === undefined ? undefined : selectLinks(`id = ? and ${READABLE_CONDITION}`, supersedes)[0],
       replaced_by: newestVersion && toEntryLink(toShownEntry(view, newestVersion)),
       others: selectLinks(

@@ -60,11 +60,13 @@ export function toPageHistory(
   { versions, replaces, replaced_by }: VersionHistory,
   type: EntryType,
 ): EntryDetail['history'] {
-  const toLines = (lines: readonly string[]): string[] => [
-    ...lines.slice(0, MAX_CHANGED_LINES).map((line) => toSingleLine(line, MAX_CHANGED_LINE_LENGTH)),
-    ...(lines.length > MAX_CHANGED_LINES ? [`… and ${lines.length - MAX_CHANGED_LINES} more`] : []),
-  ];
+  const toLines = (lines: readonly string[]): string[] => {
+    const shown = lines.slice(0, MAX_CHANGED_LINES).map((line) => toSingleLine(line, MAX_CHANGED_LINE_LENGTH));
+    if (lines.length > MAX_CHANGED_LINES) shown.push(`… and ${lines.length - MAX_CHANGED_LINES} more`);
+    return shown;
+  };
   const toLink = (entry: RelatedEntry): RelatedEntry => ({ ...entry, title: toPlainTitle(entry.title) });
+
   return {
     versions: versions.slice(-MAX_HISTORY_VERSIONS).map(({ sequence, received_at, removed, added, ...version }) => ({
       sequence,

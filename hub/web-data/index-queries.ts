@@ -196,6 +196,7 @@ export function selectRecentEntries(
     and type = coalesce(?, type) and ${buildKindCondition(kind)} and origin = coalesce(?, origin)`;
   const times = [since?.toISOString() ?? '', until?.toISOString() ?? '~'];
   const values = [...times, JSON.stringify(types), kind === undefined ? null : toEntryType(kind), project];
+
   const order = 'order by time desc, position desc';
   const ordinary = `select sequence, ${LISTED_TIME} time, sequence position from entries indexed by timeline
     where ${condition} and ${NOT_OMITTED_CONDITION} ${order} limit ?`;
@@ -203,6 +204,7 @@ export function selectRecentEntries(
     from (select value ->> 0 listed, value ->> 1 position from json_each(?)) cross join entries on sequence = listed
     where ${condition}`;
   const page = `select * from (${ordinary}) union all ${withMoved} ${order} limit ${OVERVIEW_ROWS} offset ?`;
+
   return sql
     .all(
       `${READER_CTE} select line from (${page}) cross join entries using (sequence) ${order}`,
@@ -339,6 +341,7 @@ export function buildOverview(
     week.counts[typeIndex] = (week.counts[typeIndex] ?? 0) + count;
     week.kinds[kindIndex] = (week.kinds[kindIndex] ?? 0) + count;
   }
+
   const reviewRows = findEntriesToReview(sql, nowMs, reader, entries);
   const recentDecisions = selectRecentEntries(sql, { kind: 'decision' }, reader, places)
     .map((entry) => entries.describeVersion(entry))
@@ -346,6 +349,7 @@ export function buildOverview(
     .filter((entry) => !isListedForDraft(entry) && !reviewRows.some(({ sequence }) => sequence === entry.sequence))
     .slice(0, MAX_RECENT_DECISIONS)
     .map((entry) => ({ ...toOverviewRow(entry), note: describeReplacedEntry(sql, entry, reader) }));
+
   return {
     projects: new Set(counts.map(getOrigin)).size,
     weeks,
@@ -414,6 +418,7 @@ function findEntriesToReview(
     .sort((a, b) => a.sequence - b.sequence)
     .slice(0, MAX_SCANNED_ROWS);
   const candidates = new Map([...tasks, ...flagged].map((entry) => [entry.sequence, entry]));
+
   const findings = computeFindings(
     [...candidates.values()].filter(({ stage, archived }) => stage !== 'obsolete' && archived !== true),
     {
@@ -427,6 +432,7 @@ function findEntriesToReview(
       now: new Date(nowMs),
     },
   );
+
   return findings.map(({ entry, why: reasons }) => ({
     ...toEntryLink(entry),
     origin: entry.origin,

@@ -120,6 +120,7 @@ export class IndexService {
     const filters = toEntryQuery(query);
     const countedQueries = [filters, withAnyProject(filters), withAnyKind(filters)];
     const { meaning, notice } = await findMeaning(query.q, countedQueries, findSimilar);
+
     const entryList = await this.runQuery(async () => {
       const guides = await findGuides(
         query.q,
@@ -128,6 +129,7 @@ export class IndexService {
         meaning,
       );
       const list = await this.worker.call('list', query, this.toIndexReader(reader), meaning, guides);
+
       const showsGuides = guides !== undefined && allowsGuides(filters);
       const first = list.first && (await this.addGuideLinks(list.first, reader, readable));
       const guideFields = await describeListGuides(query, list, readable);
@@ -141,6 +143,7 @@ export class IndexService {
         guide_notice: showsGuides ? describeGaps(guides) : guideFields.guide_notice,
       };
     });
+
     const { hiddenSequences } = this.deps;
     const isIncomplete = this.isIncomplete();
     const rows = entryList.rows.filter(({ sequence }) => !hiddenSequences.has(sequence));
@@ -216,6 +219,7 @@ export class IndexService {
         return { ...(await this.worker.call('searchForAgent', query, indexReader, meaning, found)), guides: found };
       },
     );
+
     // An entry may have been hidden while the query was running.
     if (sequences.some((sequence) => this.deps.hiddenSequences.has(sequence)))
       throw new HubError('going_away', STILL_INDEXING_MESSAGE);

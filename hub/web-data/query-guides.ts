@@ -79,15 +79,18 @@ export async function describeListGuides(
   const gaps = query.guides === 'only' ? { guide_notice: describeUnsearched(missing) } : {};
   const counts = [...countsByProject].filter(([, count]) => count > 0);
   if (counts.length === 0) return gaps;
+
   const sum = (rows: typeof counts): number => rows.reduce((total, [, count]) => total + count, 0);
   const all = { ...gaps, guide_all: sum(counts) };
   const filters = withAnyKind(toEntryQuery(query));
   if (!allowsGuides(filters)) return all;
+
   if (q.trim() === '') {
     const guides = query.guides === 'only' ? await listRecentGuides(query, readable) : undefined;
     const total = sum(counts.filter(([name]) => name === (project ?? name)));
     return { ...all, guides, guide_total: total, guide_projects: counts };
   }
+
   if (project === undefined) return all;
   const found = await findGuides(q, { ...withAnyProject(filters), limit: MAX_SEARCH_RESULTS }, readable);
   const others = countGuides(found).guide_projects?.filter(([name]) => name !== project) ?? [];
@@ -138,12 +141,14 @@ export async function findGuideDetail(
   const notice = describeUnsearched(unsearched);
   if (notice !== undefined) throw new HubError('going_away', notice);
   if (guide === undefined) return isHeld ? 'held' : undefined;
+
   const { title, lineMap, changed, facts, filesUrl } = guide;
   const document = escapeInvisible(guide.document);
   const pages = await readable.list(project);
   const targets = await findTargets({ ...guide, document }, pages);
   // The index of entries may have taken a while, and an operator may have redacted the guide since.
   if ((await readable.read({ project, path })).guide === undefined) return undefined;
+
   return {
     project,
     path,

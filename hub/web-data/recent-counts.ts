@@ -29,6 +29,7 @@ export async function countRecentEntries(
   const addCount = (index: number, count: number): void => {
     if (index >= 0) counts[index] = Math.max(0, (counts[index] ?? 0) + count);
   };
+
   // Lines are in order of arrival, so a range whose ends fall in one interval needs no further reads.
   const bisect = async (
     afterSequence: number,
@@ -45,6 +46,7 @@ export async function countRecentEntries(
     await bisect(afterSequence, afterIndex, middle, middleIndex);
     return bisect(middle, middleIndex, lastSequence, lastIndex);
   };
+
   if (headSequence > 0) await bisect(0, -1, headSequence, await readInterval(headSequence));
   for (const mark of await log.marks())
     if (mark.sequence <= headSequence) addCount(getIntervalAt(parseLineTail(mark).received_at), -1);

@@ -25,6 +25,7 @@ export class TimelinePlaceFinder {
     const stateKey = computeStateKey(sql, Math.max(drafts.at(-1) ?? 0, lastClaim));
     const key = [Math.floor(nowMs / HOUR_MS), stateKey, drafts].join();
     if (key === this.key) return this.places;
+
     const source = new CachedVersions(sql, { nowMs });
     const repeats = selectSequences(sql, `indexed by repeats where ${REPEAT_CONDITION} and newest is null`);
     const ended: number[] = [];
@@ -36,6 +37,7 @@ export class TimelinePlaceFinder {
       if (fields.dormant) ended.push(newest);
       else if (place !== newest) moved.set(newest, place);
     }
+
     this.places = { ended, moved };
     this.key = key;
     return this.places;

@@ -37,6 +37,7 @@ export function ConfirmDialog({ title, verb, send, children }: RenderableProps<C
   const result = useSignal<ComponentChildren>(undefined);
   const errorMessage = useSignal('');
   const isBusy = useSignal(false);
+
   const submit = async (event: TargetedSubmitEvent<HTMLFormElement>): Promise<void> => {
     event.preventDefault();
     isBusy.value = true;
@@ -48,6 +49,7 @@ export function ConfirmDialog({ title, verb, send, children }: RenderableProps<C
     }
     isBusy.value = false;
   };
+
   return (
     <Dialog title={title}>
       {result.value === undefined ? (

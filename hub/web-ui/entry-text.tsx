@@ -45,8 +45,10 @@ export function RecordText({ text, source }: TextProps): JSX.Element {
     return buildPage({ form: 'document', ...parts }, createTextLinks(source));
     // Links keep the list's filters, which are in the page's address.
   }, [text, wholeText, passageLine, source.paths, source.citations, pageHref(page)]);
+
   useWideBlocks(tree.body);
   useSectionScrolling(page, passageLine);
+
   return (
     <>
       {tree.outline.length === 0 ? null : <Outline>{printPage(tree.outline, page)}</Outline>}

@@ -32,6 +32,7 @@ export function FolderPane({ path }: { readonly path: string }): JSX.Element {
   const project = state.indexedProject.value ?? '';
   const home = state.projectHome.value;
   if (home === undefined) return <section class="entry" aria-label="Folder" />;
+
   const guides = projectGuides.value.filter((guide) => guide.path.startsWith(path));
   const { indexes, folders, pages, count } = buildGuideTree(guides, path);
   const actions = count > 0 && (
@@ -40,6 +41,7 @@ export function FolderPane({ path }: { readonly path: string }): JSX.Element {
       <CopyLinkButton />
     </>
   );
+
   return (
     <PagePane key={path} label="Folder" actions={actions}>
       <GuideMenu />

@@ -141,6 +141,7 @@ function getOpening(document: string): string {
 export function FrontPage({ isShort }: { readonly isShort: boolean }): JSX.Element {
   const guide = state.guideResponse.value?.guide;
   if (!guide) return <></>;
+
   const text = isShort ? getOpening(guide.document) : guide.document;
   const href = state.pageHref(toGuidePage(guide));
   return (

@@ -33,6 +33,7 @@ export function History({ entry: { history, successor, chain } }: { readonly ent
   // A notice above the title names the successor that counts.
   const successors = history.replaced_by.filter(isOutsideChain).filter(({ number }) => number !== successor?.number);
   if (versions.length + replaces.length + successors.length < 2) return <></>;
+
   return (
     <details class="history">
       <summary>History</summary>

@@ -293,10 +293,12 @@ function Page(): JSX.Element {
     const title = currentScreen?.screen === 'entries' ? (openPage?.title ?? (folder && formatFolder(folder))) : project;
     document.title = `${title ?? currentScreen?.name ?? 'Sign in'} · ctx Hub`;
   });
+
   if (invitation !== undefined) return <InvitationScreen line={invitation} />;
   if (hasSignInLink()) return <LinkScreen secret={linkCode.value} onSignedIn={leaveLinkScreen} />;
   if (state.currentUser.value === null || (currentScreen === undefined && linkCode.value === '')) return <SignIn />;
   if (state.isForbidden.value) return <AwaitingApproval />;
+
   const hasTree = project !== undefined && state.projectHome.value?.guides !== undefined;
   const { View } = (hasTree ? undefined : currentScreen) ?? SCREENS[0];
   return (

@@ -32,10 +32,12 @@ export function Outline({ children }: RenderableProps<object>): JSX.Element {
   const toggle = useRef<HTMLButtonElement>(null);
   const isOpen = useSignal(false);
   const currentTitle = useSignal('');
+
   useEffect(() => {
     const items = list.current;
     const pane = items?.closest('.entry');
     if (!items || !pane) return undefined;
+
     const markPlace = (): void => {
       const links = [...items.querySelectorAll('a')];
       const current = findCurrentLink(links, pane);
@@ -47,6 +49,7 @@ export function Outline({ children }: RenderableProps<object>): JSX.Element {
     const closeIfOutside = ({ target }: Event): void => {
       if (items.parentElement?.contains(target as Node) !== true) isOpen.value = false;
     };
+
     markPlace();
     const listeners = new AbortController();
     const { signal } = listeners;
@@ -54,6 +57,7 @@ export function Outline({ children }: RenderableProps<object>): JSX.Element {
     for (const type of ['pointerdown', 'focusin']) addEventListener(type, closeIfOutside, { signal });
     return () => listeners.abort();
   }, [children]);
+
   const closeOnEscape = (event: KeyboardEvent): void => {
     if (event.key !== 'Escape' || !isOpen.value) return;
     // Escape would also leave the page.
@@ -61,6 +65,7 @@ export function Outline({ children }: RenderableProps<object>): JSX.Element {
     isOpen.value = false;
     toggle.current?.focus();
   };
+
   return (
     <nav class="outline" aria-label="Outline" onKeyDown={closeOnEscape}>
       <div>

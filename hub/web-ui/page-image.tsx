@@ -53,12 +53,14 @@ export function PageImage({ src, alt = '', tabindex, ...attributes }: ImageProps
   const source = useSource(src, imageRef);
   const isOpen = useSignal(false);
   const hasFailed = useSignal(false);
+
   if (hasFailed.value)
     return (
       <span>
         Image{alt && `: ${alt}`} <span class="muted">(couldn’t be loaded)</span>
       </span>
     );
+
   const image = (
     <img
       ref={imageRef}
@@ -70,6 +72,7 @@ export function PageImage({ src, alt = '', tabindex, ...attributes }: ImageProps
     />
   );
   if (tabindex === undefined) return image;
+
   return (
     <>
       <button

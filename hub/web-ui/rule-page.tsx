@@ -50,6 +50,7 @@ function Adoption({ source, rule }: { readonly source: string; readonly rule: st
     );
     return () => request.abort();
   }, [source, rule, list]);
+
   const counts = adoption?.rules.find((candidate) => candidate.rule === rule)?.counts;
   if (counts === undefined) return null;
   const followers = counts.current + counts.behind + counts.off;
@@ -57,6 +58,7 @@ function Adoption({ source, rule }: { readonly source: string; readonly rule: st
     projectExceptions.map((exception) => ({ project, exception })),
   );
   const href = rulesHref({ source, rule });
+
   return (
     <>
       <Field name="Followers">

@@ -46,6 +46,7 @@ export function LinkScreen({
     isSending.value = true;
     state.signInWithLink(secret).then(onSignedIn, (error: unknown) => (errorMessage.value = (error as Error).message));
   };
+
   if (errorMessage.value !== '') {
     return (
       <main class="center">
@@ -57,6 +58,7 @@ export function LinkScreen({
       </main>
     );
   }
+
   return (
     <main class="center">
       <h1>You’re invited to {location.hostname}</h1>
@@ -74,6 +76,7 @@ export function SignIn(): JSX.Element {
   const reason = state.signOutReason.value || (options.value?.session_ended === true ? state.SESSION_ENDED : '');
   const errorMessage = useSignal('');
   const codeInput = useRef<HTMLInputElement>(null);
+
   const send = async (code: string): Promise<void> => {
     errorMessage.value = '';
     const isSignedIn = await state.signIn(code).catch(() => undefined);
@@ -83,6 +86,7 @@ export function SignIn(): JSX.Element {
       errorMessage.value =
         'This code is invalid or has expired. Codes work once and last one minute. Run ctx open to get a new one.';
   };
+
   return (
     <main class="center">
       <h1>Sign in to {location.hostname}</h1>

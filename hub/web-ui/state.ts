@@ -403,10 +403,12 @@ async function loadList(): Promise<void> {
     query === '' ? getJson<page.EntryList>(DECISIONS_PATH, signal) : undefined,
   ]);
   if (!list || signal.aborted || currentUser.peek() === null) return;
+
   storeResponse(DECISIONS_PATH, decisions);
   const { first, incomplete } = list;
   if (first !== undefined) storeResponse(getEntryPath(first.sequence), first);
   if (first !== undefined && query === '') localStorage.setItem(LAST_SEEN_KEY, String(first.last));
+
   // Keep the rows that were loaded during scrolling, so the user doesn't lose their place when a new entry arrives.
   const hasMore = list.rows.length < list.total;
   const previousRows = listedQuery === query && hasMore ? (entryList.peek()?.rows ?? []) : [];
@@ -415,6 +417,7 @@ async function loadList(): Promise<void> {
     ...list,
     rows: [...list.rows, ...(overlapIndex === -1 ? [] : previousRows.slice(overlapIndex + 1))],
   });
+
   listedQuery = query;
   shownQuery.value = query;
   if (pendingAction?.query === query && screen.peek() === 'entries') pendingAction.run();
@@ -507,6 +510,7 @@ export async function startApp(): Promise<void> {
       : `${screen.value}/${openProject.value ?? adoptionQuery.value}`,
   ).subscribe(loadScreen);
   isStart.subscribe(loadOverview);
+
   selectedSequence.subscribe((sequence) => {
     if (sequence > 0 && !responses.peek().has(getEntryPath(sequence))) void loadResource(getEntryPath(sequence));
   });
@@ -516,6 +520,7 @@ export async function startApp(): Promise<void> {
     const query = toQueryString({ ...filters.value, [SECTION_PARAM]: openSection.value });
     navigate(entryPage((entry.replaced_by ?? entry).sequence) + query, true);
   });
+
   if (currentUser.peek() !== undefined) return;
   const signedInUser = await getJson<page.SignedIn>(SIGN_IN_PATH);
   if (!signedInUser) {
@@ -640,6 +645,7 @@ function receive({ kind, head, leaderless = false, entries = [] }: ServerMessage
     reconnectDelayMs = 1_000;
     offlineSince.value = undefined;
   } else if (kind !== 'entries' || entries.length === 0) return;
+
   const hasMark = entries.some(({ mark }) => mark !== undefined);
   // A list that is on its way has the whole text of its first entry, and would bring it back.
   if (hasMark) listRequest.abort();
@@ -657,6 +663,7 @@ function receive({ kind, head, leaderless = false, entries = [] }: ServerMessage
     void loadResource(RULES_EXIST_PATH);
     if (screen.peek() !== 'rules') storeResponse(RULES_PATH, undefined);
   } else if (openProject.peek() !== undefined && entries.every(({ origin }) => origin !== openProject.peek())) return;
+
   refreshTimer ??= setTimeout(() => {
     refreshTimer = undefined;
     refresh();

@@ -56,10 +56,14 @@ export class IndexWorker<Index extends Methods<Index>> {
   call<K extends keyof Index & string>(kind: K, ...args: Parameters<Index[K]>): Promise<Awaited<ReturnType<Index[K]>>> {
     // A worker started during shutdown would keep the process alive.
     if (this.isClosed) return Promise.reject(STOPPING_ERROR);
+
     this.worker ??= this.start();
     const { worker } = this;
     const callId = ++this.callCount;
-    const buffers = args.flatMap((arg: unknown) => (arg instanceof Uint8Array ? [arg.buffer as ArrayBuffer] : []));
+    const buffers = (args as readonly unknown[])
+      .filter((arg) => arg instanceof Uint8Array)
+      .map(({ buffer }) => buffer as ArrayBuffer);
+
     return new Promise<unknown>((resolve, reject) => {
       this.pendingCalls.set(callId, { resolve, reject });
       worker.postMessage({ callId, kind, args } satisfies WorkerRequest, buffers);
@@ -92,6 +96,7 @@ export class IndexWorker<Index extends Methods<Index>> {
       workerData: this.target,
       resourceLimits: { maxYoungGenerationSizeMb: 2 },
     });
+
     worker.on('message', ({ callId, result, error }: WorkerResponse) => {
       const pendingCall = this.pendingCalls.get(callId);
       this.pendingCalls.delete(callId);
