@@ -112,6 +112,7 @@ function verifyLines(rawLines: readonly Uint8Array[], afterCursor: Cursor): read
         'bad_data',
         `A peer sent an invalid log line at sequence ${previousCursor.sequence + 1}: ${reason}.`,
       );
+
     // Allow gaps, because sequence numbers lost in a repair are never reused.
     const previousSequence = Math.max(previousCursor.sequence, line.sequence - 1);
     const verdict = new ChainChecker({ sequence: previousSequence, digest: previousCursor.digest }, []).check(
@@ -120,12 +121,14 @@ function verifyLines(rawLines: readonly Uint8Array[], afterCursor: Cursor): read
       bytes.length,
     );
     if (typeof verdict === 'string') throw createInvalidLineError(verdict);
+
     try {
       if (line.type !== 'mark' && !isRedactedLine(bytes, verdict))
         checkPublishedEntry(JSON.parse(Buffer.from(bytes).toString('utf8')) as PublishedEntry);
     } catch (error) {
       throw createInvalidLineError(getErrorMessage(error));
     }
+
     previousCursor = line;
     return line;
   });

@@ -93,6 +93,7 @@ export class RaftEngine {
           settle(value);
           if (this.openCommands.size === 0) this.onDrained();
         };
+
       const openCommand: OpenCommand = {
         command,
         bytes: estimateCommandSize(command),
@@ -102,6 +103,7 @@ export class RaftEngine {
         reject: settleOnce(reject),
       };
       const deadlineTimer = setTimeout(() => this.expire(openCommand), PROPOSE_DEADLINE_MS);
+
       this.openCommands.add(openCommand);
       this.openBytes += openCommand.bytes;
       this.queuedCommands.push(openCommand);

@@ -75,6 +75,7 @@ export class Replica extends EventEmitter<ReplicaEvents> {
       },
       { ...recoveredLog, configuration, applied: index },
     );
+
     this.diskFullRetry = new DiskFullRetry(warn, () => this.emit('changed'));
     this.applyQueue = new ApplyQueue({
       ...deps,

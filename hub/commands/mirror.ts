@@ -373,7 +373,7 @@ async function runMirror(commandRun: CommandRun<MirrorFlags>, address?: string):
   if (org !== undefined) return runOrganization(run, org);
   if (archive !== undefined) return runArchive(run, archive);
   if (address !== undefined) return runAdd(run, address);
-  const changesExtras = (guides ?? images) !== undefined || changesGuidePaths(run.flags);
+  const changesExtras = guides !== undefined || images !== undefined || changesGuidePaths(run.flags);
   if (project !== undefined && changesExtras) return runExtras(run, project);
   if (allow !== undefined) return runAllow(run, allow);
   if (remove !== undefined) return runRemove(run, remove);

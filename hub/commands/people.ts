@@ -352,7 +352,7 @@ const HELP = {
 export function addPeopleCommands(hub: Command, context: HubCommandContext): void {
   const runInvite = async (run: CommandRun<InviteFlags>, name: string | undefined): Promise<void> => {
     const { from, repository, role, expires, agent, browser } = run.flags;
-    if (browser === true && (repository ?? agent) !== undefined)
+    if (browser === true && (repository !== undefined || agent !== undefined))
       throw new HubError('usage', '--browser cannot be combined with --agent or --repository.');
     if (repository !== undefined) {
       const hasUserOptions = [name, from, role, expires, agent].some((option) => option !== undefined);
@@ -363,7 +363,7 @@ export function addPeopleCommands(hub: Command, context: HubCommandContext): voi
     if ((name === undefined) === (from === undefined))
       throw new HubError('usage', 'Specify either a name, as in "ctx hub invite ada", or --from <file>.');
     if (agent === true) {
-      if (name !== undefined && (role ?? expires) === undefined) return inviteAgent(run, name);
+      if (name !== undefined && role === undefined && expires === undefined) return inviteAgent(run, name);
       throw new HubError('usage', '--agent requires a name, and cannot be combined with --from, --role or --expires.');
     }
 

@@ -56,7 +56,7 @@ function parseSelection(entryRef: string | undefined, { project, person, since }
     throw new HubError('usage', 'Specify the entries with a number, PROJECT/ID, --project <name> or --person <name>.');
   }
   const [origin = '', id = '', ...extraParts] = entryRef.split('/');
-  if ((project ?? person ?? since) === undefined) {
+  if (project === undefined && person === undefined && since === undefined) {
     if (ENTRY_NUMBER.test(entryRef)) return { id: entryRef.replace(/^#?/, '#') };
     if (origin !== '' && id !== '' && extraParts.length === 0) return { origin, id };
     const path = [id, ...extraParts].join('/');
@@ -120,15 +120,18 @@ const createMarkAction =
         : await new CommandRun(run, { dataDir: flags.in }).withStoppedHub(clusterAdvice, (engine) =>
             redactInFolder(engine, resolveDataDir(flags.in, run.io), request),
           );
+
     // A stopped hub has no workers that could erase single vectors or guides.
     if (flags.in !== undefined && mark === 'redacted') {
       const dataDir = resolveDataDir(flags.in, run.io);
       removeVectors(dataFiles(dataDir).vectors);
       await fs.rm(getGuideFolder(dataDir), { recursive: true, force: true });
     }
+
     if (warning !== undefined) run.io.stderr(`ctx: warning: ${escapeLine(warning)}\n`);
     if (guides?.notice !== undefined) run.io.stderr(`ctx: ${escapeLine(guides.notice)}\n`);
     if (guides?.unchanged === true && mark === 'hidden') run.exit.code = ERROR_CODE_INFO.config.exit;
+
     const json = {
       mark,
       count,
@@ -143,6 +146,7 @@ const createMarkAction =
       omitted_notes,
     };
     const repeatNotice = describeRepeats(repeats, mark === 'hidden' ? 'hide' : 'redact');
+
     if (guides?.path !== undefined) {
       const text = `${PAST_TENSE[mark]} the guide ${escapeLine(`${request.of.origin}/${guides.path}`)}.\n${repeatNotice}`;
       run.printResult('hub_marked', json, mark === 'redacted' ? text + GUIDE_COPIES_NOTICE : text);
@@ -156,6 +160,7 @@ const createMarkAction =
       );
       return;
     }
+
     const noteLabel = notes === undefined ? '' : ` and ${pluralize(notes, 'note')}`;
     const guideLabel = guides === undefined || guides.unchanged === true ? '' : " and the project's guides";
     const notices = mark === 'redacted' ? describeQuotingEntries(copies ?? []) + REMAINING_COPIES_NOTICE : '';

@@ -155,6 +155,7 @@ async function repair({
       if (!dryRun) await applyRepair(options, plan);
       return { options, plan };
     });
+
     const fields = {
       dry_run: dryRun,
       hub_id: plan.hubId,

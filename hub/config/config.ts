@@ -121,7 +121,7 @@ function parseDatabaseConfig(
   if (engine !== 'postgres') throw new HubError('usage', `--engine must be postgres, not "${engine}".`);
   // Like an isolated cluster node, a hub that can't reach its database may have missed a revocation.
   const database = { url: requireDatabaseUrl(engineUrlFile, io), maxAuthAgeMs: parseMaxAuthAge(maxAuthAge) };
-  if ((peers ?? clusterSecretFile) === undefined) return database;
+  if (peers === undefined && clusterSecretFile === undefined) return database;
   const message = "Hubs that share a database don't form a cluster. Remove --peers and --cluster-secret-file.";
   throw new HubError('usage', message);
 }
@@ -149,7 +149,7 @@ export function parseHubConfig(flags: StartFlags, io: ProcessContext) {
     tlsCert === undefined || tlsKey === undefined
       ? undefined
       : { certFile: resolvePath(tlsCert), keyFile: resolvePath(tlsKey) };
-  if (certificate === undefined && (tlsCert ?? tlsKey) !== undefined) {
+  if (certificate === undefined && (tlsCert !== undefined || tlsKey !== undefined)) {
     throw new HubError('usage', '--tls-cert and --tls-key must be used together.');
   }
 

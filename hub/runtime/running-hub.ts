@@ -160,6 +160,7 @@ export class RunningHub {
       () => deriveNodeToken(this.getSigningKey()),
       deps.readerToken,
     );
+
     this.feed = new Feed(engine, hiddenEntries);
     const sessions = new SessionTable(log, () => this.feed.sendCursors());
     this.sessions = sessions;
@@ -172,6 +173,7 @@ export class RunningHub {
         .filter(({ last_pass, archived_at }) => last_pass?.has_guides === true && archived_at === undefined);
       sessions.reportGuides(mirrorsWithGuides.map(({ project }) => project));
     });
+
     const stats = new HubStats(
       { nodes: () => this.getNodeSamples(), log: engine, listeners: () => this.feed.counts().listeners },
       crash,
@@ -183,6 +185,7 @@ export class RunningHub {
     this.guides.onChange = (project, publisher) => {
       if (this.mirrors.isRunHere(project)) context.mirrorAdmin.reportGuides(project, publisher);
     };
+
     const searchIndex = new IndexService({
       file: dataFiles(config.dataDir).searchIndex,
       log: engine,
@@ -197,10 +200,12 @@ export class RunningHub {
     this.semantic = semantic;
     this.guides.onWrite = (project) => semantic?.updateGuides(project);
     this.guides.onDiscard = (project) => semantic?.awaitGuides(project);
+
     const sharedState = new SharedState(context.engine, config.dataDir);
     const organizations = new Organizations(sharedState, () => this.mirrors.listPublishing());
     this.mirrors = new MirrorService(context, organizations, this.guides, sharedState, log);
     this.organizations = new OrganizationService(organizations, this.mirrors, log);
+
     const webUi = new WebUiRoutes(
       context,
       new WebSignInRoutes(context, () => this.getSigningKey()),
@@ -223,6 +228,7 @@ export class RunningHub {
       peerServer: openedEngine.cluster?.peerServer,
       routes: this.createRoutes(context, webUi),
     });
+
     const { gate, lastSeen, quota } = context;
     this.components = [gate, lastSeen, quota, searchIndex, this.guides, semantic, stats, this.feed];
     this.registerMetrics(gate);

@@ -40,6 +40,7 @@ export class ModelProcess {
   constructor(options: ModelOptions, { onState, onWarning }: ModelListener) {
     const child = spawnModel(options);
     this.child = child;
+
     // At a low priority, a busy machine would take minutes to load the model.
     const lowerPriorityWhenReady = (message: ModelMessage): void => {
       if (message.kind !== 'state' || message.state.state !== 'ready' || child.pid === undefined) return;
@@ -51,6 +52,7 @@ export class ModelProcess {
       }
     };
     child.on('message', lowerPriorityWhenReady);
+
     let output = '';
     child.stderr?.setEncoding('utf8').on('data', (text: string) => (output = (output + text).slice(-MAX_ERROR_LENGTH)));
     child.on('message', (message: ModelMessage) => {
@@ -58,6 +60,7 @@ export class ModelProcess {
       else if (message.kind === 'warning') onWarning(message.text);
       else this.pendingCalls.get(message.callId)?.(message.result);
     });
+
     this.exited = new Promise((resolve) => {
       const finish = (reason: string): void => {
         this.hasExited = true;

@@ -60,7 +60,7 @@ function parseProjectMark({
   mark,
   of: { origin, id, type, person, since },
 }: MarkRequest): (GuideMark & { readonly mark: 'hidden' | 'shown' }) | undefined {
-  if (origin === undefined || (id ?? type ?? person ?? since) !== undefined) return undefined;
+  if (origin === undefined || [id, type, person, since].some((filter) => filter !== undefined)) return undefined;
   return mark === 'hidden' || mark === 'shown' ? { project: origin, path: ALL_GUIDES, mark } : undefined;
 }
 

@@ -228,12 +228,14 @@ function createRowBuilder(
     const { origin } = entry;
     const link = toEntryLink(entry);
     const content = getPreviewText(link.kind, entry.content);
+
     const hit = hits.find((candidate) => candidate.entry === version);
     const isRelated = hit?.via === 'meaning';
     const excerpts = hit && findExcerpts(hit, hits.indexOf(hit));
     const [first = '', second] = excerpts === undefined ? [extractSummary(content)] : toBriefLines(excerpts);
     const warnings = toWarningRows(view.sql, entry, view.reader);
     const corrections = listCorrections(hit === undefined ? [] : [hit]);
+
     return {
       ...link,
       origin,
@@ -358,7 +360,8 @@ export class EntryIndex {
       const rows =
         matchingEntries?.slice(after, after + OVERVIEW_ROWS) ??
         selectRecentEntries(sql, filters, reader, this.places.find(sql), after);
-      const anyKindCounts = (filters.types ?? query.guides) === undefined ? counts : getCounts(withAnyKind(filters));
+      const hasKindFilter = filters.types !== undefined || query.guides !== undefined;
+      const anyKindCounts = hasKindFilter ? getCounts(withAnyKind(filters)) : counts;
       const firstEntry = after === 0 ? rows[0] : undefined;
 
       return {
@@ -472,9 +475,11 @@ export class EntryIndex {
           };
         }),
       );
+
       const otherLookups = lookups.filter((_, index) => matchesById[index]?.length === 0);
       const guides = otherLookups.map(({ guide }) => guide).filter((guide) => guide !== undefined);
       const results = [...entries, ...guides];
+
       const heldIds = ids.filter((_, index) => matchesById[index]?.length === 0 && lookups[index]?.isHeld === true);
       const notices = [
         ...heldIds.map((id) => `${toSingleLine(id, 200)}: ${HELD_GUIDE_NOTICE}`),
@@ -483,6 +488,7 @@ export class EntryIndex {
       const notice = notices.filter(Boolean).join(' ');
       if (heldIds.length === ids.length) throw new HubError('bad_data', notice);
       if (results.length === 0) throw new HubError('bad_data', [NO_SUCH_ENTRY, notice].filter(Boolean).join(' '));
+
       const missingIds = ids.filter(
         (id, index) => matchesById[index]?.length === 0 && !lookups[index]?.guide && !heldIds.includes(id),
       );

@@ -218,9 +218,11 @@ addEventListener('keydown', (event) => {
     state.currentUser.peek() === null
   )
     return;
+
   const { target, key } = event;
   const inField = target instanceof HTMLInputElement;
   const isOnLink = target instanceof Element && target.matches('a, button, summary');
+
   let isHandled = true;
   if (inField && key === 'ArrowDown') moveSelection(1);
   else if (inField && key === 'ArrowUp') moveSelection(-1);

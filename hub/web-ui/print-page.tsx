@@ -19,6 +19,7 @@ export function printPage(root: PageNode, page: string): ComponentChildren {
         ? h(Diagram, { source: node.code, index: diagramCount++ })
         : h('pre', { tabIndex: 0 }, <code>{colorCode(node.code, node.language)}</code>);
     if (!('tag' in node)) return node.flatMap(print);
+
     const { href, ...attributes } = node.attributes;
     const children = print(node.children);
     const { id, src } = attributes;
@@ -30,6 +31,7 @@ export function printPage(root: PageNode, page: string): ComponentChildren {
           <CopySectionButton section={id.slice(ANCHOR_PREFIX.length)} />
         </div>
       );
+
     if (typeof href !== 'string') return h(node.tag, attributes, children);
     if (href.startsWith('#'))
       return h(SectionLink, { ...attributes, page, section: href.slice(`#${ANCHOR_PREFIX}`.length) }, children);

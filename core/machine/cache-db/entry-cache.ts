@@ -415,6 +415,7 @@ export class EntryCache {
         applyNoteBatch(sql, progress.epoch, { afterSequence, marks, cursor });
         return 'taken';
       }
+
       const { shown: lastUnhideSequence = 0 } = progress;
       const newMarks = marks.filter(({ sequence }) => sequence > cachedSequence);
       const unhideMark = newMarks.findLast(({ kind, sequence }) => kind === 'shown' && sequence > lastUnhideSequence);
@@ -426,6 +427,7 @@ export class EntryCache {
         saveProgress(sql, createProgress({ since, adopted, archived, held, shown: unhideMark.sequence }));
         return 'behind';
       }
+
       insertEntries(
         sql,
         entries.filter(({ sequence }) => sequence > cachedSequence),
@@ -438,6 +440,7 @@ export class EntryCache {
       for (const { kind, origin, ids } of appliedMarks) if (kind === 'hidden') deleteVersionNotes(sql, origin, ids);
       const removals = appliedMarks.filter(({ kind }) => kind === 'redacted' || kind === 'hidden');
       for (const origin of new Set(removals.map((removal) => removal.origin))) relinkVersions(sql, origin);
+
       this.countTerms(sql, entries.length);
       saveProgress(sql, { ...progress, cursor, at: new Date().toISOString() });
       return 'taken';
@@ -493,6 +496,7 @@ export class EntryCache {
         }
         return;
       }
+
       const isMirrorAhead = progress.cursor.sequence >= currentProgress.cursor.sequence;
       const missingProjects = isMirrorAhead
         ? currentProgress.lacks?.filter((origin) => origin === project)

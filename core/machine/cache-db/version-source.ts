@@ -72,7 +72,7 @@ export class CachedVersions implements VersionSource {
     const { entry, newestId } = cachedEntry;
     if (this.versionsByKey.has(entryKey(entry))) return this.versionsByKey.get(entryKey(entry));
     const rows =
-      (newestId ?? entry.supersedes) === undefined
+      newestId === undefined && entry.supersedes === undefined
         ? [cachedEntry]
         : this.selectChain(entry.origin, newestId ?? entry.id);
     const { canRead = () => true } = this.options;

@@ -97,9 +97,11 @@ export class PeerServer {
         this.rejections.record(remoteAddress, reason);
         ws.terminate();
       };
+
       const liftByteLimit = limitUnauthenticatedBytes(stream, () => reject('too much data before authentication'));
       const handshakeTimer = setTimeout(() => ws.terminate(), PEER_HANDSHAKE_MS);
       const challenge = { channel, acceptNonce: createNonce(), trust: this.deps.getTrust() };
+
       ws.once('message', (data: Buffer) => {
         clearTimeout(handshakeTimer);
         liftByteLimit();

@@ -225,6 +225,7 @@ export class PostgresLog implements SharedLog {
       servers = [connection.server, ...servers.filter((server) => server !== connection.server)];
       return connection;
     };
+
     this.readPool = new PgConnectionPool(READ_CONNECTIONS, (slot) =>
       open(`reads ${slot}`, (connection) => nodes.recordHeartbeat(connection)),
     );
@@ -236,6 +237,7 @@ export class PostgresLog implements SharedLog {
         });
       }),
     );
+
     this.statements = new Statements(this);
     nodes.startHeartbeat(this.readPool);
     this.listen();
