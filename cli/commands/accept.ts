@@ -3,6 +3,8 @@
 import type { Command } from 'commander';
 import type { StepResult } from '../../core/client/operations/change';
 import { ACCEPTANCE_LABELS } from '../../core/model/entry/stage-notes';
+import { chooseWording } from '../../core/model/entry/wording';
+import { capitalize } from '../../core/model/fields/labels';
 import { IDENTIFIER_HELP } from '../common/entry-options';
 import { addCommand, type JsonFlag, printResult, sanitizeTitle } from '../common/output';
 import type { CommandContext } from './command-context';
@@ -22,15 +24,18 @@ async function runAccept(reference: string, flags: JsonFlag, context: CommandCon
   const plan = await checkout.plan({ kind: 'accept', id: await requireOwnId(checkout, reference, 'accept', io) });
   const { id, title, was, note } = plan;
   const result = await checkout.apply(plan);
+
   const ownStep = result.steps.find((step) => step.id === id);
   const retirements = result.steps.filter((step) => step !== ownStep);
+  const replacedLabel = capitalize(chooseWording(io).replacementVerb);
   const lines = [
     `${ACCEPTANCE_LABELS[was]}: ${sanitizeTitle(title)}.${describeOutcome(ownStep?.outcome)}`,
-    ...retirements.map((step) => `Retired: ${sanitizeTitle(step.title)}.${describeOutcome(step.outcome)}`),
-    ...(note === undefined ? [] : [note]),
+    ...retirements.map((step) => `${replacedLabel}: ${sanitizeTitle(step.title)}.${describeOutcome(step.outcome)}`),
   ];
+  if (note !== undefined) lines.push(note);
   const fields = { id, title, was, ...(ownStep && toJson(ownStep)), retired: retirements.map(toJson) };
   printResult(flags, io, 'accepted', fields, `${lines.join('\n')}\n`);
+
   context.exit.code = reportShares(
     result.outcomes.filter(({ kind }) => kind !== 'shared'),
     io,
@@ -40,9 +45,9 @@ async function runAccept(reference: string, flags: JsonFlag, context: CommandCon
 
 const HELP = `
 Makes one of this project's entries current, and says what else that changes:
-  - A proposal is accepted, and the entries that it replaces are retired
+  - A proposal is accepted, and takes the place of the entries that it replaces
   - A draft becomes current, without waiting for its branch to be merged
-  - A retired or replaced entry is restored, and its successor is retired
+  - A retired or replaced entry is restored, and replaces its successor
 
 On a branch, accepting a proposal or restoring an entry is itself a draft. In a
 mirrored project, it always is, and only a merge makes a draft current.

@@ -4,6 +4,8 @@ import path from 'node:path';
 import type { ProgramIo } from '../../core/base/program-io';
 import type { EntryUpdate, Question, Step, StepResult, Verdict } from '../../core/client/operations/change';
 import { createPrompter } from '../../core/machine/terminal/prompts';
+import { chooseWording } from '../../core/model/entry/wording';
+import { capitalize } from '../../core/model/fields/labels';
 import { createNoticePrinter, type JsonFlag, printResult, sanitizeLine, sanitizeTitle } from '../common/output';
 import { offerToRestore } from '../common/restore-offer';
 import type { CommandContext } from './command-context';
@@ -12,6 +14,11 @@ import { describeOutcome, reportHeld, reportRejections } from './share-report';
 
 const hasSentEdits = ({ question, outcome }: StepResult): boolean =>
   question === 'unshared edits' && outcome !== undefined && outcome.kind !== 'refused';
+
+function getVerdictLabel(verdict: Verdict, io: ProgramIo): string {
+  if (verdict.kind === 'confirm') return 'Confirmed';
+  return verdict.by === undefined ? 'Retired' : capitalize(chooseWording(io).replacementVerb);
+}
 
 function formatStep(label: string, step: StepResult, io: ProgramIo): string {
   const { title, location, outcome, clearsFlag } = step;
@@ -62,7 +69,7 @@ export async function recordVerdicts(
 
   context.exit.code = reportRejections(result.outcomes, io);
   reportHeld(result, io);
-  const text = result.steps.map((step) => formatStep(retirement ? 'Retired' : 'Confirmed', step, io)).join('');
+  const text = result.steps.map((step) => formatStep(getVerdictLabel(verdict, io), step, io)).join('');
   printResult(flags, io, 'reviewed', { entries: result.steps.map(toJson) }, text);
   // The text for people already says this.
   if (flags.json === true) {

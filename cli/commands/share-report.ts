@@ -90,7 +90,7 @@ function reportPending(outcomes: readonly ShareOutcome[], io: ProgramIo): void {
   const subject = pending.length === 1 ? `Entry ${first.name ?? first.id} is` : `${pending.length} entries are`;
   io.stderr(
     `ctx: warning: saved locally, not shared (${first.reason.code}): ${first.reason.message}\n` +
-      `${subject} queued in the outbox, and will be sent on the next sync. To retry now, run "ctx share".\n`,
+      `${subject} queued in the outbox, and will be sent on the next sync. To retry now, run "ctx sync".\n`,
   );
 }
 

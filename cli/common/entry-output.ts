@@ -24,7 +24,7 @@ export const getCheckbox = ({ state }: EntryView): string => (state === undefine
 export function formatLabels(entry: EntryView, wording = WORDING): string {
   const staleLabels = getStaleNote(entry.content) === undefined ? [] : ['not confirmed'];
   // A task's checkbox already shows that it is finished.
-  const labels = listLabels(entry.state === undefined ? entry : { content: '' }, getWarnings(entry), wording);
+  const labels = listLabels(entry.state === undefined ? entry : { content: '' }, getWarnings(entry, wording), wording);
   return [...labels, ...staleLabels].map((label) => `[${label}] `).join('');
 }
 

@@ -221,7 +221,7 @@ export async function checkOutbox(paths: ProjectPaths, { env }: ProgramIo): Prom
   if (pendingCount > 0)
     return warningResult(
       `${pluralize(pendingCount, 'entry is', 'entries are')} queued`,
-      'Send queued entries: ctx share',
+      'Send queued entries: ctx sync',
     );
   const project = await readProjectName(paths, env, () => undefined);
   const { items, conflicts } = await readProjectEntryStates(folder, project);

@@ -155,7 +155,7 @@ function getStatusDisplay(status: ProjectStatus): StatusDisplay {
       return { icon: 'cloud', label: `unreachable, retrying in ${seconds}s`, problem: true };
     }
     case 'stopped': {
-      const label = hasNotStarted(sync) ? "not connected, can't access local files" : 'access denied by the hub';
+      const label = hasNotStarted(sync) ? "can't access local files" : 'access denied by the hub';
       return { icon: 'error', label, problem: true };
     }
   }

@@ -16,7 +16,7 @@ import { getShareNote } from '../../../core/model/entry/share-notes';
 import type { RevertedText } from '../../../core/model/entry/share-state';
 import { getFirstNumber, isOwnRetraction } from '../../../core/model/entry/shared-versions';
 import { formatBranchSuffix, formatDraftState } from '../../../core/model/entry/stage-notes';
-import { findFinishedState, getDeclaredStage } from '../../../core/model/entry/status';
+import { findFinishedState, getDeclaredStage, isSuperseded } from '../../../core/model/entry/status';
 import type { Wording } from '../../../core/model/entry/wording';
 import { getStaleNote } from '../../../core/model/fields/parse';
 import { parseRecordContent } from '../../../core/model/fields/record-content';
@@ -28,7 +28,9 @@ import { formatUnmergedAnswers, formatWithdrawAnswer, looksAbandoned } from '../
 const SHORT_ID_LENGTH = 13;
 const MAX_LISTED_ENTRIES = 10;
 
-type ListedEntry = Pick<ProjectItem, 'id' | 'type' | 'title'> & {
+type ListedEntry = Pick<ProjectItem, 'id' | 'type'> & {
+  /** Left out of a row that is about a retraction. */
+  readonly title: string | undefined;
   /** Shown in place of the ID. By default, it is that of the first of the versions. */
   readonly number?: number | undefined;
   readonly versions?: ProjectItem['versions'];
@@ -43,16 +45,21 @@ type ListedEntry = Pick<ProjectItem, 'id' | 'type' | 'title'> & {
 /** Returns a status suffix such as ` (done)`, or an empty string if the entry is current. */
 export function formatEntryState(
   entry: Pick<PublishedEntry, 'id' | 'type' | 'content'> & Pick<ProjectItem, 'declaredStage'>,
+  wording: Wording,
 ): string {
   if (getDeclaredStage(entry) === 'obsolete') {
     if (getEntryKind(entry) === 'rule') return ' (deleted)';
-    return ` (${findFinishedState(entry.content)?.toLowerCase() ?? 'retired'})`;
+    const ending = isSuperseded(entry.content) ? wording.replacementVerb : 'retired';
+    return ` (${findFinishedState(entry.content)?.toLowerCase() ?? ending})`;
   }
   return getStaleNote(entry.content) === undefined ? '' : ' (not confirmed)';
 }
 
 /** Lists an entry with the status that sharing would give it. */
-export const toEditRow = ({ id, type, title, content, versions, declaredStage }: ProjectItem): ListedEntry => ({
+export const toEditRow = (
+  { id, type, title, content, versions, declaredStage }: ProjectItem,
+  wording: Wording,
+): ListedEntry => ({
   id,
   versions,
   type,
@@ -60,7 +67,7 @@ export const toEditRow = ({ id, type, title, content, versions, declaredStage }:
   content,
   // A status is slow to work out, and only the first rows are shown.
   get suffix(): string {
-    return content === undefined ? ' (deleted)' : formatEntryState({ id, type, content, declaredStage });
+    return content === undefined ? ' (deleted)' : formatEntryState({ id, type, content, declaredStage }, wording);
   },
 });
 
@@ -74,8 +81,9 @@ function formatEntryRow(entry: ListedEntry): string[] {
   const { type, id, title, suffix = '', details = [] } = entry;
   const kind = getEntryKind({ type, id });
   const name = kind === 'rule' ? id : formatRowName(entry);
+  const row = `  ${kind.padEnd(10)}  ${sanitizeLine(name)}`;
   return [
-    `  ${kind.padEnd(10)}  ${sanitizeLine(name)}  ${sanitizeLine(title)}${suffix}`,
+    title === undefined ? row.trimEnd() : `${row}  ${sanitizeLine(title)}${suffix}`,
     ...details.map((detail) => `    ${detail}`),
   ];
 }
@@ -94,18 +102,21 @@ export const formatHeading = (title: string, command: string): string => `${titl
 const formatId = ([item, otherItem]: readonly ProjectItem[]): string =>
   item === undefined || otherItem !== undefined ? '<id>' : shellCommand`${item.id}`;
 
-function withNewerVersion(item: ProjectItem): ListedEntry {
+function withNewerVersion(item: ProjectItem, wording: Wording): ListedEntry {
   const { type, state, newerVersion } = item;
-  const note = getShareNote({ type, share_state: state, newer_version: newerVersion });
+  const note = getShareNote({ type, share_state: state, newer_version: newerVersion }, wording);
   if (newerVersion === undefined || note?.summary === undefined) return item;
   const readHint = newerVersion.sequence === undefined ? '' : ` To read it: ctx show ${newerVersion.sequence}`;
   return { ...item, details: [`${note.summary}.${readHint}`] };
 }
 
-function withRestoreAdvice(item: ProjectItem): ListedEntry {
-  const { details = [] } = withNewerVersion(item);
+const toRetractedRow = (entry: ListedEntry, wording: Wording): ListedEntry =>
+  wording.showsRetractedTitles ? entry : { ...entry, title: undefined };
+
+function withRestoreAdvice(item: ProjectItem, wording: Wording): ListedEntry {
+  const { details = [] } = withNewerVersion(item, wording);
   const advice = 'Put that version back in the file, and commit it. If the old text has a secret, rotate the secret.';
-  return { ...item, details: [...details, advice] };
+  return toRetractedRow({ ...item, details: [...details, advice] }, wording);
 }
 
 function withLeftOutSections(item: ProjectItem): ListedEntry | [] {
@@ -119,8 +130,8 @@ function withLeftOutSections(item: ProjectItem): ListedEntry | [] {
   };
 }
 
-function withAnswers(item: ProjectItem): ListedEntry {
-  const { details = [] } = withNewerVersion(item);
+function withAnswers(item: ProjectItem, wording: Wording): ListedEntry {
+  const { details = [] } = withNewerVersion(item, wording);
   const entry = { id: item.id, number: getFirstNumber(item.versions), isInFile: item.content !== undefined };
   const answers = formatUnmergedAnswers(entry);
   const warnings = item.hasUnsharedEdit ? ['"ctx share --changed" also undoes it.'] : [];
@@ -137,6 +148,7 @@ const lacksOnlyWarning = (item: ProjectItem): boolean =>
  */
 export function formatChangeLines(
   { items, conflicts, overshared = [] }: Pick<ProjectStates, 'items' | 'conflicts' | 'overshared'>,
+  wording: Wording,
   isCurrent = true,
 ): string[] {
   const select = (state: ProjectItem['state']): ProjectItem[] =>
@@ -166,20 +178,23 @@ export function formatChangeLines(
     ...overshared.flatMap((entry) => ['', sanitizeLine(describeOversharedEntry(entry))]),
     ...formatSection(
       'Retracted text is back in your files, and in Git once committed. Readers keep the corrected version.',
-      selectBehind('retracted').map(withRestoreAdvice),
+      selectBehind('retracted').map((item) => withRestoreAdvice(item, wording)),
     ),
     ...formatSection(
       `Readers don't get the sections below these entries. To join them, run in a terminal: ctx share --id ${formatId(incomplete)}`,
       incomplete.flatMap(withLeftOutSections),
     ),
-    ...formatSection(formatHeading('Changed since they were shared:', 'ctx share --changed'), edits.map(toEditRow)),
+    ...formatSection(
+      formatHeading('Changed since they were shared:', 'ctx share --changed'),
+      edits.map((item) => toEditRow(item, wording)),
+    ),
     ...formatSection(
       'Replaced here, but still current for readers. To share both, share the replacement:',
       waiting.map((item) => ({ ...item, details: [shellCommand`ctx share --id ${item.awaitedId ?? ''}`] })),
     ),
     ...formatSection(
       `Not shared, because a newer version exists. Merge or rebase first, or overwrite: ctx share --id ${formatId(diverged)} --replace`,
-      diverged.map(withNewerVersion),
+      diverged.map((item) => withNewerVersion(item, wording)),
     ),
     ...formatSection(
       formatHeading('Deleted locally, but still shared:', `ctx delete ${formatId(deleted)} --share`),
@@ -187,32 +202,32 @@ export function formatChangeLines(
     ),
     ...formatSection(
       "Shared, but never merged into the default branch, as of this clone's last fetch:",
-      select('unmerged').map(withAnswers),
+      select('unmerged').map((item) => withAnswers(item, wording)),
     ),
     ...formatSection(
       formatHeading('Retracted. To share a corrected version:', `ctx share --id ${formatId(ownCorrected)}`),
-      ownCorrected,
+      ownCorrected.map((item) => toRetractedRow(item, wording)),
     ),
     ...formatSection(
       `Retracted on another machine. If your text is safe to share: ctx share --id ${formatId(otherCorrected)} --replace`,
-      otherCorrected,
+      otherCorrected.map((item) => toRetractedRow(item, wording)),
     ),
     ...formatSection(
       `Reverted in Git, but readers still have the newer version. To share your text: ctx share --id ${formatId(reverted)} --replace`,
-      reverted.map(withNewerVersion),
+      reverted.map((item) => withNewerVersion(item, wording)),
     ),
     ...formatSection(formatHeading('Marked as not confirmed for readers:', 'ctx review'), unconfirmed),
     ...formatSection(
       `${countNewer(merged)} on the default branch. Run "git pull" there, or merge that branch into yours.`,
-      merged.map(withNewerVersion),
+      merged.map((item) => withNewerVersion(item, wording)),
     ),
     ...formatSection(
       `${countNewer(unmergedYet)} on another branch or machine. Your files get it through Git, once it is merged.`,
-      unmergedYet.map(withNewerVersion),
+      unmergedYet.map((item) => withNewerVersion(item, wording)),
     ),
     ...formatSection(
       `${pluralize(neverShared.length, 'entry was', 'entries were')} never shared${isCurrent ? '' : ', as of the last sync'}. To share one: ctx share --id <id>`,
-      neverShared.map(toEditRow),
+      neverShared.map((item) => toEditRow(item, wording)),
     ),
   ];
 }
@@ -223,25 +238,27 @@ function getDraftGroup(draft: OwnDraft) {
   return draft.withdrawn === undefined ? 'open' : 'withdrawn';
 }
 
-function toDraftRow(draft: OwnDraft): ListedEntry {
+function toDraftRow(draft: OwnDraft, wording: Wording): ListedEntry {
   const state = formatDraftState(draft);
   const branchSuffix = sanitizeLine(formatBranchSuffix(draft.branch, ', on'));
-  return { ...draft, suffix: formatEntryState(draft) + branchSuffix + (state === '' ? '' : ` (${state})`) };
-}
-
-function withWithdrawCommand(draft: OwnDraft): ListedEntry {
-  return { ...toDraftRow(draft), details: [formatWithdrawAnswer(draft)] };
+  return { ...draft, suffix: formatEntryState(draft, wording) + branchSuffix + (state === '' ? '' : ` (${state})`) };
 }
 
 export function formatDrafts(drafts: readonly OwnDraft[], wording: Wording): string[] {
   const groups = groupBy(drafts, getDraftGroup);
+  const listRows = (group: ReturnType<typeof getDraftGroup>): ListedEntry[] | undefined =>
+    groups.get(group)?.map((draft) => toDraftRow(draft, wording));
+  const staleRows = groups
+    .get('stale')
+    ?.map((draft) => ({ ...toDraftRow(draft, wording), details: [formatWithdrawAnswer(draft)] }));
+
   return [
-    ...formatSection(wording.openDraftsHeading, groups.get('open')?.map(toDraftRow)),
-    ...formatSection('Your drafts that look abandoned in this clone:', groups.get('stale')?.map(withWithdrawCommand)),
-    ...formatSection(wording.withdrawnDraftsHeading, groups.get('withdrawn')?.map(toDraftRow)),
+    ...formatSection(wording.openDraftsHeading, listRows('open')),
+    ...formatSection('Your drafts that look abandoned in this clone:', staleRows),
+    ...formatSection(wording.withdrawnDraftsHeading, listRows('withdrawn')),
     ...formatSection(
       'Merged with other wording. To share that, pull the default branch, and there run: ctx share --changed',
-      groups.get('reworded')?.map(toDraftRow),
+      listRows('reworded'),
     ),
   ];
 }

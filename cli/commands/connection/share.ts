@@ -31,6 +31,7 @@ import type { EntryKind } from '../../../core/model/entry/entry-kind';
 import { isRuleEntryId, RULE_ID_PREFIX } from '../../../core/model/entry/rule-id';
 import { toStanding } from '../../../core/model/entry/standing';
 import { getDeclaredStage } from '../../../core/model/entry/status';
+import { chooseWording, WORDING } from '../../../core/model/entry/wording';
 import { parseRecordReferences } from '../../../core/reading/view/record-reference';
 import { parseKind, parseType } from '../../common/entry-options';
 import { offerToClearFlags } from '../../common/flag-offer';
@@ -218,7 +219,8 @@ async function sendEdits(context: ShareContext, kinds: readonly EntryKind[] | un
   const heldIds = new Set(plan.steps.flatMap(({ id, leftOutSections }) => (leftOutSections === undefined ? [] : id)));
   const sentItems = editsPlan.items.filter(({ id }) => !heldIds.has(id));
   if (kinds !== undefined) await warnAboutUncommittedRules(sentItems, context);
-  const entryList = `${formatEntryList(sentItems.map(toEditRow)).join('\n')}\n`;
+  const rows = sentItems.map((item) => toEditRow(item, chooseWording(io)));
+  const entryList = `${formatEntryList(rows).join('\n')}\n`;
   const reportedItems = states.items.filter(({ versions }) => kinds === undefined || versions.length > 0);
   const jsonFields = { changes: changesToJson(reportedItems, sentItems) };
   const hasEdits = sentItems.length > 0 || plan.steps.some(({ refusal }) => refusal !== undefined);
@@ -267,7 +269,7 @@ async function shareMergedBranch(context: ShareContext): Promise<number> {
     type: entry.type,
     standing: toStanding(getDeclaredStage(entry)),
   }));
-  const lines = entries.map((entry) => `${formatPreviewLine(entry)}${formatEntryState(entry)}\n`);
+  const lines = entries.map((entry) => `${formatPreviewLine(entry)}${formatEntryState(entry, chooseWording(io))}\n`);
   printResult(flags, io, 'shared', { entries: jsonEntries, skipped: skippedCount }, lines.join(''));
   return exitCode;
 }
@@ -426,7 +428,8 @@ async function sendAndPrintTotals(
 }
 
 function printSkipped(skipped: Pick<ProjectStates, 'items' | 'conflicts'>, io: ProgramIo): void {
-  const lines = formatChangeLines(skipped).slice(1);
+  // This is a message for people even in a CI job, whose log must not get a retracted entry's title.
+  const lines = formatChangeLines(skipped, WORDING).slice(1);
   if (lines.length > 0) io.stderr(`${lines.join('\n')}\n`);
 }
 

@@ -270,7 +270,7 @@ function formatDetails(status: ProjectStatus): string[] {
       ({ entry, error }) => `Rejected: ${names?.getName(entry) ?? entry.id} (${error.code}): ${error.message}`,
     ),
     ...formatStaleImports(status.staleImports),
-    ...formatChangeLines(states, !(status.hub instanceof HubError) && getLag(status.hub, cursor) === 0),
+    ...formatChangeLines(states, wording, !(status.hub instanceof HubError) && getLag(status.hub, cursor) === 0),
   ];
 }
 
@@ -332,7 +332,7 @@ function formatSummary(
   let connectionLabel = needsAttention ? 'connected' : 'up to date';
   const explanationLines: string[] = [];
   if (isOffline) {
-    connectionLabel = 'not connected';
+    connectionLabel = wording.offline;
     explanationLines.push(sanitizeLine(hub.message));
     if (needsAttention) explanationLines.push('The states below are as of the last sync.');
   } else if (isRestored(hub)) {
@@ -356,7 +356,7 @@ function formatSummary(
     ...(mirror === undefined ? [] : formatMirrorLines(mirror, heldCount)),
     ...(isLeaderless ? [LEADERLESS_WARNING] : []),
     ...formatStaleImports(staleImports),
-    ...formatChangeLines(states, !isOffline && !isSyncIncomplete),
+    ...formatChangeLines(states, wording, !isOffline && !isSyncIncomplete),
     ...formatDrafts(drafts, wording),
     ...formatSection(formatHeading(`${capitalize(wording.queued)}:`, 'ctx sync'), pendingRows),
     ...rejections.flatMap(({ entry, error }) => [

@@ -8,6 +8,7 @@ import { listFilesWithWord } from '../../machine/git/grep';
 import { formatLocalDay } from '../../model/context-files/entry-input';
 import { getShareNote } from '../../model/entry/share-notes';
 import { getStage } from '../../model/entry/stage';
+import { RELEASED_WORDING } from '../../model/entry/wording';
 import { findRelatedEntries, extractDiffTopic } from '../../reading/review/diff-relevance';
 import { type ReviewFinding, computeFindings, describeFlagFinding } from '../../reading/review/findings';
 import { extractCodeNames, findMissingFiles, TEXT_FILE_PATTERN } from '../../reading/review/missing-files';
@@ -65,7 +66,7 @@ export async function findUnmergedFindings(catalog: Catalog): Promise<readonly R
   const { entries } = await catalog.list({ source: 'hub', project: catalog.project, includesOlder: true });
   return entries
     .filter((entry) => entry.share_state === 'unmerged')
-    .map((entry) => ({ entry, why: [getShareNote(entry)?.text ?? ''] }));
+    .map((entry) => ({ entry, why: [getShareNote(entry, RELEASED_WORDING)?.text ?? ''] }));
 }
 
 /** Puts the flags on the project's rules, and on its entries that aren't in its files, before the other findings. */

@@ -7,7 +7,7 @@ import { getPersonName, type StoredEntry } from '../../model/entry/entry';
 import { getShareNote } from '../../model/entry/share-notes';
 import { getStageNotes } from '../../model/entry/stage-notes';
 import { toSafeName } from '../../model/entry/untrusted-text';
-import type { Wording } from '../../model/entry/wording';
+import { RELEASED_WORDING, type Wording } from '../../model/entry/wording';
 import type { ReviewFinding } from '../../reading/review/findings';
 import { type EntryView, getNewestSequence } from '../../reading/view/entry-view';
 import type { Catalog } from '../catalog/catalog';
@@ -26,7 +26,7 @@ function describeDisagreement(entry: EntryView, newest: StoredEntry | undefined)
   const followCommand =
     newerVersion?.declaredStage === 'obsolete' ? shellCommand`ctx delete ${number}` : shellCommand`ctx edit ${number}`;
   const why = [
-    `${getShareNote(entry)?.summary ?? ''}, but no branch has that change.`,
+    `${getShareNote(entry, RELEASED_WORDING)?.summary ?? ''}, but no branch has that change.`,
     `To make the same change in the file: ${followCommand}`,
     shellCommand`To undo the change for all readers: ctx share --id ${id} --replace`,
   ];

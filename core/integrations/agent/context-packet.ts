@@ -142,7 +142,7 @@ function formatTitleLine({ entry }: ScoredEntry): string {
     source,
     date.slice(0, 10),
     ...listLabels(entry, getStageNotes(entry, RELEASED_WORDING), RELEASED_WORDING),
-    ...[getShareNote(entry)?.label, flag?.kind].filter((label) => label !== undefined),
+    ...[getShareNote(entry, RELEASED_WORDING)?.label, flag?.kind].filter((label) => label !== undefined),
     toTitleLine(title),
   ];
   return `${fields.join(' · ')}\n`;

@@ -46,7 +46,7 @@ interface GivenText extends Pick<EntryInput, 'title' | 'body'> {
   readonly source?: { readonly text: string } | undefined;
 }
 
-/** Whether a new entry will lose color codes, which whoever wrote it should be told. */
+/** Whether the text has color codes. Saving the entry removes them, so callers warn its author. */
 export const losesColorCodes = ({ title, body = '', fields = {}, source }: GivenText): boolean =>
   [title, body, source?.text ?? '', ...Object.values(fields)].some(hasColorCodes);
 

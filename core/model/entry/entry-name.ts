@@ -1,4 +1,7 @@
-/** How every surface names an entry. A version's ID may be a hash that the user has never seen, so it is no name. */
+/**
+ * How every surface names an entry: by its ADR label, its number or its title. Messages avoid a version's ID, because
+ * that may be a hash that the user has never seen.
+ */
 
 import type { HubError } from '../../base/errors';
 import { type EntryKind, getKindInfo } from './entry-kind';

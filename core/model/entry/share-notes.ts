@@ -7,8 +7,9 @@ import type { HeldState } from './held-files';
 import type { NewerVersion, RevertedText, ShareState } from './share-state';
 import { getEndingVerb } from './stage';
 import { formatBranch } from './stage-notes';
+import { isSuperseded } from './status';
 import { renderFencedEntry, toSafeName, toSingleLine } from './untrusted-text';
-import { RELEASED_WORDING, WORDING } from './wording';
+import { RELEASED_WORDING, WORDING, type Wording } from './wording';
 
 /** Set for a project's own entries and rules. */
 export interface ShareFields {
@@ -41,14 +42,15 @@ export function formatVersionName({
 }
 
 /** Says what a newer version did, such as `ada@laptop retired this`. */
-function describeChange(version: NewerVersion, type: EntryType | undefined): ShareNote {
+function describeChange(version: NewerVersion, type: EntryType | undefined, wording: Wording): ShareNote {
   const author = toSafeName(version.client ?? 'someone');
   if (version.draft !== undefined) {
     const change = version.declaredStage === 'obsolete' ? 'retirement' : 'edit';
     return { label: `draft ${change}`, text: `${author} shared a draft ${change} from ${formatBranch(version.draft)}` };
   }
   if (version.declaredStage === 'obsolete') {
-    const verb = getEndingVerb(type);
+    const isReplaced = type !== 'task' && isSuperseded(version.content ?? '');
+    const verb = isReplaced ? wording.replacementVerb : getEndingVerb(type);
     return { label: `${verb} elsewhere`, text: `${author} ${verb} this` };
   }
 
@@ -96,7 +98,7 @@ export function getShareNote(
     return { label: 'edited here', text: 'Edited here. Other projects get the edit once it is merged.' };
   if (version === undefined) return NOTES_BY_STATE[state];
 
-  const { label, text } = describeChange(version, type);
+  const { label, text } = describeChange(version, type, wording);
   const note = (noteLabel: string, ending: string): ShareNote => ({
     label: noteLabel,
     text: text + ending,

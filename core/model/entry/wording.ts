@@ -14,6 +14,12 @@ export interface Wording {
   readonly retired: string;
   readonly replaced: string;
   readonly retiredOrReplaced: string;
+  /** What someone did to an entry that now has a successor. */
+  readonly replacementVerb: string;
+  /** The state of a project that has a connection, but no session with its hub. */
+  readonly offline: string;
+  /** Whether a retracted entry's row has its title, which may be the secret. */
+  readonly showsRetractedTitles: boolean;
   readonly currentText: string;
   readonly openDraftsHeading: string;
   readonly withdrawnDraftsHeading: string;
@@ -33,6 +39,9 @@ export const WORDING: Wording = {
   retired: 'retired',
   replaced: 'replaced',
   retiredOrReplaced: 'retired or replaced',
+  replacementVerb: 'replaced',
+  offline: "can't sync",
+  showsRetractedTitles: false,
   currentText: 'the current text',
   openDraftsHeading: "Your drafts, which aren't current until they are merged:",
   withdrawnDraftsHeading: 'Your drafts that were withdrawn. They still become current if they are merged:',
@@ -51,6 +60,9 @@ export const RELEASED_WORDING: Wording = {
   retired: 'obsolete',
   replaced: 'superseded',
   retiredOrReplaced: 'obsolete',
+  replacementVerb: 'retired',
+  offline: 'not connected',
+  showsRetractedTitles: true,
   currentText: 'the text that counts',
   openDraftsHeading: 'Your drafts, which count once they are merged:',
   withdrawnDraftsHeading: 'Your drafts that were withdrawn. They still count if they are merged:',

@@ -7,6 +7,7 @@ import { getShareNote, isLeftBehind, type ShareFields } from '../../model/entry/
 import type { LifecycleFields } from '../../model/entry/stage';
 import { getDeclaredStage } from '../../model/entry/status';
 import { formatFlag, formatReplacedBy, toTitleLine } from '../../model/entry/untrusted-text';
+import { RELEASED_WORDING } from '../../model/entry/wording';
 import { getField } from '../../model/fields/parse';
 import { findMissingFiles, type FileHistory, type MissingFile } from './missing-files';
 
@@ -109,7 +110,7 @@ function listShareReasons(entry: ReviewedEntry): readonly Reason[] {
 
   const isReverted = entry.newer_version?.revertedTo !== undefined;
   const needsDecision = isReverted || entry.share_state === 'unmerged' || entry.share_state === 'diverged';
-  return needsDecision ? [{ priority: 0, text: getShareNote(entry)?.text ?? '' }] : [];
+  return needsDecision ? [{ priority: 0, text: getShareNote(entry, RELEASED_WORDING)?.text ?? '' }] : [];
 }
 
 /** An entry that another has replaced needs review until its own text says so. */

@@ -13,13 +13,16 @@ import { layOutEntry } from '../../../../extension/feed/page-markdown';
 import { describeStage } from '../../../../hub/web-ui/stage-label';
 import { type AgentClient, connectAgent, startAgent } from '../../../support/agent-client';
 import { commit, git } from '../../../support/git';
+import { hubCommand } from '../../../support/hub-log';
 import { type HubProcess, registerClient, startHub } from '../../../support/hub-process';
 import { LspEditor } from '../../../support/lsp-editor';
+import { MirroredRepository, replaceText } from '../../../support/mirrored-repository';
 import { removeTempDirs, start, tempDir } from '../../../support/processes';
 import { succeeded } from '../../../support/projects';
 import { createRepository, formatAdr, writeFiles } from '../../../support/record-repository';
 import { unpackReleasedProgram } from '../../../support/released';
 import { runCommand } from '../../../support/run-command';
+import { secretSamples } from '../../../support/secret-samples';
 import { type Folder, joinTeam, openFolder, readExport, startBranch, startProject } from '../../../support/team';
 import { onTerminal } from '../../../support/terminal';
 import { visitPage } from '../../../support/web-ui-client';
@@ -402,17 +405,93 @@ describe('the same entries on every surface', () => {
       assert.match(await readEditorPage('wood'), /which was retired\. Neither applies/);
     });
 
-    // This test comes last, because it stops the hub.
-    it('calls an unsent entry queued in a terminal, and pending in a pipe and JSON', async () => {
-      await hub.stop();
-      const { stderr } = await depot.run('add', 'convention', 'Crates of paper', '--id', 'paper', '--share');
-      assert.match(stderr, /Entry "Crates of paper" is queued/);
+    it('says "Replaced" when a command replaces an entry, and keeps "Retired" for a pipe', async () => {
+      for (const id of ['tin', 'zinc', 'iron']) await add(id);
+      assert.match(await depot.look('retire', 'tin', '--by', 'iron'), /^Replaced: Crates of tin/m);
+      assert.match(await depot.print('retire', 'zinc', '--by', 'iron'), /^Retired: Crates of zinc/m);
+      assert.match(await depot.look('accept', 'tin'), /^Replaced: Crates of iron/m);
+      assert.match(await depot.print('accept', 'iron'), /^Retired: Crates of tin/m);
+    });
 
-      const terminal = await onTerminal(['status'], { cwd: depot.cwd, env: { ...depot.env, NO_COLOR: '1' } });
-      assert.match(terminal.stdout, /^Queued:.*\s+convention .*Crates of paper/m);
-      assert.match((await depot.run('status')).stdout, /^Pending:.*\n.*Crates of paper/m);
-      const { entry } = await depot.json<{ entry: { share_state: string } }>('show', 'paper');
-      assert.equal(entry.share_state, 'pending');
+    it('calls an edited entry replaced in "ctx status"', async () => {
+      replaceText(depot, '.context/DECISIONS.md', 'Crates of zinc\n', 'Crates of brass\n');
+      assert.match(await depot.look('status'), /Crates of brass \(replaced\)/);
+      assert.match(await depot.print('status'), /Crates of brass \(retired\)/);
+    });
+
+    it('prints no title for a retracted entry, except in the rows that a pipe gets', async () => {
+      await add('lead');
+      await depot.print('retract', 'lead');
+      replaceText(depot, '.context/DECISIONS.md', 'Crates of lead', 'Crates of lead paint');
+
+      const text = await depot.look('status');
+      assert.match(text, /^Retracted\..*\n +decision +lead$/m);
+      assert.doesNotMatch(text, /Crates of lead/);
+      assert.match(await depot.print('status'), /^Retracted\..*\n.*Crates of lead paint$/m);
+    });
+
+    describe('for a file that a mirror holds back', () => {
+      before(async () => {
+        const yard = await MirroredRepository.create('yard');
+        const secret = secretSamples(1)[0]?.text ?? assert.fail();
+        writeFiles(yard.maintainer, { 'docs/adr/0001-gates.md': formatAdr('1. Lock the gates') });
+        yard.push();
+        succeeded(await hubCommand(hub.dataDir, 'mirror', `file://${yard.remote}`, '--guides', '--yes'));
+        writeFiles(yard.maintainer, {
+          'docs/adr/0001-gates.md': `${formatAdr('1. Lock the gates')}\n${secret}\n`,
+          'docs/keys.md': `# Keys\n\n${secret}\n`,
+        });
+        await yard.merge(hub);
+        await reader.print('sync');
+      });
+
+      const operate = async (command: string): Promise<string> => (await hubCommand(hub.dataDir, command)).stdout;
+      const readEditorBanner = async (): Promise<string> => {
+        const catalog = openCatalog(reader);
+        const [{ id, type } = assert.fail()] = (await catalog.list({ project: 'yard' })).entries.filter(({ title }) =>
+          title.includes('gates'),
+        );
+        const entryPage = await loadEntryPage(catalog, { origin: 'yard', id, type });
+        return layOutEntry(entryPage?.shared?.entry ?? assert.fail(id)).banner;
+      };
+
+      /** Readers of an entry keep its earlier text. They learn that the file has changed, but not why it wasn't published. */
+      const HELD_SURFACES: Record<string, readonly [() => Promise<string>, string]> = {
+        'ctx hub mirror': [() => operate('mirror'), 'held back'],
+        'ctx hub status': [() => operate('status'), 'held back'],
+        'ctx show of a guide': [async () => (await reader.run('show', 'yard/docs/keys.md')).stderr, 'held back'],
+        'ctx list in a terminal': [() => reader.look('list', '--project', 'yard'), 'file has changed'],
+        'ctx show in a terminal': [() => reader.look('show', 'yard/ADR-1'), 'file has changed'],
+        "the editor's page": [readEditorBanner, 'file has changed'],
+        MCP: [() => askAgent(reader, 'get_team_entries', { ids: ['yard/ADR-1'] }), 'file has changed'],
+      };
+
+      for (const [surface, [read, words]] of Object.entries(HELD_SURFACES))
+        it(`${surface} says "${words}"`, async () => {
+          const text = await read();
+          const found = text.toLowerCase().match(/held back|withheld|file has changed/g);
+          assert.deepEqual([...new Set(found)], [words], text);
+        });
+    });
+
+    // This comes last, because it stops the hub.
+    describe('while the hub is down', () => {
+      it('calls an unsent entry queued in a terminal, and pending in a pipe and JSON', async () => {
+        await hub.stop();
+        const { stderr } = await depot.run('add', 'convention', 'Crates of paper', '--id', 'paper', '--share');
+        assert.match(stderr, /Entry "Crates of paper" is queued.*run "ctx sync"/);
+
+        const terminal = await onTerminal(['status'], { cwd: depot.cwd, env: { ...depot.env, NO_COLOR: '1' } });
+        assert.match(terminal.stdout, /^Queued:.*\s+convention .*Crates of paper/m);
+        assert.match(terminal.stdout, /^Queued: +ctx sync/m);
+        assert.match(terminal.stdout, /^depot at .*: can't sync\s*$/m);
+        assert.match(
+          (await depot.run('status')).stdout,
+          /^depot at .*: not connected\n[^]*^Pending:.*\n.*Crates of paper/m,
+        );
+        const { entry } = await depot.json<{ entry: { share_state: string } }>('show', 'paper');
+        assert.equal(entry.share_state, 'pending');
+      });
     });
   });
 });

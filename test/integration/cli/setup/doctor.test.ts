@@ -161,7 +161,7 @@ describe('ctx doctor', () => {
     assert.equal((await project.ctx(['add', 'decision', 'Waits', ...DECISION_FIELDS, '--share'])).code, 75);
     const { code, answer } = await doctor(project);
     assert.deepEqual([code, answer.first], [0, 'outbox']);
-    assert.match(answer.next ?? '', /ctx share/);
+    assert.match(answer.next ?? '', /ctx sync/);
   });
 
   it('command: another ctx comes first on PATH', async () => {

@@ -8,6 +8,7 @@ import { commit, edit, git } from '../../../support/git';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { hasGit, removeTempDirs } from '../../../support/processes';
 import { type CliProject, logOf, succeeded } from '../../../support/projects';
+import { openFolder } from '../../../support/team';
 import { createTwoClones, json, type ListedEntry, output } from '../../../support/two-clones';
 
 describe('share states in two clones (needs Git)', () => {
@@ -80,6 +81,18 @@ describe('share states in two clones (needs Git)', () => {
       assert.match(text, /````text\n[^`]*It charged customers twice/);
     } finally {
       await agent.close();
+    }
+  });
+
+  it("a teammate's replacement is called that in a terminal, and a retirement for programs", async () => {
+    await output(ada, 'add', 'decision', 'No timeout', '-m', 'We wait.', '--replaces', team.id, '--share');
+    const { look } = openFolder(bob.dir, bob.env);
+    assert.match(await look('status'), /ada@\S+ replaced this\./);
+    assert.match(await look('show', team.id), /ada@\S+ replaced this\./);
+    for (const args of [['status'], ['list'], ['agent'], ['show', team.id]]) {
+      const text = await output(bob, ...args);
+      assert.match(text, /ada@\S+ retired this\./, args[0]);
+      assert.doesNotMatch(text, /replaced (?:this|elsewhere)/, args[0]);
     }
   });
 

@@ -113,7 +113,7 @@ describe('status item', () => {
     assert.match(describePhase(connected('live', { isAwaitingApproval: true })), /operator approval/);
     assert.match(describePhase(foreign), /another key/);
     assert.equal(describePhase(connected('stopped')), 'access denied by the hub');
-    assert.match(describePhase(connected('stopped', { address: undefined })), /can't access local files/);
+    assert.match(describePhase(connected('stopped', { address: undefined })), /^can't access local files/);
   });
 });
 
