@@ -59,6 +59,7 @@ export async function updateRuleIndex(root: string, env: Env, dryRun = false): P
     const message = `${MAIN_INSTRUCTION_FILE} wasn't updated. ${error.file}:${error.line}: ${error.message}`;
     return { files: [], problems: [new HubError('bad_data', message)] };
   }
+
   let hasIndex = false;
   const mainTarget = createIndexTarget(root, MAIN_INSTRUCTION_FILE, (block) => {
     const index = buildRuleIndex(ruleSet, config.indexLines, block?.instructions ?? []);
@@ -72,6 +73,7 @@ export async function updateRuleIndex(root: string, env: Env, dryRun = false): P
       return importsMainFile(text) ? undefined : [RULE_INDEX_MARKER, '', `@${importPath}`, ''];
     }),
   );
+
   const result = await applyAgentEdits([mainTarget, ...importTargets], { root, env, isInstall: true, dryRun });
   const changes = result.changes.filter(({ oldText, newText }) => oldText !== newText);
   const files = changes.map(({ target }) => toRelativePath(root, target.file));

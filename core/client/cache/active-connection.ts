@@ -78,20 +78,20 @@ export class ActiveConnection {
     if (users === undefined || this.value === undefined) return undefined;
     const { value: connection } = this;
     const { project, sharing: previousUsers } = connection;
+
     const listNewPeople = (knownUsers: readonly string[]): string[] => {
       const knownPeople = new Set(knownUsers.map(getPersonName));
-      return [...new Set(filterOtherUsers(users, connection).map(getPersonName))].filter(
-        (name) => !knownPeople.has(name),
-      );
+      const people = new Set(filterOtherUsers(users, connection).map(getPersonName));
+      return [...people].filter((name) => !knownPeople.has(name));
     };
     if (previousUsers !== undefined && listNewPeople(previousUsers).length === 0) return undefined;
+
     // The user's other clones of the project may have reported them already.
-    const clones = (await listConnectedProjects(this.folder.env)).filter((clone) =>
-      isSameTarget(clone.connection, connection),
-    );
-    const newPeople = listNewPeople(
-      [connection, ...clones.map((clone) => clone.connection)].flatMap(({ sharing = [] }) => sharing),
-    );
+    const projects = await listConnectedProjects(this.folder.env);
+    const clones = projects.map((other) => other.connection).filter((other) => isSameTarget(other, connection));
+    const reportedUsers = [connection, ...clones].flatMap(({ sharing = [] }) => sharing);
+    const newPeople = listNewPeople(reportedUsers);
+
     // Keep those who have left, so that they aren't reported again when they come back.
     await this.save({ sharing: [...new Set([...(previousUsers ?? []), ...users])] });
     // On the first connection, there is no earlier list of users to compare against.

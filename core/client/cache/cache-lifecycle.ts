@@ -35,10 +35,11 @@ export async function pruneCaches(env: Env, currentConnection?: Connection): Pro
     .map(({ connection }) => connection)
     .concat(currentConnection ?? []);
   const usedFileNames = new Set(connections.map((connection) => path.basename(getCachePath(env, connection))));
+
   // A rollback journal can outlive its database.
-  const databaseNames = listDirectory(ctxHome(env, 'received')).flatMap(
-    (name) => /^\w{16}\.db(?=$|-journal$)/.exec(name) ?? [],
-  );
+  const databaseNames = listDirectory(ctxHome(env, 'received'))
+    .map((name) => /^\w{16}\.db(?=$|-journal$)/.exec(name)?.[0])
+    .filter((name) => name !== undefined);
   for (const name of databaseNames) {
     if (!usedFileNames.has(name)) await new EntryCache(ctxHome(env, 'received', name)).remove();
   }

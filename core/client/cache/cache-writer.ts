@@ -154,6 +154,7 @@ export class CacheWriter {
   async apply(batch: EntriesPush): Promise<'applied' | 'cache reset'> {
     const { journal, log } = this.options;
     const { entries, cursor } = batch;
+
     // A batch that isn't ahead is already in the cache, but the journal may still lack it.
     const isAhead = cursor.sequence > getSequence(this.appliedCursor);
     const incoming = classifyIncoming(entries, this.incomingFilter);
@@ -165,14 +166,17 @@ export class CacheWriter {
         return 'cache reset';
       }
     }
+
     const hasRedaction = marks.some(({ kind }) => kind === 'redacted');
     if (hasRedaction) this.exporter.requestSweep();
     await journal?.append(entries, cursor);
     await this.recordInLedger(batch, incoming);
     const entriesNotInFiles = await this.filterNotInFiles(localEntries);
+
     if (isAhead) this.appliedCursor = cursor;
     this.saveAuthorizedPosition();
     if (isAhead && skippedCount > 0) log(`Skipped ${skippedCount} entries that this version of ctx can't read.`);
+
     // Re-export the types of local entries too, because an export that was already running would have mistaken those
     // entries for another project's.
     const changedTypes = [...receivedEntries, ...localEntries, ...marks].map(({ type }) => type);
@@ -215,10 +219,12 @@ export class CacheWriter {
     const { access, time, head, archived, held } = hello;
     const { journal, env, log, folder } = this.options;
     const { connection } = this.cache;
+
     await unfreezeCache(env, connection);
     await this.reopen();
     this.isAuthorized = true;
     this.exporter.requestSweep();
+
     if (journal !== undefined && accessKey(journal.access) !== accessKey(access)) await journal.reset(access);
     if (accessKey(connection.access) !== accessKey(access)) {
       const hadSynced = this.progress?.cursor !== undefined;
@@ -228,6 +234,7 @@ export class CacheWriter {
       await this.beginResync(hadSynced);
       if (hadSynced) log("An operator changed this client's read limits. Resyncing all entries.");
     }
+
     const { days } = connection;
     const since = days === undefined ? undefined : subtractDays(time, days);
     const isCurrent = head.sequence <= getSequence(this.progress?.cursor);
@@ -236,6 +243,7 @@ export class CacheWriter {
     const needsSyncTime = isCurrent && !isSyncTimeFresh(this.progress);
     if (isFirstSync || needsSyncTime) this.progress = await this.cache.entries.beginSync(since, isCurrent);
     this.saveAuthorizedPosition();
+
     await this.applyMirrorLabels({ archived, held });
     const isExportCurrent = readExportPosition(folder.project) === this.exportPosition;
     this.exporter.schedule(isExportCurrent ? [] : ENTRY_TYPES);

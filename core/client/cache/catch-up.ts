@@ -64,6 +64,7 @@ export async function catchUp(projectDir: string, options: CatchUpOptions): Prom
       if (snapshot.phase === 'live' && (options.isReader === true || isSendingFinished(snapshot))) finish(snapshot);
     },
   });
+
   const sessionController = new AbortController();
   let connectTask: Promise<unknown> = Promise.resolve();
   try {
@@ -96,6 +97,7 @@ export async function attemptSync(
   isReceiveOnly = false,
 ): Promise<{ readonly snapshot?: SyncSnapshot; readonly failure?: string; readonly isTimeout?: boolean }> {
   signal?.throwIfAborted();
+
   const timeoutController = new AbortController();
   const silence = `The hub did not respond within ${formatSeconds(timeoutMs)}.`;
   let timeoutMessage = addMoveAdvice(new HubError('timeout', silence, { step: 'tcp' }), false).message;
@@ -108,6 +110,7 @@ export async function attemptSync(
     if (cursor !== undefined && head !== undefined && cursor.sequence < head.sequence)
       timeoutMessage = `Synced only up to #${cursor.sequence} of #${head.sequence}. Run "ctx sync" to get the rest.`;
   };
+
   try {
     return await catchUp(projectDir, {
       env,

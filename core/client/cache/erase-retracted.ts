@@ -66,7 +66,9 @@ async function findFilesWithMatch(files: readonly string[], isRetracted: LinePre
 }
 
 const listJsonLineFiles = (dir: string): string[] =>
-  listDirectory(dir).flatMap((name) => (name.endsWith('.jsonl') ? [path.join(dir, name)] : []));
+  listDirectory(dir)
+    .filter((name) => name.endsWith('.jsonl'))
+    .map((name) => path.join(dir, name));
 
 /**
  * Deletes the legacy mirror written by ctx 0.1 if the mirror contains retracted text. If the user runs ctx 0.1 again,
@@ -144,8 +146,10 @@ export async function eraseRetracted(
   const failures: EraseFailure[] = [];
   const collectFailure = (location: string, eraseTask: Promise<void>): Promise<void> =>
     eraseTask.catch((error: unknown) => void failures.push({ path: location, reason: asHubError(error).message }));
+
   await collectFailure(ctxHome(env, 'received'), pruneCaches(env, currentConnection));
   if (retractions.length === 0) return failures;
+
   const projects = (await listConnectedProjects(env)).filter(({ connection }) =>
     isSameHub(connection, currentConnection),
   );
@@ -153,6 +157,7 @@ export async function eraseRetracted(
   for (const file of new Set(connections.map((connection) => getCachePath(env, connection)))) {
     await collectFailure(file, new EntryCache(file).erase(retractions));
   }
+
   for (const project of projects) {
     const { folder, connection, backup } = project;
     await collectFailure((folder ?? backup).dir, eraseFromLedger(project, retractions));
@@ -160,6 +165,7 @@ export async function eraseRetracted(
     await collectFailure(folder.project.hubDir, eraseFromExport(folder, env, connection, retractions));
     await collectFailure(folder.dir, eraseFromLegacyMirror(folder, retractions));
   }
+
   // An index that is built from now on finds the retraction in its ledger, and leaves the text out.
   await collectFailure(ctxHome(env, 'index'), removeIndexFiles(env));
   return failures;
@@ -220,6 +226,7 @@ export async function findRemainingCopies(folder: HubFolder, env: Env, retractio
     path.join(dir, 'archive'),
   ]);
   const disconnectedDirs = listBackupDirs(env).filter((dir) => !connectedDirs.has(dir));
+
   const matchingFiles: string[] = [];
   // List unreadable files too, because they may contain the retracted text.
   for (const file of [...dirs, ...disconnectedDirs].flatMap(listJsonLineFiles)) {

@@ -9,7 +9,7 @@ const getListPath = (env: Env): string => ctxHome(env, 'journals.jsonl');
 
 async function readPaths(env: Env): Promise<readonly string[]> {
   const records = (await readValues(getListPath(env))) as readonly ({ readonly path?: unknown } | null)[];
-  return records.flatMap((record) => (typeof record?.path === 'string' ? [record.path] : []));
+  return records.map((record) => record?.path).filter((file) => typeof file === 'string');
 }
 
 /** Lists the journals that still exist. */

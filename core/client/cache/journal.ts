@@ -112,11 +112,13 @@ export class Journal {
     );
     await appendValues(this.file, newEntries);
     for (const entry of newEntries) this.entryKeys?.add(entryKey(entry));
+
     if (cursor.sequence <= startSequence) return;
     this.cursor = cursor;
     const lastEntry = newEntries.at(-1);
     const isCursorInLastLine = lastEntry?.sequence === cursor.sequence && lastEntry.digest === cursor.digest;
     if (isCursorInLastLine && this.entryKeys === undefined && accessKey(this.access) === '') return;
+
     const fileBytes = fs.statSync(this.file, { throwIfNoEntry: false })?.size ?? 0;
     const checkpoint: Checkpoint = {
       bytes: fileBytes,

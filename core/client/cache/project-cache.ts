@@ -149,27 +149,26 @@ export async function buildCacheView(
 ): Promise<CacheView> {
   const { project, types = ENTRY_TYPES, origins } = connection;
   const projectNames = listProjectNames(folder, connection);
+
   // Unreadable files are reported when the entries are loaded.
   const index = await LocalIndex.load(folder.project, project, folder.env).catch(onHubError(() => undefined));
   const hashesById = new Map<string, string>();
   for (const entry of index?.entries ?? []) {
     hashesById.set(entry.id, entry.sha256);
-    for (const name of entry.isIdDerived === true ? projectNames.slice(1) : [])
+    if (entry.isIdDerived !== true) continue;
+    for (const name of projectNames.slice(1))
       hashesById.set(getLocalId({ ...entry, id: undefined }, name), entry.sha256);
   }
-  const candidates = await cache.read((sql) =>
-    selectPossiblyLocalEntries(
-      sql,
-      projectNames,
-      [...hashesById.keys()].filter((id) => !isRuleEntryId(id)),
-      afterSequence,
-    ),
-  );
+
+  const entryIds = [...hashesById.keys()].filter((id) => !isRuleEntryId(id));
+  const candidates = await cache.read((sql) => selectPossiblyLocalEntries(sql, projectNames, entryIds, afterSequence));
   if (candidates === undefined) return { localSequences: [], types };
+
   const versions = index?.versions ?? (await readVersions(folder));
   const isLocalId = (id: string): boolean =>
     hashesById.has(id) ||
     versions.get(id)?.some((version) => version.entry !== undefined || hashesById.has(version.id)) === true;
+
   // Don't classify rules as local. Search doesn't read rule files, so it can find the project's own rules only if they
   // are treated as received entries.
   const sameOriginEntries = candidates.sameOriginVersions.filter(({ id }) => !isRuleEntryId(id));
@@ -178,29 +177,29 @@ export async function buildCacheView(
   ]);
   /** Returns the entries for which none of the version IDs passes `isRecognized`. */
   const listUnrecognizedEntries = (isRecognized: (id: string) => boolean): typeof sameOriginEntries => {
-    const recognizedEntries = new Set(chains.flatMap(([id, chain]) => (isRecognized(id) ? chain : [])));
+    const recognizedEntries = new Set(chains.filter(([id]) => isRecognized(id)).flatMap(([, chain]) => chain));
     return sameOriginEntries.filter((entry) => !recognizedEntries.has(entry));
   };
+
   const isInFiles = (id: string): boolean =>
     hashesById.has(id) || versions.get(id)?.some((version) => hashesById.has(version.id)) === true;
   const needsBranchIds =
     origins?.includes(project) !== false && listUnrecognizedEntries(findsUnfiled ? isInFiles : isLocalId).length > 0;
   // A shallow clone can't tell which entries it once had, so it shows all that it lacks.
   const branchIds = needsBranchIds ? await readBranchIds(folder, projectNames) : undefined;
+
   const listUnlessCommitted = (isRecognized: (id: string) => boolean): typeof sameOriginEntries =>
     needsBranchIds ? listUnrecognizedEntries((id) => isRecognized(id) || branchIds?.has(id) === true) : [];
   const nonLocalEntries = new Set(listUnlessCommitted(isLocalId));
   const unfiledEntries = findsUnfiled
     ? listUnlessCommitted(isInFiles).filter((entry) => !nonLocalEntries.has(entry))
     : [];
+
   // IDs are unique only within a project, so also compare the text of entries from other projects.
   const forkCopies = candidates.sameIdEntries.filter(({ id, content }) => hashesById.get(id) === sha256Hex(content));
+  const localEntries = [...sameOriginEntries.filter((entry) => !nonLocalEntries.has(entry)), ...forkCopies];
   return {
-    localSequences: candidates.localSequences.concat(
-      [...sameOriginEntries.filter((entry) => !nonLocalEntries.has(entry)), ...forkCopies].map(
-        ({ sequence }) => sequence,
-      ),
-    ),
+    localSequences: candidates.localSequences.concat(localEntries.map(({ sequence }) => sequence)),
     unfiledSequences: unfiledEntries.map(({ sequence }) => sequence),
     localRuleSequences: candidates.sameOriginVersions
       .filter(({ id }) => isRuleEntryId(id))

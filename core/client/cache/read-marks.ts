@@ -91,12 +91,14 @@ async function estimateMark(paths: ProjectPaths, env: Env, cache: ProjectCache):
   const { values = [] } = (await findHubFolder(paths, env)?.readSequences.read()) ?? {};
   const [saved] = values as readonly { readonly sequences?: readonly number[] }[];
   const sequences = saved?.sequences ?? [];
+
   return cache.entries.read((sql) => {
     if (selectSyncProgress(sql)?.cursor === undefined) return undefined;
     const upTo = selectSequenceAt(sql, new Date(Date.now() - DAY_MS).toISOString());
     const listedEntries = sequences
       .filter((sequence) => sequence > upTo)
-      .flatMap((sequence) => selectEntryUpTo(sql, sequence) ?? []);
+      .map((sequence) => selectEntryUpTo(sql, sequence))
+      .filter((entry) => entry !== undefined);
     return { upTo, beyond: listedEntries.map(entryKey) };
   });
 }
@@ -129,6 +131,7 @@ export async function updateReadMark(
 ): Promise<StoredReadMark | undefined> {
   const cache = await findProjectCache(paths, env, () => undefined);
   if (cache === undefined) return undefined;
+
   let newMark: StoredReadMark | undefined;
   await editMarks(getReadMarksPath(env, cache.connection.hub_id), async (marks) => {
     const storedMark = await findMark(marks, cache);
@@ -137,14 +140,17 @@ export async function updateReadMark(
       ? { ...mergeReadMarks(seed, { beyond: storedMark?.beyond ?? [] }), isSeeded: true }
       : (storedMark ?? (await estimateMark(paths, env, cache)));
     if (baseMark === undefined) return marks;
+
     const oldMark = { ...baseMark, ...mergeReadMarks(baseMark, seed ?? {}) };
     const changedMark: StoredReadMark = { ...oldMark, ...change(oldMark) };
+
     const readTime = (sql: Sqlite): string | undefined =>
       (selectSyncProgress(sql)?.cursor?.sequence ?? 0) < changedMark.upTo
         ? undefined
         : selectEntryUpTo(sql, changedMark.upTo)?.received_at;
     const hasMoved = usesSeed || changedMark.upTo !== storedMark?.upTo;
     newMark = hasMoved ? { ...changedMark, upToTime: await cache.entries.read(readTime) } : changedMark;
+
     const viewKey = getViewKey(cache.connection);
     const { [viewKey]: _, ...otherMarks } = marks;
     return { ...otherMarks, [viewKey]: newMark };

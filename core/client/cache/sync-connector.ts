@@ -127,8 +127,10 @@ export class SyncConnector {
     // Read the ledger before opening the session. This guarantees that the hub acknowledged every ledger entry before
     // sending its `hello`.
     const ledger = await readLedger(this.folder);
+
     const addresses = [...new Set([...this.preferredAddresses, ...listAddresses(connection)])];
     this.status.update({ phase: 'connecting', address: addresses[0], cursor: writer.cursor });
+
     const failures: HubError[] = [];
     const onFailure = (failure: HubError): void => {
       failures.push(failure);
@@ -143,6 +145,7 @@ export class SyncConnector {
     );
     const result = session instanceof HubError ? session : await this.useSession(session, writer, ledger, signal);
     if (result === 'reconnect now') return result;
+
     // Another node may still accept this client.
     const isPermanent =
       session instanceof HubError
@@ -151,6 +154,7 @@ export class SyncConnector {
     const isTokenRejected = result.code === 'unauthenticated';
     if (isPermanent && isTokenRejected) await this.hooks.onTokenRejected?.(signal);
     if ((isTokenRejected || result.code === 'sign_in_expired') && !signal.aborted) await writer.freeze();
+
     const hasOtherNode = !(session instanceof HubError) && this.preferredAddresses.length > 0;
     return { kind: isPermanent ? 'rejected' : 'session lost', error: result, hasOtherNode };
   }
@@ -192,20 +196,24 @@ export class SyncConnector {
     });
     this.session = session;
     status.updateSilently({ isLeaderless: session.isLeaderless });
+
     this.failover.watch(session, connection.value ?? writer.connection, () => {
       status.update({ isLeaderless: session.isLeaderless });
       this.hooks.onLive?.();
     });
     const failure = await syncSession.run(ledger, signal);
     const { error, addresses } = await session.closed;
+
     this.session = undefined;
     status.updateSilently({ phase: 'connecting' });
     this.hooks.onSessionEnd?.();
     this.notifyChange();
     await syncSession.applyTask.catch(() => undefined);
+
     const { nextAddress } = this.failover;
     if (nextAddress !== undefined) this.preferredAddresses = [nextAddress];
     if (syncSession.wasCacheReset || nextAddress !== undefined) return 'reconnect now';
+
     const savedAddresses = connection.value === undefined ? [] : listAddresses(connection.value);
     const otherAddresses = savedAddresses.filter((address) => address !== session.address);
     this.preferredAddresses = [...filterUsableAddresses(addresses), ...otherAddresses];

@@ -32,6 +32,7 @@ export class SyncFailover {
     const { signal } = endController;
     this.current = { session, connection, signal };
     this.nextAddress = undefined;
+
     let isSearching = false;
     const search = async (): Promise<void> => {
       if (isSearching) return;
@@ -43,6 +44,7 @@ export class SyncFailover {
       }
       isSearching = false;
     };
+
     session.onLeaderChange = () => {
       onChange();
       void search();

@@ -48,6 +48,7 @@ export class SyncSession {
     const { status, sender, shouldSend } = this.options;
     signal.addEventListener('abort', () => void session.close(), { once: true });
     if (signal.aborted) void session.close();
+
     let failure: HubError | undefined;
     try {
       status.update({ address: session.address, head: session.hello.head, etag: session.hello.etag });
@@ -60,6 +61,7 @@ export class SyncSession {
     } catch (error) {
       failure = asHubError(error);
     }
+
     await session.close();
     await session.closed;
     this.hasEnded = true;
@@ -77,15 +79,18 @@ export class SyncSession {
     const { access, head } = session.hello;
     const isAwaitingApproval = access?.pending === true;
     await assertNoLostEntries(session, outbox, ledger, writer);
+
     await this.saveHubInfo();
     this.reportApproval(isAwaitingApproval);
     const sharingNotice = await connection.saveSharingUsers(session);
     if (sharingNotice !== undefined) this.options.onSharing(sharingNotice);
+
     if (isAwaitingApproval) await writer.freeze();
     else await this.prepareCache();
     const { cursor, filter } = writer;
     const isSendOnly = isAwaitingApproval || filter.types?.length === 0;
     status.update({ cursor: isSendOnly ? head : cursor });
+
     session.onMirrorLabels = (changes) => this.trackTask(writer.applyMirrorLabels(changes));
     session.onGuides = (machine) => this.trackTask(connection.save({ guides_machine: machine }));
     if (isSendOnly) return head;

@@ -52,10 +52,12 @@ export async function answerQuery(
   const checkout = allowsGuides(filters) ? await source.loadGuides() : undefined;
   const isOwnWanted = filters.source !== 'hub' && (filters.project ?? checkout?.project) === checkout?.project;
   const ownGuides = isOwnWanted ? checkout : undefined;
+
   const hasSimilarEntries = options.meaning !== undefined;
   if (allowsGuides(filters) && filters.source !== 'local')
     hubGuides?.start({ ...filters, limit }, checkout, hasSimilarEntries);
   if (hubGuides?.findsEntries === true) await hubGuides.finish(limit);
+
   const getMeaning = (): Meaning | undefined => (isKeywordsOnly ? undefined : (options.meaning ?? hubGuides?.meaning));
   const findEntries = () =>
     findCandidates(source, [query], { ...filters, limit }, { ...options, meaning: getMeaning() });
@@ -66,12 +68,14 @@ export async function answerQuery(
   });
   // The request must end even if the local search fails.
   const { found, identified, ownMatches } = await searchLocally().finally(() => hubGuides?.finish(limit));
+
   const ownSelection = ownMatches && ownGuides?.addMeaning(ownMatches, hubGuides?.checkoutSimilarities ?? new Map());
   const guides = [ownSelection ?? [], hubGuides?.listCandidates(query) ?? []].flat();
   const answer = answerSearch(
     { query, filters, project: source.options.project, favorsProject: true, order },
     { ...(found ?? NO_ENTRIES), guides, identified, meaning: getMeaning() },
   );
+
   const isEmpty = answer.results.length === 0;
   if (isEmpty && found !== undefined) await requireUsableCache(source, filters, found);
   const unreadNote = ownGuides?.describeUnread();

@@ -44,19 +44,19 @@ export function countLocalTerms(
     const foundTerms = findTerms(getSearchLabels(entry));
     return terms.map((term) => foundTerms.filter((found) => found === term).length);
   };
+
   const countsByView = new Map<EntryView, readonly number[]>();
   for (const [position, entry] of entries.entries()) {
     const view = viewsByEntry.get(entry);
     if (view === undefined || view.content !== entry.readText()) continue;
     const counts = columns.map((column) => column.get(position) ?? 0);
     if (counts.some((count) => count >= MAX_COUNT)) continue;
+
     // The table has the file's labels, but a record that the hub has too is labeled with its project.
     const inFile = countInLabels(entry);
     const inView = countInLabels(view);
-    countsByView.set(
-      view,
-      counts.map((count, index) => count - getAt(inFile, index) + getAt(inView, index)),
-    );
+    const viewCounts = counts.map((count, index) => count - getAt(inFile, index) + getAt(inView, index));
+    countsByView.set(view, viewCounts);
   }
   return countsByView;
 }

@@ -261,12 +261,13 @@ export class Catalog {
    */
   async get(identifiers: readonly string[], policy: LookupPolicy = {}): Promise<(FoundEntry | undefined)[]> {
     const listEntriesOf = (results: readonly (FoundEntry | undefined)[]): EntryView[] =>
-      results.flatMap((found) => found?.entry ?? []);
+      results.filter((found) => found !== undefined).map(({ entry }) => entry);
     const results = await this.source.withRuleStates(
       () => lookUpEntries(toEntrySource(this.source), identifiers, policy),
       listEntriesOf,
     );
     if (results.includes(undefined)) await this.warnAboutDoubts();
+
     const mark = await this.checkSources(listEntriesOf(results));
     return Promise.all(
       results.map(async (found) => found && { ...found, entry: await this.markForgotten(mark(found.entry)) }),
@@ -284,7 +285,7 @@ export class Catalog {
    * @returns a function that sets `changed_source` on an entry that is behind
    */
   async checkSources(entries: readonly Pick<EntryView, 'id' | 'origin' | 'isRecord'>[]) {
-    const ids = entries.flatMap(({ id, origin, isRecord }) => (origin === undefined && isRecord !== true ? id : []));
+    const ids = entries.filter(({ origin, isRecord }) => origin === undefined && isRecord !== true).map(({ id }) => id);
     const files = await findStaleCopies(this.paths, ids);
     return <E extends Pick<EntryView, 'id' | 'origin'>>(entry: E): E =>
       entry.origin === undefined && files.has(entry.id) ? { ...entry, changed_source: files.get(entry.id) } : entry;
@@ -494,15 +495,18 @@ export class Catalog {
         const sequence = findCountedNews(lifecycle);
         return sequence !== undefined && (sequence === row?.entry.sequence || sequence > (after?.sequence ?? 0));
       };
-      const entries = rows.flatMap((row) => {
+
+      const entries = [];
+      for (const row of rows) {
         const lifecycle = lifecycles.find(row.entry);
-        if (lifecycle === undefined || !isNew(lifecycle, row)) return [];
+        if (lifecycle === undefined || !isNew(lifecycle, row)) continue;
         // An entry can be replaced without getting a version of its own.
         const replaced = lifecycles
           .listPredecessors(lifecycle)
           .filter((other) => other.news?.successor !== undefined && types.includes(other.shown.type) && isNew(other));
-        return [reader.describe(row), ...reader.describeNewest(replaced.map(({ versions }) => versions))];
-      });
+        entries.push(reader.describe(row), ...reader.describeNewest(replaced.map(({ versions }) => versions)));
+      }
+
       return {
         entries: [...new Map(entries.map((entry) => [entry.sequence, entry])).values()],
         head: sql && selectSyncProgress(sql)?.cursor,

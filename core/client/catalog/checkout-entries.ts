@@ -31,6 +31,7 @@ export async function readComparedStates(
 ): Promise<ComparedStates | undefined> {
   const { entries, versions, twins, isMirrored } = files;
   if (folder === undefined || versions === undefined) return undefined;
+
   const unsettled: IndexedEntry[] = [];
   const settledIds: string[] = [];
   for (const entry of entries) {
@@ -40,6 +41,7 @@ export async function readComparedStates(
     } else if (isSettled(entry, versions.get(entry.id))) settledIds.push(entry.id);
     else unsettled.push(entry);
   }
+
   const query = { folder, project, versions, entries: unsettled.map(toFileEntry), settledIds, types: ENTRY_TYPES };
   const items = await readEntryStates(query);
   const missingItems = items
@@ -71,13 +73,17 @@ export function createCheckoutEntries(
   };
   const indexEntries = lazy(() => new Map([...aliases, ...entries.map((entry) => [entry.id, entry] as const)]));
   const versionsByEntry = new Map<IndexedEntry, Versions>();
+
   return {
     find(name) {
       if (name.origin !== origin) return undefined;
       // A file has the first version's ID, while another entry refers to whichever version its author read.
       const missingFirstId = sharedVersions?.get(name.id)?.[0]?.supersedes ?? '';
-      const [entry] = [...listIds(name.id), missingFirstId].flatMap((id) => indexEntries().get(id) ?? []);
+      const entry = [...listIds(name.id), missingFirstId]
+        .map((id) => indexEntries().get(id))
+        .find((found) => found !== undefined);
       if (entry === undefined) return undefined;
+
       const versions: Versions = versionsByEntry.get(entry) ?? [toVersion(entry)];
       versionsByEntry.set(entry, versions);
       return versions;

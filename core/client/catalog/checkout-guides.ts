@@ -61,10 +61,12 @@ export class CheckoutGuides {
   /** Gives each guide the similarity of the hub's page at its path, and adds the most similar of the other guides. */
   addMeaning(candidates: GuideCandidates, similarities: ReadonlyMap<string, PageSimilarity>): GuideCandidates {
     const selectedPaths = new Set([...candidates.termCounts.keys()].map((guide) => guide.path));
-    const others = this.index.guides.flatMap((guide) => {
+    const others: { guide: IndexedGuide; similar: PageSimilarity }[] = [];
+    for (const guide of this.index.guides) {
       const similar = similarities.get(guide.path);
-      return similar === undefined || selectedPaths.has(guide.path) ? [] : { guide, similar };
-    });
+      if (similar !== undefined && !selectedPaths.has(guide.path)) others.push({ guide, similar });
+    }
+
     const related = others
       .sort((a, b) => b.similar.similarity - a.similar.similarity)
       .slice(0, MAX_RELATED_HITS)
@@ -80,6 +82,7 @@ export class CheckoutGuides {
     const { guides, skipped } = this.index;
     const readings = [cwd, this.root].map((folder) => toRelativePath(this.root, path.resolve(folder, name)));
     if (foldPath(name).startsWith(`${this.project}/`)) readings.push(name.slice(this.project.length + 1));
+
     for (const reading of readings) {
       const problem = skipped.find((file) => file.path === reading);
       if (problem) throw new HubError('bad_data', escapeLine(`The guide ${reading} was left out. ${problem.message}`));
@@ -90,6 +93,7 @@ export class CheckoutGuides {
         guides.find((file) => parseGuideReference(file.path).name === reading);
       if (guide !== undefined) return this.describe(guide);
     }
+
     const reasons = [...readReasons(this.index)];
     const folded = readings.map(foldPath);
     const [page, reason] = reasons.find(([file]) => folded.includes(foldPath(file))) ?? [];

@@ -64,22 +64,18 @@ export class CodeLinks {
   static async load(catalog: Catalog, { isCandidate, followsLines = true }: LoadOptions = {}): Promise<CodeLinks> {
     const { entries } = await catalog.list({ project: catalog.project, includesOlder: true, isCandidate });
     // A CI job reads the hub as another project, so it gets the hub's copies of its own entries too.
-    const localIds = new Set(entries.flatMap(({ source, id }) => (source === 'local' ? id : [])));
+    const localIds = new Set(entries.filter(({ source }) => source === 'local').map(({ id }) => id));
     const isCopy = ({ source, first_id: firstId = '' }: EntryView): boolean =>
       source === 'hub' && localIds.has(firstId);
-    return new CodeLinks(
-      catalog,
-      entries.filter((entry) => !isCopy(entry)),
-      followsLines,
-    );
+    const uniqueEntries = entries.filter((entry) => !isCopy(entry));
+    return new CodeLinks(catalog, uniqueEntries, followsLines);
   }
 
   /** Finds every link of a file. Only a citation leads to an entry that isn't current. */
   async find(code: CodeFile, citations = findCitations(code.lines)): Promise<FileLink[]> {
     const aboutLinks = await this.findByAbout(code);
-    const aboutEntries = new Set(
-      aboutLinks.flatMap(({ entry, kind }) => (['lines', 'file'].includes(kind) ? entry : [])),
-    );
+    const directLinks = aboutLinks.filter(({ kind }) => kind === 'lines' || kind === 'file');
+    const aboutEntries = new Set(directLinks.map(({ entry }) => entry));
     const textLinks = (await this.findByText(code.file)).filter(({ entry }) => !aboutEntries.has(entry));
     return [...aboutLinks, ...(await this.findCited(code.file, citations, code)), ...textLinks];
   }

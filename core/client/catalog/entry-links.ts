@@ -49,18 +49,23 @@ export async function findLinkedProject(
   preferredProjects: readonly ProjectPaths[],
   env: Env,
 ): Promise<ProjectPaths> {
-  const otherProjects = (await listConnectedProjects(env)).flatMap(({ folder }) => folder?.project ?? []);
+  const otherProjects = (await listConnectedProjects(env)).map(({ folder }) => folder?.project);
   // The read-only project has no subscriptions that could exclude the entry.
   const readOnlyProject = await ensureReadOnlyProject(env);
-  for (const paths of [...preferredProjects, ...(readOnlyProject ? [readOnlyProject] : []), ...otherProjects]) {
+  for (const paths of [...preferredProjects, readOnlyProject, ...otherProjects]) {
+    if (paths === undefined) continue;
     const connection = await readConnection(paths, env).catch(onHubError(() => undefined));
     if (connection !== undefined && isLinkedHub(connection, link)) return paths;
   }
+
   // A hub with its own certificate has a name that its clients may not use.
-  for (const paths of link.webAddress === undefined ? [] : preferredProjects) {
-    const hub = await loadLinkedHub(paths, env).catch(onHubError(() => undefined));
-    if (hub?.webAddress === link.webAddress) return paths;
+  if (link.webAddress !== undefined) {
+    for (const paths of preferredProjects) {
+      const hub = await loadLinkedHub(paths, env).catch(onHubError(() => undefined));
+      if (hub?.webAddress === link.webAddress) return paths;
+    }
   }
+
   const advice = 'Ask whoever sent the link for an invitation.';
   throw new HubError('config', 'This link is for a hub that none of your projects is connected to.', { advice });
 }

@@ -45,6 +45,7 @@ export async function findCandidates(
   const isIndexed = listActiveFilters(query).every((name) => INDEXED_FILTERS.includes(name));
   const filter = { ...toSearchFilter(query), limit: isIndexed ? limit : undefined };
   const mergeRules = await source.loadRuleMerger(query, rules);
+
   return source.read(query, (snapshot) => {
     const { sql, reader } = snapshot;
     const view = { ...snapshot.view, archivedProjects: reader.getArchivedProjects() };
@@ -55,17 +56,20 @@ export async function findCandidates(
       isMatch: createEntryTest(query, project),
       similarSequences: meaning && new Set(meaning.similar.entries.map(({ sequence }) => sequence)),
     });
+
     const wasCacheSearched = sql !== undefined && query.source !== 'local';
     const selections = wasCacheSearched
       ? texts.map((text) => selectSearchCandidates(sql, text, filter, view, local.countMatches))
       : [];
     const matches = new Map(selections.flatMap(({ candidates }) => candidates).map((row) => [row.entry.sequence, row]));
     const rows = wasCacheSearched ? addSimilarCandidates(sql, [...matches.values()], meaning?.similar, view) : [];
+
     const knownWords = texts[0].words?.filter(({ term }) => local.countMatches(term, 1) > 0);
     const cacheStats = selections[0]?.corpusStats ?? {
       ...EMPTY_CORPUS_STATS,
       knownTerms: new Set(knownWords?.map(({ term }) => term)),
     };
+
     const allRows = reader.inCheckout.addRelated(rows);
     const received = snapshot.describeReceived(allRows);
     const countTerms = (): CandidateCounts =>

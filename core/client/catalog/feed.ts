@@ -101,16 +101,19 @@ class FeedScan {
       stepSize = Infinity,
     } = this.query;
     this.lastSequence ??= selectEntryUpTo(sql, end)?.sequence ?? 0;
+
     // An import takes no steps, however long it is.
     const upToSequence = selectLastArrival(sql, Math.min(end, this.lastSequence));
     const afterSequence = Math.max(start, upToSequence - stepSize);
     const types = kinds?.map(toEntryType) ?? ENTRY_TYPES;
     this.addArrivals(sql, { afterSequence, upToSequence, types, origin: project, excludedOrigins: excludedProjects });
+
     const next = selectEntryUpTo(sql, afterSequence);
     const hasNext =
       next !== undefined && next.sequence > start && Date.parse(next.received_at) >= (since?.getTime() ?? 0);
     const hasEnough = this.arrivals.length > limit || this.query.isEnough?.(this.arrivals) === true;
     if (hasNext && !hasEnough) return afterSequence;
+
     if (this.query.listsImports === true)
       this.imports = this.listImports(sql, this.lastSequence).filter(({ sequence }) => sequence > afterSequence);
     return undefined;
@@ -177,7 +180,7 @@ export async function loadSharedEntries(source: CatalogSource, sequences: readon
     const views = await source.readShared((_, reader) => reader.describeNewest(reader.shared.loadBySequence(batch)));
     for (const entry of views ?? []) entries.set(entry.sequence, entry);
   }
-  return sequences.flatMap((sequence) => entries.get(sequence) ?? []);
+  return sequences.map((sequence) => entries.get(sequence)).filter((entry) => entry !== undefined);
 }
 
 /** Lists those of the given versions that haven't been retracted or hidden. */

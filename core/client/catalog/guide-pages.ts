@@ -82,6 +82,7 @@ export async function createGuideLink(
     const hub = await loadLinkedHub(catalog.reader, catalog.options.env);
     return { link: buildGuideLink(hub, guide, guide), text: formatGuideLink(hub, guide, guide) };
   }
+
   if (pages.filesUrl === undefined)
     throw new HubError('bad_data', `${reason} ctx doesn't know its code host either, so it has no link.`, {
       advice: 'An operator can publish guides with: ctx hub mirror <repository> --guides',

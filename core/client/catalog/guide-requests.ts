@@ -28,20 +28,18 @@ async function askOtherNodes<T extends GuideCoverage>(
   const responses = [first];
   const completion = new AbortController();
   let { unsearched } = first;
+
   const ask = async (address: string): Promise<void> => {
     const node = { ...access, addresses: [address] };
-    const { value } = await sendQuery(
-      node,
-      path,
-      buildBody(first.unsearched),
-      AbortSignal.any([signal, completion.signal]),
-    );
+    const stopSignal = AbortSignal.any([signal, completion.signal]);
+    const { value } = await sendQuery(node, path, buildBody(first.unsearched), stopSignal);
     // Several addresses may lead to one node.
     if (!isResponse(value) || unsearched.every((project) => value.unsearched.includes(project))) return;
     responses.push(value);
     unsearched = unsearched.filter((project) => value.unsearched.includes(project));
     if (unsearched.length === 0) completion.abort();
   };
+
   if (unsearched.length > 0 && access.addresses.length > 1) await Promise.allSettled(access.addresses.map(ask));
   return { responses, notice: describeUnsearched(unsearched) };
 }

@@ -133,6 +133,7 @@ export class HubGuideSearch {
     const { project, limit = Infinity, isGuidesOnly } = query;
     const { access, options } = this;
     const { state, connection } = access;
+
     // A user who said no needs a reminder only when asking for nothing but guides.
     if (state === 'unanswered' || (state === 'off' && isGuidesOnly === true))
       this.notice = describeMissingConsent(access);
@@ -141,11 +142,13 @@ export class HubGuideSearch {
       this.notice = describeSearchFailure("The hub isn't responding.");
       return;
     }
+
     const subscribed = connection.origins && [...connection.origins, connection.project].filter(isProjectName);
     const usesMeaning = access.allowsMeaning === true && options.isAllWords !== true && isSemanticQuery(options.text);
     this.findsEntries = usesMeaning && !hasSimilarEntries && isGuidesOnly !== true;
     const meaning = { entries: this.findsEntries ? toSubscribedFilter(query, connection) : undefined };
     this.checkoutPaths = checkout?.paths ?? [];
+
     const buildBody = (
       projects = project === undefined ? subscribed : ([project] as readonly string[]),
     ): GuideSearchRequest => ({
@@ -225,11 +228,13 @@ export async function readHubGuide(
   const [, typedProject = '', path = ''] = /^([^/]+)\/(.+)$/.exec(name) ?? [];
   const project = typedProject.toLowerCase();
   if (access.state === 'not_offered' || !isProjectName(project)) return undefined;
+
   const fail = (reason: string): HubError => new HubError('bad_data', reason);
   if (access.state !== 'on') throw fail(describeMissingConsent(access));
   const request = { path: GUIDE_READ_PATH, buildBody: () => ({ project, path }), isResponse: isGuideReadResponse };
   const { responses, notice } = await startRequest(access, request, waitMs)();
-  const [guide] = responses.flatMap((response) => response.guide ?? []);
+
+  const guide = responses.map((response) => response.guide).find((found) => found !== null);
   if (guide === undefined && responses.some(({ held }) => held === true)) throw fail(HELD_GUIDE_NOTICE);
   if (guide === undefined && notice !== undefined) throw fail(notice);
   return guide && toView(guide);

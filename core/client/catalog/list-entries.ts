@@ -38,6 +38,7 @@ export async function listEntries(source: CatalogSource, query: EntryQuery, rule
   const { includesOlder = false, limit, isCandidate } = query;
   const isMatch = createEntryTest(query, project);
   const mergeRules = await source.loadRuleMerger(query, rules);
+
   return source.read(query, ({ sql, view, localEntries, hasOtherText, describeLocal, describeReceived }) => {
     const hasReceived = sql !== undefined && query.source !== 'local';
     const rows = hasReceived ? selectNewestEntries(sql, view, includesOlder, toSearchFilter(query)) : [];
@@ -45,6 +46,7 @@ export async function listEntries(source: CatalogSource, query: EntryQuery, rule
     const mayMatch = (entry: IndexedEntry): boolean => isCandidate?.(entry.readText()) !== false || hasOtherText(entry);
     const keptRows = rows.filter(({ entry }) => isCandidate?.(entry.content) !== false || isDraft(entry));
     const keptEntries = project === (query.project ?? project) ? localEntries.filter(mayMatch) : [];
+
     const views = [...describeLocal(sortInFileOrder(keptEntries, paths)), ...describeReceived(keptRows)];
     const entries = mergeRules(views).filter(isMatch);
     return {

@@ -61,6 +61,7 @@ class Selection {
   run(paths: ProjectPaths): LocalCandidates {
     const { queries, similarSequences } = this.request;
     const { localEntries, files, getShare, hasOtherText } = this.snapshot;
+
     for (const query of queries) this.addMatches(query);
     for (const [position, entry] of localEntries.entries()) {
       const { versions } = files.twins?.get(entry) ?? getShare(entry);
@@ -69,13 +70,16 @@ class Selection {
         this.selected.add(position);
     }
     this.addSuccessors();
+
     const positions = [...this.selected].sort((a, b) => a - b);
     this.describe(positions);
     const viewsByEntry = new Map(positions.map((at) => [getAt(localEntries, at), getAt(this.views, at)]));
     const [{ terms }] = queries;
     const isOmitted = (position: number): boolean => !this.selected.has(position);
     return {
-      entries: sortInFileOrder([...viewsByEntry.keys()], paths).flatMap((entry) => viewsByEntry.get(entry) ?? []),
+      entries: sortInFileOrder([...viewsByEntry.keys()], paths)
+        .map((entry) => viewsByEntry.get(entry))
+        .filter((view) => view !== undefined),
       countMatches: (term, limit) => this.takeMatching(listPositions(this.getPostings(term)), limit).length,
       countTerms: () =>
         countLocalTerms(
@@ -94,6 +98,7 @@ class Selection {
 
   private addMatches({ terms, phrases, words = [], numbers = [], titleKey }: Query): void {
     const { localEntries } = this.snapshot;
+
     const typedPostings = terms.map((term) => this.getPostings(term));
     const hasPhrases = (position: number): boolean => {
       const entry = getAt(localEntries, position);
@@ -102,12 +107,17 @@ class Selection {
     // A phrase can match parts of words, so an entry may match even if it contains none of the terms.
     const ranked = this.rank(typedPostings, phrases.length > 0 ? undefined : typedPostings.flatMap(listPositions));
     const foundCount = this.addBest(phrases.length > 0 ? ranked.filter(hasPhrases) : ranked);
-    for (const [position, { type, readText }] of numbers.length === 0 ? [] : localEntries.entries())
-      if (type === 'decision' && hasRecordNumber(readText(), numbers)) this.selected.add(position);
+
+    if (numbers.length > 0) {
+      for (const [position, { type, readText }] of localEntries.entries())
+        if (type === 'decision' && hasRecordNumber(readText(), numbers)) this.selected.add(position);
+    }
+
     const rarestPostings =
       typedPostings.filter(({ length }) => length > 0).sort((a, b) => a.length - b.length)[0] ?? [];
     for (const position of listPositions(rarestPostings))
       if (toTitleKey(getTitle(getAt(localEntries, position).readText())) === titleKey) this.selected.add(position);
+
     const isUnknown = ({ term }: QueryWord): boolean =>
       !listPositions(this.getPostings(term)).some((position) => this.selected.has(position)) &&
       this.takeMatching(listPositions(this.getPostings(term)), 1).length === 0;
@@ -121,8 +131,10 @@ class Selection {
 
   /** An entry's successor must be able to rank above it. */
   private addSuccessors(): void {
-    const ids = new Set([...this.selected].flatMap((position) => this.views[position]?.successor?.id ?? []));
+    const successorIds = [...this.selected].map((position) => this.views[position]?.successor?.id);
+    const ids = new Set(successorIds.filter((id) => id !== undefined));
     if (ids.size === 0) return;
+
     const { localEntries, getShare } = this.snapshot;
     for (const [position, entry] of localEntries.entries())
       if ([entry, ...getShare(entry).versions].some(({ id }) => ids.has(id))) this.selected.add(position);

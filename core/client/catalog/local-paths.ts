@@ -45,7 +45,8 @@ export async function listCheckouts({ paths, project, reader = paths, env }: Pat
   return (await listConnectedProjects(env))
     .filter(({ connection: other }) => other.hub_id === connection?.hub_id && other.project === origin)
     .toSorted((a, b) => Number(a.link !== undefined) - Number(b.link !== undefined))
-    .flatMap(({ folder }) => folder?.project.root ?? []);
+    .map(({ folder }) => folder?.project.root)
+    .filter((root) => root !== undefined);
 }
 
 /** Returns the real path of a file or folder, unless it is missing or a symbolic link leads out of the project. */

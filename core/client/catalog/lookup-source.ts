@@ -17,14 +17,15 @@ export function loadByReferences(source: CatalogSource, references: readonly str
   const parts = references.map((reference) => reference.replace(/^.*[/*]/, ''));
   const isNamed = (id: string): boolean => parts.some((part) => id.startsWith(part) || id.endsWith(part));
   const numbers = new Set(parts.map(Number));
+
   return source.read({ includesTwins: true }, ({ sql, view, files, localEntries, describeLocal, describeReceived }) => {
     const isMeant = ({ id }: IndexedEntry): boolean =>
       isNamed(id) ||
       (files.versions?.get(id) ?? []).some((version) => isNamed(version.id) || numbers.has(version.sequence ?? 0));
-    const rows = references.flatMap((reference) =>
-      sql === undefined ? [] : selectEntriesByReference(sql, view, reference),
-    );
+    const rows =
+      sql === undefined ? [] : references.flatMap((reference) => selectEntriesByReference(sql, view, reference));
     const local = describeLocal(sortInFileOrder(localEntries.filter(isMeant), source.options.paths));
+
     const rowsBySequence = new Map(rows.map((row) => [row.entry.sequence, row]));
     for (const { sequence = 0 } of local) rowsBySequence.delete(sequence);
     return [...local, ...describeReceived([...rowsBySequence.values()])];

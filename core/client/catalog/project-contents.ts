@@ -52,6 +52,7 @@ export async function loadProjectContents(source: CatalogSource, origin: string)
   const claimedSequences = new Set(
     await readStep((sql) => new CachedVersions(sql).listClaimed([origin]).map(getLastSequence)),
   );
+
   const entries: ReturnType<typeof categorize> = [];
   for (let isDone = false; !isDone;) {
     const batch = await readStep((sql) => {
@@ -61,13 +62,15 @@ export async function loadProjectContents(source: CatalogSource, origin: string)
     entries.push(...(batch ?? []));
     isDone = batch?.length !== ENTRIES_PER_STEP;
   }
+
   entries.sort((a, b) => Number(a.written < b.written) - Number(a.written > b.written) || b.sequence - a.sequence);
-  const groups = groupBy(
-    entries.filter(({ isListed }) => isListed),
-    ({ category }) => category,
-  );
-  return CATEGORIES.flatMap((category) => {
+  const listedEntries = entries.filter(({ isListed }) => isListed);
+  const groups = groupBy(listedEntries, ({ category }) => category);
+
+  const contents: ProjectContents[number][] = [];
+  for (const category of CATEGORIES) {
     const sequences = groups.get(category)?.map(({ sequence }) => sequence);
-    return sequences === undefined ? [] : [[category, sequences] as const];
-  });
+    if (sequences !== undefined) contents.push([category, sequences]);
+  }
+  return contents;
 }

@@ -56,16 +56,18 @@ export async function loadRuleEntries(root: string, project: string): Promise<Ru
   const isLocalRuleCopy: RuleEntries['isCopy'] = (entry) => entry.origin === project && getEntryKind(entry) === 'rule';
   if (!hasRuleFiles(root))
     return { project, entries: [], allEntries: [], originsBySource: new Map(), isCopy: isLocalRuleCopy };
+
   const { config, set: ruleSet } = (await import('../rules/load-rules')).loadProjectRules(root);
   const { findRuleException } = await import('../../rules/rule-set');
   const originsBySource = new Map(config.sources.map((source) => [source.name, source.project ?? source.name]));
   const convertRule = (rule: Rule): FileEntry => toEntry(rule, rule.source && originsBySource.get(rule.source));
   const allEntries = [...ruleSet.rules, ...ruleSet.shadowed.map(({ rule }) => rule)].map(convertRule);
-  const qualifiedNames = new Set(
-    allEntries.flatMap(({ origin, id }) => (origin === undefined ? [] : `${origin}/${id}`)),
-  );
+
+  const followedEntries = allEntries.filter(({ origin }) => origin !== undefined);
+  const qualifiedNames = new Set(followedEntries.map(({ origin, id }) => `${origin}/${id}`));
   // A Git source can have another name on the hub, so also recognize a rule by its name and title.
   const idsWithTitles = new Set(allEntries.map(({ id, title }) => `${id} ${title}`));
+
   return {
     project,
     entries: ruleSet.rules.filter((rule) => findRuleException(ruleSet, rule) === undefined).map(convertRule),

@@ -68,9 +68,11 @@ export interface UserFeed extends Feed {
 async function loadFeedReader({ paths, reader: readerProject, options: { env } }: Catalog): Promise<FeedReader> {
   const { project = '', client = '' } = (await readConnection(readerProject, env)) ?? {};
   if (!hasRuleFiles(paths.root)) return { ...ANONYMOUS_READER, project, client };
+
   const { sources } = (await import('../rules/rule-files')).loadRulesConfig(paths.root, []);
-  const followedProjects = new Set(sources.flatMap((source) => source.project ?? []));
+  const followedProjects = new Set(sources.map((source) => source.project).filter((name) => name !== undefined));
   if (followedProjects.size === 0) return { ...ANONYMOUS_READER, project, client };
+
   const { countPendingUpdates } = await import('../follow/pending-updates');
   const updates = await countPendingUpdates(paths.root, readerProject, env);
   return { project, client, followedProjects, changedRules: new Set(updates.flatMap(({ ruleKeys }) => ruleKeys)) };
@@ -96,6 +98,7 @@ export async function loadUserFeed(catalog: Catalog, query: UserFeedQuery): Prom
   const reader = await loadFeedReader(catalog);
   const summary = await catalog.readSummary();
   if (summary === undefined) return undefined;
+
   const isUnread = createUnreadTest(mark, reader);
   const isUnseen = createUnseenTest(mark, reader);
   // A time range is also used for digests, which must not depend on who prints them.
@@ -112,21 +115,26 @@ export async function loadUserFeed(catalog: Catalog, query: UserFeedQuery): Prom
     listsReplaced,
     limit,
   });
+
   const imports = feed.imports.filter((entries) => since !== undefined || !isOwnShare(entries, reader));
   const smallImports = imports.filter(isSmallImport);
-  const backlogEntries = (
-    await catalog.getBacklogEntries(smallImports, smallImports.length * MAX_LISTED_BACKLOG)
-  ).filter((entry) => since !== undefined || !mark.beyond.includes(entryKey(entry)));
+  const smallImportEntries = await catalog.getBacklogEntries(smallImports, smallImports.length * MAX_LISTED_BACKLOG);
+  const backlogEntries = smallImportEntries.filter(
+    (entry) => since !== undefined || !mark.beyond.includes(entryKey(entry)),
+  );
   const room = limit - feed.entries.length;
+
   const answers = (await catalog.listFlagAnswers())
     .filter((answer) => (since === undefined ? isAnswerUnread(answer, mark) : answer.at >= since.toISOString()))
     .filter(({ entry }) => createEntryTest({ project, kind }, catalog.project)(entry));
+
   const mentionQuery = { afterSequence, kinds, project, isSelected, mentioned: reader.client, limit: MAX_MENTIONS };
   const listMentions = async (): Promise<readonly ReceivedView[]> =>
     feed.hasMore
       ? (await catalog.feed(mentionQuery)).entries
       : feed.entries.filter(({ content }) => mentionsUser(content, reader.client)).slice(0, MAX_MENTIONS);
   const mentions = listsMentions === true && since === undefined ? await listMentions() : [];
+
   return {
     ...feed,
     mentions,
@@ -190,13 +198,12 @@ const SCAN_STEP_SIZE = 500;
  * @throws HubError `too_large` if the keys still don't fit, because dropping any would make entries unread again
  */
 export async function markManyAsRead(catalog: Catalog, entries: readonly ArrivedEntry[]): Promise<void> {
-  const {
-    reader: readerProject,
-    options: { env },
-  } = catalog;
+  const readerProject = catalog.reader;
+  const { env } = catalog.options;
   const { upTo: afterSequence, beyond } = (await loadReadMark(readerProject, env)) ?? EVERYTHING_READ;
   const keys = entries.map(entryKey);
   if (beyond.length + keys.length <= MAX_UNCOMPACTED_KEYS) return markAsRead(readerProject, env, entries);
+
   const upToSequence = entries.reduce((last, entry) => Math.max(last, getFeedSequence(entry)), afterSequence);
   const newMark = { upTo: afterSequence, beyond: [...beyond, ...keys] };
   const reader = await loadFeedReader(catalog);
@@ -212,6 +219,7 @@ export async function markManyAsRead(catalog: Catalog, entries: readonly Arrived
   const answers = (await catalog.listFlagAnswers()).filter((answer) =>
     isAnswerUnread(answer, { upTo: afterSequence, beyond }),
   );
+
   const oldestUnread = [...unread.entries.slice(-1), ...tasks.entries.slice(-1), ...answers.slice(-1)];
   const upTo = Math.min(upToSequence, ...oldestUnread.map((item) => getFeedSequence(item) - 1));
   const isLaterKey = await createLaterKeyTest(readerProject, env, upTo);

@@ -87,6 +87,7 @@ export function parseSourceArgument(
   if ([sourceArgument, ref, folder, ...only].some((value) => value?.replaceAll(',', '').trim() === '')) {
     throw new HubError('usage', "The source, --ref, --folder and --only can't be empty.");
   }
+
   const project = isGit ? undefined : normalizeProjectName(sourceArgument);
   // Lists print a rule as `web/no-console` or `rule:no-console`.
   const ruleNames = only.map((names) => names.replaceAll(/(?<=^|,) *(?:[\w.-]+\/)?(?:rule:)?/g, ''));
@@ -98,6 +99,7 @@ export function parseSourceArgument(
     folder,
     only: ruleNames,
   };
+
   const [source] = parseRulesConfig(editRulesConfig('', { list: 'sources', remove: [], add: newItem })).config.sources;
   if (source === undefined) throw new Error('the edit has added a source');
   return source;
@@ -126,7 +128,10 @@ export async function writeFollowedSource(root: string, update: PreparedUpdate):
     existingSource !== undefined && describeSourceSettings(existingSource) === describeSourceSettings(source);
   const edit = { list: 'sources', remove: index === -1 ? [] : [index], add: toConfigItem(source) } as const;
   const saveConfig = isListed ? undefined : prepareConfigEdit(root, edit);
+
   await writeUpdates(root, [update]);
   await saveConfig?.();
-  return [...(isListed ? [] : [RULES_CONFIG_FILE]), ...listChangedPinnedFiles([update])];
+
+  const pinnedFiles = listChangedPinnedFiles([update]);
+  return isListed ? pinnedFiles : [RULES_CONFIG_FILE, ...pinnedFiles];
 }

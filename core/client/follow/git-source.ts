@@ -101,6 +101,7 @@ async function readAuthors(
     '--',
     ...folders,
   ]);
+
   const authorsByRule = new Map<string, string>();
   for (const record of log.toString().split(/\0{2,}/)) {
     const [header = '', ...files] = record.split(/\0\n?/);
@@ -151,13 +152,14 @@ function omitSkills<File extends { readonly file: string }>(
   isFollowed: boolean,
   notices: string[],
 ): readonly File[] {
-  const skillFolders = new Set(
-    files.flatMap(({ file }) => (path.posix.basename(file) === 'SKILL.md' ? path.posix.dirname(file) : [])),
-  );
+  const skillFiles = files.filter(({ file }) => path.posix.basename(file) === 'SKILL.md');
+  const skillFolders = new Set(skillFiles.map(({ file }) => path.posix.dirname(file)));
   if (skillFolders.size === 0) return files;
+
   const isInSkill = (file: string): boolean =>
     file !== '.' && (skillFolders.has(path.posix.dirname(file)) || isInSkill(path.posix.dirname(file)));
   const ruleFiles = files.filter(({ file }) => !isInSkill(file));
+
   const explanation = "Skills aren't rules: an agent loads a skill for one task, but a rule applies to every change.";
   const skillCount = pluralize(skillFolders.size, 'skill');
   if (ruleFiles.length === 0 && !isFollowed) {
@@ -192,6 +194,7 @@ async function readRules(
       notices.push(`Skipped ${toSingleLine(link)}: linked folders and submodules can't be followed.`);
     }
   }
+
   const markdownFiles = [...blobIdsByFile.keys()].flatMap((file) => locateRule(folders, file));
   const allRuleFiles = omitSkills(markdownFiles, isFollowed, notices);
   if (allRuleFiles.length === 0) return failWithoutRules(repository, folders, isFollowed);
@@ -200,16 +203,15 @@ async function readRules(
     throw new HubError('too_large', `It has more than ${MAX_RULES} rule files. Select some with --folder or --only.`);
   }
 
-  await repository.download(selectedFiles.flatMap(({ file }) => blobIdsByFile.get(file) ?? []));
-  const contents = await readFiles(
-    repository,
-    selectedFiles.map(({ file }) => file),
-  );
+  const selectedPaths = selectedFiles.map(({ file }) => file);
+  await repository.download(selectedPaths.map((file) => blobIdsByFile.get(file)).filter((id) => id !== undefined));
+  const contents = await readFiles(repository, selectedPaths);
   const readContent = (index: number): Buffer => {
     const bytes = contents[index];
     if (bytes === undefined) throw new HubError('bad_data', "The link doesn't lead to a file in the repository.");
     return bytes;
   };
+
   // Rules keep their original scope, except that a folder selected with --folder is treated as a standalone rule set.
   const hasFolderScope = source.folder === undefined;
   const files = selectedFiles.map((ruleFile, index) => ({
@@ -218,16 +220,19 @@ async function readRules(
     read: () => readContent(index),
   }));
   const parsedFolders = parseRuleFolders(files, source.name);
+
   // The parser stops at its size limit, and any files left unparsed must not count as deleted.
   const parsedFiles = new Set(
     [...parsedFolders.rules, ...parsedFolders.skippedFiles, ...parsedFolders.problems].map(({ file }) => file),
   );
   if (selectedFiles.some(({ file }) => !parsedFiles.has(file))) throw createSourceSizeError();
+
   const errorsByName = new Map<string, string>();
   for (const { file, line, severity, message } of parsedFolders.problems) {
     const name = selectedFiles.find((ruleFile) => ruleFile.file === file)?.name ?? '';
     if (severity === 'error') errorsByName.set(name, `${toSingleLine(file)}:${line}: ${message}`);
   }
+
   const authorsByRule = await readAuthors(repository, folders);
   const deletedRules = [...authorsByRule].filter(([name]) => !allRuleFiles.some((ruleFile) => ruleFile.name === name));
   return {

@@ -26,17 +26,20 @@ async function sendReport({ paths, env, signal }: FetchContext): Promise<readonl
   if (!fs.existsSync(path.join(paths.root, RULES_CONFIG_FILE))) return [];
   const connection = await readConnection(paths, env);
   if (connection === undefined) return [];
+
   const isRepository = connection.client === repositoryClientName(connection.project);
   return withSession(openProjectSession({ paths, env }, connection, CONNECT_TIMEOUT_MS, signal), async (session) => {
     signal.addEventListener('abort', () => session.terminate(), { once: true });
     const log = await readRuleLog(session, connection.project);
     const { entries, notices } = await planAdoption({ root: paths.root, isRepository, isMerged: false }, log);
+
     // Bypass the outbox: by the time a queued report is sent, a teammate may have sent a newer one.
     for (const entry of entries) {
       checkForSecrets(entry);
       const { sharedResults, rejectedResults, nextStep } = classifyResults([entry], await session.publish([entry]));
       const error = rejectedResults[0]?.error ?? nextStep;
       if (error instanceof HubError) throw error;
+
       // The ledger lets "ctx retract" find the entry by its number.
       const records = sharedResults.map(({ sequence }) => ({ ...entry, sequence }));
       await new Outbox(ensureHubFolder(paths, env)).recordSeen(records);

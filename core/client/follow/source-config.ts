@@ -24,12 +24,16 @@ async function listSettings(cwd: string, context: FetchContext): Promise<(GitSet
   const output = await runSourceGit({ cwd, args: ['config', '--list', '--show-scope', '--null'] }, context).catch(
     onHubError(() => ''),
   );
-  return [...output.toString().matchAll(/([^\0]*)\0([^\0\n]*)(?:\n([^\0]*))?\0/gy)].flatMap(
-    ([, scope = '', key = '', value = 'true']) =>
-      scope === 'command' || !CONNECTION_KEY.test(key)
-        ? []
-        : [{ key, value, isTrusted: !['local', 'worktree'].includes(scope) || REPOSITORY_KEY.test(key) }],
-  );
+
+  // Each setting is printed as "scope\0key\nvalue\0". A key without a value means true.
+  const matches = output.toString().matchAll(/([^\0]*)\0([^\0\n]*)(?:\n([^\0]*))?\0/gy);
+  const settings: (GitSetting & { isTrusted: boolean })[] = [];
+  for (const [, scope = '', key = '', value = 'true'] of matches) {
+    if (scope === 'command' || !CONNECTION_KEY.test(key)) continue;
+    const isFromRepository = scope === 'local' || scope === 'worktree';
+    settings.push({ key, value, isTrusted: !isFromRepository || REPOSITORY_KEY.test(key) });
+  }
+  return settings;
 }
 
 /** @returns the settings to add to the temporary repository, and the project's settings that ctx doesn't use */

@@ -33,6 +33,7 @@ export async function runSourceGit(
 ): Promise<Buffer> {
   const program = requireGit('Following a Git repository requires Git. Install it.');
   context.signal.throwIfAborted();
+
   // The list of allowed protocols also applies to redirects and to `insteadOf` rewrites.
   const protocolVariables = {
     GIT_ALLOW_PROTOCOL: isRemote ? 'https:ssh' : 'none',
@@ -47,10 +48,12 @@ export async function runSourceGit(
     LANGUAGE: 'en',
     GIT_DEFAULT_HASH: hash,
   };
+
   const { stopReason, hasStarted, exitCode, description, stdout, stderr } = await runGitWithLimits(
     { program, cwd, args: [...NO_MAINTENANCE, ...args], env, input, isDetached: true },
     { timeoutMs: TIMEOUT_MS, maxOutputBytes: MAX_OUTPUT_BYTES, signal: context.signal },
   );
+
   if (stopReason === 'aborted') throw new HubError('going_away', 'Interrupted.');
   if (stopReason === 'timeout') throw new HubError('timeout', `Git took longer than ${TIMEOUT_MS / 1000} s.`);
   if (stopReason === 'too_large')

@@ -81,7 +81,7 @@ export interface PreparedUpdate extends SourceUpdate {
 }
 
 export const listChangedPinnedFiles = (updates: readonly PreparedUpdate[]): string[] =>
-  updates.flatMap(({ source, text }) => (text === undefined ? [] : [getFollowedFile(source.name)]));
+  updates.filter(({ text }) => text !== undefined).map(({ source }) => getFollowedFile(source.name));
 
 function formatAndVerify({ source: { name }, nextSource }: SourceUpdate): string {
   const text = formatFollowedFile(name, nextSource, sha256Hex);
@@ -98,11 +98,15 @@ function formatAndVerify({ source: { name }, nextSource }: SourceUpdate): string
  */
 function listLostExceptions(root: string, { changes }: SourceUpdate): string[] {
   const { exceptions } = loadRulesConfig(root, []);
-  return changes.flatMap(({ kind, oldRule, newRule }) =>
-    kind === 'renamed' && oldRule && newRule && exceptions.some(({ rule }) => refersToRule(rule, oldRule))
-      ? [`${oldRule.id} is now ${newRule.id}. To keep its exceptions, use the new name in ${RULES_CONFIG_FILE}.`]
-      : [],
-  );
+  const warnings: string[] = [];
+  for (const { kind, oldRule, newRule } of changes) {
+    if (kind !== 'renamed' || oldRule === undefined || newRule === undefined) continue;
+    if (!exceptions.some(({ rule }) => refersToRule(rule, oldRule))) continue;
+    warnings.push(
+      `${oldRule.id} is now ${newRule.id}. To keep its exceptions, use the new name in ${RULES_CONFIG_FILE}.`,
+    );
+  }
+  return warnings;
 }
 
 export async function prepareUpdate(source: SourceSettings, context: FetchContext): Promise<PreparedUpdate> {
@@ -158,11 +162,13 @@ function assertWithinLimits(root: string, updates: readonly Pick<SourceUpdate, '
     ...currentRules.filter(isFromOtherSource),
     ...updates.flatMap(({ nextSource }) => nextSource.rules.map(({ rule }) => rule)),
   ];
+
   const advice = 'Nothing was changed. Select fewer with --folder or --only.';
   if (rules.length > MAX_RULES) {
     const message = `This project would have ${rules.length} rules, but the limit is ${MAX_RULES}.`;
     throw new HubError('too_large', message, { advice });
   }
+
   const followedRules = [
     ...rules.filter(({ source }) => source !== undefined),
     ...shadowedRules.map(({ rule }) => rule).filter(isFromOtherSource),
@@ -175,11 +181,12 @@ function assertWithinLimits(root: string, updates: readonly Pick<SourceUpdate, '
 
 /** Writes the pinned files. Call this inside {@link withRulesLock}. */
 export async function writeUpdates(root: string, updates: readonly PreparedUpdate[]): Promise<void> {
-  const changedUpdates = updates.flatMap(({ source, nextSource, text }) =>
-    text === undefined ? [] : [{ source, nextSource, text }],
+  const changedUpdates = updates.filter(
+    (update): update is PreparedUpdate & { text: string } => update.text !== undefined,
   );
   if (changedUpdates.length === 0) return;
   assertWithinLimits(root, changedUpdates);
+
   const folder = resolveFollowedFolder(root);
   await fsp.mkdir(folder, { recursive: true }).catch(rethrowFileError('create', folder));
   for (const { source, text } of changedUpdates) {

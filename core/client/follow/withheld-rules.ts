@@ -19,8 +19,13 @@ interface HubSource {
   readonly project: string;
 }
 
-const listHubSources = (root: string): HubSource[] =>
-  loadRulesConfig(root, []).sources.flatMap(({ name, project }) => (project === undefined ? [] : [{ name, project }]));
+function listHubSources(root: string): HubSource[] {
+  const sources: HubSource[] = [];
+  for (const { name, project } of loadRulesConfig(root, []).sources) {
+    if (project !== undefined) sources.push({ name, project });
+  }
+  return sources;
+}
 
 /** @param withheldVersions how each version was withheld, keyed by entry ID */
 function listWarnings(root: string, source: string, withheldVersions: ReadonlyMap<string, string>): RuleProblem[] {
@@ -55,8 +60,9 @@ export async function readRetractedRules(paths: ProjectPaths, env: Env): Promise
   const readRetractions = async () =>
     (await findProjectCache(paths, env, () => undefined))?.entries.read(selectRetractions);
   const retractions = (await readRetractions().catch(onHubError(() => undefined))) ?? [];
+
   return listHubSources(paths.root).flatMap(({ name, project }) => {
-    const ids = retractions.flatMap(({ origin, ids: retractedIds }) => (origin === project ? retractedIds : []));
+    const ids = retractions.filter(({ origin }) => origin === project).flatMap((retraction) => retraction.ids);
     return listWarnings(paths.root, name, new Map(ids.map((id) => [id, 'retracted'])));
   });
 }

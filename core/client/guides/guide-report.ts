@@ -15,7 +15,9 @@ import { describeLink, listCheckoutPages } from './read-guides';
 function listLinkedFolders(dir: string): string[] {
   try {
     const items = fs.readdirSync(dir, { withFileTypes: true });
-    return items.flatMap((item) => (item.isSymbolicLink() && isDirectory(path.join(dir, item.name)) ? item.name : []));
+    return items
+      .filter((item) => item.isSymbolicLink() && isDirectory(path.join(dir, item.name)))
+      .map(({ name }) => name);
   } catch {
     return []; // It is reported as unreadable.
   }
@@ -26,9 +28,11 @@ async function listSkippedFolders(paths: ProjectPaths, records: RecordSet): Prom
   const { folders, unreadableFolders } = records.documents;
   const { tree, settings } = await listCheckoutPages(paths, records);
   const isGuide = (page: string): boolean => 'priority' in classifyPage(page, tree, settings);
-  const links = folders.flatMap(([folder]) =>
-    listLinkedFolders(path.join(paths.root, folder)).flatMap((name) => describeLink(paths.root, folder + name) ?? []),
-  );
+
+  const links = folders
+    .flatMap(([folder]) => listLinkedFolders(path.join(paths.root, folder)).map((name) => folder + name))
+    .map((link) => describeLink(paths.root, link))
+    .filter((link) => link !== undefined);
   const unreadable = unreadableFolders.map((folder) => ({
     path: folder,
     message: "The folder can't be read.",

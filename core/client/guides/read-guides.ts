@@ -81,16 +81,20 @@ export async function readGuides(
     files.push(watchFile(root, file, knownFiles.get(file)));
     return getSize(file);
   };
+
   const pages = await listCheckoutPages(project, records);
   const reader = { read: createReader(root), readSizes: () => Promise.resolve(watchSize) };
   const { paths, leftOut, notes } = await findGuides(pages, reader);
-  const unchanged = new Set(files.flatMap(([name, , digest]) => (knownFiles.get(name)?.[2] === digest ? name : [])));
-  const guides: IndexedGuide[] = [];
-  const terms = new TermTableBuilder();
+
+  const unchangedFiles = files.filter(([name, , digest]) => knownFiles.get(name)?.[2] === digest);
+  const unchanged = new Set(unchangedFiles.map(([name]) => name));
   const knownRows = new Map(known?.guides.map((guide, row) => [guide.path, { guide, row }]));
   const unread = new Set(paths.filter((file) => !unchanged.has(file) || !knownRows.has(file)));
   const unreadBytes = [...unread].reduce((sum, file) => sum + Math.min(getSize(file), MAX_GUIDE_BYTES), 0);
   const report = unread.size >= MIN_SLOW_COUNT || unreadBytes >= MIN_SLOW_BYTES ? onProgress : undefined;
+
+  const guides: IndexedGuide[] = [];
+  const terms = new TermTableBuilder();
   const skipped: SkippedFile[] = [];
   let readCount = 0;
   for (const file of paths) {
@@ -100,6 +104,7 @@ export async function readGuides(
       terms.copyRow(known.readTerms(), kept.row);
       continue;
     }
+
     report?.(readCount++, unread.size);
     // The editor and the MCP server have other work to do.
     await yieldToEvents();
@@ -122,6 +127,7 @@ export async function readGuides(
     }
   }
   report?.(readCount, unread.size);
+
   const table = terms.build();
   return {
     guides,

@@ -111,9 +111,9 @@ const listPresentVersions: VersionLister = async (paths, type, refs) => {
 /** Lists only the files of one commit, which is all that a clone without old folders can do. */
 const listTipVersions: VersionLister = async (paths, type, [ref = 'HEAD']) => {
   const pathspecs = getEntryPaths(paths, type).map((file) => toRelativePath(paths.root, file));
-  const versions = (await listCommittedFiles(paths.root, ref, pathspecs)).flatMap(({ blob, file }) =>
-    isEntryFileName(path.posix.basename(file)) ? [{ blob, commit: 'tip' }] : [],
-  );
+  const versions = (await listCommittedFiles(paths.root, ref, pathspecs))
+    .filter(({ file }) => isEntryFileName(path.posix.basename(file)))
+    .map(({ blob }) => ({ blob, commit: 'tip' }));
   return { batchInput: toBatchInput(versions), isTruncated: true };
 };
 
@@ -127,6 +127,7 @@ async function readTexts(
   const { root } = paths;
   const historiesById = new Map<string, { commits: CommittedText[]; title: string; content: string }>();
   let isTruncated = false;
+
   for (const type of types) {
     const { batchInput, ...listing } = await listVersions(paths, type, refs);
     isTruncated ||= listing.isTruncated;
@@ -143,6 +144,7 @@ async function readTexts(
       }
     }
   }
+
   return { texts: historiesById, isTruncated };
 }
 
@@ -208,12 +210,16 @@ async function listAdditionsAndDeletions(
     parseContext(type, `${line}\n\n${renderField('context', 'Any')}`).entries[0]?.title;
   const isOwnLine = (line: string): boolean =>
     isDerivedId(id) ? readTitle(line) === title : parseIdComment(line)?.id === id;
+
   const marker = isDerivedId(id) ? title : ID_PREFIX + id;
   const changes = await listTextChanges(paths.root, marker, refs, getEntryPaths(paths, type));
-  return changes.flatMap(({ timeMs, addedLines, removedLines }) => {
-    const growth = addedLines.filter(isOwnLine).length - removedLines.filter(isOwnLine).length;
-    return growth === 0 ? [] : { timeMs, isDeletion: growth < 0 };
-  });
+  return changes
+    .map(({ timeMs, addedLines, removedLines }) => ({
+      timeMs,
+      growth: addedLines.filter(isOwnLine).length - removedLines.filter(isOwnLine).length,
+    }))
+    .filter(({ growth }) => growth !== 0)
+    .map(({ timeMs, growth }) => ({ timeMs, isDeletion: growth < 0 }));
 }
 
 /**
@@ -246,6 +252,7 @@ export async function readBranchIds(
   const { root } = paths;
   const ids = new Set<string>();
   if (findRepositoryRoot(root) === undefined) return ids;
+
   // The query fails if the repository has no commits yet or Git isn't installed.
   const repositoryState = await Promise.all([askGit(hasShallowHistory, root), queryHead(root)]).catch(
     onHubError(() => undefined),
@@ -253,6 +260,7 @@ export async function readBranchIds(
   if (repositoryState === undefined) return ids;
   const [isShallow, head] = repositoryState;
   if (isShallow) return undefined;
+
   // The last word keeps us from using a list written by version 0.5.0 or earlier, which may be incomplete.
   const cacheKey = [head, ...projectNames, 'v2'].join(' ');
   const [cachedRecord] = (await branchIds.read()).values as readonly {
@@ -260,6 +268,7 @@ export async function readBranchIds(
     readonly ids?: readonly string[];
   }[];
   if (cachedRecord?.key === cacheKey) return cachedRecord.ids && new Set(cachedRecord.ids);
+
   const patchesByType = await Promise.all(
     ENTRY_TYPES.map((type) => readPatches(root, getEntryPaths(paths, type))),
   ).catch(onHubError(() => undefined));
@@ -269,9 +278,13 @@ export async function readBranchIds(
       const { entries } = parseContext(type, text);
       for (const entry of entries) for (const name of projectNames) ids.add(getLocalId(entry, name));
       // An ID comment can be in a different hunk from its heading.
-      for (const { id } of text.split(/\r?\n/).flatMap((line) => parseIdComment(line) ?? [])) ids.add(id);
+      for (const line of text.split(/\r?\n/)) {
+        const comment = parseIdComment(line);
+        if (comment !== undefined) ids.add(comment.id);
+      }
     }
   }
+
   // Cache failures too, because Git may take a long time to fail.
   await branchIds.replace([{ key: cacheKey, ids: patchesByType && [...ids] }], false).catch(() => undefined);
   return patchesByType && ids;

@@ -75,12 +75,14 @@ export async function readIndexedFile(
   const { file, type } = name;
   const { bytes = '' } = (known && (await readRegularFile(file))) ?? {};
   if (known?.sha256 === sha256Hex(bytes) && known.isPartial !== true) return { ...known, ...name };
+
   const contextFile = await readContextFile(file, type).catch(onHubError(() => 'not UTF-8' as const, 'bad_data'));
   if (contextFile === undefined) return { ...name, sha256: '', entries: [] };
   if (contextFile === 'not UTF-8') {
     const warning = `${file} is not UTF-8 text and was skipped. Save it as UTF-8 in your editor.`;
     return { ...name, sha256: '', entries: [], warning, isSkipped: true };
   }
+
   const knownEntries = new Map(known?.entries.map((entry) => [getTextKey(entry), entry]));
   const getLineNumber = createLineCounter(contextFile.text);
   const entries = contextFile.document.entries.map((entry): IndexedEntry => {
@@ -104,11 +106,13 @@ export async function readIndexedFile(
       mayReplace: content.includes(REPLACES_MARKER) || undefined,
       declaredStage: 'current',
     } as const;
+
     const knownEntry = knownEntries.get(getTextKey(unclassified));
     const declaredStage = knownEntry?.declaredStage ?? getDeclaredStage({ type, content });
     const { label, path } = knownEntry ?? describeRecord({ type, content }) ?? {};
     return { ...unclassified, declaredStage, label, path };
   });
+
   const conflict = describeConflict(file, contextFile.text, contextFile.document.conflicts)?.message;
   return { ...name, sha256: sha256Hex(contextFile.text), warning: describeHiddenText(contextFile), conflict, entries };
 }

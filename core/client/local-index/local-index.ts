@@ -157,7 +157,10 @@ export class LocalIndex {
   }
 
   listWarnings(types: readonly EntryType[]): string[] {
-    return this.data.files.flatMap(({ type, warning }) => (types.includes(type) ? (warning ?? []) : []));
+    return this.data.files
+      .filter(({ type }) => types.includes(type))
+      .map(({ warning }) => warning)
+      .filter((warning) => warning !== undefined);
   }
 
   /** Returns the terms of {@link entries}, row by row. */

@@ -24,11 +24,13 @@ function decode(bytes: Buffer): TextStore {
   const cellsStart = tableStart + tableLength;
   const textsStart = cellsStart + cellsLength;
   if (textsStart + textsLength !== bytes.length) throw new RangeError('The file is incomplete.');
+
   const readTerms = lazy((): TermTable => {
     const cells = new Uint32Array(cellsLength / Uint32Array.BYTES_PER_ELEMENT);
     bytes.copy(new Uint8Array(cells.buffer), 0, cellsStart, textsStart);
     return { ...(JSON.parse(bytes.toString('utf8', tableStart, cellsStart)) as Omit<TermTable, 'cells'>), cells };
   });
+
   let offset = textsStart;
   const takeText = (byteLength: number): (() => string) => {
     const start = offset;

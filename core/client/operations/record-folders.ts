@@ -23,7 +23,10 @@ import type { LoadedProject } from './loaded-project';
 import { openTree } from './record-files';
 
 export interface DecisionPlace {
-  /** `undecided` if the project has both ADRs and `.context`, and no setting. Ask then, or else use `.context`. */
+  /**
+   * `undecided` if the project has both ADRs and `.context`, and no setting. The caller then asks the user, or uses
+   * `.context` if it can't ask.
+   */
   readonly usual: 'adr' | 'context' | 'undecided';
   /** Where an ADR would go, from the project's root. Never empty. If there are several, the user has to choose. */
   readonly folders: readonly string[];
@@ -36,17 +39,25 @@ export interface PlaceHints extends Pick<NewEntry, 'replaces' | 'about'> {
 
 const DEFAULT_FOLDER = 'docs/adr';
 
-/** Prefers a folder that has one of the files, and then one that serves them, as `pay/docs/adr` serves `pay`. */
-const selectNearest = (folders: readonly string[], files: readonly string[]): readonly string[] =>
-  keepBest(
-    folders,
-    (folder) => (folder !== '.' && files.some((file) => isInFolder(file, folder)) ? folder.length : 0),
-    (folder) => Math.max(...files.map((file) => getScopeDepth({ path: `${folder}/` }, `${file}/`))),
-  );
+/**
+ * Selects the folders that are nearest to the files. The deepest folder that contains one of them wins. Next comes
+ * the folder for the files' part of the project, such as `pay/docs/adr` for a file in `pay`.
+ */
+function selectNearest(folders: readonly string[], files: readonly string[]): readonly string[] {
+  const scoreContainment = (folder: string): number =>
+    folder !== '.' && files.some((file) => isInFolder(file, folder)) ? folder.length : 0;
+  const scoreScope = (folder: string): number =>
+    Math.max(...files.map((file) => getScopeDepth({ path: `${folder}/` }, `${file}/`)));
+  return keepBest(folders, scoreContainment, scoreScope);
+}
+
+/** A record has a key only if it is one of several in its file. */
+const isWholeFile = ({ key }: DecisionRecord): boolean => key === '';
 
 /** This many of the latest records show where a team files new ones. */
 const RECENT_COUNT = 5;
-const OPEN_STATUS = /^(?:accepted|approved|adopted|active)$/;
+const ACCEPTED_STATUS = /^(?:accepted|approved|adopted|active)$/;
+/** The year or month in a path such as `adr/2024`, `adr/2024-03` or `adr/2024/03`. */
 const DATED_FOLDER = /(?<=\/)20\d\d(?:([-/])[01]\d)?(?=\/|$)/;
 
 /** Replaces the year or month in a folder's path with the present one. */
@@ -55,7 +66,14 @@ function toPresentFolder(folder: string): string {
   return folder.replace(DATED_FOLDER, (_, separator?: string) => (separator ? year + separator + month : year));
 }
 
-/** Narrows a folder down to the topic that has one of the files, or else to those that the latest records are in. */
+/**
+ * Narrows a folder down to its topics, which are subfolders such as `docs/adr/payments`. It returns:
+ *
+ * 1. the nearest topics that contain one of the files, if any does
+ * 2. the folder itself, unless all of the latest records are in topics
+ * 3. the topic of the latest records, if they all have the same one
+ * 4. otherwise, every topic
+ */
 function selectTopics(folder: string, records: readonly DecisionRecord[], files: readonly string[]): readonly string[] {
   const inFolder = records.filter((record) => isInFolder(record.path, folder));
   const listTopics = (some: readonly DecisionRecord[]): string[] => [
@@ -63,8 +81,8 @@ function selectTopics(folder: string, records: readonly DecisionRecord[], files:
   ];
   const isBelow = (topic: string): boolean => topic !== folder && isInFolder(topic, folder);
   const topics = listTopics(inFolder);
-  const visited = topics.filter((topic) => isBelow(topic) && files.some((file) => isInFolder(file, topic)));
-  if (visited.length > 0) return selectNearest(visited, files);
+  const topicsWithFiles = topics.filter((topic) => isBelow(topic) && files.some((file) => isInFolder(file, topic)));
+  if (topicsWithFiles.length > 0) return selectNearest(topicsWithFiles, files);
 
   // The numbers of several series don't say which records are the latest.
   const isOneSeries = listSeries(inFolder).length === 1;
@@ -73,22 +91,24 @@ function selectTopics(folder: string, records: readonly DecisionRecord[], files:
   return recentTopics.length === 1 ? recentTopics : topics;
 }
 
-/** Returns a folder's subfolder for accepted records, if it has one. */
-function findOpenFolder(folder: string, files: readonly string[]): string {
+/** Returns a folder's subfolder for accepted records, or the folder itself if it has none. */
+function getAcceptedFolder(folder: string, files: readonly string[]): string {
   const subfolders = files
     .filter((file) => isInFolder(file, folder))
-    .map((file) => path.posix.relative(folder, file).split('/', 1).join());
-  const open = subfolders.find((name) => OPEN_STATUS.test(name.toLowerCase()));
-  return open === undefined ? folder : path.posix.join(folder, open);
+    .map((file) => path.posix.relative(folder, file).split('/')[0] ?? '');
+  const accepted = subfolders.find((name) => ACCEPTED_STATUS.test(name.toLowerCase()));
+  return accepted === undefined ? folder : path.posix.join(folder, accepted);
 }
 
-async function readSetting({ paths, options }: LoadedProject): Promise<string | undefined> {
+/** Reads the `decisions` setting, as a path without a trailing slash. */
+async function readDecisionsSetting({ paths, options }: LoadedProject): Promise<string | undefined> {
   const { bytes } = (await readRegularFile(path.join(paths.root, PROJECT_FILE))) ?? {};
   const settings = bytes && parseSettings(bytes);
   if (bytes !== undefined && settings === undefined)
     options.onNotice?.(`${PROJECT_FILE} isn't valid YAML, so its settings are ignored.`);
   for (const key of settings?.ignoredKeys ?? [])
     options.onNotice?.(`${PROJECT_FILE} has a setting "${key}" that ctx can't use.`);
+
   const folder = settings?.get('decisions');
   return folder && path.posix.normalize(folder.replaceAll('\\', '/')).replace(/(?<=.)\/$/, '');
 }
@@ -96,11 +116,13 @@ async function readSetting({ paths, options }: LoadedProject): Promise<string | 
 /** Lists the folders that take new records, including one that has only a setting or a template so far. */
 async function listFolders(loaded: LoadedProject): Promise<readonly string[]> {
   const { folders, records, skipped } = (await loaded.readRecords()).collection;
-  const files = records.filter(({ key }) => key === '').map((record) => record.path);
+  const files = records.filter(isWholeFile).map((record) => record.path);
   const found = folders
     .map((folder) => folder || '.')
     .filter((folder) => files.some((file) => file !== folder && isInFolder(file, folder)));
+
   if (found.length === 0) {
+    // There are no records yet, so use the folders that settings name, or else those that have a template.
     const named = await listNamedFolders(await openTree(loaded, []), [], []);
     const templates = skipped.filter(({ isTemplate }) => isTemplate).map((template) => getTopic(template.path));
     const prepared =
@@ -113,11 +135,15 @@ async function listFolders(loaded: LoadedProject): Promise<readonly string[]> {
   // A lone document in a folder such as `diagrams` only belongs to a record.
   const isStray = (folder: string): boolean =>
     findHome(folder) === undefined && files.filter((file) => isInFolder(file, folder)).length === 1;
-  const open = found
+  const takesAccepted = (folder: string): boolean => {
+    const status = getFolderStatus(getName(folder));
+    return status === undefined || ACCEPTED_STATUS.test(status);
+  };
+  const currentFolders = found
     .filter((folder) => !isStray(folder) && !isHistoricFolder(getName(folder)))
-    .map((folder) => findOpenFolder(folder, files))
-    .filter((folder) => OPEN_STATUS.test(getFolderStatus(getName(folder)) ?? 'accepted'));
-  return open.length > 0 ? open : found;
+    .map((folder) => getAcceptedFolder(folder, files))
+    .filter(takesAccepted);
+  return currentFolders.length > 0 ? currentFolders : found;
 }
 
 export async function findDecisionPlace(
@@ -125,7 +151,7 @@ export async function findDecisionPlace(
   { near, replaces = [], about = [] }: PlaceHints,
 ): Promise<DecisionPlace> {
   const { root, contextDir } = loaded.paths;
-  const setting = await readSetting(loaded);
+  const setting = await readDecisionsSetting(loaded);
   const items = await loaded.readRecords();
   const folders = await listFolders(loaded);
   const namedFolder = setting === undefined || isInFolder(setting, CONTEXT_DIR) ? undefined : setting;
@@ -143,10 +169,10 @@ export async function findDecisionPlace(
     return { usual, folders: [namedFolder ?? DEFAULT_FOLDER] };
 
   const files = predecessors.length > 0 ? predecessors : [toRelativePath(root, near ?? root), ...about];
-  const records = items.collection.records.filter(({ key }) => key === '');
+  const records = items.collection.records.filter(isWholeFile);
   const recordFiles = records.map((record) => record.path);
   const topics = selectNearest(folders, files).flatMap((folder) => selectTopics(folder, records, files));
-  return { usual, folders: topics.map((topic) => findOpenFolder(topic, recordFiles)) };
+  return { usual, folders: topics.map((topic) => getAcceptedFolder(topic, recordFiles)) };
 }
 
 /** @param folder undefined for `.context` */

@@ -85,11 +85,16 @@ function readFolder(folder: string): readonly fs.Dirent[] {
 }
 
 function listFiles(folder: string, isListed: (name: string) => boolean): string[] {
-  return readFolder(folder).flatMap((dirent) => {
+  let files: string[] = [];
+  for (const dirent of readFolder(folder)) {
     const file = path.join(folder, dirent.name);
-    if (dirent.isDirectory()) return dirent.name.startsWith('.') ? [] : listFiles(file, isListed);
-    return isListed(dirent.name) ? [file] : [];
-  });
+    if (!dirent.isDirectory()) {
+      if (isListed(dirent.name)) files.push(file);
+    } else if (!dirent.name.startsWith('.')) {
+      files = files.concat(listFiles(file, isListed));
+    }
+  }
+  return files;
 }
 
 /**

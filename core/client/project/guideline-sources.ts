@@ -53,12 +53,13 @@ async function listGuidelineFiles(root: string): Promise<string[]> {
 export async function findGuidelineSources(root: string): Promise<GuidelineSources> {
   const files = await listGuidelineFiles(root);
   const instructionFiles = files.filter(isAgentInstructions);
+  const ruleFolders = instructionFiles.map((file) => getAgentRuleFolder(file)).filter((folder) => folder !== undefined);
   return {
     instructionFiles: instructionFiles.filter(
       (file) => getAgentRuleFolder(file) === undefined && hasOwnText(root, file),
     ),
     guides: files.filter((file) => !isAgentInstructions(file) && !isTeamSkill(file)),
     skills: files.filter((file) => !isAgentInstructions(file) && isTeamSkill(file)),
-    ruleFolders: [...new Set(instructionFiles.flatMap((file) => getAgentRuleFolder(file) ?? []))],
+    ruleFolders: [...new Set(ruleFolders)],
   };
 }

@@ -22,12 +22,14 @@ export async function findIgnoredFiles(
 ): Promise<IgnoredFiles | undefined> {
   const repository = findRepositoryRoot(paths.root);
   if (repository === undefined || files.length === 0) return undefined;
+
   const relativePaths = files.map((file) => toRelativePath(paths.root, path.resolve(paths.root, file)));
   const rootPathspec = repository === paths.root ? undefined : `../${path.basename(paths.root)}`;
-  const names = [...(rootPathspec === undefined ? [] : [rootPathspec]), ...relativePaths];
+  const names = rootPathspec === undefined ? relativePaths : [rootPathspec, ...relativePaths];
   const [firstMatch, ...otherMatches] = await listIgnoreMatches(paths.root, names);
   // If the whole project is ignored, it isn't part of that repository, as when the home folder is a repository.
   if (firstMatch === undefined || firstMatch.file === rootPathspec) return undefined;
+
   const { ignoreFile, line, pattern, file } = firstMatch;
   const [subject, pronoun] =
     otherMatches.length === 0 ? [file, 'it'] : [`${file} and ${otherMatches.length} more`, 'they'];

@@ -42,7 +42,7 @@ export async function findReadableProject(
 
 /** Like {@link findReadableProject}, for the folders that an agent has open. One with `.context` comes first. */
 export async function findFirstProject(folders: readonly string[], env: Env): Promise<ProjectPaths | undefined> {
-  let [project] = folders.flatMap((folder) => findProject(folder, userHome(env)) ?? []);
+  let project = folders.map((folder) => findProject(folder, userHome(env))).find((found) => found !== undefined);
   for (const folder of folders) project ??= await findReadableProject(folder, env);
   return project;
 }

@@ -102,6 +102,7 @@ async function searchTree(root: string, env: Env, saved: SavedList | undefined):
     repository === undefined
       ? [new Set<string>(), [] as string[]]
       : await Promise.all([readIgnoredPaths(root), listOuterIgnoreFiles(root, repository, env)]);
+
   const files: string[] = [];
   const unreadableFolders: string[] = [];
   const folders: WatchedPath[] = [];
@@ -113,6 +114,7 @@ async function searchTree(root: string, env: Env, saved: SavedList | undefined):
       stamp !== '' && stamp === knownStamp ? ((JSON.parse(digest) as string[] | null) ?? undefined) : readNames(dir);
     folders.push([folder, stamp, digestNames(names)]);
     if (names === undefined) unreadableFolders.push(folder);
+
     if (folder !== '' && names?.some((name) => PROJECT_MARKERS.includes(name.replace('/', '')))) return;
     for (const name of names ?? []) {
       if (name === '.gitignore') ignoreFiles.push(dir + name);
@@ -122,8 +124,10 @@ async function searchTree(root: string, env: Env, saved: SavedList | undefined):
         visit(folder + name, depthLeft - 1);
     }
   };
+
   const maxDepth = repository === undefined ? MAX_DEPTH_WITHOUT_GIT : Infinity;
   visit('', isHome ? MAX_DEPTH_IN_HOME : maxDepth);
+
   const mayHaveRecords =
     unreadableFolders.length > 0 || files.some((file) => isRecordCandidate(file) || isRecordSetting(file));
   return {

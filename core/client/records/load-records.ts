@@ -41,6 +41,7 @@ export async function checkRecords(paths: ProjectPaths, env: Env): Promise<Recor
   const documents = await listDocuments(paths, env);
   // The parsers are slow to load.
   const read = lazy(async () => (await import('./read-tree')).readTree(paths, env, documents));
+
   if (!documents.mayHaveRecords)
     return {
       count: 0,
@@ -51,6 +52,7 @@ export async function checkRecords(paths: ProjectPaths, env: Env): Promise<Recor
       documents,
       read,
     };
+
   const listDigest = sha256Hex([...documents.files, ...documents.unreadableFolders].join('\0'));
   const saved = await findValidSummary(paths, env, documents, listDigest);
   const summary = saved ?? (await read()).summary;

@@ -83,14 +83,16 @@ function dropAmbiguous(links: readonly ChangeLink[], catalog: Catalog): ChangeLi
 
 /** Finds the current decisions that are cited at a changed line, and the obsolete ones that the change starts to cite. */
 async function findCitationLinks(links: CodeLinks, root: string, files: ChangedFiles): Promise<ChangeLink[]> {
-  const changeLinks = [] as ChangeLink[];
-  const addedLinks = [] as ChangeLink[];
+  const changeLinks: ChangeLink[] = [];
+  const addedLinks: ChangeLink[] = [];
   const removedEntries = new Set<EntryView>();
+
   for (const [file, change] of files) {
     if (!isCode(file)) continue;
     const lines = change.isUntracked
       ? readLines(root, file).map((text, index): DiffLine => ({ sign: '+', text, line: index + 1 }))
       : change.lines;
+
     for (const [sign, signedLines] of groupBy(lines, (line) => line.sign)) {
       const citedLinks = await findCitedInLines(links, file, signedLines, lines, files);
       for (const link of citedLinks) if (link.entry.stage === 'current') changeLinks.push(link);
@@ -100,6 +102,7 @@ async function findCitationLinks(links: CodeLinks, root: string, files: ChangedF
       }
     }
   }
+
   // A citation that was only moved or reformatted isn't new.
   const newLinks = addedLinks.filter(({ entry }) => !removedEntries.has(entry));
   return [...newLinks, ...changeLinks].filter(({ entry }) => entry.kind === 'decision');
@@ -143,11 +146,14 @@ export async function findObsoleteCitations(catalog: Catalog, links: CodeLinks):
   const { root } = catalog.paths;
   if (findRepositoryRoot(root) === undefined) return [];
   if (!links.entries.some(({ kind, stage }) => kind === 'decision' && stage === 'obsolete')) return [];
-  const hint = buildCitationHint(links.entries.flatMap(({ label }) => label ?? []));
+
+  const labels = links.entries.map(({ label }) => label).filter((label) => label !== undefined);
+  const hint = buildCitationHint(labels);
   const result = await findMatchingLines(root, hint, NOT_CODE).catch(
     onHubError(({ message }) => catalog.warn(`Skipped the citations in the code. ${message}`)),
   );
   if (result?.hasFailed === true) catalog.warn('Skipped the citations in the code, because "git grep" failed.');
+
   const allLines = result?.lines ?? [];
   const obsoleteLinks: ChangeLink[][] = [];
   for (const [file, lines] of groupBy(allLines, (line) => line.file))

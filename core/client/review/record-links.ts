@@ -61,11 +61,13 @@ export async function listRecordLinks(catalog: Catalog, records: readonly LocalR
     folders
       .filter((folder) => endsWithPath(folder, getParent(target)))
       .map((folder) => path.posix.join(folder, getName(target)));
+
   const inRecords = records.flatMap(({ path: file, content }) =>
     (parseRecordContent(content)?.fields.get('Links')?.slice(1, -1).split('`, `') ?? [])
       .filter((target) => isRecordName(target) && isInLog(target))
       .map((target) => ({ file, target, candidates: [target, ...complete(target)] })),
   );
+
   const inCode = (await listCitedPaths(catalog))
     .filter(({ target }) => isRecordName(target))
     .map((link) => ({ ...link, candidates: complete(link.target) }));

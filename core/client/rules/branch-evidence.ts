@@ -55,10 +55,12 @@ export function createBranchHistory(root: string, selection: FileSelection, opti
     if (commit !== undefined) return readCommitLog(topFolder, ['--max-count=1', commit]);
     return base === undefined && options.baselines === undefined ? [] : readCommitsSince(topFolder, baselines);
   });
+
   const readBranch = lazy(async (): Promise<Branch | undefined> => {
     // Before the first commit, the change is all there is.
     if (base !== undefined || commit !== undefined || baselines.length === 0)
       return { selection, commits: await readCommits() };
+
     const baseRef = await findCheckBase(root);
     if (baseRef === undefined) return undefined;
     // Work that was just committed on the default branch itself isn't merged yet, so start from before that work.
@@ -67,5 +69,6 @@ export function createBranchHistory(root: string, selection: FileSelection, opti
     const branchSelection = await listSelection(root, { base: mergeBase, staged, baselines: [mergeBase] });
     return { selection: branchSelection, commits: await readCommitsSince(topFolder, branchSelection.baselines) };
   });
+
   return { readCommits, readBranch };
 }

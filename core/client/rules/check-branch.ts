@@ -39,11 +39,13 @@ function toPathChanges({ path, status, previousVersions, isEdited, isModeOnly }:
   if (status === 'edited' && isModeOnly === true) return [{ path, type: 'edit', isModeOnly }];
   if (status !== 'renamed')
     return [{ path, type: ({ added: 'add', edited: 'edit', deleted: 'delete' } as const)[status] }];
+
   const previousPath = previousVersions[0]?.path ?? path;
   // The file has moved along with its project.
   if (previousPath === path) return isEdited === true ? [{ path, type: 'edit' }] : [];
+  if (!isInProject(previousPath)) return [{ path, type: 'add' }];
   return [
-    ...(isInProject(previousPath) ? [{ path: previousPath, type: 'delete' } as const] : []),
+    { path: previousPath, type: 'delete' },
     { path, type: 'add' },
   ];
 }
@@ -68,7 +70,7 @@ async function omitRestoredLengths(
   violations: readonly FileViolation[],
   branchChanges: ProjectChanges,
 ): Promise<readonly FileViolation[]> {
-  const restoredFiles = new Set(violations.flatMap(({ file, amount }) => (amount === undefined ? [] : [file])));
+  const restoredFiles = new Set(violations.filter(({ amount }) => amount !== undefined).map(({ file }) => file));
   const changedFiles = branchChanges.files.filter(({ path }) => restoredFiles.has(path));
   for await (const [{ path, status }, content] of readChangedTexts(branchChanges, changedFiles)) {
     const isRestored =
@@ -100,6 +102,7 @@ export async function checkBranch(
     };
     return { ...emptyFindings, violations: options.textViolations };
   }
+
   const commits = toProjectCommits(await history.readCommits(), folder);
   const evidence: ChangeEvidence = {
     ...options,
@@ -117,24 +120,25 @@ export async function checkBranch(
     files: listPathChanges(branchChanges.files),
     commits: toProjectCommits(extendEmptyCommits(wholeBranch.commits), folder),
   };
+
   const textViolations =
     branchChanges === undefined
       ? options.textViolations
       : await omitRestoredLengths(ruleSet, options.textViolations, branchChanges);
   const findings = evaluateChange(ruleSet, { ...evidence, branch, textViolations });
+
   const findNoticeReason = ({ check, changes = [] }: FileViolation): string | undefined => {
     if (isComplete || check.subject !== 'change') return undefined;
     if (check.canBeMetLater === true) return MET_LATER_REASON;
     // The edited or deleted file may be one that the branch itself added.
     return branch === undefined && changes.some(({ type }) => type !== 'add') ? NO_MERGE_BASE_REASON : undefined;
   };
-  const notices = findings.violations.flatMap((violation) => {
+  const notices = [...findings.notices];
+  const violations: FileViolation[] = [];
+  for (const violation of findings.violations) {
     const reason = findNoticeReason(violation);
-    return reason === undefined ? [] : [{ ...violation, reason }];
-  });
-  return {
-    ...findings,
-    notices: [...findings.notices, ...notices],
-    violations: findings.violations.filter((violation) => findNoticeReason(violation) === undefined),
-  };
+    if (reason === undefined) violations.push(violation);
+    else notices.push({ ...violation, reason });
+  }
+  return { ...findings, notices, violations };
 }

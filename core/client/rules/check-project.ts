@@ -102,7 +102,7 @@ function findNewlyAppliedRules(
   const previousRules = file.previousVersions
     .filter(({ path }) => !path.startsWith('../'))
     .flatMap(({ path }) =>
-      ruleVersions.flatMap(({ set, isRuleFile }) => (isRuleFile(path) ? [] : getRulesForPath(set, path))),
+      ruleVersions.filter(({ isRuleFile }) => !isRuleFile(path)).flatMap(({ set }) => getRulesForPath(set, path)),
     );
   const previousRuleIds = new Set(previousRules.map(({ id }) => id));
   return new Set(rules.filter(({ id }) => !previousRuleIds.has(id)));

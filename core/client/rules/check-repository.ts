@@ -37,6 +37,7 @@ function assertRulesExist(names: readonly string[], projects: readonly ProjectRu
   const rules = projects.flatMap(({ set }) => set.rules);
   const unknownName = names.find((name) => !rules.some((rule) => refersToRule(name, rule)));
   if (unknownName === undefined) return;
+
   const errors = projects.flatMap(({ problems }) => problems.filter(({ severity }) => severity === 'error'));
   const ownErrors = errors.filter(({ file }) => `-${getRuleNameFromPath(file)}`.endsWith(`-${unknownName}`));
   if (ownErrors.length > 0) {
@@ -45,14 +46,11 @@ function assertRulesExist(names: readonly string[], projects: readonly ProjectRu
     );
     throw new HubError('usage', `The rule "${toSingleLine(unknownName)}" is invalid.`, { advice: reasons.join(' ') });
   }
+
   const hasInvalidRules = errors.length > 0;
-  throw new HubError(
-    'usage',
-    `There is no ${hasInvalidRules ? 'valid ' : ''}rule named "${toSingleLine(unknownName)}".`,
-    {
-      advice: `Run "ctx rules" to list the rules${hasInvalidRules ? ' and their errors' : ''}.`,
-    },
-  );
+  const message = `There is no ${hasInvalidRules ? 'valid ' : ''}rule named "${toSingleLine(unknownName)}".`;
+  const advice = `Run "ctx rules" to list the rules${hasInvalidRules ? ' and their errors' : ''}.`;
+  throw new HubError('usage', message, { advice });
 }
 
 /**

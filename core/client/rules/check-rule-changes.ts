@@ -74,6 +74,7 @@ async function findHiddenViolations(
     previousRules.isRuleFile(file) ||
     (currentRules.isRuleFile(file) && folders.some((folder) => file.startsWith(`${folder}/`)));
   const previousFindings = await checkProject(root, { set: previousRules.set, isRuleFile }, options);
+
   const findSuccessor = createSuccessorLookup(previousRules.set, currentRules.set);
   const successors = new Map(previousRules.set.rules.map((rule) => [rule, findSuccessor(rule)]));
   const selectHiddenViolations = <T extends Violation | CommitViolation>(
@@ -90,6 +91,7 @@ async function findHiddenViolations(
       return violation.rule.severity === 'error' && successor.severity === 'warning';
     });
   };
+
   return {
     violations: selectHiddenViolations(
       previousFindings.violations,
@@ -116,6 +118,7 @@ function attachHiddenViolations(
     .map(({ id, file, line }): Weakening => {
       return { id, kind: 'narrowed', file, line, message: `Keeps ${id} from reporting what it did before` };
     });
+
   const violationsByRule = groupBy(violations, ({ rule }) => rule.id);
   const commitViolationsByRule = groupBy(commitViolations, ({ rule }) => rule.id);
   return [...groupBy([...weakenings, ...unexplainedWeakenings], ({ id }) => id)].flatMap(([id, group]) =>
@@ -134,16 +137,13 @@ async function withoutConfirmedUpdates(
   weakenedRules: readonly WeakenedRule[],
   confirmUpdate: NonNullable<ChangeCheckOptions['confirmUpdate']>,
 ): Promise<readonly WeakenedRule[]> {
-  if (
-    !files.every(({ path }) => isUpdateFile(root, path)) ||
-    weakenedRules.some((weakenedRule) => countHiddenViolations(weakenedRule) > 0)
-  )
-    return weakenedRules;
+  if (!files.every(({ path }) => isUpdateFile(root, path))) return weakenedRules;
+  if (weakenedRules.some((weakenedRule) => countHiddenViolations(weakenedRule) > 0)) return weakenedRules;
+
   const previousSettings = new Set(previousRules.config.sources.map(describeSourceSettings));
   const replacements = new Map<WeakenedRule, readonly WeakenedRule[]>();
-  for (const source of currentRules.config.sources.filter((candidate) =>
-    previousSettings.has(describeSourceSettings(candidate)),
-  )) {
+  for (const source of currentRules.config.sources) {
+    if (!previousSettings.has(describeSourceSettings(source))) continue;
     const weakenings = weakenedRules.filter(
       ({ file, kind }) => file === getFollowedFile(source.name) && kind !== 'invalid',
     );
@@ -166,18 +166,21 @@ const removeWhitespace = (text = ''): string => text.replaceAll(/\s+/g, '');
  * Their checksum can't show that: it covers only the rules, and isn't secret.
  */
 function findFollowedFileEdits(root: string, { followedTexts }: CommittedRules): Weakening[] {
-  return [...followedTexts].flatMap(([id, previousText]): Weakening[] => {
+  const weakenings: Weakening[] = [];
+  for (const [id, previousText] of followedTexts) {
     const file = getFollowedFile(id);
     const bytes = readWorkingTreeFile(root, file, MAX_FOLLOWED_FILE_BYTES)?.bytes;
     const currentText = (bytes && decodeTextFile(bytes)) ?? '';
+
     const versionHeader = removeWhitespace(readVersionHeader(previousText));
     const isEdited =
       versionHeader !== '' &&
       versionHeader === removeWhitespace(readVersionHeader(currentText)) &&
       removeWhitespace(previousText) !== removeWhitespace(currentText);
     const message = `Edits the rules from ${id} without a new version of that source`;
-    return isEdited ? [{ id, kind: 'edited', file, line: 1, message }] : [];
-  });
+    if (isEdited) weakenings.push({ id, kind: 'edited', file, line: 1, message });
+  }
+  return weakenings;
 }
 
 async function findWeakenedRules(
@@ -193,21 +196,22 @@ async function findWeakenedRules(
       ...findWeakenings(previousRules, rules, previousRules.paths),
       ...findFollowedFileEdits(changes.root, previousRules),
     ];
-    return attachHiddenViolations(
-      weakenings,
-      await findHiddenViolations(changes.root, [previousRules, rules], reportedFindings, options),
-    );
+    const hiddenFindings = await findHiddenViolations(changes.root, [previousRules, rules], reportedFindings, options);
+    return attachHiddenViolations(weakenings, hiddenFindings);
   };
+
   // During a merge, what one of the branches did isn't part of the change.
   const [firstComparison = [], ...otherComparisons] = await Promise.all(baselineRules.map(compareWithBaseline));
   const weakenedRules = firstComparison.filter(({ id }) =>
     otherComparisons.every((comparison) => comparison.some((weakenedRule) => weakenedRule.id === id)),
   );
+
   const [previousRules] = baselineRules;
   const reportedRules =
     previousRules && confirmUpdate
       ? await withoutConfirmedUpdates(changes, [previousRules, rules], weakenedRules, confirmUpdate)
       : weakenedRules;
+
   const isSelected = createPathFilter(paths ?? []);
   return reportedRules.filter(
     (weakenedRule) => countHiddenViolations(weakenedRule) > 0 || isSelected(weakenedRule.file),

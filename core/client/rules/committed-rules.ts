@@ -101,6 +101,7 @@ export async function loadCommittedRules({ repository, commit, folder }: Committ
     const bytes = (await tree.read(entries, maxBytes)).get(repositoryPath);
     return bytes && decodeTextFile(bytes);
   };
+
   const configText = await readText(RULES_CONFIG_FILE, MAX_RULE_FILE_BYTES);
   const parsedConfig =
     configText === undefined ? { config: EMPTY_RULES_CONFIG, problems: [] } : parseRulesConfig(configText);
@@ -121,6 +122,7 @@ export async function loadCommittedRules({ repository, commit, folder }: Committ
     followedRules.push(...(pinnedSource?.rules.map(({ rule }) => rule) ?? []));
     problems.push(...fileProblems);
   }
+
   const today = formatLocalDay(new Date());
   const ruleSet = createRuleSet([...parsedFolders.rules, ...followedRules], config.exceptions, today);
   const ruleFiles = new Set([
@@ -137,6 +139,8 @@ export async function loadCommittedRules({ repository, commit, folder }: Committ
     skippedFiles: parsedFolders.skippedFiles,
     isRuleFile: (file) => ruleFiles.has(file),
     followedTexts,
-    paths: tree.entries.flatMap((entry) => (entry.path.startsWith(prefix) ? [entry.path.slice(prefix.length)] : [])),
+    paths: tree.entries
+      .filter((entry) => entry.path.startsWith(prefix))
+      .map((entry) => entry.path.slice(prefix.length)),
   };
 }

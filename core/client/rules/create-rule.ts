@@ -51,6 +51,7 @@ export async function writeRuleFile(
       `${sameNameRule.file} already defines "${rule.name}". Edit it, or choose another name.`,
     );
   }
+
   await requireCheckedOut(path.dirname(file));
   const stats = withFileErrors('write', rule.file, () => {
     for (const folder of [path.dirname(path.dirname(file)), path.dirname(file)]) {
@@ -60,6 +61,7 @@ export async function writeRuleFile(
     fs.mkdirSync(path.dirname(file), { recursive: true });
     return fs.lstatSync(file, { throwIfNoEntry: false });
   });
+
   if (stats?.isFile() === true && withFileErrors('read', rule.file, () => fs.readFileSync(file, 'utf8')) === text)
     return false;
   if (stats !== undefined && !shouldOverwrite) {

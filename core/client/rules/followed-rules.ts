@@ -47,11 +47,13 @@ export function readFollowedFile(root: string, source: string): ParsedFollowedFi
 
 /** Lists the generated files for sources that are no longer in `rules.yml`. Excludes files that ctx didn't write. */
 export function listUnfollowedFiles(root: string, { sources }: RulesConfig): string[] {
-  return listDirectory(path.join(root, FOLLOWED_RULES_DIR)).flatMap((fileName) => {
+  const files: string[] = [];
+  for (const fileName of listDirectory(path.join(root, FOLLOWED_RULES_DIR))) {
     const name = fileName.replace(/\.md$/, '');
-    if (name === fileName || !isRuleName(name) || sources.some((source) => source.name === name)) return [];
-    return readFollowedFile(root, name).pinned === undefined ? [] : [getFollowedFile(name)];
-  });
+    if (name === fileName || !isRuleName(name) || sources.some((source) => source.name === name)) continue;
+    if (readFollowedFile(root, name).pinned !== undefined) files.push(getFollowedFile(name));
+  }
+  return files;
 }
 
 export function loadFollowedRules(root: string, config: RulesConfig, problems: RuleProblem[]): Rule[] {
@@ -60,23 +62,28 @@ export function loadFollowedRules(root: string, config: RulesConfig, problems: R
     const message = `Its source isn't in ${RULES_CONFIG_FILE}. Run "ctx rules update --offline" to remove the file.`;
     problems.push({ file, line: 1, severity: 'warning', message });
   }
+
+  let followedRules: Rule[] = [];
   let totalSize = 0;
-  return config.sources.flatMap((source) => {
-    if (totalSize > MAX_TOTAL_RULE_SIZE) return [];
+  for (const source of config.sources) {
     const { pinned: pinnedSource, problems: fileProblems } = readFollowedFile(root, source.name);
     problems.push(...fileProblems);
     if (pinnedSource !== undefined && pinnedSource.settings !== describeSourceSettings(source)) {
       const message = `The rules of ${source.name} were fetched with other settings. Run "ctx rules update ${source.name}".`;
       problems.push({ file: RULES_CONFIG_FILE, line: source.line, severity: 'error', message });
     }
+
     const rules = pinnedSource?.rules.map(({ rule }) => rule) ?? [];
     totalSize += measureRules(rules);
-    if (totalSize <= MAX_TOTAL_RULE_SIZE) return rules;
-    const limitText = `${MAX_TOTAL_RULE_SIZE} characters of patterns and globs`;
-    const message = `The followed rules exceed ${limitText}. This and later sources are not applied.`;
-    problems.push({ file: getFollowedFile(source.name), line: 1, severity: 'error', message });
-    return [];
-  });
+    if (totalSize > MAX_TOTAL_RULE_SIZE) {
+      const limitText = `${MAX_TOTAL_RULE_SIZE} characters of patterns and globs`;
+      const message = `The followed rules exceed ${limitText}. This and later sources are not applied.`;
+      problems.push({ file: getFollowedFile(source.name), line: 1, severity: 'error', message });
+      break;
+    }
+    followedRules = followedRules.concat(rules);
+  }
+  return followedRules;
 }
 
 /**

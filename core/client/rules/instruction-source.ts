@@ -72,8 +72,13 @@ function readTextLink(root: string, file: string): string | undefined {
   return /^[\w./-]+\.md$/i.test(target) || fs.existsSync(path.join(root, resolvedPath)) ? resolvedPath : undefined;
 }
 
+const BLANK_OR_COMMENT = /^(?:<!--.*-->)?$/;
+
 const toTextLines = (text: string): string[] =>
-  text.split('\n').flatMap((line) => (/^(?:<!--.*-->)?$/.test(line.trim()) ? [] : line.trim()));
+  text
+    .split('\n')
+    .map((line) => line.trim())
+    .filter((line) => !BLANK_OR_COMMENT.test(line));
 
 /** Rulesync copies its root rule to each instruction file, and adds no header. */
 function findRulesyncSource(root: string, text: string | undefined): InstructionSource | undefined {

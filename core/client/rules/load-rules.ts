@@ -34,9 +34,11 @@ export function loadProjectRules(root: string, localFolders = loadLocalRules(roo
   const today = formatLocalDay(new Date());
   const ruleSet = createRuleSet([...localFolders.rules, ...followedRules], config.exceptions, today);
   problems.push(...ruleSet.problems);
+
   // Check the rule index only if all of the rules could be read.
   if (problems.every(({ severity }) => severity !== 'error'))
     problems.push(...findIndexProblems(root, config, ruleSet));
+
   const ruleFiles = new Set([
     RULES_CONFIG_FILE,
     ...files.map(({ file }) => file).filter((file) => getRuleNameFromPath(file) !== undefined),

@@ -16,12 +16,14 @@ export function rebaseCheck(check: ProjectCheck, rebase: (file: string) => strin
     rebasedRules.set(rule, rebasedRule);
     return rebasedRule;
   };
+
   const rebaseFile = <T extends { readonly file: string }>(item: T): T => ({ ...item, file: rebase(item.file) });
   const rebaseViolation = <T extends FileViolation>(violation: T): T => ({
     ...rebaseFile(violation),
     rule: rebaseRule(violation.rule),
     ...(violation.changes && { changes: violation.changes.map(({ path, type }) => ({ path: rebase(path), type })) }),
   });
+
   return {
     ...check,
     checkedPaths: check.checkedPaths.map(rebase),
@@ -54,6 +56,7 @@ function mergeIgnores<T extends Pick<RuleIgnore, 'state'>>(ignores: readonly T[]
 export function mergeChecks(checks: readonly ProjectCheck[]): Omit<ProjectCheck, 'isWholeFiles' | 'selectedFileCount'> {
   const [firstCheck, ...otherChecks] = checks;
   if (firstCheck !== undefined && otherChecks.length === 0) return firstCheck;
+
   const collect = <T>(select: (check: ProjectCheck) => Iterable<T>): T[] =>
     checks.flatMap((check) => [...select(check)]);
   const mergeViolations = <T extends FileViolation>(violations: readonly T[]): T[] =>
@@ -65,6 +68,7 @@ export function mergeChecks(checks: readonly ProjectCheck[]): Omit<ProjectCheck,
       kind,
       pattern,
     ]).sort(compareLocations);
+
   const checkedPaths = [...new Set(collect((check) => check.checkedPaths))];
   return {
     checkedPaths,

@@ -66,12 +66,14 @@ const listRules = ({ root, rules }: FixProject, file: string): Rule[] =>
 async function findRuleObstacle(request: Request): Promise<string | undefined> {
   const { file, violations, projects, git } = request;
   const fixingRules = [...new Set(violations.map(({ rule }) => rule))];
-  const [mistake] = projects.flatMap(
-    ({ root, rules }) => findRuleMistake(root, rules, toRelativePath(root, file).normalize('NFC'), fixingRules) ?? [],
-  );
+  const mistake = projects
+    .map(({ root, rules }) => findRuleMistake(root, rules, toRelativePath(root, file).normalize('NFC'), fixingRules))
+    .find((found) => found !== undefined);
   if (mistake !== undefined) return mistake;
+
   const failingRule = fixingRules.find((rule) => !passesExamples(rule));
   if (failingRule !== undefined) return `The rule ${failingRule.id} fails its own examples.`;
+
   const protectingRule = projects.flatMap((project) => listRules(project, file)).find(forbidsEdits);
   if (protectingRule === undefined || (await git.isAddedByBranch())) return undefined;
   return `The rule ${protectingRule.id} forbids editing it.`;

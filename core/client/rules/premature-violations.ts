@@ -52,16 +52,19 @@ export async function findPrematureViolations(
   const skippedCommits: SkippedCommits[] = [];
   const prefix = folder === '' ? '' : `${folder}/`;
   const flags = commits.flatMap((commit, age) => commit.violations.map((violation) => ({ violation, age })));
+
   for (const [check, checkFlags] of groupBy(flags, ({ violation }) => violation.check)) {
     if (check.subject !== 'change' || check.isRequiredFile === undefined) continue;
     const { isRequiredFile } = check;
     const isRequired = (file: string): boolean => file.startsWith(prefix) && isRequiredFile(file.slice(prefix.length));
+
     const firstChangeAge = commits.findLastIndex(({ commit }) => commit.files.some(isRequired));
     const parent = commits[firstChangeAge]?.commit.parents[0];
     const older = checkFlags.filter(({ age }) => age > firstChangeAge).map(({ violation }) => violation);
     if (parent === undefined || older[0] === undefined) continue;
     // If a partial clone lacks the older history, the violations stand.
     if (await hasEverHadFile(repository, parent, isRequired).catch(onHubError(() => true))) continue;
+
     for (const violation of older) violations.add(violation);
     const count = commits.length - firstChangeAge - 1;
     skippedCommits.push({ ruleId: older[0].rule.id, count, requiredFiles: check.pattern });

@@ -99,20 +99,25 @@ export function toProjectChanges(root: string, { topFolder, files, ...selection 
   const candidateFolder = findPreviousFolder(folder, files);
   const hasMoved = candidateFolder !== folder && !fs.existsSync(path.join(topFolder, candidateFolder, CONTEXT_DIR));
   const previousFolder = hasMoved ? candidateFolder : folder;
+
   const toCurrentPath = createRelativizer(folder);
   const toPreviousPath = createRelativizer(previousFolder);
-  const projectFiles = files.flatMap((change): ChangedFile[] => {
+  const projectFiles: ChangedFile[] = [];
+  for (const change of files) {
     const file = toCurrentPath(change.path);
     const previousVersions = change.previousVersions.map((version) => ({
       ...version,
       path: toPreviousPath(version.path),
     }));
-    if (!isOutside(file)) return [{ ...change, path: file, previousVersions }];
     const [previousVersion] = previousVersions;
-    return previousVersion === undefined || isOutside(previousVersion.path)
-      ? []
-      : [{ path: previousVersion.path, status: 'deleted', hasContent: false, previousVersions }];
-  });
+    if (!isOutside(file)) {
+      projectFiles.push({ ...change, path: file, previousVersions });
+    } else if (previousVersion !== undefined && !isOutside(previousVersion.path)) {
+      // To this project, a file that was moved out of it has been deleted.
+      projectFiles.push({ path: previousVersion.path, status: 'deleted', hasContent: false, previousVersions });
+    }
+  }
+
   const isAttributesFile = ({ path: file }: { path: string }): boolean => file.endsWith('.gitattributes');
   const hasChangedAttributes = files.some(
     (file) => isAttributesFile(file) || file.previousVersions.some(isAttributesFile),
@@ -145,6 +150,7 @@ export async function findUnreachablePaths(root: string, paths: readonly string[
     return isRealPath && file !== '' && file.split('/')[0] !== '..';
   });
   if (existingPaths.length === 0) return [];
+
   const listedFiles = await listProjectFiles(root, existingPaths);
   const files = new Set(listedFiles.map((file) => file.normalize('NFC')));
   const folders = collectParentFolders(files);
@@ -159,6 +165,7 @@ export async function findUnreachablePaths(root: string, paths: readonly string[
       withFileErrors('read', absolutePath, () => fs.readdirSync(absolutePath)).length === 0
     );
   };
+
   const message = 'Not checked. The path is ignored, or belongs to a submodule or another repository.';
   return existingPaths
     .filter((file) => !isReachable(file))

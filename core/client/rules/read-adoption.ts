@@ -14,6 +14,7 @@ export async function readAdoptionInput(session: HubSession): Promise<AdoptionIn
   let adoptions: StoredEntry[] = [];
   // The hub omits withheld entries, but an entry can be withheld after its page was sent.
   const withheldKeys = new Set<string>();
+
   // Entries of every type are needed, because any project that has shared one is listed.
   for await (const page of readSyncPages(session, {})) {
     const batch = classifyIncoming(page.entries, { origin: '', types: ENTRY_TYPES });
@@ -27,14 +28,18 @@ export async function readAdoptionInput(session: HubSession): Promise<AdoptionIn
       }
     }
   }
+
   const isVisible = (entry: StoredEntry): boolean => !withheldKeys.has(entryKey(entry));
+  const visibleAdoptions: AdoptionInput['adoptions'][number][] = [];
+  for (const entry of adoptions.filter(isVisible)) {
+    const adoption = parseAdoptionEntry(entry.content);
+    if (adoption !== undefined) visibleAdoptions.push({ entry, adoption });
+  }
+
   return {
     projects,
     ruleVersions: ruleVersions.filter(isVisible),
-    adoptions: adoptions.filter(isVisible).flatMap((entry) => {
-      const adoption = parseAdoptionEntry(entry.content);
-      return adoption === undefined ? [] : [{ entry, adoption }];
-    }),
+    adoptions: visibleAdoptions,
     today: new Date().toISOString().slice(0, 'YYYY-MM-DD'.length),
   };
 }

@@ -57,6 +57,7 @@ export async function replayHistory(
   const repository = findRepositoryRoot(root);
   if (repository === undefined) return { commits: [], gaps: ["The project isn't in a Git repository."] };
   if ((await findHead(repository)) === undefined) return { commits: [], gaps: [] };
+
   const folder = toRelativePath(repository, root);
   const orderedIds = await listFolderCommits(repository, folder, commitCount);
   const commitsById = new Map<string, LoggedCommit>();
@@ -64,7 +65,8 @@ export async function replayHistory(
     const ids = orderedIds.slice(start, start + COMMITS_PER_LOG);
     for (const commit of await readListedCommits(repository, ids)) commitsById.set(commit.id, commit);
   }
-  const loggedCommits = orderedIds.flatMap((id) => commitsById.get(id) ?? []);
+
+  const loggedCommits = orderedIds.map((id) => commitsById.get(id)).filter((commit) => commit !== undefined);
   const isShallow = await isShallowRepository(repository);
   // The oldest commit of a shallow clone appears to add every file.
   const pendingCommits = loggedCommits.filter(({ parents }) => !isShallow || parents.length > 0);

@@ -59,6 +59,7 @@ async function selectFiles(root: string, { home, paths = [], ...options }: Scope
   );
   const hasPathOutsideRoot = !paths.every(isInsideFolder);
   const repository = findRepositoryRoot(root);
+
   if (repository === undefined && !hasPathOutsideRoot) {
     // Walking an outer project could take long, and its other files don't matter without Git.
     const { files, ...selection } = await listSelection(root, options);
@@ -69,6 +70,7 @@ async function selectFiles(root: string, { home, paths = [], ...options }: Scope
     }));
     return { outerProjects, listedFolder: root, selection: { ...selection, topFolder, files: rebasedFiles } };
   }
+
   const isStandalone =
     !hasPathOutsideRoot &&
     (outerProjects.length === 0 ||
@@ -114,23 +116,31 @@ async function findChangedProjects(selection: FileSelection, targetPaths: readon
   const paths = files
     .flatMap((file) => [file, ...file.previousVersions].map((version) => version.path))
     .filter(isSelected);
+
   const emptiedFolders = files
-    .flatMap(({ status, previousVersions }) => (status === 'edited' ? [] : previousVersions))
-    .flatMap(({ path: file }) => /^((?:.+\/)?)\.context\/(?:rules|followed)\b/.exec(file)?.[1] ?? []);
+    .filter(({ status }) => status !== 'edited')
+    .flatMap(({ previousVersions }) => previousVersions)
+    .map(({ path: file }) => /^((?:.+\/)?)\.context\/(?:rules|followed)\b/.exec(file)?.[1])
+    .filter((folder) => folder !== undefined);
   const omittedFolders = repository === undefined ? [] : await listOmittedProjects(repository);
   const foldersWithoutRules = [...new Set([...emptiedFolders, ...omittedFolders])]
     .filter((folder) => paths.some((file) => file.startsWith(folder)))
     .map((folder) => path.resolve(topFolder, folder));
+
   return [...findProjectsOfFiles(topFolder, paths), ...foldersWithoutRules.filter((folder) => fs.existsSync(folder))];
 }
 
 /** Makes the selected paths relative to a project. A path that contains the project selects all of it. */
-const toProjectPaths = (project: string, targetPaths: readonly string[]): string[] =>
-  targetPaths.flatMap((targetPath) => {
-    if (isInsideFolder(toRelativePath(targetPath, project))) return [''];
+function toProjectPaths(project: string, targetPaths: readonly string[]): string[] {
+  const relativePaths: string[] = [];
+  for (const targetPath of targetPaths) {
+    const containsProject = isInsideFolder(toRelativePath(targetPath, project));
     const relativePath = toRelativePath(project, targetPath);
-    return isInsideFolder(relativePath) ? [relativePath] : [];
-  });
+    if (containsProject) relativePaths.push('');
+    else if (isInsideFolder(relativePath)) relativePaths.push(relativePath);
+  }
+  return relativePaths;
+}
 
 const listTargetPaths = ({
   root,

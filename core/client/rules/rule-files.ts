@@ -59,10 +59,12 @@ export function loadRulesConfig(root: string, problems: RuleProblem[]): RulesCon
     problems.push({ file, line: 1, severity: 'error', message });
     return EMPTY_RULES_CONFIG;
   };
+
   const misnamedFile = RULES_CONFIG_FILE.replace(/yml$/, 'yaml');
   if (isPresent(root, misnamedFile))
     reportProblem(misnamedFile, `This file is not read. Rename it to ${RULES_CONFIG_FILE}.`);
   if (!isPresent(root, RULES_CONFIG_FILE)) return EMPTY_RULES_CONFIG;
+
   try {
     const text = decodeTextFile(readRuleBytes(root, RULES_CONFIG_FILE));
     if (text === undefined) return reportProblem(RULES_CONFIG_FILE, 'The file is not text. Save it as UTF-8.');
@@ -85,11 +87,13 @@ function listRuleFolder(root: string, folder: string, visitedFolders: Set<string
     const realPath = resolveInsideRepository(root, relativePath);
     if (visitedFolders.has(realPath)) continue;
     visitedFolders.add(realPath);
+
     for (const entry of withFileErrors('read', relativePath, () => fs.readdirSync(realPath, { withFileTypes: true }))) {
       if (++entryCount > MAX_RULE_FOLDER_ENTRIES) {
         throw new HubError('too_large', `${folder} contains more than ${MAX_RULE_FOLDER_ENTRIES} files and folders.`);
       }
       if (entry.name.startsWith('.') || entry.name === 'node_modules') continue;
+
       const pathInFolder = path.posix.join(subfolder, entry.name);
       const file = path.posix.join(folder, pathInFolder);
       const isLinkedFolder = entry.isSymbolicLink() && isReachableDirectory(path.join(realPath, entry.name));
@@ -97,24 +101,25 @@ function listRuleFolder(root: string, folder: string, visitedFolders: Set<string
       else files.push({ file, pathInFolder, read: () => readRuleBytes(root, file) });
     }
   }
+
   return files.sort((a, b) => (a.file < b.file ? -1 : 1));
 }
 
 function listRuleFiles(root: string, config: RulesConfig, problems: RuleProblem[]): RuleFolderFile[] {
   const visitedFolders = new Set<string>();
-  const folders = [
-    ...(isPresent(root, RULES_DIR) ? [{ folder: RULES_DIR, file: RULES_DIR, line: 1 }] : []),
-    ...config.folders.map(({ path: folder, line }) => ({ folder, file: RULES_CONFIG_FILE, line })),
-  ];
-  return folders.flatMap(({ folder, file, line }) => {
+  const folders = config.folders.map(({ path: folder, line }) => ({ folder, file: RULES_CONFIG_FILE, line }));
+  if (isPresent(root, RULES_DIR)) folders.unshift({ folder: RULES_DIR, file: RULES_DIR, line: 1 });
+
+  let files: RuleFolderFile[] = [];
+  for (const { folder, file, line } of folders) {
     try {
-      return listRuleFolder(root, folder, visitedFolders);
+      files = files.concat(listRuleFolder(root, folder, visitedFolders));
     } catch (error) {
       if (!(error instanceof HubError)) throw error;
       problems.push({ file, line, severity: 'error', message: error.message });
-      return [];
     }
-  });
+  }
+  return files;
 }
 
 export function loadLocalRules(root: string) {

@@ -46,6 +46,7 @@ function findWithheldVersions(marks: readonly SequencedMark[]): ProjectRuleLog['
 export async function readRuleLogs(session: HubSession, project?: string): Promise<ProjectLog[]> {
   if (project !== undefined) assertReadable(session, project);
   const filter = project === undefined ? { types: ['convention' as const] } : { origins: [project] };
+
   const versions: StoredEntry[] = [];
   const adoptions: StoredEntry[] = [];
   const marks: SequencedMark[] = [];
@@ -60,6 +61,7 @@ export async function readRuleLogs(session: HubSession, project?: string): Promi
     if (project !== undefined) adoptions.push(...batch.adoptions);
     for (const mark of batch.marks) if (mark.type === 'convention') marks.push(mark);
   }
+
   const versionsByProject = groupBy(versions, ({ origin }) => origin);
   const marksByProject = groupBy(marks, ({ origin }) => origin);
   return (project === undefined ? [...versionsByProject.keys()].sort() : [project]).map((name) => {

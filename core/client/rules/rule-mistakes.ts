@@ -1,4 +1,7 @@
-/** Finds the mistakes in a project's rules that may have cost a file its exception or its protection from a fix. */
+/**
+ * Finds the mistakes in a project's rules that make it unsafe to fix a file. For example, a typo can turn off the
+ * exception that covers the file, or the rule that forbids editing it.
+ */
 
 import path from 'node:path';
 import { decodeTextFile, normalizeNewlines } from '../../base/decode';
@@ -13,7 +16,7 @@ import type { ProjectRules } from './load-rules';
 
 interface Mistake {
   readonly problem: RuleProblem;
-  /** Whether it casts doubt on fixing a file with these rules. */
+  /** Whether the problem may be the only reason that `fixingRules` would edit the file. */
   readonly affects: (file: string, fixingRules: readonly Rule[]) => boolean;
 }
 
@@ -45,24 +48,33 @@ function readFaultyRuleText(root: string, { file, message }: RuleProblem): strin
   }
 }
 
+/** Creates the test for the fixes that must wait until the problem has been corrected. */
 function judgeProblem(root: string, rules: readonly Rule[], problem: RuleProblem): Mistake['affects'] {
   const text = readFaultyRuleText(root, problem);
-  const mayProtect = text?.match(/[\w-]+/g)?.some((word) => resembles(word, PROTECTING_KEYS)) === true;
+  const words = text?.match(/[\w-]+/g) ?? [];
+  const mayProtect = words.some((word) => resembles(word, PROTECTING_KEYS));
+
   // An invalid rule doesn't run, so it neither protects a file nor replaces the followed rule of the same name.
-  if (problem.severity === 'error')
-    return (_file, fixingRules) =>
-      text === undefined || mayProtect || fixingRules.some(({ name }) => name === getRuleName(problem.file));
-  const key = /^[\w-]+/.exec(text?.split('\n')[problem.line - 1] ?? '')?.[0] ?? '';
+  if (problem.severity === 'error') {
+    if (text === undefined || mayProtect) return () => true;
+    return (_file, fixingRules) => fixingRules.some(({ name }) => name === getRuleName(problem.file));
+  }
+
+  const faultyLine = text?.split('\n')[problem.line - 1] ?? '';
+  const key = /^[\w-]+/.exec(faultyLine)?.[0] ?? '';
   if (resembles(key, REPORTING_KEYS)) return () => false;
+
   // A glob that matches nothing makes a fix reach fewer files, unless it was meant to exclude some.
-  const onlyNarrows = GLOB_KEYS.includes(key) && !problem.message.includes('!');
+  const isNegatedGlob = problem.message.includes('!');
+  const onlyNarrows = GLOB_KEYS.includes(key) && !isNegatedGlob;
   const faultyRules = rules.filter(({ file }) => file === problem.file);
   return (file, fixingRules) =>
-    faultyRules.some(
-      (rule) =>
-        forbidsEdits(rule) ||
-        (rule.matchesPath(file) && (mayProtect || (!onlyNarrows && fixingRules.some(({ id }) => id === rule.id)))),
-    );
+    faultyRules.some((rule) => {
+      if (forbidsEdits(rule)) return true;
+      if (!rule.matchesPath(file)) return false;
+      if (mayProtect) return true;
+      return !onlyNarrows && fixingRules.some(({ id }) => id === rule.id);
+    });
 }
 
 const mistakesByRules = new WeakMap<ProjectRules, readonly Mistake[]>();
@@ -82,18 +94,16 @@ export function findRuleMistake(
     mistakesByRules.get(rules) ??
     problems.map((problem) => ({ problem, affects: judgeProblem(root, set.rules, problem) }));
   mistakesByRules.set(rules, mistakes);
+
   const problem = mistakes.find(({ affects }) => affects(file, fixingRules))?.problem;
   if (problem !== undefined)
     return `First correct the ${problem.severity} in ${problem.file}:${problem.line}, which may affect what is fixed.`;
-  const strayException = config.exceptions.find(
-    ({ rule: name, matchesPath }) =>
-      matchesPath(file) &&
-      !set.rules.some((rule) => refersToRule(name, rule)) &&
-      !set.shadowed.some(({ rule }) => refersToRule(name, rule)) &&
-      !problems.some((other) => getRuleName(other.file) === name),
-  );
-  return (
-    strayException &&
-    `The exception in ${RULES_CONFIG_FILE}:${strayException.line} covers it, but names no existing rule. Correct or remove it.`
-  );
+
+  const isKnownRule = (name: string): boolean =>
+    set.rules.some((rule) => refersToRule(name, rule)) ||
+    set.shadowed.some(({ rule }) => refersToRule(name, rule)) ||
+    problems.some((other) => getRuleName(other.file) === name);
+  const strayException = config.exceptions.find(({ rule, matchesPath }) => matchesPath(file) && !isKnownRule(rule));
+  if (strayException === undefined) return undefined;
+  return `The exception in ${RULES_CONFIG_FILE}:${strayException.line} covers it, but names no existing rule. Correct or remove it.`;
 }

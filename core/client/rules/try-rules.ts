@@ -79,6 +79,7 @@ export async function tryRules(
   const history = rules.set.rules.some(hasChecks)
     ? await replayHistory(root, rules, replayOptions)
     : { commits: [], gaps: [] };
+
   const filesByRule = groupFilesByRule(matchedFiles);
   const matchesByRule = groupBy(currentCheck.violations, ({ rule }) => rule.id);
   const trials = rules.set.rules.map((rule): RuleTrial => {
@@ -96,6 +97,7 @@ export async function tryRules(
       skippedCommits: history.premature?.skippedCommits.filter(({ ruleId }) => ruleId === rule.id) ?? [],
     };
   });
+
   return {
     trials,
     replayedCommitCount: history.commits.length,

@@ -70,6 +70,7 @@ async function listenForRedirect(registeredUri: string, state: string): Promise<
     onRedirect(new URL(`?${parameters.toString()}`, uri));
     return true;
   };
+
   const server = http.createServer(({ url = '' }, response) => {
     const isAccepted = url.startsWith(`${uri.pathname}?`) && acceptRedirect(url);
     const resultPage = /[?&]error=/.test(url) ? PAGES.refused : PAGES.received;
@@ -77,6 +78,7 @@ async function listenForRedirect(registeredUri: string, state: string): Promise<
     const headers = { 'content-type': 'text/html; charset=utf-8', 'cache-control': 'no-store', connection: 'close' };
     response.writeHead(isAccepted ? 200 : 400, headers).end(formatPage(page));
   });
+
   await once(server.listen(Number(uri.port), '127.0.0.1'), 'listening').catch((error: unknown) => {
     const problem = `Cannot listen at ${registeredUri} for the provider's response: ${getErrorMessage(error)}.`;
     throw new HubError('cannot_create', problem, { advice: 'Stop the program that uses the port, and try again.' });
@@ -149,6 +151,7 @@ async function requestProviderTokens(
   const provider = await discoverProvider(settings);
   if (!isSecureUrl(provider.serverMetadata().authorization_endpoint ?? ''))
     throw new HubError('config', `The sign-in page of ${settings.issuer} does not use HTTPS, so ctx won't open it.`);
+
   const state = openid.randomState();
   const verifier = openid.randomPKCECodeVerifier();
   const pkce = { code_challenge: await openid.calculatePKCECodeChallenge(verifier), code_challenge_method: 'S256' };
@@ -159,6 +162,7 @@ async function requestProviderTokens(
     close,
   } = await listenForRedirect(settings.redirect_uri, state);
   const parameters = { ...getScopeParameters(provider, settings), ...pkce, redirect_uri: redirectUri, state, nonce };
+
   const browserController = new AbortController();
   const advice = `Try again. To check the hub's sign-in settings, run: ctx doctor --hub ${shellQuote(address)}`;
   const createTimeoutError = (): HubError =>
@@ -171,6 +175,7 @@ async function requestProviderTokens(
     browserController.abort();
     close();
   });
+
   const checks = { pkceCodeVerifier: verifier, expectedState: state, expectedNonce: nonce };
   try {
     const { tokens, method } = await requestTokens(

@@ -100,12 +100,14 @@ export async function carryRetractions(
 ): Promise<readonly SharedRecord[]> {
   const allRecords = await listRetractedRecords(paths, former, project);
   if (allRecords.length === 0) return [];
+
   const { readableIds, retractedTypes } = await readProjectIds(session, project);
   // The new project may be an existing one, whose entries must stay as they are.
   const records = allRecords.filter(({ id }) => !readableIds.has(id));
   // A reader can't publish a placeholder, but can't share the text either.
   const { identity } = session.hello;
   if (identity.kind === 'client' && identity.role === 'reader') return records;
+
   for (const { id, type } of records.filter((record) => !retractedTypes.has(record.id))) {
     await waitOutRateLimit(async () => {
       const [result] = await session.publish([createPlaceholder(id, type)]);

@@ -96,16 +96,20 @@ async function chooseRequestedName(
   const location = await readProjectLocation(paths, record);
   const isOwnRecord = record !== undefined && describeMismatch(record, location, record.name) === undefined;
   const ownName = connectedName ?? (isOwnRecord ? record.name : undefined);
-  const formerName = [ownName ?? record?.name].find((candidate) => candidate !== name);
+  const knownName = ownName ?? record?.name;
+  const formerName = knownName === name ? undefined : knownName;
+
   // A contributor's fork must not change the file for the original repository.
   const isRecorded = record?.name === name && record.origin !== undefined;
   const moveHint = `If the project has moved for good, set "origin" in ${PROJECT_FILE} to its new address, so that other clones aren't asked.`;
   const unchangedNotice = isRecorded && !isOwnRecord && connectedName === undefined ? moveHint : undefined;
+
   // Leaving an empty project for an existing one corrects a mistake, and nothing stays behind.
   const leavesProject =
     ownName !== undefined &&
     ownName !== name &&
     ((await findUse(name)) === 'unused' || (await findUse(ownName)) !== 'unused');
+
   return {
     name,
     formerName,

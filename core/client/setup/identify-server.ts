@@ -95,6 +95,7 @@ export async function identifyServer(
     trust ??= (await presentsKey(address, key, signal)) ? key : undefined;
   trust ??= CERTIFICATE_AUTHORITY;
   const isPinned = trust !== CERTIFICATE_AUTHORITY;
+
   const proof = await requestProof(address, trust, signal).catch(
     onHubError((cause) => {
       if (statedTrust !== undefined) throw cause;
@@ -104,11 +105,13 @@ export async function identifyServer(
       throw new HubError('wrong_hub', problem, { cause, step: 'tls', advice });
     }, 'wrong_hub'),
   );
+
   const signer = proof?.addresses.includes(address) === true ? proof.signer : undefined;
   const provenKey = isPinned ? trust : signer;
   const isProven = (hub: UsedHub): boolean =>
     isProvenByKey(hub, provenKey) || (!isPinned && isProvenByCertificate(hub, address));
   const candidates = hubs.filter(({ hubId }) => proof === undefined || hubId === proof.hub);
+
   const unprovenHubs = candidates.filter((hub) => !isProven(hub) && (!isPinned || listKeys(hub).length === 0));
   // An older hub doesn't tell its ID without a token, so there is a candidate only if this machine uses a single hub.
   const isOnlyCandidate = statedTrust === undefined && new Set(hubs.map(({ hubId }) => hubId)).size === 1;

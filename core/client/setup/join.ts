@@ -32,8 +32,9 @@ interface JoinContext {
  * requests.
  */
 export async function describeInvitation({ addresses, trust }: Invitation, env: Env) {
+  const joinedHubs = await readJoinedHubs(env);
   // A certificate authority vouches for many hubs, so only a pinned key proves that this is the same hub.
-  const joinedHub = (await readJoinedHubs(env)).find((hub) => trust !== CERTIFICATE_AUTHORITY && hub.trust === trust);
+  const joinedHub = trust === CERTIFICATE_AUTHORITY ? undefined : joinedHubs.find((hub) => hub.trust === trust);
   return { addresses, joined: joinedHub };
 }
 
@@ -46,11 +47,13 @@ export async function openJoinedSession(hub: JoinedHub, { env, signal }: JoinCon
         : `To sign in again, run: ctx join ${shellQuote(formatPublicAddress(hub))}`;
     throw new HubError('unauthenticated', problem, { cause, advice });
   }, 'unauthenticated');
+
   const { token, trust } = hub;
   const move = await getMoveStamp(env, { ...hub, hub_addr: hub.addresses[0] ?? '' });
   const session = await openWithRenewal({ env, signal }, hub, () =>
     openFirstReachable(hub.addresses, { token, trust, move }, REQUEST_TIMEOUT_MS, signal),
   ).catch(explainRejection);
+
   const addresses = [...new Set([...hub.addresses, ...filterUsableAddresses(session.hello.cluster)])];
   // The extra addresses are used only for failover, so don't fail the request if they can't be saved, as on a full
   // disk.
@@ -87,6 +90,7 @@ export async function joinWithInvitation(invitation: Invitation, { env, signal }
     REQUEST_TIMEOUT_MS,
     signal,
   );
+
   return withSession(sessionPromise, async (session) => {
     const { id, secret } = requireToken(hub.token, 'mac', "This machine's token");
     const machine = { id, name: getMachineName(), token_digest: sha256Hex(secret) };
@@ -94,12 +98,15 @@ export async function joinWithInvitation(invitation: Invitation, { env, signal }
     const hub_id = session.hello.hub;
     const addresses = [...new Set([session.address, ...invitationAddresses, ...session.hello.cluster])];
     const joinedHub = { ...hub, hub_id, client, addresses };
-    // Anyone can create a hub with this ID, so the new hub replaces a known hub only if the key or address matches too.
+
     const isPinned = hub.trust !== CERTIFICATE_AUTHORITY;
-    const isReplaced = (knownHub: KnownHub): boolean =>
-      knownHub.invitation === invitationToken.id ||
-      (knownHub.hub_id === hub_id &&
-        ((isPinned && knownHub.trust === hub.trust) || knownHub.addresses.includes(session.address)));
+    const isReplaced = (knownHub: KnownHub): boolean => {
+      // This is the record that `prepareKnownHub` saved.
+      if (knownHub.invitation === invitationToken.id) return true;
+      if (knownHub.hub_id !== hub_id) return false;
+      // Anyone can create a hub with this ID, so the key or the address must match too.
+      return (isPinned && knownHub.trust === hub.trust) || knownHub.addresses.includes(session.address);
+    };
     await updateKnownHubs(env, (knownHubs) => [...knownHubs.filter((knownHub) => !isReplaced(knownHub)), joinedHub]);
     await startReadMarks(env, session.hello);
     return joinedHub;
@@ -121,6 +128,7 @@ export async function joinWithToken(
       throw new HubError(error.code, error.problem, { cause: error, step: 'auth', advice });
     },
   );
+
   const { hub: hub_id, identity } = await withSession(sessionPromise, ({ hello }) => Promise.resolve(hello));
   const client = 'client' in identity ? identity.client : '';
   const joinedHub = { invitation: '', addresses: [...addresses], trust, token, hub_id, client };
@@ -130,6 +138,7 @@ export async function joinWithToken(
     await writeConnection(requireProject(cwd, userHome(env)), env, connection);
     return joinedHub;
   }
+
   await updateKnownHubs(env, (knownHubs) => [
     ...knownHubs.filter((knownHub) => knownHub.hub_id !== hub_id || knownHub.trust !== trust),
     joinedHub,

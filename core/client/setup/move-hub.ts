@@ -88,7 +88,9 @@ const listNamedProjects = ({ projects }: UsedHub): readonly ConnectedProject[] =
   projects.filter(({ connection }) => connection.project !== '');
 
 const listFolders = (hub: UsedHub): readonly HubFolder[] =>
-  listNamedProjects(hub).flatMap(({ folder }) => folder ?? []);
+  listNamedProjects(hub)
+    .map(({ folder }) => folder)
+    .filter((folder) => folder !== undefined);
 
 function createRejectionError(address: string, cause?: HubError): HubError {
   const problem = `The hub at ${address} doesn't accept this machine's tokens. They were revoked, or are newer than its backup.`;
@@ -121,10 +123,9 @@ const isSameDeployment = (a: Hello, b: Hello): boolean =>
   (a.cluster.length > 1 && b.cluster.length > 1 && a.cluster.some((address) => b.cluster.includes(address)));
 
 const listDataDirs = ({ projects }: UsedHub, env: Env): readonly string[] => {
-  const tokenFiles = projects.flatMap(({ connection }) => connection.admin_token_file ?? []);
-  return [
-    ...new Set([defaultDataDir(env), ...tokenFiles.map((file) => path.dirname(file))].map((dir) => path.resolve(dir))),
-  ];
+  const tokenFiles = projects.map(({ connection }) => connection.admin_token_file).filter((file) => file !== undefined);
+  const dirs = [defaultDataDir(env), ...tokenFiles.map((file) => path.dirname(file))];
+  return [...new Set(dirs.map((dir) => path.resolve(dir)))];
 };
 
 /** Asks the addresses that this machine has used so far, and its own hubs, who is there now. */
@@ -136,6 +137,7 @@ async function probeOldAddresses(hub: UsedHub, { env, signal }: MoveOptions) {
       const key = `${address}/${trust}`;
       places.set(key, { address, trust, tokens: [...new Set([token, ...(places.get(key)?.tokens ?? [])])] });
     }
+
   for (const dataDir of listDataDirs(hub, env)) {
     const localHub = await findLocalHub(dataDir).catch(onHubError(() => undefined));
     if (localHub?.kind !== 'running' || !hub.names.includes(localHub.file.trust)) continue;
@@ -143,6 +145,7 @@ async function probeOldAddresses(hub: UsedHub, { env, signal }: MoveOptions) {
     const { trust } = localHub.file;
     places.set(`${address}/${trust}`, { address, trust, tokens: listTokens(hub), dataDir });
   }
+
   const probes = [...places.values()].map((place) =>
     fetchHello(hub.hubId, place, OLD_ADDRESS_TIMEOUT_MS, signal).then(
       (hello) => [{ address: place.address, trust: place.trust, dataDir: place.dataDir, hello }],
@@ -310,14 +313,17 @@ async function moveRecords(
 export async function followHub(request: MoveTarget, options: MoveOptions): Promise<MoveResult | undefined> {
   const server = await identifyFirst(request, options);
   if (server === undefined) return undefined;
+
   const { provenHubs, claimedHubs } = server;
   const claimedDirs = claimedHubs.flatMap(listFolders).map(({ project }) => project.root);
   const isConfirmed = claimedHubs.length > 0 && (await options.confirm(server, claimedDirs));
-  const hubs = [...(isConfirmed ? claimedHubs : []), ...provenHubs];
+  const hubs = isConfirmed ? [...claimedHubs, ...provenHubs] : provenHubs;
+
   // A pinned key is checked at every address, but a certificate authority would also vouch for a stranger's.
   const otherAddresses = server.trust === CERTIFICATE_AUTHORITY ? [] : request.addresses;
   const target = { addresses: [...new Set([server.address, ...otherAddresses])], trust: server.trust };
   const move = (hub: UsedHub): Promise<MoveResult> => moveTo(hub, target, request.trust !== undefined, options);
+
   let failure: HubError | undefined;
   // Several hubs can share a key, and only a session tells an older hub's ID.
   for (const hubId of new Set(hubs.map((hub) => hub.hubId))) {

@@ -47,9 +47,10 @@ export async function findOrphanedOutboxes(folder: HubFolder, origin: string) {
     const file = path.join(folder.project.hubDir, name, OUTBOX_FILE);
     const text = (await readRegularFile(file).catch(() => undefined))?.bytes.toString('utf8') ?? '';
     const lines = parseEntryLines(text, file, origin);
-    const entries = lines.flatMap((line) =>
-      line === 'foreign' || line instanceof HubError || knownIds.has(line.id) ? [] : [line],
-    );
+    const entries = lines
+      .filter((line) => line !== 'foreign')
+      .filter((line): line is Exclude<typeof line, HubError> => !(line instanceof HubError))
+      .filter(({ id }) => !knownIds.has(id));
     return { file, entries };
   });
   return (await Promise.all(outboxTasks)).filter(({ entries }) => entries.length > 0);

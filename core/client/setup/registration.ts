@@ -162,6 +162,7 @@ async function saveRegistration(
   // token can be saved.
   if (previousConnection === undefined) await checkConnectionWritable(paths, env);
   else await writeConnection(paths, env, previousConnection);
+
   const notify = (message: string | undefined): void => (message === undefined ? undefined : onNotice?.(message));
   const repository = await readRepositoryId(paths.root);
   const choose = async (session: HubSession, findUse: FindProjectUse): Promise<ProjectChoice> => {
@@ -180,6 +181,7 @@ async function saveRegistration(
     notify(choice.notice);
     return choice;
   };
+
   const issuedToken = await issueToken({ previousConnection, repository, choose });
   const {
     choice: { name: project, formerName },
@@ -197,12 +199,14 @@ async function saveRegistration(
     previousConnection?.hub_id === hub &&
     previousConnection.project === project &&
     previousConnection.client === client;
+
   const hello = await verifyToken(issuedToken, signal);
   if (previousConnection?.hub_id !== hub) await startReadMarks(env, hello);
   const retractedRecords = await protectRetractedText(paths, env, issuedToken, previousConnection, signal);
   const isDifferentTarget =
     previousConnection !== undefined && (previousConnection.hub_id !== hub || previousConnection.project !== project);
   if (isDifferentTarget) archiveLedger(ensureHubFolder(paths, env), previousConnection);
+
   const connection: Connection = {
     hub_addr: address,
     token,
@@ -222,6 +226,7 @@ async function saveRegistration(
     mirrored: hello.mirrored === true || undefined,
     ...(sharingUsers === undefined ? {} : { sharing: sharingUsers }),
   };
+
   await new Outbox(ensureHubFolder(paths, env)).recordRetracted(retractedRecords);
   await replaceConnection(paths, env, previousConnection, connection);
   if (retractedRecords.length > 0) {
@@ -230,6 +235,7 @@ async function saveRegistration(
       `${subject} retracted in ${formerName} won't be shared in ${project}. To share a rewritten one: ctx share --id <id> --replace`,
     );
   }
+
   const otherUsers = filterOtherUsers(sharingUsers ?? [], connection);
   // A project without readable entries looks new, but its first user may be about to commit the file.
   // A mirror tells clones the name itself, and an untracked file would block a pull that brings one.
@@ -242,6 +248,7 @@ async function saveRegistration(
     ));
   if (wasRecorded === true)
     log?.(`Recorded the name ${project} in ${PROJECT_FILE}. Commit it, so that every clone uses this name.`);
+
   const nameConflict =
     otherRepositoryUsers.length === 0
       ? undefined
@@ -284,11 +291,13 @@ export function registerWithAdminToken(
         const problem = "That is a project token, not the hub's admin token";
         throw new HubError('forbidden', `${problem}. Ask the hub's operator for the admin token.`);
       }
+
       const allClients = await session.listClients();
       const choice = await choose(session, (name) =>
         Promise.resolve(findUseByClients(allClients, name, registration.client)),
       );
       const project = choice.name;
+
       const clients = allClients.filter((clientInfo) => clientInfo.project === project);
       const clientNames = clients.map((clientInfo) => clientInfo.client);
       const { client, fallbackClient } = chooseClientNames(paths, registration, clientNames);
@@ -298,6 +307,7 @@ export function registerWithAdminToken(
       const isSameClient = previousConnection?.project === project && previousConnection.client === client;
       const fallbackName = isNameTaken && !isSameClient ? fallbackClient : undefined;
       const clientName = fallbackName ?? client;
+
       const issuedToken = await session.register(project, { client: clientName, repository });
       const wasRegistered = isNameTaken && fallbackName === undefined;
       return { ...issuedToken, choice, client: clientName, address, peers, trust, wasRegistered, adminTokenFile };

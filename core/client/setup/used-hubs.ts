@@ -41,6 +41,7 @@ export async function listUsedHubs(env: Env): Promise<readonly UsedHub[]> {
     const merged = [...sameHubs, { hubId, names, routes: [route], ...users }].reduce(mergeHubs);
     hubs = [...hubs.filter((hub) => !sameHubs.includes(hub)), merged];
   };
+
   for (const join of await readJoinedHubs(env)) add(join.hub_id, join, { joins: [join], projects: [] });
   for (const project of await listConnectedProjects(env)) {
     const { connection } = project;

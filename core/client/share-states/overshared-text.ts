@@ -23,13 +23,16 @@ function containsHiddenEntry(type: EntryType, text: string): boolean {
   return text.includes('<!--') && findHidden(text, { start: 0, end: text.length }, scanBlocks(text)).length > 0;
 }
 
-/** Whether {@link findOversharedEntries} may report an entry, which tells if its file is worth parsing. */
+/** A quick test from the index. If it fails, {@link findOversharedEntries} won't report the entry, so skip its file. */
 export const mayBeOvershared = ({ id, type, legacySha256 }: IndexedEntry, versions: VersionIndex): boolean =>
   (versions.get(id) ?? []).some(
     ({ sha256, entry }) => sha256 === legacySha256 || containsHiddenEntry(type, entry?.content ?? ''),
   );
 
-/** Whether a version has the text that 0.4.0 would share, and that has lines which aren't the entry's own. */
+/**
+ * Whether the entry was shared along with lines that aren't its own, such as the file's footer.
+ * @param legacyContent the text that 0.4.0 would have shared for the entry
+ */
 function wasSharedWithOtherText(
   entry: LocalEntry['entry'],
   legacyContent: string,
@@ -75,7 +78,7 @@ export function describeOversharedEntry({ id, title, hasHiddenEntry }: Overshare
   );
 }
 
-/** Returns the warnings that sharing and syncing repeat. Only `ctx status` also mentions text that was never hidden. */
+/** Returns a warning for each entry that was shared along with a commented-out one. A shared footer gets none here. */
 export const describeHiddenEntries = ({
   overshared = [],
 }: {

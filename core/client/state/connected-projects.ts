@@ -52,18 +52,22 @@ async function readProject(env: Env, key: Uint8Array, backupDir: string): Promis
 export async function listConnectedProjects(env: Env): Promise<readonly ConnectedProject[]> {
   const key = readUserKey(env);
   if (key === undefined) return [];
+
   const projects: StoredProject[] = [];
   for (const dir of listBackupDirs(env)) {
     const project = await readProject(env, key, dir).catch(() => undefined);
     if (project !== undefined) projects.push(project);
   }
+
   const findLentConnection = (link: WorktreeLink | undefined): Connection | undefined => {
     const lenders = projects.filter(({ connection }) => link && connection && isSameTarget(link, connection));
     // The main checkout may have been moved since.
     return (lenders.find(({ folder }) => folder?.realRoot === link?.main) ?? lenders[0])?.connection;
   };
-  return projects.flatMap((project) => {
+  const connectedProjects: ConnectedProject[] = [];
+  for (const project of projects) {
     const connection = project.connection ?? findLentConnection(project.link);
-    return connection === undefined ? [] : [{ ...project, connection }];
-  });
+    if (connection !== undefined) connectedProjects.push({ ...project, connection });
+  }
+  return connectedProjects;
 }

@@ -222,27 +222,29 @@ export async function findPreviousFolder(paths: ProjectPaths, env: Env): Promise
 export async function createNotConnectedError(paths: ProjectPaths, env: Env): Promise<HubError> {
   const previousFolder = await findPreviousFolder(paths, env);
   const currentFolder = findHubFolder(paths, env);
-  if (previousFolder === undefined) {
-    const wasNeverConnected = listOtherFolders(paths, currentFolder).length === 0;
-    const defaultAdvice = wasNeverConnected
-      ? 'Connect it'
-      : 'It may be connected for another user, or your key may have been lost. Register again';
-    const isKeyLost = await wasConnectedWithAnotherKey(paths, env);
-    const advice = isKeyLost ? `${LOST_KEY_REASON}. ${LOST_KEY_ADVICE}. Register again` : defaultAdvice;
-    const problem = `The project in ${paths.root} is not connected to a hub`;
-    if (isKeyLost && describeRelativeHome(env) !== undefined)
-      return new HubError(
-        'config',
-        `${problem}. CTX_HOME is a relative path, so the key may be in another folder. ${ABSOLUTE_HOME_ADVICE}`,
-      );
-    const canInit = wasNeverConnected && !isKeyLost;
+  if (previousFolder !== undefined) {
+    const problem = `The project in ${paths.root} was connected to a hub at its previous location, ${previousFolder.realRoot}`;
     return new HubError(
       'config',
-      `${problem}. ${advice}: ${canInit || !fs.existsSync(paths.contextDir) ? 'ctx init --share' : 'ctx connection register'}.`,
+      `${problem}. If you moved or copied it, migrate the connection: ctx connection move.`,
     );
   }
-  const problem = `The project in ${paths.root} was connected to a hub at its previous location, ${previousFolder.realRoot}`;
-  return new HubError('config', `${problem}. If you moved or copied it, migrate the connection: ctx connection move.`);
+
+  const problem = `The project in ${paths.root} is not connected to a hub`;
+  const wasNeverConnected = listOtherFolders(paths, currentFolder).length === 0;
+  const isKeyLost = await wasConnectedWithAnotherKey(paths, env);
+  if (isKeyLost && describeRelativeHome(env) !== undefined) {
+    const reason = 'CTX_HOME is a relative path, so the key may be in another folder';
+    return new HubError('config', `${problem}. ${reason}. ${ABSOLUTE_HOME_ADVICE}`);
+  }
+
+  let advice = 'It may be connected for another user, or your key may have been lost. Register again';
+  if (isKeyLost) advice = `${LOST_KEY_REASON}. ${LOST_KEY_ADVICE}. Register again`;
+  else if (wasNeverConnected) advice = 'Connect it';
+
+  const canInit = wasNeverConnected && !isKeyLost;
+  const command = canInit || !fs.existsSync(paths.contextDir) ? 'ctx init --share' : 'ctx connection register';
+  return new HubError('config', `${problem}. ${advice}: ${command}.`);
 }
 
 /** @throws HubError `config` if the project is not connected or the connection file is unusable */

@@ -33,10 +33,12 @@ export function buildHubFolder(project: ProjectPaths, env: Env, key: Uint8Array,
   const cacheKey = `${key.join()} ${realRoot}`;
   const signer = signers.get(cacheKey) ?? new Signer(key, realRoot);
   signers.set(cacheKey, signer);
+
   const dir = backupDir ?? joinNormalized(project.hubDir, signer.id);
   const createSignedFile = (name: string): SignedFile => new SignedFile(joinNormalized(dir, name), signer);
   // The inode and creation time distinguish this project from a later one at the same path.
   const { ino = 0n, birthtimeMs = 0n } = fs.statSync(project.root, { bigint: true, throwIfNoEntry: false }) ?? {};
+
   return {
     project,
     env,

@@ -40,7 +40,9 @@ function findFirstConnected(folder: HubFolder): HubFolder | undefined {
     fs.existsSync(candidate[name].file) || fs.existsSync(getBackupPath(candidate, candidate[name]));
   const otherFolders = listOtherWorktrees(folder.realRoot)
     .filter((root) => fs.existsSync(projectPaths(root).contextDir))
-    .flatMap((root) => findHubFolder(projectPaths(root), folder.env) ?? []);
+    .map((root) => findHubFolder(projectPaths(root), folder.env))
+    .filter((other) => other !== undefined);
+
   const connected = [folder, ...otherFolders].filter((candidate) => has(candidate, 'connection'));
   // A worktree that was connected later has a link, which outlives the first one.
   const first = connected.find((candidate) => !has(candidate, 'worktreeLink')) ?? connected[0];

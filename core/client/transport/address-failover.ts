@@ -59,7 +59,8 @@ async function raceAddresses(
   const deadline = performance.now() + raceTimeoutMs;
   const staggerMs = Math.min(ATTEMPT_WINDOW_MS, raceTimeoutMs / 2) / addresses.length;
   const raceController = new AbortController();
-  const attemptSignal = AbortSignal.any([raceController.signal, ...(signal === undefined ? [] : [signal])]);
+  const attemptSignal = AbortSignal.any([raceController.signal, signal].filter((source) => source !== undefined));
+
   const failures: HubError[] = [];
   const openAddress = async (address: string): Promise<HubSession> => {
     attemptSignal.throwIfAborted();
@@ -89,6 +90,7 @@ async function raceAddresses(
       throw error;
     }
   };
+
   let nextAttemptStart: Promise<unknown> = Promise.resolve();
   const attempts = addresses.map((address) => {
     const attempt = nextAttemptStart.then(() => openAddress(address));
@@ -96,6 +98,7 @@ async function raceAddresses(
     nextAttemptStart = Promise.race([attempt, staggerDelay]).catch(() => undefined);
     return attempt;
   });
+
   return Promise.any(attempts).catch(() => {
     // Cancel the timer that is still pending.
     raceController.abort();
@@ -139,11 +142,13 @@ export async function openFirstReachable(
   let session = await raceAddresses(addresses, credentials, { ...options, onFailure });
   if (!session.isLeaderless) return session;
   onFailure?.(createLeaderlessError(session));
+
   const onLeaderless = (otherSession: HubSession): void => {
     if (otherSession.hello.head.sequence <= session.hello.head.sequence) return otherSession.terminate();
     session.terminate();
     session = otherSession;
   };
+
   const elapsedMs = performance.now() - startMs;
   // Time spent on silent addresses says nothing about the network, and the node needs the rest to report its state.
   const responseMs = session.address === addresses[0] ? elapsedMs : 0;

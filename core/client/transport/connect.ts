@@ -156,14 +156,13 @@ export function findProxyError(address: string, trust: Trust, status: number, hu
 export function addMoveAdvice(error: HubError, hasLeftThisMachine: boolean): HubError {
   const { code, problem, step, cause } = error;
   if (step !== 'dns' && step !== 'tcp' && step !== 'tls') return error;
+
   // Don't advise starting the old copy.
   const stepAdvice = hasLeftThisMachine && step === 'tcp' ? STEP_ADVICE.tcp : error.advice;
   const mayBeBlocked = process.platform === 'darwin' && step === 'tcp' && getErrno(cause) !== 'ECONNREFUSED';
-  const advice = [
-    'If the hub has moved, run "ctx join <new-address>".',
-    ...(mayBeBlocked ? [LOCAL_NETWORK_ADVICE] : []),
-    stepAdvice ?? '',
-  ];
+  const advice = ['If the hub has moved, run "ctx join <new-address>".'];
+  if (mayBeBlocked) advice.push(LOCAL_NETWORK_ADVICE);
+  if (stepAdvice !== undefined) advice.push(stepAdvice);
   return new HubError(code, problem, { cause, step, advice: advice.join(' ').trim() });
 }
 
@@ -196,6 +195,7 @@ async function createUpgradeError(options: ConnectOptions, response: IncomingMes
   const { text: address } = options.address;
   const { statusCode: status = 0, headers } = response;
   const rejection = [400, 401, 403, 502, 503, 504].includes(status) ? await readRejection(response) : undefined;
+
   if (rejection?.code === 'sign_in_expired') {
     const advice = `To sign in again, run: ctx join ${shellQuote(formatPublicAddress({ addresses: [address], trust }))}`;
     return new HubError('sign_in_expired', escapeLine(rejection.message), { step: 'auth', advice });
@@ -211,6 +211,7 @@ async function createUpgradeError(options: ConnectOptions, response: IncomingMes
     return new HubError('unauthenticated', problem, { step: 'auth', advice });
   }
   if (status === 401) return createConnectError(address, 'auth', 'the hub does not accept the token');
+
   if (status === 426)
     return createConnectError(address, 'protocol', 'the hub does not support this version (HTTP 426)');
   if (status === 429) {
@@ -221,6 +222,7 @@ async function createUpgradeError(options: ConnectOptions, response: IncomingMes
     const advice = `Close an editor or command that uses the token, or try again in ${formatSeconds(retryAfterMs)}.`;
     return new HubError('rate_limited', `${problem} ${advice}`, { step: 'http', retryAfterMs });
   }
+
   const proxyError = findProxyError(address, trust, status, rejection?.message);
   if (proxyError !== undefined) return proxyError;
   if (rejection !== undefined)
@@ -248,6 +250,7 @@ export async function connectToHub(options: ConnectOptions): Promise<WebSocket> 
     const { problem, advice = '', cause } = error;
     throw new HubError('wrong_hub', problem, { step: 'tls', cause, advice: `${ADMIN_TOKEN_ADVICE} ${advice}` });
   });
+
   onStep?.('http');
   const ws = new WebSocket(`ws+unix:${DUMMY_SOCKET_PATH}:/`, SUBPROTOCOL, {
     createConnection: () => socket,
@@ -256,6 +259,7 @@ export async function connectToHub(options: ConnectOptions): Promise<WebSocket> 
     maxPayload: MAX_FRAME_BYTES,
     followRedirects: false,
   });
+
   const openPromise = new Promise<WebSocket>((resolve, reject) => {
     ws.once('open', () => {
       // The first frame may arrive in the same packet as the upgrade response, so pause until a listener is attached.

@@ -240,6 +240,7 @@ export class HubSession {
       this.inbox.length = 0;
       this.fail(asHubError(error));
     }
+
     this.isDraining = false;
     if (this.isPaused) this.ws.resume();
     this.isPaused = false;
@@ -303,6 +304,7 @@ export class HubSession {
     if (this.ws.readyState !== WebSocket.OPEN) {
       throw new HubError('unreachable', `The session with the hub at ${this.address} has ended.`);
     }
+
     this.requestCount++;
     const requestNumber = this.requestCount;
     const createTimeoutError = (): HubError => {
@@ -313,9 +315,11 @@ export class HubSession {
       this.pendingRequests.set(requestNumber, { resolve, reject }),
     );
     this.ws.send(encodeRequest(requestNumber, body));
+
     const waitForResponse = (signal: AbortSignal): Promise<HubResponse> => raceAbort(signal, responsePromise);
     const waiting = withTimeout(this.timeoutMs, createTimeoutError, undefined, waitForResponse);
     const response = await waiting.finally(() => this.pendingRequests.delete(requestNumber));
+
     if (response.kind === 'error') throw fromWireError(response.error);
     if (response.kind === kind) return response as ResponseOf<K>;
     const message = `The hub sent an unexpected "${response.kind}" response to "${body.kind}".`;

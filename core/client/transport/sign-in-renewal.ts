@@ -148,8 +148,10 @@ export async function openWithRenewal(
     const { code, problem, advice = '' } = expiredError;
     throw new HubError(code, `${problem} ${state?.problem ?? ''}`.trim(), { step: 'auth', advice });
   };
+
   const session = await open().catch(onHubError(renewAndReopen, 'sign_in_expired'));
   if ((await findMachineHub(env, machine).catch(onHubError(() => undefined)))?.sign_in === undefined) return session;
+
   let lastMessage: string | undefined;
   const renewAndWarn = async (): Promise<void> => {
     await renewIfDue(env, machine, false).catch(onHubError(() => undefined));
@@ -158,6 +160,7 @@ export async function openWithRenewal(
     lastMessage = failure?.message;
   };
   const renewInBackground = (): void => void renewAndWarn();
+
   renewInBackground();
   const timer = setInterval(renewInBackground, CHECK_INTERVAL_MS).unref();
   void session.closed.then(() => clearInterval(timer));

@@ -62,6 +62,7 @@ function parseResponse<T>(address: string, trust: Trust, { status, body }: HttpR
 async function sendToAddress<T>(addressText: string, { trust }: PublicAddress, call: SignInCall<T>): Promise<T> {
   const address = parseHubAddress(addressText);
   const socket = await dialWithTimeout(address, trust, CONNECT_TIMEOUT_MS, call.signal);
+
   const request = {
     host: addressText,
     path: call.path,
@@ -78,6 +79,7 @@ async function sendToAddress<T>(addressText: string, { trust }: PublicAddress, c
       ? error
       : createConnectError(addressText, 'http', describeSocketError(error), error);
   });
+
   return parseResponse(addressText, trust, response, call.responseSchema);
 }
 
