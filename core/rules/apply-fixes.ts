@@ -44,6 +44,7 @@ export function applyFixes<T extends FixableViolation>(
     const lineViolations = violationsByLine.get(++line);
     if (lineViolations === undefined) continue;
     if (lineViolations.some((violation) => violation.lineText !== lineText)) return undefined;
+
     const lineEdits = selectLineEdits(
       lineText,
       lineViolations.flatMap((violation) => violation.edits ?? []),
@@ -55,6 +56,7 @@ export function applyFixes<T extends FixableViolation>(
     );
   }
   if (violations.some((violation) => violation.line > line)) return undefined;
+
   const fixedText =
     edits.map(({ start, text }, index) => originalText.slice(edits[index - 1]?.end ?? 0, start) + text).join('') +
     originalText.slice(edits.at(-1)?.end ?? 0);

@@ -141,6 +141,7 @@ function applyIgnores(violations: readonly Finding[], lines: readonly string[]):
   const effectiveComments = comments.filter(({ reason }) => reason !== '');
   const commentsByLine = groupBy(effectiveComments, ({ line }) => line);
   const usedComments = new Set<IgnoreComment>();
+
   const violationKeys = new Set(
     violations.map((finding) => (isIgnore(finding) || finding.detail ? '' : `${finding.line} ${finding.rule.id}`)),
   );
@@ -149,6 +150,7 @@ function applyIgnores(violations: readonly Finding[], lines: readonly string[]):
     (commentsByLine.get(line - 1) ?? []).filter(
       ({ isBesideCode }) => !isBesideCode || !violationKeys.has(`${line - 1} ${rule.id}`),
     );
+
   const markedViolations = violations.map((finding): Finding => {
     if (isIgnore(finding)) return finding;
     const { detail, line, rule } = finding;
@@ -160,18 +162,13 @@ function applyIgnores(violations: readonly Finding[], lines: readonly string[]):
     for (const comment of matchingComments) usedComments.add(comment);
     return { ...finding, isIgnored: matchingComments.length > 0 };
   });
+
   const ignoreFindings = comments.map((comment): Finding => {
     const { rule: reference, reason, line, start, end } = comment;
     const usage = usedComments.has(comment) ? 'used' : 'unused';
     const state = reason === '' ? 'no-reason' : usage;
     const position = { line, column: start + 1, endColumn: end + 1, lineText: lines[line - 1] ?? '' };
-    return {
-      reference,
-      reason,
-      state,
-      ...position,
-      isNew: true,
-    };
+    return { reference, reason, state, ...position, isNew: true };
   });
   return [...markedViolations, ...ignoreFindings];
 }
@@ -188,6 +185,7 @@ function scanText(
   const getLines = lazy(() => (text === '' ? [] : text.replace(/\n$/, '').split('\n')));
   const regions = createFileRegions(path, text, getLines, isGenerated);
   const file: ScannedFile = { path, text, getLines, regions, ...search(text, getLines) };
+
   const skipCounts: Partial<Record<SkipReason, number>> = {};
   const countSkipped = (reason: SkipReason): void => {
     skipCounts[reason] = (skipCounts[reason] ?? 0) + 1;
@@ -195,6 +193,7 @@ function scanText(
   let findings = rules.flatMap((rule) => findRuleViolations(rule, file, countSkipped));
   if (IGNORE_MARKER.test(text)) findings = applyIgnores(findings, getLines());
   if (findings.length === 0) return { lines: [], findings, skipped: skipCounts };
+
   const [firstGeneratedLine, lastGeneratedLine] = findGeneratedLines(path, getLines());
   return {
     lines: getLines(),
@@ -248,18 +247,22 @@ function compareScans(rules: readonly Rule[], currentScan: Scan, scanPrevious: (
         ...findGrownViolations(currentScan, scan, getFindingKey),
       ]),
   );
+
   const findings = currentScan.findings
     .filter(({ isIgnored }) => isIgnored !== true)
     .map((finding) => ({ ...finding, isNew: addedFindingSets.every((findings) => findings.has(finding)) }))
     .sort((a, b) => a.line - b.line || a.column - b.column);
+
   // Prose such as "add a ctx-ignore comment" has neither a reason nor the name of a rule.
   const isProse = ({ state, reference }: RuleIgnore): boolean =>
     state === 'no-reason' && !rules.some((rule) => refersToRule(reference, rule));
-  return {
-    violations: findings.flatMap((finding) => (isIgnore(finding) ? [] : [finding])),
-    ignores: findings.flatMap((finding) => (isIgnore(finding) && !isProse(finding) ? [finding] : [])),
-    skipped: currentScan.skipped,
-  };
+  const violations: TextCheck['violations'][number][] = [];
+  const ignores: RuleIgnore[] = [];
+  for (const finding of findings) {
+    if (!isIgnore(finding)) violations.push(finding);
+    else if (!isProse(finding)) ignores.push(finding);
+  }
+  return { violations, ignores, skipped: currentScan.skipped };
 }
 
 /** An existing file that gains a generator's notice is still checked. Otherwise, any change could exempt itself. */

@@ -25,17 +25,22 @@ const IGNORE_COMMENT =
 const COMMENT_END = /\*\/|-->|--\}\}|#\}|%>/;
 
 export function findIgnoreComments(lines: readonly string[]): IgnoreComment[] {
-  return lines.flatMap((lineText, index) => {
+  const comments: IgnoreComment[] = [];
+  for (const [index, lineText] of lines.entries()) {
     const start = lineText.search(IGNORE_MARKER);
-    const [, ruleList, textAfterNames = ''] = (start === -1 ? null : IGNORE_COMMENT.exec(lineText.slice(start))) ?? [];
-    if (ruleList === undefined) return [];
+    if (start === -1) continue;
+    const [, ruleList, textAfterNames = ''] = IGNORE_COMMENT.exec(lineText.slice(start)) ?? [];
+    if (ruleList === undefined) continue;
+
     const [reasonText = ''] = textAfterNames.split(COMMENT_END, 1);
     const reason = reasonText.trim();
-    const isBesideCode = /[\p{L}\p{N}]/u.test(
-      lineText.slice(0, start).replace(/\brem\b/i, '') + textAfterNames.slice(reasonText.length),
-    );
+    const textAroundComment =
+      lineText.slice(0, start).replace(/\brem\b/i, '') + textAfterNames.slice(reasonText.length);
+    const isBesideCode = /[\p{L}\p{N}]/u.test(textAroundComment);
+
     const end = lineText.indexOf(ruleList, start + IGNORE_MARKER.source.length) + ruleList.length;
     const ruleReferences = ruleList.split(',').map((id) => id.split('/').map(toRuleName).join('/'));
-    return ruleReferences.map((rule) => ({ rule, reason, line: index + 1, start, end, isBesideCode }));
-  });
+    for (const rule of ruleReferences) comments.push({ rule, reason, line: index + 1, start, end, isBesideCode });
+  }
+  return comments;
 }

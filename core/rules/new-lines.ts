@@ -46,6 +46,7 @@ export function findAddedFindings<T extends { readonly line: number }>(
     let addedFindings: T[] = [...group];
     let unmatchedFindings: readonly T[] = previousByKey.get(key) ?? [];
     if (addedFindings.length <= unmatchedFindings.length) return [];
+
     for (const [linesAbove = 0, linesBelow = 0] of CONTEXT_WINDOWS) {
       if (unmatchedFindings.length === 0) break;
       const toContextKey = (getId: (index: number) => number, { line }: T): string =>

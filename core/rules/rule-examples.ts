@@ -62,7 +62,10 @@ function findExampleLines(condition: LineCondition, files: readonly ExampleFile[
   const balances = files.map(({ path, diffLines }) => {
     const toVersion = (sign: string): ComparedText => ({
       path,
-      text: diffLines.flatMap((line) => (line.startsWith(sign) ? line.slice(1) : [])).join('\n'),
+      text: diffLines
+        .filter((line) => line.startsWith(sign))
+        .map((line) => line.slice(1))
+        .join('\n'),
     });
     return [path, compareMatchingLines(condition, toVersion('+'), [toVersion('-')])] as const;
   });
@@ -96,11 +99,19 @@ function createExampleTest(rule: Rule): (example: string, expectsViolation: bool
     return (example, expectsViolation) =>
       checks.some((check) => violatesCheck(rule, check, example)) === expectsViolation;
   }
+
   const ruleSet = createRuleSet([rule], [], '');
   const paths = listExamplePaths(rule.globs);
   // A PHP snippet is usually code without its opening tag, but can also be the text of a template.
-  const listFiles = (text: string): CheckedText[] =>
-    paths.flatMap((path) => [{ path, text }, ...(path.endsWith('.php') ? [{ path, text: `<?php\n${text}` }] : [])]);
+  const listFiles = (text: string): CheckedText[] => {
+    const files: CheckedText[] = [];
+    for (const path of paths) {
+      files.push({ path, text });
+      if (path.endsWith('.php')) files.push({ path, text: `<?php\n${text}` });
+    }
+    return files;
+  };
+
   return (text, expectsViolation) =>
     listFiles(text).some((file) => {
       const { violations, ignores } = checkText(ruleSet, file, [rule]);

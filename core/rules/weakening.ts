@@ -108,6 +108,7 @@ function compareSettings(oldRule: Rule, newRule: Rule, paths: readonly string[])
     weakenings.push(['downgraded', `Lowers ${id} from error to warning`]);
   if (isNarrower(oldRule, newRule, paths))
     weakenings.push(['narrowed', `Narrows ${id} from ${describeScope(oldRule)} to ${describeScope(newRule)}`]);
+
   const lostChecks = listLostChecks(oldRule, newRule);
   if (lostChecks.length > 0) {
     const isReplaced = newRule.checks.some(({ kind }) => getBaseKind(kind) === getBaseKind(lostChecks[0]?.kind ?? ''));
@@ -115,10 +116,8 @@ function compareSettings(oldRule: Rule, newRule: Rule, paths: readonly string[])
     const details = lostChecks.map(({ kind, description }) => (oldRule.source === undefined ? description : kind));
     const lostChecksText = toExcerpt([...new Set(details)].join('; '));
     const label = isReplaced && oldRule.source === undefined ? 'previously: ' : '';
-    weakenings.push([
-      'changed',
-      `${isReplaced ? 'Changes a check of' : 'Removes a check from'} ${id} (${label}${lostChecksText})`,
-    ]);
+    const action = isReplaced ? 'Changes a check of' : 'Removes a check from';
+    weakenings.push(['changed', `${action} ${id} (${label}${lostChecksText})`]);
   }
   return weakenings;
 }
@@ -166,9 +165,11 @@ function explainRemoval(rule: Rule, oldSnapshot: RuleSnapshot, newSnapshot: Rule
     line: location.line,
     message,
   });
+
   const parseProblem = newSnapshot.problems.find((problem) => problem.severity === 'error' && problem.file === file);
   if (parseProblem !== undefined)
     return createWeakening('invalid', parseProblem, `Turns off ${id}, because this file is no longer valid`);
+
   const configLocation = { file: RULES_CONFIG_FILE, line: 1 };
   if (source !== undefined) {
     const followedSource = newSnapshot.config.sources.find((candidate) => candidate.name === source);
@@ -177,15 +178,12 @@ function explainRemoval(rule: Rule, oldSnapshot: RuleSnapshot, newSnapshot: Rule
       return createWeakening('unfollowed', { ...configLocation, line: followedSource.line }, `Stops following ${id}`);
     return createWeakening('removed', { file: getFollowedFile(source), line: 1 }, `Removes ${id}`);
   }
+
   const findFolder = ({ config }: RuleSnapshot) => config.folders.find(({ path }) => file.startsWith(`${path}/`));
   const folder = findFolder(newSnapshot) === undefined ? findFolder(oldSnapshot) : undefined;
-  return folder === undefined
-    ? createWeakening('removed', { file, line: 1 }, `Removes ${id}`)
-    : createWeakening(
-        'removed',
-        configLocation,
-        `Removes ${id}, because ${toExcerpt(folder.path)} is no longer a rule folder`,
-      );
+  if (folder === undefined) return createWeakening('removed', { file, line: 1 }, `Removes ${id}`);
+  const message = `Removes ${id}, because ${toExcerpt(folder.path)} is no longer a rule folder`;
+  return createWeakening('removed', configLocation, message);
 }
 
 /**
@@ -205,20 +203,17 @@ export function findWeakenings(
     if (oldExceptions.some((exception) => exception.paths.length === 0 && exception.until === undefined)) return [];
     const successor = findSuccessor(rule);
     if (successor === undefined) return [explainRemoval(rule, oldSnapshot, newSnapshot)];
+
     const { file, line } = successor;
-    const settingWeakenings = compareSettings(rule, successor, paths).map(([kind, message]) => ({
-      id,
-      kind,
-      file,
-      line,
-      message,
-    }));
-    const isReplaced = rule.source !== undefined && successor.source === undefined;
-    const message = `Replaces ${id} with the local rule ${successor.id}`;
-    return [
-      ...(isReplaced ? [{ id, kind: 'replaced', file, line, message } as const] : []),
-      ...settingWeakenings,
-      ...listNewExceptions(id, oldExceptions, newSnapshot.set.exceptions.get(successor.id) ?? []),
-    ];
+    const weakenings: Weakening[] = [];
+    if (rule.source !== undefined && successor.source === undefined) {
+      const message = `Replaces ${id} with the local rule ${successor.id}`;
+      weakenings.push({ id, kind: 'replaced', file, line, message });
+    }
+    for (const [kind, message] of compareSettings(rule, successor, paths))
+      weakenings.push({ id, kind, file, line, message });
+
+    const newExceptions = newSnapshot.set.exceptions.get(successor.id) ?? [];
+    return [...weakenings, ...listNewExceptions(id, oldExceptions, newExceptions)];
   });
 }

@@ -49,8 +49,9 @@ export function formatAdoptionEntry(project: string, sourceName: string, adoptio
     `${project} follows the rules of ${sourceName}`,
     `This is a status report from ctx, not a convention. ${project} has pinned ${pluralize(rules.length, 'rule')} ` +
       `from ${toCodeSpan(source)} at version ${toCodeSpan(version)}, with ${pluralize(exceptions.length, 'exception')}.`,
-    ...(exceptions.length === 0 ? [] : [exceptions.map(formatException).join('\n')]),
   ];
+  if (exceptions.length > 0) paragraphs.push(exceptions.map(formatException).join('\n'));
+
   // The secret scanner judges a value by the words before it on its line, so each value gets its own line.
   const json = JSON.stringify(
     { adoption: ADOPTION_FORMAT_VERSION, ...adoption, rules: rules.map(encodePin) },

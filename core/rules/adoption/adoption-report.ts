@@ -82,10 +82,8 @@ function readHubSource(project: string, versions: readonly StoredEntry[]): Omit<
   const chains = groupRuleVersions(versions);
   const rules = new Map<string, SourceRule>();
   const pins = new Map<string, { rule: string; state: AdoptionState }>();
-  for (const [ruleId, { currentVersion }] of resolveHubRules(
-    { versions, flags: {} },
-    versions.some(isReviewedVersion),
-  )) {
+  const hubRules = resolveHubRules({ versions, flags: {} }, versions.some(isReviewedVersion));
+  for (const [ruleId, { currentVersion }] of hubRules) {
     const { name = '', file = '' } = (currentVersion && parseRuleEntry(currentVersion.content)) ?? {};
     if (currentVersion === undefined || !isRuleName(name) || rules.has(name)) continue;
     rules.set(name, {
@@ -94,6 +92,7 @@ function readHubSource(project: string, versions: readonly StoredEntry[]): Omit<
       title: toPlainTitle(getTitle(currentVersion.content)),
       sequence: currentVersion.sequence,
     });
+
     const currentText = toComparableText(currentVersion);
     for (const version of chains.get(ruleId) ?? []) {
       pins.set(version.id, { rule: name, state: toComparableText(version) === currentText ? 'current' : 'behind' });
@@ -153,6 +152,7 @@ function compareAdoption({ kind, rules, pins }: Source, adoption: Adoption, toda
     if (pin !== undefined) states.set(pin.rule, pin.state);
     else if (kind === 'hub') outdatedCount++;
   }
+
   const selectedNames = new Set(adoption.only);
   const folderPrefix = (adoption.folder ?? '.') === '.' ? '' : `${adoption.folder ?? ''}/`;
   for (const { name, file } of kind === 'hub' ? rules : []) {
@@ -161,6 +161,7 @@ function compareAdoption({ kind, rules, pins }: Source, adoption: Adoption, toda
     if (isSelected !== states.has(name)) states.set(name, 'behind');
     if (states.get(name) === 'behind') outdatedCount++;
   }
+
   const exceptions = adoption.exceptions.filter(({ rule, until }) => states.has(rule) && (until ?? today) >= today);
   for (const { rule, paths } of exceptions) if (paths.length === 0) states.set(rule, 'off');
   return { states, outdatedCount, exceptions };
@@ -180,6 +181,7 @@ function compareFollowers(source: Source, today: string): Map<string, Comparison
     const comparison = reports.map(({ adoption }) => compareAdoption(source, adoption, today)).reduce(mergeComparisons);
     const { states, outdatedCount, exceptions } = comparison;
     const { entry, adoption } = reports.reduce((a, b) => (a.entry.sequence > b.entry.sequence ? a : b));
+
     const hubState = outdatedCount > 0 ? 'behind' : 'current';
     const follower: Follower = {
       project,
@@ -196,6 +198,7 @@ function compareFollowers(source: Source, today: string): Map<string, Comparison
     };
     return [project, { ...comparison, follower }] as const;
   });
+
   return new Map(comparisons.sort(([a], [b]) => compareStrings(a, b)));
 }
 

@@ -36,7 +36,7 @@ export function describeFollowerState({ state, outdated, followed_rules, source_
  * Describes when and from where a project reported its state. A hub source's version is a position in the log, which
  * means nothing to a reader, so only a Git commit is shown.
  */
-export const describeFollowerReport = ({ state, version, reviewed }: Follower, day: string): readonly string[] => [
-  ...(state === 'pinned' ? [`commit ${version}`] : []),
-  `reported ${day}${reviewed ? '' : ' from a working copy'}`,
-];
+export function describeFollowerReport({ state, version, reviewed }: Follower, day: string): readonly string[] {
+  const report = `reported ${day}${reviewed ? '' : ' from a working copy'}`;
+  return state === 'pinned' ? [`commit ${version}`, report] : [report];
+}

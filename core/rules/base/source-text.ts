@@ -66,6 +66,7 @@ function detectWideEncoding(bytes: Uint8Array): WideEncoding | undefined {
   // Wide text has a NUL byte in every space and line break. Without one, the mark was put in front of ordinary text.
   if (!sample.includes('\0')) return /[ \n]|^..[!-~]+$/.test(sample) ? undefined : bomEncoding?.name;
   if (bomEncoding !== undefined) return bomEncoding.name;
+
   const candidates = WIDE_ENCODINGS.map(({ name }) => {
     const text = decodeWideText(bytes.subarray(0, BINARY_PROBE_BYTES), name);
     const unusualCount = countMatches(text, /[^\P{C}\t\n\r]|\uFFFD/gu);
@@ -76,6 +77,7 @@ function detectWideEncoding(bytes: Uint8Array): WideEncoding | undefined {
       unusualCount <= 1 + text.length * MAX_CONTROL_FRACTION;
     return { name, asciiFraction: isText ? asciiCount / text.length : 0 };
   });
+
   return candidates
     .filter(({ asciiFraction }) => asciiFraction >= 0.25)
     .sort((a, b) => b.asciiFraction - a.asciiFraction)[0]?.name;

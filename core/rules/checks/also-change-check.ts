@@ -31,14 +31,16 @@ const MAX_QUOTE_LENGTH = 80;
 
 function readLineConditions(fields: Fields, { compilePattern }: CheckCompiler): LineCondition[] {
   const skip = readField(fields.skip, readSkipTargets) ?? [];
-  const conditions = (['add', 'remove'] as const).flatMap((type) => {
+  const conditions: LineCondition[] = [];
+  for (const type of ['add', 'remove'] as const) {
     const patterns = readField(fields[LINE_FIELDS[type]], (field) => {
       const sources = readSettingPatterns(field);
       if (sources.length === 0) throw new HubError('bad_data', `"${field.key}" needs a pattern.`);
       return sources.map((source) => compilePattern(source, LINE_FIELDS[type], 'line'));
     });
-    return patterns === undefined ? [] : [{ type, patterns, skip }];
-  });
+    if (patterns !== undefined) conditions.push({ type, patterns, skip });
+  }
+
   if (skip.length === 0 || conditions.length > 0) return conditions;
   throw new HubError('bad_data', '"skip" needs addedLine or removedLine. To exclude paths, add a ! glob to globs.');
 }
@@ -100,11 +102,13 @@ function createCheck(fields: Fields, compiler: CheckCompiler): ChangeCheck {
   const additionConditions = conditions.filter(({ type }) => type === 'add');
   const authors = readField(fields.exceptAuthors, readAuthors) ?? [];
   const message = readField(fields.message, readCheckMessage);
+
   const pattern = requiredFiles.globs.join(', ');
   const skip = conditions[0]?.skip ?? [];
   const isForAnyType = types.length === CHANGE_TYPES.length;
   const notes = listNotes(types, conditions, authors, (sources) => [sources.join(' or ')]).map(toPlainNote);
   const patternSizes = conditions.flatMap(({ patterns }) => patterns.map(({ size }) => size));
+
   return {
     subject: 'change',
     kind: 'alsoChange',
@@ -138,6 +142,7 @@ function createCheck(fields: Fields, compiler: CheckCompiler): ChangeCheck {
           isModeOnly !== true && (conditions.length === 0 || describeTrigger(conditions, path, change) !== undefined),
       );
       if (firstChange === undefined) return [];
+
       const changes = [firstChange, ...otherChanges] as const;
       const addsLines = changes.some(({ path }) => describeTrigger(additionConditions, path, change) !== undefined);
       const removals = conditions.length === 0 ? selectRemovals(changes) : changes;

@@ -95,17 +95,17 @@ export function compareMatchingLines(
   current: ComparedText | undefined,
   previousVersions: readonly ComparedText[],
 ): LineBalance {
-  const versions = [...(current === undefined ? [] : [current]), ...previousVersions];
+  const versions = current === undefined ? previousVersions : [current, ...previousVersions];
   // As with patterns, a file can't exempt itself by gaining a generator's notice.
   const isGenerated = (): boolean =>
     versions.every(({ isMarkedGenerated }) => isMarkedGenerated) ||
     versions.every(({ text }) => hasGeneratedCodeHeader(normalizeNewlines(text)));
   const currentCounts = current && countMatchingLines(condition, current, isGenerated);
   const previousCounts = previousVersions.map((version) => countMatchingLines(condition, version, isGenerated));
+
+  const allLines = new Map([...previousCounts, currentCounts ?? []].flatMap((counts) => [...counts]));
   const balance = new Map<string, LineGain>();
-  for (const [key, { line, isName }] of new Map(
-    [...previousCounts, currentCounts ?? []].flatMap((counts) => [...counts]),
-  )) {
+  for (const [key, { line, isName }] of allLines) {
     const count = currentCounts?.get(key)?.count ?? 0;
     const gains =
       previousCounts.length === 0 ? [count] : previousCounts.map((counts) => count - (counts.get(key)?.count ?? 0));

@@ -65,20 +65,24 @@ function findForbiddenMatches(
   const { pattern, unlessPatterns, skip } = settings;
   const matches = file.findLineMatches(pattern);
   if (matches.length === 0) return matches;
+
   const fileSkipReason = file.regions.skipsFile(skip);
   if (!meetsCondition(file, fileSkipReason === undefined ? settings : { ...settings, skip: [] })) return [];
   if (fileSkipReason !== undefined) return matches.map((match) => ({ ...match, skipped: fileSkipReason }));
+
   const skippedSpanLists = skip.map(file.regions.getSpans).filter((spanList) => spanList.length > 0);
   const isAllowed = createUnlessTest(file, unlessPatterns);
   return matches.map((firstMatch): LineMatch => {
     const { line } = firstMatch;
     if (skippedSpanLists.length === 0 && fix === undefined)
       return isAllowed(line) ? { ...firstMatch, skipped: 'unless' } : firstMatch;
+
     const excerpt = { text: file.getLines()[line - 1] ?? '', offset: file.regions.getLineStart(line) };
     const match = findUnskippedMatch(pattern, excerpt, skippedSpanLists, firstMatch.start);
     if (typeof match !== 'object') return { ...firstMatch, skipped: match };
     const { start, end } = match;
     if (isAllowed(line)) return { line, start, end, skipped: 'unless' };
+
     const findNext = (offset: number): RegexMatch | undefined => {
       const nextMatch = findUnskippedMatch(pattern, excerpt, skippedSpanLists, offset);
       return typeof nextMatch === 'object' ? nextMatch : undefined;

@@ -87,14 +87,17 @@ function findMatches(file: ScannedFile, settings: PatternSettings, lineCount: nu
   const { pattern, unlessPatterns, skip } = settings;
   const startLines = listStartLines(file, pattern, lineCount);
   if (startLines.length === 0) return [];
+
   const fileSkipReason = file.regions.skipsFile(skip);
   const skipTargets = fileSkipReason === undefined ? skip : [];
   if (!meetsCondition(file, { ...settings, skip: skipTargets })) return [];
+
   const matchesByLine = new Map<number, LineMatch>();
   for (const line of startLines) {
     const window = getWindow(file, line, lineCount);
     const firstMatch = pattern.find(window.text);
     if (firstMatch === undefined || firstMatch.start > window.firstLineLength) continue;
+
     const spanLists = skipTargets.map(file.regions.getSpans).filter((spans) => spans.length > 0);
     const result = spanLists.length === 0 ? firstMatch : findUnskippedMatch(pattern, window, spanLists);
     if (typeof result === 'object' && result.start > window.firstLineLength) continue;
@@ -105,6 +108,7 @@ function findMatches(file: ScannedFile, settings: PatternSettings, lineCount: nu
     if (match.skipped === undefined || !matchesByLine.has(match.line)) matchesByLine.set(match.line, match);
     assertMatchCount(matchesByLine.size);
   }
+
   const matches = [...matchesByLine.values()].sort((a, b) => a.line - b.line);
   return applyUnless(file, matches, unlessPatterns, lineCount);
 }
@@ -117,6 +121,7 @@ function createCheck(settings: PatternSettings): FileCheck {
       'bad_data',
       String.raw`The pattern can't use \A or \z. To check how a file starts, use require.`,
     );
+
   const lineCount = readField(settings.lines, readLineCount) ?? DEFAULT_LINE_COUNT;
   const { value, summarize, ...check } = describePatternCheck(`Forbids within ${lineCount} lines`, settings);
   return {

@@ -24,9 +24,11 @@ export function splitSettingItems(setting: RuleSetting): RuleSetting[] | undefin
     if (!/^\[\s*\{\s*["']?pattern["']?\s*:/i.test(lines.join('').trim())) return undefined;
     throw new HubError('bad_data', 'Expected a list of mappings, with each value in single quotes.');
   }
+
   const [firstLine = '', ...continuationLines] = lines;
   const itemPrefix = /^ *-(?= |$)/.exec(continuationLines.find((text) => !isBlankOrComment(text)) ?? '')?.[0];
   if (!isBlankOrComment(firstLine) || itemPrefix === undefined) return undefined;
+
   const linesPerItem: string[][] = [];
   const startLines: number[] = [];
   for (const [index, text] of continuationLines.entries()) {
@@ -35,6 +37,7 @@ export function splitSettingItems(setting: RuleSetting): RuleSetting[] | undefin
       startLines.push(line + index + 1);
     } else linesPerItem.at(-1)?.push(text);
   }
+
   return linesPerItem.map((itemLines, index) => ({
     key,
     line: startLines[index] ?? line,

@@ -16,24 +16,21 @@ function createCheck(fields: SettingFields<(typeof ONLY_CHANGED_BY_FIELDS)[numbe
   const authors = readField(fields.authors, readAuthors);
   if (authors === undefined) throw new HubError('bad_data', 'The "authors" setting is missing.');
   const types = readField(fields.on, readChangeTypes) ?? CHANGE_TYPES;
+
   const authorList = authors.join(' or ');
   const permission = ` may ${types.length === CHANGE_TYPES.length ? 'change' : types.join(' or ')} these files`;
   const describeViolation = ({ type }: PathChange): string =>
     `Only ${authorList} may ${type === 'delete' ? 'delete or rename' : type} this file.`;
+
   return {
     subject: 'change',
     kind: 'onlyChangedBy',
     value: { authors, on: types },
     description: `Only ${authorList}${permission}`,
-    summarize: () =>
-      toSummaryItem(
-        'Only ',
-        ...joinTexts(
-          authors.map((code) => [{ code }]),
-          ' or ',
-        ),
-        permission,
-      ),
+    summarize: () => {
+      const authorCodes = authors.map((code) => [{ code }]);
+      return toSummaryItem('Only ', ...joinTexts(authorCodes, ' or '), permission);
+    },
     pattern: authors.join(', '),
     size: authorList.length,
     forbidsEdits: types.includes('edit'),

@@ -71,7 +71,9 @@ function createLiteralSearch(
   patterns: readonly Pattern[],
 ): (literalsRegex: RegExp) => number[] {
   if (patterns.length > MAX_LITERAL_SCANS) return (literalsRegex) => listMatchingLineIndexes(literalsRegex, text);
-  const sources = patterns.flatMap(({ requiredLiterals }) => requiredLiterals?.source ?? []);
+  const sources = patterns
+    .map(({ requiredLiterals }) => requiredLiterals?.source)
+    .filter((source) => source !== undefined);
   const getLineIndexes = lazy(() => listMatchingLineIndexes(new RegExp(sources.join('|'), 'gi'), text));
   return (literalsRegex) => getLineIndexes().filter((index) => (getLines()[index] ?? '').search(literalsRegex) !== -1);
 }
@@ -111,6 +113,7 @@ export function createIncrementalSearch(checks: readonly FileCheck[], filterPatt
   const textPatterns = checks.flatMap((check) => check.textPatterns ?? []);
   const filterTextPatterns = createPatternFilter(textPatterns);
   let matchesByLine = new Map<string, (readonly [Pattern, LineMatch])[]>();
+
   return (text, getLines) => {
     const unseenLines = [...new Set(getLines().filter((line) => !matchesByLine.has(line)))];
     const unseenText = unseenLines.join('\n');
@@ -119,6 +122,7 @@ export function createIncrementalSearch(checks: readonly FileCheck[], filterPatt
     for (const [pattern, matches] of newMatches) {
       for (const match of matches) matchesByLine.get(unseenLines[match.line - 1] ?? '')?.push([pattern, match]);
     }
+
     // Build a new cache, because a line is a slice of its text and would keep that whole version in memory.
     matchesByLine = new Map(getLines().map((line) => [line, matchesByLine.get(line) ?? []]));
     const { matches, add: addMatch } = createMatchCollector();
@@ -126,6 +130,7 @@ export function createIncrementalSearch(checks: readonly FileCheck[], filterPatt
       for (const [pattern, match] of matchesByLine.get(lineText) ?? [])
         addMatch(pattern, { ...match, line: index + 1 });
     }
+
     // Text patterns can span lines, so every edit needs a scan of the whole text.
     const getCandidates = lazy(() => new Set(filterTextPatterns(text, textPatterns)));
     return {

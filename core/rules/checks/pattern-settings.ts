@@ -52,6 +52,7 @@ export function readPatternSettings(
       : withSettingLine(field, () =>
           readSettingPatterns(field).map((source) => compiler.compilePattern(source, name, fieldScope)),
         );
+
   const readItem = (item: RuleSetting): PatternSettings[] => {
     const mappingFields = findMappingFields(item);
     const fields: SettingFields<PatternField> =
@@ -67,15 +68,17 @@ export function readPatternSettings(
     };
     return compileField(fields.pattern, setting.key, scope).map((pattern) => ({ ...options, pattern }));
   };
+
   const items = splitSettingItems(setting) ?? [];
   const settings: PatternSettings[] = [];
   for (const item of items.some(findMappingFields) ? items : [setting]) {
     settings.push(...withSettingLine(item, () => readItem(item)));
-    if (
-      settings.flatMap(({ pattern, whenPatterns, unlessPatterns }) => [pattern, ...whenPatterns, ...unlessPatterns])
-        .length >
-      3 * MAX_RULE_PATTERNS
-    )
+    const patterns = settings.flatMap(({ pattern, whenPatterns, unlessPatterns }) => [
+      pattern,
+      ...whenPatterns,
+      ...unlessPatterns,
+    ]);
+    if (patterns.length > 3 * MAX_RULE_PATTERNS)
       throw new HubError('bad_data', `The limit is ${3 * MAX_RULE_PATTERNS} patterns, including "when" and "unless".`);
   }
   if (settings.length > MAX_RULE_PATTERNS)
@@ -121,12 +124,14 @@ export function describePatternCheck(verb: string, settings: PatternSettings, fi
     ...(message !== undefined && { message }),
     ...(fix !== undefined && { fix }),
   };
+
   const notes = [
     whenPatterns.length > 0 && `in files that match ${listSources(whenPatterns).join(' or ')}`,
     unlessPatterns.length > 0 && `unless ${listSources(unlessPatterns).join(' or ')} matches`,
     skip.length > 0 && `skips ${describeSkipTargets(skip)}`,
     fix !== undefined && (fix === '' ? 'the fix removes it' : `the fix is ${fix}`),
   ].filter(Boolean);
+
   return {
     value: Object.keys(options).length === 0 ? pattern.source : { pattern: pattern.source, ...options },
     description: `${verb}: ${pattern.source}${notes.length === 0 ? '' : ` (${notes.join('; ')})`}`,

@@ -44,12 +44,14 @@ function createNameMatcher(modulePaths: readonly string[]): (path: string) => bo
   // Many folders have an `index`, so that name counts only in the module's own folders and in test folders.
   const entryPointNames = new Set<string>();
   const ownFolders = new Set<string>();
+
   for (const path of modulePaths) {
     const parts = path.split('/').reverse();
     const isEntryPoint = ENTRY_POINT.test(parts[0] ?? '');
     const names = parts.map(toModuleName);
     if (isEntryPoint) entryPointNames.add(names.shift() ?? '');
     for (const folder of names) ownFolders.add(folder);
+
     // Tests aren't named after a folder such as `src`.
     if (isEntryPoint && SOURCE_FOLDER.test(parts[1] ?? 'src')) continue;
     const [name = '', parent = ''] = names;
@@ -57,6 +59,7 @@ function createNameMatcher(modulePaths: readonly string[]): (path: string) => bo
     // The folder `cart` of `cart/cart.ts` also holds other modules, and `test` holds every module's tests.
     if (isEntryPoint || (name !== parent && !TEST_WORDS.test(name))) folderNames.add(name);
   }
+
   return (path) => {
     const [fileName = '', ...folders] = path.split('/').reverse().map(toModuleName);
     if (fileNames.has(fileName) || folders.some((folder) => folderNames.has(folder))) return true;

@@ -249,6 +249,7 @@ export function readSettingString(setting: RuleSetting): string {
 export function readSettingGlobs(setting: RuleSetting): string[] {
   const parsedValue = readSettingYaml(setting);
   const removeComment = (line: string): string => line.replace(/\s#.*/s, '').trim();
+
   let globs: string[];
   if (typeof parsedValue === 'string') globs = /^(?:null|~)$/.test(parsedValue) ? [] : splitGlobList(parsedValue);
   else if (isStringList(parsedValue) && !parsedValue.includes('')) globs = parsedValue.flatMap(splitGlobList);
@@ -258,6 +259,7 @@ export function readSettingGlobs(setting: RuleSetting): string[] {
     if (text.includes(': ')) throw new HubError('bad_data', 'Expected a glob or a list of globs.');
     globs = splitGlobList(/^\[(.*)\]$/s.exec(text)?.[1] ?? text).flatMap((glob) => splitGlobList(readScalar(glob)));
   }
+
   // Quotes are left if they come from a word processor or Markdown, or from cmd.exe, which passes single quotes on.
   const removeQuotes = (glob: string): string => glob.replaceAll(/^['`‘’“”„]|['`‘’“”]$/g, '');
   return globs

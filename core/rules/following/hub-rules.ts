@@ -47,9 +47,11 @@ export function resolveHubRules(
     );
     const isDeleted = effectiveVersion?.content === formatDeletedRuleEntry(ruleId);
     // A flag still applies if the flagged text is published again.
-    const flags = versions.flatMap((version) =>
-      version.content === effectiveVersion?.content ? (log.flags[entryKey(version)] ?? []) : [],
-    );
+    const flags = versions
+      .filter((version) => version.content === effectiveVersion?.content)
+      .map((version) => log.flags[entryKey(version)])
+      .filter((flag) => flag !== undefined);
+
     rules.set(ruleId, {
       currentVersion: isDeleted ? undefined : effectiveVersion,
       deletion: isDeleted ? effectiveVersion : undefined,

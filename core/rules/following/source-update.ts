@@ -81,27 +81,25 @@ function listChanges(
   const pinnedByName = new Map(pinnedRules.map(({ rule }) => [rule.name, rule]));
   const offeredNames = new Set(offeredRules.map(({ rule }) => rule.name));
   const removedRules = new Set([...pinnedByName.values()].filter(({ name }) => !offeredNames.has(name)));
-  const changes = offeredRules.flatMap(({ rule: newRule, author }): RuleChange[] => {
+
+  const changes: RuleChange[] = [];
+  for (const { rule: newRule, author } of offeredRules) {
     const oldRule = pinnedByName.get(newRule.name);
     if (oldRule !== undefined) {
-      if (formatPinnedRule(oldRule) === formatPinnedRule(newRule)) return [];
+      if (formatPinnedRule(oldRule) === formatPinnedRule(newRule)) continue;
       const { reason } = getRemoval(oldRule.name);
-      return [{ kind: 'changed', oldRule, newRule, author, reason: isWithheld(reason) ? reason : undefined }];
+      changes.push({ kind: 'changed', oldRule, newRule, author, reason: isWithheld(reason) ? reason : undefined });
+      continue;
     }
+
     const renamedRule = [...removedRules].find(
       (rule) => getRemoval(rule.name).reason === 'deleted' && isRenameOf(rule, newRule),
     );
     if (renamedRule !== undefined) removedRules.delete(renamedRule);
-    return [
-      {
-        kind: renamedRule === undefined ? 'added' : 'renamed',
-        oldRule: renamedRule,
-        newRule,
-        author,
-        reason: undefined,
-      },
-    ];
-  });
+    const kind = renamedRule === undefined ? 'added' : 'renamed';
+    changes.push({ kind, oldRule: renamedRule, newRule, author, reason: undefined });
+  }
+
   for (const oldRule of removedRules) {
     const { reason, author } = getRemoval(oldRule.name);
     changes.push({ kind: 'removed', oldRule, newRule: undefined, author, reason });
@@ -157,6 +155,8 @@ export function planSourceUpdate(
   const nextSource = isCurrent
     ? pinnedSource
     : { settings, version: fetchedSource.version, reviewed: fetchedSource.reviewed, rules };
-  const flags = rules.flatMap(({ rule, flag }) => (flag === undefined ? [] : [{ rule, flag }]));
+
+  const flags: SourceUpdate['flags'][number][] = [];
+  for (const { rule, flag } of rules) if (flag !== undefined) flags.push({ rule, flag });
   return { source, previousSource: pinnedSource, nextSource, changes, flags, notices };
 }

@@ -124,10 +124,12 @@ function readSource(node: unknown, line: number): RuleSource {
     ? new Map([['name', node]])
     : readFields(node, ['name', 'git', 'project', 'ref', 'folder', 'only']);
   const [name, git, project, ref] = ['name', 'git', 'project', 'ref'].map((key) => readText(fields.get(key)));
+
   const writtenName = name ?? project;
   if (writtenName === undefined) throw new ConfigError(node, 'The source needs a name.');
   if (git !== undefined && project !== undefined) throw new ConfigError(node, 'Set either git or project, not both.');
   if (git === undefined && ref !== undefined) throw new ConfigError(node, 'Only a git source can have a ref.');
+
   const sourceName = toValidName(node, writtenName);
   return {
     name: sourceName,

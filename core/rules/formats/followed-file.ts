@@ -89,6 +89,7 @@ function parseBlocks(text: string): (Block & { readonly line: number })[] {
   const blocks: (Block & { readonly line: number })[] = [];
   let openBlock: { fence: string; info: string; start: number } | undefined;
   const lines = text.split('\n');
+
   for (const [index, line] of lines.entries()) {
     if (openBlock === undefined) {
       const { fence = '', info: afterFence = '' } = splitFence(line) ?? {};
@@ -103,6 +104,7 @@ function parseBlocks(text: string): (Block & { readonly line: number })[] {
       openBlock = undefined;
     }
   }
+
   return blocks;
 }
 
@@ -133,7 +135,7 @@ function toRuleBlocks({ rule, entryId }: PinnedRule): Block[] {
   const definition = toPinnedDefinition(rule);
   const legacyChecks = selectLegacyChecks(definition.checks);
   const block = {
-    info: ['ctx-rule', rule.name, ...(entryId === undefined ? [] : [entryId])].join(' '),
+    info: entryId === undefined ? `ctx-rule ${rule.name}` : `ctx-rule ${rule.name} ${entryId}`,
     text: escapeConflictMarkers(formatRuleFile({ ...definition, checks: legacyChecks }).trimEnd()),
   };
   if (legacyChecks.length === definition.checks.length && rule.otherSettings.length === 0) return [block];
@@ -153,9 +155,11 @@ function parsePinnedRule(text: string, settingsText: string | undefined, locatio
     // Drop warnings, because only the source's maintainers can fix them.
     return { ...parsedRule, problems: parsedRule.problems.filter(({ severity }) => severity === 'error') };
   };
+
   if (settingsText === undefined) return parseWithoutWarnings(text);
   const fullResult = parseWithoutWarnings(formatFrontMatter([settingsText]) + (splitFrontMatter(text)?.body ?? text));
   if (fullResult.rule !== undefined) return fullResult;
+
   // The checksum is valid, so a newer version wrote these settings.
   const legacyResult = parseWithoutWarnings(text);
   const message = `Some checks of "${location.name}" are skipped, because they need a newer version of ctx. Upgrade ctx.`;
@@ -180,6 +184,7 @@ export function formatFollowedFile(sourceName: string, pinnedSource: PinnedSourc
       blocks: toRuleBlocks({ rule, entryId }),
     }))
     .sort((a, b) => (a.sortKey < b.sortKey ? -1 : 1));
+
   const blocks = formattedRules.flatMap((formattedRule) => formattedRule.blocks);
   const settingsChecksum = computeSettingsChecksum(blocks, hash);
   const headerLines = [
@@ -187,13 +192,11 @@ export function formatFollowedFile(sourceName: string, pinnedSource: PinnedSourc
     `source: ${pinnedSource.settings}`,
     `version: ${pinnedSource.version}`,
     `reviewed: ${pinnedSource.reviewed}`,
-    ...(settingsChecksum === '' ? [] : [`settings: ${settingsChecksum}`]),
   ];
-  const checksumLine = `checksum: ${computeChecksum(
-    headerLines,
-    blocks.filter((block) => !isSettingsBlock(block)),
-    hash,
-  )}`;
+  if (settingsChecksum !== '') headerLines.push(`settings: ${settingsChecksum}`);
+  const ruleBlocks = blocks.filter((block) => !isSettingsBlock(block));
+  const checksumLine = `checksum: ${computeChecksum(headerLines, ruleBlocks, hash)}`;
+
   const sections = [...groupBy(formattedRules, ({ section }) => section)].flatMap(([section, rules]) => [
     `## ${section}`,
     ...rules.flatMap((formattedRule) => [

@@ -154,9 +154,12 @@ function resolveScope(
 ): { readonly scope: RuleScope; readonly globs: readonly string[] } {
   if (writtenGlobs.length === 0 && !(alwaysApply ?? !isOnDemandByDefault(file)))
     return { scope: 'on-demand', globs: [] };
+
   const matchesAll =
     writtenGlobs.some((glob) => MATCH_ALL_GLOBS.includes(glob)) && !writtenGlobs.some((glob) => glob.startsWith('!'));
-  const globs = [...new Set([...(alwaysApply === true || matchesAll ? [] : writtenGlobs), ...excludedGlobs])];
+  const includedGlobs = alwaysApply === true || matchesAll ? [] : writtenGlobs;
+  const globs = [...new Set([...includedGlobs, ...excludedGlobs])];
+
   const folder = hasFolderScope ? getOwningFolder(file) : undefined;
   if (folder === undefined) return { scope: globs.length === 0 ? 'always' : 'globs', globs };
   const defaultGlobs = globs.some((glob) => !glob.startsWith('!')) ? [] : ['./**'];
@@ -234,6 +237,7 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
       return undefined;
     }
   };
+
   const isCtxRule = file.includes(`${RULES_DIR}/`);
   const unwrappedSettings = topLevelSettings.flatMap((setting) => tryStep(setting, () => unwrapChecks(setting)) ?? []);
   const settings = resolveAliases(unwrappedSettings, isCtxRule);
@@ -248,14 +252,16 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
   const warn = (line: number, message: string): void => void reportProblem(line, message, 'warning');
 
   const misplacedSetting = findMisplacedSetting(lines, bodyStart);
-  for (const problem of [
-    ...findUnknownSettings(settings, isCtxRule),
-    ...(misplacedSetting === undefined ? [] : [misplacedSetting]),
-  ])
-    reportProblem(problem.line, problem.message, problem.severity);
+  for (const problem of [...findUnknownSettings(settings, isCtxRule), misplacedSetting]) {
+    if (problem !== undefined) reportProblem(problem.line, problem.message, problem.severity);
+  }
+
   const readGlobs = (setting: RuleSetting): string[] => {
     const globList = tryStep(setting, () => readSettingGlobs(setting)) ?? [];
-    for (const message of globList.flatMap((glob) => describeGlobMistake(glob) ?? [])) warn(setting.line, message);
+    for (const glob of globList) {
+      const mistake = describeGlobMistake(glob);
+      if (mistake !== undefined) warn(setting.line, mistake);
+    }
     return globList;
   };
   const globSettings = findSettings(...GLOB_KEYS, ...EXCLUDE_KEYS);
@@ -264,6 +270,7 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
     .flatMap(readGlobs)
     .map((glob) => `!${glob.replace(/^!/, '')}`);
   const { scope, globs } = resolveScope(location, writtenGlobs, excludedGlobs, readSetting('alwaysApply', readBoolean));
+
   const patternWarnings: string[] = [];
   const compiler: CheckCompiler = {
     compilePattern: (...args) => {
@@ -285,6 +292,7 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
   };
   const matchesPath =
     scope === 'on-demand' ? () => false : tryStep(globSettings[0], () => compiler.compileGlobs(globs).matches);
+
   // A pattern has its message inside, but the other checks aren't mappings.
   const [ruleMessage] = hasPatternSetting(settings) ? [] : findSettings('message').map(readCheckMessage);
   const readChecks = (kind: CheckKind, setting: RuleSetting): readonly Check[] => {
@@ -294,10 +302,12 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
     return settingChecks.map((check) => ({ ...check, message: check.message ?? ruleMessage }));
   };
   const checks = CHECK_KINDS.flatMap((kind) => readSetting(kind.name, (setting) => readChecks(kind, setting)) ?? []);
+
   // Other tools give `severity` and `examples` different meanings, so read these keys only if the rule has checks.
   const hasCheckSettings = findSettings(...CHECK_KEYS).length > 0;
   const severity = (hasCheckSettings ? readSetting('severity', readSeverity) : undefined) ?? 'warning';
   const examples = (hasCheckSettings ? readSetting('examples', readExamples) : undefined) ?? { pass: [], fail: [] };
+
   const content = lines.slice(bodyStart).join('\n').trim();
   const needsDescription = !/^#{1,6}[ \t]/.test(content);
   const [description] = needsDescription ? findSettings('description', 'title').map(readSettingProse) : [];
@@ -308,6 +318,7 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
   if (title === '' || matchesPath === undefined || problems.some((problem) => problem.severity === 'error')) {
     return { rule: undefined, problems, compiledSize };
   }
+
   const rule: Rule = {
     id: source === undefined ? name : `${source}/${name}`,
     name,
@@ -327,12 +338,9 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
     file,
     line: firstLine,
   };
+
   if (scope === 'on-demand' && hasChecks(rule)) {
-    reportProblem(
-      1,
-      'The checks never run, because the rule has no globs. Add globs or "alwaysApply: true".',
-      'warning',
-    );
+    warn(1, 'The checks never run, because the rule has no globs. Add globs or "alwaysApply: true".');
   }
   return { rule, problems, compiledSize };
 }

@@ -67,14 +67,16 @@ export function parseRuleFolders(files: readonly RuleFolderFile[], source?: stri
   const rulesByName = new Map<string, Rule>();
   const problems: RuleProblem[] = [];
   const skippedFiles: SkippedRuleFile[] = [];
-  const candidates = files.flatMap((folderFile) => {
-    const name = getRuleNameFromPath(folderFile.pathInFolder);
-    if (name === undefined) skippedFiles.push({ file: folderFile.file, reason: 'not a Markdown file' });
-    else if (/(?:^|\/)readme\.(?:md|mdc)$/i.test(folderFile.pathInFolder))
-      skippedFiles.push({ file: folderFile.file, reason: README_REASON });
-    else return [{ folderFile, name }];
-    return [];
-  });
+
+  const candidates: { folderFile: RuleFolderFile; name: string }[] = [];
+  for (const folderFile of files) {
+    const { file, pathInFolder } = folderFile;
+    const name = getRuleNameFromPath(pathInFolder);
+    if (name === undefined) skippedFiles.push({ file, reason: 'not a Markdown file' });
+    else if (/(?:^|\/)readme\.(?:md|mdc)$/i.test(pathInFolder)) skippedFiles.push({ file, reason: README_REASON });
+    else candidates.push({ folderFile, name });
+  }
+
   const excessFile = candidates[MAX_RULES];
   if (excessFile !== undefined) {
     const message = `Found ${candidates.length} rule files, but the limit is ${MAX_RULES}. None of them were read.`;
@@ -84,6 +86,7 @@ export function parseRuleFolders(files: readonly RuleFolderFile[], source?: stri
       skippedFiles,
     };
   }
+
   let totalSize = 0;
   for (const { folderFile, name } of candidates) {
     const { file } = folderFile;
@@ -91,26 +94,19 @@ export function parseRuleFolders(files: readonly RuleFolderFile[], source?: stri
     totalSize += compiledSize;
     if (totalSize > MAX_TOTAL_RULE_SIZE) {
       const limitText = `${MAX_TOTAL_RULE_SIZE} characters of patterns and globs`;
-      problems.push({
-        file,
-        line: 1,
-        severity: 'error',
-        message: `The rules exceed ${limitText}. This and later rules were not read.`,
-      });
+      const message = `The rules exceed ${limitText}. This and later rules were not read.`;
+      problems.push({ file, line: 1, severity: 'error', message });
       break;
     }
+
     const existingRule = rulesByName.get(name);
     problems.push(...fileProblems);
     if (rule === undefined) {
       if (fileProblems.length === 0) skippedFiles.push({ file, reason: 'no text' });
     } else if (existingRule === undefined) rulesByName.set(name, rule);
     else if (hasChecks(rule)) {
-      problems.push({
-        file,
-        line: 1,
-        severity: 'error',
-        message: `${existingRule.file} has the same name. Rename one of them.`,
-      });
+      const message = `${existingRule.file} has the same name. Rename one of them.`;
+      problems.push({ file, line: 1, severity: 'error', message });
     } else {
       // Many projects keep a separate copy of each rule for each agent they use.
       skippedFiles.push({ file, reason: `same name as ${existingRule.file}` });

@@ -11,12 +11,12 @@ export interface SummaryField {
 function describeFiles({ scope, globs }: SummarizedRule): SummaryText {
   if (scope !== 'globs')
     return [scope === 'always' ? 'All files' : 'None. Agents read the rule when it seems relevant.'];
+
   const includedGlobs = globs.filter((glob) => !glob.startsWith('!')).map((code) => [{ code }]);
   const excludedGlobs = globs.filter((glob) => glob.startsWith('!')).map((glob) => [{ code: glob.slice(1) }]);
-  return [
-    ...(includedGlobs.length === 0 ? ['All files'] : joinTexts(includedGlobs, ', ')),
-    ...(excludedGlobs.length === 0 ? [] : [', except ', ...joinTexts(excludedGlobs, ', ')]),
-  ];
+  const included = includedGlobs.length === 0 ? ['All files'] : joinTexts(includedGlobs, ', ');
+  if (excludedGlobs.length === 0) return included;
+  return [...included, ', except ', ...joinTexts(excludedGlobs, ', ')];
 }
 
 const SEVERITY_DESCRIPTIONS = {

@@ -70,15 +70,15 @@ export function splitSpacedGlobs(text: string): string[] {
     const previousPart = globs.pop() ?? '';
     const separator = remainingParts[index] ?? '';
     const nextPart = remainingParts[index + 1] ?? '';
+
     const isInBrackets =
       previousPart.lastIndexOf('[') > previousPart.lastIndexOf(']') ||
       previousPart.lastIndexOf('{') > previousPart.lastIndexOf('}');
     const endsGlob =
       /(?:\*\*|\/|\})$/.test(previousPart) || (previousPart.includes('*') && /\.\w+$/.test(previousPart));
     const startsGlob = separator.includes('\n') || /^(?:!|\*\*\/)/.test(nextPart);
-    globs.push(
-      ...(!isInBrackets && (endsGlob || startsGlob) ? [previousPart, nextPart] : [previousPart + separator + nextPart]),
-    );
+    if (!isInBrackets && (endsGlob || startsGlob)) globs.push(previousPart, nextPart);
+    else globs.push(previousPart + separator + nextPart);
   }
   return globs;
 }
@@ -159,8 +159,11 @@ function toRegexSource(glob: string): string {
 
 function compileAlternatives(globs: readonly string[]): PathMatcher {
   // Most globs only name file extensions, and a check matches every file against every rule.
-  const extensions = globs.flatMap((glob) => /^(?:\*\*\/)?\*(\.[\w.-]*\w)$/.exec(glob)?.[1] ?? []);
+  const extensions = globs
+    .map((glob) => /^(?:\*\*\/)?\*(\.[\w.-]*\w)$/.exec(glob)?.[1])
+    .filter((extension) => extension !== undefined);
   if (extensions.length === globs.length) return (path) => extensions.some((extension) => path.endsWith(extension));
+
   const { RE2JS, RE2JSException } = loadRe2();
   try {
     const sources = globs.filter((glob) => glob !== '').map(toRegexSource);

@@ -36,6 +36,7 @@ function estimateSize(tokens: readonly string[]): number {
   const outerSizes: number[] = [];
   let size = 0;
   let lastAtomSize = 0;
+
   for (const token of tokens) {
     if (token === '(') {
       outerSizes.push(size);
@@ -54,6 +55,7 @@ function estimateSize(tokens: readonly string[]): number {
     }
     if (size > MAX_PATTERN_SIZE) break;
   }
+
   return size;
 }
 
@@ -148,6 +150,7 @@ export function compilePattern(writtenSource: string, settingName: string, scope
     });
   if (writtenSource.length > MAX_PATTERN_LENGTH)
     throw createPatternError(`it is longer than ${MAX_PATTERN_LENGTH} characters`);
+
   const source = removeDelimiters(writtenSource);
   const tokens: readonly string[] = source.match(TOKEN) ?? [];
   const expandedSize = estimateSize(tokens);
@@ -161,6 +164,7 @@ export function compilePattern(writtenSource: string, settingName: string, scope
       `${settingName} matches one line at a time, so it can't contain a line break${suggestMultiline(settingName)}`,
     );
   }
+
   let regex: Regex;
   try {
     regex = compileRegex(source, loadRe2().RE2JS.MULTILINE);
@@ -170,6 +174,7 @@ export function compilePattern(writtenSource: string, settingName: string, scope
   // This catches patterns that match any text. It also catches `^.{0,72}$`, as ctx 0.3.0 does.
   if (regex.test('') && regex.test('x') && regex.test('\0'))
     throw createPatternError('it matches empty text, so it may match any text. To limit a length to 72, forbid .{73}');
+
   return {
     ...regex,
     source,
@@ -204,24 +209,18 @@ export function createPatternFilter(allPatterns: readonly Pattern[]): PatternFil
     return combinedSet;
   });
   const combinablePatterns = new Set(simplePatterns);
+
   let scannedCharacters = 0;
   return (text, patterns) => {
     const combinableCount = patterns.filter((pattern) => combinablePatterns.has(pattern)).length;
     scannedCharacters += combinableCount * text.length;
     const shouldCombine = combinableCount >= MIN_COMBINED_PATTERNS && scannedCharacters > COMBINE_AFTER_CHARACTERS;
-    const matchingPatterns = shouldCombine
-      ? new Set(
-          getCombinedSet()
-            .match(text)
-            .map((index) => simplePatterns[index]),
-        )
-      : undefined;
-    return patterns.filter(
-      (pattern) =>
-        pattern.hasTextAnchors ||
-        (matchingPatterns !== undefined && combinablePatterns.has(pattern)
-          ? matchingPatterns.has(pattern)
-          : pattern.test(text)),
-    );
+    const matchingIndexes = shouldCombine ? getCombinedSet().match(text) : [];
+    const matchingPatterns = new Set(matchingIndexes.map((index) => simplePatterns[index]));
+
+    return patterns.filter((pattern) => {
+      if (pattern.hasTextAnchors) return true;
+      return shouldCombine && combinablePatterns.has(pattern) ? matchingPatterns.has(pattern) : pattern.test(text);
+    });
   };
 }

@@ -47,6 +47,7 @@ function clearCaches(): void {
 export function compileRegex(source: string, flags: number): Regex {
   const regex = loadRe2().RE2JS.compile(source, flags);
   const engine = regex.re2();
+
   let automatonRef: WeakRef<Automaton> | undefined;
   const test = (text: string): boolean => {
     const initialBytes = measureCacheBytes(engine.lazyDFA);
@@ -60,6 +61,7 @@ export function compileRegex(source: string, flags: number): Regex {
     }
     return isMatch;
   };
+
   return {
     test,
     find: (text) => {

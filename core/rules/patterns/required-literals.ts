@@ -70,6 +70,7 @@ function readAlternatives(tokens: string[]): Literals {
       items.push({ literals: [], ...(isPlainCharacter && { character: token.slice(-1) }) });
     }
   }
+
   branches.push(selectLongestLiterals(items));
   return branches.some((branch) => getShortestLength(branch) === 0) ? [] : branches.flat();
 }

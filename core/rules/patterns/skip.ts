@@ -77,12 +77,14 @@ export function createFileRegions(
     comments: lazy(() => selectSpans('comment', 'comments')),
     strings: lazy(() => selectSpans('string', 'strings')),
   };
+
   const getLineStarts = lazy(() => {
     const starts = [0];
     for (const line of getLines()) starts.push((starts.at(-1) ?? 0) + line.length + 1);
     return starts;
   });
   const getLineStart = (line: number): number => getLineStarts()[line - 1] ?? 0;
+
   return {
     skipsFile: (skipTargets) =>
       skipTargets.find(
@@ -141,6 +143,7 @@ export function findUnskippedMatch(
     firstSkipReason ??= span.reason;
     position = span.end - offset;
   }
+
   const maskedText = spanLists.reduce(
     (partlyMaskedText, spans) => maskSpans({ text: partlyMaskedText, offset }, spans),
     text,

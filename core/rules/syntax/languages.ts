@@ -92,11 +92,13 @@ function createJsxElement(): SyntaxToken {
     string(/'/, /'/),
     ...C_COMMENTS,
   ];
+
   const modes: Mode[] = [
     { kind: 'code', tokens: childTokens },
     { kind: 'code', tokens: attributeTokens },
   ];
   childTokens.push({ pattern: /</, enter: modes });
+
   // The last lookahead excludes type parameters: `<T,>`, `<T extends U>` and `<T>(`.
   const start =
     /<(?<=(?:^|[(,=:[&|?{]|=>|\b(?:return|default|yield))[ \t]*<)(?=[A-Za-z_>])(?!\w+(?:,| extends | = |>\())/;

@@ -97,6 +97,7 @@ function scan(grammar: Grammar, text: string): Reading {
   const stack: Frame[] = [];
   const spanList = new SpanList();
   const isMultiline = ({ start, end }: TextSpan): boolean => text.slice(start, end).includes('\n');
+
   while (stack.length < MAX_DEPTH) {
     const { scanner, start, tag } = stack.at(-1) ?? topFrame;
     scanner.regex.lastIndex = spanList.offset;
@@ -105,6 +106,7 @@ function scan(grammar: Grammar, text: string): Reading {
     // The token's group holds the same text as the whole match, and all other groups are empty.
     const token = scanner.tokens[match.indexOf(match[0], 1) - 1];
     if (token === undefined) break;
+
     spanList.extendTo(match.index, scanner.kind);
     spanList.extendTo(match.index + match[0].length, token.kind ?? token.enter?.at(-1)?.kind ?? scanner.kind);
     if (token.leave !== undefined && (token.closes?.(match[0], tag) ?? true)) {
@@ -116,6 +118,7 @@ function scan(grammar: Grammar, text: string): Reading {
       stack.push({ scanner: getScanner(grammar, mode), start: match.index, tag: token.getTag?.(match) ?? '' });
     }
   }
+
   spanList.discardFrom(stack[0]?.start ?? text.length);
   if (stack.some(({ scanner }) => scanner.kind === 'string')) {
     // The quote without a partner can be an earlier one, and then code and strings have been swapped ever since.
