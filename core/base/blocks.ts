@@ -137,15 +137,18 @@ class BlockScanner {
     const { leaf, cursor } = this;
     const block = leaf?.block;
     if (block === undefined || block.kind === 'paragraph') return false;
+
     const isIndented = block.kind === 'code' && !block.isFenced;
     if (!this.areAllContainersMatched || (isIndented && !cursor.isBlank && cursor.indent < CODE_INDENT)) {
       this.leaf = undefined;
       return false;
     }
+
     if (cursor.isBlank && leaf?.isClosingLine === undefined) {
       if (!isIndented) this.leaf = undefined;
       return true;
     }
+
     this.extendBlock(block);
     if (leaf?.isClosingLine?.(cursor.remainingText) === true) {
       block.isClosed = true;
@@ -183,6 +186,7 @@ class BlockScanner {
     const { contentOffset } = this.cursor;
     const [headingPrefix = '', hashes] = ATX_HEADING.exec(lineText) ?? [];
     const [fence] = OPENING_FENCE.exec(lineText) ?? [];
+
     if (hashes !== undefined) {
       const text = lineText.slice(headingPrefix.length).replace(ATX_CLOSING, '').trimEnd();
       const textStart = contentOffset + headingPrefix.length;
@@ -239,6 +243,7 @@ class BlockScanner {
     // An empty list item, or a numbered list that doesn't start at 1, can't interrupt a paragraph.
     const cannotInterruptParagraph = /^[ \t]*$/.test(lineText.slice(marker.length)) || Number(itemNumber ?? 1) !== 1;
     if (cannotInterruptParagraph && this.areAllContainersMatched && this.isInParagraph) return false;
+
     const { cursor } = this;
     const { contentOffset, indent: markerIndent } = cursor;
     cursor.skip(marker.length);
@@ -247,6 +252,7 @@ class BlockScanner {
     const isEmpty = cursor.isBlank;
     const spaceWidth = isEmpty || cursor.indent > CODE_INDENT ? 1 : cursor.indent;
     cursor.skipColumns(spaceWidth);
+
     const itemInfo = {
       isOrdered: itemNumber !== undefined,
       contentStart: cursor.offset,

@@ -154,12 +154,14 @@ function scoreMatches<E extends PromptCandidate>(
     });
     return { entry, termFactors };
   });
+
   const termWeights = terms.map((_, index) => {
     const documentFrequency = parsedEntries.filter(
       ({ entry, termFactors }) => entry.isGuideline !== true && termFactors[index] !== 0,
     ).length;
     return weighTerm(index, documentFrequency, entries.length, corpusStats).weight;
   });
+
   const passages = [query, ...query.sentences]
     .map((passage) => ({ ...passage, termIndexes: passage.terms.map((term) => terms.indexOf(term)) }))
     .filter(({ termIndexes }) => !termIndexes.includes(-1));
@@ -176,6 +178,7 @@ function scoreMatches<E extends PromptCandidate>(
         matchesShortEntry(termMatches, isQuestion, content)
       );
     });
+
   return parsedEntries
     .map(({ entry, termFactors }) => {
       const weights = termFactors.map((factor, index) => factor * (termWeights[index] ?? 0));
@@ -249,10 +252,10 @@ export function findRelevantEntries<E extends PromptCandidate>(
   const selectedMatches = new Set(
     localMatches.filter(({ entry, isClearMatch }) => isClearMatch && entry.isGuideline !== true),
   );
+
+  const otherMatches = matches.filter((match) => match.isClearMatch && !isLocal(match));
   let offeredCount = 0;
-  for (const otherMatch of matches
-    .filter((match) => match.isClearMatch && !isLocal(match))
-    .slice(0, MAX_COMPARED_MATCHES)) {
+  for (const otherMatch of otherMatches.slice(0, MAX_COMPARED_MATCHES)) {
     const counterpart = findCounterpart(otherMatch, localMatches);
     const isOffered =
       !isOtherProjectConvention(otherMatch.entry) ||
@@ -261,6 +264,7 @@ export function findRelevantEntries<E extends PromptCandidate>(
     if (isOffered) selectedMatches.add(otherMatch);
     if ((isOffered || counterpart !== undefined) && ++offeredCount === MAX_MATCHES) break;
   }
+
   return [...selectedMatches]
     .sort((a, b) => getPrecedence(a.entry) - getPrecedence(b.entry) || b.totalWeight - a.totalWeight)
     .slice(0, MAX_MATCHES)

@@ -124,6 +124,7 @@ function parseEntries(
     const plainFile = parseImportFile(source, visibleText);
     const copy = copyRecord(source, visibleText, plainFile, exists);
     const parsedFile = copy ?? plainFile;
+
     for (const { description, text: skippedText, isForTools } of parsedFile.skippedTexts) {
       if (isForTools === true) notices.push({ source, text: `skipped ${description}`, needsReview: false });
       else
@@ -132,20 +133,19 @@ function parseEntries(
     const hasReportedSkip = parsedFile.skippedTexts.some(({ isForTools }) => isForTools !== true);
     if (parsedFile.entries.length === 0 && !hasReportedSkip)
       skipSource('No decision records, learnings or conventions found.', isNamed);
+
     const links = createLinkResolver(source, text, exists);
     const convert = (entry: ParsedEntry): SourceEntry => ({ source, sourceText: text, ...rewriteEntry(entry, links) });
     return parsedFile.entries.map((entry) => {
       const { claims, number, ...converted } = convert(entry);
       const { status } = entry.fields;
       // A status may only say what the record supersedes.
-      if (
-        status !== undefined &&
-        classifyStatusText(status) === undefined &&
-        !claims.some(({ place }) => place === 'status')
-      ) {
+      const isUnknownStatus = status !== undefined && classifyStatusText(status) === undefined;
+      if (isUnknownStatus && !claims.some(({ place }) => place === 'status')) {
         const warning = `the status ${quote(status)} was not recognized, so the record counts as current`;
         notices.push({ source, text: warning, needsReview: true });
       }
+
       if (copy?.facts === undefined) return { ...converted, claims, number };
       const { facts } = copy;
       const isSame = JSON.stringify([entry]) === JSON.stringify(plainFile.entries);
@@ -180,13 +180,17 @@ function createDateFinder(
   notices: ImportNotice[],
 ): (sourceEntry: SourceEntry) => string {
   // Dates in other files often reveal whether the day or the month comes first.
-  const dateOrders = new Set(sourceEntries.flatMap(({ entry }) => entry.date?.order ?? []));
+  const dateOrders = new Set(
+    sourceEntries.map(({ entry }) => entry.date?.order).filter((order) => order !== undefined),
+  );
+
   return ({ source, entry: { type, date } }: SourceEntry): string => {
     if (date?.alternativeDay !== undefined) {
       if (dateOrders.size === 1) return dateOrders.has('month') ? date.alternativeDay : date.day;
       const text = `"${date.text}" could be ${date.day} or ${date.alternativeDay}; using the first`;
       notices.push({ source, text, needsReview: true });
     }
+
     if (date !== undefined || type !== 'decision') return date?.day ?? now;
     const day = commitDates.get(source);
     const text = `no date found; using ${day === undefined ? "today's date" : 'the date of the first commit'}`;
@@ -213,12 +217,14 @@ function buildInput(
   const isInProject = !source.startsWith('../');
   const id = (isInProject ? entry.id : undefined) ?? deriveImportId(type, source, key, sha256);
   const isWholeText = entry.isContextFormat === true;
+
   const { source: ownSource, ...otherFields } = fields;
   const fieldsWithSource =
     type === 'decision' && !isWholeText
       ? { ...otherFields, ...(ownSource !== undefined && { 'original source': ownSource }), source }
       : fields;
   const previousInput = cleanInput({ type, id, title, date, fields: fieldsWithSource, body, isWholeText, section });
+
   const { currentStatus: status, number } = entry;
   // Search reads the number from the file's name, if it is there.
   const needsNumber = number !== undefined && Number(/\d+/.exec(number)?.[0]) !== getFileNumber(source)?.value;
@@ -227,6 +233,7 @@ function buildInput(
   const input = isSame
     ? previousInput
     : cleanInput({ ...previousInput, fields: { ...addedFields, ...previousInput.fields } });
+
   const legacyInput = cleanInput({ ...previousInput, body: addHeadingContext({ ...entry, body: legacyBody }).body });
   return {
     source,
@@ -260,6 +267,7 @@ export function convertSources(
     skippedSources: parsedFiles.flatMap(({ skippedSources }) => skippedSources),
     notices: parsedFiles.flatMap(({ notices }) => notices),
   };
+
   const sourceEntries = parsedFiles.flatMap(({ entries }) => entries);
   const findEntryDate = createDateFinder(sourceEntries, commitDates, now, parsedSources.notices);
   for (const sourceEntry of sourceEntries) {
@@ -269,13 +277,11 @@ export function convertSources(
       checkInputStructure(sourceInput.input);
       parsedSources.inputs.push(sourceInput);
     } catch (error) {
-      parsedSources.skippedSources.push({
-        source,
-        reason: `${quote(entry.title)}: ${getErrorMessage(error)}`,
-        isError: true,
-      });
+      const reason = `${quote(entry.title)}: ${getErrorMessage(error)}`;
+      parsedSources.skippedSources.push({ source, reason, isError: true });
     }
   }
+
   const uniqueNotices = new Map(parsedSources.notices.map((notice) => [`${notice.source}\n${notice.text}`, notice]));
   return { ...parsedSources, notices: [...uniqueNotices.values()] };
 }

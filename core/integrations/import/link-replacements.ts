@@ -1,6 +1,6 @@
 /**
  * Turns "Superseded by" and "Supersedes" in decision records into the references that `--replaces` writes, so
- * that every surface treats them alike.
+ * that every surface treats them alike. Each such phrase is a "claim" that one record replaces another.
  */
 
 import {
@@ -25,13 +25,18 @@ interface RecordInput extends ClaimingRecord {
 type Linked = LinkedRecord<RecordInput>;
 type Claim = Linked['resolvedClaims'][number];
 
+/** A rendered decision has its heading, its ID comment and a blank line after each. */
+const HEADER_LINE_COUNT = 4;
+
 function getInputStage(input: EntryInput): DeclaredStage {
-  const [, , , , ...lines] = renderInput(input).split('\n');
+  const lines = renderInput(input).split('\n').slice(HEADER_LINE_COUNT);
   return getDeclaredStage({ type: input.type, content: [input.title, '', ...lines].join('\n') });
 }
 
 /** Matches a line that only says that the record was replaced. */
 const SUPERSEDED_WORD = /^\W*(?:super[sc]ee?ded|replaced|ersetzt|abgelöst)[^\w:]*$/i;
+/** Matches a line with a single word, such as "Accepted." or "**Proposed**", but not a label such as "Accepted:". */
+const SINGLE_WORD = /^[^\p{L}\p{N}]*\p{L}+[^\p{L}\p{N}:]*$/u;
 const hasWords = (text: string): boolean => /[\p{L}\p{N}]/u.test(text);
 
 /** Removes the claims that have a line or a field to themselves, because the references now say the same. */
@@ -41,16 +46,20 @@ function removeClaims(input: EntryInput, claims: readonly Claim[]): EntryInput {
     const value = fields[field] ?? '';
     const start = value.indexOf(text);
     if (start === -1 || text === '') continue;
+
     const before = value.slice(0, value.lastIndexOf('\n', start) + 1);
+    const startOfLine = value.slice(before.length, start);
     const [restOfLine = ''] = value.slice(start + text.length).split('\n', 1);
-    if (hasWords(value.slice(before.length, start) + restOfLine)) continue;
-    const after = value.slice(start + text.length + restOfLine.length + 1);
+    if (hasWords(startOfLine + restOfLine)) continue;
+
+    const lineEnd = start + text.length + restOfLine.length;
+    const after = value.slice(lineEnd + 1);
     fields[field] = (before.endsWith('\n\n') ? before + after.replace(/^\n+/, '') : before + after).trim();
   }
   return { ...input, fields };
 }
 
-/** Removes the lines of a status that are only a word such as "Superseded", or that match. */
+/** Removes the lines of a status that are only a word such as "Superseded", and those that pass `isRemoved`. */
 const removeStatusLines = (status: string, isRemoved: (line: string) => boolean): string =>
   status
     .split('\n')
@@ -63,31 +72,35 @@ const removeStatusLines = (status: string, isRemoved: (line: string) => boolean)
 function markSuperseded(input: EntryInput, successor: Linked, claims: readonly Claim[]): EntryInput {
   const ownClaims = claims.filter(({ targets }) => targets.length === 1 && targets[0] === successor);
   const { fields } = removeClaims(input, ownClaims);
+
   const isOutdated = (line: string): boolean =>
-    /^[^\p{L}\p{N}]*\p{L}+[^\p{L}\p{N}:]*$/u.test(line) &&
-    ['current', 'proposed'].includes(classifyStatusText(line) ?? '');
+    SINGLE_WORD.test(line) && ['current', 'proposed'].includes(classifyStatusText(line) ?? '');
   const rest = removeStatusLines(fields['status'] ?? '', isOutdated);
+
   const leadingClaim = ownClaims.find(({ text }) => text !== '' && rest.toLowerCase().startsWith(text.toLowerCase()));
   const suffix = leadingClaim === undefined ? `\n\n${rest}` : rest.slice(leadingClaim.text.length);
   return { ...input, fields: { ...fields, status: formatSupersededStatus(successor.input) + suffix } };
 }
 
 /**
- * Keeps a record current that was marked as superseded when its successor was proposed, as adr-tools does it.
+ * adr-tools marks a record as superseded as soon as its successor is proposed. This keeps such a record current, by
+ * moving those lines to a "Proposed change" field.
  * @returns `undefined` if the record is also obsolete for another reason
  */
 function markPending(input: EntryInput, claims: readonly Claim[]): EntryInput | undefined {
   const movedLines = new Set<string>();
-  const isMoved = (line: string): boolean => {
-    const hasClaim = claims.some(({ text }) => text !== '' && line.toLowerCase().includes(text.toLowerCase()));
-    if (hasClaim) movedLines.add(line.replace(/^[>\s]+/, ''));
-    return hasClaim;
-  };
+  const takeClaimLines = (value: string): string =>
+    removeStatusLines(value, (line) => {
+      const hasClaim = claims.some(({ text }) => text !== '' && line.toLowerCase().includes(text.toLowerCase()));
+      if (hasClaim) movedLines.add(line.replace(/^[>\s]+/, ''));
+      return hasClaim;
+    });
+
   const fields = { ...input.fields };
-  for (const { field } of claims)
-    if (field !== undefined) fields[field] = removeStatusLines(fields[field] ?? '', isMoved);
-  const status = removeStatusLines(fields['status'] ?? '', isMoved);
-  const body = removeStatusLines(input.body ?? '', isMoved);
+  for (const { field } of claims) if (field !== undefined) fields[field] = takeClaimLines(fields[field] ?? '');
+  const status = takeClaimLines(fields['status'] ?? '');
+  const body = takeClaimLines(input.body ?? '');
+
   const pending = cleanInput({
     ...input,
     body,
@@ -114,10 +127,13 @@ function writeLinks(record: Linked, notices: ImportNotice[]): EntryInput {
   const input = addPredecessors(record);
   const claims = listRetiringClaims(record);
   if (record.successor !== undefined) return markSuperseded(input, record.successor, claims);
+
   const notice = describePendingSuccessor(record);
-  const pending = notice === undefined ? undefined : markPending(input, claims);
-  if (pending !== undefined) notices.push({ source: record.source, text: notice ?? '', needsReview: true });
-  return pending ?? input;
+  if (notice === undefined) return input;
+  const pending = markPending(input, claims);
+  if (pending === undefined) return input;
+  notices.push({ source: record.source, text: notice, needsReview: true });
+  return pending;
 }
 
 export interface LinkedInput extends InputFromSource {
@@ -137,35 +153,40 @@ export function linkReplacements(inputs: readonly InputFromSource[]): {
   readonly notices: readonly ImportNotice[];
 } {
   if (inputs.every(({ claims = [] }) => claims.length === 0)) return { inputs, notices: [] };
-  const linked = linkRecords(
-    inputs.flatMap((sourceInput): readonly RecordInput[] => {
-      const { source, input, number, claims = [] } = sourceInput;
-      if (input.type !== 'decision' || input.isWholeText === true) return [];
-      const { title, fields } = input;
-      return [
-        { source, title, number, claims, status: fields['status'], stage: getInputStage(input), input, sourceInput },
-      ];
-    }),
-  );
+
+  const records: RecordInput[] = [];
+  for (const sourceInput of inputs) {
+    const { source, input, number, claims = [] } = sourceInput;
+    if (input.type !== 'decision' || input.isWholeText === true) continue;
+    const { title, fields } = input;
+    const stage = getInputStage(input);
+    records.push({ source, title, number, claims, status: fields['status'], stage, input, sourceInput });
+  }
+
+  const linked = linkRecords(records);
   const recordsByInput = new Map(linked.records.map((record) => [record.sourceInput, record]));
   const notices = linked.notices.map((notice): ImportNotice => ({ ...notice, needsReview: true }));
   const linkedInputs = inputs.map((sourceInput): LinkedInput => {
     const record = recordsByInput.get(sourceInput);
-    const input = record && writeLinks(record, notices);
-    if (record === undefined || input === undefined || input === record.input) return sourceInput;
-    const others = [...record.predecessors, ...record.candidates, ...(record.successor ? [record.successor] : [])];
+    if (record === undefined) return sourceInput;
+    const input = writeLinks(record, notices);
+    if (input === record.input) return sourceInput;
+
+    const others = [...record.predecessors, ...record.candidates];
+    if (record.successor !== undefined) others.push(record.successor);
     // `Source` stays the last field.
     const { source: ownSource = '', ...otherFields } = input.fields;
-    // What earlier versions imported lacks the references, so it doesn't count as the same text.
-    const earlierInputs = { previousInput: undefined, legacyInput: undefined };
     return {
       ...sourceInput,
-      ...earlierInputs,
+      // What earlier versions imported lacks the references, so it doesn't count as the same text.
+      previousInput: undefined,
+      legacyInput: undefined,
       unlinkedInput: record.input,
       input: cleanInput({ ...input, fields: { ...otherFields, source: ownSource } }),
       linkedSources: others.map(({ source }) => source),
     };
   });
+
   const uniqueNotices = new Map(notices.map((notice) => [`${notice.source}\n${notice.text}`, notice]));
   return { inputs: linkedInputs, notices: [...uniqueNotices.values()] };
 }

@@ -135,10 +135,9 @@ export function matchInputs<E extends ExistingEntry>(
     const [entry] = entriesByLooseText.get(toLooseKey(sourceInput)) ?? [];
     if (entry === undefined) continue;
     const hasHeadings = removeHeadingContext(entry.content) !== entry.content;
-    (hasHeadings && entry.source === sourceInput.source && !claimedEntries.has(entry) ? replaceEntry : keepEntry)(
-      sourceInput,
-      entry,
-    );
+    const isHeadingChanged = hasHeadings && entry.source === sourceInput.source && !claimedEntries.has(entry);
+    if (isHeadingChanged) replaceEntry(sourceInput, entry);
+    else keepEntry(sourceInput, entry);
   }
 
   const entriesById = new Map(entries.map((entry) => [entry.id, entry]));
@@ -168,5 +167,6 @@ export function matchInputs<E extends ExistingEntry>(
     firstInputsByText.set(toLooseKey(sourceInput), input);
     matches.set(sourceInput, { kind: 'write', sourceInput, input: { ...input } });
   }
-  return inputs.flatMap((sourceInput) => matches.get(sourceInput) ?? []);
+
+  return inputs.map((sourceInput) => matches.get(sourceInput)).filter((match) => match !== undefined);
 }

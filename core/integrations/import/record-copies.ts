@@ -68,6 +68,7 @@ export function copyRecord(
 ): (ParsedEntries & { readonly facts?: RecordFacts }) | undefined {
   const [first] = parsed.entries;
   if (isGuidelineFile(source) || first?.isContextFormat === true || source.startsWith('.context/')) return undefined;
+
   const folder = getParent(source);
   const isFolderRecord =
     !isSerialName(getName(source)) &&
@@ -76,12 +77,11 @@ export function copyRecord(
   const name = getName(isFolderRecord ? folder : source);
   const isWhole = first?.key === '';
   if (!isWhole && (isLogName(name) || isTopicLogName(name) || isIndexFile(name))) return undefined;
-  const {
-    records: [facts],
-    sections,
-    isTemplate,
-  } = readRecordFile({ path: source, name, mayBeLog: false }, text, exists);
+
+  const { records, sections, isTemplate } = readRecordFile({ path: source, name, mayBeLog: false }, text, exists);
+  const [facts] = records;
   if (isTemplate) return { entries: [], skippedTexts: [{ description: 'a template', text }] };
+
   const isRecord =
     isWhole || isSerialName(name) || (findHome(folder) !== undefined && (first !== undefined || sections.length > 0));
   if (facts === undefined || !isRecord) return undefined;

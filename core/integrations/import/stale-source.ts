@@ -19,5 +19,6 @@ export function formatStaleSource({ source, added, changed, removed, conflicts }
     [removed, 'removed'],
     [conflicts, 'also edited in .context'],
   ] as const;
-  return `${source}: ${counts.flatMap(([count, label]) => (count === 0 ? [] : `${count} ${label}`)).join(', ')}`;
+  const parts = counts.filter(([count]) => count !== 0).map(([count, label]) => `${count} ${label}`);
+  return `${source}: ${parts.join(', ')}`;
 }

@@ -300,6 +300,7 @@ export type EntryLine = PublishedEntry | 'foreign' | HubError;
 function extractEntry(line: Record<string, unknown>, origin: string, location: string): PublishedEntry | 'foreign' {
   const fields = isObject(line['entry']) ? line['entry'] : line;
   if (fields['origin'] !== undefined && fields['origin'] !== origin) return 'foreign';
+
   const { id, type, content, timestamp, meta, supersedes } = fields as unknown as PublishedEntry;
   const entry = {
     id,
@@ -309,6 +310,7 @@ function extractEntry(line: Record<string, unknown>, origin: string, location: s
     ...(meta === undefined ? {} : { meta }),
     ...(supersedes === undefined ? {} : { supersedes }),
   };
+
   try {
     if (!isEntryType(type)) throw new HubError('bad_data', `"${String(type)}" is not an entry type.`);
     checkPublishedEntry(entry);

@@ -15,6 +15,7 @@ export const startsOption = (line: string): boolean => OPTION_TITLE.test(HEADING
 export function findOptionStatuses(text: string, fields: readonly Field[]) {
   const statuses = fields.filter(({ key, valueStart }) => key === 'status' && !VERDICT.test(text.slice(valueStart)));
   const headings = text.includes('\n##') ? [...blankFencedCode(text).matchAll(/(?<=\n)(#{2,6}) .*/g)] : [];
+
   const optionStatuses = new Set<Field>();
   let optionsStart: number | undefined;
   let optionLevel = 0;
@@ -25,6 +26,7 @@ export function findOptionStatuses(text: string, fields: readonly Field[]) {
     const level = marks.length;
     if (optionLevel === 0 || level <= optionLevel) optionLevel = startsOption(line) ? level : 0;
     if (optionLevel === 0) continue;
+
     optionsStart ??= index;
     while ((statuses[next]?.span.start ?? Infinity) < index) next++;
     const status = statuses[next];
@@ -32,5 +34,6 @@ export function findOptionStatuses(text: string, fields: readonly Field[]) {
     const end = headings[position + 1]?.index ?? (optionStatuses.size === 0 ? index : text.length);
     if (status !== undefined && status.span.start < end) optionStatuses.add(status);
   }
+
   return { optionStatuses, optionsStart: optionStatuses.size === 0 ? undefined : optionsStart };
 }

@@ -36,6 +36,7 @@ function parse(content: string): RecordContent | undefined {
   const start = content.indexOf(DOCUMENT_START);
   const end = start === -1 ? -1 : content.lastIndexOf('\n\n**Source**: ');
   if (end <= start) return undefined;
+
   const [title = '', ...paragraphs] = (content.slice(0, start) + content.slice(end)).split('\n\n');
   const fields = new Map<string, string>();
   for (const paragraph of paragraphs) {
@@ -43,8 +44,10 @@ function parse(content: string): RecordContent | undefined {
     if (name === undefined || fields.has(name)) return undefined;
     fields.set(name, value);
   }
+
   const quotedLines = content.slice(start + DOCUMENT_START.length - 1, end);
   if (title.includes('\n') || /\n(?!>)/.test(quotedLines)) return undefined;
+
   const label = fields.get('Record');
   return {
     title,
@@ -72,7 +75,7 @@ export function parseRecordContent(content: string): RecordContent | undefined {
 
 /** Returns those of the named fields that a record has, as paragraphs. */
 export const renderRecordFields = ({ fields }: RecordContent, names: readonly string[]): string[] =>
-  names.flatMap((name) => (fields.has(name) ? `**${name}**: ${fields.get(name) ?? ''}` : []));
+  names.filter((name) => fields.has(name)).map((name) => `**${name}**: ${fields.get(name) ?? ''}`);
 
 const LIFECYCLE_FIELDS = ['Status', 'Replaces', 'Confirmed', 'Not confirmed'];
 

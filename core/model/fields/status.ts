@@ -112,7 +112,10 @@ const REMOVAL_TITLE =
 /** Classifies one status stage. The last status word wins, except that "proposed" never overrides another status. */
 function classifyStage(stage: string): DeclaredStage | undefined {
   for (const part of stage.split(/[::](?=\s)/)) {
-    const statuses = part.split(CLAUSE_SEPARATOR).flatMap((clause) => classifyClause(clause) ?? []);
+    const statuses = part
+      .split(CLAUSE_SEPARATOR)
+      .map((clause) => classifyClause(clause))
+      .filter((status) => status !== undefined);
     // Any text after a colon is the reason for the status.
     if (statuses.length > 0) return statuses.findLast((status) => status !== 'proposed') ?? statuses.at(-1);
     if (REMOVAL_TITLE.test(part)) return undefined;
@@ -220,11 +223,13 @@ function removeRemarks(lines: readonly string[]): readonly string[] {
 function readStatus(statusText: string): DeclaredStage | undefined {
   // Fast path for the status that ctx itself writes. The patterns for other status words are slow to compile.
   if (statusText === 'Accepted') return 'current';
+
   const textWithoutBadges = statusText.replaceAll(BADGE, (_, badgeText: string) => badgeText.replaceAll('%20', ' '));
   const visibleText = textWithoutBadges.replaceAll(/<!--[\s\S]*?(?:-->|$)/g, ' ').replaceAll(UNRELATED_LINE, '');
   const unstruckText = visibleText.replaceAll(STRIKETHROUGH, ' ');
   if (unstruckText !== visibleText && !/[\p{L}\p{N}]/u.test(unstruckText))
     return classifyClause(foldText(visibleText)) === 'obsolete' ? 'current' : 'obsolete';
+
   const selectedText = /\[x\]/i.test(unstruckText)
     ? [...unstruckText.matchAll(/\[x\]([^[\n]*)/gi)].map(([, text = '']) => text).join('\n')
     : unstruckText;
@@ -236,21 +241,23 @@ function readStatus(statusText: string): DeclaredStage | undefined {
     .split(/[\n;;]|<br ?\/? ?/)
     .map((line) => line.replaceAll(/(?<=\p{L})[-_]+(?=\p{L})|\s+/gu, ' ').trim())
     .map(markPartialReplacement);
+
   const statusSteps = removeRemarks(lines).flatMap(parseStatusStep);
   const areAllDated = statusSteps.length > 1 && statusSteps.every(({ day }) => day !== '000000');
   const orderedSteps = areAllDated ? statusSteps.toSorted((a, b) => a.day.localeCompare(b.day)) : statusSteps;
   const statuses = orderedSteps.map((step) => step.status);
   if (areAllDated) return statuses.at(-1);
-  const [emojiStatus] = EMOJI_PATTERNS.flatMap(([pattern, stepStatus]) =>
-    pattern.test(visibleText) ? [stepStatus] : [],
-  );
-  const isCurrentStatusStruck = [...visibleText.matchAll(STRIKETHROUGH)].some(
-    ([, markdownText, htmlText]) => classifyWords(markdownText ?? htmlText ?? '') === 'current',
-  );
+
   const stated = (['obsolete', 'current', 'proposed'] as const).find((candidate) => statuses.includes(candidate));
   if (stated !== undefined) return stated;
   if (lines.some(isAmendment)) return 'current';
-  return isCurrentStatusStruck ? 'obsolete' : emojiStatus;
+
+  const isCurrentStatusStruck = [...visibleText.matchAll(STRIKETHROUGH)].some(
+    ([, markdownText, htmlText]) => classifyWords(markdownText ?? htmlText ?? '') === 'current',
+  );
+  if (isCurrentStatusStruck) return 'obsolete';
+  const [, emojiStatus] = EMOJI_PATTERNS.find(([pattern]) => pattern.test(visibleText)) ?? [];
+  return emojiStatus;
 }
 
 /**
@@ -309,8 +316,8 @@ function classifyTitle(title: string): DeclaredStage | undefined {
   if (title.length > MAX_TITLE_LENGTH) return undefined;
   if (/^\W*~~[^~]+~~\W*$/u.test(title)) return 'obsolete';
   const markerPatterns = RULE_PHRASE.test(title) ? BRACKET_MARKERS : [...BRACKET_MARKERS, COLON_MARKER];
-  const statuses = markerPatterns.flatMap((pattern) => classifyWords(pattern.exec(title)?.[1] ?? '') ?? []);
-  return statuses.find((status) => status !== 'current');
+  const statuses = markerPatterns.map((pattern) => classifyWords(pattern.exec(title)?.[1] ?? ''));
+  return statuses.find((status) => status !== undefined && status !== 'current');
 }
 
 const NOTICE_LABEL =

@@ -269,6 +269,7 @@ export function splitLine(bytes: Uint8Array, start = 0, end = bytes.length): Lin
   const digestStart = findDigest(bytes, start, end);
   if (digestStart === -1) return 'the trailing digest is missing';
   const tailEnd = digestStart - DIGEST_OPEN.length;
+
   const idEnd = skipChars(bytes, start + ID_START, ID_CHARS, MAX_ID_LENGTH);
   const typeStart = idEnd + TYPE_OPEN.length;
   const typeEnd = skipChars(bytes, typeStart, TYPE_CHARS, MAX_TYPE_LENGTH);
@@ -279,12 +280,14 @@ export function splitLine(bytes: Uint8Array, start = 0, end = bytes.length): Lin
     typeEnd > typeStart &&
     hasBytesAt(bytes, typeEnd, HEAD_CLOSE);
   if (!hasValidHead) return 'the leading ID and type are missing';
+
   const headEnd = typeEnd + HEAD_CLOSE.length;
   if (!hasBytesAt(bytes, headEnd, CONTENT_OPEN)) return 'the content field is missing';
   const contentStart = headEnd + CONTENT_OPEN.length;
   const contentEnd = findStringEnd(bytes, contentStart);
   if (contentEnd === -1 || contentEnd + 2 > tailEnd || !hasBytesAt(bytes, contentEnd, HEAD_CLOSE))
     return 'the content string is unterminated';
+
   const tailStart = contentEnd + HEAD_CLOSE.length;
   const contentHashStart = tailStart + CONTENT_HASH_OPEN.length;
   const contentHashEnd = skipChars(bytes, contentHashStart, HASH_CHARS, CONTENT_HASH_CHARS);
@@ -293,6 +296,7 @@ export function splitLine(bytes: Uint8Array, start = 0, end = bytes.length): Lin
     contentHashEnd === contentHashStart + CONTENT_HASH_CHARS &&
     hasBytesAt(bytes, contentHashEnd, HEAD_CLOSE);
   if (!hasHash) return 'the content hash is missing';
+
   const originFieldStart = contentHashEnd + HEAD_CLOSE.length;
   if (!hasBytesAt(bytes, originFieldStart, ORIGIN_OPEN)) return 'the origin field is missing';
   const originStart = originFieldStart + ORIGIN_OPEN.length;
@@ -300,6 +304,7 @@ export function splitLine(bytes: Uint8Array, start = 0, end = bytes.length): Lin
   const sequenceStart = findSequence(bytes, originEnd, tailEnd);
   const sequenceEnd = skipChars(bytes, sequenceStart, DIGITS, MAX_DIGITS);
   if (sequenceStart === -1 || sequenceEnd === sequenceStart) return 'the sequence field is missing';
+
   const digestEnd = end - LINE_CLOSE.length;
   const hashStart = digestEnd - HASH_LENGTH;
   return {

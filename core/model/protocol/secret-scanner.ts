@@ -211,6 +211,7 @@ function classifyCandidate(candidate: Candidate, fullText: string): string | und
   // most 0.2 for identifiers.
   const transitionRatio = transitionCount / (text.length - 1);
   if (transitionRatio < 0.08 || isInGoogleDocumentLink(text, offset, fullText)) return undefined;
+
   const leadingText = text.slice(0, MAX_EXAMINED_LENGTH);
   const precedingText = getLinePrefix(fullText, offset);
   const isExample = (): boolean =>
@@ -219,18 +220,23 @@ function classifyCandidate(candidate: Candidate, fullText: string): string | und
     const isHost = text.startsWith('@') && /:<\w+>$/.test(precedingText);
     return isHost || isExample() || isMethodName(text) ? undefined : 'a password';
   }
+
   const isHarmless = (): boolean =>
     isExample() ||
     isShortened(candidate, fullText) ||
     isIdentifier(leadingText, precedingText) ||
     isHarmlessLinkPart(text, offset, fullText, (decoded) => findFirst(decoded) !== undefined);
-  if ((transitionRatio >= 0.2 ? text.length >= 12 : MANY_DIGITS.test(leadingText)) && SECRET_LABEL.test(precedingText))
+
+  const looksRandom = transitionRatio >= 0.2 ? text.length >= 12 : MANY_DIGITS.test(leadingText);
+  if (looksRandom && SECRET_LABEL.test(precedingText))
     return isHarmless() || isMethodName(text) ? undefined : 'a secret value';
+
   if (transitionCount < 3) return undefined;
   if (transitionRatio < 0.25 || HEXADECIMAL.test(leadingText) || isLabeledId(leadingText)) return undefined;
   if (isTechnicalProse(text, PASSWORD_MENTION.test(precedingText))) return undefined;
   if (SECRET_MENTION.test(precedingText))
     return isHarmless() || isNameOrFilter(candidate, precedingText, fullText) ? undefined : 'a secret value';
+
   const isToken = PREFIXED_TOKEN.test(leadingText) || (precedingText.trim() !== '' && RANDOM_TOKEN.test(text));
   if (!isToken || HASH_NAME.test(leadingText) || HASH_OR_URL_CONTEXT.test(precedingText)) return undefined;
   if (isHarmless() || isTypedId(text) || (ID_MENTION.test(precedingText) && !SECRET_ID.test(precedingText)))
@@ -343,6 +349,7 @@ function scanForAll(source: string): FoundSecret[] {
     findings.push(finding);
   }
   findings.sort((a, b) => a.offset - b.offset);
+
   let line = 1;
   let lineEnd = text.indexOf('\n');
   return findings.map(({ kind, offset }) => {
@@ -397,6 +404,7 @@ export const describeSecrets = (secrets: readonly FoundSecret[]): string =>
 export function checkForSecrets(entry: Pick<PublishedEntry, 'content' | 'allow_secret'>): FoundSecret | undefined {
   const secret = findSecret(entry.content);
   if (secret === undefined) return undefined;
+
   const messagePrefix = `Line ${secret.line} of the entry contains`;
   if (secret.isCtxToken) {
     throw new HubError(
@@ -405,6 +413,7 @@ export function checkForSecrets(entry: Pick<PublishedEntry, 'content' | 'allow_s
     );
   }
   if (entry.allow_secret === true) return secret;
+
   const secrets = findSecrets(entry.content);
   if (secrets.length > 1) {
     throw new HubError(

@@ -65,6 +65,7 @@ function enforceLimits(text: string): void {
   /** The position of the last string, which is a key if a colon follows. */
   let stringStart = -1;
   let stringEnd = -1;
+
   for (let offset = 0; offset < text.length; offset++) {
     switch (text.charCodeAt(offset)) {
       case QUOTE:
