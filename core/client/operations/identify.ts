@@ -100,7 +100,7 @@ export async function identify(
   const findAnywhere = async (requiresFullId: boolean): Promise<Identity | undefined> => {
     const entry = await lookUpAnywhere(loaded, reference, { requiresFullId });
     if (entry === undefined) return undefined;
-    if ((entry.origin ?? loaded.project) !== loaded.project) return { owner: 'another project', entry };
+    if (entry.origin !== undefined && entry.origin !== loaded.project) return { owner: 'another project', entry };
     return { owner: 'this project', id: entry.id, isLoose: !requiresFullId };
   };
   return (

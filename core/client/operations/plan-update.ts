@@ -50,7 +50,8 @@ async function buildVerdictFields(
     return buildRetiredFields(getToday(), verdict.reason, verdict.by && (await loaded.addTitle(verdict.by)));
 
   const fields = buildConfirmedFields(getToday());
-  if ((state ?? correction) !== undefined || getDeclaredStage({ type, content }) !== 'obsolete') return fields;
+  const isEdit = state !== undefined || correction !== undefined;
+  if (isEdit || getDeclaredStage({ type, content }) !== 'obsolete') return fields;
   const wasRetired = getField(content, 'status')?.startsWith('Retired on ') === true;
   if (wasRetired || hasLostReplacement(await loaded.readEntries(), content))
     return { ...fields, status: await findPreviousStatus(loaded.getFolder(), type, versions) };
@@ -189,7 +190,8 @@ async function planInRecord(
   update: EntryUpdate,
 ): Promise<Step> {
   const { verdict, state, correction, fields } = update;
-  if ((state ?? correction ?? fields) !== undefined) await assertNotRecord(loaded, item, 'edit');
+  const isEdit = state !== undefined || correction !== undefined || fields !== undefined;
+  if (isEdit) await assertNotRecord(loaded, item, 'edit');
   if (verdict?.kind === 'retire') {
     const { planRecordRetirement } = await import('./plan-record-status');
     return planRecordRetirement(loaded, item, record, verdict);

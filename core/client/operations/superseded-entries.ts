@@ -40,8 +40,8 @@ export async function listRetirements(
     const replacedIds = listReplacedIds(replacement).filter((id) => replacement.earlierIds?.includes(id) !== true);
     for (const replacedId of replacedIds) {
       const { id = '', type = replacement.type, content, blocker, record } = (await loaded.findItem(replacedId)) ?? {};
-      if (content === undefined || (blocker ?? record) !== undefined || isRuleEntryId(id) || successorIds.has(id))
-        continue;
+      if (content === undefined || blocker !== undefined || record !== undefined) continue;
+      if (isRuleEntryId(id) || successorIds.has(id)) continue;
 
       // Entries that replace each other must not all become obsolete.
       let successorId: string | undefined = replacement.id;

@@ -85,13 +85,13 @@ function readFolder(folder: string): readonly fs.Dirent[] {
 }
 
 function listFiles(folder: string, isListed: (name: string) => boolean): string[] {
-  let files: string[] = [];
+  const files: string[] = [];
   for (const dirent of readFolder(folder)) {
     const file = path.join(folder, dirent.name);
     if (!dirent.isDirectory()) {
       if (isListed(dirent.name)) files.push(file);
     } else if (!dirent.name.startsWith('.')) {
-      files = files.concat(listFiles(file, isListed));
+      for (const nestedFile of listFiles(file, isListed)) files.push(nestedFile);
     }
   }
   return files;

@@ -130,8 +130,8 @@ async function readUncommittedWork(
   if (!listPaths(changes.files).some((path) => getRulesForPath({ ...ruleSet, rules }, path).length > 0))
     return undefined;
   const { authorName, authorEmail } = await readAuthorIdentity(repository);
-  const { files } =
-    (base ?? baselines) === undefined ? changes : toProjectChanges(root, await listSelection(root, { staged }));
+  const hasBase = base !== undefined || baselines !== undefined;
+  const { files } = hasBase ? toProjectChanges(root, await listSelection(root, { staged })) : changes;
   return { authorName, authorEmail, files: listPaths(files) };
 }
 
@@ -220,7 +220,7 @@ async function checkChanges(
     triggeringLines,
     uncommittedWork: await readUncommittedWork(ruleSet, changes, options),
     history: options.history,
-    isComplete: options.isComplete === true || (options.base ?? options.commit) !== undefined,
+    isComplete: options.isComplete === true || options.base !== undefined || options.commit !== undefined,
     textViolations: violations,
     isSelected: isSelected('') ? undefined : isSelected,
     isRuleFile,

@@ -58,12 +58,13 @@ export function listUnfollowedFiles(root: string, { sources }: RulesConfig): str
 
 export function loadFollowedRules(root: string, config: RulesConfig, problems: RuleProblem[]): Rule[] {
   const isConfigValid = !problems.some(({ file }) => file === RULES_CONFIG_FILE);
-  for (const file of isConfigValid ? listUnfollowedFiles(root, config) : []) {
+  const unfollowedFiles = isConfigValid ? listUnfollowedFiles(root, config) : [];
+  for (const file of unfollowedFiles) {
     const message = `Its source isn't in ${RULES_CONFIG_FILE}. Run "ctx rules update --offline" to remove the file.`;
     problems.push({ file, line: 1, severity: 'warning', message });
   }
 
-  let followedRules: Rule[] = [];
+  const followedRules: Rule[] = [];
   let totalSize = 0;
   for (const source of config.sources) {
     const { pinned: pinnedSource, problems: fileProblems } = readFollowedFile(root, source.name);
@@ -81,7 +82,7 @@ export function loadFollowedRules(root: string, config: RulesConfig, problems: R
       problems.push({ file: getFollowedFile(source.name), line: 1, severity: 'error', message });
       break;
     }
-    followedRules = followedRules.concat(rules);
+    followedRules.push(...rules);
   }
   return followedRules;
 }

@@ -110,10 +110,10 @@ function listRuleFiles(root: string, config: RulesConfig, problems: RuleProblem[
   const folders = config.folders.map(({ path: folder, line }) => ({ folder, file: RULES_CONFIG_FILE, line }));
   if (isPresent(root, RULES_DIR)) folders.unshift({ folder: RULES_DIR, file: RULES_DIR, line: 1 });
 
-  let files: RuleFolderFile[] = [];
+  const files: RuleFolderFile[] = [];
   for (const { folder, file, line } of folders) {
     try {
-      files = files.concat(listRuleFolder(root, folder, visitedFolders));
+      files.push(...listRuleFolder(root, folder, visitedFolders));
     } catch (error) {
       if (!(error instanceof HubError)) throw error;
       problems.push({ file, line, severity: 'error', message: error.message });

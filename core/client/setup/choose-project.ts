@@ -136,7 +136,9 @@ async function confirmRecordedName(
   };
   const doubt = describeMismatch(record, location, folderName) ?? (await findDoubt());
   if (doubt === undefined) return { name };
-  const newName = [folderName, getOriginName(location)].find((candidate) => (candidate ?? name) !== name);
+  const newName = [folderName, getOriginName(location)].find(
+    (candidate) => candidate !== undefined && candidate !== name,
+  );
   throw new ProjectChoiceError(doubt, name, newName ?? (await suggestProjectName(paths.root, name)));
 }
 

@@ -245,10 +245,14 @@ async function moveTo(
     data_dir: current.find(({ dataDir }) => dataDir !== undefined)?.dataDir,
   });
   // A removed worktree's queued entries are found through its link, which names the hub by its trust value too.
-  for (const { link, backup, folder } of hub.projects)
-    for (const place of link === undefined || link.trust === target.trust ? [] : [backup, folder])
-      if (fs.existsSync(place?.worktreeLink.file ?? ''))
-        await place?.worktreeLink.replace([{ ...link, trust: target.trust }], false);
+  for (const { link, backup, folder } of hub.projects) {
+    if (link === undefined || link.trust === target.trust) continue;
+    for (const place of [backup, folder]) {
+      if (place === undefined || !fs.existsSync(place.worktreeLink.file)) continue;
+      await place.worktreeLink.replace([{ ...link, trust: target.trust }], false);
+    }
+  }
+
   if (latestJoin !== undefined) await moveJoins(hub, { addresses, trust: target.trust }, env);
   const projects: MovedProject[] = [];
   for (const folder of listFolders(hub)) projects.push(await moveProject(folder, hello, options));

@@ -167,7 +167,8 @@ async function saveRegistration(
   const repository = await readRepositoryId(paths.root);
   const choose = async (session: HubSession, findUse: FindProjectUse): Promise<ProjectChoice> => {
     const listMirroredNames = async (): Promise<readonly string[]> => {
-      const { mirrors = [] } = repository === undefined ? {} : await session.status();
+      if (repository === undefined) return [];
+      const { mirrors = [] } = await session.status();
       return mirrors.filter((mirror) => mirror.repository === repository).map((mirror) => mirror.project);
     };
     const choice = await chooseProject({

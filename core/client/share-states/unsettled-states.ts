@@ -55,7 +55,7 @@ async function parseLeftOutText(files: readonly IndexedFile[], project: string, 
     if (source === undefined) continue;
     for (const entry of source.document.entries) {
       const leftOut = findLeftOutText({ entry, source }, project, versions);
-      if ((leftOut.leftOutSections ?? leftOut.ownerId) !== undefined)
+      if (leftOut.leftOutSections !== undefined || leftOut.ownerId !== undefined)
         leftOutById.push([getLocalId(entry, project), leftOut]);
     }
   }

@@ -117,7 +117,7 @@ function readGitSource(address: string, followers: readonly ReportedAdoption[]):
 
 /** Lists the sources. A followed project is left out if the user can't read any of its rules. */
 function listSources({ ruleVersions, adoptions }: AdoptionInput, selectedName: string | undefined): Source[] {
-  const isSelected = (name: string): boolean => (selectedName ?? name) === name;
+  const isSelected = (name: string): boolean => selectedName === undefined || name === selectedName;
   const groupFollowers = (kind: Adoption['kind']) =>
     groupBy(
       adoptions.filter(({ adoption }) => adoption.kind === kind && isSelected(adoption.source)),
@@ -228,8 +228,8 @@ function buildSourceReport(source: Source, { projects, today }: AdoptionInput, q
     return { project, rule, state, exceptions: exceptions.filter((exception) => exception.rule === rule) };
   };
   const listStatuses = (): RuleStatus[] => {
-    const selectedRules = ruleRows.filter(({ rule }) => (query.rule ?? rule) === rule);
-    const selectedProjects = allProjects.filter((project) => (query.project ?? project) === project);
+    const selectedRules = ruleRows.filter(({ rule }) => query.rule === undefined || rule === query.rule);
+    const selectedProjects = allProjects.filter((project) => query.project === undefined || project === query.project);
     return selectedProjects.flatMap((project) => selectedRules.map(({ rule }) => getStatus(project, rule)));
   };
   const countFollowers = (state: AdoptionState): number =>
@@ -246,7 +246,7 @@ function buildSourceReport(source: Source, { projects, today }: AdoptionInput, q
     projects: followers,
     not_following: nonFollowers,
     rules: ruleRows,
-    ...((query.rule ?? query.project) === undefined ? {} : { statuses: listStatuses() }),
+    ...(query.rule === undefined && query.project === undefined ? {} : { statuses: listStatuses() }),
   };
 }
 
