@@ -193,10 +193,12 @@ function measureLocalEntry(entry: PacketEntry, selectedEntries: readonly PacketE
 }
 
 function formatLocalSection(selectedEntries: readonly PacketEntry[]): string {
-  return SECTION_HEADINGS.flatMap((heading) => {
+  let section = '';
+  for (const heading of SECTION_HEADINGS) {
     const entries = selectedEntries.filter((entry) => getHeading(entry) === heading);
-    return entries.length === 0 ? [] : [heading, ...entries.map(renderLocalEntry)];
-  }).join('');
+    if (entries.length > 0) section += heading + entries.map(renderLocalEntry).join('');
+  }
+  return section;
 }
 
 function buildSharedSection(
@@ -214,6 +216,7 @@ function buildSharedSection(
     maxFullEntries,
     (scoredEntry) => utf8Length(renderEntry(scoredEntry)),
   );
+
   const titlesOverheadBytes =
     utf8Length(formatTitlesSection(titleCandidates)) - utf8Length(titleCandidates.map(formatTitleLine).join(''));
   const [titles] = selectWithinBudget(
@@ -222,6 +225,7 @@ function buildSharedSection(
     Infinity,
     (scoredEntry) => utf8Length(formatTitleLine(scoredEntry)),
   );
+
   if (fullEntries.length + titles.length === 0) return { fullEntries, titles, text: '' };
   const text = [SHARED_HEADER, ...fullEntries.map(renderEntry), formatTitlesSection(titles)].join('');
   return { fullEntries, titles, text };
@@ -238,12 +242,14 @@ export function buildAgentPacket(request: PacketRequest): Packet {
   } = request;
   const availableBytes = budgetBytes - utf8Length(formatHeader(project)) - MAX_FOOTER_BYTES;
   const layout = isForTask ? TASK_LAYOUT : DEFAULT_LAYOUT;
+
   const renderedTexts = new Map<ScoredEntry, string>();
   const renderEntry = (scoredEntry: ScoredEntry): string => {
     const text = renderedTexts.get(scoredEntry) ?? renderReceivedEntry(scoredEntry.entry);
     renderedTexts.set(scoredEntry, text);
     return text;
   };
+
   // Local entries take priority and also get any reserved space that shared entries don't use.
   const [, unclaimedBytes] = selectWithinBudget(
     localCandidates.slice(0, matchingCount),
@@ -253,6 +259,7 @@ export function buildAgentPacket(request: PacketRequest): Packet {
   );
   const reservableBytes = Math.min(unclaimedBytes, Math.floor(availableBytes * layout.budgetFraction));
   const reservedBytes = utf8Length(buildSharedSection(sharedCandidates, reservableBytes, layout, renderEntry).text);
+
   const [localEntries, remainingBytes] = selectWithinBudget(
     localCandidates,
     availableBytes - reservedBytes,
@@ -260,6 +267,7 @@ export function buildAgentPacket(request: PacketRequest): Packet {
     measureLocalEntry,
   );
   const sharedSection = buildSharedSection(sharedCandidates, remainingBytes + reservedBytes, layout, renderEntry);
+
   const includedCount = new Set([...sharedSection.fullEntries, ...sharedSection.titles]).size;
   const leftOut = {
     local: localCandidates.length - localEntries.length,
