@@ -86,10 +86,12 @@ export class Follower {
   /** Acts on whatever has changed in the mirrors' settings or last passes. */
   reconcile(): void {
     if (this.timer === undefined || this.isClosed) return;
+
     const { context } = this;
     const mirrors = context.mirrors.all.filter((mirror) => this.isFollowed(mirror));
     const projects = new Set(mirrors.map(({ project }) => project));
     for (const project of this.followings.keys()) if (!projects.has(project)) this.stop(project);
+
     for (const mirror of mirrors) {
       const { project } = mirror;
       const following = this.followings.get(project) ?? {
@@ -98,6 +100,7 @@ export class Follower {
         retryAtMs: 0,
       };
       this.followings.set(project, following);
+
       const attempt = {
         mirror,
         task: JSON.stringify(this.findTask(mirror)),
@@ -106,6 +109,7 @@ export class Follower {
       const { attempted } = following;
       const isSameTask = attempted?.task === attempt.task && hasSameSettings(attempted.mirror, mirror);
       following.attempted = attempt;
+
       if (isSameTask && attempted.guideRevision === attempt.guideRevision) continue;
       if (!isSameTask) following.lastPass = undefined;
       void this.runNow(project);
@@ -189,19 +193,18 @@ export class Follower {
     const { context } = this;
     const { commit } = task;
     const { signal } = following.stopping;
+
     const fetchCommit = async (): Promise<void> => {
       const request = { ...(await getRemote(context, mirror)), clone, branch: mirror.branch, commit, isExact: true };
       const { hasUnpublished = false } = await context.process.call('fetch', request, signal);
       following.hasUnpublished = hasUnpublished;
     };
     const prune = (): Promise<void> => context.process.call('prune', { clone }, signal);
+
     const { lastPass, lastSettings = mirror } = following;
     const canComplete = following.isPartial === true && !isDecidedForOtherCommit(mirror, commit);
-    if (
-      !canComplete &&
-      hasSameSettings(lastSettings, mirror) &&
-      (await isCurrentPass(context, mirror, commit, lastPass))
-    ) {
+    const mayBeCurrent = !canComplete && hasSameSettings(lastSettings, mirror);
+    if (mayBeCurrent && (await isCurrentPass(context, mirror, commit, lastPass))) {
       // The guides are current, so a failure only means another attempt at the next check.
       if (following.hasUnpublished === true)
         await fetchCommit()
@@ -209,6 +212,7 @@ export class Follower {
           .catch(onHubError(() => undefined));
       return;
     }
+
     await retryWithNewClone(clone, async () => {
       await fetchCommit();
       const settings = { ...mirror, guideCommit: commit, pinnedPaths: await this.findPinnedPaths(mirror, task) };

@@ -76,6 +76,7 @@ export class MirrorGuideMarker implements GuideMarker {
     const { context } = service;
     const place = await this.locate(project);
     if (place === 'elsewhere') throw new HubError('invalid', describeOtherNode(service, project));
+
     const name = toSingleLine(`${project}/${path}`, 300);
     const holds = context.guides.listActiveHolds(project).filter((hold) => hold.path === path);
     const guide = await context.guides.read(project, path);
@@ -83,6 +84,7 @@ export class MirrorGuideMarker implements GuideMarker {
     const { held = [], skipped = [] } = service.findPass(project)?.guides ?? {};
     const isKnown =
       holds.length > 0 || paths?.includes(path) === true || [...held, ...skipped].some(({ file }) => file === path);
+
     // Without an index, any path will do, because an operator repeats redactions before resuming a restored mirror.
     if (!isKnown && (paths !== undefined || place === 'nowhere'))
       throw new HubError('invalid', `This hub has no guide ${name}. For an ADR or another entry, give its number.`);
@@ -91,18 +93,22 @@ export class MirrorGuideMarker implements GuideMarker {
         'invalid',
         `${name} was redacted, which can't be undone. Once it is cleaned, release it with: ${shellCommand`ctx hub mirror --allow ${name}`}`,
       );
+
     const { engine, listGuideHolds } = context.hub;
     const { details, ...remembered } = await rememberGuide(engine, request, guide, listGuideHolds(project));
     await this.apply(request, actor, details);
     await this.update(request);
+
     const isMissing = mark === 'shown' && (await context.guides.listPaths(project))?.includes(path) !== true;
+    if (isMissing)
+      return { ...remembered, guides: { path, notice: "Readers don't get it yet. To see why: ctx hub mirror" } };
+    if (isKnown || mark === 'shown') return { ...remembered, guides: { path } };
+
     const cause = service.isRunHere(project)
       ? `${project} publishes no guides now`
       : `This node doesn't have the guides of ${project}`;
-    const unchecked = `${cause}, so the path wasn't checked. For an ADR, give its number instead.`;
-    if (isMissing)
-      return { ...remembered, guides: { path, notice: "Readers don't get it yet. To see why: ctx hub mirror" } };
-    return { ...remembered, guides: isKnown || mark === 'shown' ? { path } : { path, notice: unchecked } };
+    const notice = `${cause}, so the path wasn't checked. For an ADR, give its number instead.`;
+    return { ...remembered, guides: { path, notice } };
   }
 
   async markProject(project: string, mark: 'hidden' | 'shown', actor: string): Promise<GuideMarkReport | undefined> {
@@ -110,21 +116,22 @@ export class MirrorGuideMarker implements GuideMarker {
     const { context } = service;
     await context.hub.engine.catchUp();
     const hasGuides = context.hub.engine.clients.findMirror(project)?.last_pass?.has_guides === true;
+
     const markHere = async (): Promise<GuideMarkReport | undefined> => {
       const place = await this.locate(project);
       const isHidden = context.guides.listActiveHolds(project).some(({ path }) => path === ALL_GUIDES);
       if (place === 'here' || isHidden) await this.apply({ project, path: ALL_GUIDES, mark }, actor);
       if (place !== 'elsewhere') return findMirror(context, project)?.guides === true ? {} : undefined;
+
+      if (mark === 'hidden')
+        return hasGuides ? { unchanged: true, notice: describeOtherNode(service, project) } : undefined;
+      if (hasGuides) return undefined;
+
       // Other nodes can't tell a project whose guides are hidden from one without any.
-      if (mark === 'shown')
-        return hasGuides
-          ? undefined
-          : {
-              unchanged: true,
-              notice: `If the guides of ${project} are hidden, also run this on ${nameRunner(service.findUnsharedNode(project))}.`,
-            };
-      return hasGuides ? { unchanged: true, notice: describeOtherNode(service, project) } : undefined;
+      const runner = nameRunner(service.findUnsharedNode(project));
+      return { unchanged: true, notice: `If the guides of ${project} are hidden, also run this on ${runner}.` };
     };
+
     // A corrupt list must not keep the entries from being hidden.
     return markHere().catch(async (error: unknown) => {
       const { message } = await this.explainFailure({ project, path: ALL_GUIDES, mark }, toHubError(error));

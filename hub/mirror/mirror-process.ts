@@ -100,6 +100,7 @@ export class MirrorProcess {
     const callId = ++this.callCount;
     // Sending fails only if the process is ending, which settles the call.
     const post = (message: HubMessage): void => void child.process.send(message, () => undefined);
+
     let watchdog: NodeJS.Timeout | undefined;
     // Wait for the cancellation, so that the next pass has the clone to itself.
     const cancel = (): void => {
@@ -107,6 +108,7 @@ export class MirrorProcess {
       watchdog = setTimeout(() => child.process.kill('SIGKILL'), HUNG_AFTER_MS);
     };
     signal.addEventListener('abort', cancel);
+
     const outcome = await new Promise<CallOutcome>((resolve) => {
       child.pendingCalls.set(callId, resolve);
       if (child.process.connected) post({ callId, call });
@@ -114,6 +116,7 @@ export class MirrorProcess {
     child.pendingCalls.delete(callId);
     signal.removeEventListener('abort', cancel);
     clearTimeout(watchdog);
+
     signal.throwIfAborted();
     if ('result' in outcome) return outcome.result;
     const { code, problem, advice } = outcome.failure;
@@ -123,15 +126,18 @@ export class MirrorProcess {
   private start(): Child {
     const childProcess = spawnMirror();
     const pendingCalls: Child['pendingCalls'] = new Map();
+
     let output = '';
     childProcess.stderr
       ?.setEncoding('utf8')
       .on('data', (text: string) => (output = (output + text).slice(-MAX_ERROR_LENGTH)));
+
     let gitPids: readonly number[] = [];
     childProcess.on('message', (message: ProcessMessage) => {
       if ('gitPids' in message) gitPids = message.gitPids;
       else pendingCalls.get(message.callId)?.(message);
     });
+
     const exited = new Promise<string>((resolve) => {
       childProcess.on('error', (error) => resolve(error.message));
       childProcess.once('exit', (code, signal) => resolve(signal ?? `exit code ${code ?? '?'}`));
@@ -142,10 +148,12 @@ export class MirrorProcess {
         this.child = undefined;
         this.onCrash(output || reason);
       }
+
       const problem = `The mirror process stopped (${reason}).`;
       for (const settle of pendingCalls.values())
         settle({ failure: { code: 'going_away', problem, advice: 'The hub starts it again for the next pass.' } });
     });
+
     return { process: childProcess, pendingCalls, exited };
   }
 }

@@ -210,6 +210,7 @@ export class MirrorService {
     await this.load();
     const records = this.context.hub.engine.clients.listMirrors();
     const infos = new Map(records.map((record) => [record.project, describeMirror(record, Date.now())]));
+
     const statuses = new Map<string, MirrorStatus>();
     const warnAboutReach = createReachWarner(this.context.hub.engine);
     for (const mirror of this.context.mirrors.all) {
@@ -221,9 +222,11 @@ export class MirrorService {
         reachWarning: isShared ? warnAboutReach(mirror.project, mirror.runner) : undefined,
       });
     }
+
     for (const [project, info] of infos)
       if (!statuses.has(project))
         statuses.set(project, info.archived ? { ...info, state: 'archived' } : this.describeElsewhere(info));
+
     return [...statuses.values()].sort((a, b) => (a.project < b.project ? -1 : 1));
   }
 
@@ -233,6 +236,7 @@ export class MirrorService {
     await this.context.hub.engine.catchUp();
     const request = { ...typed, url: this.context.organizations.findMember(typed.url)?.url ?? typed.url };
     const existing = this.findExisting(request, request.project);
+
     const discardLater = (): void => void this.discard(request).catch(() => undefined); // The next start deletes it.
     try {
       const preview = await this.context.clones.use(request, () =>
@@ -257,12 +261,14 @@ export class MirrorService {
     await this.load();
     const { context } = this;
     const { project } = settings;
+
     let previous: StoredMirror | undefined;
     await context.mirrors.update(async (mirrors) => {
       const { allowed = [], keptLines } = this.findExisting(settings, project) ?? {};
       const others = mirrors.filter((mirror) => mirror.project !== project);
       if (others.length >= MAX_MIRRORS)
         throw new HubError('too_large', `A hub can run at most ${MAX_MIRRORS} mirrors.`);
+
       previous = findMirror(context, project);
       if (previous !== undefined) await context.guides.copyHolds(project, previous.folder, settings.folder);
       const position = context.hub.engine.head();
@@ -272,6 +278,7 @@ export class MirrorService {
       this.passes.start(project);
       return [...others, mirror];
     });
+
     this.noteGuideChange(previous, settings);
     if (previous !== undefined) await this.discard(previous);
     return this.update([project]);
@@ -478,10 +485,10 @@ export class MirrorService {
   private checkNodes(): void {
     if (this.context.pending.all.length > 0) this.load().catch((error: unknown) => this.logError(error));
     if (!this.context.sharing.isActive) return;
+
     const items = [...this.context.mirrors.all, ...this.organizations.list.all];
-    this.nodes.observe(
-      items.flatMap(({ runner }) => (runner === undefined || runner === this.context.sharing.nodeId ? [] : runner)),
-    );
+    const runners = items.map(({ runner }) => runner).filter((runner) => runner !== undefined);
+    this.nodes.observe(runners.filter((runner) => runner !== this.context.sharing.nodeId));
     this.takeover.claimOrphans();
     void this.follower.reportReach();
   }
@@ -521,6 +528,7 @@ export class MirrorService {
       images,
     };
     if (info.archived) return { ...info, state: 'archived', settings };
+
     const { lastPass, failure, otherDefaultBranch, succeededAt = info.checked_at } = this.passes.find(project) ?? {};
     const pause = describePause(mirror);
     if (pause === undefined && !this.context.sharing.isRunHere(mirror)) {
@@ -528,6 +536,7 @@ export class MirrorService {
       const remoteState = toRunState(info.stale, info.commit !== undefined);
       return { ...info, state: remoteState, settings, lastPass: this.findPass(project), node };
     }
+
     const state = pause ? 'paused' : toRunState(Boolean(failure), Boolean(lastPass));
     return {
       ...info,

@@ -81,7 +81,7 @@ export class PassScheduler {
 
   /** The last passes of this process's mirrors. */
   listPasses(): readonly PassResult[] {
-    return [...this.activities.values()].flatMap(({ lastPass }) => lastPass ?? []);
+    return [...this.activities.values()].map(({ lastPass }) => lastPass).filter((pass) => pass !== undefined);
   }
 
   /** Starts a mirror afresh. */
@@ -142,6 +142,7 @@ export class PassScheduler {
     const source = findMirror(this.context, project);
     const activity = this.activities.get(project);
     if (source === undefined || activity === undefined) return;
+
     clearTimeout(activity.timer);
     await this.context.clones.use(source, async () => {
       const startedAtMs = performance.now();
@@ -149,13 +150,12 @@ export class PassScheduler {
       const error = await this.run(project, activity).then(() => undefined, toHubError);
       if (activity.stopping.signal.aborted) return;
       if (error !== undefined) await this.recordFailure(project, activity, error);
+
       const nowMs = performance.now();
       const restMs = error === undefined ? 0 : (error.retryAfterMs ?? REST_FACTOR * (nowMs - startedAtMs));
       const isQuiet = nowMs - activity.changedAtMs > HOUR_MS;
-      this.schedule(
-        project,
-        Math.max(isQuiet ? getQuietIntervalMs(this.context.mirrors.all.length) : CHECK_INTERVAL_MS, restMs),
-      );
+      const intervalMs = isQuiet ? getQuietIntervalMs(this.context.mirrors.all.length) : CHECK_INTERVAL_MS;
+      this.schedule(project, Math.max(intervalMs, restMs));
     });
   }
 
@@ -171,12 +171,14 @@ export class PassScheduler {
     const { engine } = context.hub;
     await engine.catchUp();
     await context.sync();
+
     if (activity.hasLostWrite === true) await this.renewEpoch(project, activity);
     const mirror = findMirror(context, project);
     if (mirror === undefined || !context.sharing.isRunHere(mirror) || activity.stopping.signal.aborted) return;
     if (activity.settings !== formatSettings(mirror)) activity.isOutdated = true;
     activity.settings = formatSettings(mirror);
     if (!mirror.paused && !(await engine.hasCursor(mirror.position))) await changeMirror(context, project, pauseMirror);
+
     if (!isPublisher(context, mirror)) {
       if (findMirror(context, project)?.paused === true) return;
       // The node that has replaced it is about to share its settings.
@@ -187,6 +189,7 @@ export class PassScheduler {
       const isPaused = findMirror(context, project)?.paused === true || mirror.member?.pause !== undefined;
       return isPaused ? this.report(mirror, { ok: false }) : this.publish(mirror, activity);
     }
+
     if (mirror.guides === true) await context.guides.selectProjects();
     return removeClone(context.clones.getPath(mirror));
   }
@@ -195,11 +198,13 @@ export class PassScheduler {
     const { context } = this;
     const { project } = mirror;
     const { signal } = activity.stopping;
+
     // The answer lists all of a repository's pull requests, so it costs more than a check of one branch.
     const asksForDefault = performance.now() - activity.askedAtMs >= HOUR_MS;
     const tip = await findTip(context, mirror, asksForDefault, signal);
     if (asksForDefault && tip.branch === mirror.branch) activity.askedAtMs = performance.now();
     if (asksForDefault) activity.otherDefaultBranch = tip.otherDefaultBranch;
+
     const { lastPass } = activity;
     const previous = activity.isOutdated === true ? undefined : lastPass;
     activity.isOutdated = false;
@@ -207,6 +212,7 @@ export class PassScheduler {
     if (pass !== previous) await this.savePass(mirror, pass, previous);
     if (tip.branch !== mirror.branch) await this.switchBranch(mirror, tip.branch);
     if (lastPass !== undefined && pass.commit !== lastPass.commit) activity.changedAtMs = performance.now();
+
     const record = context.hub.engine.clients.findMirror(project);
     const { commit, readerNotes: held = [] } = pass;
     activity.isUnreported =
@@ -314,11 +320,12 @@ export class PassScheduler {
 
   /** Each write replaces the whole client table, and the engine makes one write of commands that arrive together. */
   private async reportSuccesses(): Promise<void> {
-    const reports = [...this.activities].flatMap(([project, activity]) => {
+    const reports: Promise<void>[] = [];
+    for (const [project, activity] of [...this.activities]) {
       const mirror = activity.isUnreported === true ? findMirror(this.context, project) : undefined;
       activity.isUnreported = false;
-      return mirror === undefined ? [] : this.report(mirror, { ok: true });
-    });
+      if (mirror !== undefined) reports.push(this.report(mirror, { ok: true }));
+    }
     await Promise.allSettled(reports);
   }
 }

@@ -7,7 +7,7 @@ import { projectSchema } from '../../core/model/protocol/schemas';
 import { hasFormerGuides, type Membership, type MirrorSettings, type StoredMirror } from '../data-dir/mirror-list';
 import type { ClientDirectory } from '../state/client-directory';
 import { changeGuidePaths, changesGuidePaths } from './added-guides';
-import { createUnrelatedError, parseBranchName } from './address';
+import { createUnrelatedHistoryError, parseBranchName } from './address';
 import { chooseProject, type Newcomer } from './choose-project';
 import type { CloneSource } from './clones';
 import { inheritLists } from './inherit-lists';
@@ -172,7 +172,7 @@ export async function previewMirror(
     pinnedPaths: isUnrelated ? undefined : existing?.pinnedPaths,
     templateLines: existing?.templateLines,
   };
-  if (isUnrelated && request.continues === true) throw createUnrelatedError(settings);
+  if (isUnrelated && request.continues === true) throw createUnrelatedHistoryError(settings);
   const planRequest = {
     clone: context.clones.getPath(source),
     settings: { ...settings, ...inheritLists(findMirror(context, project), folder) },

@@ -92,15 +92,15 @@ export class PublishedGuides {
   async selectProjects(): Promise<void> {
     // The mirrors are loaded before the holds, which is no reason to delete their indexes.
     if (!this.hasHolds && !this.hasFailedToLoad) return;
-    const stopped = new Set([
-      ...this.hub.engine.clients.listArchivedProjects(),
-      ...this.holds.all.flatMap(({ project, path }) => (path === ALL_GUIDES ? project : [])),
-    ]);
+
+    const hiddenProjects = this.holds.all.filter(({ path }) => path === ALL_GUIDES).map(({ project }) => project);
+    const stopped = new Set([...this.hub.engine.clients.listArchivedProjects(), ...hiddenProjects]);
     // Without a token, a repository that has turned private looks missing, so every pause counts.
     const mirrors = (this.hasHolds ? this.listMirrors() : []).filter(
       ({ project, guides, paused, member }) =>
         guides === true && !paused && member?.pause === undefined && !stopped.has(project),
     );
+
     const previous = this.projects;
     this.projects = new Set(mirrors.map(({ project }) => project));
     for (const project of previous) if (!this.projects.has(project)) this.outdate(project);

@@ -60,7 +60,8 @@ export class PublishedImages implements ImageSource {
   /** Gathers what the mirror process needs to plan a project's images. */
   prepare(project: string): ImageRequest {
     this.noteWithheld(project);
-    const files = (this.pages.get(project) ?? []).flatMap(({ images }) => images.flatMap(({ file }) => file ?? []));
+    const images = (this.pages.get(project) ?? []).flatMap((page) => page.images);
+    const files = images.map(({ file }) => file).filter((file) => file !== undefined);
     return {
       files: new Map(files.map((file) => [file.blob, file])),
       withheld: this.unstored.get(project) ?? new Map(),

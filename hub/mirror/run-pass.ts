@@ -125,12 +125,14 @@ export async function runPass(
   const { process, organizations, guides } = context;
   const { project, url, member } = mirror;
   if (previous !== undefined && (await isCurrentPass(context, mirror, tip.commit, previous))) return previous;
+
   const clone = context.clones.getPath(mirror);
   const request = { ...tip, ...(await getRemote(context, mirror)), clone };
   const clearGuides = async (error: HubError): Promise<never> => {
     await guides.clear(project);
     throw error;
   };
+
   return retryWithNewClone(clone, async () => {
     const { commit } = await process.call('fetch', request, signal).catch(onHubError(delayNextFetch));
     // A fetch without credentials proves that the repository is public, and a host allows few API requests without them.
@@ -207,12 +209,14 @@ export async function planClone(
   const { project, allowed } = mirror;
   await hub.engine.catchUp();
   await context.sync();
+
   const guideRevision = context.guides.getRevision(project);
   const current = findMirror(context, project) ?? mirror;
   const { keptLines, unpublishedRecords, shadowedImages } = current;
   const isPartial = !isRunner && mirror.guides === true && isDecidedForOtherCommit(current, commit);
   const guides =
     mirror.guides === true ? await context.guides.prepare(project, keptLines, mirror.images === true) : undefined;
+
   const counts = await hub.lines.count(project);
   const log = await readProjectLog(hub, project, counts);
   const clone = context.clones.getPath(mirror);
@@ -226,11 +230,13 @@ export async function planClone(
       throw error;
     }),
   );
+
   const applyGuides = async (update: GuideUpdate): Promise<boolean> => {
     const apply = (changes: GuideUpdate): Promise<boolean> =>
       context.guides.apply(project, changes, guideRevision, signal);
     // A node without an index says so in searches. It may create an empty one only if there is nothing to add.
     if (isPartial) return apply({ ...keepRemovals(update), isFirst: update.isFirst && update.changed.length === 0 });
+
     if (!isRunner || plan.guideCheck === undefined) return apply(update);
     if (guideRevision !== context.guides.getRevision(project)) return false;
     await saveGuideDecisions(context, mirror, { ...plan.guideCheck, keptLines: update.keptLines }).catch(
@@ -242,6 +248,7 @@ export async function planClone(
     );
     return apply(update);
   };
+
   const applied = guideUpdate && (await applyGuides(guideUpdate).catch(toHubError));
   if (applied === true && !isPartial) context.guides.indexedCommits.set(project, commit);
   if (isRunner) await saveUnpublishedRecords(context, mirror, commit, plan.unpublishedRecords);

@@ -64,6 +64,7 @@ export async function applyPlan(
     await mirrors.load();
     organizations.requireCurrent(organization);
   };
+
   const steps = [
     ...changes.map((item) => ({ name: item.name, run: () => change(mirrors, item) })),
     ...additions.map((item) => ({ name: item.repository.name, run: () => add(mirrors, item) })),
@@ -78,19 +79,22 @@ export async function applyPlan(
       return [describeFailure(organization, name, error)];
     }
   });
+
   await requireCurrent();
   // An operator may have said no since the preview.
   const starting = guideStarts
     .map(({ preview }) => preview.settings.project)
     .filter((project) => findMirror(mirrors.context, project)?.guides !== false);
   const listLacking = (lacks: (mirror: StoredMirror) => boolean): string[] =>
-    mirrors.context.mirrors.all.flatMap((mirror) =>
-      starting.includes(mirror.project) && lacks(mirror) ? mirror.project : [],
-    );
+    mirrors.context.mirrors.all
+      .filter((mirror) => starting.includes(mirror.project) && lacks(mirror))
+      .map(({ project }) => project);
+
   const withoutGuides = listLacking((mirror) => mirror.guides !== true || hasFormerGuides(mirror));
   if (withoutGuides.length > 0) await mirrors.setGuides(withoutGuides, true, organization.allGuides);
   const withoutImages = listLacking(({ images }) => organization.images === true && images === undefined);
   if (withoutImages.length > 0) await mirrors.setImages(withoutImages, true);
+
   await progress.map(starting, (project) => mirrors.update([project]));
   return problems.flat();
 }

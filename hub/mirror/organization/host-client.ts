@@ -84,6 +84,7 @@ export class HostClient {
       throw error;
     };
     const { listed, total } = await this.readWholeList().catch(onHubError(explainDenial, 'forbidden'));
+
     const repositories = [...listed.values()].flatMap((repository) => this.addName(repository));
     if (repositories.length === 0) {
       await this.requireSameName();
@@ -94,6 +95,7 @@ export class HostClient {
             : 'Check which repositories the token can read.',
       });
     }
+
     for (const [id, name] of known)
       if (!listed.has(id) && (await this.findRepository(id, name)) !== undefined)
         throw createPartialError(`it lacks ${name}`);
@@ -162,13 +164,15 @@ export async function checkPublicAccess(
 function listLocations(url: string): readonly Location[] {
   const { origin, pathname } = new URL(url);
   if (isGitHubCloud(origin)) return [{ url, host: 'github', serverUrl: origin }];
+
   const parts = pathname.split('/').slice(1);
   const getServerUrl = (depth: number): string => [origin, ...parts.slice(0, depth)].join('/');
-  return [
-    ...parts.slice(0, 3).map((_, depth): Location => ({ url, host: 'gitlab', serverUrl: getServerUrl(depth) })),
-    { url, host: 'gitea', serverUrl: getServerUrl(parts.length - 1) },
-    ...(parts.length === 1 ? [{ url, host: 'github', serverUrl: origin } as const] : []),
-  ];
+  const locations = parts
+    .slice(0, 3)
+    .map((_, depth): Location => ({ url, host: 'gitlab', serverUrl: getServerUrl(depth) }));
+  locations.push({ url, host: 'gitea', serverUrl: getServerUrl(parts.length - 1) });
+  if (parts.length === 1) locations.push({ url, host: 'github', serverUrl: origin });
+  return locations;
 }
 
 function suggestHttp(error: HubError): never {

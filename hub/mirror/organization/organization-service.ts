@@ -157,9 +157,10 @@ export class OrganizationService {
     await Promise.all([this.organizations.load(), this.mirrors.load()]);
     const stopMembers = (): Promise<void> => {
       const members = this.listMembers(this.organizations.find(address)?.url ?? '');
-      const projects = members.flatMap((member) => (member[kind] === true ? member.project : []));
+      const projects = members.filter((member) => member[kind] === true).map(({ project }) => project);
       return this.mirrors[kind === 'guides' ? 'setGuides' : 'setImages'](projects, undefined);
     };
+
     // A listing that is under way can take minutes, and may add more mirrors.
     await stopMembers();
     return this.enqueue(async () => {
@@ -209,12 +210,14 @@ export class OrganizationService {
       const { url } = this.organizations.find(address) ?? {};
       if (url === undefined) return undefined;
       await this.mirrors.load();
+
       // Its runner must add no more mirrors.
       await this.organizations.change(url, (stored) => this.withNewEpoch(stored));
-      const projects = this.listMembers(url).flatMap(({ project }) =>
-        isArchived(this.mirrors.context, project) ? [] : project,
-      );
+      const projects = this.listMembers(url)
+        .map(({ project }) => project)
+        .filter((project) => !isArchived(this.mirrors.context, project));
       for (const project of projects) await this.mirrors.remove(project);
+
       await this.mirrors.context.mirrors.update((mirrors) =>
         mirrors.map((mirror) => (mirror.member?.organization === url ? { ...mirror, member: undefined } : mirror)),
       );
@@ -247,7 +250,8 @@ export class OrganizationService {
   }
 
   private listFailingProjects(url: string): readonly string[] {
-    return this.listMembers(url).flatMap(({ project }) => (this.mirrors.passes.find(project)?.failure ? project : []));
+    const projects = this.listMembers(url).map(({ project }) => project);
+    return projects.filter((project) => this.mirrors.passes.find(project)?.failure !== undefined);
   }
 
   /** A mirror that starts to fail may have been renamed, deleted or made private. */
@@ -274,15 +278,20 @@ export class OrganizationService {
     // A waiting preview would repeat or undo these changes.
     if (changes.length + additions.length > 0 && this.pending?.organization.url === url) this.pending = undefined;
     this.organizations.selections.set(url, selection);
-    const previousIds = this.listMembers(url).flatMap(({ member }) => member?.id ?? []);
+
+    const previousIds = this.listMembers(url)
+      .map(({ member }) => member?.id)
+      .filter((id) => id !== undefined);
     const problems = [
       ...plan.problems,
       ...(await applyPlan(this.mirrors, this.organizations, plan, this.progress, this.closing.signal)),
     ];
-    const excludedIds = new Set(changes.flatMap(({ kinds, member }) => (kinds.includes('remove') ? member.id : [])));
-    const addedIds = additions.flatMap(({ repository: { id, name } }) =>
-      problems.some((problem) => problem.name === name) ? [] : id,
-    );
+
+    const excludedIds = new Set(changes.filter(({ kinds }) => kinds.includes('remove')).map(({ member }) => member.id));
+    const failedNames = new Set(problems.map(({ name }) => name));
+    const addedIds = additions
+      .filter(({ repository }) => !failedNames.has(repository.name))
+      .map(({ repository }) => repository.id);
     const allIds = new Set([...organization.mirroredIds, ...previousIds, ...addedIds]);
     const mirroredIds = [...allIds].filter((id) => !excludedIds.has(id));
     if (mirroredIds.join() !== organization.mirroredIds.join())

@@ -37,6 +37,11 @@ export interface Addition {
   readonly preview: MirrorPreview;
 }
 
+interface Member {
+  readonly mirror: StoredMirror;
+  readonly repository: Repository;
+}
+
 export interface OrganizationPlan {
   readonly organization: Organization;
   readonly repositoryCount: number;
@@ -114,19 +119,18 @@ class Planner {
     const { include } = organization;
     if (options.isRequested && include.length > 0 && include.every((glob) => unusedGlobs.includes(glob)))
       throw new HubError('usage', `No repository matches --include ${include.join(', ')}, so nothing was changed.`);
+
     const findOmission = createFilter(organization);
     const findRepository = createRepositoryFinder(organization, repositories);
     const pairs = this.mirrors.context.mirrors.all.map((mirror) => ({ mirror, repository: findRepository(mirror) }));
-    const changes = pairs.flatMap(
-      ({ mirror, repository }) =>
-        planMemberChange(
-          organization,
-          { ...mirror, isArchived: isArchived(this.mirrors.context, mirror.project) },
-          repository,
-          repository && findOmission(repository),
-          options.isRequested,
-        ) ?? [],
-    );
+    const changes: MemberChange[] = [];
+    for (const { mirror, repository } of pairs) {
+      const member = { ...mirror, isArchived: isArchived(this.mirrors.context, mirror.project) };
+      const omission = repository && findOmission(repository);
+      const change = planMemberChange(organization, member, repository, omission, options.isRequested);
+      if (change !== undefined) changes.push(change);
+    }
+
     const mirrored = new Set(pairs.map(({ repository }) => repository));
     const leftOut: Record<keyof OrganizationPlan['leftOut'], string[]> = {
       private: [],
@@ -135,7 +139,9 @@ class Planner {
       empty: [],
       removed: [],
     };
-    const projects = new Set(pairs.flatMap(({ mirror, repository }) => (repository ? mirror.project : [])));
+    const projects = new Set(
+      pairs.filter(({ repository }) => repository !== undefined).map(({ mirror }) => mirror.project),
+    );
     const names = new ProjectNames(organization.url, repositories, projects, await this.listOrphans());
     const newcomers = repositories.filter((repository) => {
       if (mirrored.has(repository)) return false;
@@ -157,10 +163,12 @@ class Planner {
         additions.set(outcome.settings.project, { repository, preview: outcome });
       else problems.push(describeFailure(organization, repository.name, createTakenError(outcome.settings.project)));
     }
+
     const selection = repositories.filter((repository) => findOmission(repository) === undefined);
-    const members = pairs.flatMap(({ mirror, repository }) =>
-      repository && selection.includes(repository) ? { mirror, repository } : [],
-    );
+    const members: Member[] = [];
+    for (const { mirror, repository } of pairs)
+      if (repository !== undefined && selection.includes(repository)) members.push({ mirror, repository });
+
     return {
       ...(await this.planGuides(members, names, problems)),
       guideOnlyCount: this.guideOnlyCount,
@@ -178,12 +186,13 @@ class Planner {
 
   /** A mirror that was added without guides, or with only those of 0.9.0, gets more only when an operator confirms it. */
   private async planGuides(
-    members: readonly { readonly mirror: StoredMirror; readonly repository: Repository }[],
+    members: readonly Member[],
     names: ProjectNames,
     problems: RepositoryProblem[],
   ): Promise<Pick<OrganizationPlan, 'guideStarts' | 'guideOptOuts'>> {
     const { mirrors, organization, options, token } = this;
     if (organization.guides !== true || !options.isRequested) return {};
+
     const allGuides = organization.allGuides === true;
     const gainsImages = ({ guides, images }: StoredMirror): boolean =>
       organization.images === true && guides !== false && images === undefined;
@@ -192,6 +201,7 @@ class Planner {
         ({ mirror }) => mirror.guides === undefined || (allGuides && hasFormerGuides(mirror)) || gainsImages(mirror),
       )
       .filter(({ mirror }) => !isArchived(mirrors.context, mirror.project));
+
     const starts = await options.progress.map(undecided, async ({ mirror, repository }) => {
       const { folder, project } = mirror;
       const request = {
@@ -217,28 +227,26 @@ class Planner {
         return [];
       }
     });
-    const guideOptOuts = members.flatMap(({ mirror }) => (mirror.guides === false ? mirror.project : []));
+
+    const guideOptOuts = members.filter(({ mirror }) => mirror.guides === false).map(({ mirror }) => mirror.project);
     return { guideStarts: starts.flat(), guideOptOuts };
   }
 
   private listRepositories(): Promise<Listing> {
     const { organization } = this;
-    const known = this.mirrors.context.mirrors.all.flatMap(({ url, member }) =>
-      member?.organization === organization.url && member.pause !== 'missing'
-        ? [[member.id, getRepositoryName(organization, url)] as const]
-        : [],
-    );
-    return new HostClient(organization, this.token, this.options.signal).listRepositories(new Map(known));
+    const known = new Map<number, string>();
+    for (const { url, member } of this.mirrors.context.mirrors.all) {
+      if (member?.organization === organization.url && member.pause !== 'missing')
+        known.set(member.id, getRepositoryName(organization, url));
+    }
+    return new HostClient(organization, this.token, this.options.signal).listRepositories(known);
   }
 
   /** The mirrors that an operator may take over, because their node seems to be gone. */
   private async listOrphans(): Promise<ReadonlySet<string>> {
     const statuses = this.options.isRequested ? await this.mirrors.list() : [];
-    return new Set(
-      statuses.flatMap(({ project, state, stale, folder }) =>
-        state === 'elsewhere' && stale && !folder ? project : [],
-      ),
-    );
+    const orphans = statuses.filter(({ state, stale, folder }) => state === 'elsewhere' && stale && !folder);
+    return new Set(orphans.map(({ project }) => project));
   }
 
   private async examineAll(
@@ -265,12 +273,14 @@ class Planner {
     const { id, name, defaultBranch } = repository;
     if (repository.isUnreadable === true) return { name, message: describeUnreadable(token) };
     if (defaultBranch === undefined) return undefined;
+
     const url = getCloneUrl(organization, name);
     const previous = findings.get(url);
     const survey = await surveyRepository(mirrors.context, { url, token }, defaultBranch, previous?.survey, signal);
     // A preview downloads the history, so it isn't repeated every hour.
     if (survey === previous?.survey && previous.problem !== undefined && !isRequested) return previous.problem;
     findings.set(url, { survey });
+
     // An organization's no isn't the mirror's own, so that a later yes applies to it.
     const guides = organization.guides === true ? true : undefined;
     const allGuides = !hasFormerGuides(organization);
@@ -278,6 +288,7 @@ class Planner {
       if (survey.hasGuides === true) this.guideOnlyCount++;
       return survey.hint === undefined ? undefined : { name, message: survey.hint };
     }
+
     try {
       // The address was another repository's until that was renamed or deleted.
       const namesake = mirrors.context.mirrors.all.find((mirror) => isSameAddress(mirror.url, url));
@@ -294,6 +305,7 @@ class Planner {
       const member = { organization: organization.url, id };
       const preview = await mirrors.preview(request, { member, token, ...names.getChoices(repository) });
       names.planned.add(preview.settings.project);
+
       const loss = isRequested ? undefined : describeLoss(preview);
       if (loss === undefined) return preview;
       const problem = {

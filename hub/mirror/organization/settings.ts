@@ -29,8 +29,10 @@ export async function resolveSettings(
   const { includesPrivate = existing?.includesPrivate ?? false } = request;
   const tokenFile = request.tokenFile === '' ? undefined : (request.tokenFile ?? existing?.tokenFile);
   if (includesPrivate && tokenFile === undefined) throw new HubError('usage', '--private needs --token-file.');
+
   const guides = request.guides ?? existing?.guides;
   if (request.images === true && guides !== true) throw new HubError('usage', '--images needs --guides.');
+
   const { url, host, serverUrl } =
     existing ?? (await locateOrganization(request.url, await readTokenFile(tokenFile), signal));
   const overlapping = organizations.all.find(
@@ -45,6 +47,7 @@ export async function resolveSettings(
         advice: "Change that one's options, or remove it first.",
       },
     );
+
   // People also write the organization's name before a repository's.
   const prefix = url.slice(serverUrl.length + 1);
   const toRelative = (glob: string): string => (isBelow(glob, prefix) ? glob.slice(prefix.length + 1) : glob);

@@ -1,6 +1,6 @@
 /**
- * The pages that version 0.9.0 took as guides. A mirror whose operator agreed to those publishes no others until the
- * operator repeats `--guides`, so never change what this file chooses.
+ * Chooses guides as version 0.9.0 did. A mirror that got `--guides` under that version publishes only these pages until
+ * its operator repeats the option. Any change to the result could publish a page that nobody agreed to.
  */
 
 import type { Pages } from '../../../core/documents/guides/find-guides';
@@ -38,7 +38,7 @@ const SKIPPED_FOLDER = anyOf(
   '(?:\\w+ )?plans?|planning|tasks?|todos?',
   'vendor(?:ed)?|(?:third|3rd) ?party|node modules|site packages|bower components',
 );
-/** Among code, these hold other people's. In a manual, they are topics. */
+/** In a source tree, these folders hold other people's files. Inside a manual, the same names are only topics. */
 const FOREIGN_FOLDER = anyOf(
   'deps|extern(?:als?)?|pods|vendors|themes?|static|public|fonts|skills|prompts|stubs|mocks|snapshots|\\w+ templates?',
   // A code host gives this name to a downloaded repository.
@@ -53,6 +53,7 @@ const SKIPPED_NAME = anyOf(
   'skill|sidebar|nav(?:bar)?|toc|404',
 );
 const WORKING_NOTE = anyOf('todos?|backlog|(?:.* )?implementation (?:plan|summary)|plan|progress');
+/** Matches a name with `2024-03-15`, `20240315` or `15.03.2024`, or one that starts with `2024-03`. */
 const DATED_NAME =
   /(?<!\d)(?:(?:19|20)\d\d([-_.]?)[01]\d\1[0-3]\d|\d\d[-_.]\d\d[-_.]20\d\d)|^(?:19|20)\d\d[-_][01]\d\D/;
 const README = /^readme(?:[-_][a-z]{3,})?\.\w+$/i;
@@ -66,7 +67,7 @@ const toWords = (name: string): string =>
 
 const listFolders = (file: string): readonly string[] => file.split('/').slice(0, -1);
 
-/** Lists the parts of a path that keep it out even if a glob matches it, unless the glob spells them out. */
+/** Lists the hidden, private or skipped names in a path. A glob adds such a file only if it spells out all of them. */
 function listGuardedNames(file: string): readonly string[] {
   const name = getName(file);
   const isOtherKind = name.startsWith('.') || SKIPPED_NAME.test(toWords(name)) || isAgentInstructions(file);
@@ -96,7 +97,7 @@ function findGuidePlace(file: string): GuidePlace | undefined {
   const folderWords = folders.map(toWords);
   if (folderWords.some((words) => SKIPPED_FOLDER.test(words)) || /(?:^|\/)_(?:build|site)\//.test(file))
     return undefined;
-  // What lies among records is their index, their template or a note about one.
+  // A page in a folder of ADRs is an index, a template or a note on an ADR, and not a guide.
   if (['adr', 'decisions'].includes(findHome(getParent(file))?.kind ?? '')) return undefined;
   if (GUIDE_FOLDER.test(folderWords[0] ?? '')) return 'manual';
 
@@ -104,8 +105,8 @@ function findGuidePlace(file: string): GuidePlace | undefined {
   if (manualIndex === -1 && !README.test(name)) return undefined;
   const component = manualIndex === -1 ? folders : folders.slice(0, manualIndex);
   // A test suite's own README says how to run it. Those below it belong to test data.
-  const isOwn = isProjectFolder(`${component.join('/')}/`) || /^(?:tests?|e2e)$/i.test(getParent(file));
-  return isOwn && !component.some((folder) => FOREIGN_FOLDER.test(toWords(folder))) ? 'component' : undefined;
+  const isTeamsOwn = isProjectFolder(`${component.join('/')}/`) || /^(?:tests?|e2e)$/i.test(getParent(file));
+  return isTeamsOwn && !component.some((folder) => FOREIGN_FOLDER.test(toWords(folder))) ? 'component' : undefined;
 }
 
 /**
@@ -113,6 +114,7 @@ function findGuidePlace(file: string): GuidePlace | undefined {
  * team that writes in one language keeps its guides.
  */
 function createTranslationTest(files: readonly string[]): (file: string) => boolean {
+  // Both `docs/en/a.md` and `docs/a.en.md` become `docs/a.md`.
   const withoutEnglish = (file: string): string => file.replace(/(?<=^|\/)en(?:[-_]\w\w)?\/|\.en(?=\.\w+$)/i, '');
   const originals = new Set(files.map(withoutEnglish));
   const findLanguageFolder = (file: string): string | undefined => {
@@ -126,7 +128,8 @@ function createTranslationTest(files: readonly string[]): (file: string) => bool
   for (const file of files) {
     const folder = findLanguageFolder(file);
     if (folder === undefined) continue;
-    const hasOriginal = originals.has((getParent(folder) + file.slice(folder.length)).replace(/^\//, ''));
+    const withoutLanguage = (getParent(folder) + file.slice(folder.length)).replace(/^\//, '');
+    const hasOriginal = originals.has(withoutLanguage);
     balances.set(folder, (balances.get(folder) ?? 0) + (hasOriginal ? 1 : -1));
   }
 
@@ -135,7 +138,7 @@ function createTranslationTest(files: readonly string[]): (file: string) => bool
     (LANGUAGE_SUFFIX.test(file) && originals.has(file.replace(LANGUAGE_SUFFIX, '')));
 }
 
-/** @returns them in the order in which they filled the limits */
+/** @returns the most important first. If there were too many, 0.9.0 dropped those at the end. */
 export function listFormerGuides({ paths, settings }: Pages, doubtfulFiles: readonly string[]): readonly string[] {
   const { isEnabled, added, excluded, records } = settings;
   const documents = paths.filter(isImportable);
@@ -148,7 +151,7 @@ export function listFormerGuides({ paths, settings }: Pages, doubtfulFiles: read
       listGuardedNames(path).every((name) => glob.toLowerCase().includes(name.toLowerCase()));
     if (added.some(({ text, matches }) => matches(path) && isSpelledOut(text))) return 0;
     const place = doubtful.has(path) || isTranslation(path) ? undefined : findGuidePlace(path);
-    return place && GUIDE_PLACES.indexOf(place);
+    return place === undefined ? undefined : GUIDE_PLACES.indexOf(place);
   };
 
   const guides: { path: string; priority: number; depth: number }[] = [];

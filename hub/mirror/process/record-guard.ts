@@ -48,13 +48,16 @@ function listNoteKeys(page: string): readonly string[] {
 export const listRecordFiles = (readings: readonly RecordFiles[]): readonly string[] =>
   readings.flatMap(({ taken, doubtful }) => [...taken, ...doubtful]);
 
+/** Matches the end of `queue.de` or `queue_pt-BR`. */
+const LANGUAGE_SUFFIX = /[._][a-z]{2}(?:[-_][a-z]{2,4})?$/i;
+
 /** Keeps the records that have a chapter, a note or a translation, such as `queue.de.md`, among the documents. */
 export function keepRecordsWithChapters(records: readonly string[], documents: readonly string[]): readonly string[] {
   const recordsByKey = groupBy(records, toRecordKey);
   const recordsByStem = groupBy(records, removeExtension);
   const owners = new Set<string>();
   for (const page of documents) {
-    const originals = recordsByStem.get(removeExtension(page).replace(/[._][a-z]{2}(?:[-_][a-z]{2,4})?$/i, '')) ?? [];
+    const originals = recordsByStem.get(removeExtension(page).replace(LANGUAGE_SUFFIX, '')) ?? [];
     const ownRecords = [...listPageKeys(page), ...listNoteKeys(page)].flatMap((key) => recordsByKey.get(key) ?? []);
     for (const record of [...originals, ...ownRecords]) if (record !== page) owners.add(record);
   }

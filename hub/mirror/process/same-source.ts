@@ -5,7 +5,7 @@ import { isInFolder } from '../../../core/documents/records/paths';
 import { listRepositoryIds } from '../../../core/machine/git/file-history';
 import { findMergeBase } from '../../../core/machine/git/revisions';
 import { toSingleLine } from '../../../core/model/entry/untrusted-text';
-import { createUnrelatedError } from '../address';
+import { createUnrelatedHistoryError } from '../address';
 import type { PlanRequest } from '../messages';
 import type { Tip } from './doubts';
 
@@ -17,7 +17,8 @@ export async function requireRelatedHistory(
   // This is much faster than finding the root commits.
   if (lastCommit !== undefined && (await findMergeBase(clone, [lastCommit, 'HEAD'])) !== undefined) return;
   const repositories = await listRepositoryIds(clone, prefix);
-  if (repositories.length > 0 && !repositories.includes(settings.repository)) throw createUnrelatedError(settings);
+  if (repositories.length > 0 && !repositories.includes(settings.repository))
+    throw createUnrelatedHistoryError(settings);
 }
 
 /** @param publishedPaths the files that the project's records came from */

@@ -91,12 +91,14 @@ export function createHoldKind(listOwnMirrors: () => readonly StoredMirror[]): L
       const oldHolds = new Map(before.map((hold) => [getHoldKey(hold), hold]));
       const sharedKeys = new Set(shared.map(getHoldKey));
       const fileKeys = new Set(file.map(getHoldKey));
+
       const added = file.filter((hold) => {
         const old = oldHolds.get(getHoldKey(hold));
         // Version 0.9.0 drops a hold's details, so only a new time means a new redaction.
         if (hold.at !== undefined) return hold.at !== old?.at;
         return old === undefined && !sharedKeys.has(getHoldKey(hold));
       });
+
       // Only the node that ran a mirror could unhide its guides.
       const projects = new Set(listOwnMirrors().map(({ project }) => project));
       const wasUnhidden = (hold: GuideHold): boolean =>

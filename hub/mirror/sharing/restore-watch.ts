@@ -88,10 +88,12 @@ export class RestoreWatch {
 
   private listLostLines(): readonly HashGroup[] {
     const { erasedLines = [] } = this.state.engine.clients.table;
-    return this.groups.flatMap((group) => {
+    const lostGroups: HashGroup[] = [];
+    for (const group of this.groups) {
       const stored = new Set(splitHashes(erasedLines.find(({ key }) => key === group.key)?.hashes ?? ''));
       const lost = splitHashes(group.hashes).filter((hash) => !stored.has(hash));
-      return lost.length === 0 ? [] : { ...group, hashes: lost.join('') };
-    });
+      if (lost.length > 0) lostGroups.push({ ...group, hashes: lost.join('') });
+    }
+    return lostGroups;
   }
 }

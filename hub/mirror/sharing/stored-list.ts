@@ -106,10 +106,12 @@ export class StoredList<Item> {
     const known = this.state.listItems();
     const before = new Map(this.listShared().map((item) => [getKey(item), item]));
     const after = new Map((await change([...before.values()])).map((item) => [getKey(item), item]));
+
     const format = (item: Item | undefined): string => JSON.stringify(item && this.kind.toShared(item));
     const changedKeys = [...new Set([...before.keys(), ...after.keys()])].filter(
       (key) => before.get(key) !== after.get(key),
     );
+
     const results = await Promise.allSettled(
       changedKeys.map(async (key) => {
         const item = after.get(key);
@@ -132,13 +134,17 @@ export class StoredList<Item> {
   private parse(sharedItems: ReadonlyMap<string, SharedItem>): readonly Item[] {
     const { itemSchema, getKey, sharedPrefix } = this.kind.file;
     const previous = new Map(this.fileItems.map((item) => [`${sharedPrefix} ${getKey(item)}`, item]));
-    return [...sharedItems.values()].flatMap((shared) => {
+
+    const items: Item[] = [];
+    for (const shared of sharedItems.values()) {
       const { key, value } = shared;
-      if (!key.startsWith(`${sharedPrefix} `) || !(value instanceof Object)) return [];
+      if (!key.startsWith(`${sharedPrefix} `) || !(value instanceof Object)) continue;
       if (!this.parsed.has(shared))
         this.parsed.set(shared, itemSchema.safeParse(this.kind.fromShared(value, previous.get(key))).data);
-      return this.parsed.get(shared) ?? [];
-    });
+      const item = this.parsed.get(shared);
+      if (item !== undefined) items.push(item);
+    }
+    return items;
   }
 
   private async setItems(items: readonly Item[]): Promise<void> {
