@@ -58,12 +58,14 @@ export class AboutField {
       const selections = findSelections(this.content, key);
       return selections.length > 0 ? selections : [{ kind: 'file', text: exactItems[0].text }];
     }
+
     const folder = this.items.find((item) => key.startsWith(`${getKey(item)}/`));
     const globs = this.items.filter(isGlob);
     const exclusions = globs.filter(({ path }) => path.startsWith('!'));
     // Compiling is slow, and most globs start with another folder.
     const mayMatch = ({ path }: AboutItem): boolean => key.startsWith(toPathKey(/^[^*?{[!]*\//.exec(path)?.[0] ?? ''));
     const candidates = globs.filter((glob) => !exclusions.includes(glob) && mayMatch(glob));
+
     if (folder !== undefined)
       return exclusions.length > 0 && !this.test(exclusions, key) ? [] : [{ kind: 'folder', text: folder.text }];
     const glob = candidates.find((candidate) => this.test([candidate, ...exclusions], key));

@@ -67,12 +67,14 @@ function findInLine(text: string, line: number): Citation[] {
     const target = /[./\\]/.test(word) ? parseWord(word) : undefined;
     if (target !== undefined) citations.push({ text: word, line, column, target });
   }
+
   const isTaken = (column: number): boolean =>
     citations.some((other) => other.column <= column && column < other.column + other.text.length);
   for (const { 0: label, index: column } of text.matchAll(LABEL)) {
     const number = isTaken(column) ? undefined : parseLabel(label);
     if (number !== undefined) citations.push({ text: label, line, column, target: { kind: 'number', number } });
   }
+
   for (const { 0: match, 1: series = '', 2: area, 3: digits, index: column } of text.matchAll(NUMBER)) {
     if (isTaken(column)) continue;
     const toTarget = (value = ''): CitationTarget => ({
@@ -81,18 +83,26 @@ function findInLine(text: string, line: number): Citation[] {
     });
     const closing = match.includes('(') && text[column + match.length] === ')' ? ')' : '';
     citations.push({ text: match + closing, line, column, target: toTarget(digits) });
+
     NEXT_NUMBER.lastIndex = column + match.length;
     for (let next = NEXT_NUMBER.exec(text); next !== null; next = NEXT_NUMBER.exec(text)) {
       const [, value = ''] = next;
       citations.push({ text: value, line, column: NEXT_NUMBER.lastIndex - value.length, target: toTarget(value) });
     }
   }
+
   return citations.sort((a, b) => a.column - b.column);
 }
 
 /** Builds a pattern for the words that may precede these records' numbers in a citation. */
-export const buildSeriesPattern = (labels: readonly string[]): string =>
-  [...new Set(['adr', 'rfc', ...labels.flatMap((label) => /^(?!ADR|RFC)[A-Z]+-/.exec(label)?.[0] ?? [])])].join('|');
+export function buildSeriesPattern(labels: readonly string[]): string {
+  const words = new Set(['adr', 'rfc']);
+  for (const label of labels) {
+    const [prefix] = /^(?!ADR|RFC)[A-Z]+-/.exec(label) ?? [];
+    if (prefix !== undefined) words.add(prefix);
+  }
+  return [...words].join('|');
+}
 
 /**
  * Builds a pattern that matches every line that may cite one of these records, and rules out most others. It ignores
@@ -108,8 +118,14 @@ export const mayHaveCitation = (line: string): boolean =>
 export const splitLines = (text: string): string[] => text.split(/\r\n?|\n/);
 
 /** @param firstLine the number of the first of these lines */
-export const findCitations = (lines: readonly string[], firstLine = 1): Citation[] =>
-  lines.flatMap((text, index) => (mayHaveCitation(text) ? findInLine(text, firstLine + index) : []));
+export function findCitations(lines: readonly string[], firstLine = 1): Citation[] {
+  const citations: Citation[] = [];
+  for (const [index, text] of lines.entries()) {
+    if (!mayHaveCitation(text)) continue;
+    for (const citation of findInLine(text, firstLine + index)) citations.push(citation);
+  }
+  return citations;
+}
 
 /** Splits the address of a project's folder into its repository and its path, because a link may name any branch. */
 const FILES_URL = /^(.+?\/)(?:-\/)?(?:blob|src(?:\/branch)?)\/[^/]+(\/.*)$/;

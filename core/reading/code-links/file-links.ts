@@ -81,6 +81,11 @@ const HOST_LINK =
 const getLinkingText = ({ content, newer_version: newer }: EntryView): string =>
   (newer?.draft === undefined ? newer?.content : undefined) ?? content;
 
+interface HostLink extends FileLink {
+  readonly repository: string;
+  readonly path: string;
+}
+
 /** Reads each entry's text once, and only as far as a file needs it. */
 export class FileLinker {
   private readonly getRecords: () => CitedRecords;
@@ -97,7 +102,7 @@ export class FileLinker {
       .map((entry) => {
         const text = getLinkingText(entry);
         const listPaths = (): string[] =>
-          [...findLinkedPaths(text).values()].flatMap(({ path }) => (path === entry.path ? [] : path));
+          [...findLinkedPaths(text).values()].map(({ path }) => path).filter((path) => path !== entry.path);
         return { entry, text, about: new AboutField(text), getPaths: lazy(listPaths) };
       });
   }
@@ -125,13 +130,15 @@ export class FileLinker {
   }
 
   /** Finds the entries that link to a file of this name on a code host. The caller knows which repository is its own. */
-  listHostLinks(file: string): (FileLink & Readonly<Record<'repository' | 'path', string>>)[] {
+  listHostLinks(file: string): HostLink[] {
     const name = file.slice(file.lastIndexOf('/') + 1);
-    return this.suggestions.flatMap(({ entry, text }) =>
-      (text.includes(`/${name}`) ? [...text.matchAll(HOST_LINK)] : [])
-        .map(([, repository = '', path = '']) => ({ kind: 'text' as const, entry, text: file, repository, path }))
-        .filter(({ path }) => path.endsWith(file)),
-    );
+    const links: HostLink[] = [];
+    for (const { entry, text } of this.suggestions) {
+      if (!text.includes(`/${name}`)) continue;
+      for (const [, repository = '', path = ''] of text.matchAll(HOST_LINK))
+        if (path.endsWith(file)) links.push({ kind: 'text', entry, text: file, repository, path });
+    }
+    return links;
   }
 
   /** Resolves the citations of records, whatever their stage. It skips links, which may be for any project. */

@@ -38,11 +38,13 @@ function showDrawing(container: HTMLElement, source: string, { svg, width, heigh
   const src = `data:image/svg+xml,${encodeURIComponent(svg.toWellFormed())}`;
   const image = create('img', { src, width, height, alt: 'Mermaid diagram. Its source follows.' });
   image.onerror = () => container.contains(image) && showReason(container, source, 'The browser can’t display it.');
+
   const frame = create('div', { className: 'diagram-frame', tabIndex: 0, role: 'group', ariaLabel: 'Diagram' }, image);
   const zoomButton = create('button', { type: 'button', className: 'diagram-zoom' });
   // Styles are set here, so that the diagram is readable with any page's style sheet.
   frame.style.overflowX = 'auto';
   Object.assign(image.style, { display: 'block', margin: '0 auto', maxWidth: '100%', height: 'auto' });
+
   let isFitted = false;
   const applyZoom = (): void => {
     image.style.minWidth = isFitted ? '' : `${Math.round(width * MIN_SCALE)}px`;
@@ -54,6 +56,7 @@ function showDrawing(container: HTMLElement, source: string, { svg, width, heigh
   };
   applyZoom();
   new ResizeObserver(() => (zoomButton.hidden = frame.clientWidth >= width * MIN_SCALE)).observe(frame);
+
   // Agents read the source, including comments that the drawing leaves out, so users must be able to read it too.
   const details = create('details', {}, create('summary', {}, 'Diagram source'), createSource(source));
   container.replaceChildren(zoomButton, frame, details);

@@ -144,8 +144,12 @@ class ElementNester {
 
 /** Nests siblings in the elements around them. An element ends with its list, so it can't swallow the rest of the page. */
 export function nestElements(siblings: readonly Token[]): readonly Token[] {
-  const html = siblings.flatMap(({ type, raw }) => (type === 'html' ? raw : [])).join('');
+  const html = siblings
+    .filter(({ type }) => type === 'html')
+    .map(({ raw }) => raw)
+    .join('');
   if (html === '') return siblings;
+
   const nester = new ElementNester(new Set(html.toLowerCase().match(/(?<=<\/)[a-z\d]+/g)));
   for (const [index, token] of siblings.entries()) {
     if (token.type === 'html') nester.addHtml(token.raw, token.block === true, siblings[index + 1]?.raw ?? '');

@@ -20,11 +20,14 @@ function isBlock(token: AnyToken): boolean {
 
 const isBlank = ({ type, raw }: Token): boolean => type === 'setting' || raw.trim() === '';
 
-const listRows = (tokens: readonly Token[]): Token[] =>
-  tokens.flatMap((token) => {
-    if (isElement(token, /^t(?:head|body|foot)$/)) return listRows(token.tokens);
-    return isBlank(token) || isElement(token, /^col/) ? [] : [token];
-  });
+function listRows(tokens: readonly Token[]): Token[] {
+  const rows: Token[] = [];
+  for (const token of tokens) {
+    if (isElement(token, /^t(?:head|body|foot)$/)) for (const row of listRows(token.tokens)) rows.push(row);
+    else if (!isBlank(token) && !isElement(token, /^col/)) rows.push(token);
+  }
+  return rows;
+}
 
 /** @returns undefined unless the table has only rows, with only cells, which hold no code or table of their own */
 function toTable({ raw, tokens }: ElementToken): Tokens.Table | undefined {

@@ -288,7 +288,8 @@ function buildFrontMatter(properties: readonly FrontMatterRow[], scope: Scope): 
     ...fields.map(([name, value]) => buildRow(name, buildReferences?.(name, value) ?? buildInline(value, scope))),
   ];
   const table = element('table', { class: 'front-matter', 'aria-label': 'Front matter' }, element('tbody', {}, rows));
-  const comments = properties.flatMap(([name, value]) => (name === '' ? value : []));
+
+  const comments = properties.filter(([name]) => name === '').map(([, value]) => value);
   return [rows.length === 0 ? [] : table, buildCollapsed('Comment', comments)];
 }
 
@@ -307,6 +308,7 @@ export function buildPage(source: PageSource, links: TextLinks): Page {
   const rows = listFrontMatterRows(frontMatter);
   const settings = new Set(listSiteSettings(rows));
   const properties = rows.filter((row) => !settings.has(row));
+
   const tokens = lexPage(text, { context, hasDialects: form !== 'value' });
   const scope: Scope = {
     ...links,
@@ -319,6 +321,7 @@ export function buildPage(source: PageSource, links: TextLinks): Page {
     codeBlocks: [],
     unusedDefinitions: [],
   };
+
   const body = [
     buildTokens(tokens, scope),
     scope.footnotes.buildList((footnote) => buildTokens(footnote, { ...scope, depth: 1 })),
@@ -328,6 +331,7 @@ export function buildPage(source: PageSource, links: TextLinks): Page {
       Array.from(settings, ([name, value]) => [`${name}: `, buildInline(value, scope)]),
     ),
   ];
+
   const outline = text.length < MIN_OUTLINED_LENGTH ? [] : scope.outline.buildItems();
   return { frontMatter: buildFrontMatter(properties, scope), outline, body, codeBlocks: scope.codeBlocks };
 }

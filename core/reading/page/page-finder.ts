@@ -44,7 +44,9 @@ export function joinPath(folder: readonly string[], path: string): string[] | un
 function toAddress(names: readonly string[], normalize: (name: string) => string): string {
   const last = normalize(names.at(-1)?.replace(PAGE_EXTENSION, '') ?? '');
   const isIndex = last === '' || isIndexPage(toSiteName(last));
-  return [...names.slice(0, -1).map(normalize), ...(isIndex ? [] : [last])].join('/');
+  const parts = names.slice(0, -1).map(normalize);
+  if (!isIndex) parts.push(last);
+  return parts.join('/');
 }
 
 const toLowerCase = (name: string): string => name.normalize().toLowerCase();

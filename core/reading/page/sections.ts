@@ -39,10 +39,12 @@ export function listSections(document: string): Section[] {
   const countLines = createLineCounter(document);
   const sections: (Omit<Section, 'end'> & { end: number })[] = [];
   let open: typeof sections = [];
+
   const blocks = scanPage(document);
   for (const [index, block] of blocks.entries()) {
     if (block.kind !== 'heading') continue;
     const { level, start } = block;
+
     const previous = blocks[index - 1];
     const isShort = previous?.kind === 'paragraph' && previous.end - previous.start <= MAX_TARGET_LENGTH;
     const above = isShort ? document.slice(previous.start, previous.end) : '';
@@ -50,6 +52,7 @@ export function listSections(document: string): Section[] {
       document.slice(block.textStart, block.textEnd),
       /^\S+$/.test(above) ? above : '',
     );
+
     const section = {
       level,
       title,
@@ -59,6 +62,7 @@ export function listSections(document: string): Section[] {
       start,
       end: document.length,
     };
+
     for (const other of open) if (other.level >= level) other.end = start;
     open = [...open.filter((other) => other.level < level), section];
     sections.push(section);

@@ -56,6 +56,7 @@ export function extractDiffTopic(files: Texts, lines: Texts, commitMessages: str
   const fileTermCounts = countTextsPerTerm(files);
   const lineTermCounts = countTextsPerTerm(lines);
   const repositoryTermCounts = countTextsPerTerm(allFiles);
+
   const weighTerm = (term: string): number => {
     const lineWeight = Math.min(1, (5 * (lineTermCounts.get(term) ?? 0)) / Math.max(lines.length, 20));
     const rarity =
@@ -65,11 +66,13 @@ export function extractDiffTopic(files: Texts, lines: Texts, commitMessages: str
   const messageAndFileTerms = new Set([...messageTerms, ...fileTermCounts.keys()]);
   const terms = [...new Set([...messageAndFileTerms, ...lineTermCounts.keys()])].filter(isWord);
   const termWeights = new Map(terms.map((term) => [term, weighTerm(term)] as const).toSorted(([, a], [, b]) => b - a));
+
   const headlines = messageText.split(/\n\n+/).filter((text) => /^.{1,100}\n?$/.test(text));
   const headlineTerms =
     headlines.length > 0
       ? headlines.map((headline) => new Set(countTextsPerTerm([headline]).keys()))
       : [messageAndFileTerms];
+
   const isProse = files.length > 0 && files.every((file) => TEXT_FILE_PATTERN.test(file));
   return {
     terms: [...termWeights.keys()].slice(0, 100),
@@ -107,6 +110,7 @@ export function findRelatedEntries<E extends SearchableEntry>(
     sum(weights.filter((_, index) => terms.has(topic.terms[index] ?? '')));
   const getMatchedFraction = (terms: Texts): number =>
     1 - terms.filter((term) => !topic.termWeights.has(term)).length / (terms.length || 1);
+
   const computeRelevance = ({ type, content }: E): number => {
     const titleTerms = extractQueryTerms(getTitle(content)).filter(isWord);
     // Require two matching words on the same line. A single word can match by chance, and so can words scattered across
@@ -114,6 +118,7 @@ export function findRelatedEntries<E extends SearchableEntry>(
     if (!topic.headlineTerms.some((lineTerms) => titleTerms.filter((term) => lineTerms.has(term)).length >= 2))
       return 0;
     if (topic.isVersionBump && !/version/i.test(content)) return 0;
+
     // In a title like "Guide: Section", the prefix matches many changes that are unrelated to the section.
     const prefixTerms = extractQueryTerms(/^.*: /.exec(getTitle(content))?.[0] ?? '');
     const sectionTerms = titleTerms.filter((term) => !prefixTerms.includes(term));
@@ -125,12 +130,14 @@ export function findRelatedEntries<E extends SearchableEntry>(
       contentOverlap;
     return baseScore / (type === 'decision' || topic.isProse ? 3 : 1);
   };
+
   const relevanceByEntry = new Map(entries.map((entry) => [entry, computeRelevance(entry)]));
   const getRelevance = (entry: E): number => relevanceByEntry.get(entry) ?? 0;
   const relevantEntries = entries.filter((entry) => getRelevance(entry) >= MIN_RELEVANCE);
   const hits = searchInMemory(topic, relevantEntries, { minMatchFraction: 0 }, corpusStats).toSorted(
     (a, b) => getRelevance(b.entry) - getRelevance(a.entry),
   );
+
   // Results that score far below the top result usually have nothing in common with the change except vocabulary.
   const minRelevance = Math.max(2 * MIN_RELEVANCE, ...hits.map(({ entry }) => (getRelevance(entry) * 2) / 3));
   return hits.filter(({ entry }, index) => index === 0 || getRelevance(entry) >= minRelevance);

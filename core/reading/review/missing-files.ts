@@ -130,11 +130,14 @@ export const extractCodeNames = (content: string): readonly string[] => [
 export function findMissingFiles(content: string, sinceMs: number, history: FileHistory): readonly MissingFile[] {
   // Finding the mentions takes a parse, and few entries have the name of a removed file at all.
   if (!history.mayBeMentioned(content)) return [];
+
   const files = findMentionedFiles(content);
-  const missingFiles = files.flatMap((path) => {
+  const missingFiles: MissingFile[] = [];
+  for (const path of files) {
     const file = history.has(path) ? undefined : history.findMissing(path);
-    return file !== undefined && file.removedAtMs > sinceMs ? [file] : [];
-  });
+    if (file !== undefined && file.removedAtMs > sinceMs) missingFiles.push(file);
+  }
+
   // If most of the referenced files still exist, the entry probably still applies.
   return missingFiles.length < files.filter(history.has).length ? [] : missingFiles;
 }

@@ -25,15 +25,18 @@ export function parseEntryFields(content: string) {
     const status = record.fields.get('Status');
     return { status: status && shortenStatus(status), fields: [{ name: '', text: toPageMarkdown(record) }, ...fields] };
   }
+
   const title = getTitle(content);
   // The heading truncates a long title, so keep the full title in the body.
   const start = toSingleLine(title).endsWith('…') ? 0 : title.length;
   const text = parseEntryText(content);
   const ownFields = text.fields.filter(({ span }) => span.start >= start);
   const leadingText = content.slice(start, ownFields[0]?.span.start).trim();
+
   const [paragraph] = text.findAll('status');
   const statusField = ownFields.find(({ span }) => span.start === paragraph?.span.start);
   const status = statusField && shortenStatus(statusField.value.split('\n\n', 1)[0] ?? '');
+
   const shownFields = ownFields.filter((field) => field !== statusField || field.value !== status);
   const fields = shownFields.map(({ name, value }) => ({ name, text: value }));
   return { status, fields: leadingText === '' ? fields : [{ name: '', text: leadingText }, ...fields] };
@@ -73,6 +76,7 @@ export function extractSummary(content: string): string {
       nameOptions(toPlainText(record.summary), () => record.document),
       MAX_SUMMARY_CHARS,
     );
+
   const { raw, fields } = parseEntryText(content.slice(0, MAX_CONVERTED_CHARS));
   const title = getTitle(raw);
   const ownFields = fields.filter(({ key, span }) => span.start > 0 && !isBookkeepingField(key));
@@ -88,6 +92,7 @@ export function extractSummary(content: string): string {
     // An author's own label, such as "Supersedes", is part of what the field says.
     ...ownFields.map(({ value, span }) => value && removeLineLabel(raw.slice(span.start, span.end))),
   ];
+
   const plainTitle = toPlainLine(title).toLowerCase();
   for (const text of texts) {
     const summary = toPlainText(selectLead(text));

@@ -19,7 +19,7 @@ import { classifyByTerms, type TermClassifier } from './term-table';
 
 export type GuideName = Pick<GuideView, 'project' | 'path' | 'title'>;
 
-/** Many pages are called "Authentication", and they would bury the answer. */
+/** A shorter title doesn't name a guide. Many pages are called "Authentication", and they would bury the answer. */
 const MIN_TITLE_WORDS = 3;
 
 /** Whether a query is a guide's path, or its title if that is long enough to be a name. */
@@ -28,8 +28,9 @@ export function namesGuide({ text = '', titleKey = '' }: Query, { project, path,
   return titleKey.split(' ').length >= MIN_TITLE_WORDS && toTitleKey(title) === titleKey;
 }
 
-/** Guides that are known by their position. */
+/** A list of guides that are read only on demand. A guide's position is its index in that list. */
 export interface GuideCorpus {
+  /** The length of each guide's text, by position. */
   readonly lengths: readonly number[];
   readonly findPostings: (groupCount: number, classify: TermClassifier) => readonly Postings[];
   readonly load: (position: number) => GuideView;
@@ -62,7 +63,7 @@ export function addSimilarities<C extends GuideCandidates>(
   return { ...candidates, termCounts: new Map(termCounts), related };
 }
 
-/** The final ranking also counts the entries' terms, which changes the order a little. */
+/** How many candidates to take beyond the limit. The final ranking includes entries, and differs a little. */
 export const SPARE_CANDIDATES = 5;
 
 function rank({ lengths }: GuideCorpus, postings: readonly Postings[], positions: Iterable<number>): number[] {
@@ -70,15 +71,24 @@ function rank({ lengths }: GuideCorpus, postings: readonly Postings[], positions
   return [...new Set(positions)].sort((a, b) => (scores[b] ?? 0) - (scores[a] ?? 0) || a - b);
 }
 
+/** Returns a function that says how often the guide at a position has the term. */
 function countAt(postings: Postings): (position: number) => number {
-  const counts = new Map(listPositions(postings).map((position, index) => [position, postings[2 * index + 1]]));
+  const counts = new Map<number | undefined, number | undefined>();
+  for (let offset = 0; offset < postings.length; offset += 2) counts.set(postings[offset], postings[offset + 1]);
   return (position) => counts.get(position) ?? 0;
 }
 
+const countGuides = (postings: Postings): number => postings.length / 2;
+
+/**
+ * Selects in three rounds: the guides that match best, those whose title or path is the query, and those that match a
+ * corrected or completed word.
+ */
 export function selectGuideCandidates(corpus: GuideCorpus, query: Query, limit = Infinity): GuideCandidates {
   const { terms, phrases, words = [] } = query;
   const selected = new Map<number, GuideView>();
   const { listPhraseCandidates = () => corpus.lengths.keys(), maxReads = Infinity } = corpus;
+
   const addBest = (ranked: readonly number[]): void => {
     let count = 0;
     for (const position of ranked.slice(0, maxReads)) {
@@ -89,26 +99,33 @@ export function selectGuideCandidates(corpus: GuideCorpus, query: Query, limit =
       if (++count >= limit + SPARE_CANDIDATES) return;
     }
   };
+
   const postings = corpus.findPostings(terms.length, classifyByTerms(terms));
   // A phrase can match parts of words, so a guide may match even if it contains none of the terms.
   const matches = rank(corpus, postings, phrases.length > 0 ? listPhraseCandidates() : postings.flatMap(listPositions));
   addBest(matches);
-  // A long page can rank far below others that repeat its title's words.
+
+  // A long page can rank far below others that repeat its title's words, so look for it by name too. It has all of the
+  // query's terms, so the guides with the rarest one are enough to check.
   const [rarestPostings = []] = postings.filter(({ length }) => length > 0).sort((a, b) => a.length - b.length);
   addBest(listPositions(rarestPostings).filter((position) => namesGuide(query, corpus.getName(position))));
-  const unknownWords = words.filter(({ term }) => !postings[terms.indexOf(term)]?.length).slice(-MAX_CORRECTED_WORDS);
-  const lastWords = words.filter(({ isLast }) => isLast && selected.size < limit);
+
+  const isUnknown = (term: string): boolean => countGuides(postings[terms.indexOf(term)] ?? []) === 0;
+  const unknownWords = words.filter(({ term }) => isUnknown(term)).slice(-MAX_CORRECTED_WORDS);
+  const lastWords = selected.size < limit ? words.filter(({ isLast }) => isLast) : [];
   for (const word of new Set([...unknownWords, ...lastWords])) {
     const [alternatives = []] = corpus.findPostings(1, classifyAlternatives(word, unknownWords.includes(word)));
     addBest(rank(corpus, [alternatives, ...postings], listPositions(alternatives)));
   }
+
   const counters = postings.map(countAt);
+  const isPartial = matches.length > maxReads && selected.size < limit;
   return {
     termCounts: new Map([...selected].map(([position, guide]) => [guide, counters.map((count) => count(position))])),
     entries: corpus.lengths.length,
     length: corpus.lengths.reduce((sum, length) => sum + length, 0),
-    documentFrequencies: postings.map(({ length }) => length / 2),
-    ...(matches.length > maxReads && selected.size < limit && { partial: true }),
+    documentFrequencies: postings.map(countGuides),
+    ...(isPartial && { partial: true }),
   };
 }
 
@@ -118,6 +135,8 @@ export function addGuideStats(stats: CorpusStats, guides: GuideCandidates, { ter
   const candidates = [...guides.termCounts];
   const addFrequencies = (others: readonly number[]): number[] =>
     guides.documentFrequencies.map((frequency, index) => frequency + (others[index] ?? 0));
+  const candidatesLength = candidates.reduce((sum, [guide]) => sum + getLength(guide), 0);
+
   return {
     ...stats,
     entries: stats.entries + guides.entries,
@@ -125,9 +144,10 @@ export function addGuideStats(stats: CorpusStats, guides: GuideCandidates, { ter
     documentFrequencies: addFrequencies(stats.documentFrequencies),
     knownTerms: new Set([...knownTerms, ...terms.filter((_, index) => guides.documentFrequencies[index] !== 0)]),
     termCounts: new Map<Searchable, readonly number[]>([...termCounts, ...candidates]),
+    // The guides that aren't candidates.
     omitted: {
       entries: omitted.entries + guides.entries - candidates.length,
-      length: candidates.reduce((rest, [guide]) => rest - getLength(guide), omitted.length + guides.length),
+      length: omitted.length + guides.length - candidatesLength,
       documentFrequencies: addFrequencies(omitted.documentFrequencies).map(
         (frequency, index) => frequency - candidates.filter(([, counts]) => counts[index] !== 0).length,
       ),

@@ -1,6 +1,6 @@
 /**
- * Raises the pages whose title or heading is the question. BM25 saturates, so by itself it can't tell a page that is
- * about the question from one that mentions it often.
+ * Ranks a page higher if its title or a heading matches the query closely. BM25 saturates, so by itself it can't tell a
+ * page that is about the question from one that mentions it often.
  */
 
 import { getTitle } from '../../model/entry/entry';
@@ -10,6 +10,7 @@ import { listHeadingLines, skimText } from './landmarks';
 import { extractQueryTerms } from './query';
 import { comesLast, type Match, type Searchable } from './rank';
 
+/** How many of the best hits are ranked again. */
 export const FITTED_RESULTS = 30;
 /** A perfect fit raises a score by half. */
 const FIT_WEIGHT = 0.5;
@@ -53,16 +54,36 @@ function findBestFit(match: Match): number {
 
 export const addHeadingFit = (score: number, match: Match): number => score * (1 + FIT_WEIGHT * findBestFit(match));
 
-/** Moves guides among the best hits. Entries keep their order among themselves, because they rank well already. */
+interface ScoredHit<E extends Searchable> {
+  readonly hit: MixedHit<E>;
+  readonly score: number;
+}
+
+function scoreByHeadings<E extends Searchable>(hit: MixedHit<E>): ScoredHit<E> {
+  const isFixed = hit.isNamed === true || comesLast(hit.entry);
+  return { hit, score: isFixed ? hit.score : addHeadingFit(hit.score, hit.match) };
+}
+
+/** Hits that the query names come first, whatever their scores. */
+function compareHits<E extends Searchable>(a: ScoredHit<E>, b: ScoredHit<E>): number {
+  return Number(b.hit.isNamed === true) - Number(a.hit.isNamed === true) || b.score - a.score;
+}
+
+/**
+ * Ranks the best hits again, by how well their headings fit the query. Only guides move. Entries keep their order among
+ * themselves, because they rank well already.
+ */
 export function rankByHeadings<E extends Searchable>(hits: readonly MixedHit<E>[]): SearchResult<E>[] {
-  const best = hits.slice(0, FITTED_RESULTS).some(isGuideHit) ? hits.slice(0, FITTED_RESULTS) : [];
-  const places = best
-    .map((hit) => {
-      const isFixed = hit.isNamed === true || comesLast(hit.entry);
-      return { hit, score: isFixed ? hit.score : addHeadingFit(hit.score, hit.match) };
-    })
-    .sort((a, b) => Number(b.hit.isNamed ?? 0) - Number(a.hit.isNamed ?? 0) || b.score - a.score);
+  const keepScore = (hit: MixedHit<E>): ScoredHit<E> => ({ hit, score: hit.score });
+  const best = hits.slice(0, FITTED_RESULTS);
+  if (!best.some(isGuideHit)) return toResults(hits.map(keepScore));
+
   const entryHits = best.filter((hit) => !isGuideHit(hit));
-  const moved = places.map(({ hit, score }) => ({ hit: isGuideHit(hit) ? hit : (entryHits.shift() ?? hit), score }));
-  return toResults([...moved, ...hits.slice(best.length).map((hit) => ({ hit, score: hit.score }))]);
+  const ranked: ScoredHit<E>[] = [];
+  for (const { hit, score } of best.map(scoreByHeadings).sort(compareHits)) {
+    // The place and score that an entry has earned go to the next entry in the original order.
+    if (isGuideHit(hit)) ranked.push({ hit, score });
+    else ranked.push({ hit: entryHits.shift() ?? hit, score });
+  }
+  return toResults([...ranked, ...hits.slice(FITTED_RESULTS).map(keepScore)]);
 }

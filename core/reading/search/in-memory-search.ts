@@ -54,6 +54,7 @@ function collectPostings(
 ): number[][] {
   const groupPostings = termGroups.map((): number[] => []);
   if (termGroups.length === 0) return groupPostings;
+
   const postingsByTerm = new Map(
     termGroups.flatMap((terms, index) => terms.map((term) => [term, groupPostings[index] ?? []] as const)),
   );
@@ -66,12 +67,14 @@ function collectPostings(
       else termPostings.push(entryIndex, weight);
     }
   };
+
   for (const [entryIndex, entry] of entries.entries()) {
     const counts = termCounts?.get(entry);
     if (counts !== undefined) {
       for (const [group, count] of counts.entries()) if (count > 0) groupPostings[group]?.push(entryIndex, count);
       continue;
     }
+
     const [headline, body] = splitSearchFields(entry.content);
     countTerms(entryIndex, headline, HEADLINE_BOOST);
     countTerms(entryIndex, body, 1);
@@ -82,12 +85,13 @@ function collectPostings(
 
 function keepEntriesWith(word: string, postings: readonly number[], entries: readonly Searchable[]): number[] {
   const pattern = new RegExp(word, 'i');
-  return listPositions(postings).flatMap((entryIndex, position) => {
+  const kept: number[] = [];
+  for (const [position, entryIndex] of listPositions(postings).entries()) {
     const entry = getAt(entries, entryIndex);
-    return pattern.test(entry.content) || pattern.test(getSearchLabels(entry))
-      ? [entryIndex, getAt(postings, 2 * position + 1)]
-      : [];
-  });
+    if (pattern.test(entry.content) || pattern.test(getSearchLabels(entry)))
+      kept.push(entryIndex, getAt(postings, 2 * position + 1));
+  }
+  return kept;
 }
 
 /** The scores that the entries get for some alternatives to the typed words. */
@@ -127,6 +131,7 @@ class Search<E extends Searchable> {
     const corrected = this.scoreAlternatives(
       unknownWords.length === 0 ? [] : correctWords(unknownWords, this.getVocabulary()),
     );
+
     const { minMatchFraction = STRONG_MATCH_FRACTION } = filter;
     const strongMatches: Candidate[] = [];
     const weakMatches: Candidate[] = [];
@@ -146,6 +151,7 @@ class Search<E extends Searchable> {
       else if (score > 0) weakMatches.push({ entryIndex, score });
       else otherIndexes.push(entryIndex);
     }
+
     this.addHits(strongMatches, corrected);
     if (query.words === undefined) return this.hits;
     if (query.isOneName !== true) this.addHits(weakMatches, corrected);
@@ -237,6 +243,7 @@ class Search<E extends Searchable> {
       return isLast ? { ...candidate, isLast } : candidate;
     });
     const ranked = rankCandidates(placedCandidates, (entryIndex) => this.loadVisibleEntry(entryIndex), limit);
+
     const scale = Math.min(1, (hits.at(-1)?.score ?? Infinity) / (ranked[0]?.score ?? 1));
     const { terms, phrases, keywords = [], isSynonymList } = this.query;
     const weights = new Map(terms.map((term, index) => [term, typed.termWeights[index] ?? 0]));
@@ -245,6 +252,7 @@ class Search<E extends Searchable> {
     const unknownTerms = new Set(terms.filter((_, index) => typed.documentFrequencies[index] === 0));
     const getFinder = lazy(() => createTermFinder([...weights.keys()]));
     const findTerms = (text: string): readonly string[] => getFinder()(text);
+
     for (const { entry, entryIndex, score } of ranked) {
       const corrections = alternativeScores.listAlternatives(entryIndex);
       const typedScore = typed.scores[entryIndex] ?? 0;

@@ -6,18 +6,25 @@
 import { splitFence } from '../../base/code-fence';
 import { decodeEntities } from '../../model/entry/text-symbols';
 
+/** Matches a line that starts with `## `, opens or closes a code block, or underlines a heading with `===` or `---`. */
 const LANDMARK = /^(?:(#{1,6}) |[ \t]*(?:```|~~~)|(=|-)\2{2,}[ \t]*$).{0,400}/gm;
+/** No other underline, heading, quote, table row or fence can be the text above an underline. */
+const HEADING_TEXT_START = /^[^-=#>|`~]/;
 const MAX_HEADING_LENGTH = 400;
 
 export type Landmark =
   /** Its `line` starts with `#` signs, even if the heading is underlined. */
   | { readonly kind: 'heading'; readonly start: number; readonly level: number; readonly line: string }
-  /** Its `openingLine` is that of the code block that starts here, and absent if one ends. */
+  /** If it opens a code block, `openingLine` is its line. If it closes one, that is undefined. */
   | { readonly kind: 'fence'; readonly start: number; readonly openingLine: string | undefined };
 
 export const getFence = (line = ''): string => splitFence(line)?.fence ?? '';
 
-/** @returns the line that opens the code block that the text after `line` is in */
+/**
+ * Keeps track of code blocks across a line that looks like a fence.
+ * @param openingLine the first line of the block that is open before this line, if any
+ * @returns the first line of the block that is open after it, if any
+ */
 function followFence(openingLine: string | undefined, line: string): string | undefined {
   const { fence = '', info = '' } = splitFence(line) ?? {};
   if (openingLine === undefined) return info.includes('`') ? undefined : line;
@@ -25,9 +32,10 @@ function followFence(openingLine: string | undefined, line: string): string | un
 }
 
 function readUnderlined(document: string, underlineStart: number, level: number): Landmark[] {
-  const start = document.lastIndexOf('\n', underlineStart - 2) + 1;
+  const lineBreakAbove = underlineStart - 1;
+  const start = document.lastIndexOf('\n', lineBreakAbove - 1) + 1;
   const text = document.slice(start, underlineStart).trim();
-  const isHeading = /^[^-=#>|`~]/.test(text) && text.length <= MAX_HEADING_LENGTH;
+  const isHeading = HEADING_TEXT_START.test(text) && text.length <= MAX_HEADING_LENGTH;
   return isHeading ? [{ kind: 'heading', start, level, line: `${'#'.repeat(level)} ${text}` }] : [];
 }
 
@@ -35,7 +43,8 @@ export function findLandmarks(document: string): Landmark[] {
   const landmarks: Landmark[] = [];
   let openingLine: string | undefined;
   for (const { 0: line, 1: hashes, 2: underline, index: start } of document.matchAll(LANDMARK)) {
-    if (hashes === undefined && underline === undefined) {
+    const isFence = hashes === undefined && underline === undefined;
+    if (isFence) {
       openingLine = followFence(openingLine, line.trim());
       landmarks.push({ kind: 'fence', start, openingLine });
       continue;
@@ -67,10 +76,13 @@ const ADDRESS_OR_TAG = new RegExp(
 export const skimText = (markdown: string): string =>
   decodeEntities(markdown.replaceAll(ADDRESS_OR_TAG, '').replaceAll(/[*`[]/g, ''));
 
-/** A line in a table of contents has the right words, but no answer. Neither has a badge or a breadcrumb trail. */
-const NAVIGATION = /^\[[^[\]]*\]\(#[^()]*\)$|^\[!\[|^\[[^[\]]*\]\([^()]*\) [/>›] [^.\n]{0,200}$/;
+const BADGE_START = '[![';
+const CONTENTS_LINE = /^\[[^[\]]*\]\(#[^()]*\)$/;
+const BREADCRUMBS = /^\[[^[\]]*\]\([^()]*\) [/>›] [^.\n]{0,200}$/;
 
-export const isNavigation = (paragraph: string): boolean => NAVIGATION.test(paragraph);
+/** Such a paragraph may have the right words, but has no answer. */
+export const isNavigation = (paragraph: string): boolean =>
+  CONTENTS_LINE.test(paragraph) || paragraph.startsWith(BADGE_START) || BREADCRUMBS.test(paragraph);
 
 const DIAGRAM_LANGUAGE =
   /^[\s{.]*(?:mermaid|plantuml|puml|uml|c4\w*|structurizr|dot|graphviz|d2|ditaa|nomnoml|(?:block|seq|act|nw)diag|kroki)\b/i;

@@ -52,6 +52,7 @@ interface Numbered extends Searchable {
 function createExactMatchTest(text: string): (hit: Hit<Searchable>) => boolean {
   const words = text.trim().split(/\s+/);
   if (words.length === 1) return () => true;
+
   const terms = extractQueryTerms(text);
   const findTerms = createTermFinder(terms);
   const names = words.map((word) => word.replace(/[.,;:?!]$/, '')).filter((word) => TECHNICAL_NAME.test(word));
@@ -59,6 +60,7 @@ function createExactMatchTest(text: string): (hit: Hit<Searchable>) => boolean {
     const { content } = entry;
     // A page mentions many names in passing, and several have the same words in their titles.
     if (!isEntry(entry) || parseRecordContent(content) !== undefined) return false;
+
     const title = getTitle(content);
     // The model can't read a mistyped word, so its correction counts as typed.
     const correctedCount = corrections.filter(
@@ -86,10 +88,12 @@ class Similarities<E extends Numbered> {
     private readonly similar: SimilarEntries,
   ) {
     this.bySequence = new Map(similar.entries.map(({ sequence, similarity }) => [sequence, similarity]));
-    const rated = candidates.flatMap((entry) => {
+
+    const rated: { entry: E; similarity: number }[] = [];
+    for (const entry of candidates) {
       const similarity = this.find(entry);
-      return similarity !== undefined && matchesFilter(entry, [], filter) ? { entry, similarity } : [];
-    });
+      if (similarity !== undefined && matchesFilter(entry, [], filter)) rated.push({ entry, similarity });
+    }
     this.ranked = rated.sort((a, b) => b.similarity - a.similarity);
   }
 

@@ -20,6 +20,7 @@ export function searchWithNewerVersions<E extends Searchable>(
       originals.set({ ...entry, content: entry.proposed.content, stage: 'draft' }, entry);
   }
   if (originals.size === 0) return searchInMemory(query, entries, filter, corpusStats);
+
   const { limit = Infinity } = filter;
   const isMatch = (text: Searchable): boolean => filter.isMatch?.(originals.get(text as E) ?? text) !== false;
   const candidates = [...originals.keys(), ...entries];

@@ -80,6 +80,7 @@ function splitParts(document: string): Part[] {
       open = undefined;
       continue;
     }
+
     const start = open?.blocks[0]?.start ?? 0;
     const isFull = block.start - start >= MAX_PART_LENGTH / 2 && block.end - start > MAX_PART_LENGTH;
     if (open === undefined || isFull || block.openingLine !== undefined) {
@@ -122,14 +123,17 @@ class PartReader {
     const { parts, search } = this;
     const { findTerms, phrases } = search.match;
     const weigh = weighTerms(search.match);
+
     const termsByHeading = new Map<HeadingBlock, readonly string[]>();
+    const getHeadingTerms = (heading: HeadingBlock): readonly string[] => {
+      const terms = termsByHeading.get(heading) ?? [...new Set(findTerms(this.getHeading(heading)))];
+      termsByHeading.set(heading, terms);
+      return terms;
+    };
+
     const weights = new Map<Part, number>();
     for (const part of parts) {
-      const headingTerms = part.headings.flatMap((heading) => {
-        if (!termsByHeading.has(heading))
-          termsByHeading.set(heading, [...new Set(findTerms(this.getHeading(heading)))]);
-        return termsByHeading.get(heading) ?? [];
-      });
+      const headingTerms = part.headings.flatMap(getHeadingTerms);
       const text = this.listTexts(part)
         .map(([, blockText]) => blockText)
         .join('\n');
@@ -139,6 +143,7 @@ class PartReader {
         weigh([...headingTerms, ...findTerms(text)]) + weigh(headingTerms) + PHRASE_WEIGHT * phraseCount,
       );
     }
+
     // The sections of a record differ too much in what they are worth to choose among them by words alone.
     const count = search.isGuide ? MAX_SKIMMED_PARTS : parts.length;
     const best = parts.toSorted((a, b) => (weights.get(b) ?? 0) - (weights.get(a) ?? 0)).slice(0, count);
@@ -153,11 +158,11 @@ class PartReader {
     const [start, end] = this.getRange(part);
     const next = parts[parts.indexOf(part) + 1];
     const continues = next !== undefined && part.headings.every((heading, level) => next.headings[level] === heading);
-    const markdown = [
-      ...this.printPart(part, 0),
-      ...(continues && end - start < search.room ? this.printPart(next, part.headings.length) : []),
-    ].join('\n\n');
-    const sentences = readSentences(markdown, { isGuide, context: document }).filter(isWanted);
+
+    const blocks = [...this.printPart(part, 0)];
+    if (continues && end - start < search.room) blocks.push(...this.printPart(next, part.headings.length));
+    const sentences = readSentences(blocks.join('\n\n'), { isGuide, context: document }).filter(isWanted);
+
     return {
       sentences,
       matching: search.findBest(sentences, part === parts[0]) ?? [],
@@ -196,20 +201,24 @@ class PartReader {
   }
 
   private listTexts({ blocks }: Part): (readonly [Piece, string])[] {
-    return blocks.flatMap((block) => {
+    const texts: (readonly [Piece, string])[] = [];
+    for (const block of blocks) {
       const text = this.document.slice(block.start, block.end);
       const isSkipped = block.kind === 'item' || (this.search.isGuide && isNavigation(text));
-      return isSkipped ? [] : [[block, text] as const];
-    });
+      if (!isSkipped) texts.push([block, text]);
+    }
+    return texts;
   }
 
   private skimPart(part: Part): Sentence[] {
     const headings = part.headings.map((heading) => skimText(this.getHeading(heading)).trim());
-    const sentences = this.listTexts(part).flatMap(([block, source]) => {
+    const sentences: Sentence[] = [];
+    for (const [block, source] of this.listTexts(part)) {
       const info = splitFence(source)?.info;
       // A site may indent or fence the text of a note.
       const isCode = block.kind === 'code' && info?.startsWith('{') !== true;
-      if (isCode && isDiagram(info ?? '', source.slice(source.indexOf('\n') + 1))) return [];
+      if (isCode && isDiagram(info ?? '', source.slice(source.indexOf('\n') + 1))) continue;
+
       const prose = isCode ? '' : skimText(source);
       const texts =
         isCode || isTable(source) ? (prose || source).split('\n') : splitSentences(prose.replaceAll(/\s+/g, ' '));
@@ -223,8 +232,8 @@ class PartReader {
         indent: 0,
         marker: '',
       };
-      return texts.map((text): Sentence => ({ ...layout, text: text.trim().replaceAll(/ {2,}/g, ' ') }));
-    });
+      for (const text of texts) sentences.push({ ...layout, text: text.trim().replaceAll(/ {2,}/g, ' ') });
+    }
     return sentences.filter(this.search.isWanted ?? (() => true));
   }
 }
@@ -239,6 +248,7 @@ function removeMargin(text: string): string {
 function countLinesAbove(source: string, sentences: readonly Sentence[], sentence: Sentence): number {
   const lines = source.split('\n').map((line) => toLetters(skimText(line)));
   const letters = lines.join('');
+
   let offset = 0;
   let end = 0;
   for (const { text } of sentences.slice(0, sentences.indexOf(sentence) + 1)) {
@@ -249,6 +259,7 @@ function countLinesAbove(source: string, sentences: readonly Sentence[], sentenc
     offset = letters.indexOf(key, end);
     end = offset + key.length;
   }
+
   let lineEnd = 0;
   for (const [index, line] of lines.entries()) {
     lineEnd += line.length;

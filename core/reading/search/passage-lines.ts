@@ -33,7 +33,13 @@ interface Range {
 
 /** Adds what the sentences can't be understood without: the words that introduce a list, and a table's header. */
 function addContext(sentences: readonly Sentence[]): Sentence[] {
-  return [...new Set(sentences.flatMap((sentence) => [...sentence.leadIns, sentence.header ?? [], sentence].flat()))];
+  const withContext = new Set<Sentence>();
+  for (const sentence of sentences) {
+    for (const leadIn of sentence.leadIns) withContext.add(leadIn);
+    if (sentence.header !== undefined) withContext.add(sentence.header);
+    withContext.add(sentence);
+  }
+  return [...withContext];
 }
 
 function toLines(shown: readonly Sentence[]): PassageLine[] {

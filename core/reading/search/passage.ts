@@ -11,9 +11,9 @@ import { markGaps, TableCompleter } from './table-rows';
 /** How many rows of a terminal the text of each result gets. With their titles, the first five fit on a screen. */
 const RESULT_ROWS = [10, 5, 3];
 export const MIN_ROWS = 2;
-/** Later entries show only what was decided. */
+/** How many results get more than the fewest rows. Later entries show only what was decided. */
 export const DETAILED_RESULTS = RESULT_ROWS.length;
-/** Words that are within this many characters count as one match. */
+/** The length of a match in each of the first results. Words within so many characters count as one match. */
 const MATCH_LENGTHS = [560, 320, 320];
 const SOURCE_ROW_LENGTH = 100;
 const MIN_MATCH_LENGTH = 200;
@@ -44,12 +44,18 @@ export interface Passage {
 
 /** Returns the sentences from `start` on that fit, within one section. */
 function takeSentences(sentences: readonly Sentence[], start: number, maxLength: number): readonly Sentence[] {
-  const { headings, isCode, text = '' } = sentences[start] ?? {};
+  const first = sentences[start];
+  if (first === undefined) return [];
+
   let end = start + 1;
-  let length = text.length;
-  for (let next = sentences[end]; next !== undefined; next = sentences[++end]) {
+  let length = first.text.length;
+  while (end < sentences.length) {
+    const next = sentences[end];
+    // The sentences of a section share one array of headings.
+    if (next?.headings !== first.headings || next.isCode !== first.isCode) break;
     length += next.text.length + 1;
-    if (next.headings !== headings || next.isCode !== isCode || length > maxLength) break;
+    if (length > maxLength) break;
+    end++;
   }
   return sentences.slice(start, end);
 }
@@ -70,9 +76,30 @@ export function weighTerms({ findTerms, weights, content }: Match): (terms?: rea
     );
 }
 
+function findSectionFactor({ headings }: Sentence, sectionFactors: SectionFactors): number {
+  for (const [pattern, factor] of sectionFactors) if (headings.some((name) => pattern.test(name))) return factor;
+  return 1;
+}
+
+/** Drops the sentences at the end that add no term of the query. The first sentence always stays. */
+function trimAfterLastNewTerm(
+  sentences: readonly Sentence[],
+  getTerms: (sentence: Sentence) => readonly string[],
+): readonly Sentence[] {
+  const seenTerms = new Set<string>();
+  let end = 1;
+  for (const [index, sentence] of sentences.entries()) {
+    const seenCount = seenTerms.size;
+    for (const term of getTerms(sentence)) seenTerms.add(term);
+    if (seenTerms.size > seenCount) end = index + 1;
+  }
+  return sentences.slice(0, end);
+}
+
 /**
- * Returns the sentences that match best, up to the last one that adds a word of the query.
- * @param options its `title` counts as a heading of the first section
+ * Returns the sentences that match best, up to the last one that adds a word of the query. A passage may start at any
+ * sentence that matches, and at the start of any section.
+ * @param options `title` is the page's title, which counts as a heading of the first section
  */
 export function findBestMatch(
   sentences: readonly Sentence[],
@@ -82,37 +109,37 @@ export function findBestMatch(
 ): readonly Sentence[] | undefined {
   const { findTerms, phrases } = match;
   const termsBySentence = new Map(sentences.map((sentence) => [sentence, findTerms(sentence.text)]));
+  const getTerms = (sentence: Sentence): readonly string[] => termsBySentence.get(sentence) ?? [];
   const weigh = weighTerms(match);
+
   let best = { sentences: [] as readonly Sentence[], score: 0 };
   let headingTerms: readonly string[] = [];
   for (const [start, first] of sentences.entries()) {
     const phraseCount = phrases.filter((phrase) => phrase.test(first.text)).length;
-    const ownWeight = weigh(termsBySentence.get(first)) + PHRASE_WEIGHT * phraseCount;
+    const ownWeight = weigh(getTerms(first)) + PHRASE_WEIGHT * phraseCount;
     const startsSection = first.headings !== sentences[start - 1]?.headings;
     if (ownWeight === 0 && !startsSection) continue;
-    const taken = takeSentences(sentences, start, maxLength);
-    // A standard heading such as "Context" says nothing about the topic, and the finder ignores it as a label.
+
+    // A standard heading such as "Context" says nothing about the topic. `findTerms` skips those if they are written as
+    // labels at the start of a line.
     if (startsSection) headingTerms = findTerms(first.headings.map((name) => `\n${renderLabel(name)}`).join(''));
     if (start === 0) headingTerms = [...headingTerms, ...findTerms(title)];
-    const weight = weigh([...headingTerms, ...taken.flatMap((sentence) => termsBySentence.get(sentence) ?? [])]);
-    const [, factor = 1] = sectionFactors.find(([pattern]) => first.headings.some((name) => pattern.test(name))) ?? [];
-    // A section that is named after the subject says more than a line that mentions it.
-    const leadWeight = Math.max(ownWeight / 4, startsSection ? weigh(headingTerms) / 3 : 0);
-    const score = (weight + leadWeight) * factor * (first.isCode ? CODE_FACTOR : 1);
+
+    const taken = takeSentences(sentences, start, maxLength);
+    const weight = weigh([...headingTerms, ...taken.flatMap(getTerms)]);
+    // The start of a passage earns a bonus. A section that is named after the subject says more than a line that
+    // mentions it, so its headings earn more.
+    const bonus = Math.max(ownWeight / 4, startsSection ? weigh(headingTerms) / 3 : 0);
+    const score = (weight + bonus) * findSectionFactor(first, sectionFactors) * (first.isCode ? CODE_FACTOR : 1);
     if (score > best.score) best = { sentences: taken, score };
   }
-  const seenTerms = new Set<string>();
-  const addsTerm = best.sentences.map((sentence) => {
-    const { size } = seenTerms;
-    for (const term of termsBySentence.get(sentence) ?? []) seenTerms.add(term);
-    return seenTerms.size > size;
-  });
-  return best.score === 0 ? undefined : best.sentences.slice(0, Math.max(0, addsTerm.lastIndexOf(true)) + 1);
+
+  return best.score === 0 ? undefined : trimAfterLastNewTerm(best.sentences, getTerms);
 }
 
 const toHeading = (name: string): string => toSingleLine(name, MAX_HEADING_LENGTH);
 
-/** A line of a list, a table or a script has no period at its end. */
+/** Adds a semicolon to each line that has no mark at its end, as is usual in a list or a table. Code gets none. */
 const joinLines = (lines: readonly PassageLine[]): string =>
   lines
     .map(({ text, isCode }, index) =>
@@ -125,6 +152,7 @@ function formatBrief(sentences: readonly Sentence[], maxLength: number): string 
   const heading = [...headings, ...leadIns.map(({ text }) => text.replace(/[:.]$/, ''))].map(toHeading).join(' › ');
   const isDangling = sentences.length > 1 && sentences.at(-1)?.text.endsWith(':') === true;
   const text = joinLines(isDangling ? sentences.slice(0, -1) : sentences);
+  // Each sentence may have gained a semicolon, which must not cause a cut.
   return (heading === '' ? '' : `${heading}: `) + toSingleLine(text, maxLength + sentences.length);
 }
 
@@ -152,7 +180,8 @@ export function buildPassage(
   const following = first === undefined ? [] : takeSentences(sentences, sentences.indexOf(first), maxLength);
   const tables = new TableCompleter(sentences, matching, match);
   const fitsBrief = (shown: readonly Sentence[]): boolean => joinLines(shown).length <= maxLength;
-  const brief = markGaps(tables.complete(addCode(following, sentences, maxLength), fitsBrief), sentences);
+  const withCode = addCode(following, sentences, maxLength);
+  const brief = markGaps(tables.complete(withCode, fitsBrief), sentences);
   return {
     headings: (first?.headings ?? []).map(toHeading),
     lines: widenPassage(sentences, matching, rows, tables),
@@ -160,12 +189,14 @@ export function buildPassage(
   };
 }
 
+const LIST_ITEM_OR_ROW = /^(?:[- ]|\d+\. )| \| /;
+
 /** Lists a passage's lines with its heading at their start. */
 export function listPassageLines({ headings, lines }: Passage): readonly PassageLine[] {
   const heading = headings.join(' › ');
   const [first, ...others] = lines;
   if (heading === '' || first === undefined) return lines;
-  const startsWithProse = !first.isCode && !/^(?:[- ]|\d+\. )| \| /.test(first.text);
+  const startsWithProse = !first.isCode && !LIST_ITEM_OR_ROW.test(first.text);
   if (!startsWithProse) return [{ text: toLabel(heading), isCode: false }, ...lines];
   return [{ text: `${toLabel(heading)} ${first.text}`, isCode: false }, ...others];
 }

@@ -58,6 +58,7 @@ export function createTermFinder(terms: readonly string[]): TermFinder {
       .filter((term) => queryTerms.has(term)),
   );
   const findGermanMatches = createGermanMatcher(terms);
+
   return (labeledText) => {
     const text = toSearchedText(removeLabels(labeledText));
     const matchedTerms: string[] = [];
@@ -75,6 +76,7 @@ export function highlightTerms(text: string, terms: ReadonlySet<string>): readon
   const normalizedText = text.normalize('NFC');
   const findGermanMatches = createGermanMatcher([...terms]);
   const isQueryTerm = (term: string): boolean => terms.has(term);
+
   const parts: string[] = [];
   let highlightEnd = 0;
   let searchOffset = 0;
@@ -86,6 +88,7 @@ export function highlightTerms(text: string, terms: ReadonlySet<string>): readon
         (word) =>
           (isMatch && toSearchTerms(word).some(isQueryTerm)) || (isGerman && findGermanMatches(word).length > 0),
       );
+
       const start = normalizedText.indexOf(token, searchOffset);
       searchOffset = start + token.length;
       // Mark the whole token only if it matches as a whole, as `C#` and `2.4.1` do.
@@ -253,12 +256,15 @@ export const toTitleKey = (text: string): string =>
     .replaceAll(/ +/g, ' ')
     .trim();
 
-const listKeywords = (text: string): Keyword[] =>
-  [...new Set(splitTokens(text))].flatMap((token) =>
-    splitQueryWords(token).flatMap((typed) =>
-      isStopWord(typed) ? [] : { typed, terms: [typed, ...findOtherSpellings(token)].flatMap(toQueryTerms) },
-    ),
-  );
+function listKeywords(text: string): Keyword[] {
+  const keywords: Keyword[] = [];
+  for (const token of new Set(splitTokens(text))) {
+    for (const typed of splitQueryWords(token))
+      if (!isStopWord(typed))
+        keywords.push({ typed, terms: [typed, ...findOtherSpellings(token)].flatMap(toQueryTerms) });
+  }
+  return keywords;
+}
 
 const MIN_SYNONYMS = 6;
 

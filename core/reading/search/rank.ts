@@ -228,6 +228,7 @@ function* iterateByRank<E extends Searchable>(
   const queues = new Map<string, ProjectQueue<E>>();
   const roundHitCounts = new Map<string | undefined, number>();
   let hitCount = 0;
+
   for (;;) {
     const nextEntry = findNextEntry(queues.values(), roundHitCounts);
     const bestUnloadedCandidate = unloadedCandidates.at(-1);
@@ -235,6 +236,7 @@ function* iterateByRank<E extends Searchable>(
       unloadedCandidates.pop();
       const entry = loadEntry(bestUnloadedCandidate.entryIndex);
       if (entry === undefined) continue;
+
       const discount = getDiscount(entry);
       const key = `${discount} ${entry.origin ?? ''}`;
       const queue = queues.get(key) ?? { origin: entry.origin, entries: [], returnedCount: 0 };
@@ -364,6 +366,7 @@ export function scoreEntries(
   const totalLength = entryLengths.reduce((sum, length) => sum + length, omitted.length);
   const averageLength =
     corpusStats.entries > listedCount ? corpusStats.length / corpusStats.entries : totalLength / listedCount;
+
   const scores = new Float64Array(entryLengths.length);
   const matchedWeights = new Float64Array(entryLengths.length);
   const termWeights: number[] = [];
@@ -375,6 +378,7 @@ export function scoreEntries(
     documentFrequencies.push(documentFrequency);
     // Ignore terms that no entry contains. Agents often add synonyms that the team doesn't use.
     if (documentFrequency > 0) queryWeight += weight;
+
     for (let offset = 0; offset < postings.length; offset += 2) {
       const entryIndex = postings[offset] ?? 0;
       const termFrequency = postings[offset + 1] ?? 0;

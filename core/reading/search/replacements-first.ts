@@ -20,12 +20,16 @@ export function addSuccessors<E extends Searchable>(
   project = '',
 ): Hit<E>[] {
   const toKey = ({ origin = project, id }: E): string => `${origin}/${id}`;
-  const missingKeys = new Set(
-    hits.flatMap(({ entry: { successor } }) => (successor ? `${successor.project}/${successor.id}` : [])),
-  );
+  const missingKeys = new Set<string>();
+  for (const {
+    entry: { successor },
+  } of hits)
+    if (successor) missingKeys.add(`${successor.project}/${successor.id}`);
   for (const { entry } of hits) missingKeys.delete(toKey(entry));
+
   const successors = entries.filter((entry) => missingKeys.has(toKey(entry)));
-  return [...hits, ...(successors.length === 0 ? [] : search(successors))];
+  if (successors.length === 0) return [...hits];
+  return [...hits, ...search(successors)];
 }
 
 /**

@@ -219,6 +219,7 @@ class SentenceReader {
     const leadInCount = depth === 0 && endsWithRelation(this.leadIns[0]) ? 1 : depth;
     const leadIns = this.leadIns.slice(0, leadInCount).filter((sentence) => sentence !== undefined);
     const margin = LIST_INDENT * Math.max(0, depth - Number(this.marker !== ''));
+
     const added: Sentence[] = [];
     for (const text of texts) {
       const sentence = {
@@ -236,6 +237,7 @@ class SentenceReader {
       added.push(sentence);
       this.sentences.push(sentence);
     }
+
     this.marker = '';
     return added;
   }

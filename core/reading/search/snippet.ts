@@ -32,6 +32,7 @@ export function findBestLine({ entry, match, via }: Hit<SearchableEntry>): strin
   const { phrases, findTerms, isDraft = false } = match;
   const content = toProse(getPreviewText(getEntryKind(entry), match.content));
   const isInformative = createLineFilter(content, findTerms);
+
   let bestLine = '';
   let bestPhraseCount = 0;
   let bestTermCount = -1;
@@ -45,6 +46,7 @@ export function findBestLine({ entry, match, via }: Hit<SearchableEntry>): strin
       bestTermCount = termCount;
     }
   }
+
   if (via === 'meaning') return removeLineLabel(bestLine).trim();
   return isDraft && bestLine !== '' ? `(draft) ${bestLine}` : bestLine;
 }

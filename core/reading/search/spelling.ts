@@ -67,7 +67,11 @@ export function classifyAlternatives(
   mayBeMistyped: boolean,
 ): (term: string) => readonly number[] | undefined {
   // Respelling is slow, and the table may be empty.
-  const getTerms = lazy(() => new Set([...listShorterTerms(word), ...(mayBeMistyped ? listRespelledTerms(word) : [])]));
+  const getTerms = lazy(() => {
+    const terms = new Set(listShorterTerms(word));
+    if (mayBeMistyped) for (const term of listRespelledTerms(word)) terms.add(term);
+    return terms;
+  });
   return (term) => (term !== word.term && (getTerms().has(term) || term.startsWith(word.text)) ? [0] : undefined);
 }
 
@@ -142,8 +146,13 @@ function respell(word: QueryWord, vocabulary: readonly string[]): Alternative | 
 }
 
 /** Completes the words that match nothing or, failing that, respells them. */
-export const correctWords = (unknownWords: readonly QueryWord[], vocabulary: readonly string[]): Alternative[] =>
-  unknownWords.slice(-MAX_CORRECTED_WORDS).flatMap((word) => {
+export function correctWords(unknownWords: readonly QueryWord[], vocabulary: readonly string[]): Alternative[] {
+  const alternatives: Alternative[] = [];
+  for (const word of unknownWords.slice(-MAX_CORRECTED_WORDS)) {
     const isLikelyTypo = unknownWords.length <= MAX_LIKELY_TYPOS || word.text.length >= MIN_DISTINCTIVE_LENGTH;
-    return findCompletions(word, vocabulary) ?? (isLikelyTypo ? respell(word, vocabulary) : undefined) ?? [];
-  });
+    let alternative = findCompletions(word, vocabulary);
+    if (isLikelyTypo) alternative ??= respell(word, vocabulary);
+    if (alternative !== undefined) alternatives.push(alternative);
+  }
+  return alternatives;
+}

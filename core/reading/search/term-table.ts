@@ -103,7 +103,9 @@ export function classifyByTerms(terms: readonly string[]): TermClassifier {
   const groupsByTerm = new Map(terms.map((term, group) => [term, [group]]));
   const matchForms = createFormMatcher(terms);
   // Most German words match nothing, and this finds that out without taking their forms apart.
-  const hints = terms.flatMap((term) => [toGermanStem(term) ?? [], toCompoundNeedle(term) ?? []].flat());
+  const hints = terms
+    .flatMap((term) => [toGermanStem(term), toCompoundNeedle(term)])
+    .filter((hint) => hint !== undefined);
   const hintPattern = new RegExp(`^${GERMAN_PREFIX}.*(?:${hints.join('|')})`);
   return (term) => {
     if (!hintPattern.test(term)) return groupsByTerm.get(term);

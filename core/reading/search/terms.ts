@@ -97,6 +97,7 @@ export const SIMPLE_WORD = /^[A-Za-z][a-z]*(?<!js)$/;
 /** Returns the terms for a token in an entry. */
 export const toTokenTerms = memoizeByWord((token): readonly string[] => {
   if (SIMPLE_WORD.test(token)) return toSearchTerms(token);
+
   const spelledToken = spellOutSymbols(token);
   const words = splitWords(spelledToken);
   const wordTerms = words.flatMap(toSearchTerms);
@@ -104,13 +105,14 @@ export const toTokenTerms = memoizeByWord((token): readonly string[] => {
   const joinedTerms = splitIdentifiers(spelledToken)
     .flatMap((parts) => [parts.join(''), ...parts.slice(1).map((part, index) => `${parts[index] ?? ''}${part}`)])
     .map(toWordTerm);
+
   const extraTerms = new Set([
     ...joinedTerms,
     ...[...wordTerms, ...joinedTerms].flatMap(splitOffNumber).map(toWordTerm),
     ...words.flatMap(splitOffJs).map(toWordTerm),
     ...findVersionTerms(spelledToken),
-    ...(token.search(DOT_NET) === -1 ? [] : ['net']),
   ]);
+  if (token.search(DOT_NET) !== -1) extraTerms.add('net');
   for (const term of wordTerms) extraTerms.delete(term);
   return [...wordTerms, ...extraTerms];
 });

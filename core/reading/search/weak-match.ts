@@ -55,7 +55,7 @@ export function findMissingWords(hits: readonly Hit<Searchable>[], shownHits = h
   if (best === undefined || hits.slice(0, JUDGED_RESULTS).some(isStrong) || shownHits.some(hasAllWords))
     return undefined;
   const found = findKeywords(best);
-  return best.match.keywords.flatMap((keyword) => (found.includes(keyword) ? [] : keyword.typed));
+  return best.match.keywords.filter((keyword) => !found.includes(keyword)).map(({ typed }) => typed);
 }
 
 /** Returns the notice that goes above weak results. It quotes only the query, and no entry. */

@@ -24,11 +24,14 @@ export function parseRecordReferences(text: string): RecordReference[] {
     .trim()
     .replace(/^[(["'`](.*)[)\]"'`]$/, '$1')
     .replaceAll('\\', '/');
+
   const path = bareText.replace(/^\.\//, '').replace(/:\d{1,9}$/, '');
   if (RECORD_EXTENSION.test(path)) {
     const [project = '', ...names] = path.split('/');
-    return [{ path }, ...(names.length === 0 ? [] : [{ project: project.toLowerCase(), path: names.join('/') }])];
+    if (names.length === 0) return [{ path }];
+    return [{ path }, { project: project.toLowerCase(), path: names.join('/') }];
   }
+
   const [, project, label = ''] = /^([\w.-]+)[/\s](.+)$/.exec(bareText) ?? [];
   const readings = [{ number: parseLabel(bareText) }, { project: project?.toLowerCase(), number: parseLabel(label) }];
   return readings.filter(({ number }) => number !== undefined);

@@ -32,6 +32,7 @@ export function readBody(
   getStep: (mark: RegExpExecArray) => number = () => -1,
 ): Body {
   const rest = input.slice(start.length);
+
   let depth = 1;
   let openFence: string | undefined;
   for (const mark of rest.matchAll(marks)) {
@@ -40,10 +41,12 @@ export function readBody(
     else if (openFence === undefined) openFence = fence;
     else if (fence?.startsWith(openFence) === true && info.trim() === '') openFence = undefined;
     if (depth > 0) continue;
+
     const raw = input.slice(0, start.length + mark.index + mark[0].length);
     lexer.countLookahead(raw.length);
     return { raw, text: dedent(rest.slice(0, mark.index)), isClosed: true };
   }
+
   lexer.countLookahead(input.length);
   return {
     raw: input,

@@ -1,4 +1,7 @@
-/** Builds a note from the name and the arguments of a block, however its site spells them. */
+/**
+ * Builds a note, which is a box with a title, from a block's name and arguments. Each site generator spells those
+ * differently: `:::warning Slow`, `!!! warning "Slow"` or `{% hint style="warning" %}`.
+ */
 
 import { capitalize } from '../../../model/fields/labels';
 import { type Argument, findValue, isLayout, MAX_HIDDEN_ARGUMENTS } from './arguments';
@@ -16,11 +19,12 @@ const ALERTS = new Map(
   Object.entries(KINDS_BY_ALERT).flatMap(([alert, kinds]) => kinds.split(' ').map((kind) => [kind, alert] as const)),
 );
 
-/** The arguments of such a block say which kind of note it is. */
+/** Names that only say that a block is a note. Its arguments say which kind. */
 const NOTE_NAME = /^(?:admonition|alert|aside|callout|notice|pageinfo)$/i;
-/** The name of such a block says nothing to a reader. */
+/** Names that describe a block's layout, and say nothing to a reader. */
 const LAYOUT_NAME =
   /^(?:tab(?:s|pane|-?item|-set)?|(?:code|card|accordion)-?(?:group|grid)|(?:link)?cards?|steps?|stepper|columns?|grid(?:-item(?:-card)?)?|details|dropdown|expand|accordion|collapse|toggle|content-ref|code|embed|file|filetree|figure|image|(?:list-)?table|frame|fragment|badge|button|container|section|div|center|margin|sidebar|glossary|v-pre|raw)$/i;
+/** The empty alternative in these two is the key of an argument without a name. */
 const KIND_KEY = /^(?:|type|style|color|variant|class|context|theme)$/;
 const TEXT_KEY = /^(?:|title|label|header|name|tabname|summary|text|caption|description|alt)$/i;
 const ADDRESS_KEY = /^(?:url|href|src|link)$/;
@@ -38,14 +42,18 @@ export const getAlert = (kind = ''): string | undefined => ALERTS.get(kind);
 export const isKnownName = (name: string): boolean =>
   ALERTS.has(name.toLowerCase()) || NOTE_NAME.test(name) || LAYOUT_NAME.test(name);
 
+const isUnnamed = (key: string): boolean => key === '';
+const isAscii = (character: string): boolean => character < '\x7F';
+
 function isKindArgument([key, value]: Argument): boolean {
-  if (key === '') return ALERTS.has(value);
-  return KIND_KEY.test(key) && isLayout(['class', value]) && findKind(value) !== undefined;
+  if (isUnnamed(key)) return ALERTS.has(value);
+  const isClassList = isLayout(['class', value]);
+  return KIND_KEY.test(key) && isClassList && findKind(value) !== undefined;
 }
 
 /** Markdown has escapes only for ASCII marks. */
 const escapeAddress = (address: string): string =>
-  address.replaceAll(/[^\w\s./:-]|_/g, (mark) => (mark < '\x7F' ? `\\${mark}` : mark));
+  address.replaceAll(/[^\w\s./:-]|_/g, (mark) => (isAscii(mark) ? `\\${mark}` : mark));
 
 function formatArgument([key, value]: Argument): string {
   if (ADDRESS_KEY.test(key)) return `[${escapeAddress(value)}](<${value}>)`;
@@ -58,10 +66,12 @@ export function formatArguments(list: readonly Argument[]): string {
   const isHidden = ([key, value]: Argument): boolean => {
     // Docusaurus gives a tab both an ID and a label.
     if (key === 'value' && hasLabel) return isLayout(['id', value]);
-    if (key === '') return isLayout([value, '']) && value === value.toLowerCase();
+    // A bare word in lowercase is hidden if it would be as a key without a value.
+    if (isUnnamed(key)) return isLayout([value, '']) && value === value.toLowerCase();
     return key !== 'name' && isLayout([key, value]);
   };
 
+  // Many plain arguments could spell a sentence together, so a long list is shown whole.
   const shown = list.length > MAX_HIDDEN_ARGUMENTS ? list : list.filter((argument) => !isHidden(argument));
   return [...new Set(shown.map(formatArgument))].filter((text) => text !== '').join(' · ');
 }

@@ -18,12 +18,14 @@ const block: Rule = {
     const { 0: start, input } = match;
     const { hugo, end, name = '', list = '' } = match.groups ?? {};
     const options = parseArguments(list);
+
     const src = hugo !== undefined && name === 'figure' && options ? findValue(options, /^src$/) : undefined;
     if (options && src !== undefined)
       return toNote(
         { raw: start, name, options: options.filter(([key]) => key !== 'src'), markdown: `![](<${src}>)` },
         lexer,
       );
+
     // A reader needs to see a tag such as `{% if %}`, whose text doesn't always apply.
     const isLayout = end === undefined && options !== undefined && (hugo !== undefined || isKnownName(name));
     const getStep = ({ groups }: RegExpExecArray): number => {
@@ -33,6 +35,7 @@ const block: Rule = {
     };
     const body = isLayout ? readBody(match, lexer, TAGS, getStep) : undefined;
     if (options && body?.isClosed) return toNote({ raw: body.raw, name, options, markdown: body.text }, lexer);
+
     if (!/^[ \t]*(?:\n|$)/.test(input.slice(start.length))) return undefined;
     if (!isKnownName(name)) return toTag(start, true);
     if (isLayout) return toNote({ raw: start, name, options, markdown: '' }, lexer);
