@@ -58,16 +58,20 @@ const NOTE_LABEL =
   /^\W*(?:tags?|date|created|updated|status|authors?|sources?|links?|related|up|parent|type|topics?|aliases)\W{0,3}:/i;
 /** A longer first line is a paragraph. */
 const MAX_LINE_TITLE_LENGTH = 100;
+/** Matches a line that starts a list, code or a formula, or that leads on to the next one, as in "Steps:". */
 const BLOCK_START = /^\s*(?:[-*+]\s|\d{1,3}[.)]\s|[`~$]{2})|[:,]$/;
-/** These names say nothing about the text. Scripts and editors use them for temporary files. */
+/** Names such as "my notes 2", "tmp1a" or a hash say nothing about the text. Scripts and editors give them to files. */
 const GENERIC_NAME =
   /^(?:(?:my|new|notes?|drafts?|untitled|te?mp|tests?|doc|document|file|text|entry|body|input|stdin|index|readme|adr|decision|learning|convention|task|copy|\d+|[a-z])(?: |$))*$|^te?mp|^[\da-f ]{30,}$/;
 /** Sections of notes and postmortems. The ADR reader knows those of decisions. */
 const NOTE_SECTION =
   /^(?:description|definitions?|details|notes?|resources|links|references|sources|usage|examples?|basics|intro|steps|symptoms?|(?:root )?cause|fix|timeline|what happened|agenda|attendees)$/;
 
+/** Matches a first line that starts with a word, has no period at its end, and stands above a blank line. */
+const STANDALONE_LINE = /^[\p{L}\d].*[^.\n]\n\n/u;
 /** Notes often start with a link to their source, or to the note above them. */
 const ONLY_LINK = /^(?:\[[^[\]]*\]\([^\s]*\)|\[\[[^[\]]*\]\]|<?https?:\/\/\S+)$/;
+const SENTENCE = /^.*\.$/;
 
 const isDecoration = (line: string): boolean =>
   DECORATIONS.some((pattern) => pattern.test(line.trim())) || NOTE_LABEL.test(line);
@@ -100,17 +104,21 @@ export function readStatedTitle(parts: readonly LabeledPart[]): string {
 /** Whether the ADR reader takes the first heading for the title, and not for a section, a link or a mere number. */
 function isTitleHeading(record: RecordParts, { heading, title }: Opening): boolean {
   if (NOTE_SECTION.test(normalizeFieldName(title)) || ONLY_LINK.test(title)) return false;
-  const hasWords = readTitle('', { ...record, parts: [] }).title !== '';
+  const withoutFields = { ...record, parts: [] };
+  const hasWords = readTitle('', withoutFields).title !== '';
   return hasWords && readTitle('', record, heading.level).isInHeading;
 }
 
 function readHeadingTitle({ title, id, body }: Opening): TitledText {
-  // The copy of an entry gets an ID and a date of its own.
+  // A heading with an ID was copied from an entry. Its date is that entry's, and no part of the title.
   return { title: unescapeTitle(id === undefined ? title : removeHeadingDate(title)), body };
 }
 
-/** A note app names a file after its note, with spaces and capitals. `ADR-12-queues.md` doesn't count. */
-const isNoteName = (file: string): boolean => /^[^\p{L}\d]*\p{Lu}\D*$| /u.test(getName(file));
+/** A note app names a file after its note, with spaces or a capital. `ADR-12-queues.md` doesn't count. */
+function isNoteName(file: string): boolean {
+  const name = getName(file);
+  return name.includes(' ') || /^[^\p{L}\d]*\p{Lu}\D*$/u.test(name);
+}
 
 /** @returns an empty string if the name says nothing */
 function readFileTitle(file: string): string {
@@ -124,7 +132,9 @@ function repeatsName(title: string, name: string): boolean {
   const titleWords = new Set(normalizeFieldName(title).split(' '));
   const nameWords = normalizeFieldName(name).split(' ');
   const sharedCount = nameWords.filter((word) => titleWords.has(word)).length;
-  return 2 * sharedCount > nameWords.length && (sharedCount > 1 || titleWords.size === 1);
+  const hasMostWords = sharedCount > nameWords.length / 2;
+  // One shared word may be chance, unless it is the whole title.
+  return hasMostWords && (sharedCount > 1 || titleWords.size === 1);
 }
 
 /** Chooses between the file's name and a heading that may only start a section. */
@@ -144,7 +154,7 @@ function chooseAtLine(markdown: string, hasFrontMatter: boolean, file: string): 
   const { title: line, body = '' } = splitContent(markdown);
   const name = readFileTitle(file);
   const named: TitledText = { title: name, body: markdown, guess: 'file name' };
-  // Don't take the first field for a title that was left out.
+  // A text that starts with front matter or with a field such as "Context:" has no title line.
   if (hasFrontMatter || ['context', 'rationale', 'lesson'].includes(readLabelKey(line))) return named;
 
   const isTitleLine = line.length <= MAX_LINE_TITLE_LENGTH && !isDecoration(line) && !BLOCK_START.test(line);
@@ -152,19 +162,33 @@ function chooseAtLine(markdown: string, hasFrontMatter: boolean, file: string): 
   if (!isTitleLine || body === '') return named;
   if (repeatsName(line, name)) return { title: line, body };
 
-  const isPlainLine = /^[\p{L}\d].*[^.\n]\n\n/u.test(markdown.slice(0, MAX_LINE_TITLE_LENGTH + 2));
-  return isPlainLine && !isNoteName(file) ? { title: line, body, guess: 'first line' } : named;
+  const start = markdown.slice(0, MAX_LINE_TITLE_LENGTH + '\n\n'.length);
+  return STANDALONE_LINE.test(start) && !isNoteName(file) ? { title: line, body, guess: 'first line' } : named;
+}
+
+/** Front matter wins. Below a heading or a label called "Title", a whole sentence is text, and no title. */
+function findStatedTitle(settings: readonly LabeledPart[], { parts }: RecordParts): string {
+  const inFrontMatter = readStatedTitle(settings);
+  if (inFrontMatter !== '') return inFrontMatter;
+  const inText = readStatedTitle(parts);
+  return SENTENCE.test(inText) ? '' : inText;
 }
 
 /**
- * Splits a document into its title and all other text.
+ * Splits a document into its title and all other text. The title is the first of these that the document has:
+ *
+ * 1. An opening heading that is its only `#` heading, or that has an entry's ID.
+ * 2. A title that front matter or a label states, or the opening heading if that repeats it.
+ * 3. Without an opening heading, the first line or the file's name (see {@link chooseAtLine}).
+ * 4. An opening heading without a sibling, unless a note app has named the file.
+ * 5. The opening heading or the file's name (see {@link chooseAtSection}).
+ *
  * @param file its path with `/` separators, or an empty string
  */
 export function splitTitle({ markdown, settings, appendix }: UnwrappedText, file: string): TitledText {
   const opening = findOpening(markdown);
   const record = splitRecord(markdown, settings);
-  // Below a heading or a label called "Title", a sentence is text.
-  const statedTitle = readStatedTitle(settings) || readStatedTitle(record.parts).replace(/^.*\.$/, '');
+  const statedTitle = findStatedTitle(settings, record);
   const isTitle = opening !== undefined && isTitleHeading(record, opening);
   const isOnlyTitle = isTitle && opening.heading.level === 1 && !opening.hasSibling;
   if (opening !== undefined && (isOnlyTitle || opening.id !== undefined)) return readHeadingTitle(opening);
@@ -173,7 +197,9 @@ export function splitTitle({ markdown, settings, appendix }: UnwrappedText, file
     const isRepeated = opening !== undefined && repeatsName(opening.title, statedTitle);
     return isRepeated ? readHeadingTitle(opening) : { title: statedTitle, body: markdown };
   }
-  if (opening === undefined) return chooseAtLine(markdown, appendix !== '', file);
+
+  const hasFrontMatter = appendix !== '';
+  if (opening === undefined) return chooseAtLine(markdown, hasFrontMatter, file);
   if (isTitle && !opening.hasSibling && !isNoteName(file)) return readHeadingTitle(opening);
   return chooseAtSection(markdown, opening, isTitle, file);
 }

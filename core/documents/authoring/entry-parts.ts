@@ -38,6 +38,7 @@ export function splitEntry(text: string): EntryParts {
   const { blocks, headings } = buildOutline(text);
   const [heading] = headings;
   if (heading === undefined || heading !== blocks[0]) throw new HubError('invalid', 'The entry has no heading.');
+
   const head = readHead(text, heading, blocks);
   const title = removeHeadingDate(head.title);
   const titleEnd = heading.textStart + head.title.length;
@@ -46,8 +47,10 @@ export function splitEntry(text: string): EntryParts {
   const gap = body === '' ? '\n\n' : rest.slice(0, rest.trimEnd().length - body.length);
   const prefix = text.slice(0, titleEnd - title.length);
   const parts = { heading, prefix, title, suffix: text.slice(titleEnd, head.end), id: head.id, gap, body };
+
   const lowerId = head.id === undefined ? findIdLine(text, blocks) : undefined;
   if (lowerId === undefined) return parts;
+
   // An ID comment further down has no place in the edited text, so an edit moves it below the heading.
   const above = normalizeContent(text.slice(head.end, lowerId.span.start));
   const below = normalizeContent(text.slice(lowerId.span.end));

@@ -90,6 +90,7 @@ export function findCandidates({ paths, tree, settings }: Pages): FoundGuides {
     if ('leftOut' in result) leftOut.set(path, result);
     else byPriority[result.priority].push(path);
   }
+
   const isUsed = ({ matches }: GuideGlob): boolean => byPriority[0].some(matches);
   const isMatched = ({ matches }: GuideGlob): boolean => paths.some(matches);
   const idleGlobs = [
@@ -100,6 +101,7 @@ export function findCandidates({ paths, tree, settings }: Pages): FoundGuides {
     line,
     message: `"${toSingleLine(text)}" matches no file that can be a guide.`,
   }));
+
   return { paths: byPriority.flatMap((group) => interleaveFolders(group)), leftOut, notes: formatProblems(problems) };
 }
 

@@ -51,6 +51,7 @@ function buildFolder<G extends TitledPage>(guides: readonly G[], path: string, n
   const onlyChild = subfolders[0]?.[0] ?? '';
   if (name !== '' && own.length === 0 && subfolders.length === 1)
     return buildFolder(guides, path + onlyChild, `${name}/${onlyChild.slice(0, -1)}`);
+
   const folders = subfolders.map(([child, pages]) => buildFolder(pages, path + child, child.slice(0, -1)));
   // Many sites give each page a folder of its own.
   const isOnePage = ({ count, indexes }: GuideFolder<G>): boolean => count === 1 && indexes.length === 1;
@@ -58,6 +59,7 @@ function buildFolder<G extends TitledPage>(guides: readonly G[], path: string, n
     ...own.filter((guide) => !isIndex(guide)),
     ...folders.filter(isOnePage).flatMap(({ indexes }) => indexes),
   ];
+
   // Authors order their pages with numbers and dates.
   const getKey = (guide: G): string =>
     /^\d/.test(guide.path.slice(path.length)) ? guide.path.slice(path.length) : guide.title;
@@ -115,5 +117,9 @@ export function findFrontPage<G extends TitledPage>(guides: readonly G[]): G | u
     /^(?:docs?|content|pages|source|src)\/[^/]+$/i,
   ];
   const indexes = guides.filter(isIndex);
-  return patterns.flatMap((pattern) => indexes.find(({ path }) => pattern.test(path)) ?? [])[0];
+  for (const pattern of patterns) {
+    const page = indexes.find(({ path }) => pattern.test(path));
+    if (page !== undefined) return page;
+  }
+  return undefined;
 }

@@ -81,14 +81,15 @@ export const toGuideView = (guide: Guide, project: string, file?: string): Guide
 });
 
 /** Lists what is shown with a guide's name, such as `deprecated`, `changed 2026-11-02` and its owner. */
-export const listGuideDetails = (
+export function listGuideDetails(
   { changed, facts }: Pick<Guide, 'changed' | 'facts'>,
   formatDay = (day: string): string => day,
-): string[] => [
-  ...(facts?.deprecated ? [DEPRECATED_LABEL] : []),
-  ...(changed === undefined ? [] : [`changed ${formatDay(changed)}`]),
-  ...describeFacts(facts, formatDay),
-];
+): string[] {
+  const details: string[] = [];
+  if (facts?.deprecated) details.push(DEPRECATED_LABEL);
+  if (changed !== undefined) details.push(`changed ${formatDay(changed)}`);
+  return [...details, ...describeFacts(facts, formatDay)];
+}
 
 /** @param guide the hub's version of a guide in the checkout */
 export const describeLaterVersion = ({ changed = '' }: Pick<Guide, 'changed'>): string =>

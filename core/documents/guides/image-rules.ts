@@ -31,12 +31,12 @@ export function createImageGuard(
   leftOut: ReadonlyMap<string, Omission>,
 ): (image: string, page: string) => string | undefined {
   const isExcluded = (path: string): boolean => settings.excluded.some(({ matches }) => matches(path));
+
   // Hugo keeps a page's images beside its index file.
-  const unpublishedFolders = new Set(
-    [...leftOut].flatMap(([page, omission]) =>
-      omission.leftOut === 'unpublished' && isIndexName(getName(page)) ? getParent(page) : [],
-    ),
-  );
+  const unpublishedFolders = new Set<string>();
+  for (const [page, omission] of leftOut)
+    if (omission.leftOut === 'unpublished' && isIndexName(getName(page))) unpublishedFolders.add(getParent(page));
+
   const findLabel = (folder: string): string | undefined => {
     const name = getName(folder);
     // A glob such as `internal/**/*.md` means the images there too.
@@ -46,10 +46,12 @@ export function createImageGuard(
     const reason = isHidden ? 'hidden' : findSensitiveFolderReason(folder);
     return reason && getReasonLabel(reason);
   };
+
   return (image, page) => {
     if (isExcluded(image)) return 'matches "excludeGuides"';
     // The page is published, so its own folders are fine.
-    const [label] = listParents(image).flatMap((folder) => (isInFolder(page, folder) ? [] : (findLabel(folder) ?? [])));
+    const otherFolders = listParents(image).filter((folder) => !isInFolder(page, folder));
+    const label = otherFolders.map(findLabel).find((found) => found !== undefined);
     return label && `in a folder that is left out: ${label}`;
   };
 }

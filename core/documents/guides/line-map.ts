@@ -21,12 +21,13 @@ function groupLines(lines: readonly string[]): ReadonlyMap<string, readonly numb
  */
 function pairLines(lines: readonly string[], sourceLines: readonly string[]): ReadonlyMap<number, number | undefined> {
   const sourceGroups = groupLines(sourceLines);
-  const pairs = [...groupLines(lines)].flatMap(([key, indexes]) => {
+  const pairs = new Map<number, number | undefined>();
+  for (const [key, indexes] of groupLines(lines)) {
     const sourceIndexes = sourceGroups.get(key) ?? [];
-    if (key === '' || sourceIndexes.length !== indexes.length) return [];
-    return indexes.map((index, position) => [index, sourceIndexes[position]] as const);
-  });
-  return new Map(pairs);
+    if (key === '' || sourceIndexes.length !== indexes.length) continue;
+    for (const [position, index] of indexes.entries()) pairs.set(index, sourceIndexes[position]);
+  }
+  return pairs;
 }
 
 /** A line without a partner follows the line above it. Both texts have LF line ends. */

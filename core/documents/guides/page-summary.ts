@@ -38,12 +38,14 @@ const sumCounts = (groups: readonly { readonly count: number }[]): number =>
 /** Counts pages by top folder, largest first. */
 export function countByFolder(paths: readonly string[], depth = 1): readonly FolderCount[] {
   const groups = groupBy(paths, (path) => path.split('/').slice(0, -1).slice(0, depth).join('/'));
-  const counts = [...groups].flatMap(([folder, pages]) => {
+  const counts: FolderCount[] = [];
+  for (const [folder, pages] of groups) {
     const isMain = pages.length >= Math.max(MIN_SPLIT_PAGES, MAIN_FOLDER_SHARE * paths.length);
     const parts = isMain && depth < MAX_SPLIT_DEPTH ? countByFolder(pages, depth + 1) : [];
-    // Some sites have a folder for each page.
-    return parts.length > 0 && 2 * parts.length <= pages.length ? parts : { folder, count: pages.length };
-  });
+    // Some sites have a folder for each page, and listing those would be no summary.
+    if (parts.length > 0 && 2 * parts.length <= pages.length) counts.push(...parts);
+    else counts.push({ folder, count: pages.length });
+  }
   return counts.sort(byCount);
 }
 

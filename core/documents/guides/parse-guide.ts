@@ -107,15 +107,18 @@ export function parseGuide(path: string, bytes: Uint8Array, reading = CURRENT_RE
   const source = toLf(decodeSource(bytes));
   if (source.includes('\0')) throw new HubError('bad_data', "It isn't text. Save it as UTF-8.");
   if (findConflicts(source).length > 0) throw new HubError('bad_data', 'It has an unresolved merge conflict.');
+
   // Editors don't count these as line ends.
   const text = removeFrontMatterComments(normalizeText(source.replaceAll(/[\u2028\u2029]/g, ' ')));
   const markdown = reading.toMarkdown(path, text);
   if (markdown.trim() === '' || isOnlyPointer(source)) return undefined;
+
   const parts = reading.splitPage(omitImageData(markdown));
   const { title, body } = splitTitle(path, parts, reading);
   // Docusaurus reads every Markdown file as MDX.
   const page = body.replace(/^(?:\s*import .*['"];?$)+/my, '');
   if (/^<Redirect [^<>]*>;?$/.test(page.trim())) return undefined;
+
   const trimmed = page.slice(page.lastIndexOf('\n', page.search(/\S/)) + 1).trimEnd();
   const document = addFields(title, trimmed, parts.fields);
   const urls = listUrls(parts.fields);

@@ -177,11 +177,13 @@ function listByPlace(
   nameReason: Reason | undefined,
 ): readonly Omission[] {
   const folders = isTopPage(page) ? [] : listParents(page).reverse();
-  const omissions = folders.flatMap((place) => {
+  const omissions: Omission[] = [];
+  for (const place of folders) {
     const leftOut = findForFolder(place);
-    return leftOut === undefined ? [] : { leftOut, place };
-  });
-  return nameReason === undefined ? omissions : [...omissions, { leftOut: nameReason, place: page }];
+    if (leftOut !== undefined) omissions.push({ leftOut, place });
+  }
+  if (nameReason !== undefined) omissions.push({ leftOut: nameReason, place: page });
+  return omissions;
 }
 
 /** Lists the reasons that apply everywhere, starting with the outermost folder's. */

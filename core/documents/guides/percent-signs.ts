@@ -55,10 +55,12 @@ function opensComment(text: string, marker: Marker, next: Marker | undefined, la
 
 function findProseMarkers(text: string): number[] {
   if (!text.includes('%%')) return [];
+
   const markers = listMarkers(text);
   const isPartner = ({ index, isInCode, isSign }: Marker): boolean =>
     !isInCode && !isSign && !CELL_MAGIC.test(text.slice(index, index + 20));
   const outsideCode = markers.filter(({ isInCode }) => !isInCode);
+
   const offsets: number[] = [];
   let position = 0;
   let partnerCount = markers.filter(isPartner).length;
@@ -66,6 +68,7 @@ function findProseMarkers(text: string): number[] {
   for (const marker of markers) {
     if (!marker.isInCode) position++;
     if (isPartner(marker)) partnerCount--;
+
     const wasOpen: boolean = isOpen;
     if (wasOpen) isOpen = !marker.canClose;
     else isOpen = !marker.isInCode && opensComment(text, marker, outsideCode[position], partnerCount - 1);

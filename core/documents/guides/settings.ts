@@ -83,22 +83,25 @@ export function parseGuideSettings(bytes: Uint8Array): GuideSettings {
     const message = "This isn't valid YAML, or repeats a setting. Put a glob that starts with * or ! in quotes.";
     return { isEnabled, added, excluded, problems: [{ line: findSyntaxErrorLine(bytes), message }] };
   }
+
   for (const { text = '', line } of settings.unknownKeys)
     if (/guide|exclud|ignore/i.test(text))
       problems.push({ line, message: `"${toSingleLine(text, 40)}" isn't a setting. Use "guides" or "excludeGuides".` });
+
   for (const key of KEYS) {
     for (const item of settings.listItems(key)) {
       const { text = '', line } = item;
       if (key === 'guides' && OFF.test(text)) isEnabled = false;
       if (OFF.test(text) || (key === 'guides' && ON.test(text))) continue;
+
       try {
         const globs = splitItem(key, item);
         // Rejects too many globs before they are compiled.
         measureGlobs([...globs, ...[...added, ...excluded].map((glob) => glob.text)]);
-        for (const glob of globs)
-          (key === 'guides' && !glob.startsWith('!') ? added : excluded).push(
-            compileGlob(glob.replace(/^!+/, ''), line),
-          );
+        for (const glob of globs) {
+          const list = key === 'guides' && !glob.startsWith('!') ? added : excluded;
+          list.push(compileGlob(glob.replace(/^!+/, ''), line));
+        }
       } catch (error) {
         if (!(error instanceof HubError)) throw error;
         problems.push({ line, message: error.message });

@@ -85,26 +85,32 @@ class CandidateFinder {
     const isOwn = home?.kind === 'named' || isOwnFolder(parent);
     const isInAttachments = home !== undefined && this.holdsAttachments(parent, home.path);
     const isSeries = files.filter((file) => isSerialName(getName(file))).length > 1;
-    return files.flatMap((path): Candidate | readonly [] => {
+    const isAmongRecords = home !== undefined && home.kind !== 'designs';
+
+    const toCandidate = (path: string): Candidate | undefined => {
       const name = getName(path === mainFile && !isSerialName(getName(path)) ? folder : path);
-      const isAmongRecords = home !== undefined && home.kind !== 'designs';
       const mayBeLog =
         isAmongRecords && isSeries ? isLogName(name) && !isSerialName(name) : isLogName(name) || isTopicLogName(name);
       const alone = { path, name, home: path, mayBeLog, isNested: false, isAttachment: false };
       if (this.namedPaths.has(path.normalize('NFC'))) return { ...alone, kind: 'named' };
-      if (!isOwn) return [];
-      if (mayBeLog && !isAmongRecords) return { ...alone, kind: 'log' };
-      if (!isAmongRecords)
-        return (isSerialName(name) || (isSeries && /^adr[-_ ]/i.test(name))) && (mainFile ?? path) === path
-          ? { ...alone, home: topic, kind: home?.kind ?? (topic === parent ? 'other' : 'designs') }
-          : [];
+      if (!isOwn) return undefined;
+
+      const isChapter = mainFile !== undefined && path !== mainFile;
+      if (!isAmongRecords) {
+        if (mayBeLog) return { ...alone, kind: 'log' };
+        const hasRecordName = isSerialName(name) || (isSeries && /^adr[-_ ]/i.test(name));
+        if (!hasRecordName || isChapter) return undefined;
+        return { ...alone, home: topic, kind: home?.kind ?? (topic === parent ? 'other' : 'designs') };
+      }
+
       const isAttachment =
         isInAttachments ||
         this.isNote(name, parent, home.path) ||
-        (mainFile ?? path) !== path ||
+        isChapter ||
         (path === mainFile && this.numberedFiles.has(toNumberKey(folder)));
       return { ...alone, home: home.path, kind: home.kind, isNested: topic.length > home.path.length, isAttachment };
-    });
+    };
+    return files.map(toCandidate).filter((candidate) => candidate !== undefined);
   }
 
   private findHome(folder: string): { readonly path: string; readonly kind: FolderKind | 'named' } | undefined {

@@ -10,7 +10,10 @@ const LINE_BREAK = /\r\n|[\n\r\u2028\u2029]/;
 const toLine = (text: string): string => text.split(LINE_BREAK).join(' ').trim();
 
 const formatPaths = (paths: readonly string[]): string =>
-  paths.flatMap((path) => (path.includes('`') ? [] : `\`${path}\``)).join(', ');
+  paths
+    .filter((path) => !path.includes('`'))
+    .map((path) => `\`${path}\``)
+    .join(', ');
 
 /** Keeps a title from being a field, or from opening a code block that hides the fields. */
 const escapeTitle = (title: string): string => title.replace(/^(?=\*\*[^*]+(?:\*\*\s*[::]|[::]\s*\*\*)|```|~~~)/, '\\');
@@ -32,13 +35,15 @@ export function formatRecordContent(record: DecisionRecord, getId: (location: Re
     Decision: record.summary,
     Links: formatPaths(record.links),
   };
+
+  const paragraphs = [escapeTitle(toLine(record.title) || toLine(record.path))];
+  for (const [name, value] of Object.entries(fields)) {
+    const line = toLine(value);
+    if (line !== '') paragraphs.push(`**${name}**: ${line}`);
+  }
+
   const quotedLines = record.document.split(LINE_BREAK).map((line) => (line === '' ? '>' : `> ${line}`));
-  const paragraphs = [
-    escapeTitle(toLine(record.title) || toLine(record.path)),
-    ...Object.entries(fields).flatMap(([name, value]) => (toLine(value) === '' ? [] : `**${name}**: ${toLine(value)}`)),
-    [DOCUMENT_LABEL, ...quotedLines].join('\n'),
-    `**Source**: ${toLine(record.path)}`,
-  ];
+  paragraphs.push([DOCUMENT_LABEL, ...quotedLines].join('\n'), `**Source**: ${toLine(record.path)}`);
   return paragraphs.join('\n\n').replaceAll('\0', '\uFFFD').toWellFormed();
 }
 

@@ -131,21 +131,25 @@ export function createFileJudge(files: readonly ReadCandidate[]): (file: ReadCan
   const toKey = ({ path, name }: Candidate): string => `${getParent(path)}/${getNameNumber(name)?.value ?? name}`;
   const numbers = new Set(files.filter((file) => !isNote(file)).map(toKey));
   const paths = new Set(files.map(({ path }) => path));
+
   const isRecord: Test = (file) => {
     const { path, home, name, kind, isNested, facts } = file;
     if (facts.isLog || path === home || isDecision(file)) return true;
     if (file.isListed === true) return isSerial(file) || !facts.isIndex;
+
     const isShared = kind === 'named' && isGeneralFolder(home);
     if (isSerial(file)) return !(isShared && isNested) || hasSections(file);
     if (facts.isIndex || file.mayBeLog || isShared) return false;
     if (isSeries) return hasStatus(file) && facts.sections.length > 1 && !isNote(file);
     return INDEX_NAME.test(toNameWords(name)) ? facts.sections.length > 1 : hasSections(file) || !isNested;
   };
+
   return (file) => {
     if (file.facts.isTemplate) return 'It is a template.';
     if (file.facts.records.length === 0) return 'It is empty.';
     if (file.isListed !== true && isNote(file) && !isDecision(file) && numbers.has(toKey(file)))
       return 'It is a note about a record.';
+
     const original = file.path.replace(/[._](?:[a-z]{2}(?:[-_][a-z]{2,4})?)(?=\.\w+$)/i, '');
     if (original !== file.path && paths.has(original)) return `It is a translation of ${original}.`;
     if (file.isListed === true) return isRecord(file) ? undefined : 'It is an index.';

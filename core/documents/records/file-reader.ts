@@ -63,10 +63,12 @@ export class FileReader {
 
   /** Returns those that were loaded. */
   get(candidates: readonly Candidate[]): readonly ReadCandidate[] {
-    return candidates.flatMap((candidate) => {
+    const loaded: ReadCandidate[] = [];
+    for (const candidate of candidates) {
       const facts = this.facts.get(candidate.path);
-      return facts === undefined ? [] : { ...candidate, facts };
-    });
+      if (facts !== undefined) loaded.push({ ...candidate, facts });
+    }
+    return loaded;
   }
 
   /** Adds what the `kep.yaml` beside a record says, where the record itself doesn't. */

@@ -61,6 +61,7 @@ function listEvidence(allRecords: readonly RecordName[], sha256: Sha256): readon
       ofEntry: ({ path }) => (path === undefined ? [] : [path]),
     },
   ];
+
   const hasLostFile = ({ path }: KnownEntry): boolean => path !== undefined && !recordsByPath.has(path);
   const byText = (
     ofRecord: (record: RecordName) => string | undefined,
@@ -70,6 +71,7 @@ function listEvidence(allRecords: readonly RecordName[], sha256: Sha256): readon
     ofEntry: (entry) => (hasLostFile(entry) ? toTextKeys(ofEntry(entry)) : []),
     isWeak: true,
   });
+
   return [
     {
       ofRecord: (record) => inFile(record.path, [deriveRecordId(record, sha256)]),
@@ -114,6 +116,7 @@ export function matchRecords<R extends RecordName, E extends KnownEntry>(
     const entriesByKey = groupBy(keyedEntries, ({ key }) => key);
     const unpaired = records.filter((record) => !pairs.has(record));
     const rivals = groupBy(isWeak ? unpaired : [], (record) => ofRecord(record).join('\n'));
+
     for (const record of unpaired) {
       const keys = ofRecord(record);
       if (isWeak && rivals.get(keys.join('\n'))?.length !== 1) continue;

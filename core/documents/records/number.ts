@@ -142,24 +142,28 @@ const NUMBER_IN_TITLE = new RegExp(
 export function splitTitleNumber(title: string, nameNumber?: RecordNumber): { number?: RecordNumber; rest: string } {
   const [prefix, words = '', digits = '', separator] = NUMBER_IN_TITLE.exec(title) ?? [];
   if (prefix === undefined) return { rest: title };
+
   const number = toNumber(words, digits);
+  const numbered = { number, rest: title.slice(prefix.length) };
+  const unnumbered = { rest: title };
+  const hasSeparator = separator !== undefined;
   const isSure = number.value === nameNumber?.value || /^0\d/.test(digits);
+  if (words === '') {
+    const isYear = /^(?:19|20)\d\d$/.test(digits);
+    return isSure || (hasSeparator && !isYear) ? numbered : unnumbered;
+  }
+
   const isCapitalized = !/[a-z]/.test(words);
   const isSeries = isKnownSeries(number.series) && (number.area === undefined || isCapitalized);
   // "RFC 7807 error bodies" is about someone else's RFC.
   const isOwnSeries =
     isSeries &&
-    (isGeneralSeries(number.series) ||
-      (separator !== undefined && (nameNumber === undefined || number.area !== undefined)));
-  const isNumber =
-    words === ''
-      ? isSure || (separator !== undefined && !/^(?:19|20)\d\d$/.test(digits))
-      : isOwnSeries ||
-        (isSure &&
-          (isSeries ||
-            number.series === nameNumber?.series ||
-            (isCapitalized && (separator !== undefined || digits.length > 2))));
-  return isNumber ? { number, rest: title.slice(prefix.length) } : { rest: title };
+    (isGeneralSeries(number.series) || (hasSeparator && (nameNumber === undefined || number.area !== undefined)));
+  if (isOwnSeries) return numbered;
+
+  const looksLikeLabel =
+    isSeries || number.series === nameNumber?.series || (isCapitalized && (hasSeparator || digits.length > 2));
+  return isSure && looksLikeLabel ? numbered : unnumbered;
 }
 
 /** Chooses between a record's numbers. A copied record may still have the number of its original in its title. */

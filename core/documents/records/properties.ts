@@ -61,6 +61,25 @@ const SCOPE_FIELD =
 const PATH = /^(?!\.\.|~|\w+:\/\/)(?:[\p{L}\p{N}_@.*/{},[\]()$+-]+)(?::[\d-]+)?$/u;
 const EXCLUSION = /\b(?:not|except|excluding|excluded|out of scope)\b(?![-_/.])/i;
 
+/** Removes the emphasis, escapes and punctuation around a word, and a leading `./` or `/`. */
+const toPath = (word: string): string =>
+  word
+    .replace(/^\*\*(\w.*[^/])\*\*:?$/, '$1')
+    .replaceAll(/\\(?=[*_])/g, '')
+    .replaceAll('\\', '/')
+    .replaceAll(/^\(?(?:\.?\/)?|\)?[.:]?$/g, '');
+
+/** Matches a glob, a folder with a slash at its end, or a file in a folder, such as `src/pay.ts:10-20`. */
+const EVIDENT_PATH = /\*[./]\S|\/\*|\/$|\/[^/]*\.\w+(?::[\d-]+)?$/;
+
+/** @param isAlone whether it is the only word on its line */
+function isPath(word: string, isAlone: boolean, exists: (file: string) => boolean): boolean {
+  if (!PATH.test(word) || !/\w/.test(word) || word.includes('../')) return false;
+  if (EVIDENT_PATH.test(word)) return true;
+  // "CI/CD" and "Node.js" only look like paths.
+  return (/[./]/.test(word) || isAlone) && exists(word);
+}
+
 /** Lists the paths and globs under a name such as "Applies To". */
 export function readAbout(
   parts: readonly LabeledPart[],
@@ -72,30 +91,13 @@ export function readAbout(
     const end = all.findIndex((line) => EXCLUSION.test(line) && /^#|:\W{0,4}$/.test(line));
     return all.slice(0, end === -1 ? undefined : end).map((line) => line.split(EXCLUSION, 1)[0] ?? '');
   });
+
   const paths = lines.flatMap((line) => {
     const text = line
       .replace(/^\s*(?:[-*+]|\d+\.) /, '')
       .replaceAll(/\[[^[\]]*\]\(([^()\s]*)\)/g, (_, target: string) => ` ${resolveLink(target) ?? ''} `);
     const words = text.match(/(?:\{[^{}\s]{0,99}\}|[^\s,;|`"']){1,300}/g) ?? [];
-    return (
-      words
-        .map((word) =>
-          word
-            .replace(/^\*\*(\w.*[^/])\*\*:?$/, '$1')
-            .replaceAll(/\\(?=[*_])/g, '')
-            .replaceAll('\\', '/')
-            .replaceAll(/^\(?(?:\.?\/)?|\)?[.:]?$/g, ''),
-        )
-        // "CI/CD" and "Node.js" only look like paths.
-        .filter(
-          (word) =>
-            PATH.test(word) &&
-            /\w/.test(word) &&
-            !word.includes('../') &&
-            (/\*[./]\S|\/\*|\/$|\/[^/]*\.\w+(?::[\d-]+)?$/.test(word) ||
-              ((/[./]/.test(word) || words.length === 1) && exists(word))),
-        )
-    );
+    return words.map(toPath).filter((word) => isPath(word, words.length === 1, exists));
   });
   return [...new Set(paths)].slice(0, MAX_PATHS);
 }

@@ -111,11 +111,13 @@ function readRecord({ path, name }: Location, markdown: string, exists: Exists, 
   const record = splitRecord(text, settings);
   const properties = listProperties(record);
   const entry = logEntry ?? convertRecordToDecision(record, [name, getName(getParent(path))]);
+
   const heading = readTitle(logEntry === undefined ? name : '', record, findHeadings(text)[0]?.level);
   const title =
     logEntry === undefined
       ? heading.title
       : readTitle('', { title: logEntry.title, parts: [], body: '' }).title || logEntry.title;
+
   const statusText = [findStatusText(record, text) || (logEntry?.fields['status'] ?? ''), ...listNoticeHeadings(record)]
     .join('\n\n')
     .trim();
@@ -123,12 +125,14 @@ function readRecord({ path, name }: Location, markdown: string, exists: Exists, 
     entry.fields['status'] === undefined
       ? statusText
       : [entry.fields['status'], ...listNoticeHeadings(record)].join('\n\n');
+
   const links = createLinkResolver(path, text, exists);
   const document = trimLines(heading.isInHeading ? removeTitleLine(markdown) : markdown);
   const readStatusFacts = (correct: (text: string) => string): StatusFacts => ({
     ...readStatus(path, { ...record, title }, correct(statusText)),
     claims: findClaims({ ...entry, fields: { ...entry.fields, status: correct(claimingStatus) } }, links),
   });
+
   const facts: RecordFacts = {
     source: path,
     key: entry.key,
@@ -171,6 +175,7 @@ function readMarkdown(location: Location, markdown: string, exists: Exists): Fil
     const isExplanation = explainsRecords(markdown, records);
     return { records, sections, isLog: true, isIndex: false, isTemplate: false, isExplanation };
   }
+
   const { facts, record, statusText, sections } = readRecord(location, markdown, exists);
   return {
     records: markdown.trim() === '' ? [] : [facts],

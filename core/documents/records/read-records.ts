@@ -49,6 +49,7 @@ async function selectFolders(candidates: readonly Candidate[], reader: FileReade
     sample: takeSample(files),
   }));
   await reader.load(folders.flatMap(({ sample }) => sample));
+
   const accepted: (readonly Candidate[])[] = [];
   const doubted: (readonly Candidate[])[] = [];
   for (const { files, sample } of folders) {
@@ -62,6 +63,7 @@ async function selectFolders(candidates: readonly Candidate[], reader: FileReade
     if (verdict === 'records') accepted.push(files);
     else if (verdict === 'doubtful') doubted.push(files);
   }
+
   await reader.load(accepted.flat().filter(mayBeRecord));
   return { accepted, doubted };
 }
@@ -112,10 +114,12 @@ function applyFolderStyle(files: readonly ReadCandidate[]): readonly StyledFacts
     usualSeries ??
     getFolderSeries(`${files[0]?.home ?? ''}/`) ??
     (count('proposal') > count('decision') ? 'rfc' : 'adr');
+
   const isByYear = records.every(
     ({ number }) => number === undefined || (number.series === '' && /^20[0-4]\d$/.test(String(number.value))),
   );
   const folderDateOrder = findCommonOrder(records.map(({ date }) => date));
+
   return records.map((record) => {
     const { number } = record;
     return {
@@ -227,10 +231,12 @@ function addFormerReadings(
       return Object.fromEntries(names.map((name) => [name, former[name]]));
     });
   };
+
   const withoutLimits = facts.map(undoLimits);
   const inVersion11 = listDifferences(facts);
   const inVersion9 = listDifferences(withoutLimits);
   const inVersion8 = listDifferences(withoutLimits.map(undoCorrections));
+
   return records.map((record, index) => {
     const readings = [
       inVersion11[index] ?? {},
@@ -264,15 +270,17 @@ export async function readRecords(
   const notes: RecordNote[] = [];
   const named = await listNamedFolders(tree, folders, skipped);
   const namedPaths = new Set(named.map(({ path }) => path));
-  const listedPaths = new Set(named.flatMap(({ path, isListed }) => (isListed === true ? path : [])));
+  const listedPaths = new Set(named.filter(({ isListed }) => isListed === true).map(({ path }) => path));
+
   const candidates = listCandidates(tree.paths, namedPaths, listedPaths).filter(
     ({ kind }) => folders.length === 0 || namedPaths.has('') || kind === 'named',
   );
   const reader = new FileReader(tree, cache);
   const { accepted, doubted } = await selectFolders(candidates, reader);
   const selected = await reader.addMetadata(accepted.flatMap((files) => selectFiles(files, reader, skipped)));
+
   const groups = [...groupBy(selected, ({ home }) => home).values()];
-  const homes = new Set(groups.flatMap(([first]) => first?.home ?? []));
+  const homes = new Set(selected.map(({ home }) => home));
   for (const path of tree.paths)
     if (isUnreadableDocument(path) && path.includes('/') && homes.has(getParent(path)))
       skipped.push({
@@ -287,14 +295,14 @@ export async function readRecords(
   const facts = statedFacts.map(archiveIfHistoric);
   const linked = linkRecords(facts);
   for (const { source, text } of linked.notices) notes.push({ path: source, message: `${capitalize(text)}.` });
-  const incomplete = new Set(
-    facts.flatMap(({ source, date, dateOrder, folderDateOrder, authors }) =>
-      chooseDay(date, dateOrder ?? folderDateOrder) === undefined || authors.length === 0 ? source : [],
-    ),
-  );
+
+  const incomplete = new Set<string>();
+  for (const { source, date, dateOrder, folderDateOrder, authors } of facts)
+    if (chooseDay(date, dateOrder ?? folderDateOrder) === undefined || authors.length === 0) incomplete.add(source);
   const origins = incomplete.size === 0 ? undefined : await tree.findOrigins?.([...incomplete]);
   const records = linked.records.map((record) => toRecord(record, origins?.get(record.source), notes));
   const hasChanged = linked.hasCrossedFolders || facts.some((record, index) => record !== statedFacts[index]);
+
   return {
     records: addFormerReadings(records, statedFacts, hasChanged, origins),
     folders: [...homes].sort(compareStrings),

@@ -10,7 +10,7 @@ const MAX_COMMIT_DISTANCE_MS = 13 * DAY_MS;
 
 /** @returns undefined unless the unambiguous dates agree */
 export function findCommonOrder(dates: readonly (FoundDate | undefined)[]): DateOrder {
-  const [order, otherOrder] = new Set(dates.flatMap((date) => date?.order ?? []));
+  const [order, otherOrder] = new Set(dates.map((date) => date?.order).filter((found) => found !== undefined));
   return otherOrder === undefined ? order : undefined;
 }
 

@@ -154,20 +154,12 @@ function readClaims(
 
 /** Finds an item such as "The login parts of ADR 94" in a list of replaced records. */
 function findReplacedParts({ place, field, text }: ClaimSource, links: LinkResolver): readonly ReplacementClaim[] {
-  return [...(place === 'prose' ? [] : text.matchAll(/\b(?:parts?|sections?|portions?) of /gi))].map(
-    ({ 0: words, index }) => {
-      const rest = text.slice(index + words.length, index + MAX_LOOKAHEAD);
-      const { references } = readReferences(rest, links, { isExplicit: false, allowsTitle: false });
-      return {
-        direction: 'predecessor',
-        isPartial: true,
-        place,
-        field,
-        text: words,
-        references: references.slice(0, 1),
-      };
-    },
-  );
+  if (place === 'prose') return [];
+  return [...text.matchAll(/\b(?:parts?|sections?|portions?) of /gi)].map(({ 0: words, index }) => {
+    const rest = text.slice(index + words.length, index + MAX_LOOKAHEAD);
+    const { references } = readReferences(rest, links, { isExplicit: false, allowsTitle: false });
+    return { direction: 'predecessor', isPartial: true, place, field, text: words, references: references.slice(0, 1) };
+  });
 }
 
 function toClaimSource(field: string, value: string): ClaimSource {

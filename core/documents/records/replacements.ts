@@ -96,9 +96,9 @@ class ReplacementLinker<R extends ClaimingRecord> {
       ({ direction, isPartial }) => direction === 'predecessor' && !isPartial,
     );
     // Front matter can't say that only a part is meant.
-    const amended = new Set(
-      record.resolvedClaims.flatMap(({ isPartial, place, targets }) => (isPartial && place !== 'prose' ? targets : [])),
-    );
+    const amendments = record.resolvedClaims.filter(({ isPartial, place }) => isPartial && place !== 'prose');
+    const amended = new Set(amendments.flatMap(({ targets }) => targets));
+
     for (const target of claims.flatMap(({ targets }) => targets)) {
       if (target === undefined || amended.has(target)) continue;
       if (!target.candidates.has(record) && target.amenders.has(record)) {
@@ -175,6 +175,7 @@ export function linkRecords<R extends ClaimingRecord>(
     predecessors: new Set(),
   }));
   if (records.every(({ claims }) => claims.length === 0)) return { records, notices: [], hasCrossedFolders: false };
+
   // The result must not depend on the order of the files, or on dates, which a dry run doesn't look up.
   const sorted = records.toSorted(
     (a, b) => (a.number?.value ?? 0) - (b.number?.value ?? 0) || compareStrings(a.source, b.source),
@@ -183,6 +184,7 @@ export function linkRecords<R extends ClaimingRecord>(
   for (const record of records) record.resolvedClaims = record.claims.map((claim) => linker.resolve(record, claim));
   for (const record of sorted) linker.addNamedSuccessors(record);
   for (const record of sorted) linker.addNamedPredecessors(record);
+
   const replacedRecords = new Set(sorted.flatMap(({ predecessors }) => [...predecessors]));
   for (const record of sorted) if (record.predecessors.size > 0) linker.retirePredecessors(record, replacedRecords);
   linker.breakCycles(sorted);

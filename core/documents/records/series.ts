@@ -46,10 +46,12 @@ function findSeparateTopics(topics: ReadonlyMap<string, readonly NamedRecord[]>)
     (value) => value,
   );
   const descending = [...uses.keys()].sort((a, b) => b - a);
+
   const isSeparate = ({ numbers }: (typeof runs)[number]): boolean => {
     const first = numbers.reduce((a, b) => Math.min(a, b));
     if (first >= BLOCK_SIZE) return first % BLOCK_SIZE <= 1 && !uses.has(first - 1) && !uses.has(first - 2);
     if (Number.isNaN(first) || first > 2) return false;
+
     const own = new Set(numbers);
     const isShared = (value: number): boolean => uses.get(value)?.length !== 1;
     const otherMax = descending.find((value) => !own.has(value) || isShared(value)) ?? 0;
@@ -57,6 +59,7 @@ function findSeparateTopics(topics: ReadonlyMap<string, readonly NamedRecord[]>)
     // A few shared numbers are duplicates.
     return sharedCount >= first && 2 * sharedCount > numbers.filter((value) => value <= otherMax).length;
   };
+
   return new Set(runs.filter(isSeparate).map(({ topic }) => topic));
 }
 
@@ -81,7 +84,8 @@ export function listSeries<R extends NamedRecord>(records: readonly R[]): Series
 const MIN_SUCCESSORS = 3;
 
 function isLatest(series: Series<NamedRecord>, rivals: readonly Series<NamedRecord>[]): boolean {
-  const listDates = ({ records }: Series<NamedRecord>): string[] => records.flatMap(({ date }) => date ?? []);
+  const listDates = ({ records }: Series<NamedRecord>): string[] =>
+    records.map(({ date }) => date).filter((date) => date !== undefined);
   const lastOther = rivals
     .filter((rival) => rival !== series)
     .flatMap(listDates)

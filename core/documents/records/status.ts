@@ -99,20 +99,29 @@ function describe(stage: DeclaredStage, lines: readonly string[]): RecordStatus 
   };
 }
 
+/** Lists the values of the status fields, and of headings such as "Status: Accepted". */
+function listStatedStatuses({ parts }: RecordParts): string[] {
+  const statuses: string[] = [];
+  for (const [index, { name, text }] of parts.entries()) {
+    if (classifyFieldName(name) === 'status') {
+      // The status may itself be written as the next heading.
+      const nextName = parts[index + 1]?.name ?? '';
+      const isInNextName =
+        text.trim() === '' && classifyStatusText(nextName) !== undefined && classifyFieldName(nextName) === undefined;
+      statuses.push(isInNextName ? nextName : removeSubsections(text));
+    } else {
+      const [, label = '', inHeading = ''] = /^([^:：]{1,30})[:：](.+)/.exec(name) ?? [];
+      if (classifyFieldName(label) === 'status') statuses.push(inHeading);
+    }
+  }
+  return statuses;
+}
+
 /** Returns what a record's front matter, labels, tables and headings say about its status. */
 export function findStatusText(record: RecordParts, text: string): string {
-  const stated = record.parts.flatMap(({ name, text: value }, index) => {
-    if (classifyFieldName(name) === 'status') {
-      const nextName = record.parts[index + 1]?.name ?? '';
-      return value.trim() === '' &&
-        classifyStatusText(nextName) !== undefined &&
-        classifyFieldName(nextName) === undefined
-        ? nextName
-        : removeSubsections(value);
-    }
-    const [, label = '', inHeading = ''] = /^([^:：]{1,30})[:：](.+)/.exec(name) ?? [];
-    return classifyFieldName(label) === 'status' ? inHeading : [];
-  });
+  const stated = listStatedStatuses(record).join('\n\n').trim();
+  if (stated !== '') return stated;
+
   const [top = ''] = text
     .slice(0, MAX_SCANNED_LENGTH)
     .split(/^#+ .*(?:option|alternativ|decision\b(?! record)).*\n(?<=\n.*\n)/im, 1);
@@ -121,28 +130,31 @@ export function findStatusText(record: RecordParts, text: string): string {
     /(!\[[^[\]]*\]\([^()\s]*\/badge\/status-[^()]*\))/i.exec(top) ??
     /^(?:#{3,6} status\n|\*\*status\*\*)\s{1,9}(.+)/im.exec(top) ??
     [];
-  return (
-    stated.join('\n\n').trim() ||
-    removeSubsections(findMissingStatus(record) ?? inline ?? findEmbeddedStatus(top) ?? '')
-  );
+  return removeSubsections(findMissingStatus(record) ?? inline ?? findEmbeddedStatus(top) ?? '');
+}
+
+/** @param isAtTop whether no section for the context or the decision comes before it */
+function readNotice({ name, text }: RecordParts['parts'][number], isAtTop: boolean): string | undefined {
+  const [line = ''] = text.trimStart().split('\n', 1);
+  if (classifyFieldName(name) === 'decision' && /^\W{0,4}super[sc]eded by /i.test(line)) return line;
+
+  const isSection = text === '' || text.startsWith('\n');
+  if (!isSection || !isNoticeHeading(name)) return undefined;
+  if (/ by\W+\w/i.test(name)) return name;
+
+  // A template may have a section such as "Superseded by", which most records leave empty.
+  const endsWithBy = / by\W*$/i.test(name);
+  const isUnused = line === '' ? endsWithBy : isPlaceholder(line) || /^\W*(?:no|not|none|n\/a)\b/i.test(line);
+  if (isUnused || !isAtTop) return undefined;
+  return endsWithBy || /^by /i.test(line) ? `${name} ${line}` : `${name}\n\n${line}`;
 }
 
 /** Lists the headings that say that the record is obsolete. Below the decision, "Deprecated" is about something else. */
 export function listNoticeHeadings({ title = '', parts, body }: RecordParts): readonly string[] {
   const firstSection = parts.findIndex(({ name }) => ['context', 'decision'].includes(classifyFieldName(name) ?? ''));
-  const sections = parts.flatMap(({ name, text }, index) => {
-    const isSection = text === '' || text.startsWith('\n');
-    const [line = ''] = text.trimStart().split('\n', 1);
-    if (classifyFieldName(name) === 'decision' && /^\W{0,4}super[sc]eded by /i.test(line)) return line;
-    if (!isSection || !isNoticeHeading(name)) return [];
-    if (/ by\W+\w/i.test(name)) return name;
-    const isUnused =
-      line === '' ? / by\W*$/i.test(name) : isPlaceholder(line) || /^\W*(?:no|not|none|n\/a)\b/i.test(line);
-    return !isUnused && index < Math.max(1, firstSection)
-      ? `${name}${/ by\W*$/i.test(name) || /^by /i.test(line) ? ' ' : '\n\n'}${line}`
-      : [];
-  });
-  return [...[title, ...(body.match(/(?<=^(?:> )?#{1,6} ).+/gm) ?? [])].filter(isNoticeHeading), ...sections];
+  const notices = parts.map((part, index) => readNotice(part, index < Math.max(1, firstSection)));
+  const headings = [title, ...(body.match(/(?<=^(?:> )?#{1,6} ).+/gm) ?? [])];
+  return [...headings.filter(isNoticeHeading), ...notices.filter((notice) => notice !== undefined)];
 }
 
 /** Reads a marker in the title, a notice below it, or a field such as `superseded-by`. */
@@ -157,6 +169,7 @@ function readMarkers({ title = '', parts, body }: RecordParts, hasStatus: boolea
   const notes = parts
     .filter(({ name, text }) => /^(?:note|warning|update|important)$/i.test(name) && !text.startsWith('\n'))
     .map(({ text }) => text);
+
   const [firstLine = '', ...otherLines] = body
     .slice(0, MAX_SCANNED_LENGTH)
     .split('\n')
@@ -166,12 +179,14 @@ function readMarkers({ title = '', parts, body }: RecordParts, hasStatus: boolea
       line,
     ),
   );
+
   const isOverruled = [firstLine, ...otherLines.slice(0, 4), ...notes].some((line) =>
     /\d\S{0,200} (?:which )?super[sc]edes this (?:adr|decision|record|one)(?:\.|$)/i.test(
       line.slice(0, MAX_SCANNED_LENGTH),
     ),
   );
   if (isOverruled) return { stage: 'obsolete', status: 'Superseded' };
+
   for (const line of ['', firstLine, ...notices, ...fields]) {
     const stage = getDeclaredStage({ content: `${title}\n\n${line}` });
     if (stage !== 'current') return describe(stage, [line || title]);

@@ -40,20 +40,29 @@ interface SectionBlock {
 /** Lists a section's paragraphs and top-level items, without the subsections about other options. */
 function listSectionBlocks(section: string): readonly SectionBlock[] {
   const source = section.slice(0, MAX_SCANNED_LENGTH).replaceAll(/^ {0,3}> ?/gm, '');
+  const blocks: SectionBlock[] = [];
   let skippedLevel = Infinity;
-  return scanBlocks(source).flatMap((block): SectionBlock | readonly [] => {
+  for (const block of scanBlocks(source)) {
     if (block.kind === 'heading' && block.level <= skippedLevel) {
       const heading = toPlainText(source.slice(block.textStart, block.textEnd));
       skippedLevel = OTHER_TOPIC.test(heading) && !CHOSEN.test(heading) ? block.level : Infinity;
     }
-    if (skippedLevel !== Infinity || block.kind === 'item' || block.depth > 1) return [];
+    if (skippedLevel !== Infinity || block.kind === 'item' || block.depth > 1) continue;
+
     const text = source.slice(block.start, block.end);
-    if (block.kind !== 'paragraph' || /^\||-\s?\|\s?:?-|^\[[^[\]]+\]: /.test(text))
-      return block.depth > 0 ? [] : { kind: block.kind === 'heading' ? 'heading' : 'other', text: '' };
+    if (block.kind !== 'paragraph' || /^\||-\s?\|\s?:?-|^\[[^[\]]+\]: /.test(text)) {
+      if (block.depth === 0) blocks.push({ kind: block.kind === 'heading' ? 'heading' : 'other', text: '' });
+      continue;
+    }
+
     // A bold line serves as a heading, so it doesn't continue in the next line.
     const marked = text.replace(/^\[[ x]\] /i, '').replace(/^(\*\*[^*\n]+[^*\n.:])\*\* *\n(?= *\p{Lu})/u, '$1**. ');
-    return { kind: block.depth > 0 ? 'item' : 'paragraph', text: toPlainText(marked).replaceAll(EMPTY_REASON, '') };
-  });
+    blocks.push({
+      kind: block.depth > 0 ? 'item' : 'paragraph',
+      text: toPlainText(marked).replaceAll(EMPTY_REASON, ''),
+    });
+  }
+  return blocks;
 }
 
 /** Takes texts while they fit, and always the first. */
@@ -155,8 +164,10 @@ export function summarize(title: string, { parts, body }: RecordParts): string {
     const index = sentences.findIndex((sentence) => pattern.test(sentence));
     return index === -1 ? [] : sentences.slice(index);
   };
+
   const named = read((name) => isDecisionHeading(name) && classifyFieldName(name) === 'decision');
   const decision = named.length > 0 ? named : read(isDecisionHeading);
+  // The first of these that says more than the title wins.
   const sources = [
     () => (INTENDS.test(decision[0] ?? '') ? [] : from(decision.slice(0, 8), DECIDES)),
     () => decision,
@@ -177,15 +188,14 @@ export function summarize(title: string, { parts, body }: RecordParts): string {
             ...read((name) => isSummaryHeading(name) || classifyFieldName(name) === 'context'),
           ],
   ];
+
   for (const source of sources) {
     const sentences = source()
       .slice(0, 12)
       .filter((sentence) => listWords(sentence).some((word) => !titleWords.has(word)));
-    if (sentences.length > 0)
-      return shorten(takeWords(sentences, MAX_WORDS, ENOUGH_WORDS).join(' ')).replace(
-        /^(?:we|the|use|to|an?) /,
-        capitalize,
-      );
+    if (sentences.length === 0) continue;
+    const summary = shorten(takeWords(sentences, MAX_WORDS, ENOUGH_WORDS).join(' '));
+    return summary.replace(/^(?:we|the|use|to|an?) /, capitalize);
   }
   return '';
 }

@@ -52,26 +52,25 @@ function parseItem(line = '') {
   return term === undefined ? undefined : { marker: '', term, text: description, kind };
 }
 
+/** Matches `[[id]]`, `[[id,Label]]`, `[#id]` or `[id="id"]` above a heading. */
+const SECTION_ID = /^\[(?:\[|#|id="?)([\w.:-]+)(?:, ?([^\]]+)(?=\]\]))?/;
+
+/** A section without an ID gets one from its title: "Next steps" becomes `_next_steps`. */
+function toDefaultId(title: string): string {
+  const words = title.toLowerCase().replaceAll(/[^\p{L}\p{N}_ .-]/gu, '');
+  return `_${words.replaceAll(/[ .-]+/g, '_')}`;
+}
+
 /** Maps the IDs of a document's sections to their titles. */
 function collectTitles(lines: readonly string[]): ReadonlyMap<string, string> {
-  return new Map(
-    lines.flatMap((line, index) => {
-      const title = HEADING.exec(line)?.[2];
-      if (title === undefined) return [];
-      const [, id, label = title] =
-        /^\[(?:\[|#|id="?)([\w.:-]+)(?:, ?([^\]]+)(?=\]\]))?/.exec(lines[index - 1] ?? '') ?? [];
-      return [
-        [
-          id ??
-            `_${title
-              .toLowerCase()
-              .replaceAll(/[^\p{L}\p{N}_ .-]/gu, '')
-              .replaceAll(/[ .-]+/g, '_')}`,
-          label,
-        ] as const,
-      ];
-    }),
-  );
+  const titles = new Map<string, string>();
+  for (const [index, line] of lines.entries()) {
+    const title = HEADING.exec(line)?.[2];
+    if (title === undefined) continue;
+    const [, id, label = title] = SECTION_ID.exec(lines[index - 1] ?? '') ?? [];
+    titles.set(id ?? toDefaultId(title), label);
+  }
+  return titles;
 }
 
 /** Reads the blocks of a document, or of a block that contains others. */
@@ -134,22 +133,26 @@ class BlockReader {
   private readContent(attributes: string, openKinds: readonly string[]): string {
     const line = this.lines[this.index] ?? '';
     const style = getFirstAttribute(attributes).replace(/[#.%].*/, '');
+
     if (isDelimiter(line)) {
       const start = this.index + 1;
       this.index = findLine(this.lines, start, (next) => next === getClosingDelimiter(line)) + 1;
       return this.convertBlock(line, this.lines.slice(start, this.index - 1), style, attributes);
     }
+
     if (VERBATIM_STYLE.test(style)) {
       const start = this.index;
       this.index = findLine(this.lines, start + 1, (next) => next === '' || (next === '+' && openKinds.length > 0));
       return this.convertBlock('', this.lines.slice(start, this.index), style, attributes);
     }
+
     const singleLine = this.convertSingleLine(line);
     if (singleLine !== undefined) {
       this.index++;
       return singleLine;
     }
     if (parseItem(line) !== undefined) return this.readList(openKinds);
+
     const lines = this.takeParagraph(openKinds.length > 0);
     if (/^\s/.test(line)) return writeCode(dedent(lines));
     if (/^(?:quote|verse)$/.test(style) || ADMONITION.test(style))
@@ -174,6 +177,7 @@ class BlockReader {
     const [, second = '', third = ''] = (`,${attributes}`.match(/,(?: ?"[^"]*"|[^,]*)/g) ?? []).map((text) =>
       getFirstAttribute(text.slice(1).trim()),
     );
+
     if (/^[|,:!]/.test(delimiter)) {
       const { rows, hasHeader } = readAsciiDocTable(delimiter, lines, attributes);
       return writeTable(
@@ -181,13 +185,16 @@ class BlockReader {
         hasHeader,
       );
     }
+
     if (delimiter.startsWith('`')) return writeCode(lines, delimiter.slice(3).trim());
     if (VERBATIM_STYLE.test(style) || /^(?:---|\.)/.test(delimiter))
       return writeCode(lines, /^(?:source|listing|literal|code|)$/.test(style) ? second : style);
     if (delimiter.startsWith('+')) return lines.join('\n').trim();
+
     const text = this.convertNested(lines);
     if (ADMONITION.test(style)) return writeAdmonition(style, text);
     if (!delimiter.startsWith('_') && !/^(?:quote|verse)$/.test(style)) return text;
+
     const attribution = [second, third].filter((part) => part !== '').join(', ');
     return writeQuote(joinBlocks([text, attribution === '' ? '' : `— ${this.convertInline(attribution)}`]));
   }
@@ -201,6 +208,7 @@ class BlockReader {
     const { kind = '' } = parseItem(this.lines[this.index]) ?? {};
     const openKinds = [...outerKinds, kind];
     checkDepth(this.depth + openKinds.length);
+
     const items: string[] = [];
     for (
       let item = parseItem(this.lines[this.index]);
@@ -210,6 +218,7 @@ class BlockReader {
       this.index = this.findText();
       const text = this.readItemText(item.text, item.term !== undefined);
       const body = this.readAttachedBlocks(text, openKinds);
+
       const number = /\d+/.exec(item.marker)?.[0] ?? items.length + 1;
       if (item.term !== undefined)
         items.push(writeItem('-', `${this.convertInline(item.term)}:${text === '' ? '' : ' '}${body}`));

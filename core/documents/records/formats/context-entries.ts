@@ -14,12 +14,14 @@ export function readContextEntries(type: EntryType, text: string, isThemeFile: b
   const isContextFormat =
     type === 'learning' || contextEntries.some(({ span }) => /^#+[ \t]+\[\d/.test(text.slice(span.start)));
   if (!isContextFormat) return NO_ENTRIES;
+
   const entries = contextEntries.map(({ id, title, date, content }): ParsedEntry => {
     const { body } = splitContent(content);
     const entry = { type, key: `[${date ?? ''}] ${title}`, id, title, fields: {}, body, isContextFormat: true };
     const former = isThemeFile && { former: { id, heading: getEntryHeading({ title, date }) } };
     return { ...entry, ...former, date: date === undefined ? undefined : { day: date, text: date } };
   });
+
   const textsBetween = contextEntries.map(({ span }, index) =>
     text.slice(contextEntries[index - 1]?.span.end ?? 0, span.start),
   );

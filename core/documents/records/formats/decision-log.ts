@@ -40,6 +40,7 @@ function readListDecisions(text: string) {
     const decision = itemText.replaceAll(/^ {1,4}/gm, '');
     const title = extractLeadingPhrase(decision);
     if (title === undefined || LINK_TO_FILE.test(decision)) continue;
+
     remainingText += text.slice(offset, item.start);
     offset = item.end;
     entries.push({
@@ -50,6 +51,7 @@ function readListDecisions(text: string) {
       fields: omitRepeatedTitle({ decision }, title),
     });
   }
+
   return {
     entries,
     rest: (remainingText + text.slice(offset)).trim(),
@@ -89,11 +91,10 @@ function removeDate(title: string): string {
 /** Extracts labeled parts from a "Decision" section, where decision logs often use labels instead of subheadings. */
 function expandLabeledParts(record: RecordParts): RecordParts {
   const parts = record.parts.flatMap((part) => {
-    const { parts: labeledParts, remainingText } =
-      classifyFieldName(part.name) === 'decision' ? findLabeledParts(part.text) : { parts: [], remainingText: '' };
-    return labeledParts.some(({ name }) => isStandardFieldName(name))
-      ? [{ name: part.name, text: remainingText }, ...labeledParts]
-      : [part];
+    if (classifyFieldName(part.name) !== 'decision') return [part];
+    const { parts: labeledParts, remainingText } = findLabeledParts(part.text);
+    if (!labeledParts.some(({ name }) => isStandardFieldName(name))) return [part];
+    return [{ name: part.name, text: remainingText }, ...labeledParts];
   });
   return { ...record, parts };
 }
@@ -148,6 +149,7 @@ class DecisionLogReader {
     }
     if (logTables.length < tables.length) return text.trim();
     if (!this.isNamedAsLog || sections.length > 0 || remainingText === '') return remainingText;
+
     const isMeantAsDecision =
       this.decisionSections.size === 0 ||
       findDate(title) !== undefined ||
@@ -161,6 +163,7 @@ class DecisionLogReader {
       this.addDecision(section, date);
       return '';
     }
+
     this.entries.push(...decisionItems.entries.map((entry) => ({ ...entry, date })));
     return decisionItems.rest;
   }

@@ -124,10 +124,8 @@ const readHeading = (text: string, { textStart, textEnd }: HeadingBlock): string
  */
 function selectSectionHeadings(headings: readonly HeadingBlock[], text: string): readonly HeadingBlock[] {
   const fieldHeadings = new Set(headings.filter((heading) => isStandardFieldName(readHeading(text, heading))));
-  const highestLevel = [...(fieldHeadings.size === 0 ? headings : fieldHeadings)].reduce(
-    (minLevel, heading) => Math.min(minLevel, heading.level),
-    Infinity,
-  );
+  const rankedHeadings = fieldHeadings.size === 0 ? headings : [...fieldHeadings];
+  const highestLevel = rankedHeadings.reduce((minLevel, heading) => Math.min(minLevel, heading.level), Infinity);
   const level = Math.max(2, highestLevel);
 
   let isInField = false;

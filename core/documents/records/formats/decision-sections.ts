@@ -32,6 +32,7 @@ export function groupDecisionParts(section: Section): Section {
   const firstName = sections[startIndex]?.title ?? '';
   const firstFieldName = classifyFieldName(firstName);
   const isLog = section.title === '' || isLogTitle(section.title);
+
   // One record may have two sections for the same field, such as Context and Problem.
   const repeatsFirstField = ({ title }: Section, index: number): boolean => {
     if (!isStandardFieldName(title) || classifyFieldName(title) !== firstFieldName) return false;
@@ -44,10 +45,12 @@ export function groupDecisionParts(section: Section): Section {
       (subsection, index) => DECISION_HEADING.test(subsection.title) || repeatsFirstField(subsection, index),
     ),
   );
+
   const isFlat =
     sections.some(({ title }) => isStandardFieldName(title)) &&
     (firstSections.size > 1 || sections.some(({ title }) => DECISION_HEADING.test(title)));
   if (!isFlat) return { ...section, sections: sections.map(groupDecisionParts) };
+
   const decisionSections: Section[] = [];
   for (const subsection of sections.slice(startIndex)) {
     const currentDecision = decisionSections.at(-1);

@@ -156,6 +156,7 @@ export function findLabeledParts(text: string): {
       labeledValues.push(...tableParts.map((part) => ({ ...part, continuationLines: [] })));
       continue;
     }
+
     const tableStart = isCode ? -1 : findTableStart(lines);
     const rowLabels = (tableStart < 0 ? undefined : readPropertyRows(lines.slice(tableStart))) ?? [];
     const textLines = lines.slice(0, lines.length - rowLabels.length);
@@ -164,6 +165,7 @@ export function findLabeledParts(text: string): {
     );
     const labels = [...lineLabels, ...rowLabels];
     const isLabelList = !isCode && labels.every((label) => label !== undefined);
+
     let targetLines =
       openValue !== undefined && continuesInNextParagraph(openValue) ? openValue.continuationLines : remainingLines;
     targetLines.push('');
@@ -184,6 +186,7 @@ export function findLabeledParts(text: string): {
     }
     if (targetLines === remainingLines) openValue = undefined;
   }
+
   return {
     parts: labeledValues.map((value) => ({ name: value.name, text: joinValueLines(value) })),
     remainingText: remainingLines.join('\n').trim(),
@@ -231,9 +234,11 @@ export function findEmbeddedStatus(text: string): string | undefined {
   );
   const prose = proseLines.join('\n');
   const part = findLabeledParts(prose).parts.find(({ name }) => classifyFieldName(name) === 'status');
-  return (
-    part?.text ??
-    splitParagraphs(prose).flatMap((paragraph) => findWideTableStatus(paragraph) ?? [])[0] ??
-    findHtmlTableStatus(prose)
-  );
+  if (part !== undefined) return part.text;
+
+  for (const paragraph of splitParagraphs(prose)) {
+    const status = findWideTableStatus(paragraph);
+    if (status !== undefined) return status;
+  }
+  return findHtmlTableStatus(prose);
 }

@@ -61,7 +61,8 @@ function readMarkedLines(lines: Lines, start: number, markerWidth: number): read
   const firstLine = (lines[start] ?? '').slice(markerWidth);
   const rest = lines.slice(start + 1, end);
   const isAligned = firstLine !== '' && rest.every((line) => isBlank(line.slice(0, markerWidth)));
-  return [[firstLine, ...(isAligned ? rest.map((line) => line.slice(markerWidth)) : dedent(rest))], end];
+  const body = isAligned ? rest.map((line) => line.slice(markerWidth)) : dedent(rest);
+  return [[firstLine, ...body], end];
 }
 
 function splitItems(lines: Lines): readonly Lines[] {
@@ -81,21 +82,17 @@ function splitDirective(lines: Lines) {
     headEnd,
     findLine(lines, 1, (line) => FIELD.test(line)),
   );
+
   const options = new Map<string, string>();
   let end = optionsStart;
   while (end < headEnd && FIELD.test(lines[end] ?? '')) {
     const [marker = '', name = ''] = FIELD.exec(lines[end] ?? '') ?? [];
-    const [value, valueEnd] = readMarkedLines(
-      lines.slice(
-        end,
-        findLine(lines, end + 1, (line) => !isIndented(line)),
-      ),
-      0,
-      marker.length,
-    );
+    const optionEnd = findLine(lines, end + 1, (line) => !isIndented(line));
+    const [value, valueEnd] = readMarkedLines(lines.slice(end, optionEnd), 0, marker.length);
     options.set(name, value.join(' ').trim());
     end += valueEnd;
   }
+
   return { argumentLines: lines.slice(0, optionsStart), options, content: dedent(lines.slice(end)) };
 }
 
@@ -143,10 +140,12 @@ class RstConverter {
       // People indent lists, code and tables without meaning a quotation.
       return [/^(?:$|[-*+] |\d+[.)] |```|\||!\[|>)/.test(text) ? text : writeQuote(text), end];
     }
+
     if (/^\.\.(?: |$)/.test(line) || isDefinition(line)) return this.readExplicitMarkup(lines, start);
     const fenceEnd = findFenceEnd(lines, start);
     if (fenceEnd !== undefined)
       return [writeCode(lines.slice(start + 1, fenceEnd - 1), line.slice(3).trim()), fenceEnd];
+
     const table = readRstTable(lines, start);
     if (table !== undefined) return [this.convertTable(table.rows, table.hasHeader), table.end];
     return (
@@ -186,6 +185,7 @@ class RstConverter {
     const nextLine = lines[start + 1] ?? '';
     // A sentence can start like an item, as in "A. Smith wrote", but its next line isn't indented.
     if (pattern === ENUMERATOR && /^\S/.test(nextLine) && !ENUMERATOR.test(nextLine)) return undefined;
+
     let markdown = '';
     let end = start;
     let number = 0;
@@ -193,6 +193,7 @@ class RstConverter {
       const [marker = ''] = pattern.exec(lines[index] ?? '') ?? [];
       const gap = index > end ? '\n\n' : '\n';
       const separator = index === start ? '' : gap;
+
       const [itemLines, itemEnd] = readMarkedLines(lines, index, marker.length);
       const text = this.convert(itemLines);
       number = Number(/\d+/.exec(marker)?.[0] ?? number + 1);
@@ -224,18 +225,10 @@ class RstConverter {
       if (firstLine.startsWith('>')) return [writeCode(blockLines), end];
       // A Markdown table isn't valid here, but its author meant a table.
       if (/^\|[-:| ]{3,}$/.test(blockLines[1] ?? '')) return [this.inline.convert(blockLines.join('\n')), end];
-      return [
-        writeParagraph(
-          this.inline.convert(
-            blockLines
-              .map((line) => line.replace(/^\|? */, line.startsWith('|') ? '\n' : ''))
-              .join('\n')
-              .trim(),
-          ),
-        ),
-        end,
-      ];
+      const unmarkedLines = blockLines.map((line) => line.replace(/^\|? */, line.startsWith('|') ? '\n' : ''));
+      return [writeParagraph(this.inline.convert(unmarkedLines.join('\n').trim())), end];
     }
+
     // Comments and titles that lack a blank line above them are still meant as such.
     const end = findLine(
       lines,
@@ -248,12 +241,14 @@ class RstConverter {
         /^([=~^-])\1{3,}$/.test(lines[index + 1] ?? ''),
     );
     const text = lines.slice(start, end).join('\n');
+
     const indentedEnd = findIndentedEnd(lines, end);
     if (text.endsWith('::')) {
       const introduction = /(?:^|\s)::$/.test(text) ? text.slice(0, -2).trimEnd() : text.slice(0, -1);
       const code = writeCode(skipBlankLines(dedent(lines.slice(end, indentedEnd))));
       return [joinBlocks([writeParagraph(this.inline.convert(introduction)), code]), indentedEnd];
     }
+
     const paragraph = writeParagraph(this.inline.convert(text));
     if (!isIndented(lines[end])) return [paragraph, end];
     const definition = this.convert(dedent(lines.slice(end, indentedEnd)));
@@ -283,6 +278,7 @@ class RstConverter {
     const [firstLine = '', ...nextLines] = argumentLines;
     const convertAll = (): string => this.convert([...argumentLines, ...content]);
     const writeTitle = (title = argument): string => (title === '' ? '' : `*${this.inline.convert(title)}*`);
+
     if (CODE_DIRECTIVE.test(name))
       return joinBlocks([
         writeTitle(options.get('caption') ?? ''),
@@ -293,12 +289,14 @@ class RstConverter {
     if (ADMONITION.test(name)) return writeAdmonition(name.replace('seealso', 'see also'), convertAll());
     if (VERSION_NOTE.test(name)) return writeAdmonition(name.replace(/^version-?(.*)/, '$1 in version'), convertAll());
     if (name === 'toctree' && this.options.hasSiteLinks === true && !options.has('hidden')) return writeToctree(lines);
+
     const isForHtml = /(?<!not )\bhtml|^not (?!html)/.test(argument) && !/\band (?!not |html)/.test(argument);
     const isForOtherOutput = (name === 'raw' || name === 'only') && !isForHtml;
     if (SETTING_DIRECTIVE.test(name) || isForOtherOutput) {
       this.settings.push(`${name}:: ${lines.join('\n')}`);
       return '';
     }
+
     if (WRAPPER_DIRECTIVE.test(name)) return this.convert(content);
     switch (name) {
       case 'admonition':

@@ -37,6 +37,7 @@ export const findHeadings = (text: string): readonly HeadingBlock[] =>
 export function buildSectionTree(text: string): Section {
   const headings = findHeadings(text);
   const sectionEnds = findSectionEnds(headings, text.length);
+
   let headingIndex = 0;
   const readSectionsUpTo = (end: number): readonly Section[] => {
     const sections: Section[] = [];
@@ -55,6 +56,7 @@ export function buildSectionTree(text: string): Section {
     }
     return sections;
   };
+
   return {
     title: '',
     fullText: text,

@@ -23,6 +23,7 @@ function nameMonth(month: number, example: string): string | undefined {
 export function formatDay(day: string, examples: readonly string[]): string {
   const [year = '', month = '', dayOfMonth = ''] = day.split('-');
   const model = examples.find((example) => /\d{4}/.test(example)) ?? '';
+
   const [worded, afterDay, oldMonth = afterDay ?? ''] = WORDED_DAY.exec(model) ?? [];
   const monthName = worded && nameMonth(Number(month), oldMonth);
   if (worded && monthName) {
@@ -33,9 +34,11 @@ export function formatDay(day: string, examples: readonly string[]): string {
       .replace(/(?<=\d)[a-z]{2}/, ordinal)
       .replace(oldMonth, monthName);
   }
+
   const [, onlyMonth = ''] = /^(\p{L}{3,}) \d{4}$/u.exec(model) ?? [];
   const presentMonth = onlyMonth && nameMonth(Number(month), onlyMonth);
   if (presentMonth) return `${presentMonth} ${year}`;
+
   const [, separator] = /^\d\d?([./-])\d\d?\1\d{4}/.exec(model) ?? [];
   if (separator === undefined) return day.replaceAll('-', /^\d{4}([./])\d/.exec(model)?.[1] ?? '-');
   const hasDayAt = (index: number): boolean =>

@@ -90,20 +90,30 @@ function readRow(lines: readonly Line[], line: Line, index: number): Field[] {
   return cells.length === 2 ? cells.slice(1).map((cell) => ({ ...cell, name: toName(cells[0]) })) : [];
 }
 
-const readFields = (lines: readonly Line[]): Field[] =>
-  lines.flatMap((line, index) => {
-    if (line.text.length > MAX_FIELD_LENGTH || isTableRule(line.text)) return [];
-    if (line.text.startsWith('|')) return readRow(lines, line, index);
-    const [label, emphasis = '', name = ''] =
-      LABEL.exec(line.text) ?? /^(\*\*)(Status|Date)\*\* /.exec(line.text) ?? [];
-    if (label === undefined) return [];
-    // As in `**Status: Accepted**`.
-    const end =
-      emphasis !== '' && !label.slice(label.indexOf(name)).includes(emphasis)
-        ? line.text.indexOf(emphasis, label.length)
-        : -1;
-    return [toField(name.trim(), 'line', line, label.length, end === -1 ? undefined : end)];
-  });
+/** Reads a line such as `Status: Accepted`. */
+function readLabeledLine(line: Line): Field | undefined {
+  const [label, emphasis = '', name = ''] = LABEL.exec(line.text) ?? /^(\*\*)(Status|Date)\*\* /.exec(line.text) ?? [];
+  if (label === undefined) return undefined;
+
+  // In `**Status: Accepted**`, the value ends where the emphasis does.
+  const isEmphasisOpen = emphasis !== '' && !label.slice(label.indexOf(name)).includes(emphasis);
+  const end = isEmphasisOpen ? line.text.indexOf(emphasis, label.length) : -1;
+  return toField(name.trim(), 'line', line, label.length, end === -1 ? undefined : end);
+}
+
+function readFields(lines: readonly Line[]): Field[] {
+  const fields: Field[] = [];
+  for (const [index, line] of lines.entries()) {
+    if (line.text.length > MAX_FIELD_LENGTH || isTableRule(line.text)) continue;
+    if (line.text.startsWith('|')) {
+      fields.push(...readRow(lines, line, index));
+      continue;
+    }
+    const field = readLabeledLine(line);
+    if (field !== undefined) fields.push(field);
+  }
+  return fields;
+}
 
 /** @param edits must not overlap */
 export function replaceSpans(text: string, edits: readonly (Span & { readonly text: string })[]): string {
@@ -126,6 +136,7 @@ export function outlineRecord(text: string): Outline {
     body,
     code.map(({ start, end }) => ({ start, end, text: blank(body.slice(start, end)) })),
   ).replaceAll(/(?<![`\\])<!--[\s\S]*?(?:-->|$)/g, blank);
+
   const listLines = (source: string, from: number, to: number | undefined): Line[] =>
     [...findLineSpans(source, from, to)].map(([start, end]) => ({ start, end, text: source.slice(start, end) }));
   const headings = blocks
@@ -137,6 +148,7 @@ export function outlineRecord(text: string): Outline {
     name: prose.slice(heading.textStart, heading.textEnd).trim(),
     lines: listLines(prose, heading.end, headings[index + 1]?.start),
   }));
+
   const [first] = parts;
   const isSection = ({ name, heading }: Section): boolean =>
     isSummaryHeading(name) ||
@@ -144,6 +156,7 @@ export function outlineRecord(text: string): Outline {
     /^(?:status|context)$/i.test(name);
   const title = first && !isSection(first) ? first : undefined;
   const sections = parts.filter((part) => part !== title);
+
   const header = listLines(prose, bodyStart, sections[0]?.heading.start);
   const frontMatter = frontMatterText === '' ? undefined : listLines(text, 0, bodyStart).slice(1, -1);
   const fields = [
@@ -190,7 +203,8 @@ export const escapeInline = (text: string): string =>
 export function isBlankRecord(document: string): boolean {
   const { title, sections } = outlineRecord(document);
   const isFact = (section: Section): boolean => holdsFields(section) || classifyFieldName(section.name) === 'date';
-  const prose = [...(title ? [title] : []), ...sections].filter((section) => !isFact(section));
+  const parts = title === undefined ? sections : [title, ...sections];
+  const prose = parts.filter((section) => !isFact(section));
   return (
     prose.length > 0 &&
     prose.every(({ lines }) => lines.every(({ start, end }) => document.slice(start, end).trim() === ''))
@@ -200,11 +214,13 @@ export function isBlankRecord(document: string): boolean {
 /** Names the sections that have neither text nor subsections. */
 export function listEmptySections(text: string): string[] {
   const { sections } = outlineRecord(text);
-  return sections.flatMap(({ name, heading }, index) => {
+  const names: string[] = [];
+  for (const [index, { name, heading }] of sections.entries()) {
     const next = sections[index + 1]?.heading;
     const isEmpty = (next?.level ?? 0) <= heading.level && text.slice(heading.end, next?.start).trim() === '';
-    return isEmpty && !name.includes(': ') ? name : [];
-  });
+    if (isEmpty && !name.includes(': ')) names.push(name);
+  }
+  return names;
 }
 
 /** Names the fields below the title that have no value. */

@@ -48,6 +48,7 @@ export function findMainSections(sections: readonly Section[]): Record<'context'
   const context = (isSideNote ? findSection(sections, 'rationale') : undefined) ?? found;
   const decision = findSection(sections, 'decision') ?? summary ?? findSection(sections, 'design');
   const isKnownLanguage = sections.some(({ name }) => classifyFieldName(name) ?? /option|alternativ/i.test(name));
+
   // Whatever a team calls it, the section that leads straight to the decision states the problem.
   const [first, second] = sections;
   const isLeadIn =
@@ -61,6 +62,7 @@ export function findMainSections(sections: readonly Section[]): Record<'context'
       context: context ?? (isLeadIn && decision ? first : undefined) ?? findSection(sections, 'rationale') ?? summary,
       decision,
     };
+
   // In any language, a record starts with the problem, and ends with the decision and its consequences.
   const top = sections.filter(({ heading }) => heading.level === sections[0]?.heading.level);
   return { context: top[0], decision: top.at(top.length > 2 ? -2 : -1) };

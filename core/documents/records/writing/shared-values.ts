@@ -55,14 +55,17 @@ export function findSharedValue({ name, form }: Field, own: Identity, { neighbor
       })
     );
   });
+
   const usual = findHabit(forms);
   if (!usual || FACT_NAME.test(name) || /^[|>]/.test(usual)) return undefined;
+
   if (usual.search(SLOT) === -1) {
     const isComplete = !/^[[{]/.test(usual) || /[\]}]$/.test(usual);
     return form === 'front matter' && isComplete && neighbors.every((neighbor) => read(neighbor) === usual)
       ? usual
       : undefined;
   }
+
   const parts = listParts(own);
   const getPart = (slot: string): string | undefined => parts[(slot.codePointAt(0) ?? 0) - FIRST_SLOT];
   return usual.match(SLOT)?.every(getPart) === true ? usual.replaceAll(SLOT, (slot) => getPart(slot) ?? '') : undefined;

@@ -65,14 +65,15 @@ export function locateStatuses({ text, fields, sections }: Outline): readonly Fi
 
   // A subsection's status is that of an option.
   const ownSections = sections.filter(({ heading }) => heading.level <= Math.max(2, sections[0]?.heading.level ?? 0));
-  const sectionFields = ownSections.flatMap((section) => {
+  const sectionFields: Field[] = [];
+  for (const section of ownSections) {
     const [label, name = ''] = /^([^:]{1,20}): +(?=\S)/.exec(section.name) ?? [];
     const { textStart: start, textEnd: end } = section.heading;
     if (label !== undefined && isStatusName(name))
-      return toField(name, 'line', { start, end, text: text.slice(start, end) }, label.length);
-    if (!isStatusName(section.name) || /^state$/i.test(section.name)) return [];
-    return readSectionStatements(section, fieldLines);
-  });
+      sectionFields.push(toField(name, 'line', { start, end, text: text.slice(start, end) }, label.length));
+    else if (isStatusName(section.name) && !/^state$/i.test(section.name))
+      sectionFields.push(...readSectionStatements(section, fieldLines));
+  }
   return [...statusFields, ...sectionFields];
 }
 

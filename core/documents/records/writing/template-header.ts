@@ -277,24 +277,28 @@ function renderFieldLine(line: Line, fields: readonly Field[], header: RecordHea
 /** Keeps the title, the fields and their layout, and drops all prose. */
 export function renderLines(lines: readonly Line[], header: RecordHeader, style: RecordStyle): string {
   const { title, fields } = style.model;
-  const rendered = lines.flatMap((line, index) => {
+  const rendered: string[] = [];
+  for (const [index, line] of lines.entries()) {
     if (title !== undefined && line.end > title.heading.start && line.start < title.heading.end) {
-      if (line.start > title.heading.textStart) return [];
-      return formatHeading(
-        formatTitlePrefix((outline) => outline.title?.name, header.digits, style) + escapeInline(header.title),
-        title.heading,
-      );
+      // An underlined heading has a second line, which `formatHeading` writes too.
+      if (line.start > title.heading.textStart) continue;
+      const prefix = formatTitlePrefix((outline) => outline.title?.name, header.digits, style);
+      rendered.push(formatHeading(prefix + escapeInline(header.title), title.heading));
+      continue;
     }
 
     const lineFields = fields.filter((field) => field.line.start === line.start);
-    if (lineFields.length > 0) return renderFieldLine(line, lineFields, header, style);
+    if (lineFields.length > 0) {
+      rendered.push(...renderFieldLine(line, lineFields, header, style));
+      continue;
+    }
 
     const isLayout =
       /^\s*$|^(?:-{3,}|\[\[_TOC_\]\]|\[TOC\])\s*$/.test(line.text) ||
       isTableRule(line.text) ||
       isTableRule(lines[index + 1]?.text);
-    return isLayout || isSharedMarkup(line, style) ? line.text.trimEnd() : [];
-  });
+    if (isLayout || isSharedMarkup(line, style)) rendered.push(line.text.trimEnd());
+  }
 
   return rendered
     .join('\n')

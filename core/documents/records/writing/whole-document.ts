@@ -19,9 +19,10 @@ const OPENING_SECTION = /^(?:problem|context|summary|status|background|motivatio
 export function removeNumber(title: string, neighbors: readonly Neighbor[]): string {
   if (LARGE_NUMBER.test(title) && !neighbors.some((neighbor) => LARGE_NUMBER.test(neighbor.title?.name ?? '')))
     return title;
-  const labels = neighbors.flatMap(
-    (neighbor) => /^\p{L}[\p{L}-]*(?=[- ]0|-\d+:)/u.exec(neighbor.title?.name ?? '') ?? [],
-  );
+
+  const labels = neighbors
+    .map((neighbor) => /^\p{L}[\p{L}-]*(?=[- ]0|-\d+:)/u.exec(neighbor.title?.name ?? '')?.[0])
+    .filter((found) => found !== undefined);
   const label = String.raw`\[?(?:${['ADR', 'Decision', ...labels].join('|')})`;
   const prefix = String.raw`^(?:${label}[-_ #]{0,2}${NUMBER}(?:${SEPARATOR}| +)|(?:ADR|(?:RFC[- ])?${NUMBER})${SEPARATOR}|0\d+ +)`;
   return title.replace(new RegExp(prefix), '');
@@ -45,18 +46,21 @@ export function readOwnTitle({ title, fields, sections }: Outline): string | und
 function setNumber(outline: Outline, header: RecordHeader, style: RecordStyle): string {
   const { text, title, fields, frontMatter } = outline;
   const prefix = formatTitlePrefix((other) => other.title?.name, header.digits, style);
-  const edits = fields.flatMap((field) => {
+
+  const edits: ReturnType<typeof setField>[] = [];
+  for (const field of fields) {
     const value = decodeValue(field);
     const isNumber =
       /^(?:adr|(?:adr.)?(?:id|number))$/i.test(field.name) && new RegExp(`^(?:[A-Za-z-]*-)?${NUMBER}$`).test(value);
-    if (!isNumber && classifyFieldName(field.name) !== 'title') return [];
+    if (!isNumber && classifyFieldName(field.name) !== 'title') continue;
     const numbered = fillValue(
       field.name,
       { ...header, title: removeNumber(value, style.neighbors) },
       { ...style, model: outline },
     );
-    return numbered === undefined || numbered === value ? [] : setField(field, numbered);
-  });
+    if (numbered !== undefined && numbered !== value) edits.push(setField(field, numbered));
+  }
+
   const ownTitle = readOwnTitle(outline);
   if (ownTitle === undefined) {
     const heading = `# ${prefix}${escapeInline(header.title)}`;
