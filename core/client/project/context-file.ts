@@ -13,6 +13,7 @@ import { withLock } from '../../machine/files/file-lock';
 import { syncDirectory } from '../../machine/files/platform';
 import { createParseCache, readRegularFile } from '../../machine/files/regular-file';
 import { requireCheckedOut } from '../../machine/git/sparse-checkout';
+import { addAtTop } from '../../model/context-files/add-at-top';
 import {
   addInputs,
   type AddInputsOptions,
@@ -112,23 +113,46 @@ async function createParentFolder(file: string): Promise<void> {
   if (createdFolder !== undefined) await syncDirectory(path.dirname(folder));
 }
 
+interface Update<T> {
+  readonly changes: readonly FileChange[];
+  readonly result: T;
+}
+
+interface PlannedUpdate<T> extends Update<T> {
+  /** The files as they were read. Writing fails if one has changed since. */
+  readonly files: readonly Pick<ContextFile, 'file' | 'text' | 'stats'>[];
+}
+
 /**
  * Updates a type's files. Each file is replaced atomically, and on success all changes are safely on disk.
  * @param computeUpdate computes the update. It is called again if an editor saves a file during the update.
  */
-export async function updateContextFiles<T>(
+export function updateContextFiles<T>(
   paths: ProjectPaths,
   type: EntryType,
   options: UpdateFileOptions,
-  computeUpdate: (files: readonly ContextFile[]) => { readonly changes: readonly FileChange[]; readonly result: T },
+  computeUpdate: (files: readonly ContextFile[]) => Update<T>,
+): Promise<T> {
+  return applyUpdate(paths, type, options, async () => {
+    const files = await readContextFiles(paths, type, options.onlyId);
+    return { files, ...computeUpdate(files) };
+  });
+}
+
+/** Takes the lock, and then plans and writes until no editor saves a file in between. */
+async function applyUpdate<T>(
+  paths: ProjectPaths,
+  type: EntryType,
+  options: UpdateFileOptions,
+  planUpdate: () => Promise<PlannedUpdate<T>>,
 ): Promise<T> {
   const attemptUpdate = async (): Promise<T> => {
-    const files = await readContextFiles(paths, type, options.onlyId);
-    const { changes, result } = computeUpdate(files);
+    const { files, changes, result } = await planUpdate();
     // Updating a large file blocks the event loop. Yield so that pending signals are handled before the write.
     await setImmediate();
     options.signal?.throwIfAborted();
     if (options.dryRun === true) return result;
+
     const filesByPath = new Map(files.map((contextFile) => [contextFile.file, contextFile]));
     for (const { file, text, parsed } of changes) {
       const existingFile = filesByPath.get(file);
@@ -145,6 +169,7 @@ export async function updateContextFiles<T>(
     return result;
   };
   if (options.dryRun === true) return attemptUpdate();
+
   await requireCheckedOut(paths.contextDir);
   await createHubDir(paths);
   return withLock(paths.filesLock, { ...options, resourceName: paths.files[type] }, async () => {
@@ -196,13 +221,45 @@ export async function addEntries(
   return addOutcomes;
 }
 
+/**
+ * Adds a decision or learning to the main file without parsing that file first.
+ * @returns undefined if that isn't possible. Nothing was written then.
+ */
+async function tryAddingAtTop(
+  paths: ProjectPaths,
+  input: EntryInput,
+  options: UpdateFileOptions,
+): Promise<AddedEntry | undefined> {
+  const { type, id } = input;
+  const isInOneFile = !usesOneFilePerEntry(paths) && listEntryFiles(paths, type).length === 0;
+  if (!isInOneFile || !hasHeadingEntries(type)) return undefined;
+
+  const file = paths.files[type];
+  const noUpdate = { files: [], changes: [], result: undefined };
+  const added = await applyUpdate(paths, type, options, async () => {
+    const contents = await readRegularFile(file);
+    if (contents === undefined || !isUnrelated(contents.bytes, id)) return noUpdate;
+
+    const text = decodeUtf8(file, contents.bytes);
+    const addition = addAtTop(file, text, input);
+    if (addition === undefined) return noUpdate;
+    return { files: [{ file, text, stats: contents.stats }], changes: [addition.change], result: addition.added };
+  });
+  if (added !== undefined) installMergeDriver(paths);
+  return added;
+}
+
+/** Adds one validated entry. For a generated ID, it parses as little of the other entries as it can. */
 export async function addEntry(
   paths: ProjectPaths,
   input: EntryInput,
-  options: Omit<AddEntriesOptions, 'onlyId'> = {},
+  options: Pick<UpdateFileOptions, 'timeoutMs' | 'signal'> = {},
 ): Promise<AddedEntry> {
+  const addedAtTop = await tryAddingAtTop(paths, input, options);
+  if (addedAtTop !== undefined) return addedAtTop;
+
   const getsNewFile = usesOneFilePerEntry(paths) && !fs.existsSync(getNewEntryFile(paths, input));
-  const onlyId = getsNewFile && options.matchContent !== true ? input.id : undefined;
+  const onlyId = getsNewFile ? input.id : undefined;
   const [outcome] = await addEntries(paths, input.type, [input], { ...options, onlyId });
   if (outcome === undefined) throw new Error('expected one outcome per input');
   if (outcome instanceof HubError) throw outcome;

@@ -64,6 +64,18 @@ describe('context file', () => {
     }
   });
 
+  it('gets an entry with a generated ID once, above the others, although it is not parsed first', async () => {
+    const paths = project();
+    for (const title of ['First', 'Second']) await addEntry(paths, input('decision', { title }));
+    const entry = input('decision', { id: '0190f3c2-7b1e-7c3a-9d4f-2a6b8c0d1e2f', date: '2026-07-01-120000' });
+
+    const first = await addEntry(paths, entry);
+    const again = await addEntry(paths, entry);
+    assert.deepEqual([first.added, again.added, again.line], [true, false, first.line]);
+    const titles = (await readContextFile(first.file, 'decision'))?.document.entries.map(({ title }) => title);
+    assert.deepEqual(titles, ['A title', 'Second', 'First']);
+  });
+
   it("is read before it is written, even if it has lost its entry's ID", async () => {
     const paths = project();
     await enableOneFilePerEntry(paths);
