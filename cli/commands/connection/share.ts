@@ -16,6 +16,7 @@ import { requireConnection } from '../../../core/client/state/connection-file';
 import { ensureHubFolder, type HubFolder } from '../../../core/client/state/hub-folder';
 import { formatStaleSource } from '../../../core/integrations/import/stale-source';
 import { rethrowFileError } from '../../../core/machine/files/file-errors';
+import { rememberAnswers } from '../../../core/machine/git/answers';
 import { parseIdentifier } from '../../../core/machine/lookup/find-entry';
 import { showProgress } from '../../../core/machine/terminal/process-io';
 import { createPrompter, type InputFlags } from '../../../core/machine/terminal/prompts';
@@ -108,7 +109,7 @@ export async function runShare(
   const { io } = commandContext;
   checkFlags(type, flags);
   const { id, from: sourceFile, changed, rules, merged } = flags;
-  const checkout = await openCurrentCheckout({ io }, true);
+  const checkout = await openCurrentCheckout({ io }, true, rememberAnswers());
   const context = { checkout, folder: ensureHubFolder(checkout.paths, io.env), flags, io };
   if ((type ?? id ?? sourceFile ?? changed ?? rules ?? merged ?? flags.type) === undefined) return shareQueued(context);
   await requireConnection(checkout.paths, io.env);

@@ -7,6 +7,7 @@ import { EntryReader, type CheckoutFacts } from '../../machine/cache-db/entry-re
 import { type CacheView, createExportLineLookup } from '../../machine/cache-db/queries';
 import type { Sqlite } from '../../machine/database/sqlite';
 import { type Env, userHome } from '../../machine/files/platform';
+import { askAfresh, type AskGit } from '../../machine/git/answers';
 import { entryKey, type StoredEntry } from '../../model/entry/entry';
 import { ENTRY_TYPES, mapEntryTypes } from '../../model/entry/entry-types';
 import { getRuleEntryId } from '../../model/entry/rule-id';
@@ -30,7 +31,7 @@ import { getDefaultProjectName, type ProjectPaths } from '../project/project-dir
 import { findRepository } from '../records/find-project';
 import { checkRecords, type RecordSet } from '../records/load-records';
 import { isReadOnlyProject } from '../setup/reader-project';
-import { findHubFolder, ensureHubFolder } from '../state/hub-folder';
+import { findHubFolder, ensureHubFolder, type HubFolder } from '../state/hub-folder';
 import { readComparedStates, type ComparedStates, createCheckoutEntries } from './checkout-entries';
 import { CheckoutGuides } from './checkout-guides';
 import { addRecords, type CheckoutFiles } from './checkout-records';
@@ -51,6 +52,8 @@ export interface CatalogOptions {
   readonly cwd?: string | undefined;
   /** The project's records, if the caller has just checked them. */
   readonly records?: RecordSet | undefined;
+  /** Shares Git's answers with the rest of a command. */
+  readonly askGit?: AskGit | undefined;
   /** Looks up the line of each received entry in the export, which is slow. */
   readonly needsLineNumbers?: boolean | undefined;
 }
@@ -113,10 +116,16 @@ export class CatalogSource {
       : index;
 
     // Comparing can write to `.context/hub`, and nothing was shared from a repository without that folder.
-    const folder = fs.existsSync(paths.contextDir) ? findHubFolder(paths, env) : undefined;
+    const folder = fs.existsSync(paths.contextDir) ? this.findFolder() : undefined;
     const states = await readComparedStates(folder, project, files);
     return { files, states, indexes: recordIndex ? [index, recordIndex] : [index] };
   });
+
+  private findFolder(): HubFolder | undefined {
+    const { paths, env, askGit = askAfresh } = this.options;
+    const folder = findHubFolder(paths, env);
+    return folder && { ...folder, askGit };
+  }
 
   private readonly loadCacheView = lazy(async () => {
     const cache = await this.findCache();
@@ -187,11 +196,11 @@ export class CatalogSource {
    * slow to load, and most results have no such rule.
    */
   async withRuleStates<T>(run: () => Promise<T>, listEntries: (result: T) => readonly EntryView[]): Promise<T> {
-    const { paths, env, project } = this.options;
+    const { project } = this.options;
     const result = await run();
     const isOwnRule = ({ kind, origin = project }: EntryView): boolean => kind === 'rule' && origin === project;
     const needsStates = this.ruleStates === undefined && listEntries(result).some(isOwnRule);
-    const folder = needsStates ? findHubFolder(paths, env) : undefined;
+    const folder = needsStates ? this.findFolder() : undefined;
     if (folder === undefined) return result;
 
     const { readRuleStates } = await import('../share-states/rule-states');

@@ -32,7 +32,7 @@ export interface CheckoutOptions {
   readonly signal?: AbortSignal | undefined;
   /** Receives warnings for the user. */
   readonly onNotice?: ((message: string) => void) | undefined;
-  /** Set by a command that never waits for its user, so that Git's answers outlast each snapshot of the project. */
+  /** Set by a command that is over quickly, so that Git's answers outlast each snapshot of the project. */
   readonly askGit?: AskGit | undefined;
   /** Receives the messages of a sync. */
   readonly log?: ((message: string) => void) | undefined;
@@ -80,9 +80,10 @@ export class LoadedProject {
   }));
 
   readonly isMirrored = lazy(() => isMirrored(this.paths, this.options.env));
-  readonly getCatalog = lazy(
-    () => new Catalog({ paths: this.paths, project: this.project, env: this.options.env, cwd: this.options.cwd }),
-  );
+  readonly getCatalog = lazy(() => {
+    const { paths, project, askGit, options } = this;
+    return new Catalog({ paths, project, askGit, env: options.env, cwd: options.cwd });
+  });
 
   readonly getHistory = lazy(() => new VersionHistory(this.getFolder(), this.project));
 
@@ -102,9 +103,15 @@ export class LoadedProject {
     ),
   );
 
+  private readonly nearbyEntriesById = new Map<string, Promise<readonly LocalEntry[]>>();
+
   /** Reads only the files that have an entry or refer to it. For a single entry, that is faster than reading all. */
   readEntriesAround(id: string): Promise<readonly LocalEntry[]> {
-    return readLocalEntries(this.paths, this.project, { skipsUnreadable: true, onlyId: id });
+    const entries =
+      this.nearbyEntriesById.get(id) ??
+      readLocalEntries(this.paths, this.project, { skipsUnreadable: true, onlyId: id });
+    this.nearbyEntriesById.set(id, entries);
+    return entries;
   }
 
   readonly readEntryStates = lazy(async () =>
@@ -183,11 +190,10 @@ export class LoadedProject {
 
   /**
    * @param id the ID of any version of an entry, rule or decision record
-   * @param nearbyEntries the result of {@link readEntriesAround}, if the caller has it
    * @returns undefined if the project neither has it nor has shared it
    */
-  async findItem(id: string, nearbyEntries?: readonly LocalEntry[]): Promise<ProjectItem | undefined> {
-    const item = await this.findContextItem(id, nearbyEntries);
+  async findItem(id: string): Promise<ProjectItem | undefined> {
+    const item = await this.findContextItem(id);
     if (item === undefined) return this.findRecordItem(id);
     if (item.type !== 'decision' || item.record !== undefined) return item;
     // In a mirrored project, a record beats its imported copy.
@@ -195,6 +201,24 @@ export class LoadedProject {
       item.content === undefined || (getSourcePath(item.content) !== undefined && (await this.isMirrored()));
     if (!mayBeRecord) return item;
     return (await this.findRecordItem(id)) ?? item;
+  }
+
+  /** Like {@link findItem}, but doesn't parse the other entries' files if this entry is new. */
+  async findAddedItem(id: string): Promise<ProjectItem | undefined> {
+    const nearbyEntries = await this.readEntriesAround(id);
+    const localEntry = nearbyEntries.find((entry) => entry.id === id);
+    // An imported copy may stand for a record.
+    if (localEntry === undefined || getSourcePath(localEntry.entry.content) !== undefined) return this.findItem(id);
+    return (await this.describeIfNew(localEntry)) ?? this.findItem(id);
+  }
+
+  /** Returns the item of an entry that was surely never shared, and so needs no comparison. */
+  private async describeIfNew(localEntry: LocalEntry): Promise<ProjectItem | undefined> {
+    const index = await this.readVersions();
+    // An entry without an ID comment may be a shared one with a new title.
+    const hasUnknownId = localEntry.entry.id !== undefined && !index.has(localEntry.id);
+    if (index.size > 0 && !hasUnknownId) return undefined;
+    return { ...toNewItem(localEntry), ...findLeftOutText(localEntry, this.project, index) };
   }
 
   private async findRecordItem(id: string): Promise<ProjectItem | undefined> {
@@ -211,18 +235,16 @@ export class LoadedProject {
   }
 
   /** Like {@link findItem}, but finds the imported copy of a mirrored record. */
-  async findContextItem(id: string, nearbyEntries?: readonly LocalEntry[]): Promise<ProjectItem | undefined> {
-    const localEntry = nearbyEntries?.find((entry) => entry.id === id) ?? (await this.indexEntries()).get(id);
+  async findContextItem(id: string): Promise<ProjectItem | undefined> {
+    const localEntry = (await this.indexEntries()).get(id);
     const ruleId = localEntry === undefined ? getRuleEntryId(id) : undefined;
     if (ruleId !== undefined) return this.findRule(ruleId);
 
-    const index = await this.readVersions();
-    // Most new entries need no comparison. One without an ID comment may be a shared one with a new title.
-    if (localEntry !== undefined && (index.size === 0 || (!index.has(id) && localEntry.entry.id !== undefined)))
-      return { ...toNewItem(localEntry), ...findLeftOutText(localEntry, this.project, index) };
-    const item = (await this.indexEntryStates()).get(id);
+    const newItem = localEntry && (await this.describeIfNew(localEntry));
+    const item = newItem ?? (await this.indexEntryStates()).get(id);
     if (item !== undefined) return item;
 
+    const index = await this.readVersions();
     const versions = index.get(id) ?? [];
     const newest = versions.at(-1);
     if (newest === undefined) return undefined;

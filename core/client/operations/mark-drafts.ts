@@ -57,7 +57,7 @@ async function findDraftBranch({ paths: { root, contextDir }, askGit }: LoadedPr
   const [branch, defaultBranch] = await Promise.all([askGit(readCurrentBranch, root), findDefaultBranch(root, askGit)]);
   if (defaultBranch !== undefined && branch === defaultBranch.name) return {};
 
-  const failure = defaultBranch === undefined ? await findGitFailure(root) : undefined;
+  const failure = defaultBranch === undefined ? await askGit(findGitFailure, root) : undefined;
   if (failure !== undefined) {
     const warning = formatBranchProblem(toGitProblem(failure));
     return (await isOnDefaultBranchByFiles(root)) ? { warning } : { branch: toDraftName(branch), warning };

@@ -13,7 +13,6 @@ import { VIA_NO_FILE } from '../history/provenance';
 import { buildVersion } from '../outbox/build-version';
 import { viewOutbox } from '../outbox/outbox-view';
 import { listLocalImages } from '../project/link-folder';
-import type { LocalEntry } from '../project/local-entries';
 import type { ProjectItem } from '../share-states/project-item';
 import { isNewAndCurrent, type ProjectStates } from '../share-states/project-states';
 import { toBulkStep } from './bulk-step';
@@ -24,33 +23,26 @@ import { listReplacedIds, listRetirements, type Replacement } from './superseded
 
 /** Plans the change `share`: one step for each item, and the retirements of the entries that those items replace. */
 export async function planShare(loaded: LoadedProject, change: Change<'share'>, policy: Policy): Promise<Plan> {
-  const [firstId = ''] = change.ids;
-  const isOneAddition = change.isAddition === true && change.ids.length === 1;
-  const nearbyEntries = isOneAddition ? await loaded.readEntriesAround(firstId) : undefined;
-
   const itemSteps: Step[] = [];
   for (const id of change.ids) {
     if (change.optionalIds?.has(id) === true) {
       const item = await loaded.findItem(id);
       if (item?.state === 'behind') continue;
     }
-    itemSteps.push(await planById(loaded, id, change, nearbyEntries));
+    itemSteps.push(await planById(loaded, id, change));
   }
 
   const { isDeliberate = false, shouldReplace = false, originalText } = change;
-  const steps = await addRetirements(loaded, itemSteps, policy, nearbyEntries);
+  const steps = await addRetirements(loaded, itemSteps, policy);
   return { steps, shareOptions: { isDeliberate, shouldReplace, originalText } };
 }
 
 /** @throws HubError `bad_data` if there is nothing to send */
-async function planById(
-  loaded: LoadedProject,
-  id: string,
-  change: Change<'share'>,
-  nearbyEntries?: readonly LocalEntry[],
-): Promise<Step> {
-  const item = await loaded.findItem(id, nearbyEntries);
+async function planById(loaded: LoadedProject, id: string, change: Change<'share'>): Promise<Step> {
+  const isOneAddition = change.isAddition === true && change.ids.length === 1;
+  const item = await (isOneAddition ? loaded.findAddedItem(id) : loaded.findItem(id));
   if (item?.ownerId !== undefined) return planById(loaded, item.ownerId, change);
+
   // The outbox would create `.context`, and so change where the next decision goes.
   if (!fs.existsSync(loaded.paths.contextDir)) {
     const advice = 'Run "ctx init --share" first.';
@@ -58,6 +50,7 @@ async function planById(
   }
   if (item?.record !== undefined && item.versions.length === 0 && isBlankRecord(item.record.document))
     throw new HubError('invalid', `"${toSingleLine(item.title)}" has only empty sections. Write a sentence first.`);
+
   if (item?.content !== undefined) {
     const itemWithText = await addText(item);
     const step = await planWholeText(loaded, itemWithText, change);
@@ -112,14 +105,8 @@ async function addText(item: ProjectItem): Promise<ItemWithText> {
 }
 
 /** Adds the retirements that go with these steps. A handwritten `Replaces` field then works like `--replaces`. */
-async function addRetirements(
-  loaded: LoadedProject,
-  steps: readonly Step[],
-  policy: Policy,
-  nearbyEntries?: readonly LocalEntry[],
-): Promise<Step[]> {
-  const localEntries = nearbyEntries ?? (await loaded.readEntries());
-  const waitingRetirements = await planWaitingRetirements(loaded, steps, localEntries);
+async function addRetirements(loaded: LoadedProject, steps: readonly Step[], policy: Policy): Promise<Step[]> {
+  const waitingRetirements = await planWaitingRetirements(loaded, steps);
   const recordRetirements = await planRecordRetirements(loaded, steps);
   const plannedSteps = [...steps, ...waitingRetirements, ...recordRetirements];
   const stepsById = new Map(plannedSteps.map((step) => [step.id, step]));
@@ -127,6 +114,7 @@ async function addRetirements(
   const replacements = await listReplacements(loaded, steps);
   const updates = await listRetirements(loaded, replacements);
   if (updates.length === 0) return [...stepsById.values()];
+
   const { planUpdates } = await import('./plan-update');
   const sentIds = new Set(stepsById.keys());
   const updatePlan = await planUpdates(loaded, { updates, sentIds }, { ...policy, sendsEditsWithVerdict: false });
@@ -149,18 +137,19 @@ async function addRetirements(
 }
 
 /** Plans the retirements that have waited for these new entries. */
-async function planWaitingRetirements(
-  loaded: LoadedProject,
-  steps: readonly Step[],
-  localEntries: readonly LocalEntry[],
-): Promise<Step[]> {
+async function planWaitingRetirements(loaded: LoadedProject, steps: readonly Step[]): Promise<Step[]> {
   const newSteps = steps.filter(({ version, base }) => version !== undefined && base === undefined);
   const newIds = new Set(newSteps.map(({ id }) => id));
+  const [firstId] = newIds;
+  if (firstId === undefined) return [];
+
+  const localEntries = await (newIds.size === 1 ? loaded.readEntriesAround(firstId) : loaded.readEntries());
   const isReplaced = (content = ''): boolean => {
     const successor = findSuccessorReference(content);
     return successor !== undefined && newIds.has(successor.id);
   };
   if (!localEntries.some(({ entry }) => isReplaced(entry.content))) return [];
+
   const plannedIds = new Set(steps.map(({ id }) => id));
   const retirements: Step[] = [];
   const { items, blockedItems } = await loaded.readEntryStates();
@@ -233,6 +222,7 @@ export async function planEditShare(
   const retirements = candidates.filter(
     ({ awaitedId, newerVersion }) => awaitedId !== undefined && newIds.has(awaitedId) && newerVersion === undefined,
   );
+
   const items = [...edits, ...additions, ...retirements];
   const itemSteps: Step[] = [];
   for (const item of items) {
@@ -240,6 +230,7 @@ export async function planEditShare(
     const version = buildVersion(itemWithText, new Date());
     itemSteps.push(toBulkStep(item, version));
   }
+
   const sentIds = new Set(items.map(({ id }) => id));
   const isLeftOut = ({ id, state }: ProjectItem): boolean => state === 'local' && !sentIds.has(id);
   const leftOutItems = kinds === undefined ? [] : candidates.filter(isLeftOut);

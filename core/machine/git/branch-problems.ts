@@ -2,7 +2,7 @@
 
 import { shellCommand } from '../../base/shell-quote';
 import { toSingleLine } from '../../model/entry/untrusted-text';
-import { askAfresh, type AskGit } from './answers';
+import { type AskGit, rememberAnswers } from './answers';
 import { type DefaultBranch, findDefaultBranch, listFetchedBranches, readCurrentBranch } from './default-branch';
 import { findGitFailure } from './git-failure';
 import { PROJECT_FILE, readBranchSetting, readSavedBranchSetting } from './project-settings';
@@ -46,13 +46,16 @@ export const toGitProblem = (failure: string): BranchProblem => ({
   advice: 'Make sure that "git status" works here, or set CTX_GIT to the path of Git.',
 });
 
-export async function findBranchProblem(root: string, askGit: AskGit = askAfresh): Promise<BranchProblem | undefined> {
+export async function findBranchProblem(
+  root: string,
+  askGit: AskGit = rememberAnswers(),
+): Promise<BranchProblem | undefined> {
   const [setting, savedSetting, branch] = await Promise.all([
     askGit(readBranchSetting, root),
     readSavedBranchSetting(root),
     findDefaultBranch(root, askGit),
   ]);
-  const failure = branch === undefined ? await findGitFailure(root) : undefined;
+  const failure = branch === undefined ? await askGit(findGitFailure, root) : undefined;
   if (failure !== undefined) return toGitProblem(failure);
 
   if (setting !== savedSetting) {

@@ -15,6 +15,7 @@ async function listRepeatedQuestions({ dir, env }: CliProject, ...args: string[]
   const program = path.join(tempDir(), 'git');
   const script = `#!/bin/sh\necho "$*" >> "$0.log"\nexec "${findGitOnPath() ?? ''}" "$@"\n`;
   fs.writeFileSync(program, script, { mode: 0o755 });
+  fs.writeFileSync(`${program}.log`, '');
   succeeded(await run([process.execPath, CTX, ...args], { cwd: dir, env: { ...env, CTX_GIT: program } }).finished);
 
   const lines = fs.readFileSync(`${program}.log`, 'utf8').trim().split('\n');
@@ -39,6 +40,23 @@ describe('the questions that ctx asks Git (needs Git and a POSIX shell)', () => 
     commit(ada);
     git(ada, 'switch', '-q', 'main');
     assert.deepEqual(await listRepeatedQuestions(ada, 'status'), []);
+  });
+
+  it('are not repeated by sharing edits from a branch, or by the commands that follow', async () => {
+    const { ada, id } = await team.setUp();
+    const file = path.join(ada.dir, '.context/DECISIONS.md');
+    const listRepeatsOfEdit = (title: string, ...args: string[]): Promise<string[]> => {
+      fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace(/Payment timeout.*/, title));
+      return listRepeatedQuestions(ada, 'share', ...args);
+    };
+    assert.deepEqual(await listRepeatsOfEdit('Payment timeout of a minute', '--changed', '--dry-run'), []);
+    git(ada, 'switch', '-qc', 'idea');
+    assert.deepEqual(await listRepeatsOfEdit('Payment timeout of an hour', '--changed'), []);
+    assert.deepEqual(await listRepeatsOfEdit('Payment timeout of a day', '--changed'), []);
+    assert.match(await output(team.reader, 'list', '--project', team.project), /\[draft edit\]/);
+
+    for (const args of [['sync'], ['feed'], ['list'], ['search', 'payment'], ['review'], ['doctor'], ['retire', id]])
+      assert.deepEqual(await listRepeatedQuestions(ada, ...args), [], args.join(' '));
   });
 
   it('are asked again by the next command of the same process', async () => {
