@@ -47,14 +47,17 @@ function collectCompletions(
   const values = command.registeredArguments
     .slice(0, 1)
     .flatMap((argument) => listArgumentValues(path, argument.name()));
-  const options = command.options.flatMap(({ long, hidden, description }) =>
-    hidden || !long ? [] : [{ word: long, description: stripShellCharacters(description) }],
-  );
+  const options: Completion[] = [];
+  for (const { long, hidden, description } of command.options) {
+    if (long && !hidden) options.push({ word: long, description: stripShellCharacters(description) });
+  }
+
   const completions = {
     path,
     words: words.length > 0 ? words : values.map((word) => ({ word, description: '' })),
     options: [...options, { word: '--help', description: 'Show help' }],
   };
+
   const children = command.commands.flatMap((child) =>
     collectCompletions(externalCommands.get(child.name()) ?? child, `${path} ${child.name()}`.trim()),
   );
@@ -81,11 +84,15 @@ const buildCommandLookup = (
 ];
 
 /** Builds a shell `case` branch for each command that has completions of the given `kind`. */
-const buildCaseBranches = (
+function buildCaseBranches(
   commands: readonly CommandCompletions[],
   kind: 'words' | 'options',
   formatWords: (words: readonly Completion[]) => string,
-) => commands.flatMap(({ path, [kind]: words }) => (words.length === 0 ? [] : [`'${path}') ${formatWords(words)} ;;`]));
+): string[] {
+  return commands
+    .filter((command) => command[kind].length > 0)
+    .map((command) => `'${command.path}') ${formatWords(command[kind])} ;;`);
+}
 
 function buildBashScript(commands: readonly CommandCompletions[]): string[] {
   const formatWords = (words: readonly Completion[]): string => `words='${words.map(({ word }) => word).join(' ')}'`;

@@ -106,9 +106,11 @@ export async function run(argv: readonly string[], io: ProgramIo = createProcess
     io.stdout(topic);
     return 0;
   }
+
   const args = argv[0] === 'help' ? [...argv.slice(1), '--help'] : [...argv];
   const [commandName = '', ...commandArgs] = args;
   const context: CommandContext = { io, version: CTX_VERSION, exit: { code: 0 }, run };
+
   try {
     if (commandName === 'hub') return await loadHubBundle().program(commandArgs, io);
     // The hub and the MCP server have their own entry points, which print this warning.

@@ -127,9 +127,11 @@ function watchProxySettings(): vscode.Disposable {
 
 export async function activate(context: vscode.ExtensionContext): Promise<ExtensionParts> {
   const { subscriptions, workspaceState, extensionPath } = context;
+
   setGitCondition(() => vscode.workspace.isTrusted);
   const editorGit = new EditorGit(context.environmentVariableCollection);
   await editorGit.find();
+
   const log = vscode.window.createOutputChannel('ctx Hub', { log: true });
   const hub = new HubService(context, log, CTX_VERSION);
   const projects = new WorkspaceProjects(log, hub);
@@ -146,6 +148,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
   const pages = new OpenPages(projects, feed, log);
   const rowActions = new RowActions(context.extension.packageJSON as MenuManifest);
   const whatsNew = new WhatsNew({ projects, view, feed, log, rowActions, extensionUri: context.extensionUri });
+
   const app: App = {
     rules,
     context,
@@ -161,6 +164,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
     sharing,
     documents,
   };
+
   const agentServers = new AgentServers(projects, hub, log);
   editorGit.onDidChange(() => {
     agentServers.refresh();
@@ -186,6 +190,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
   rules.workspace.onDidChange(() => feed.reloadReadStates());
   shutDown = () => Promise.all([projects.close(), languageService.close()]);
   watchLocalHub(app);
+
   const handleUri = (uri: vscode.Uri): void => {
     if (uri.path === '/join') void vscode.commands.executeCommand('ctxHub.connect', uri.query);
     else openSentLink(app, uri).catch((error: unknown) => showWarning(getErrorMessage(error)));
@@ -196,6 +201,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
     repairMergeDrivers(projects);
     await startLocalHubIfUsed(app);
   };
+
   subscriptions.push(
     log,
     editorGit,
@@ -231,6 +237,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
     vscode.window.registerUriHandler({ handleUri }),
     vscode.workspace.onDidGrantWorkspaceTrust(onTrustGranted),
   );
+
   await projects.update();
   reopenPreviewTabs().catch((error: unknown) => log.warn(`can't reopen a page: ${getErrorMessage(error)}`));
   if (vscode.workspace.isTrusted) void startLocalHubIfUsed(app);

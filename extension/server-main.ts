@@ -180,12 +180,14 @@ connection.onCodeAction(async (params) => {
   const ruleActions = await rules.getCodeActions(params);
   const editable = parseEditableFile(textDocument.uri);
   if (editable === undefined) return ruleActions;
+
   const today = formatLocalDay(new Date());
+  const shareActions = editor.isExtension ? getShareActions(editable.text, editable.document, range) : [];
   return [
     ...ruleActions,
     ...getJoinActions(editable.text, editable.document, range),
     ...getQuickFixes(editable.text, editable.document, range, editor.hasEditSnippets),
-    ...(editor.isExtension ? getShareActions(editable.text, editable.document, range) : []),
+    ...shareActions,
     ...getReviewActions(editable.text, editable.document, range, today),
   ];
 });

@@ -33,14 +33,16 @@ async function readTurnChange(root: string, startedAt: number) {
 export async function remindOfDecisions(context: HookContext, startedAt: number): Promise<string> {
   const { paths, state } = context;
   if (!fs.existsSync(paths.contextDir)) return '';
+
   const reader = await resolveReaderProject(paths, context.io.env);
   const codeLinks = await CodeLinks.load(await openHookCatalog(context, reader), { isCandidate: mayHaveAbout });
   const hasDecisions = codeLinks.entries.some(({ kind, source }) => kind === 'decision' && source !== 'record');
   const change = hasDecisions ? await readTurnChange(paths.root, startedAt) : undefined;
   if (change === undefined) return '';
+
   const getKey = ({ id, first_id: firstId = id }: EntryView): string => firstId;
-  // Sending an agent back costs a turn, which a folder or glob would do for almost any change. A record that was
-  // never shared doesn't either, because its team hasn't asked ctx for anything.
+  // Sending an agent back costs a turn, so only links to a file or its lines count. A folder or glob would match
+  // almost any change. ADRs that were never shared are skipped too, because their team may not use ctx at all.
   const links = (await findAboutLinks(codeLinks, paths.root, change.files)).filter(
     ({ kind, entry }) =>
       (kind === 'lines' || kind === 'file') &&
@@ -48,6 +50,7 @@ export async function remindOfDecisions(context: HookContext, startedAt: number)
       isReliable(entry) &&
       !state.reminded.includes(getKey(entry)),
   );
+
   const decisions = groupByEntry(await dropChangedEntries(links, paths.root, change.base, change.files));
   state.reminded.push(...decisions.slice(0, MAX_CHANGE_DECISIONS).map(({ entry }) => getKey(entry)));
   return formatReminder(decisions);

@@ -88,12 +88,14 @@ export function parseHookInput(fields: Readonly<Record<string, unknown>>, option
     values.flat().filter((value): value is string => typeof value === 'string' && value !== '');
   const readField = (...names: readonly string[]): string | undefined =>
     toStrings(names.map((name) => fields[name]))[0];
+
   // Cursor and Copilot send `sessionStart`.
   const reportedEvent = readField('hook_event_name', 'hookEventName')?.replace(/^./, (firstLetter) =>
     firstLetter.toUpperCase(),
   );
   const kind = reportedEvent === DEFAULT_EVENTS.subagent ? 'subagent' : getHookKind(options);
   const event = reportedEvent ?? DEFAULT_EVENTS[kind];
+
   const folders = [...FOLDER_FIELDS.map((name) => fields[name]), ...FOLDER_VARIABLES.map((name) => env[name])];
   return {
     kind,

@@ -72,11 +72,13 @@ export function selectNewFindings(
   const toLocationKey = ({ file, key }: KnownFinding): string => `${key} ${file}`;
   const hasGrown = (finding: Finding, knownFinding: KnownFinding): boolean =>
     (finding.amount ?? 0) > (knownFinding.amount ?? 0);
+
   const poolsByLocation = toPools(knownFindings, toLocationKey);
   const matches = findings.map((finding) => ({
     finding,
     knownFinding: poolsByLocation.get(toLocationKey(finding))?.pop(),
   }));
+
   // What is no longer in its file may have moved to another one. A whole file has moved only if its path is gone.
   const unmatchedFindings = [...poolsByLocation.values()].flat();
   const movedLinePools = toPools(unmatchedFindings, ({ key }) => key);
@@ -84,9 +86,13 @@ export function selectNewFindings(
     unmatchedFindings.filter(({ file }) => !fs.existsSync(path.join(root, file))),
     ({ key }) => key,
   );
-  return matches.flatMap(({ finding, knownFinding }) => {
+
+  const newFindings: Finding[] = [];
+  for (const { finding, knownFinding } of matches) {
     const isWholeFile = 'violation' in finding && finding.violation.detail !== undefined;
-    const originalFinding = knownFinding ?? (isWholeFile ? movedFilePools : movedLinePools).get(finding.key)?.pop();
-    return originalFinding === undefined || hasGrown(finding, originalFinding) ? [finding] : [];
-  });
+    const movedPools = isWholeFile ? movedFilePools : movedLinePools;
+    const originalFinding = knownFinding ?? movedPools.get(finding.key)?.pop();
+    if (originalFinding === undefined || hasGrown(finding, originalFinding)) newFindings.push(finding);
+  }
+  return newFindings;
 }

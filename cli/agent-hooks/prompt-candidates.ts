@@ -59,6 +59,7 @@ function toCandidate(entry: EntryView, root: string): Candidate {
   const { id, name = id, type, origin, title, content, file, line, rule, newer_version: newerVersion } = entry;
   if (rule !== undefined)
     return { key: name, location: `${toSingleLine(file)}:${line}  rule`, type, origin, rule, title, content };
+
   if (entry.isRecord === true)
     return {
       key: id,
@@ -67,6 +68,7 @@ function toCandidate(entry: EntryView, root: string): Candidate {
       title,
       content,
     };
+
   if (origin === undefined)
     return {
       key: id,
@@ -75,7 +77,10 @@ function toCandidate(entry: EntryView, root: string): Candidate {
       title: formatNewerVersionTag(entry) + title,
       content: newerVersion?.content === undefined ? content : `${content}\n\n${newerVersion.content}`,
     };
-  const location = `${entry.label === undefined ? (entry.number ?? '') : `${origin}/${entry.label}`}  ${type}  ${isOtherProjectConvention(entry) ? formatPractice(origin) : origin}`;
+
+  const shownName = entry.label === undefined ? (entry.number ?? '') : `${origin}/${entry.label}`;
+  const shownOrigin = isOtherProjectConvention(entry) ? formatPractice(origin) : origin;
+  const location = `${shownName}  ${type}  ${shownOrigin}`;
   const isImported = [id, entry.supersedes ?? ''].some(isDerivedId);
   return { key: entryKey({ origin, id }), location, type, origin, title, content, isImported };
 }
@@ -91,21 +96,22 @@ async function findMatches(query: PromptQuery, catalog: Catalog): Promise<readon
     { limit: MAX_CANDIDATES },
     'in effect',
   );
+
   const toCandidates = (views: readonly EntryView[]): Candidate[] =>
     views.filter(isReliable).map((entry) => toCandidate(entry, paths.root));
   const received = toCandidates(entries.filter((entry) => !isInCheckout(entry)));
-  const candidates = [
-    ...toCandidates(entries.filter((entry) => isInCheckout(entry) && entry.rule === undefined)),
-    ...toCandidates(entries.filter(({ rule }) => rule !== undefined)),
-    ...(received.length === 0 ? [] : readGuidelines(paths.root)),
-    ...received,
-  ];
+  const localEntries = toCandidates(entries.filter((entry) => isInCheckout(entry) && entry.rule === undefined));
+  const rules = toCandidates(entries.filter(({ rule }) => rule !== undefined));
+  const guidelines = received.length === 0 ? [] : readGuidelines(paths.root);
+  const candidates = [...localEntries, ...rules, ...guidelines, ...received];
   const matches = findRelevantEntries(query, candidates, corpusStats);
+
   // In a large project, an entry on the subject of another project's match may not have been a candidate.
   const [subject, ...otherSubjects] = matches
     .filter((match) => received.includes(match))
     .map(({ title }) => toSubject(title));
   if (subject === undefined || corpusStats.omitted?.entries === 0) return matches;
+
   const subjects = [subject, ...otherSubjects] as const;
   const counterparts = (await catalog.findCandidates(subjects, { project: catalog.project, limit: 0 })).entries
     .filter(isInCheckout)
@@ -113,9 +119,8 @@ async function findMatches(query: PromptQuery, catalog: Catalog): Promise<readon
       ({ id, title }) =>
         subjects.some((other) => isOnSubject(title, other)) && !candidates.some(({ key }) => key === id),
     );
-  return counterparts.length === 0
-    ? matches
-    : findRelevantEntries(query, [...toCandidates(counterparts), ...candidates], corpusStats);
+  if (counterparts.length === 0) return matches;
+  return findRelevantEntries(query, [...toCandidates(counterparts), ...candidates], corpusStats);
 }
 
 export async function findPromptMatches(query: PromptQuery, context: HookContext): Promise<readonly Candidate[]> {

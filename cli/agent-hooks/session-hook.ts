@@ -55,19 +55,22 @@ async function loadDecisions(catalog: Catalog) {
 async function describeSession(context: HookContext, isCompacted: boolean): Promise<string> {
   const { paths, io, warn } = context;
   const now = new Date();
+
   // The file isn't locked, because at worst an agent sees an entry twice.
   const stateFile = getHookStateFile('agent-sessions', paths.root, io.env);
   const lastSession = sessionSchema.safeParse(await readHookState(stateFile)).data;
   const elapsedMs = now.getTime() - Date.parse(lastSession?.at ?? '');
   const isRepeat = isCompacted || (elapsedMs >= 0 && elapsedMs < CONCURRENT_WINDOW_MS);
   const startCursor = (isRepeat ? lastSession?.from : lastSession?.to) ?? undefined;
+
   const readerPaths = await syncBeforeRead(paths, io, SYNC_TIMEOUT_MS);
   const catalog = await openHookCatalog(context, readerPaths);
   const { entries: newEntries, head: endCursor } = await catalog.listNews(startCursor, NEWS_TYPES, MAX_NEWS_CANDIDATES);
-  if (endCursor !== undefined && !isCompacted)
-    await writeHookState(stateFile, { from: startCursor ?? null, to: endCursor, at: now.toISOString() }, io.env).catch(
-      warn,
-    );
+  if (endCursor !== undefined && !isCompacted) {
+    const session = { from: startCursor ?? null, to: endCursor, at: now.toISOString() };
+    await writeHookState(stateFile, session, io.env).catch(warn);
+  }
+
   const twinSequences = await catalog.listTwinSequences();
   return formatSessionStart({
     ...(await loadDecisions(catalog)),

@@ -93,19 +93,21 @@ async function checkRules({ paths, io, warn }: HookContext, turn: AgentTurn): Pr
   // The agent may have deleted the rules, unless there were none at the start.
   const hadNoRules = turn.startedAt !== 0 && turn.roots.length === 0;
   const currentRoot = await (hadNoRules ? findCheckoutWithRules : findCheckout)(paths.root, home);
+  const roots = new Set(turn.roots);
+  if (currentRoot !== undefined) roots.add(currentRoot);
   // The agent may have removed a worktree that it has left.
-  turn.roots = [...new Set([...turn.roots, ...(currentRoot === undefined ? [] : [currentRoot])])].filter((root) =>
-    fs.existsSync(root),
-  );
+  turn.roots = [...roots].filter((root) => fs.existsSync(root));
   if (turn.roots.length === 0) return '';
 
   const { checkTurn } = await import('./turn-violations');
   const folder = fs.existsSync(paths.root) ? fs.realpathSync.native(paths.root) : paths.root;
   const checkResults = await Promise.all(turn.roots.map((root) => checkTurn(root, turn, { folder, home }).catch(warn)));
   const results = checkResults.filter((result) => result !== undefined);
+
   const [problem, ...otherProblems] = results.flatMap((result) => result.problems);
   const moreHint = otherProblems.length === 0 ? '' : ` Run "ctx check" to see ${otherProblems.length} more.`;
   if (problem !== undefined) warn(`${problem.file}:${problem.line}: ${problem.message}${moreHint}`);
+
   const violations = results.flatMap((result) => result.violations);
   const message = [
     violations.length === 0 ? '' : formatStopMessage(violations),
@@ -114,6 +116,7 @@ async function checkRules({ paths, io, warn }: HookContext, turn: AgentTurn): Pr
     formatBinaryMessage(results.flatMap((result) => result.binaryFiles)),
   ].join('');
   if (message === '') return '';
+
   const baselines = new Map(
     [...turn.baselines, ...results.map(({ baseline }) => baseline)].map((baseline) => [baseline.root, baseline]),
   );

@@ -97,10 +97,12 @@ export async function checkTurn(
   const baselines = startedAt === 0 ? undefined : await findBaselinesSince(root, head, startedAt);
   const fullCheck = await checkRepository(root, { home, baselines, isComplete: true });
   const findings = listFindings(root, fullCheck);
+
   // The agent may have brought the user's uncommitted files along to a new worktree.
   const files = new Set(findings.map(({ file }) => file));
   const knownFindings = startBaseline?.known ?? recordedBaselines[0]?.known.filter(({ file }) => files.has(file)) ?? [];
   const knownIds = new Set((startBaseline ?? recordedBaselines[0])?.knownIds);
+
   // The baseline doesn't cover a rule that was added during the turn, so also skip files that the turn didn't touch.
   const isTouched = ({ file }: { readonly file: string }): boolean => isChangedSince(path.join(root, file), startedAt);
   const problems = fullCheck.problems.filter(
@@ -127,6 +129,7 @@ export async function checkTurn(
   const restoredFindings = restoredWork.flatMap((work) =>
     listFindings(root, work.check).filter(({ file }) => work.files.has(file)),
   );
+
   const isAgentFile = ({ file }: { readonly file: string }): boolean =>
     !restoredWork.some((work) => work.files.has(file));
   const addedFindings = selectNewFindings(root, findings, [...knownFindings, ...restoredFindings]).filter(isTouched);
@@ -144,7 +147,7 @@ export async function checkTurn(
       ...fullCheck,
       problems: problems.filter((problem) => !isBinary(problem) || isAgentFile(problem)),
       violations: toViolations(addedFindings.filter((finding) => 'violation' in finding)),
-      ignores: addedFindings.flatMap((finding) => ('ignore' in finding ? [finding.ignore] : [])),
+      ignores: addedFindings.filter((finding) => 'ignore' in finding).map(({ ignore }) => ignore),
       commitViolations: await selectCommits(
         fullCheck.commitViolations.filter(({ check }) => check.needsPerson !== true),
       ),
@@ -152,6 +155,7 @@ export async function checkTurn(
     },
     rebasePath,
   );
+
   return {
     violations: [...agentCheck.violations, ...agentCheck.commitViolations],
     ignores: [...agentCheck.ignores, ...agentCheck.commitIgnores],

@@ -124,6 +124,7 @@ export class Checkout {
   /** Lists the changed and untracked files, relative to the repository root. */
   async listDirtyFiles(): Promise<string[]> {
     const output = await this.git(['status', '--porcelain', '-z', '--no-renames', '--untracked-files=all']);
-    return output.split('\0').flatMap((record) => (record === '' ? [] : [record.slice('XY '.length)]));
+    const records = output.split('\0').filter((record) => record !== '');
+    return records.map((record) => record.slice('XY '.length));
   }
 }

@@ -62,6 +62,7 @@ export async function addInEditor<T>(
     ...(document && { fields, source: { ...document, text } }),
     ...(document?.hasTitle === false && { title: entry.title }),
   });
+
   const isComplete = !isPlaceholder(entry.title) && hasExplanation(readInputParts(entry));
   const result = await editText(
     {
@@ -81,6 +82,7 @@ export async function addInEditor<T>(
     prompter,
   );
   if (result !== undefined) return result;
+
   const advice = isComplete ? 'To add the text as it is, save the file before you close it.' : undefined;
   throw new HubError(
     'invalid',

@@ -53,17 +53,20 @@ export async function choosePlace(
       "--id and --no-adr write to .context, so they can't be combined with --adr or --adr-folder.",
     );
   if (needsContext) return {};
+
   const { root } = checkout.paths;
   if (flags.adrFolder !== undefined) return { folder: toRelativePath(root, path.resolve(io.cwd, flags.adrFolder)) };
   const { usual, folders } = await checkout.findDecisionPlace({ ...entry, near: io.cwd });
   if (flags.adr === true || usual === 'adr') return { folder: await chooseFolder(folders, root, io, prompter) };
   if (usual === 'context') return {};
+
   const question = `Write new decisions as ADRs in ${sanitizeLine(folders.join(' or '))}, instead of in .context? [Y/n] `;
   const answer = await prompter?.ask(question).finally(() => prompter.close());
   if (answer === undefined) {
     const hint = `This project has ADRs. To write one, add --adr, or set "decisions: ${folders[0] ?? ''}" in ${PROJECT_FILE}.`;
     return { finish: () => io.stderr(`${sanitizeLine(hint)}\n`) };
   }
+
   const folder = /^(?:y\w*)?$/i.test(answer) ? await chooseFolder(folders, root, io, prompter) : undefined;
   const finish = async (): Promise<void> => {
     await checkout.saveDecisionPlace(folder);

@@ -236,10 +236,12 @@ function addTypeCommand(parent: Command, name: string, type: EntryType, context:
   const { description, flags } = TYPE_HELP[type];
   const helpText = formatAddHelp(type, `ctx ${parent.name()} ${name}`);
   const command = addCommand(parent, name, description, helpText);
+
   command.argument('[title]', 'One-line title, or - to read the entry from standard input');
   command.option('-m, --message <text>', 'The text below the title. Repeat it for more paragraphs', collectValues);
   command.option('-e, --edit', "Write the entry in your editor ($VISUAL, $EDITOR or Git's core.editor)");
   for (const [flag, help] of flags) command.option(flag, help);
+
   command
     .option('--file <path>', 'Read the entry from a Markdown file (- for standard input)')
     .addOption(

@@ -112,20 +112,24 @@ async function editRecord(
       advice,
     });
   }
+
   await editFile(file, `Edit ${name} directly, and merge the change.`, flags, io);
   const changed = (await readText()) !== oldText;
   checkout.reload();
+
   const isMirrored = await checkout.isMirrored();
   const text = changed
     ? `Saved ${name}.${isMirrored ? ' Readers get the change once it is merged.' : ''}`
     : `${name} is unchanged.`;
   if (flags.json !== true) io.stdout(`${text}\n`);
+
   const savedItem = changed && !isMirrored ? await checkout.findItem(id) : undefined;
   const shouldShare =
     changed && (flags.share ?? (savedItem && (await askToShare(savedItem, io, createPrompter(flags, io)))));
   const outcomes = shouldShare === true ? await shareEdit(checkout, item, flags, io) : [];
   exit.code = reportShares(outcomes, io, flags.json);
   if (changed && shouldShare !== true) await printShareHint(checkout, [id], io);
+
   const fields = {
     id,
     title,
@@ -143,6 +147,7 @@ async function runEdit(reference: string, flags: EditFlags, context: CommandCont
   const checkout = await openCurrentCheckout(context, flags.share);
   await checkout.receive();
   const item = await checkout.findItemToEdit(await requireOwnId(checkout, reference, 'edit', io));
+
   const { id } = item;
   const kind = getEntryKind(item);
   const record = await checkout.findRecord(item);
@@ -151,6 +156,7 @@ async function runEdit(reference: string, flags: EditFlags, context: CommandCont
     const advice = `If it is on another branch, merge that first. To retire it: ctx delete ${id} --share`;
     throw new HubError('bad_data', "This project shared it, but it isn't in this folder's files.", { advice });
   }
+
   const { file, line, text: oldText } = item.location;
   const location = sanitizeLine(`${path.relative(io.cwd, file)}:${line}`);
   const prompter = createPrompter(flags, io);
@@ -166,6 +172,7 @@ async function runEdit(reference: string, flags: EditFlags, context: CommandCont
       return written;
     });
   };
+
   const result = await editText(
     {
       fileName: kind === 'rule' ? path.basename(file) : `${kind}.md`,
@@ -178,24 +185,24 @@ async function runEdit(reference: string, flags: EditFlags, context: CommandCont
     io,
     prompter,
   );
+
   const isChanged = result !== undefined;
   const { files: updatedFiles = [], warnings = [] } = result?.steps[0]?.ruleUpdate ?? {};
   for (const warning of warnings) createNoticePrinter(io)(warning);
   const savedItem = (await checkout.findItem(id)) ?? item;
   const title = sanitizeTitle(savedItem.title);
-  const lines = [
-    isChanged
-      ? `Saved ${kind} in ${location}: ${title}`
-      : `Nothing was ${flags.share === true ? 'changed or shared' : 'changed'}, because the file was empty or unchanged.`,
-    ...(updatedFiles.length === 0 ? [] : [`Updated ${sanitizeLine(updatedFiles.join(', '))}`]),
-  ];
+  const unchangedText = `Nothing was ${flags.share === true ? 'changed or shared' : 'changed'}, because the file was empty or unchanged.`;
+  const lines = [isChanged ? `Saved ${kind} in ${location}: ${title}` : unchangedText];
+  if (updatedFiles.length > 0) lines.push(`Updated ${sanitizeLine(updatedFiles.join(', '))}`);
   if (flags.json !== true) io.stdout(`${lines.join('\n')}\n`);
   reportNewStage(item, savedItem, io);
+
   const shouldShare = isChanged ? (flags.share ?? (await askToShare(savedItem, io, prompter))) : undefined;
   const refuse = (error: HubError): readonly ShareOutcome[] => [{ kind: 'refused', id, error }];
   const outcomes = shouldShare === true ? await shareEdit(checkout, item, flags, io).catch(onHubError(refuse)) : [];
   const [outcome] = outcomes;
   context.exit.code = reportShares(outcomes, io, flags.json);
+
   // A conflict means that the queued text is another branch's, and not the text that was just edited.
   const isHeldBack = shouldShare === false || (outcome?.kind === 'refused' && outcome.error.code !== 'id_conflict');
   const wasUnqueued = isHeldBack && !isQueuedFromElsewhere(item) && (await unqueuePreviousText(checkout, id, io));
@@ -205,6 +212,7 @@ async function runEdit(reference: string, flags: EditFlags, context: CommandCont
       `${wasUnqueued ? '' : 'Other projects still have the previous version. '}To share yours: ctx share --id ${id}\n`,
     );
   if (outcome !== undefined) await offerToClearFlags(checkout, [outcome], flags, io);
+
   const fields = {
     id,
     title,

@@ -96,19 +96,23 @@ export async function resolveEntryOrGuide(
   if (parseEntryLink(reference) !== undefined) return resolveEntryOrLink(reference, { io });
   const link = parseGuideLink(reference);
   if (link !== undefined) return resolveGuideLink(link, flags, { io });
+
   const onWarning = createOncePrinter(io);
   const { paths, noProjectError } = await requireSearchScope(io.cwd, io.env, onWarning);
   const options = { needsLineNumbers: true, onWarning, onProgress: createProgressPrinter(io) };
   const catalog = await openCatalog(paths, io, { ...options, reader: await syncBeforeRead(paths, io) });
+
   const findEntry = async (id: string) => (noProjectError === undefined ? (await catalog.get([id]))[0] : undefined);
   const section = parseSectionReference(reference);
   const inSection = section && (await findEntry(section.page));
   if (inSection?.entry.path !== undefined) return { ...inSection, catalog, heading: section?.heading };
   const found = await findEntry(reference);
   if (found !== undefined) return { ...found, catalog };
+
   const { name, ...place } = parseGuideId(reference);
   const guide = await catalog.getGuide(name, () => requestQueryAccess(catalog.reader, 'guide-search', flags, io));
   if (guide !== undefined) return { catalog, guide: { ...guide, ...place } };
+
   if (isPage(name)) {
     await warnIfNeverConnected(catalog.paths, io);
     const message =

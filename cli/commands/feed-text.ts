@@ -42,11 +42,10 @@ function listChangeLabels(item: ReceivedView, reader: FeedReader): string[] {
 
 function listLabels(item: ReceivedView, reader: FeedReader): string[] {
   const { flag, clock_skew_ms } = item;
-  return [
-    ...listChangeLabels(item, reader),
-    ...(flag === undefined ? [] : [flag.kind]),
-    ...(clock_skew_ms === undefined ? [] : [CLOCK_SKEW_LABEL]),
-  ];
+  const labels = [...listChangeLabels(item, reader)];
+  if (flag !== undefined) labels.push(flag.kind);
+  if (clock_skew_ms !== undefined) labels.push(CLOCK_SKEW_LABEL);
+  return labels;
 }
 
 const MAX_REPLACED_NUMBERS = 3;
@@ -100,11 +99,13 @@ function formatItems(
     const name = names[index] ?? '';
     return { item, name, origin: getOriginBeside(name, item) };
   });
+
   const getWidth = (getText: (row: FeedRow) => string): number =>
     rows.reduce((width, row) => Math.max(width, getText(row).length), 0);
   const nameWidth = getWidth(({ name }) => name);
   const kindWidth = getWidth(({ item }) => item.kind);
   const originWidth = getWidth(({ origin }) => origin);
+
   const formatItem = (row: FeedRow): string => {
     const { item } = row;
     const name = `  ${row.name.padEnd(nameWidth)}  `;
@@ -113,6 +114,7 @@ function formatItems(
     // A digest has no such label, because it is for everyone.
     const mentionLabels = mentionsUser(item.content, reader.client) ? ['mentions you'] : [];
     const labels = [...mentionLabels, ...listLabels(item, reader)].map((label) => `[${label}] `).join('');
+
     const note = formatNote(item, reader);
     const titleWidth = Math.max(MIN_TITLE_WIDTH, style.width - measureWidth(name + kind + origin + labels + note));
     const title = fitToWidth(toPlainTitle(item.title), titleWidth);
@@ -120,10 +122,12 @@ function formatItems(
       [[name, 'yellow'], [kind, 'dim'], [origin, 'cyan'], [labels, 'yellow'], [title], [note, 'dim']],
       style,
     );
+
     const reason = findRetirementReason(item);
     if (reason === undefined) return line;
     return line + formatRow([[fitToWidth(`${' '.repeat(name.length)}Reason: ${reason}`, style.width), 'dim']], style);
   };
+
   return rows.map((row) => ({ item: row.item, text: formatItem(row) }));
 }
 
@@ -183,6 +187,7 @@ export function formatFeedDigest(
     const summary = text === '' ? '' : `  ${quoteForChat(text)}\n`;
     return `- ${item.label ?? getKindInfo(item.kind).name}${labels}: ${details.join(' · ')}\n${summary}`;
   };
+
   const lines = [
     ...items.map((item) => ({ origin: item.origin, text: formatItem(item) })),
     ...imports.map((backlog) => ({
@@ -193,6 +198,7 @@ export function formatFeedDigest(
   const sections = [...groupBy(lines, ({ origin }) => origin)].map(
     ([origin, projectLines]) => `\n${quoteForChat(origin)}\n\n${projectLines.map(({ text }) => text).join('')}`,
   );
+
   const heading = `**New in ctx${since === undefined ? '' : ` since ${formatLocalDay(since)}`}**\n`;
   return heading + sections.join('') + (hasMore ? `\nThese are the latest ${items.length}. There are more.\n` : '');
 }

@@ -97,12 +97,14 @@ async function printFeed(
   const imports = listSummarizedImports(page);
   const now = new Date();
   const style = getTerminalStyle(io);
+
   const shownItems = [...listOtherEntries(page), ...backlogEntries, ...latestItems];
   const names = await catalog.listShortIds(shownItems);
   const mentionText = formatMentions(mentions, await catalog.listShortIds(mentions), reader, style);
   const answerNames = await catalog.listShortIds(answers.map(({ entry }) => entry));
   const answerText = formatAnswers(answers, answerNames, style);
   const flagLines = await formatOpenFlags(flags, catalog, style);
+
   const sections = [
     `${formatHeading(page, filter, now)}${latestItems.length > 0 ? '. These are the latest entries:' : ''}\n`,
     formatFeedRows(shownItems, names, reader, now, style) + formatImports(imports),
@@ -111,6 +113,7 @@ async function printFeed(
     flags.length === 0 ? '' : formatRow([['Flags on your entries', 'bold']], style) + `${flagLines.join('\n')}\n`,
   ];
   io.stdout(sections.filter((section) => section !== '').join('\n'));
+
   const firstItem = mentions[0] ?? shownItems[0];
   if (firstItem === undefined) return;
   if (io.stdoutIsTty) io.stderr(`\nTo read an entry: ctx show ${await findCommandName(catalog, firstItem)}\n`);
@@ -138,9 +141,11 @@ async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: Command
   const reader = await resolveReaderProject(paths, env);
   const missingConnection = await describeMissingConnection(reader, env);
   if (missingConnection !== undefined) throw new HubError('config', missingConnection);
+
   // After an upgrade, the first mark must be placed before this sync, so that everything it brings is unread.
   await loadReadMark(reader, env);
   await syncBeforeRead(paths, io, SYNC_TIMEOUT_MS);
+
   const isText = options.json !== true && options.markdown !== true;
   const isForPerson = io.stdoutIsTty && isText;
   const query = {
@@ -151,12 +156,14 @@ async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: Command
     listsReplaced: filter.since !== undefined || options.json === true,
     listsMentions: isText,
   };
+
   const catalog = await openCatalog(paths, io, { reader });
   const page = await loadUserFeed(catalog, query);
   if (page === undefined)
     throw new HubError('unreachable', 'There is no feed yet, because nothing was received.', {
       advice: 'Run "ctx sync".',
     });
+
   const { entries: items, backlogEntries, imports, answers, hasMore, flags } = page;
   if (options.json === true) {
     io.stdout(
@@ -183,6 +190,7 @@ async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: Command
       io.stderr(`${await describeEmptyFilter(catalog, filter)}\n`);
   } else if (items.length + imports.length > 0) io.stdout(formatFeedDigest(page, filter.since));
   else io.stderr('Nothing new, so the digest is empty.\n');
+
   if (isForPerson)
     await markShownItems(page, filter, reader, io).catch(
       onHubError(({ message }) => createNoticePrinter(io)(`These entries stay unread. ${message}`)),

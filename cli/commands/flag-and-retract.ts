@@ -10,6 +10,7 @@ import {
   describeRepeats,
   REMAINING_COPIES_NOTICE,
 } from '../../core/client/operations/find-quoting-entries';
+import type { LocalEntry } from '../../core/client/project/local-entries';
 import { parseIdentifier } from '../../core/machine/lookup/find-entry';
 import { promptConfirm } from '../../core/machine/terminal/process-io';
 import { isFlagKind } from '../../core/model/entry/entry';
@@ -35,14 +36,14 @@ async function runRetract(idArgument: string, flags: JsonFlag, io: ProgramIo): P
   const ruleId = getRuleEntryId(id);
   // A broken file must not keep anyone from retracting a secret.
   const { versions = [], location, record } = (await checkout.findItem(id).catch(onHubError(() => undefined))) ?? {};
-  const localEntries = [
-    ...(await checkout.listEntries()),
-    ...((ruleId ?? record) !== undefined && location ? [{ id, location }] : []),
-  ];
+  const localEntries: Pick<LocalEntry, 'id' | 'location'>[] = [...(await checkout.listEntries())];
+  const isRuleOrRecord = ruleId !== undefined || record !== undefined;
+  if (isRuleOrRecord && location) localEntries.push({ id, location });
   const listLocations = (ids: readonly string[]): string[] =>
     localEntries
       .filter((entry) => ids.includes(entry.id))
       .map(({ location: { file, line } }) => `${path.relative(io.cwd, file)}:${line}`);
+
   const [firstLocation] = listLocations([id, ...versions.map((version) => version.id)]);
   if (firstLocation !== undefined && io.stdinIsTty && io.stderrIsTty && flags.json !== true) {
     const question = `The entry is still in your file: ${sanitizeLine(firstLocation)}. Retract it from all readers? [y/N] `;
@@ -51,6 +52,7 @@ async function runRetract(idArgument: string, flags: JsonFlag, io: ProgramIo): P
       return;
     }
   }
+
   const {
     count: versionCount,
     entries,
@@ -76,6 +78,7 @@ async function runRetract(idArgument: string, flags: JsonFlag, io: ProgramIo): P
     ),
   );
   if (warning !== undefined) io.stderr(`ctx: warning: ${sanitizeLine(warning)}\n`);
+
   const retractedIds = [id, ...entries.map((entry) => entry.id)];
   const localLocations = listLocations(retractedIds);
   const noteLabel = noteCount === undefined ? '' : ` and ${pluralize(noteCount, 'note')}`;
@@ -100,9 +103,10 @@ async function runRetract(idArgument: string, flags: JsonFlag, io: ProgramIo): P
     ...unerasedFiles.map(
       (file) => `Still in ${sanitizeLine(path.relative(io.cwd, file))}, which ctx didn't erase. Remove it manually.`,
     ),
-    ...(ruleId === undefined || versionCount === 0 ? [] : [FOLLOWERS_NOTICE]),
-    describeQuotingEntries(quotingEntries) + describeRepeats(repeats) + REMAINING_COPIES_NOTICE,
   ];
+  if (ruleId !== undefined && versionCount > 0) lines.push(FOLLOWERS_NOTICE);
+  lines.push(describeQuotingEntries(quotingEntries) + describeRepeats(repeats) + REMAINING_COPIES_NOTICE);
+
   const fields = {
     id,
     count: versionCount,

@@ -57,30 +57,42 @@ async function shareImportedEntries(
 ) {
   // In a mirrored project, a record is shared in place of its copy, and the mirror may be gone since the last sync.
   if (await checkout.isMirrored()) await checkout.receive();
+
   const sourcesById = new Map(entries.map(({ addedEntry, source }) => [addedEntry.id, source]));
   // The user hasn't named a linked record, so it stays private if it was never shared.
   for (const { addedEntry } of entries.filter(({ isLinked }) => isLinked === true))
     if ((await checkout.findItem(addedEntry.id))?.versions.length === 0) sourcesById.delete(addedEntry.id);
+
   // With --changed, the user hasn't asked about an unchanged record, so its conflict isn't an error.
-  const optionalIds = new Set(
-    entries.flatMap(({ addedEntry: { id, added, updated } }) => (isChangedOnly && !added && !updated ? id : [])),
-  );
+  const optionalIds = new Set<string>();
+  for (const { addedEntry } of entries) {
+    if (isChangedOnly && !addedEntry.added && !addedEntry.updated) optionalIds.add(addedEntry.id);
+  }
   const result = await checkout.change(
     { kind: 'share', ids: [...sourcesById.keys()], optionalIds },
     { timeoutMs: SHARE_TIMEOUT_MS },
   );
+
   const plannedIds = new Set(result.steps.map(({ id }) => id));
   for (const [id, source] of sourcesById)
     if (!plannedIds.has(id))
       io.stderr(`${sanitizeLine(source)} is unchanged, and the hub has a newer version, so it wasn't shared.\n`);
   reportSuperseded(result, io);
   reportHeld(result, io);
-  return result.steps.flatMap(({ id, outcome }): ShareOutcome | [] => {
+
+  const outcomes: ShareOutcome[] = [];
+  for (const { id, outcome } of result.steps) {
+    if (outcome === undefined) continue;
     const source = sourcesById.get(id);
-    if (outcome?.kind !== 'refused' || source === undefined) return outcome ?? [];
-    // The user knows the file, but has never seen the entry's ID.
-    return { ...outcome, error: new HubError(outcome.error.code, `${sanitizeLine(source)}: ${outcome.error.message}`) };
-  });
+    if (outcome.kind === 'refused' && source !== undefined) {
+      // The user knows the file, but has never seen the entry's ID.
+      const error = new HubError(outcome.error.code, `${sanitizeLine(source)}: ${outcome.error.message}`);
+      outcomes.push({ ...outcome, error });
+    } else {
+      outcomes.push(outcome);
+    }
+  }
+  return outcomes;
 }
 
 function countEntries(entries: readonly ImportedEntry[]) {
@@ -90,7 +102,10 @@ function countEntries(entries: readonly ImportedEntry[]) {
 }
 
 const joinNonzeroCounts = (parts: readonly (readonly [count: number, text: string])[]): string =>
-  parts.flatMap(([count, text]) => (count === 0 ? [] : [text])).join(', ');
+  parts
+    .filter(([count]) => count !== 0)
+    .map(([, text]) => text)
+    .join(', ');
 
 const getSourceFolder = (source: string): string => source.slice(0, source.lastIndexOf('/') + 1);
 
@@ -134,6 +149,7 @@ function formatPreview({ entries, skippedSources, notices, quietItems }: ImportR
       .filter((skippedSource) => skippedSource.isError || !quietItems.has(skippedSource))
       .map(({ source, reason }) => `${source}: ${reason}`),
   ];
+
   const rows = buildPreviewRows(entries);
   const widths = [0, 1, 2].map((column) => Math.max(0, ...rows.map((row) => row[column]?.length ?? 0)));
   const paddedRows = rows.map((row) => row.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join('   '));
@@ -143,6 +159,7 @@ function formatPreview({ entries, skippedSources, notices, quietItems }: ImportR
       'No ADRs, decision logs or instruction files were found in the standard locations.',
       'To import from another location: ctx import <file or folder>',
     );
+
   if (reviewNotes.length > 0)
     lines.push(
       '',
@@ -212,6 +229,7 @@ function formatJsonResult(result: ImportResult, isDryRun: boolean, shareFields: 
       };
     },
   );
+
   const notes = notices.map(({ source, text, needsReview }) => ({ source, text, unsure: needsReview }));
   const skippedJson = skippedSources.map(({ source, reason }) => ({ source, reason }));
   return formatJsonOutput('imported', {
@@ -303,6 +321,7 @@ async function runImport(
   const dryRun = flags.dryRun === true;
   const paths = findTargetProject(flags, io);
   if (dryRun && flags.share === true) throw new HubError('usage', '--dry-run cannot be combined with --share.');
+
   const project = await readProjectName(paths, io.env, () => undefined);
   const options = { now: formatLocalDate(new Date()), dryRun, project, signal: io.signal };
   const history = await readImportHistory(paths);
@@ -313,6 +332,7 @@ async function runImport(
   const otherFiles = hasDecisions && pathArguments.length > 0 ? await findOtherFiles(paths, history, files) : [];
   const { inputs: otherInputs } = await readSources(paths, otherFiles, options);
   const importInput = { files, ...parsedSources, otherInputs, isRequested: pathArguments.length > 0 };
+
   const isDiscovery = pathArguments.length === 0 && flags.changed !== true;
   if (isDiscovery) {
     const preview = await previewImport(paths, importInput, options);
@@ -321,23 +341,29 @@ async function runImport(
       return;
     }
   }
+
   const checkout = await openCommandCheckout(paths, io);
   const result = await (dryRun ? previewImport(paths, importInput, options) : checkout.import(importInput));
   if (!isDiscovery) printWarnings(result, flags.changed === true, io);
   if (flags.json !== true) printImportedEntries(result.entries, dryRun, io);
   const writtenFiles = dryRun ? [] : result.entries.map(({ addedEntry }) => addedEntry.file);
   await warnIfIgnored(paths, writtenFiles, io);
+
   const outcomes =
     flags.share === true ? await shareImportedEntries(checkout, result.entries, flags.changed === true, io) : [];
   const shareFields = flags.share === true ? { shares: outcomes.map(shareOutcomeToJson) } : {};
   if (flags.json === true) io.stdout(formatJsonResult(result, dryRun, shareFields));
+
   const isDuplicate = (outcome: ShareOutcome): boolean => outcome.kind === 'shared' && outcome.duplicate;
   const duplicateCount = outcomes.filter(isDuplicate).length;
   if (duplicateCount > 0 && flags.json !== true)
     io.stdout(`${pluralize(duplicateCount, 'entry was', 'entries were')} already shared.\n`);
   const newOutcomes = outcomes.filter((outcome) => !isDuplicate(outcome));
   const shareExitCode = reportShares(newOutcomes, io, flags.json);
-  const updatedIds = result.entries.flatMap(({ addedEntry }) => (addedEntry.updated ? [addedEntry.id] : []));
+
+  const updatedIds = result.entries
+    .filter(({ addedEntry }) => addedEntry.updated)
+    .map(({ addedEntry }) => addedEntry.id);
   if (flags.share !== true && !dryRun) await printShareHint(checkout, updatedIds, io);
   exit.code = result.skippedSources.some(({ isError }) => isError) ? ERROR_CODE_INFO.bad_data.exit : shareExitCode;
 }

@@ -72,6 +72,7 @@ export async function connectToHub(
   const projectArgs = project === undefined ? [] : ['--project', project];
   const register = (commandIo: ProgramIo, ...address: readonly string[]): Promise<number> =>
     run(['register', ...address, '--no-input', ...projectArgs], commandIo);
+
   let errorOutput = '';
   const exitCode = await register({
     ...io,
@@ -79,6 +80,7 @@ export async function connectToHub(
       errorOutput += text;
     },
   });
+
   // A usage error means that there is no single hub to use.
   const addresses =
     exitCode === USAGE_EXIT_CODE ? (await readJoinedHubs(io.env)).map((hub) => hub.addresses[0] ?? '') : [];
@@ -86,6 +88,7 @@ export async function connectToHub(
     io.stderr(errorOutput);
     return exitCode;
   }
+
   if (addresses.length > 1) {
     const chosenAddress = await askWhichHub(addresses, flags, io);
     if (chosenAddress !== undefined) return register(io, chosenAddress);
@@ -96,6 +99,7 @@ export async function connectToHub(
     );
     return exitCode;
   }
+
   const invitation = await askForInvitation(flags, io);
   // With --json, `ctx join` doesn't go on to suggest this very command.
   const setupExitCode = await (invitation === undefined

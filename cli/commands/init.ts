@@ -95,20 +95,22 @@ async function runInit(folder: string | undefined, flags: InitFlags, { io, exit,
   if (flags.project !== undefined && flags.share !== true) throw new HubError('usage', '--project needs --share.');
   // Check the name first, because a usage error from registering is taken to mean that there is no hub yet.
   const project = flags.project === undefined ? undefined : requireProjectName(flags.project);
+
   const requestedPaths =
     folder === undefined ? findProject(io.cwd, userHome(io.env)) : projectPaths(path.resolve(io.cwd, folder));
   const paths = requestedPaths ?? projectPaths(chooseProjectRoot(io.cwd));
   const isNewSubproject = !fs.existsSync(paths.root) && findProject(io.cwd, userHome(io.env)) !== undefined;
+
   const projectIo = { ...io, stdout: flags.json === true ? io.stderr : io.stdout, cwd: paths.root };
   const exitCode =
     flags.share === true ? await connect(paths, () => connectToHub(run, projectIo, flags, project), io) : undefined;
+
   // In a mirrored project, every clone runs this. Empty files would make `git pull` fail once a teammate commits theirs.
   const hasMirror = flags.share === true && (await isMirrored(paths, io.env));
   if (hasMirror && fs.existsSync(path.join(paths.contextDir, '.gitattributes'))) installMergeDriver(paths);
-  const createdFiles = [
-    ...(hasMirror ? [] : await createContextFiles(paths)),
-    ...(flags.oneFilePerEntry === true ? await enableOneFilePerEntry(paths) : []),
-  ];
+  const createdFiles = hasMirror ? [] : [...(await createContextFiles(paths))];
+  if (flags.oneFilePerEntry === true) createdFiles.push(...(await enableOneFilePerEntry(paths)));
+
   const text = createdFiles.map((file) => `Created ${sanitizeLine(path.relative(io.cwd, file))}\n`).join('');
   printResult(flags, io, 'initialized', { project: paths.root, created: createdFiles }, text);
   if (flags.json !== true && flags.share !== true && createdFiles.length === 0)
@@ -119,11 +121,13 @@ async function runInit(folder: string | undefined, flags: InitFlags, { io, exit,
       `${name} is a new folder with its own project. To name this project instead: ctx init --share --project ${shellQuote(name)}\n`,
     );
   }
+
   const advice = flags.oneFilePerEntry === true ? ONE_FILE_NOTE : await suggestOneFilePerEntry(paths);
   if (flags.json !== true && advice !== undefined) io.stderr(`${advice}\n`);
   await warnIfIgnored(paths, Object.values(paths.files), io);
   await warnAboutThemes(paths, io);
   if (flags.json !== true) await (await import('../import/guideline-advice')).printGuidelineAdvice(paths.root, io);
+
   exit.code = exitCode ?? 0;
   if (exitCode !== 0) return;
   if (!hasMirror) await suggestMirror(paths, io);

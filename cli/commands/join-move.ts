@@ -34,6 +34,7 @@ export async function moveProjects(target: MoveTarget, flags: MoveFlags, io: Pro
       `Moving gives it this machine's tokens${projectList === '' ? '.' : ', and the entries of:'}\n${projectList}`,
     );
     if (flags.yes === true || (await createPrompter(flags, io)?.confirm(`Move to ${address}?`)) === true) return true;
+
     const argument =
       serverTrust === CERTIFICATE_AUTHORITY
         ? address
@@ -42,6 +43,7 @@ export async function moveProjects(target: MoveTarget, flags: MoveFlags, io: Pro
     refusal = new HubError('wrong_hub', 'Your existing projects and tokens were not moved.', { advice });
     return false;
   };
+
   const move = await followHub(target, { ...io, confirm });
   for (const dir of move?.leftBehind ?? []) createNoticePrinter(io)(describeLeftBehind(dir));
   return { move, refusal };

@@ -78,6 +78,7 @@ export async function runJoin(words: readonly string[], flags: JoinFlags, io: Pr
   rejectBrowserLink(text);
   // An invitation has a slash between the addresses and the code.
   if (!/\/./s.test(text.replace(/^[a-z]+:\/\//i, ''))) return followAddress(extractJoinText(text), flags, io);
+
   const accessString = parseAccessString(text);
   const publicAddress = accessString === undefined ? parsePublicAddress(text) : undefined;
   let hub: JoinedHub;
@@ -99,6 +100,7 @@ export async function runJoin(words: readonly string[], flags: JoinFlags, io: Pr
     hub = await joinWithBrowser(publicAddress, { browser: true, ...flags }, io);
     if (move?.isExpired === true) move = await followJoinedHub(publicAddress, flags, io);
   }
+
   const { addresses, client, hub_id } = hub;
   const [address = ''] = addresses;
   const shownMove = move?.hasMoved === true ? move : undefined;

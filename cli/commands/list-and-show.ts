@@ -79,18 +79,21 @@ function selectTerminalRows(entries: readonly EntryView[]): readonly EntryView[]
 
 export async function runList(kind: EntryKind | undefined, options: ListOptions, { io }: IoContext): Promise<void> {
   const { limit, ...query } = parseEntryQuery(kind, options);
+
   const warnings: string[] = [];
   const stderr = (text: string): void => {
     warnings.push(text);
     io.stderr(text);
   };
   const context = { io: { ...io, stderr } };
+
   const isLocalOnly = query.source === 'local';
   const paths = isLocalOnly
     ? ((await findReadableProject(io.cwd, io.env)) ?? requireCurrentProject(context))
     : await requireReadableProject(io.cwd, io.env, createNoticePrinter(context.io));
   const reader = isLocalOnly ? paths : await syncBeforeRead(paths, context.io);
   const catalog = await openCatalog(paths, context.io, { reader, needsLineNumbers: options.json === true });
+
   const isFiltered = listActiveFilters(query).some((name) => !['source', 'types', 'kind'].includes(name));
   // The cache can be very large, so only `--all` or a filter reads all of it.
   const listQuery = {
@@ -102,17 +105,20 @@ export async function runList(kind: EntryKind | undefined, options: ListOptions,
   if (options.hub === true) await warnIfNeverConnected(paths, context.io);
   else warnAboutEntryFiles(matchingEntries, paths, context);
   if (options.hub !== true) await warnAboutThemes(paths, context.io);
+
   const isCapped = io.stdoutIsTty && options.json !== true && options.all !== true;
   const unlimitedEntries = isCapped ? selectTerminalRows(matchingEntries) : matchingEntries;
   const listedEntries = limit === undefined ? unlimitedEntries : sortNewestFirst(matchingEntries).slice(0, limit);
   if (options.json === true) io.stdout(formatJsonOutput('entries', { entries: listedEntries.map(toEntryJson) }));
   else io.stdout((await formatEntryRows(catalog, listedEntries, query, io)).join(''));
+
   const { length: total } = matchingEntries;
   if (listedEntries.length < total)
     stderr(
       `Showing ${listedEntries.length} of ${total}. Add --limit ${total} to see the rest, or filter by --project or --since.\n`,
     );
   else if (isPartial) stderr('Older entries from other projects are not shown. Add --all to see them.\n');
+
   // If there were warnings, some entries may have failed to parse.
   if (options.json === true || total > 0 || warnings.length > 0) return;
   const emptyText = `There are no ${kind === undefined ? 'entries' : `${kind}s`} yet. To add one, see "ctx add --help".`;
@@ -135,8 +141,11 @@ function formatEntry(entry: EntryView, requestedEntry: EntryView, cwd: string): 
   } = entry;
   const note = getWarnings({ replaced_for, clock_skew_ms: entry.clock_skew_ms }).map(formatWarning).join('; ');
   const location = `${path.relative(cwd, entry.file)}:${entry.line}`;
+
   if (entry.source !== 'hub') {
     const tagList = tags.map((tag) => `#${tag}`).join(' ') || undefined;
+    const noteTexts = getStageNotes(entry, RELEASED_WORDING).map(formatWarning);
+    if (note !== '') noteTexts.push(note);
     const fields = {
       type: kind,
       id,
@@ -147,12 +156,13 @@ function formatEntry(entry: EntryView, requestedEntry: EntryView, cwd: string): 
       section,
       state,
       flag: flag && formatFlag(flag),
-      note: [...getStageNotes(entry, RELEASED_WORDING).map(formatWarning), ...(note === '' ? [] : [note])].join('; '),
+      note: noteTexts.join('; '),
       tags: tagList,
       file: location,
     };
     return `${formatFieldLines(fields)}\n${sanitizeBlock(toReadableText(content))}\n`;
   }
+
   const { origin = '', client = '', sequence = 0 } = entry;
   // An earlier version is known by its own number.
   const headingName = newerId === undefined ? entry.label : undefined;
@@ -228,16 +238,19 @@ async function runShow(id: string, options: JsonFlag, { io }: IoContext): Promis
   if (!('entry' in resolved)) return (await import('./show-guide')).showGuide(resolved, options, io);
   const { catalog, heading, ...found } = resolved;
   const { entry: newestEntry, version } = found;
+
   const notes = await catalog.listNotes(newestEntry);
   const fields = {
     entry: { ...toEntryJson(newestEntry), ...toNotesJson(notes) },
     ...(version && { asked: toEntryJson(version) }),
   };
+
   const askedEntry = getRequestedVersion(id, found);
   const wholeEntries = await catalog.resolveTitles([...new Set([newestEntry, askedEntry])]);
   const part =
     heading === undefined ? undefined : (await import('./page-part')).selectRecordPart(wholeEntries, id, heading);
   const titledEntries = part?.entries ?? wholeEntries;
+
   if (io.stdoutIsTty && options.json !== true) {
     const [entry = newestEntry, olderVersion] = titledEntries;
     const { showInTerminal } = await import('./show-in-terminal');
@@ -248,12 +261,14 @@ async function runShow(id: string, options: JsonFlag, { io }: IoContext): Promis
   }
   if (options.json === true) return;
   if (part?.notice !== undefined) io.stderr(`${part.notice}\n`);
+
   const { kind, flag, origin = catalog.project } = newestEntry;
   const number = getNewestSequence(newestEntry);
   if (flag !== undefined && origin === catalog.project) {
     const name = await findCommandName(catalog, newestEntry);
     for (const line of formatFlagAnswers(kind, name, newestEntry.record)) io.stderr(`${line}\n`);
   }
+
   if (!io.stdoutIsTty || number === undefined || !showsNewestVersion(newestEntry)) return;
   await markShown(catalog, number, notes).catch(
     onHubError(({ message }) => createNoticePrinter(io)(`This entry stays unread. ${message}`)),
@@ -270,12 +285,14 @@ export function addTo(program: Command, context: CommandContext): void {
     .action((type: string | undefined, options: ListOptions) =>
       runList(parseKindArgument(type, 'list'), options, context),
     );
+
   for (const typeCommand of program.commands) {
     const type = typeCommand.name();
     if (!isEntryType(type)) continue;
     const listCommand = addCommand(typeCommand, 'list', `List ${type}s`, `\nExample:\n  $ ctx ${type} list --json`);
     addListOptions(listCommand).action((options: ListOptions) => runList(type, options, context));
   }
+
   const examples =
     '\nExamples:\n  $ ctx show 12\n  $ ctx show shop/ADR-41\n  $ ctx show docs/jobs.md\n  $ ctx show shop/docs/jobs.md#retries\n  $ ctx show web/no-console\n  $ ctx show 12 --link';
   addCommand(program, 'show', SUMMARIES.show, examples)

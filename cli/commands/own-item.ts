@@ -44,15 +44,18 @@ async function createOwnerError(checkout: Checkout, entry: EntryView, command: O
   const code = /^(?:retract|share|task)/.test(command) ? 'bad_data' : 'usage';
   const verb = /^(?:review|retire|task)/.test(command) ? 'edit' : command.replace(/ .*/, '');
   const problem = `This ${kind === 'rule' || /^(?:edit|delete)$/.test(command) ? kind : 'entry'} belongs to ${sanitizeLine(origin)}, so you can't ${verb} it`;
+
   const ruleId = getRuleEntryId(id);
   const name = sanitizeLine(String(number ?? shellQuote(`${origin}/${ruleId ?? id}`)));
   const redaction =
     command === 'retract' ? ` An operator can run "ctx hub redact ${sanitizeLine(`${origin}/${id}`)}".` : '';
+
   const otherRoot = await checkout.findOwnerFolder(entry);
   if (otherRoot !== undefined) {
     const advice = sanitizeLine(`Run: ${formatCommandInFolder(otherRoot, `ctx ${command} ${name}`)}`);
     return new HubError(code, `${problem} here.${redaction}`, { advice });
   }
+
   const advice =
     ruleId === undefined
       ? `To tell its owner: ctx flag ${name} outdated "<reason>"`

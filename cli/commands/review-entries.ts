@@ -195,11 +195,13 @@ async function printDecisions(
 ): Promise<void> {
   const { io } = context;
   if (decisions.length === 0) return;
+
   const wording = chooseWording(io);
   const shownDecisions = decisions.slice(0, limit);
   const shortIds = await listTerminalIds(shownDecisions, catalog, io);
   const citedHeading = `${capitalize(wording.retiredOrReplaced)} decisions that code still cites:`;
   io.stdout(`${isDiff ? 'Decisions about this change:' : citedHeading}\n`);
+
   for (const [index, { entry, links }] of shownDecisions.entries()) {
     const state = io.stdoutIsTty ? getStateLabel(entry) : entry.stage;
     const label = entry.stage === 'obsolete' && isDiff ? `[${state ?? ''}] ` : '';
@@ -230,6 +232,7 @@ async function printFindings(review: Review, limit: number, flags: JsonFlag, con
   const { findings, decisions, log, isDiff, catalog } = review;
   const { cacheError } = catalog;
   if (cacheError !== undefined) io.stderr(`${INCOMPLETE_NOTE}\n`);
+
   const shownFindings = findings.slice(0, limit);
   if (flags.json === true) {
     const entries = shownFindings.map(({ entry, why: reasons }) => ({ ...toEntryJson(entry), why: reasons }));
@@ -245,6 +248,7 @@ async function printFindings(review: Review, limit: number, flags: JsonFlag, con
     );
     return;
   }
+
   const hasUnmerged = shownFindings.some(({ entry }) => entry.share_state === 'unmerged');
   const ownDrafts = hasUnmerged ? await (await openCurrentCheckout(context)).listOwnDrafts() : [];
   const shortIds = await listTerminalIds(shownFindings, catalog, io);
@@ -262,10 +266,12 @@ async function printFindings(review: Review, limit: number, flags: JsonFlag, con
       for (const line of formatFlagAnswers(entry.kind, name, entry.record)) io.stdout(`    ${line}\n`);
     }
   }
+
   if (findings.length + decisions.length + log.length === 0 && cacheError === undefined)
     io.stderr('No entries need review.\n');
   else if (findings.length > shownFindings.length)
     io.stderr(`${findings.length - shownFindings.length} more. Raise --limit to see them.\n`);
+
   if (findings.length > 0 && decisions.length > 0) io.stdout('\n');
   await printDecisions(review, limit, context);
   if (findings.length + decisions.length > 0 && log.length > 0) io.stdout('\n');
@@ -328,6 +334,7 @@ async function addQuestionsFromFile(source: string, flags: JsonFlag, context: Co
   const { io } = context;
   const records = await readAnswersFile(source, io);
   const checkout = await openCurrentCheckout(context);
+
   // An entry's questions may be spread over several rows.
   const questionsById = new Map<string, ReadonlySet<string>>();
   for (const { key, values } of records) {
@@ -338,6 +345,7 @@ async function addQuestionsFromFile(source: string, flags: JsonFlag, context: Co
     id,
     fields: { questions: [...questions].join(' ') },
   }));
+
   const result = await checkout.change({ kind: 'update', updates });
   context.exit.code = reportRejections(result.outcomes, io);
   reportHeld(result, io);

@@ -33,7 +33,9 @@ function formatStep(label: string, step: StepResult, io: ProgramIo): string {
 }
 
 function toJson({ id, type, title, location, isChanged, outcome, clearsFlag }: StepResult): object {
-  const isDone = location === undefined ? (outcome ?? clearsFlag) !== undefined : isChanged;
+  // An entry that isn't in the files can change only on the hub.
+  const hasChangedOnHub = outcome !== undefined || clearsFlag !== undefined;
+  const isDone = location === undefined ? hasChangedOnHub : isChanged;
   const place = location === undefined ? { type, file: '', line: 0 } : { file: location.file, line: location.line };
   return { id, title, ...place, changed: isDone, shared: outcome?.kind };
 }
@@ -71,7 +73,7 @@ export async function recordVerdicts(
   reportHeld(result, io);
   const text = result.steps.map((step) => formatStep(getVerdictLabel(verdict, io), step, io)).join('');
   printResult(flags, io, 'reviewed', { entries: result.steps.map(toJson) }, text);
-  // The text for people already says this.
+  // The text output mentions the earlier edits in each entry's line. JSON has no field for them, so warn instead.
   if (flags.json === true) {
     for (const { title } of result.steps.filter(hasSentEdits)) {
       createNoticePrinter(io)(`The change to "${title}" includes your earlier edits, which weren't shared yet.`);
@@ -80,6 +82,7 @@ export async function recordVerdicts(
 
   if (retirement === undefined || replacement !== undefined) return;
   for (const { id, outcome, held } of result.steps) {
+    // If readers didn't get the retirement, they must not get the restored predecessor either.
     const shouldShare = outcome?.kind !== 'refused' && held === undefined;
     await offerToRestore(checkout, [id], { prompter, shouldShare }, io);
   }

@@ -65,6 +65,7 @@ export function addReviewCommand(program: Command, context: CommandContext): voi
     .option('--limit <n>', 'Maximum number of entries', '20')
     .option('--json', 'Print the result as JSON')
     .action(async (options: ReviewOptions) => (await import('./review-entries')).runReview(options, context));
+
   const confirmHelp = '\nExample:\n  $ ctx review confirm 0198a2';
   addCommand(reviewCommand, 'confirm', 'Confirm that entries or rules still apply', confirmHelp)
     .argument('<id...>', 'Entry numbers, IDs, ID prefixes or rule names')
@@ -73,6 +74,7 @@ export function addReviewCommand(program: Command, context: CommandContext): voi
       const { recordVerdicts } = await import('./review-verdicts');
       await recordVerdicts(ids, undefined, getJsonFlag(command), context);
     });
+
   addRetireCommand(reviewCommand, context);
   // `ctx review retire` is the original spelling of `ctx retire`. It still works, but the help lists only one.
   groupCommands(reviewCommand, { Commands: ['confirm'] });

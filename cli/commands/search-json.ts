@@ -53,8 +53,10 @@ export async function toSearchJson(answer: Answer, searchKeywords: () => Promise
     score: Number(score.toFixed(3)),
     match: findBestLine(hit),
   });
+
   const entries = hits.filter(isKeywordMatch).map((hit) => toJson(hit, hit.keywordScore ?? hit.score));
   if (hits.some(({ keywordScore }) => keywordScore !== undefined)) entries.sort((a, b) => b.score - a.score);
+
   const { missingWords, expiredDrafts } = answer.notices;
   return {
     entries,

@@ -40,15 +40,19 @@ const MIN_RESULT_ROWS = 4;
 type Result = MixedHit<EntryView>;
 
 /** Wraps prose below the text of its list item. Code is left to the terminal, so that it can be copied in one piece. */
+function wrapLine({ text, isCode }: PassageLine, style: TerminalStyle): string[] {
+  if (isCode) return [paint(text, 'cyan', style)];
+  if (style.width === Infinity) return [paint(text, undefined, style)];
+
+  // The rows after the first are indented as far as the line's indentation and list marker reach.
+  const [opening = ''] = /^ *(?:(?:-|\d+\.) )?/.exec(text) ?? [];
+  const width = Math.min(style.width, MAX_WIDTH) - INDENT.length - opening.length;
+  const rows = wrapParts([[text.slice(opening.length)]], { ...style, width });
+  return rows.map((row, index) => (index === 0 ? opening : ' '.repeat(opening.length)) + row);
+}
+
 function formatLines(lines: readonly PassageLine[], style: TerminalStyle): string {
-  const rows = lines.flatMap(({ text, isCode }) => {
-    if (isCode || style.width === Infinity) return paint(text, isCode ? 'cyan' : undefined, style);
-    const [opening = ''] = /^ *(?:(?:-|\d+\.) )?/.exec(text) ?? [];
-    const width = Math.min(style.width, MAX_WIDTH) - INDENT.length - opening.length;
-    return wrapParts([[text.slice(opening.length)]], { ...style, width }).map(
-      (row, index) => (index === 0 ? opening : ' '.repeat(opening.length)) + row,
-    );
-  });
+  const rows = lines.flatMap((line) => wrapLine(line, style));
   return rows.map((row) => `${INDENT}${row}\n`).join('');
 }
 

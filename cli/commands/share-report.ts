@@ -108,6 +108,7 @@ export function reportShares(
   const retirements = steps.filter((step) => step.awaitedId !== undefined);
   const replacedIds = new Set(retirements.map((step) => step.outcome?.id));
   const isOnlyOutcome = outcomes.length === 1;
+
   for (const outcome of outcomes) {
     if (outcome.kind === 'refused') {
       const { code, message } = outcome.error;
@@ -119,6 +120,7 @@ export function reportShares(
       io.stdout(`${statement}${describeReach(outcome, isOnlyOutcome)}\n`);
     }
   }
+
   const isPrivate = outcomes.some((outcome) => outcome.kind === 'shared' && outcome.isPrivate === true);
   if (isPrivate && !isOnlyOutcome && !isJson && io.stderrIsTty)
     io.stderr('Only projects on this machine can see these entries, because the hub is private.\n');

@@ -52,8 +52,10 @@ export async function showGuide({ guide, catalog }: ResolvedGuide, options: Json
   const later = await findLaterVersion(guide, checkout, access);
   const note = later && describeLaterVersion(later);
   const sourceUrl = findSourceUrl(guide, checkout);
+
   const part = await selectGuidePart(guide);
   const shown = { ...guide, document: part.text, ...toSearchableText({ ...guide, document: part.text }) };
+
   if (io.stdoutIsTty && options.json !== true) {
     const pages = origin === undefined ? checkout : await loadHubPages(access, origin);
     const { showGuideInTerminal } = await import('./show-in-terminal');
@@ -74,6 +76,7 @@ export async function showGuide({ guide, catalog }: ResolvedGuide, options: Json
     const details = { changed, ...facts, source_url: sourceUrl, later_version: later?.changed, section };
     printResult(options, io, 'guide', { guide: { kind: 'guide', project, path, title, document, ...details } }, text);
   }
+
   if (part.notice !== undefined) io.stderr(`${part.notice}\n`);
 }
 

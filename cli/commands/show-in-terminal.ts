@@ -57,11 +57,14 @@ function renderVersion(
   const title = getTitle(content);
   const innerStyle = { ...style, width: style.width - INDENT.length };
   const body = renderTerminalMarkdown(getDisplayedBody(content, title), innerStyle, isDocument);
+  const titleLines = renderTerminalTitle(title, innerStyle);
+  const textLines = body.length === 0 ? titleLines : [...titleLines, '', ...body];
+
   return [
     ...wrapParts([[header, 'dim']], style),
     ...notes.flatMap((note) => indentLines(wrapParts([[sanitizeLine(note), 'yellow']], innerStyle), '! ', INDENT)),
     '',
-    ...indentLines([...renderTerminalTitle(title, innerStyle), ...(body.length === 0 ? [] : ['', ...body])], INDENT),
+    ...indentLines(textLines, INDENT),
     '',
   ];
 }

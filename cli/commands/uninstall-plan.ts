@@ -63,23 +63,29 @@ async function planAgentFiles({ root }: ProjectPaths, env: Env): Promise<PlanIte
     // A generated instruction file has a copy of the block from its source.
     { readers: [], file: path.join(root, name), inProject: true, edit },
   ]);
+
   const request = { root, env, isInstall: false };
   const targets = [...findConfigTargets(CLIENT_NAMES, root, env), ...blockTargets];
   const { changes, problems } = await applyAgentEdits(targets, { ...request, dryRun: true });
-  const items = changes.flatMap(({ target, oldText, newText, warning }): PlanItem[] => {
+
+  const items: PlanItem[] = [];
+  for (const { target, oldText, newText, warning } of changes) {
     const name = target.inProject ? toRelativePath(root, target.file) : target.file;
-    const keptItems = warning === undefined ? [] : [warning];
     if (oldText === newText) {
       const isEdited = oldText !== undefined && target.inProject && target.config?.content !== undefined;
-      return isEdited ? [`${name} differs from what ctx writes, so it stays.`] : keptItems;
+      if (isEdited) items.push(`${name} differs from what ctx writes, so it stays.`);
+      else if (warning !== undefined) items.push(warning);
+      continue;
     }
+
     const remove = async (): Promise<void> => {
       const [problem] = (await applyAgentEdits([target], { ...request, dryRun: false })).problems;
       if (problem !== undefined) throw problem;
     };
     const part = blockTargets.includes(target) ? 'The ctx block' : "ctx's settings and hooks";
-    return [{ description: newText === undefined ? name : `${part} in ${name}`, remove }, ...keptItems];
-  });
+    items.push({ description: newText === undefined ? name : `${part} in ${name}`, remove });
+    if (warning !== undefined) items.push(warning);
+  }
   return [...items, ...planManualAgentFiles(root), ...problems];
 }
 
@@ -103,16 +109,19 @@ const GITLAB_PIPELINE = '.gitlab-ci.yml';
 async function planWorkflows({ root }: ProjectPaths): Promise<PlanItem[]> {
   const repository = findRepositoryRoot(root);
   if (repository === undefined) return [];
+
   const folder = toRelativePath(repository, root);
   const suffix = getProjectSuffix(folder, sha256Hex);
   const project = { folder, name: `ctx${suffix}`, shareSecretName: getShareSecretName(suffix) };
   const followUp = "On your Git host, delete ctx's secrets, and stop requiring its check for merges.";
+
   const items: PlanItem[] = [];
   for (const file of WORKFLOW_FOLDERS.map((workflowFolder) => `${workflowFolder}/${project.name}.yml`)) {
     const text = await readOwnFile(repository, file);
     if (text === undefined) continue;
     const pipeline = file.startsWith('.gitlab/') ? ((await readOwnFile(repository, GITLAB_PIPELINE)) ?? '') : '';
     const newPipeline = pipeline.includes(file) ? removeGitLabInclude(pipeline, file, project.name) : pipeline;
+
     if (!isGeneratedWorkflow(text, project, pipeline))
       items.push(`${file} differs from what ctx writes, so it stays. Delete it to stop the CI jobs.`);
     // A pipeline file that isn't UTF-8 couldn't be written back unchanged.

@@ -72,8 +72,10 @@ async function runUninstall(flags: UninstallFlags, { io, exit }: CommandContext)
     : 'Nothing was removed.';
   const text = removals.length === 0 ? `There is nothing to remove from ${sanitizeLine(paths.root)}.` : outcome;
   printResult(flags, io, 'uninstalled', { removed, kept, waiting: pendingCount, dry_run: isDryRun }, `${text}\n`);
-  for (const followUp of new Set(completedRemovals.flatMap((removal) => removal.followUp ?? [])))
-    io.stderr(`${followUp}\n`);
+
+  for (const followUp of new Set(completedRemovals.map((removal) => removal.followUp))) {
+    if (followUp !== undefined) io.stderr(`${followUp}\n`);
+  }
 }
 
 const HELP = `

@@ -38,12 +38,10 @@ export async function resolveCodeLocation(
     .flatMap((folder) => spellings.map(({ path: name, lines }) => ({ file: path.resolve(folder, name), lines })))
     .find(({ file }) => typed !== '' && fs.existsSync(file));
   if (found === undefined) throw new HubError('usage', `There is no file "${toSingleLine(typed, 200)}".`);
+
   const realFile = withFileErrors('read', found.file, () => fs.realpathSync.native(found.file));
-  const paths = await findReadableProject(
-    fs.statSync(realFile).isDirectory() ? realFile : path.dirname(realFile),
-    env,
-    onWarning,
-  );
+  const realFolder = fs.statSync(realFile).isDirectory() ? realFile : path.dirname(realFile);
+  const paths = await findReadableProject(realFolder, env, onWarning);
   if (paths === undefined)
     throw new HubError('usage', `"${toSingleLine(typed, 200)}" isn't inside a project.`, {
       advice: 'Name a file in a project that has ADRs or a .context folder, or run "ctx init" there.',
@@ -52,5 +50,6 @@ export async function resolveCodeLocation(
     throw new HubError('usage', `"${toSingleLine(typed, 200)}" is the root of a project.`, {
       advice: 'Name a file or folder in it, or run "ctx list" to see all entries.',
     });
+
   return { paths, file: toRelativePath(paths.root, realFile), lines: found.lines };
 }

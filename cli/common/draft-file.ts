@@ -103,6 +103,7 @@ export async function editText<T>(
   const { signal } = io;
   const file = writeDraftFile(fileName, text);
   const isUnchanged = (newText: string): boolean => newText.trim() === normalizeNewlines(text).trim();
+
   let isDraftNeeded = true;
   try {
     for (;;) {
@@ -113,10 +114,12 @@ export async function editText<T>(
         throw error;
       });
       signal.throwIfAborted();
+
       // A launcher can exit long before its window closes, so only a saved file shows that the editor has waited.
       const mayBeOpen = !editor.isInTerminal && !wasSaved();
       if (mayBeOpen && performance.now() - startMs < MIN_EDITING_MS)
         io.stderr(`${sanitizeLine(describeEarlyReturn(editor))}\n`);
+
       try {
         const newText = readDraftFile(file);
         const isCanceled = newText.trim() === '' || (isUnchanged(newText) && !(acceptsUnchanged && wasSaved()));

@@ -37,13 +37,13 @@ export async function formatOpenFlags(
     const { number, origin, kind, label, title, notes, omitted, record } = entry;
     const isOwn = origin === catalog.project;
     const answers = formatFlagAnswers(kind, await findCommandName(catalog, entry), record);
-    lines.push(
-      `  ${formatEntryName({ label, number })}  ${kind}  ${isOwn ? '' : `${origin}  `}${toTitleLine(title)}`,
-      ...(omitted === 0 ? [] : [`    ${describeOmittedNotes(omitted)}`]),
-      ...notes.flatMap((note) => wrapBelowRow(formatUndatedNote(note), style)),
-      ...answers.map((answer) => `    ${answer}${isOwn ? '' : ` (in ${origin})`}`),
-    );
+
+    lines.push(`  ${formatEntryName({ label, number })}  ${kind}  ${isOwn ? '' : `${origin}  `}${toTitleLine(title)}`);
+    if (omitted !== 0) lines.push(`    ${describeOmittedNotes(omitted)}`);
+    for (const note of notes) lines.push(...wrapBelowRow(formatUndatedNote(note), style));
+    for (const answer of answers) lines.push(`    ${answer}${isOwn ? '' : ` (in ${origin})`}`);
   }
+
   const moreCount = flags.length - MAX_LISTED_FLAGS;
   return moreCount > 0 ? [...lines, `  and ${moreCount} more: ctx review --limit ${flags.length}`] : lines;
 }

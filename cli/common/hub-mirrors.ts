@@ -33,15 +33,18 @@ export async function selectCloneMirrors(root: string, mirrors: readonly MirrorI
   if (mirrors.length === 0) return [];
   // A shallow clone lacks the first commit, which identifies a repository.
   if (await hasShallowHistory(root)) return mirrors.filter(({ project }) => project === getDefaultProjectName(root));
+
   const matches: MirrorInfo[] = [];
   for (const [folder, candidates] of groupBy(mirrors, (mirror) => mirror.folder ?? '')) {
     if (!fs.existsSync(path.join(root, folder))) continue;
     const ids = await listRepositoryIds(root, folder === '' ? '' : `${folder}/`);
     const related = candidates.filter(({ repository = '' }) => ids.includes(repository));
+
     // Copies of a template have the same first commit, so only the name tells them apart.
     const defaultName = getDefaultProjectName(path.join(root, folder));
     const namesake = related.find(({ project }) => project === defaultName);
-    matches.push(...(namesake === undefined ? related : [namesake]));
+    if (namesake === undefined) matches.push(...related);
+    else matches.push(namesake);
   }
   return matches;
 }

@@ -56,6 +56,7 @@ export function keepInSync(
   const syncEvents = new EventEmitter().setMaxListeners(0);
   // After one timeout, requests stop waiting for the hub until it responds again.
   let isOffline = false;
+
   const isLive = (): boolean => client?.snapshot().phase === 'live';
   const startClient = (): SyncClient => {
     const log = (message: string): void => stderr(`${message}\n`);
@@ -67,6 +68,7 @@ export function keepInSync(
     newClient.start();
     return newClient;
   };
+
   return async (timeoutMs) => {
     clearTimeout(idleTimer);
     client ??= startClient();
@@ -75,10 +77,12 @@ export function keepInSync(
       void client?.close();
       client = undefined;
     }, IDLE_TIMEOUT_MS).unref();
+
     if (!isLive() && !isOffline) {
       await once(syncEvents, 'settled', { signal: AbortSignal.timeout(timeoutMs) }).catch(() => undefined);
     }
     isOffline = !isLive();
+
     const { lastError, isLeaderless } = activeClient.snapshot();
     if (isOffline) return { isCurrent: false, failure: lastError?.message };
     return isLeaderless === true ? { isCurrent: false, failure: LEADERLESS_WARNING } : { isCurrent: true };

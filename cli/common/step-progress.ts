@@ -17,6 +17,7 @@ export async function withStepProgress<T>(
   work: (progress: StepProgress) => Promise<T>,
 ): Promise<T> {
   if (!io.stderrIsTty) return work({ stderr: io.stderr, begin: () => undefined });
+
   const startMs = performance.now();
   let currentStep = '';
   let isShown = false;
@@ -28,6 +29,7 @@ export async function withStepProgress<T>(
     if (isShown) io.stderr(CLEAR_LINE);
     isShown = false;
   };
+
   const stderr = (text: string): void => {
     const wasShown = isShown;
     clear();
@@ -40,6 +42,7 @@ export async function withStepProgress<T>(
     const isDue = performance.now() - startMs >= QUIET_MS;
     if (isShown || isDue) show();
   };
+
   const timer = setTimeout(show, QUIET_MS);
   try {
     return await work({ stderr, begin });

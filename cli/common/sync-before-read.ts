@@ -116,11 +116,13 @@ export async function syncBeforeRead(
   if (connection === undefined && isConnectedElsewhere(paths, io.env)) await printMissingConnection(paths, io);
   if (connection === undefined) return paths;
   warnIfWaitIsInvalid(io);
+
   const promote = async (): Promise<ProjectPaths> => {
     await promoteDrafts(paths, toCheckoutOptions(io, 'ctx'));
     return paths;
   };
   if (await isSyncedByAnotherProcess(paths, io.env, connection)) return promote();
+
   const backoffFile = getBackoffPath(io.env, connection);
   let failure = isBackingOff(io.env, connection) ? fs.readFileSync(backoffFile, 'utf8') : undefined;
   if (failure === undefined) {
@@ -132,6 +134,7 @@ export async function syncBeforeRead(
       createNoticePrinter(io),
     ).catch(() => undefined);
     if (await lastSync?.isStillCurrent(timeoutMs / 4)) return promote();
+
     const startedAtMs = performance.now();
     const { trySync } = await import('./hub-operations');
     const sync = () => trySync(paths.root, io, timeoutMs);
@@ -140,12 +143,14 @@ export async function syncBeforeRead(
     ({ failure } = syncResult);
     if (syncResult.snapshot?.isLeaderless === true) io.stderr(`ctx: warning: ${LEADERLESS_WARNING}\n`);
     if (failure === undefined) return promote();
+
     // Back off only after a timeout, because a sync that fails immediately doesn't slow commands down.
     if (durationMs >= timeoutMs) {
       failure = `${failure} ${WAIT_ADVICE}`;
       await fsp.writeFile(backoffFile, failure, { mode: PRIVATE_FILE_MODE }).catch(() => undefined);
     }
   }
+
   const progress = await readSyncProgress(paths, io.env).catch(onHubError(() => undefined));
   io.stderr(`ctx: warning: ${escapeLine(`${describeCacheAge(progress?.at)} ${failure}`)}\n`);
   return paths;

@@ -72,6 +72,7 @@ export function wrapParts(parts: readonly RowPart[], style: TerminalStyle): stri
   let word = { text: '', width: 0 };
   /** The spaces before the word, which matter in a command. */
   let gap = '';
+
   const endLine = (): void => {
     lines.push(line.text);
     line = { text: '', width: 0 };
@@ -83,6 +84,7 @@ export function wrapParts(parts: readonly RowPart[], style: TerminalStyle): stri
     word = { text: '', width: 0 };
     gap = '';
   };
+
   for (const [text, color] of parts) {
     // Chinese and Japanese have no spaces to break at.
     for (const [piece] of text.matchAll(/[ \t\n]|[\u3000-\u9FFF]|[^ \t\n\u3000-\u9FFF]+/g)) {
@@ -94,6 +96,7 @@ export function wrapParts(parts: readonly RowPart[], style: TerminalStyle): stri
       else word = { text: word.text + paint(piece, color, style), width: word.width + measureWidth(piece) };
     }
   }
+
   endWord();
   return line.text === '' ? lines : [...lines, line.text];
 }

@@ -34,12 +34,13 @@ async function checkResponses(
   env: Env,
 ): Promise<CheckResult | undefined> {
   const agentEnv = getAgentEnv(env);
-  // Agents share most commands, so each command runs only once.
-  const outcomesByTrial = new Map<string, ReturnType<typeof runTrial>>();
   const trials = changes.flatMap(({ target }) => {
     const { readers, config = { values: [] } } = target;
     return readers.flatMap((agent) => listTrials(config, agent, env).map((trial) => ({ agent, trial })));
   });
+
+  // Agents share most commands, so each command runs only once.
+  const outcomesByTrial = new Map<string, ReturnType<typeof runTrial>>();
   const results = await Promise.all(
     trials.map(async ({ agent, trial }) => {
       const key = JSON.stringify(trial);
@@ -48,10 +49,12 @@ async function checkResponses(
       return { agent, trial, outcome: await outcomePromise };
     }),
   );
+
   const failures = results.filter(({ outcome }) => outcome !== 'ok');
   const agents = failures.map(({ agent }) => agent);
   const [firstFailure] = failures;
   if (firstFailure === undefined) return undefined;
+
   const titles = formatAgentTitles(agents);
   const pathProblem = findPathProblem(
     env,
@@ -113,25 +116,27 @@ function checkInstructions(root: string): CheckResult | undefined {
 export async function checkAgents({ root }: ProjectPaths, { env, cwd }: ProgramIo): Promise<CheckResult> {
   const request = { root, env, isInstall: true, dryRun: true };
   const { changes, problems } = await applyAgentEdits(findConfigTargets(CLIENT_NAMES, root, env), request);
-  const problemMessages = [
-    // Symlinks to the user's own dotfiles aren't a problem.
-    ...problems.filter(({ subcode }) => subcode !== 'outside_project').map(({ message }) => message),
-    ...changes.flatMap(({ oldText: currentText = '', warning }) =>
-      currentText.includes('ctx') ? (warning ?? []) : [],
-    ),
-  ];
+
+  // Symlinks to the user's own dotfiles aren't a problem.
+  const problemMessages = problems.filter(({ subcode }) => subcode !== 'outside_project').map(({ message }) => message);
+  for (const { oldText: currentText = '', warning } of changes) {
+    if (warning !== undefined && currentText.includes('ctx')) problemMessages.push(warning);
+  }
   if (problemMessages.length > 0)
     return warningResult(problemMessages.map(sanitizeLine).join('\n'), 'Fix the problem, then run: ctx agent install');
+
   const installedConfigs = changes.filter(({ wasSetUp }) => wasSetUp);
   const agents = listReaders(installedConfigs);
   if (agents.length === 0)
     return skippedResult('no agents are set up to search shared entries', 'Set them up: ctx agent install');
+
   const warning =
     (await checkResponses(installedConfigs, root, env)) ??
     (await checkVersions(installedConfigs, env)) ??
     (agents.includes(AGENTS.claude) ? checkClaudeSettings(root) : undefined) ??
     checkInstructions(root);
   if (warning !== undefined) return warning;
+
   const result = okResult(`${formatAgentTitles(agents)}: ctx starts and responds`);
   const rootOnlyAgents = agents.filter(({ needsRootFolder }) => needsRootFolder);
   if (rootOnlyAgents.length > 0 && path.relative(root, cwd) !== '')
@@ -139,6 +144,7 @@ export async function checkAgents({ root }: ProjectPaths, { env, cwd }: ProgramI
       ...result,
       next: `In a subfolder, ${formatAgentTitles(rootOnlyAgents)} won't run the hooks. Start in ${sanitizeLine(root)}.`,
     };
+
   // This isn't a warning, because the user may have set up only Claude Code, which shares Copilot's other files.
   const lacksVsCodeHooks =
     agents.includes(AGENTS.copilot) &&

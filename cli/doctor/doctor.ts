@@ -47,14 +47,17 @@ async function runChecks(
     'local hub': await catchUnreadable(checkLocalHub(connection, io)),
     'key file': await checkKeyFile(io),
   };
+
   const hub = requestedHub ?? (await findHubToCheck(connection, io));
   const signInResults = hub && (await checkSignIn(hub, hub === requestedHub, io));
+
   const readable = await findReadableProject(io.cwd, io.env);
   const checkout = readable ?? findRepository(io.cwd, userHome(io.env));
   const documentResults = {
     ...(readable && (await checkRecords(readable, io.env))),
     ...(checkout && (await checkGuides(checkout, io))),
   };
+
   if (paths === undefined) {
     const projectResult = skippedResult(`no .context in ${sanitizeLine(io.cwd)} or its parents`, 'Create it: ctx init');
     return {
@@ -65,6 +68,7 @@ async function runChecks(
       command: checkCommand(io),
     };
   }
+
   const hasImports = fs.existsSync(getImportHistoryPath(paths)) || listThemeFiles(paths).length > 0;
   const projectResults = {
     project: await catchUnreadable(checkSettings(paths)),
@@ -73,6 +77,7 @@ async function runChecks(
     git: await catchUnreadable(checkGit(paths)),
     ...(hasImports ? { imports: await catchUnreadable(checkImports(paths, io)) } : {}),
   };
+
   const isConnected = connection !== undefined && !(connection instanceof HubError);
   return {
     ...machineResults,
@@ -105,6 +110,7 @@ async function runDoctor(flags: DoctorFlags, { io, version, exit }: DoctorContex
   }));
   const failure = checks.find(({ status }) => status === 'failed');
   const firstProblem = failure ?? checks.find(({ status }) => status === 'warning');
+
   const lines = checks.map(({ name, status, message, next }) => {
     const text = next === undefined ? message : `${message}\n${next}`;
     return `${STATUS_LABELS[status]}  ${name.padEnd(13)}  ${text.replaceAll('\n', INDENT)}\n`;
@@ -113,6 +119,7 @@ async function runDoctor(flags: DoctorFlags, { io, version, exit }: DoctorContex
   const verdict = firstProblem
     ? `The ${firstProblem.name} check ${outcomeText}. ${firstProblem.next ?? ''}`
     : 'No problems found.';
+
   const results = checks.map(({ name, status, message, next }) => ({ name, status, message, next: next ?? null }));
   const fields = {
     ok: failure === undefined,
@@ -122,6 +129,7 @@ async function runDoctor(flags: DoctorFlags, { io, version, exit }: DoctorContex
     checks: results.filter(({ name, status }) => name !== 'guides' || status !== 'ok'),
     guides: results.find(({ name }) => name === 'guides') ?? null,
   };
+
   printResult(flags, io, 'doctor', fields, `${lines.join('')}\n${verdict}\n`);
   exit.code = failure?.exitCode ?? 0;
 }

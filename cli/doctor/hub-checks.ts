@@ -100,14 +100,17 @@ export async function checkLocalHub(
   const dataDir = isElsewhere ? path.dirname(tokenFile) : defaultDataDir(env);
   const hub = isElsewhere ? await findLocalHub(dataDir) : defaultHub;
   if (hub.kind === 'stopped') return skippedResult('not running');
+
   const departedHub = await findDepartedHub(env, dataDir);
   if (departedHub !== undefined)
     return warningResult(
       sanitizeLine(`${departedHub.notice} It is still running`),
       sanitizeLine(shellCommand`Stop it: ctx hub stop --data-dir ${dataDir}`),
     );
+
   const advice = 'Check "ctx hub status" and the hub log.';
   if (hub.kind !== 'running') return warningResult(`${sanitizeLine(hub.file.address)} is not ready`, advice);
+
   const status = await readLocalStatus(dataDir, hub.file);
   const { address, engine, database, problems, troubles } = status;
   const lockout = troubles?.find(({ name }) => name === LOCKOUT_ALERT);

@@ -49,6 +49,7 @@ export function checkVersion(version: string): CheckResult {
 export async function checkUserFolder({ env }: ProgramIo): Promise<CheckResult> {
   const relativeHomeWarning = describeRelativeHome(env);
   if (relativeHomeWarning !== undefined) return warningResult(relativeHomeWarning, ABSOLUTE_HOME_ADVICE);
+
   const home = ctxHome(env);
   const displayPath = sanitizeLine(home);
   const stats = await fsp.stat(home).catch(() => undefined);
@@ -57,6 +58,7 @@ export async function checkUserFolder({ env }: ProgramIo): Promise<CheckResult> 
     const advice = 'Create it, or set CTX_HOME to a different folder.';
     return failedResult(`${displayPath} does not exist and cannot be created`, advice, 'cannot_create');
   }
+
   if (!stats.isDirectory())
     return failedResult(`${displayPath} is not a folder`, 'Move or rename it.', 'cannot_create');
   if (!canWrite(home))
@@ -65,6 +67,7 @@ export async function checkUserFolder({ env }: ProgramIo): Promise<CheckResult> 
       `Check its owner and mode: ls -ld ${shellQuote(displayPath)}`,
       'cannot_create',
     );
+
   // Check the file mode separately. Write access proves nothing about the mode, because root can write anywhere.
   if (!isOpenToOthers(stats.mode)) return okResult(`only this user can access ${displayPath}`);
   return warningResult(
@@ -140,6 +143,7 @@ export async function checkContextFiles(paths: ProjectPaths): Promise<CheckResul
     const problem = await findWriteProblem(file);
     if (problem !== undefined) return problem;
   }
+
   let entryCount = 0;
   const problems: string[] = [];
   for (const type of ENTRY_TYPES) {
@@ -150,12 +154,14 @@ export async function checkContextFiles(paths: ProjectPaths): Promise<CheckResul
         problems.push(`\n${sanitizeLine(`${name}:${getLineNumberAt(text, span.start)}: ${message}`)}`);
     }
   }
+
   // `diagnose` has already reported the duplicates within one file. The project name doesn't affect which IDs are equal.
   const duplicateGroups = findDuplicateIds(await readLocalEntries(paths, '')).filter(
     (group) => new Set(group.map(({ file }) => file)).size > 1,
   );
   for (const message of [...duplicateGroups.map(describeDuplicateId), ...describeUnreadEntryFiles(paths)])
     problems.push(`\n${sanitizeLine(message)}`);
+
   const entryCountText = pluralize(entryCount, 'entry', 'entries');
   if (problems.length === 0) return okResult(entryCountText);
   return warningResult(
@@ -200,6 +206,7 @@ export async function checkImports(paths: ProjectPaths, { env, signal }: Program
 export async function checkOutbox(paths: ProjectPaths, { env }: ProgramIo): Promise<CheckResult> {
   const folder = findHubFolder(paths, env);
   if (folder === undefined) return okResult('empty');
+
   const outbox = viewOutbox(folder);
   const pendingCount = await outbox.count();
   const rejections = await outbox.listRejected();
@@ -210,6 +217,7 @@ export async function checkOutbox(paths: ProjectPaths, { env }: ProgramIo): Prom
     const message = `${pluralize(rejections.length, 'entry was', 'entries were')} rejected by the hub; ${names.getName(entry)}: ${sanitizeLine(error.message)}`;
     return warningResult(message, `Fix the entry, then run: ctx share --id ${names.getEntryId(entry)}`);
   }
+
   const unverifiedCount = (await outbox.listUnverifiedLines()).length;
   if (unverifiedCount > 0) {
     const message = `${sanitizeLine(folder.outbox.file)} contains ${pluralize(unverifiedCount, 'line')} not signed for this user and folder`;
@@ -218,11 +226,13 @@ export async function checkOutbox(paths: ProjectPaths, { env }: ProgramIo): Prom
       "ctx won't send these lines and will set them aside the next time you share an entry.",
     );
   }
+
   if (pendingCount > 0)
     return warningResult(
       `${pluralize(pendingCount, 'entry is', 'entries are')} queued`,
       'Send queued entries: ctx sync',
     );
+
   const project = await readProjectName(paths, env, () => undefined);
   const { items, conflicts } = await readProjectEntryStates(folder, project);
   const [conflict] = conflicts;

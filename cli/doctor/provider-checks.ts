@@ -101,8 +101,10 @@ async function probeProvider(settings: ProviderSettings, hubOffsetMs: number): P
     code_challenge: await openid.calculatePKCECodeChallenge(openid.randomPKCECodeVerifier()),
     code_challenge_method: 'S256',
   });
+
   const response = await fetchFromProvider(authorizationUrl.href);
   const clientResult = await checkClientId(provider, settings, redirectUri.href);
+
   return {
     'sso issuer':
       settings.problem === undefined

@@ -33,26 +33,20 @@ export async function checkRecords(paths: ProjectPaths, env: Env): Promise<Check
     .flatMap((series) => findDuplicateNumbers(series))
     .map(({ label, other, file }) => `duplicate number ${label}: ${other}, ${file}`);
   const otherFormats = skipped.filter((file) => !file.isError && isUnreadableDocument(file.path));
-  const [errors = [], doubts = []] = [skipped.filter(({ isError }) => isError), [...doubtful, ...otherFormats]].map(
-    (notes) => notes.map((note) => `${note.path}: ${note.message}`),
-  );
+  const formatNote = (note: { readonly path: string; readonly message: string }): string =>
+    `${note.path}: ${note.message}`;
+  const errors = skipped.filter(({ isError }) => isError).map(formatNote);
+  const doubts = [...doubtful, ...otherFormats].map(formatNote);
+
+  const shownDuplicates = duplicates.slice(0, MAX_DUPLICATES);
+  if (duplicates.length > MAX_DUPLICATES) shownDuplicates.push(`and ${duplicates.length - MAX_DUPLICATES} more`);
   // Other commands name only the first few skipped files, and refer to this list for the rest.
-  const details = [
-    ...duplicates.slice(0, MAX_DUPLICATES),
-    ...(duplicates.length > MAX_DUPLICATES ? [`and ${duplicates.length - MAX_DUPLICATES} more`] : []),
-    ...errors,
-    ...doubts,
-  ];
+  const details = [...shownDuplicates, ...errors, ...doubts];
   if (records.length + details.length === 0) return {};
-  const message = [
-    `${pluralize(records.length, 'ADR')}${folders.length > 0 ? ` in ${folders.join(', ')}` : ''}`,
-    ...details,
-  ]
-    .map(sanitizeLine)
-    .join('\n');
+
+  const summary = `${pluralize(records.length, 'ADR')}${folders.length > 0 ? ` in ${folders.join(', ')}` : ''}`;
+  const message = [summary, ...details].map(sanitizeLine).join('\n');
   if (duplicates.length > 0) return { records: warningResult(message, 'Give the newer ADR the next free number.') };
-  return {
-    records:
-      errors.length > 0 ? warningResult(message, 'Fix those files, so that ctx can read them.') : okResult(message),
-  };
+  if (errors.length > 0) return { records: warningResult(message, 'Fix those files, so that ctx can read them.') };
+  return { records: okResult(message) };
 }

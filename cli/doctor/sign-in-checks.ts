@@ -16,20 +16,18 @@ async function checkRenewal(hub: PublicAddress, { env }: ProgramIo): Promise<Che
   const { sign_in: state } =
     joinedHubs.find(({ trust, addresses }) => trust === hub.trust && addresses.includes(hub.addresses[0] ?? '')) ?? {};
   if (state === undefined) return {};
+
   const expiryText = `your sign-in ${Date.parse(state.expires_at) > Date.now() ? 'lasts until' : 'expired on'} ${formatUtcTime(state.expires_at)}`;
   const problem =
     state.problem ?? (state.refresh_token === undefined ? 'The provider issued no refresh token.' : undefined);
+  if (problem === undefined) return { 'sso renewal': okResult(`${expiryText}, and renews itself`) };
+
   const command = `ctx join ${shellQuote(formatPublicAddress(hub))}`;
   const advice =
     state.refresh_token === undefined
       ? `Sign in again: ${command}`
       : `ctx keeps trying. If the problem persists, sign in again: ${command}`;
-  return {
-    'sso renewal':
-      problem === undefined
-        ? okResult(`${expiryText}, and renews itself`)
-        : warningResult(`${expiryText}. ${sanitizeLine(problem)}`, advice),
-  };
+  return { 'sso renewal': warningResult(`${expiryText}. ${sanitizeLine(problem)}`, advice) };
 }
 
 /** Tries all addresses concurrently, so that their timeouts overlap. */

@@ -23,18 +23,21 @@ export async function listGuidelineAdvice(root: string, projectRules = loadProje
     (folder) => !configuredFolders.some((path) => `${path}/`.startsWith(`${folder}/`)),
   );
   const guidelinePaths = [...instructionFiles, ...ruleFolders];
-  const folderAdvice = [
-    `To use the rules in ${formatPathList(unusedFolders)} where they are, set this in ${RULES_CONFIG_FILE}:`,
-    `  folders: [${[...configuredFolders, ...unusedFolders].join(', ')}]`,
-  ];
-  const draftAdvice = [
-    `Found guidelines in ${formatPathList(guidelinePaths)}. Nothing checks them yet.`,
-    'To turn them into checks, tell your AI agent: Run "ctx rules --draft" and follow it.',
-  ];
-  return [
-    ...(unusedFolders.length > 0 ? [folderAdvice] : []),
-    ...(guidelinePaths.length > 0 && !projectRules.localRules.some(hasChecks) ? [draftAdvice] : []),
-  ];
+
+  const sections: string[][] = [];
+  if (unusedFolders.length > 0) {
+    sections.push([
+      `To use the rules in ${formatPathList(unusedFolders)} where they are, set this in ${RULES_CONFIG_FILE}:`,
+      `  folders: [${[...configuredFolders, ...unusedFolders].join(', ')}]`,
+    ]);
+  }
+  if (guidelinePaths.length > 0 && !projectRules.localRules.some(hasChecks)) {
+    sections.push([
+      `Found guidelines in ${formatPathList(guidelinePaths)}. Nothing checks them yet.`,
+      'To turn them into checks, tell your AI agent: Run "ctx rules --draft" and follow it.',
+    ]);
+  }
+  return sections;
 }
 
 export async function printGuidelineAdvice(root: string, io: ProgramIo): Promise<void> {

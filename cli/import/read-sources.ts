@@ -28,11 +28,13 @@ async function readSource(
     skippedSources: [{ source, reason, isError }],
     notices: [],
   });
+
   if (skipReason !== undefined) return skip(skipReason);
   if (isIgnored === true) return skip('Not imported, because Git ignores it. To import it, pass its path.');
   // Allow files without an extension, such as `.cursorrules`.
   if (!isNamed && path.extname(file) !== '' && !isImportable(file))
     return skip(`Not imported: ctx reads Markdown, AsciiDoc and reStructuredText, but not ${path.extname(file)}.`);
+
   try {
     const bytes = (await readRegularFile(file))?.bytes ?? Buffer.alloc(0);
     // The block that `ctx agent install` writes must not be imported as a project convention.
@@ -50,13 +52,14 @@ async function readMissingDates(
 ): Promise<ReadonlyMap<string, string>> {
   const sources = listUndatedSources(parsedFiles).filter((source) => !source.startsWith('../'));
   if (sources.length === 0) return new Map();
-  const dates = await readFirstCommitDates(root, sources.map(getCommittedPath));
-  return new Map(
-    sources.flatMap((source) => {
-      const date = dates.get(getCommittedPath(source));
-      return date === undefined ? [] : [[source, date]];
-    }),
-  );
+
+  const commitDates = await readFirstCommitDates(root, sources.map(getCommittedPath));
+  const datesBySource = new Map<string, string>();
+  for (const source of sources) {
+    const date = commitDates.get(getCommittedPath(source));
+    if (date !== undefined) datesBySource.set(source, date);
+  }
+  return datesBySource;
 }
 
 interface ReadOptions {

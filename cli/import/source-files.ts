@@ -136,11 +136,13 @@ async function findDefaultFiles(paths: ProjectPaths): Promise<readonly FoundFile
   const allFiles = await listSearchedFiles(root);
   const contextFiles = Object.values(files);
   const foundFiles: FoundFile[] = contextFiles.map((file) => ({ file, isNamed: false }));
+
   const records: string[] = [];
   for (const { source, skipReason } of await findRecordFiles(root, allFiles)) {
     if (skipReason === undefined) records.push(source);
     else foundFiles.push({ file: path.join(root, source), isNamed: false, skipReason });
   }
+
   // Importing a folder of rules would make each one both a convention and a rule.
   const instructionFiles = allFiles.filter(
     (name) => isAgentInstructions(name) && getAgentRuleFolder(name) === undefined,
@@ -150,6 +152,7 @@ async function findDefaultFiles(paths: ProjectPaths): Promise<readonly FoundFile
     ...listThemeFiles(paths).map((name) => path.join(root, name)),
     ...[...records, ...instructionFiles].sort(compareStrings).map((name) => path.join(root, name)),
   ];
+
   const ignoredFiles = new Set((await findIgnoredFiles(root)).map((name) => path.join(root, name)));
   for (const candidatePath of [...candidatePaths, ...ignoredFiles]) {
     const stats = await fsp.stat(candidatePath).catch(() => undefined);

@@ -14,12 +14,14 @@ import { listThemeFiles, THEME_FOLDERS } from './theme-files';
 export async function describeUnimportedThemes(paths: ProjectPaths, signal: AbortSignal) {
   const themeFiles = listThemeFiles(paths);
   if (themeFiles.length === 0) return undefined;
+
   const history = await readImportHistory(paths);
   const importedSources = new Set([...history.values()].map(({ source }) => source));
   const files = themeFiles
     .filter((source) => !importedSources.has(source))
     .map((source) => ({ source, file: path.join(paths.root, source), isNamed: false }));
   if (files.length === 0) return undefined;
+
   // The parsers are slow to load, and `ctx list` gets here in every project.
   const { readSources } = await import('./read-sources');
   const { previewImport } = await import('../../core/client/operations/import-entries');
@@ -27,6 +29,7 @@ export async function describeUnimportedThemes(paths: ProjectPaths, signal: Abor
   const { entries } = await previewImport(paths, { files, ...(await readSources(paths, files, options)) }, options);
   const newEntries = entries.filter(({ addedEntry }) => addedEntry.added);
   if (newEntries.length === 0) return undefined;
+
   const folders = THEME_FOLDERS.filter((folder) => newEntries.some(({ source }) => source.startsWith(`${folder}/`)));
   const count = newEntries.length;
   const folderList = new Intl.ListFormat('en-GB').format(folders);

@@ -18,6 +18,7 @@ import { RELEASED_WORDING } from '../../core/model/entry/wording';
 import { removeQuestions } from '../../core/model/fields/edit';
 import { getField } from '../../core/model/fields/parse';
 import { findSecret } from '../../core/model/protocol/secret-scanner';
+import type { EntryView } from '../../core/reading/view/entry-view';
 import type { KnowledgeBase } from './knowledge-base';
 import { openAgentCheckout, requireMatch, type ToolArgs, requireEntry } from './register-tool';
 
@@ -40,6 +41,35 @@ export const REVIEW_INPUT = {
   after: z.int().min(0).default(0).describe('number of entries to skip'),
 };
 
+function renderForReview(entry: EntryView, reasons: readonly string[]): string {
+  const { id, name = id, type, date = '', content, state = 'open' } = entry;
+  const details = [name, type, date.slice(0, 10) || 'no date'];
+  if (state !== 'open') details.push(state);
+
+  const reasonText = reasons.length === 0 ? '' : `${reasons.join('\n')}\n\n`;
+  return renderFencedEntry(details.join(' · '), reasonText + removeQuestions(content), id, MAX_RESULT_BYTES / 4);
+}
+
+function listShareNotes(entry: EntryView): string[] {
+  const note = getShareNote(entry, RELEASED_WORDING);
+  return note === undefined ? [] : [note.text];
+}
+
+/** Renders as many entries as fit in a result, and at least one. */
+function renderPage(entries: readonly EntryView[], reasonsById: ReadonlyMap<string, readonly string[]>): string[] {
+  const parts: string[] = [];
+  let remainingBytes = MAX_RESULT_BYTES;
+  for (const entry of entries) {
+    const text = renderForReview(entry, reasonsById.get(entry.id) ?? listShareNotes(entry));
+    remainingBytes -= utf8Length(text);
+    if (remainingBytes < 0 && parts.length > 0) break;
+    parts.push(text);
+  }
+  return parts;
+}
+
+const compareOldestFirst = (a: EntryView, b: EntryView): number => compareNewestFirst(b, a);
+
 export async function runReviewTool(
   { questions: onlyWithoutQuestions, after: skipCount, folder }: ToolArgs<typeof REVIEW_INPUT>,
   knowledgeBase: KnowledgeBase,
@@ -50,47 +80,29 @@ export async function runReviewTool(
   const reasonsById = new Map(findings.map(({ entry, why: reasons }) => [entry.id, reasons]));
 
   const { entries: localEntries } = await catalog.list({ source: 'local' });
-  const activeEntries = localEntries
-    .filter(({ stage }) => stage !== 'obsolete')
-    .toSorted((a, b) => compareNewestFirst(b, a));
+  const activeEntries = localEntries.filter(({ stage }) => stage !== 'obsolete').toSorted(compareOldestFirst);
   const reviewEntries = onlyWithoutQuestions
     ? activeEntries.filter(({ content }) => getField(content, 'questions') === undefined)
     : [...findings.map(({ entry }) => entry), ...activeEntries.filter(({ id }) => !reasonsById.has(id))];
 
-  const parts: string[] = [];
-  let remainingBytes = MAX_RESULT_BYTES;
-  for (const entry of reviewEntries.slice(skipCount)) {
-    const { id, name = id, type, date = '', content, state = 'open' } = entry;
-    const details = [name, type, date.slice(0, 10) || 'no date'];
-    if (state !== 'open') details.push(state);
-    const heading = details.join(' · ');
-    const reasons = reasonsById.get(id) ?? [getShareNote(entry, RELEASED_WORDING)?.text ?? []].flat();
-    const reasonLines = reasons.map((reason) => `${reason}\n`).join('');
-    const text = renderFencedEntry(
-      heading,
-      `${reasonLines}${reasonLines === '' ? '' : '\n'}${removeQuestions(content)}`,
-      id,
-      MAX_RESULT_BYTES / 4,
-    );
-    remainingBytes -= utf8Length(text);
-    if (remainingBytes < 0 && parts.length > 0) break;
-    parts.push(text);
-  }
-  const endIndex = skipCount + parts.length;
+  const parts = renderPage(reviewEntries.slice(skipCount), reasonsById);
   if (parts.length === 0) return onlyWithoutQuestions ? 'Every entry has questions.' : 'There are no more entries.';
-  const moreHint =
-    endIndex < reviewEntries.length
-      ? ` ${reviewEntries.length - endIndex} more: call this again with after = ${endIndex}.`
-      : '';
-  const staleNote = onlyWithoutQuestions ? '' : ` ${reasonsById.size} may be stale; the reason appears above each one.`;
+
+  const endIndex = skipCount + parts.length;
+  const remainingCount = reviewEntries.length - endIndex;
+  let heading = `Entries ${skipCount + 1} to ${endIndex} of ${reviewEntries.length}.`;
+  if (!onlyWithoutQuestions) heading += ` ${reasonsById.size} may be stale; the reason appears above each one.`;
+  if (remainingCount > 0) heading += ` ${remainingCount} more: call this again with after = ${endIndex}.`;
+  const paragraphs = [heading, parts.join('\n').trimEnd()];
+
   const obsoleteEntries = localEntries.filter(
     (entry) => getDeclaredStage(entry) === 'obsolete' && !reasonsById.has(entry.id),
   );
-  const obsoleteSection =
-    onlyWithoutQuestions || skipCount > 0 || obsoleteEntries.length === 0
-      ? ''
-      : `\n\nAlready marked as obsolete:\n${wrapInFence(obsoleteEntries.map(({ title }) => toSingleLine(title)).join('\n'))}`;
-  return `Entries ${skipCount + 1} to ${endIndex} of ${reviewEntries.length}.${staleNote}${moreHint}\n\n${parts.join('\n').trimEnd()}${obsoleteSection}`;
+  if (!onlyWithoutQuestions && skipCount === 0 && obsoleteEntries.length > 0) {
+    const titles = obsoleteEntries.map(({ title }) => toSingleLine(title));
+    paragraphs.push(`Already marked as obsolete:\n${wrapInFence(titles.join('\n'))}`);
+  }
+  return paragraphs.join('\n\n');
 }
 
 export const QUESTIONS_INPUT = z.array(z.string().min(1).max(300)).max(5);
@@ -124,17 +136,21 @@ async function buildUpdate(args: UpdateArgs, checkout: Checkout): Promise<Omit<E
   if (holds === true && replacement !== undefined) {
     throw new HubError('bad_data', 'A replaced entry cannot be confirmed. Omit either holds or replaced_by.');
   }
-  if ((oldText === undefined) !== (newText === undefined)) {
+  const hasOldText = oldText !== undefined;
+  const hasNewText = newText !== undefined;
+  if (hasOldText !== hasNewText) {
     throw new HubError('bad_data', 'A correction needs both old_text and new_text.');
   }
+
   const retirement: Verdict | undefined =
     holds === false || replacement !== undefined ? { kind: 'retire', reason, by: replacement } : undefined;
   const update = {
     state: state === 'accepted' || state === 'withdrawn' ? undefined : state,
     verdict: holds === true ? ({ kind: 'confirm' } as const) : retirement,
-    correction: oldText === undefined || newText === undefined ? undefined : { oldText, newText },
+    correction: hasOldText && hasNewText ? { oldText, newText } : undefined,
     fields: questions.length === 0 ? undefined : { questions: questions.join(' ') },
   };
+
   if (Object.values(update).some((part) => part !== undefined)) return update;
   throw new HubError(
     'bad_data',
@@ -146,7 +162,8 @@ const STILL_FLAGGED_NOTICE =
   'The entry is still flagged. If this edit fixes the problem, call this again with holds = true.';
 
 function assertOnlyState(args: UpdateArgs, action: string): void {
-  if ((args.holds ?? args.replaced_by ?? args.old_text ?? args.questions) !== undefined)
+  const otherArgs = [args.holds, args.replaced_by, args.old_text, args.questions];
+  if (otherArgs.some((value) => value !== undefined))
     throw new HubError('usage', `${action} in a call of its own, with only id and state.`);
 }
 
@@ -158,7 +175,7 @@ async function withdrawDraft(checkout: Checkout, id: string, args: UpdateArgs): 
   return `Withdrew ${formatDraftName(plan.draft)}. ${RELEASED_WORDING.withdrawal}`;
 }
 
-/** Only a proposal, because making a draft count would skip its review. */
+/** Accepts a proposed ADR. An agent may not accept a draft, because that would make it current without a review. */
 async function acceptRecord(checkout: Checkout, id: string, args: UpdateArgs): Promise<string> {
   assertOnlyState(args, 'Accept the ADR');
   const { record, content = '' } = requireMatch(await checkout.findItem(id));
@@ -176,7 +193,8 @@ async function acceptRecord(checkout: Checkout, id: string, args: UpdateArgs): P
 export async function runUpdateTool(args: UpdateArgs, knowledgeBase: KnowledgeBase, io: ProgramIo): Promise<string> {
   const entry = await requireEntry(knowledgeBase, args);
   const checkout = await openAgentCheckout(knowledgeBase, args.folder, io);
-  if ((entry.origin ?? checkout.project) !== checkout.project) {
+  const isFromOtherProject = entry.origin !== undefined && entry.origin !== checkout.project;
+  if (isFromOtherProject) {
     const otherRoot = await checkout.findOwnerFolder(entry);
     const advice =
       otherRoot === undefined
@@ -206,30 +224,39 @@ export function describeRejection({ code, message }: HubError, content = ''): st
   return `it seems to contain a secret (${kind}). Tell the user and let them decide what to do.`;
 }
 
-/** Tells an agent about a change that readers won't get. It must not share a private edit on its own. */
+/**
+ * Tells an agent why readers won't get a change. The step's `held` message may suggest a command that shares the user's
+ * private edit, so the agent is told not to run one unasked.
+ */
 export function describeUnsent({ outcome, held, version }: StepResult): string {
   if (outcome?.kind === 'refused') return ` Not shared: ${describeRejection(outcome.error, version?.content)}`;
   return held === undefined ? '' : ` ${held} (tell the user, and run no command unless they ask)`;
 }
 
 export function describeDraft({ version, warning }: StepResult): string {
+  // A draft is marked with its branch, or with an empty string if the branch has no name that can be shared.
   const branch = version?.meta?.draft;
   const warningNote = warning === undefined ? '' : ` ${warning}`;
   if (branch === undefined || warning === NO_DRAFTS_NOTICE) return warningNote;
   return ` It is a draft until ${branch === '' ? 'it' : formatBranch(branch)} is merged.${warningNote}`;
 }
 
-const describeSharing = (step: StepResult): string =>
-  describeUnsent(step) || (step.outcome === undefined ? '' : ` Readers will receive the change.${describeDraft(step)}`);
+function describeSharing(step: StepResult): string {
+  const unsentNote = describeUnsent(step);
+  if (unsentNote !== '') return unsentNote;
+  return step.outcome === undefined ? '' : ` Readers will receive the change.${describeDraft(step)}`;
+}
 
 /** Updates an entry, and says what changed, where the entry is, and whether the change was shared. */
 export async function updateAndDescribe(checkout: Checkout, update: EntryUpdate): Promise<string> {
-  const step = requireMatch((await checkout.change({ kind: 'update', updates: [update] })).steps[0]);
+  const { steps } = await checkout.change({ kind: 'update', updates: [update] });
+  const step = requireMatch(steps[0]);
   const { id, type, location, contents, isChanged } = step;
   const sharingNote = describeSharing(step);
   if (location === undefined || contents === undefined) return `Confirmed.${sharingNote}`;
   const place = `${location.file}:${location.line}`;
   if (!isChanged) return `${place} is already up to date.${sharingNote}`;
+
   const { formatLineDiff } = await import('../common/line-diff');
   const diff = formatLineDiff(`${contents.before}\n`, `${contents.after}\n`).trimEnd();
 

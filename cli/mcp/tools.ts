@@ -173,6 +173,7 @@ async function runAddTool(
   io: ProgramIo,
 ): Promise<string> {
   const checkout = await openAgentCheckout(knowledgeBase, args.folder, io);
+
   const fields = Object.fromEntries(
     Object.entries(args).filter(([name]) => ENTRY_FIELDS.includes(name)) as [string, string][],
   );
@@ -180,6 +181,7 @@ async function runAddTool(
   const replaces: EntryReference[] = [];
   for (const id of args.replaces) replaces.push(requireMatch(await checkout.findReference(id)));
   const entry = { type, title, body, section, questions, about, fields, replaces };
+
   const { folder, hint = [] } = await choosePlace(checkout, entry, args);
   if (folder === undefined) knowledgeBase.requireWritableProject(args.folder, args.share);
   const result = await (folder === undefined
@@ -189,18 +191,23 @@ async function runAddTool(
         folder,
         entry: { ...entry, about: about.filter((file) => file !== folder) },
       }));
+
   const addedEntry = requireAddedEntry(result);
   const { id, file, line, record } = addedEntry;
-  const superseded = result.steps
-    .slice(1)
-    .flatMap(({ edit }) => (edit?.kind === 'record' ? `Marked ${edit.path} as superseded.` : []));
-  const colorNote = losesColorCodes(entry) ? COLOR_CODES_NOTICE : [];
-  const notes = [hint, superseded, record?.notes ?? [], colorNote].flat().map((note) => ` ${escapeLine(note)}`);
+  const noteTexts = [hint].flat();
+  for (const { edit } of result.steps.slice(1)) {
+    if (edit?.kind === 'record') noteTexts.push(`Marked ${edit.path} as superseded.`);
+  }
+  noteTexts.push(...(record?.notes ?? []));
+  if (losesColorCodes(entry)) noteTexts.push(COLOR_CODES_NOTICE);
+  const notes = noteTexts.map((note) => ` ${escapeLine(note)}`);
+
   const ignoreWarning = await findIgnoredFiles(checkout.paths, [file]);
   const warning = ignoreWarning === undefined ? '' : ` ${ignoreWarning.problem}. Tell the user.`;
   const similarNote = replaces.length > 0 ? '' : await describeSimilarEntries(addedEntry, checkout);
   const savedMessage = `Written to ${file}:${line} as ${record?.label ?? id}.${notes.join('')}${warning}${similarNote}`;
   if (!args.share) return `${savedMessage} Not shared with other projects.${result.steps.map(describeUnsent).join('')}`;
+
   // Report that the entry was saved even if sharing fails. Otherwise, the agent would add the entry again.
   const sharingNote = await checkout
     .change({ kind: 'share', ids: [id], isAddition: true })
@@ -233,6 +240,7 @@ async function runFlagTool(
     throw new HubError('usage', 'This ADR is a file in this project. Tell the user what is wrong with it.', {
       advice: 'If they want it retired, call update_team_entry.',
     });
+
   const checkout = await openAgentCheckout(knowledgeBase, args.folder, io);
   const reason = args.flag === 'harmful' ? `harmful: ${args.reason}` : args.reason;
   if (origin === undefined)
@@ -240,6 +248,7 @@ async function runFlagTool(
       id,
       verdict: args.flag === 'none' ? { kind: 'confirm' } : { kind: 'retire', reason },
     });
+
   const flag = args.flag === 'harmful' ? 'wrong' : args.flag;
   const kind = flag === 'none' ? 'unflagged' : flag;
   await checkout.flag({ origin, type, id }, kind, reason);
@@ -272,6 +281,7 @@ export function createMcpServer(io: ProgramIo, project?: string, sync = createBa
     onWarning: (message) => io.stderr(`ctx: warning: ${message}\n`),
     sync,
   });
+
   const server = new McpServer(
     { name: 'ctx', title: 'ctx Hub', version: CTX_VERSION },
     {
@@ -279,6 +289,7 @@ export function createMcpServer(io: ProgramIo, project?: string, sync = createBa
         'Decisions and learnings from this project and its team. Search them before you choose a design. If the project has ADRs, add decisions with adr = true.',
     },
   );
+
   const resolveProject = createProjectResolver(server, io, project);
   const registerTool = createToolRegistrar(server, resolveProject, knowledgeBase, io);
   const searchTool = {
@@ -286,6 +297,7 @@ export function createMcpServer(io: ProgramIo, project?: string, sync = createBa
     description: `${SEARCH_TOOL.description} A file's path finds its entries.`,
   };
   const registerGuideTool = createToolRegistrar(server, () => resolveProject(true), knowledgeBase, io);
+
   registerGuideTool('search_team_knowledge', searchTool, SEARCH_INPUT, runSearchTool);
   registerGuideTool('get_team_entries', READ_TOOL, READ_INPUT, runReadTool);
   registerTool('recent_team_knowledge', RECENT_TOOL, RECENT_INPUT, runRecentTool);

@@ -17,6 +17,8 @@ const MAX_TITLE_LENGTH = 70;
 export const toCitationRange = ({ line, column, text }: Citation): vscode.Range =>
   new vscode.Range(line - 1, column, line - 1, column + text.length);
 
+const hasCitation = (link: FileLink): link is FileLink & { readonly citation: Citation } => link.citation !== undefined;
+
 function formatLineTitle(links: readonly FileLink[]): string {
   const entries = [...new Set(links.map(({ entry }) => entry))];
   const { isAmbiguous, text } = getAt(links, 0);
@@ -72,9 +74,13 @@ export class CitationDecorations implements vscode.Disposable {
     const { document } = editor;
     const { version } = document;
     const { links = [] } = (isShownInCode() ? await this.links.get(document) : undefined) ?? {};
-    const cited = links.flatMap((link) => (link.citation === undefined ? [] : { ...link, citation: link.citation }));
-    if (document.version !== version || (cited.length === 0 && !this.decoratedEditors.delete(editor))) return;
+    const cited = links.filter(hasCitation);
+    if (document.version !== version) return;
+
+    // An editor without citations needs an update only to clear its earlier decorations.
     if (cited.length > 0) this.decoratedEditors.add(editor);
+    else if (!this.decoratedEditors.delete(editor)) return;
+
     const linksByLine = [...groupBy(cited, ({ citation }) => citation.line - 1)];
     const firstLines = new Map(cited.toReversed().map(({ entry, citation }) => [entry, citation.line - 1]));
     const keyLines = new Set([...firstLines.values(), editor.selection.active.line]);
@@ -87,6 +93,7 @@ export class CitationDecorations implements vscode.Disposable {
           renderOptions: { after: { contentText: formatLineTitle(lineLinks) } },
         };
       });
+
     const obsoleteRanges = keepObsoleteCitations(cited).map(({ citation }) => toCitationRange(citation));
     editor.setDecorations(this.titleType, titles);
     editor.setDecorations(this.obsoleteType, obsoleteRanges);

@@ -23,12 +23,14 @@ function formatHover(
   showsPath: boolean,
 ): vscode.MarkdownString {
   const { title, warnings, summary, credits } = describeCitedEntry(entry, project.origin);
+
   const enabledCommands: string[] = [];
   const toOpenLink = (label: string, target: OpenedEntry): string => {
     const command = getOpenCommand(project, target);
     enabledCommands.push(command);
     return `[${escapeMarkdown(label)}](command:${command})`;
   };
+
   const notes = warnings.map(({ text, replacement }) => {
     if (replacement === undefined) return escapeMarkdown(text);
     const link = toOpenLink(toPlainTitle(replacement.title), { ...replacement, origin: replacement.project });
@@ -37,6 +39,7 @@ function formatHover(
   const details = showsPath ? `${credits} · ${toSingleLine(entry.path ?? '')}` : credits;
   const footer = `${escapeMarkdown(details)} · ${toOpenLink('Open', entry)}`;
   const paragraphs = [`**${escapeMarkdown(title)}**`, ...notes, escapeMarkdown(summary), footer];
+
   const hover = new vscode.MarkdownString(paragraphs.filter((text) => text !== '').join('\n\n'));
   hover.isTrusted = { enabledCommands };
   return hover;

@@ -76,6 +76,7 @@ export class FileEntries implements vscode.Disposable {
   private async buildLenses(document: vscode.TextDocument): Promise<vscode.CodeLens[]> {
     const linked = isShownInCode() ? await this.links.get(document) : undefined;
     if (linked === undefined) return [];
+
     const toCommand = (entry: EntryView): vscode.Command => {
       const note = getStateLabel(entry) ?? entry.flag?.kind;
       const label = note === undefined ? '' : `${note}: `;
@@ -86,13 +87,15 @@ export class FileEntries implements vscode.Disposable {
         command: getOpenCommand(linked.project, entry),
       };
     };
-    return [...groupLensEntries(linked.file, linked.links)].flatMap(([line, entries]) => {
+
+    const lenses: vscode.CodeLens[] = [];
+    for (const [line, entries] of groupLensEntries(linked.file, linked.links)) {
+      const commands = entries.slice(0, MAX_TITLES_PER_LINE).map(toCommand);
       const moreCount = entries.length - MAX_TITLES_PER_LINE;
-      const commands = [
-        ...entries.slice(0, MAX_TITLES_PER_LINE).map(toCommand),
-        ...(moreCount > 0 ? [{ title: `${moreCount} more`, command: SHOW_ALL_COMMAND }] : []),
-      ];
-      return commands.map((command) => new vscode.CodeLens(new vscode.Range(line - 1, 0, line - 1, 0), command));
-    });
+      if (moreCount > 0) commands.push({ title: `${moreCount} more`, command: SHOW_ALL_COMMAND });
+      for (const command of commands)
+        lenses.push(new vscode.CodeLens(new vscode.Range(line - 1, 0, line - 1, 0), command));
+    }
+    return lenses;
   }
 }

@@ -36,10 +36,14 @@ export async function setUpAgents(app: App, project: Project): Promise<void> {
   const { changed, next } = await install(app, project);
   setContext('ctxHub.agentsSetUp', true);
   completeWalkthroughStep(app, 'agents');
+
   if (next !== null) {
-    const copyAction = { title: 'Copy', run: () => vscode.env.clipboard.writeText(next.replace(/^[^:]+: /, '')) };
+    // The advice has the form "What to do: command", and only the command is worth copying.
+    const command = next.replace(/^[^:]+: /, '');
+    const copyAction = { title: 'Copy', run: () => vscode.env.clipboard.writeText(command) };
     void queueNotification(() => showInfo(`Agents outside VS Code can't run ctx yet. ${next}`, copyAction));
   }
+
   const { name } = project;
   showSuccess(
     changed.length === 0

@@ -72,6 +72,7 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
       return project && run(app, project);
     };
   const inConnectedProject = (run: ProjectCommand): CommandHandler => withProject(requireConnected, run);
+
   /** A notification can pass the ID of the project that it is about. The command creates `.context` if it needs to. */
   const inNamedProject =
     (run: ProjectCommand): CommandHandler =>
@@ -79,10 +80,12 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
       const project = typeof id === 'string' && vscode.workspace.isTrusted ? app.projects.byId(id) : undefined;
       return project === undefined ? withProject(chooseTrustedProject, run)() : run(app, project);
     };
+
   const createEntryHandler =
     (type: EntryType): CommandHandler =>
     (args) =>
       share.newEntry(app, type, parseFieldArguments(type, args));
+
   const withEntry =
     (run: (app: App, selected: SelectedEntry, option: unknown) => unknown): CommandHandler =>
     async (...args) => {
@@ -91,6 +94,7 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
       const selected = args.length === 0 ? app.view.selected : await feed.resolveEntryArgument(app, args[0]);
       return selected === undefined ? void showInfo(NO_ROW_MESSAGE) : run(app, selected, args[1]);
     };
+
   const { promptPage } = app.rules;
   return {
     'ctxHub.share': (caller) => shareAnywhere(app, caller),
@@ -113,8 +117,10 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.publishChanged': inConnectedProject(shareEdited),
     'ctxHub.shareUnshared': () => shareUnshared(app),
     'ctxHub.publishPending': inConnectedProject(hub.publishPending),
+
     'ctxHub.importEntries': inNamedProject(runImport),
     'ctxHub.updateImports': inNamedProject(updateImports),
+
     'ctxHub.searchEntries': () => showSearch(app),
     'ctxHub.searchSelection': () => showSearch(app, true),
     'ctxHub.showFileEntries': () => app.fileEntries.show(),
@@ -122,6 +128,7 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.toggleGuideSearch': inConnectedProject((_, project) =>
       toggleGuideSearch(project).finally(() => app.projectsView.refreshGuides()),
     ),
+
     'ctxHub.startSharing': inNamedProject(connectToLocalHub),
     'ctxHub.connectProject': inNamedProject((_, project) => ensureConnected(app, project)),
     // When the user opens an invite link, this command receives the invite code as its argument.
@@ -137,6 +144,7 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.openHubPage': inConnectedProject(hub.openWebUi),
     'ctxHub.chooseSubscriptions': inConnectedProject(hub.chooseSubscriptions),
     'ctxHub.setUpAgents': inNamedProject(setUpAgents),
+
     'ctxHub.refreshFeed': () => app.feed.refresh(),
     'ctxHub.markAllRead': () => app.feed.markAllRead(),
     'ctxHub.showWhatsNew': (group) => app.whatsNew.show(group),
@@ -148,6 +156,7 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     // Keybindings may still name the commands that grouped the feed.
     'ctxHub.groupByProject': () => vscode.commands.executeCommand('ctxHub.projects.focus'),
     'ctxHub.groupByDay': () => vscode.commands.executeCommand('ctxHub.feed.focus'),
+
     'ctxHub.feed.openEntry': withEntry(feed.openEntry),
     'ctxHub.feed.openLink': withEntry(feed.openLinkedEntry),
     'ctxHub.feed.openGuide': (guide, caller) =>
@@ -196,6 +205,7 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.feed.showProject': (row) => setProjectHidden(app, row, false),
     'ctxHub.feed.turnIntoRule': withEntry(turnRowIntoRule),
     'ctxHub.feed.followRules': withEntry(follow.followFromFeed),
+
     'ctxHub.newRule': () => newRule(app),
     'ctxHub.turnIntoRule': () => turnIntoRule(app),
     'ctxHub.draftRules': inNamedProject(draftRulesWithAgent),
@@ -219,6 +229,7 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.review.update': () => promptPage.confirm('update'),
     'ctxHub.review.share': () => promptPage.confirm('share'),
     'ctxHub.review.create': () => promptPage.confirm('create'),
+
     'ctxHub.openLog': () => app.log.show(),
     'ctxHub.copyDiagnostics': () => hub.copyDiagnostics(app),
     // Keybindings may still name the former menu.

@@ -19,22 +19,26 @@ import { NOT_SHARED_MESSAGE } from './feed-commands';
 
 async function readShared({ projects }: App, { source, entry }: SelectedEntry) {
   const page = await readEntry(projects, { ...entry, source });
+  // The copy's type says that `shared` is set.
   if (page?.shared !== undefined) return { ...page, shared: page.shared } satisfies ReadEntry;
   void showInfo(page === undefined ? MISSING_ENTRY_MESSAGE : NOT_SHARED_MESSAGE);
   return undefined;
 }
 
-/** Shows the difference that someone has yet to act on, or else the last change. */
+/** Shows an entry's open change, such as a proposal or an unshared edit. If there is none, shows its latest change. */
 export async function compareEntry(app: App, selected: SelectedEntry): Promise<void> {
   const page = await readShared(app, selected);
   if (page === undefined) return;
   const comparison = findOpenChange(page) ?? findVersionChange(page.shared, page.shared.newest.id);
   if (comparison === undefined) return void showInfo('This entry has only one text, so there is nothing to compare.');
   await showComparison(page, comparison);
+
+  // The notice appears only while the entry is in conflict. The command's title completes its sentence.
   const { owner, local } = page;
+  const isInConflict = (): boolean => owner?.shares.states[local?.id ?? '']?.state === 'diverged';
   void showPassingNotice(
     'Keep what you need on the right, and then',
-    { onDidChange: app.projects.onDidChange, lasts: () => owner?.shares.states[local?.id ?? '']?.state === 'diverged' },
+    { onDidChange: app.projects.onDidChange, lasts: isInConflict },
     toStableCommand('Share…', 'ctxHub.feed.shareConflict', toSelectedEntry(selected)),
   );
 }
@@ -62,5 +66,9 @@ export async function showHistory(app: App, selected: SelectedEntry, versionId: 
   const isGiven = typeof versionId === 'string' && versionId !== '';
   const id = isGiven ? versionId : await pickVersion(page.shared, selected.entry.title);
   const after = page.shared.versions.find((version) => version.id === id);
-  if (after !== undefined) await showComparison(page, findVersionChange(page.shared, after.id) ?? { after });
+  if (after === undefined) return;
+
+  // The first version has no earlier text to compare with.
+  const comparison = findVersionChange(page.shared, after.id) ?? { after };
+  await showComparison(page, comparison);
 }

@@ -75,14 +75,17 @@ async function connect(app: App, project: Project, registerAs: Register, customN
   // A failed attempt leaves the folder for the connection behind.
   const isNew = listDirectory(paths.contextDir).every((name) => name === path.basename(paths.hubDir));
   if (isNew) await requireCheckedOut(paths.contextDir).then(() => createHubDir(paths));
+
   const result = await register(app, project, registerAs, customName);
   if (result === undefined) return;
+
   const { connection, taken } = result;
   const { hub_addr: address, project: name, hub_id: hubId } = connection;
   const previousConnection = project.connection;
   await app.sharing.trustHub(project, { address, trust: connection.trust });
   // In a mirrored project, empty files would make `git pull` fail once a teammate commits theirs.
   await (isNew && connection.mirrored !== true ? createEntryFiles(project) : project.refresh());
+
   app.log.info(`${project.name}: connected to ${address} as ${name}`);
   if (previousConnection === undefined || previousConnection.hubId === hubId)
     showSuccess(`${name} is connected to ${address}`);
@@ -90,6 +93,7 @@ async function connect(app: App, project: Project, registerAs: Register, customN
     void showInfo(
       `${name} now shares with ${address}. Entries already shared with ${previousConnection.address} stay there.`,
     );
+
   if (taken !== undefined) {
     const { by: otherOwners, free: freeName } = taken;
     const renameAction = { title: `Rename to ${freeName}`, run: () => connect(app, project, registerAs, freeName) };
@@ -120,6 +124,7 @@ const connectToJoinedHub = (app: App, project: Project, hub: JoinedHub): Promise
 async function joinHub(text: string): Promise<JoinedHub | undefined> {
   const publicAddress = parsePublicAddress(text);
   if (publicAddress !== undefined) return signInToHub(publicAddress);
+
   const invitation = parseInvitation(text);
   const { addresses, joined } = await describeInvitation(invitation, env);
   // Show every address, because the client will join through whichever one first presents the expected hub key.
@@ -129,6 +134,7 @@ async function joinHub(text: string): Promise<JoinedHub | undefined> {
       ? 'Continue only if you trust the user who invited you. Everyone on that hub can read the entries you share.'
       : `This machine has already joined this hub as ${joined.client}.`;
   if (!(await showConfirmation(`Join the hub at ${addressList}?`, detail, 'Join'))) return undefined;
+
   const progress = { location: vscode.ProgressLocation.Window, title: `Joining ${addressList}` };
   const hub = await vscode.window.withProgress(progress, () => joinWithInvitation(invitation, { env }));
   showSuccess(`Joined ${toMessageText(hub.addresses[0] ?? '')} as ${hub.client}`);
@@ -236,11 +242,13 @@ export async function ensureConnected(
   { isSetupExplained = false, onUnattended }: ConnectOptions = {},
 ): Promise<boolean> {
   if (project.connection !== undefined) return true;
+
   const joinedHubs = await readJoinedHubs(env);
   // The user may have invited teammates to an existing hub.
   const departedHub = await app.hub.findDeparted();
   const isLocalHubNew = departedHub === undefined && (await app.hub.localId()) === undefined;
   const hasNoHub = isLocalHubNew && joinedHubs.length === 0;
+
   if (hasNoHub && (await isProjectFileCommitted(project.paths))) {
     await offerTeamHub(app, project);
     return project.status.kind === 'connected';
@@ -250,6 +258,7 @@ export async function ensureConnected(
     await connectToLocalHub(app, project);
     return project.status.kind === 'connected';
   }
+
   const isShared = await app.hub.isShared();
   const isPrivate = joinedHubs.length === 0 && departedHub === undefined && !isShared;
   if (isPrivate && !isLocalHubNew) {
@@ -257,6 +266,7 @@ export async function ensureConnected(
     await registerWithLocalHub(app, project);
     return project.status.kind === 'connected';
   }
+
   const getAddress = ({ addresses }: JoinedHub): string => toMessageText(addresses[0] ?? '');
   const choices = joinedHubs.map((hub) => ({
     title: `Connect to ${getAddress(hub)}`,
@@ -270,6 +280,7 @@ export async function ensureConnected(
     const title = `Connect to ${toMessageText(departedHub.address)}`;
     choices.push({ title, run: () => connectToDepartedHub(app, project, departedHub) });
   }
+
   const [question, detail] = isPrivate
     ? ['your other projects', 'This starts a local hub. Nothing leaves your machine.']
     : ['your team', isShared ? `Other users can reach your local hub. ${TEAM_AUDIENCE}` : TEAM_AUDIENCE];
@@ -353,6 +364,7 @@ export async function connectToRemoteHub(app: App, project: Project): Promise<vo
     validateInput: validateAddress,
   });
   if (input === undefined) return;
+
   const address = isInvitation(input) ? '' : parseHubAddress(input).text;
   const joinedHub = joinedHubs.find(({ addresses }) => addresses.includes(address));
   const { connection } = project;
@@ -361,9 +373,11 @@ export async function connectToRemoteHub(app: App, project: Project): Promise<vo
     const logError = ({ message }: HubError): void => app.log.info(message);
     if ((await followMovedHub({ addresses: [address] }).catch(onHubError(logError))) === connection.hubId) return;
   }
+
   const hub = address === '' ? await joinHub(input) : joinedHub;
   if (hub !== undefined) return connectToJoinedHub(app, project, hub);
   if (address === '') return;
+
   const names = await getConnectionNames(project);
   const defaultName =
     project.connection?.project ??
@@ -378,6 +392,7 @@ export async function connectToRemoteHub(app: App, project: Project): Promise<vo
         : 'Use 1 to 64 lowercase letters, digits, periods, underscores or hyphens, starting with a letter or digit.',
   });
   if (name === undefined) return;
+
   await promptForAdminToken((adminToken) =>
     connectWithAdminToken(app, project, { ...names, address, project: name.trim(), adminToken }),
   );

@@ -87,9 +87,11 @@ export async function openSentLink(app: App, uri: vscode.Uri): Promise<void> {
   const query = uri.query.replace(/(?<==).*/, encodeLinkPart);
   const guideLink = parseGuideLink(`${uri.scheme}://${uri.authority}${path}?${query}`);
   if (guideLink !== undefined) return openGuideLink(app, guideLink);
+
   const link = parseEntryLink(uri.toString(true));
   if (link === undefined) return showWarning('This link is incomplete. Ask for it again.');
   if (!(await requireTrust())) return;
+
   const windowProjects = app.projects.all.map(({ paths }) => paths);
   const paths = await findLinkedProject(link, windowProjects, env);
   // The link may have started this window, whose cache is then behind.
@@ -100,17 +102,20 @@ export async function openSentLink(app: App, uri: vscode.Uri): Promise<void> {
         .then(() => undefined)
         .catch(getErrorMessage),
   );
+
   const catalog = (await findReader(app.projects, paths.root))?.openCatalog();
   const version = await catalog?.getVersion(link.sequence).catch(onHubError(() => undefined));
   if (version !== undefined && version.id !== (link.id ?? version.id))
     return showWarning(describeRenumberedLink(link.sequence));
   const entry = catalog && version && (await findHistory(catalog, version))?.entry;
+
   if (syncProblem !== undefined) {
     const result = entry === undefined ? `Couldn't get entry #${link.sequence}.` : 'This version may be out of date.';
     void showWarning(`${result} ${syncProblem}`);
   } else if (entry === undefined)
     void showInfo(`Entry #${link.sequence} doesn't exist, or your access or subscriptions don't include it.`);
   if (entry === undefined) return;
+
   const page = entryUri(paths.root, entry);
   setPlace(page, { heading: link.heading });
   await showEntry(page);

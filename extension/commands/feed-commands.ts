@@ -136,12 +136,15 @@ export async function retractFromFeed(app: App, { source, entry }: SelectedEntry
   const { owner: project, local } = (await readEntry(app.projects, { ...entry, source })) ?? {};
   if (local === undefined || project === undefined) return void showInfo(MISSING_ENTRY_MESSAGE);
   if (!(await requireTrust())) return;
+
   const detail =
     'The text will be deleted from the hub and other projects. Your local copy is kept. If it contains a secret, rotate the secret first: someone may already have read it.';
   if (!(await showConfirmation(`Retract "${toPlainTitle(entry.title)}"?`, detail, 'Retract'))) return;
+
   const hasSecret = findSecret(local.content) !== undefined;
   const report = await (await openEditorCheckout(project.paths)).retract(local.id);
   await project.refreshShares();
+
   const hasDocument = (await app.documents.findEdit(project.id, local.id)) !== undefined;
   const documentNote = hasDocument ? ' Your unfinished edit still has the text. Discard it, or correct it there.' : '';
   const message = describeRetraction(report) + documentNote;
@@ -149,6 +152,7 @@ export async function retractFromFeed(app: App, { source, entry }: SelectedEntry
     void showInfo(message);
     return;
   }
+
   const guideUri = vscode.Uri.joinPath(app.context.extensionUri, 'docs', 'using', 'secret-shared.md');
   void showWarning(`${message} It appears to contain a secret, which backups and Git history may still hold.`, {
     title: 'How to Remove a Leaked Secret',

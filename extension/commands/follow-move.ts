@@ -22,12 +22,16 @@ export async function followMovedHub(target: MoveTarget): Promise<string | undef
   if (move !== undefined && move.leftBehind.length > 0)
     void showWarning(toMessageText(move.leftBehind.map(describeLeftBehind).join(' ')));
   if (move?.hasMoved !== true) return undefined;
+
   const { address, projects, oldCopies } = move;
   showSuccess(`Moved ${pluralize(projects.length, 'project')} to ${toMessageText(address)}`);
-  const problems = [
-    ...projects.flatMap(({ dir, error }) => (error === undefined ? [] : `${dir} has not synced yet. ${error.message}`)),
-    ...oldCopies.slice(0, 1).map((copy) => `An old copy of the hub still runs at ${copy.address}.`),
-  ];
+
+  const problems: string[] = [];
+  for (const { dir, error } of projects) {
+    if (error !== undefined) problems.push(`${dir} has not synced yet. ${error.message}`);
+  }
+  const [oldCopy] = oldCopies;
+  if (oldCopy !== undefined) problems.push(`An old copy of the hub still runs at ${oldCopy.address}.`);
   if (problems.length > 0) void showWarning(toMessageText(problems.join(' ')));
   return move.hubId;
 }

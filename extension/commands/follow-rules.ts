@@ -35,6 +35,7 @@ async function reviewAndAccept(
   const { promptPage, operations } = app.rules;
   const { id, source, isNewSource } = update;
   const question = formatReviewQuestion(update, project.name, project.connection !== undefined);
+
   let selectedNames: readonly string[] | undefined;
   if (isNewSource) {
     const offer = await operations.call('describeOffer', project.id, source);
@@ -45,6 +46,7 @@ async function reviewAndAccept(
     const workspaceProject = app.projects.byId(project.id);
     if (workspaceProject !== undefined) await ensureContextFolder(workspaceProject);
   } else if (!(await confirmChanges(promptPage, { kind: 'update', question }, update))) return;
+
   if (!(await operations.call('accept', project.id, { id, source }, selectedNames))) {
     void showWarning(`The rules from ${source} changed during your review, so nothing was written.`, {
       title: 'Review Again',
@@ -52,6 +54,7 @@ async function reviewAndAccept(
     });
     return;
   }
+
   void showIgnoredWarning(project.paths, [RULES_CONFIG_FILE, `${FOLLOWED_RULES_DIR}/${source}.md`]);
   await refreshAgentIndex(app, project);
   showSuccess(`${isNewSource ? `Following ${source}` : `Updated the rules from ${source}`}. Commit the changed files.`);
@@ -105,13 +108,16 @@ interface SourceItem extends vscode.QuickPickItem {
 
 /** Lists the hub's projects as they load. Git stays available while the hub is slow, down or missing. */
 export async function followRules(app: App, project: Project): Promise<unknown> {
-  const toItem = ({ project: name, rules, reviewed, followed }: RuleOffer): SourceItem => ({
-    label: `$(broadcast) ${name}`,
-    description: [pluralize(rules, 'rule'), ...(reviewed ? ['reviewed'] : []), ...(followed ? ['followed'] : [])].join(
-      ' · ',
-    ),
-    run: () => followAddress(app, project, name),
-  });
+  const toItem = ({ project: name, rules, reviewed, followed }: RuleOffer): SourceItem => {
+    const notes = [pluralize(rules, 'rule')];
+    if (reviewed) notes.push('reviewed');
+    if (followed) notes.push('followed');
+    return {
+      label: `$(broadcast) ${name}`,
+      description: notes.join(' · '),
+      run: () => followAddress(app, project, name),
+    };
+  };
   const gitItem: SourceItem = {
     label: '$(repo) Git Repository…',
     description: 'by address or path',
@@ -123,6 +129,7 @@ export async function followRules(app: App, project: Project): Promise<unknown> 
     description: 'to see the rules that its projects share',
     run: () => vscode.commands.executeCommand('ctxHub.connect', undefined, project.id),
   };
+
   const quickPick = vscode.window.createQuickPick<SourceItem>();
   Object.assign(quickPick, {
     title: `Follow Rules in ${project.name}`,
@@ -131,6 +138,7 @@ export async function followRules(app: App, project: Project): Promise<unknown> 
     ignoreFocusOut: true,
     items: [gitItem],
   });
+
   app.rules.operations
     .call('listOffers', project.id)
     .then((offers) => {
@@ -148,6 +156,7 @@ export async function followRules(app: App, project: Project): Promise<unknown> 
       quickPick.items = [gitItem, hasNoHub ? connectItem : failureItem];
     })
     .finally(() => (quickPick.busy = false));
+
   const chosenItem = await new Promise<SourceItem | undefined>((resolve) => {
     quickPick.onDidAccept(() => resolve(quickPick.selectedItems[0]));
     quickPick.onDidHide(() => resolve(undefined));
@@ -187,11 +196,13 @@ export async function reviewRuleUpdate(app: App, argument: unknown): Promise<voi
     showSuccess('No rule updates are pending');
     return;
   }
+
   const chosenUpdate = await chooseOne(updates, 'Select an update to review', ({ state, update }) => ({
     label: update.summary,
     description: state.project.name,
   }));
   if (chosenUpdate === undefined) return;
+
   const { state, update } = chosenUpdate;
   const row = { target: { root: state.project.id, source: update.source } };
   await reviewAndAccept(app, state.project, update, () =>

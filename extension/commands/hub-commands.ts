@@ -84,11 +84,13 @@ export async function publishPending({ log, sharing }: App, project: Project): P
     showSuccess('No queued entries');
     return;
   }
+
   const result = await (await openEditorCheckout(project.paths)).apply({ steps: [] }, { sendsQueued: true });
   sharing.reportEarlierRejections(result);
   // If the hub is reachable again, reconnect the feed too.
   project.syncNow();
   await project.refresh();
+
   const remainingCount = project.shares.pending;
   const error = project.status.kind === 'connected' ? project.status.sync.lastError?.message : undefined;
   const reason = isLocalHubStopped(project.status) ? 'The local hub is stopped.' : error;

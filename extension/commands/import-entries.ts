@@ -66,18 +66,19 @@ function createFolderItems(
   const changedEntries = listChangedEntries(result);
   const suggested = new Set(suggestImports(changedEntries, isMirrored));
   const getFolder = (source: string): string => source.slice(0, source.lastIndexOf('/') + 1) || source;
+
   return [...new Set(changedEntries.map(({ source }) => getFolder(source)))].map((folder) => {
     const folderEntries = changedEntries.filter(({ source }) => getFolder(source) === folder);
     const files = [...new Set(folderEntries.map(({ source }) => source))];
     const warnings = result.notes.filter((note) => note.warnings && files.includes(note.source));
     const detail = warnings.map(({ source, text }) => `${source}: ${text}`).join(' · ');
     const label = files.length === 1 ? (files[0] ?? folder) : folder;
+    const notes = [formatCounts(folderEntries)];
+    if (isMirrored && folderEntries.every(isRecord)) notes.push('already mirrored');
+
     return {
       label,
-      description: [
-        formatCounts(folderEntries),
-        ...(isMirrored && folderEntries.every(isRecord) ? ['already mirrored'] : []),
-      ].join(' · '),
+      description: notes.join(' · '),
       files,
       picked: folderEntries.some((entry) => suggested.has(entry)),
       ...(detail === '' ? {} : { detail }),

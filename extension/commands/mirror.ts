@@ -145,11 +145,13 @@ async function addMirror(app: App, clone: Project, url: string, folder: string):
   const { connection } = clone;
   const { root } = clone.paths;
   await hub.start();
+
   const target = [url, '--folder', folder, '--data-dir', hub.dataDir];
   const run = <T>(title: string, args: readonly string[]): Thenable<T> =>
     vscode.window.withProgress({ location: vscode.ProgressLocation.Notification, title }, () =>
       hub.runJsonCommand<T>(root, ['hub', 'mirror', ...target, ...args], HOUR_MS, args.includes('--yes')),
     );
+
   const knownProject = connection === undefined ? [] : ['--project', connection.project];
   const preview = await run<Preview>('Fetching the repository', [...knownProject, '--dry-run']);
   const { project } = preview;
@@ -157,9 +159,11 @@ async function addMirror(app: App, clone: Project, url: string, folder: string):
   if (!(await showConfirmation(`Mirror this repository as ${project}?`, detail, 'Mirror'))) return;
   const guideOptions = await askAboutGuides(preview.guides);
   if (guideOptions === undefined) return;
+
   const [mirror] = (await run<Added>(`Mirroring ${project}`, ['--project', project, ...guideOptions, '--yes'])).mirrors;
   if (connection === undefined) await registerWithLocalHub(app, clone, project);
   completeWalkthroughStep(app, 'share');
+
   const { last_pass: pass, error, guides = {} } = mirror ?? {};
   if (pass === undefined)
     return void showWarning(`The first pass failed, and the hub will retry. ${error?.message ?? ''}`);

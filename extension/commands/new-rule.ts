@@ -49,6 +49,7 @@ async function askGlobsAndPattern(input: NewRuleInput): Promise<NewRuleInput | u
   // Load the regular expression engine on demand, to keep it out of activation.
   const { compileGlobs, splitGlobList } = await import('../../core/rules/patterns/globs');
   const { compilePattern } = await import('../../core/rules/patterns/patterns');
+
   const globList = await askSetting(
     {
       title: 'New Rule: Files',
@@ -59,6 +60,7 @@ async function askGlobsAndPattern(input: NewRuleInput): Promise<NewRuleInput | u
     (text) => compileGlobs(splitGlobList(text).filter((glob) => glob !== '')),
   );
   if (globList === undefined) return undefined;
+
   const forbidPattern = await askSetting(
     {
       title: 'New Rule: Check',
@@ -69,6 +71,7 @@ async function askGlobsAndPattern(input: NewRuleInput): Promise<NewRuleInput | u
     (text) => compilePattern(text, 'forbid'),
   );
   if (forbidPattern === undefined) return undefined;
+
   const globs = splitGlobList(globList).filter((glob) => glob !== '');
   return { ...input, globs, pattern: forbidPattern.trim() === '' ? '' : forbidPattern };
 }
@@ -81,21 +84,25 @@ async function createRule(app: App, project: Project, suggestion: NewRuleInput, 
   const { operations, promptPage } = app.rules;
   const input = await askGlobsAndPattern(suggestion);
   if (input === undefined) return;
+
   const definition = toRuleDefinition(input);
   const source = origin === undefined ? 'This project' : `An entry from ${origin}`;
   const preview = await vscode.window.withProgress(
     { location: vscode.ProgressLocation.Window, title: 'Searching for matches' },
     () => operations.call('previewNewRule', project.id, definition, source),
   );
+
   // Agents treat rules as instructions, so say where other people's text comes from.
   const question = `${origin === undefined ? '' : `This text comes from ${origin}. `}The rule will be saved in the ${project.name} project, and listed in AGENTS.md for your AI agents.`;
   const choice = await confirmNewRule(promptPage, project.id, question, preview);
   if (choice === 'back') return createRule(app, project, input, origin);
   if (choice === undefined) return;
+
   await ensureContextFolder(project);
   const file = await operations.call('create', project.id, definition);
   revealExistingViolations(file);
   void showIgnoredWarning(project.paths, [file]);
+
   const document = await vscode.workspace.openTextDocument(file);
   const selection = document.lineAt(document.lineCount - 1).range;
   await vscode.window.showTextDocument(document, { preview: false, selection });

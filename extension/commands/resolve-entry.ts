@@ -20,6 +20,7 @@ function describeChoices({ entry: { id, title }, state, location }: UnsharedRow)
       detail: 'It was deleted here, but other projects still see it. Retiring it shares that with them.',
       choices: [retire],
     };
+
   if (location === undefined) {
     const keep: Choice = {
       title: 'Keep Without a File',
@@ -29,6 +30,7 @@ function describeChoices({ entry: { id, title }, state, location }: UnsharedRow)
       "Other projects see it as current, but it wasn't on the default branch at the last fetch. Either answer is shared with them.";
     return { question: `${name} was never merged. Retire it?`, detail, choices: [retire, keep] };
   }
+
   const undo: Choice = { title: 'Undo Change', change: { kind: 'share', ids: [id], shouldReplace: true } };
   const detail = 'Undoing it shares the text in your file. To keep the change, merge its branch or repeat it here.';
   return { question: `A change to ${name} was never merged. Undo it for all readers?`, detail, choices: [undo] };

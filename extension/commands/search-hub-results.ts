@@ -37,6 +37,7 @@ async function askHubs(
       ? []
       : windowSearch.search(query, (project) => ({ hubGuides: guideSearches.get(project) })),
   ]);
+
   const notices = windowSearch.projects.flatMap((project) => {
     const guideSearch = guideSearches.get(project);
     const entryNotice = responses.get(project)?.notice;
@@ -45,6 +46,7 @@ async function askHubs(
     return texts.filter((notice) => notice !== undefined);
   });
   if (signal.aborted || ![...responses.values()].some(({ similar }) => similar)) return { hits: keywordHits, notices };
+
   const hits = await windowSearch.search(query, (project) => {
     const similar = responses.get(project)?.similar;
     return { hubGuides: guideSearches.get(project), meaning: similar && { text, similar } };
@@ -81,14 +83,17 @@ export async function addHubResults(
   const { projects } = windowSearch;
   const text = pick.value;
   if (text.trim() === '') return [];
+
   const { searches, projectToOffer } = await prepareGuideSearches(projects, text);
   if (pick.value === text && pick.items.length === 0 && searches.size > 0)
     pick.title = "Searching other projects' guides…";
   const hasPaused = await delay(PAUSE_MS, true, { signal }).catch(() => false);
   if (!hasPaused) return [];
+
   const { hits, notices } = await askHubs(windowSearch, text, searches, signal);
   const semanticProject = await findProjectToOffer(app, projects, pick.items.length + hits.length > 0);
   if (signal.aborted) return [];
+
   const shownItems = new Map(pick.items.map((item) => [item.key, item]));
   const rankedItems = hits
     .slice(0, MAX_SEARCH_HITS)
@@ -97,6 +102,7 @@ export async function addHubResults(
   pick.title = notices[0] ?? describeResults(items);
   if (projectToOffer !== undefined) items.splice(GUIDE_OFFER_POSITION, 0, offerGuides(projectToOffer));
   if (semanticProject !== undefined) items.push(offerSemanticSearch(app, semanticProject));
+
   if (items.some((item, index) => item !== pick.items[index])) {
     // Keep the highlight only if the user has moved it.
     const activeItems = pick.activeItems.filter((item) => item !== pick.items[0]);

@@ -66,7 +66,7 @@ function describeEntry(project: Project, hit: Hit<EntryView>, position: number):
   const { entry, via } = hit;
   const { kind, origin = project.origin } = entry;
   const { name, icon } = getKindInfo(kind);
-  // The label says enough about an archived project, so its entries keep their excerpts.
+  // An archived project gets only a label. Any other warning also changes the icon, and takes the excerpt's place.
   const warnings = getWarnings({ ...entry, archived: undefined });
   const labels = [
     entry.label === undefined ? name : getShortName(entry, origin),

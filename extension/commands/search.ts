@@ -70,6 +70,7 @@ async function pickResult(app: App, query: string): Promise<vscode.Uri | undefin
   // A preview takes the focus while it loads, which would close the search.
   quickPick.ignoreFocusOut = true;
   quickPick.value = query;
+
   const status = new SearchStatus(quickPick);
   const windowSearch = new WindowSearch(app.projects.readers, status);
   const preview = new Preview();
@@ -89,6 +90,7 @@ async function pickResult(app: App, query: string): Promise<vscode.Uri | undefin
         resultsQuery = quickPick.value;
         if (isAcceptPending) accept();
       };
+
       const search = async (): Promise<void> => {
         await updateResults(windowSearch, quickPick, onHits);
         const { signal } = hubRequests;
@@ -104,6 +106,7 @@ async function pickResult(app: App, query: string): Promise<vscode.Uri | undefin
         void showInfo('There are no entries or guides yet.', ...CONNECT_ACTIONS);
         resolve(undefined);
       };
+
       quickPick.onDidChangeValue(() => {
         hubRequests.abort();
         hubRequests = new AbortController();
@@ -118,6 +121,7 @@ async function pickResult(app: App, query: string): Promise<vscode.Uri | undefin
       quickPick.show();
       start().catch(reject);
     });
+
     hubRequests.abort();
     // An action asks its own questions.
     if (chosenItem?.page === undefined) quickPick.hide();

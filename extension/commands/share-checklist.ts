@@ -97,7 +97,7 @@ async function pickEntries(
     placeholder: 'Everyone on the hub can read the entries you select',
     onHighlight: (item) => reveal(item?.choice),
   });
-  return pickedItems?.flatMap(({ choice }) => choice ?? []) ?? [];
+  return (pickedItems ?? []).map(({ choice }) => choice).filter((choice) => choice !== undefined);
 }
 
 /**
@@ -130,10 +130,12 @@ export async function showShareChecklist(app: App, projects: readonly Project[],
   );
   const choices = candidates.filter(({ entry }) => !entry.isUnfinished);
   const unfinishedEntries = candidates.map(({ entry }) => entry).filter(({ isUnfinished }) => isUnfinished);
+
   if (unfinishedEntries.length > 0) {
     const titles = listTitles(unfinishedEntries);
     void showWarning(`These entries lack a sentence or have a placeholder, so they can't be shared yet: ${titles}.`);
   }
+
   const contestedEntries = projectChanges
     .flatMap(({ undecided }) => undecided)
     .filter(({ id, state }) => state === 'diverged' && includes({ id, state: 'edited' }));
@@ -150,6 +152,7 @@ export async function showShareChecklist(app: App, projects: readonly Project[],
     );
   } else if (candidates.length === 0 && conflict === undefined && emptyMessage !== undefined) showSuccess(emptyMessage);
   if (choices.length === 0) return;
+
   const [first] = choices;
   // A rule has no page, and is reviewed in its file.
   const needsNoList = checklist.isOneEntry === true && first !== undefined && first.entry.kind !== 'rule';

@@ -217,6 +217,7 @@ export async function shareExisting(app: App, argument: unknown): Promise<unknow
     await app.projects.findByUri(location.uri)?.refreshRecords();
   const record = location && findFileRecord(app.projects, location.uri);
   if (record !== undefined) return shareRecord(app, record);
+
   const file = location && classifyContextFile(location.uri.fsPath);
   const project = location && app.projects.findByUri(location.uri);
   if (location === undefined || file?.role !== 'own' || project === undefined)
@@ -224,6 +225,7 @@ export async function shareExisting(app: App, argument: unknown): Promise<unknow
   if (!belongsToProject(file, project.paths.root))
     return showInfo(`This entry doesn't belong to ${project.name}. Open its project folder to share it.`);
   if (!(await requireTrust())) return undefined;
+
   const document = await vscode.workspace.openTextDocument(location.uri);
   const unsavedEntry = findEntryAt(file.type, document, location.offset);
   if (unsavedEntry === undefined) return showInfo('There is no entry at the cursor.');
@@ -232,10 +234,12 @@ export async function shareExisting(app: App, argument: unknown): Promise<unknow
     showUntilEdited(document, `Not shared yet. ${gap}`);
     return undefined;
   }
+
   await vscode.commands.executeCommand('leaveSnippet');
   await applySplices(document, removeUnfilledFields(document.getText(), unsavedEntry));
   const entry = await saveAndFindEntry(file.type, location.uri, unsavedEntry.span.start);
   if (entry === undefined) return showInfo('There is no entry at the cursor.');
+
   if (!(await ensureConnected(app, project))) {
     showSuccess('Saved in .context, not shared');
     return undefined;

@@ -67,11 +67,13 @@ export async function shareFromPrompts(
     saved.clear();
     return undefined;
   }
+
   const { connection } = project;
   await ensureContextFolder(project);
   const values = addCode(type, typed);
   const id = await addLocally(project, toNewEntry(type, values));
   saved.clear();
+
   // The prompt has said who is on this hub, so the hub needs no confirmation.
   if (connection !== undefined) await app.sharing.trustHub(project, connection);
   const title = typed.values['title'] ?? '';
@@ -132,12 +134,14 @@ class EntryPrompts {
     const earlierTitle = saved.title.value;
     const earlierReason = saved.reason.value;
     const typing = new EarlyTyping(getQuestion(type, 'title'), saved, takeEarlyText);
+
     try {
       // An ADR opens right after its title, without a second prompt.
       const expectsRecord = type === 'decision' && project.records.all.length > 0;
       const title = await typing.askTitle(this.heading, !expectsRecord);
       if (title === undefined) return undefined;
       await options.setup?.catch(() => undefined);
+
       if (type === 'decision') {
         // The reason from an earlier attempt belongs to that attempt's title.
         const restored = title === earlierTitle.trim() ? { context: earlierReason } : {};
@@ -145,6 +149,7 @@ class EntryPrompts {
         const place = await placeDecision(project, { values, code: this.code }, typing);
         if (place !== 'context') return place;
       }
+
       const answer = await this.askReason(typing, title);
       if (answer === undefined) return undefined;
       if (answer.button === vscode.QuickInputButtons.Back) return await this.askTitleAndReason();
@@ -180,6 +185,7 @@ class EntryPrompts {
       options.saved.value = earlyText === '' ? options.saved.value : earlyText;
       return undefined;
     }
+
     const ask = (takeEarlyText?: TakeEarlyText): Promise<PromptAnswer | undefined> => {
       const buttons = [...(options.buttons ?? [])];
       if (this.code !== undefined) buttons.push(OMIT_CODE_BUTTON);
@@ -187,6 +193,7 @@ class EntryPrompts {
       const prompt = `${audience}${this.describeCode()}${moreNote}`;
       return askText({ ...options, prompt, buttons, shiftEnterButton: EDITOR_BUTTON, takeEarlyText });
     };
+
     const answer = await ask(typing.stop);
     if (answer?.button !== OMIT_CODE_BUTTON) return answer;
     this.code = undefined;

@@ -66,11 +66,13 @@ export async function shareRule(app: App, argument: unknown): Promise<void> {
   const uri = argument instanceof vscode.Uri ? argument : vscode.window.activeTextEditor?.document.uri;
   const file = getRuleTarget(argument)?.path ?? uri?.fsPath ?? '';
   if (!(await requireTrust())) return;
+
   const document = vscode.workspace.textDocuments.find(
     (openDocument) => openDocument.isDirty && openDocument.uri.fsPath === file,
   );
   if (document !== undefined) await saveDocument(document);
   await Promise.all(workspace.all.map((state) => state.reload()));
+
   const rule = workspace.findLocalRule(file);
   if (rule !== undefined && workspace.isNested(rule.root)) return void offerWorkspaceFolder(rule.root);
   const project = rule && app.projects.byId(rule.root);
@@ -79,12 +81,14 @@ export async function shareRule(app: App, argument: unknown): Promise<void> {
       "Open one of this project's rule files first. If the file has errors, fix them before sharing.",
     );
   }
+
   if (project.connection === undefined) {
     return void showInfo(
       `The rule applies in ${project.name}. To share it, connect to a hub.`,
       ...createConnectActions(project),
     );
   }
+
   const share = workspace.byRoot(rule.root)?.shares[rule.entry.id];
   if (getCurrentState(share, rule.entry.sha256) === 'shared') {
     showSuccess(`Already shared as ${formatShareName(share)}`);

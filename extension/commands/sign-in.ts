@@ -15,6 +15,7 @@ async function showBrowser({ url, redirectUri, acceptPasted, signal }: BrowserRe
   // VS Code also takes a string. It would decode a `Uri`, which changes the query's values.
   await vscode.env.openExternal(url as unknown as vscode.Uri);
   if (signal.aborted) return;
+
   const cancellation = new vscode.CancellationTokenSource();
   signal.addEventListener('abort', () => cancellation.cancel(), { once: true });
   await vscode.window.showInputBox(
@@ -28,6 +29,7 @@ async function showBrowser({ url, redirectUri, acceptPasted, signal }: BrowserRe
     },
     cancellation.token,
   );
+
   cancellation.dispose();
   throw new vscode.CancellationError();
 }

@@ -81,6 +81,7 @@ export async function pickAndContinue<Item extends vscode.QuickPickItem>(
   const quickPick = vscode.window.createQuickPick<Item>();
   // A page that is still loading takes the focus.
   Object.assign(quickPick, labels, { items, ignoreFocusOut: true });
+
   // The window reports the last keys before it reports that the list is closed.
   const closed = new Promise<undefined>((resolve) => quickPick.onDidHide(() => resolve(undefined)));
   const accepted = new Promise<{ readonly item: Item; readonly filter: string }>((resolve) =>
@@ -94,6 +95,7 @@ export async function pickAndContinue<Item extends vscode.QuickPickItem>(
   quickPick.onDidChangeValue((text) => {
     quickPick.title = matchesNoItem(text, items) ? `${labels.title}: Choose a Type for This Title` : labels.title;
   });
+
   quickPick.show();
   try {
     const answer = await Promise.race([accepted, closed]);

@@ -100,9 +100,11 @@ const renderInline = (tokens: readonly Token[] | undefined, scope: Scope): strin
 
 function renderInlineToken(token: Token, scope: Scope): string {
   if (scope.depth > MAX_MARKDOWN_DEPTH) return escapeMarkdown(token.raw);
+
   const { type, tokens, text } = token as Tokens.Generic & { readonly text: string };
   const delimiter = EMPHASIS_DELIMITERS[type];
   if (delimiter !== undefined) return delimiter + renderInline(tokens, nest(scope)) + delimiter;
+
   switch (type) {
     case 'checkbox':
     case 'setting':

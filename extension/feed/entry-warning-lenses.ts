@@ -29,22 +29,26 @@ function findWarnings(projects: WorkspaceProjects, document: vscode.TextDocument
   const file = classifyContextFile(document.uri.fsPath);
   const project = file === undefined ? undefined : projects.findByUri(document.uri);
   if (file === undefined || file.role === 'mirror' || project === undefined) return [];
+
   const { reported, shares } = project;
   const reportsById = new Map(reported.map((entry) => [shares.fileIds.get(entry.id) ?? entry.first_id, entry]));
-  return parseContext(file.type, document.getText()).entries.flatMap((localEntry) => {
+  const locatedWarnings: LocatedWarning[] = [];
+  for (const localEntry of parseContext(file.type, document.getText()).entries) {
     const entry = { origin: project.origin, type: localEntry.type, id: getLocalId(localEntry, project.origin) };
     const { flag, replaced_for: replacements = [] } = reportsById.get(entry.id) ?? {};
-    if (flag === undefined && replacements.length === 0) return [];
-    const { range } = document.lineAt(document.positionAt(localEntry.span.start));
+    if (flag === undefined && replacements.length === 0) continue;
+
     // As in `ctx review`, confirming or retiring an entry dismisses earlier replacements.
     const confirmedDate = getField(localEntry.content, 'confirmed') ?? '';
     const isObsolete = getDeclaredStage(localEntry) === 'obsolete';
-    const warnings = getWarnings({
-      flag,
-      replaced_for: replacements.filter(({ date }) => !isObsolete && date > confirmedDate),
-    });
-    return warnings.map((warning) => ({ ...warning, source: project.id, entry, range }));
-  });
+    const openReplacements = replacements.filter(({ date }) => !isObsolete && date > confirmedDate);
+
+    const { range } = document.lineAt(document.positionAt(localEntry.span.start));
+    for (const warning of getWarnings({ flag, replaced_for: openReplacements })) {
+      locatedWarnings.push({ ...warning, source: project.id, entry, range });
+    }
+  }
+  return locatedWarnings;
 }
 
 function toLenses(warning: LocatedWarning): vscode.CodeLens[] {
@@ -74,6 +78,7 @@ function toDiagnostic(warning: LocatedWarning): vscode.Diagnostic {
 export function provideEntryWarnings(projects: WorkspaceProjects): vscode.Disposable {
   const diagnostics = vscode.languages.createDiagnosticCollection('ctx Hub flags');
   const changeEmitter = new vscode.EventEmitter<void>();
+
   const refreshThrottle = throttle(REFRESH_MS, () => {
     diagnostics.clear();
     for (const document of vscode.workspace.textDocuments.filter(isContextFile))
@@ -83,6 +88,7 @@ export function provideEntryWarnings(projects: WorkspaceProjects): vscode.Dispos
   const refreshFor = (document: vscode.TextDocument): void => {
     if (isContextFile(document)) refreshThrottle.changed();
   };
+
   return vscode.Disposable.from(
     new vscode.Disposable(() => refreshThrottle.close()),
     diagnostics,

@@ -216,12 +216,14 @@ export class FeedController {
     const loadQueue = new SerialQueue();
     const loader = coalesce(() => loadQueue.run(() => this.loadPage(project)));
     const pageThrottle = throttle(PAGE_THROTTLE_MS, loader.request);
+
     const showReadState = (state: FeedReadState): void => {
       const needsReload = this.model.setReadState(project.id, state);
       if (needsReload) pageThrottle.changed();
       else this.showUnread();
     };
     const readTracker = new ReadTracker(project, this.services, showReadState);
+
     const loadIfUncounted = async (): Promise<void> => {
       if (!this.countedProjects.has(project)) await this.loadPage(project);
     };
@@ -230,6 +232,7 @@ export class FeedController {
       await readTracker.loadOnce();
       await loadQueue.run(loadIfUncounted);
     };
+
     const close = (): void => {
       loader.close();
       pageThrottle.close();
@@ -291,16 +294,19 @@ export class FeedController {
 
   private showState(): void {
     this.showUnshared();
+
     // An empty feed offers to connect the project, even if the hub can be read without that.
     const projects = this.model.isEmpty ? this.projects.all : this.projects.readers;
     const statuses = projects.map(({ status }) => status);
     const state = computeFeedState(statuses, vscode.workspace.isTrusted);
     const cachedNotice = getCachedNotice(state);
     const offlineReason = statuses.map(getOfflineReason).find((text) => text !== undefined);
+
     const [loadError] = this.loadErrors.values();
     const previousNotice = this.notice;
     this.notice = loadError === undefined ? cachedNotice : toMessageText(`Can't load the feed. ${loadError}`);
     if (this.notice !== previousNotice) this.changeEmitter.fire();
+
     // The tree renders rows or a message slightly later than this change. Until then, `filling` shows "Loading…".
     if (loadError !== undefined) {
       this.view.setState('filling', this.notice, offlineReason);

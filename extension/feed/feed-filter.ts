@@ -16,9 +16,11 @@ export const SHOW_ALL: FeedFilter = { unreadOnly: false, kinds: [], projects: []
 /** @returns an empty string if the filter shows everything */
 export function describeFilter({ unreadOnly, kinds, projects, hidden }: FeedFilter): string {
   const kindNames = kinds.map((kind) => getKindInfo(kind).plural.toLowerCase());
-  const shown = [...(unreadOnly ? ['unread'] : []), ...kindNames, ...projects];
-  return [
-    ...(shown.length === 0 ? [] : [`only ${shown.join(', ')}`]),
-    ...(hidden.length === 0 ? [] : [`hiding ${hidden.join(', ')}`]),
-  ].join(' · ');
+  const shown = [...kindNames, ...projects];
+  if (unreadOnly) shown.unshift('unread');
+
+  const parts: string[] = [];
+  if (shown.length > 0) parts.push(`only ${shown.join(', ')}`);
+  if (hidden.length > 0) parts.push(`hiding ${hidden.join(', ')}`);
+  return parts.join(' · ');
 }

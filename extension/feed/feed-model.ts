@@ -501,7 +501,7 @@ export class FeedModel {
   }
 
   private listUncountedPeriods(): Period[] {
-    return [...this.sources.values()].flatMap(({ page }) => page.uncountedPeriod ?? []);
+    return [...this.sources.values()].map(({ page }) => page.uncountedPeriod).filter((period) => period !== undefined);
   }
 
   private layOut(now: Date): ShownGroups {

@@ -16,7 +16,8 @@ interface GuideItem extends vscode.QuickPickItem {
 }
 
 function toItem(guide: GuideName, folder: string): GuideItem {
-  const details = [...(guide.deprecated ? [DEPRECATED_LABEL] : []), escapeLine(guide.path.slice(folder.length))];
+  const details = [escapeLine(guide.path.slice(folder.length))];
+  if (guide.deprecated) details.unshift(DEPRECATED_LABEL);
   return { label: withoutIcons(toSingleLine(guide.title)), description: withoutIcons(details.join(' · ')), guide };
 }
 

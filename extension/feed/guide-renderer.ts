@@ -71,12 +71,14 @@ export function createGuideLoader(projects: WorkspaceProjects, uri: vscode.Uri, 
   const laterVersion = new SlowLookup<GuideView | undefined>(LATER_VERSION_WAIT_MS, redraw);
   const images = new HubImages(redraw);
   let loaded: Awaited<ReturnType<typeof loadLinkedGuide>>;
+
   return {
     async load(place) {
       if (address === undefined) return MISSING_GUIDE_MESSAGE;
       loaded ??= await loadLinkedGuide(projects, address);
       const found = loaded;
       if (found === undefined) return MISSING_GUIDE_MESSAGE;
+
       const { guide, pages, access, page, targets, citable } = found;
       const { source, project: origin, path, isLocal } = address;
       const later = await laterVersion.get(() => findLaterVersion(guide, pages, access).catch(() => undefined));
@@ -87,11 +89,13 @@ export function createGuideLoader(projects: WorkspaceProjects, uri: vscode.Uri, 
         editHref: isLocal ? toFileHref({ source, origin, path, line: line ?? 1 }) : undefined,
         later: later && { guide: later, href: buildGuideHref({ ...address, title: later.title, isLocal: false }) },
       });
+
       const links = { ...NO_LINKS, paths: toPathLinks(targets, page), findCited: createMentionFinder(citable, page) };
       const findImage =
         isLocal || !mayHaveImage(guide.document) ? undefined : await images.load(access, { project: origin, path });
       return { parts, links: { ...links, findImage } };
     },
+
     invalidate() {
       // The hub's copy stays, so that Go Back works while the hub is offline.
       if (address?.isLocal === true) loaded = undefined;

@@ -68,7 +68,10 @@ export function listFolderRows({ id, folder, total }: FolderRow): (GuideRow | Fo
 
 function createPageItem({ key, title, path, deprecated, isFrontPage, guide }: GuideRow): vscode.TreeItem {
   const label = toSingleLine(title);
-  const details = [...(deprecated ? [DEPRECATED_LABEL] : []), ...(isFrontPage ? [escapeLine(path)] : [])];
+  const details: string[] = [];
+  if (deprecated) details.push(DEPRECATED_LABEL);
+  if (isFrontPage) details.push(escapeLine(path));
+
   return {
     id: key,
     label,
@@ -81,16 +84,20 @@ function createPageItem({ key, title, path, deprecated, isFrontPage, guide }: Gu
   };
 }
 
+function createNoteItem({ problem }: GuideNoteRow): vscode.TreeItem {
+  if (problem !== undefined)
+    return { label: "Couldn't list the guides", tooltip: problem, iconPath: new vscode.ThemeIcon('warning') };
+  return {
+    label: "Show Other Projects' Guides…",
+    iconPath: new vscode.ThemeIcon('book'),
+    command: { command: 'ctxHub.toggleGuideSearch', title: 'Show Guides' },
+  };
+}
+
 export function createGuideItem(row: GuideRow | FolderRow | GuideNoteRow): vscode.TreeItem {
-  if (row.kind === 'guideNote')
-    return row.problem === undefined
-      ? {
-          label: "Show Other Projects' Guides…",
-          iconPath: new vscode.ThemeIcon('book'),
-          command: { command: 'ctxHub.toggleGuideSearch', title: 'Show Guides' },
-        }
-      : { label: "Couldn't list the guides", tooltip: row.problem, iconPath: new vscode.ThemeIcon('warning') };
+  if (row.kind === 'guideNote') return createNoteItem(row);
   if (row.kind === 'guide') return createPageItem(row);
+
   const { id, folder, isOpen } = row;
   const name = folder.path === '' ? 'Guides' : escapeLine(folder.name);
   return {

@@ -18,10 +18,13 @@ import {
 } from './entry-uri';
 import type { FeedController } from './feed-controller';
 
-const listPageUris = (tabs: readonly vscode.Tab[]): vscode.Uri[] =>
-  tabs.flatMap(({ input }) =>
-    input instanceof vscode.TabInputCustom && input.uri.scheme === ENTRY_SCHEME ? input.uri : [],
-  );
+function listPageUris(tabs: readonly vscode.Tab[]): vscode.Uri[] {
+  const uris: vscode.Uri[] = [];
+  for (const { input } of tabs) {
+    if (input instanceof vscode.TabInputCustom && input.uri.scheme === ENTRY_SCHEME) uris.push(input.uri);
+  }
+  return uris;
+}
 
 /** Version 0.6.0 showed pages in the Markdown preview, which can't load the tabs that it has left. */
 export async function reopenPreviewTabs(): Promise<void> {
@@ -99,10 +102,16 @@ export class OpenPages implements vscode.Disposable {
   private updateTitleActions(): void {
     const { projects } = this;
     const uris = listPageUris(vscode.window.tabGroups.all.flatMap(({ tabs }) => tabs));
-    const listPaths = (isOffered: (address: EntryAddress) => boolean): string[] =>
-      uris.filter((uri) => [parseEntryUri(uri) ?? []].flat().some(isOffered)).map(({ path }) => path);
+    const listPaths = (isOffered: (address: EntryAddress) => boolean): string[] => {
+      const offeredUris = uris.filter((uri) => {
+        const address = parseEntryUri(uri);
+        return address !== undefined && isOffered(address);
+      });
+      return offeredUris.map(({ path }) => path);
+    };
     const findOwnRecord = (address: EntryAddress) =>
       findRecord(projects.findOwner(address.source, address.origin)?.records ?? NO_RECORDS, address);
+
     setContext(
       'ctxHub.unsharedPages',
       listPaths((address) => findOwnRecord(address)?.entry.source === 'record'),

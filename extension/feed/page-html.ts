@@ -89,10 +89,12 @@ export function toHtmlDocument(body: string, script?: PageScript, style = ''): s
   const nonce = randomUUID();
   // The worker that lays out diagrams inherits this policy.
   const workerPolicy = typeof script === 'object' ? '; worker-src blob:' : '';
+
   const code = typeof script === 'object' ? script.code : script;
-  const scriptTags =
-    (typeof script === 'object' ? `<script nonce="${nonce}" src="${escapeHtml(script.url)}"></script>` : '') +
-    (code === undefined ? '' : `<script nonce="${nonce}">${code}</script>`);
+  let scriptTags = '';
+  if (typeof script === 'object') scriptTags += `<script nonce="${nonce}" src="${escapeHtml(script.url)}"></script>`;
+  if (code !== undefined) scriptTags += `<script nonce="${nonce}">${code}</script>`;
+
   return `<!DOCTYPE html>
 <html lang="en">
 <head>

@@ -338,6 +338,7 @@ export function layOutGuide(guide: GuideView, { line, sourceUrl, editHref, later
     facts?.deprecated && DEPRECATED_NOTICE,
     later && `${describeLaterVersion(later.guide)} ${toLink('Read that version', later.href, 'Read that version')}`,
   ];
+
   const passageLine = line && toDocumentLine(lineMap, line);
   return {
     title: escapeMarkdown(escapeLine(title)),

@@ -205,12 +205,17 @@ export class ProjectsView implements vscode.Disposable {
       case 'project': {
         const { id, origin, count, guideCount, isOwn, isArchived } = node;
         const name = escapeLine(origin);
-        const notes = [isOwn ? 'this project' : [], isArchived ? 'archived' : []].flat();
+        const notes: string[] = [];
+        if (isOwn) notes.push('this project');
+        if (isArchived) notes.push('archived');
+
+        // A bare number needs its noun only next to the number of guides.
         const entries = guideCount === 0 ? count : pluralize(count, 'entry', 'entries');
-        const guides = guideCount === 0 ? [] : [pluralize(guideCount, 'guide')];
-        return Object.assign(createParentItem(id, [name, ...notes, ...guides].join(', '), count), {
+        const entryCounts = count === 0 ? [] : [entries];
+        const guideCounts = guideCount === 0 ? [] : [pluralize(guideCount, 'guide')];
+        return Object.assign(createParentItem(id, [name, ...notes, ...guideCounts].join(', '), count), {
           label: name,
-          description: [...notes, ...(count === 0 ? [] : [entries]), ...guides].join(' · '),
+          description: [...notes, ...entryCounts, ...guideCounts].join(' · '),
           iconPath: new vscode.ThemeIcon(isArchived ? 'archive' : 'repo'),
           contextValue: this.model.filter.hidden.includes(origin) ? 'hiddenProject' : 'project',
         });
@@ -247,16 +252,19 @@ export class ProjectsView implements vscode.Disposable {
     const { origin = '', sequence = 0, first_id: firstId } = entry;
     const project = this.listProjects().find(({ id }) => id === this.getProjectId(source, origin));
     if (project === undefined) return false;
+
     const category = (await this.loadOnce(project))
       .filter((node) => node.kind === 'category')
       .find(({ sequences }) => sequences.includes(sequence));
     if (category === undefined) return false;
+
     const pageCount = Math.ceil((category.sequences.indexOf(sequence) + 1) / getSetting('ctxHub.feed.pageSize'));
     if (pageCount > (this.pageCounts.get(category.id) ?? 1)) {
       if (pageCount > MAX_PAGES_TO_SELECT) return false;
       this.pageCounts.set(category.id, pageCount);
       await this.reload();
     }
+
     const row = (await this.loadOnce(category)).find(
       (node) => node.kind === 'entry' && node.entry.first_id === firstId,
     );
@@ -353,6 +361,7 @@ export class ProjectsView implements vscode.Disposable {
       total > limit ? [...nodes, { kind: 'more', group: node.id }] : nodes;
     if (node.kind === 'reviewGroup') return addMore(node.nodes.slice(0, limit), node.nodes.length);
     if (node.kind === 'guideFolder') return listFolderRows(node);
+
     const { source } = node;
     const catalog = this.projects.byId(source)?.openCatalog();
     if (catalog === undefined) return [];
@@ -367,11 +376,13 @@ export class ProjectsView implements vscode.Disposable {
       }));
       return addMore(rows, node.sequences.length);
     }
+
     if (node.isOwn) this.reviewThrottle.changed();
     const owner = this.projects.findOwner(source, node.origin);
     const stale = this.staleNodes.filter((candidate) => candidate.source === owner?.id);
     const reviewGroups =
       stale.length === 0 ? [] : [{ kind: 'reviewGroup', id: `${node.id} review`, nodes: stale } as const];
+
     const categories = await this.loadCategories(catalog, node);
     const hasGuides = node.isOwn || node.guideCount > 0;
     const { first = [], last = [] } = hasGuides ? this.guides.listProjectRows(node.id, source, node.origin) : {};

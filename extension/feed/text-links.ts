@@ -25,6 +25,7 @@ export interface LinkingPage {
 export function toPathLinks(targets: LocalPathTargets, page: LinkingPage): ReadonlyMap<string, LinkTarget> {
   const { source, origin, owner } = page;
   const project = { source: owner?.id ?? source, project: origin, isLocal: owner !== undefined };
+
   const links = new Map<string, LinkTarget>();
   const readImage = createImageReader();
   for (const [text, target] of targets) {
@@ -33,6 +34,7 @@ export function toPathLinks(targets: LocalPathTargets, page: LinkingPage): Reado
     const isOtherRecord = own !== undefined && other === undefined && path !== page.path;
     const record = isOtherRecord ? { ...own.entry, origin } : target.record;
     const fileHref = buildFileHref(source, origin, target);
+
     if (record !== undefined) {
       const title = getTitle(record.content);
       const href = buildActionHref('open', { source, entry: { ...record, title } }, heading);

@@ -12,6 +12,7 @@ import { parseRecordContent } from '../../core/model/fields/record-content';
 export function putVersionInFile(fileText: string, entry: ContextEntry, content: string): string {
   const { type, id, span, titleSpan } = entry;
   const { title, body } = splitContent(content);
+
   // In a list item, this span also has the tags and the ID.
   const oldTitleText = fileText.slice(titleSpan.start, titleSpan.end);
   const titleText =
@@ -19,11 +20,10 @@ export function putVersionInFile(fileText: string, entry: ContextEntry, content:
       ? oldTitleText.replace(entry.title, () => title)
       : title;
   const [restOfLine = ''] = fileText.slice(titleSpan.end, span.end).split(/[\r\n]/, 1);
-  const paragraphs = [
-    fileText.slice(span.start, titleSpan.start) + titleText + restOfLine,
-    ...(hasHeadingEntries(type) && id !== undefined ? [renderIdComment(id)] : []),
-    ...(body === undefined ? [] : [body.replaceAll(/^(?=.)/gm, getBodyIndent(type, fileText, entry))]),
-  ];
+
+  const paragraphs = [fileText.slice(span.start, titleSpan.start) + titleText + restOfLine];
+  if (hasHeadingEntries(type) && id !== undefined) paragraphs.push(renderIdComment(id));
+  if (body !== undefined) paragraphs.push(body.replaceAll(/^(?=.)/gm, getBodyIndent(type, fileText, entry)));
   return applySplice(fileText, { span, text: paragraphs.join('\n\n').replaceAll('\n', detectLineEnding(fileText)) });
 }
 

@@ -102,14 +102,17 @@ export class WhatsNewList {
     const unread = this.listUnread();
     const unreadKeys = new Set(unread.map(({ key }) => key));
     const sections = [...this.entriesByProject].map(([project, listed]): WhatsNewSection => {
-      const entries = listed.flatMap(({ key }) => {
+      const entries: WhatsNewSection['entries'][number][] = [];
+      for (const { key } of listed) {
         const html = this.htmlByKey.get(key);
-        return html === undefined ? [] : { key, html, isUnread: unreadKeys.has(key) };
-      });
+        if (html !== undefined) entries.push({ key, html, isUnread: unreadKeys.has(key) });
+      }
+
       const unreadCount = listed.filter(({ key }) => unreadKeys.has(key)).length;
       const restCount = unreadCount - entries.filter(({ isUnread }) => isUnread).length;
       return { project, entries, unreadCount, restCount };
     });
+
     return {
       project: this.project,
       sections: sections.filter(

@@ -269,6 +269,7 @@ class WhatsNewPage {
   private draw(isAnswer = false): void {
     const { list, isNewList } = this;
     if (list === undefined || !this.isReady) return;
+
     const { model } = this;
     const { cards, restCount } = this.forYou;
     const unreadCount = model
@@ -280,6 +281,7 @@ class WhatsNewPage {
       hiddenProjects: model.filter.hidden,
       canUndo: this.undo !== undefined,
     });
+
     const text = JSON.stringify(blocks);
     if (text === this.shownBlocks && !isNewList && !isAnswer) return;
     this.shownBlocks = text;

@@ -74,21 +74,24 @@ export async function copyBundles(distDir: string, home: string, version: string
   await createPrivateDir(home);
   const binDir = path.join(home, 'bin', version);
   await fs.mkdir(binDir, { recursive: true });
+
   const bundles = (await fs.readdir(distDir)).filter(
     (name) => /\.(?:js|wasm)$/.test(name) && !EDITOR_BUNDLES.includes(name),
   );
   for (const name of bundles) await copyIfChanged(path.join(distDir, name), path.join(binDir, name));
+
   const script = path.join(binDir, 'ctx.js');
   const node = process.execPath;
   const shellLauncher = buildShellLauncher(node, script);
   const windowsLauncher = buildWindowsLauncher({ editor: node, node: await findStandaloneNode(), script }, process.env);
   // Launchers in the parent folder keep the same path across updates, so users can create symlinks to them.
-  for (const launcherPath of [binDir, path.dirname(binDir)].flatMap((dir) =>
-    LAUNCHER_NAMES.map((command) => path.join(dir, command)),
-  )) {
+  const launcherDirs = [binDir, path.dirname(binDir)];
+  const launcherPaths = launcherDirs.flatMap((dir) => LAUNCHER_NAMES.map((command) => path.join(dir, command)));
+  for (const launcherPath of launcherPaths) {
     await writeIfChanged(launcherPath, Buffer.from(shellLauncher), 0o755);
     await writeIfChanged(`${launcherPath}.cmd`, Buffer.from(windowsLauncher), 0o644);
   }
+
   // Keep another editor's uninstall hook from removing the copies.
   const extensionsDir = path.resolve(distDir, '..', '..');
   await writeIfChanged(getEditorRecordPath(home, extensionsDir), Buffer.from(extensionsDir), 0o600);

@@ -201,9 +201,11 @@ export class HubService {
     // A crash leaves `hub.json` behind, so the file watcher doesn't report it.
     setContext('ctxHub.localHubRuns', false);
     if (!this.canAutoStart || (await this.findDeparted()) !== undefined) return false;
+
     const recentRestarts = this.restartTimes.filter((time) => time > Date.now() - RESTART_WINDOW_MS);
     if (recentRestarts.length === MAX_RESTARTS) return false;
     this.restartTimes = [...recentRestarts, Date.now()];
+
     this.log.warn('the local hub crashed; restarting it');
     try {
       return (await this.startAutomatically()) !== undefined;

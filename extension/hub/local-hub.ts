@@ -120,6 +120,7 @@ export async function ensureLocalHub(options: LocalHubOptions): Promise<LocalHub
   const { dataDir, port: preferredPort } = options;
   const runningHub = await findRunningHub(dataDir);
   if (runningHub !== undefined) return runningHub;
+
   const saved = await readSavedStart(dataDir);
   const isShared = await isTeamHub(dataDir);
   const env = (await mayInheritHost(dataDir)) ? {} : { CTX_HUB_HOST: undefined };
@@ -127,6 +128,7 @@ export async function ensureLocalHub(options: LocalHubOptions): Promise<LocalHub
     const args = ['hub', 'start', '--daemon', '--port', String(port), '--data-dir', dataDir];
     return port <= 65_535 && (await isPortFree(port)) ? startOnce(args, port, options, env) : undefined;
   };
+
   if (isShared) {
     const port = (await findTeamPort(dataDir, saved)) ?? preferredPort;
     // The program that has the port may be this hub, which another window is starting.
@@ -135,6 +137,7 @@ export async function ensureLocalHub(options: LocalHubOptions): Promise<LocalHub
     const problem = `The local hub did not start: another program is using port ${port}, where your teammates expect the hub.`;
     throw new HubError('unreachable', problem, { advice: 'Stop that program, and start the hub again.' });
   }
+
   // Try the previous port first, because projects may have stored that address.
   const ports = [
     readHubFile(dataDir)?.port ?? preferredPort,
@@ -144,6 +147,7 @@ export async function ensureLocalHub(options: LocalHubOptions): Promise<LocalHub
     const startedHub = await startOn(port);
     if (startedHub !== undefined) return startedHub;
   }
+
   const advice = 'Choose a different port in the "ctxHub.localHub.port" setting.';
   throw new HubError('unreachable', `No free port found starting at ${preferredPort}. ${advice}`);
 }

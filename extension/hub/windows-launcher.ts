@@ -37,16 +37,17 @@ interface LauncherPaths {
 /** cmd.exe reads a batch file in the console's code page, not in UTF-8, so the file is plain ASCII if possible. */
 export function buildWindowsLauncher({ editor, node, script }: LauncherPaths, env: Env): string {
   const standaloneNode = node === undefined ? undefined : toBatchPath(node, env);
-  const pathCommands = [
-    `set "CTX_PROGRAM=${toBatchPath(editor, env)}"`,
-    ...(standaloneNode === undefined ? [] : [`if exist "${standaloneNode}" set "CTX_PROGRAM=${standaloneNode}"`]),
-    `set "CTX_SCRIPT=${toBatchPath(script, env)}"`,
-  ];
+  const pathCommands = [`set "CTX_PROGRAM=${toBatchPath(editor, env)}"`];
+  if (standaloneNode !== undefined)
+    pathCommands.push(`if exist "${standaloneNode}" set "CTX_PROGRAM=${standaloneNode}"`);
+  pathCommands.push(`set "CTX_SCRIPT=${toBatchPath(script, env)}"`);
+  const encodedPathCommands = pathCommands.every(isAscii) ? pathCommands : readAsUtf8(pathCommands);
+
   return [
     '@echo off',
     'setlocal',
     'set ELECTRON_RUN_AS_NODE=1',
-    ...(pathCommands.every(isAscii) ? pathCommands : readAsUtf8(pathCommands)),
+    ...encodedPathCommands,
     '"%CTX_PROGRAM%" "%CTX_SCRIPT%" %*',
     '',
   ].join('\r\n');

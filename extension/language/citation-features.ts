@@ -55,10 +55,10 @@ export async function getCitationDefinitions(
   position: Position,
 ): Promise<Location[]> {
   const cited = await findCitedAt(document, position);
-  return (cited?.entries.flatMap((entry) => findDefinition(entry, cited.catalog) ?? []) ?? []).map(
-    ({ file, line }) => ({
-      uri: pathToFileURL(file).href,
-      range: Range.create(line - 1, 0, line - 1, 0),
-    }),
-  );
+  if (cited === undefined) return [];
+
+  return cited.entries
+    .map((entry) => findDefinition(entry, cited.catalog))
+    .filter((definition) => definition !== undefined)
+    .map(({ file, line }) => ({ uri: pathToFileURL(file).href, range: Range.create(line - 1, 0, line - 1, 0) }));
 }

@@ -24,16 +24,16 @@ export interface CitationHint {
 
 export function describeCitedEntry(entry: EntryView, project: string): CitationHint {
   const { kind, label, authors = [], stage, content, date, origin = project } = entry;
-  const credits = [
-    label ?? getKindInfo(kind).name,
-    ...(stage === 'current' ? [] : [getStateLabel(entry) ?? stage]),
-    ...(origin === project ? [] : [toSafeName(origin)]),
-    // The user who imported a record isn't its author.
-    ...(entry.imported === true || entry.path !== undefined
-      ? authors.slice(0, 1).map((name) => toSingleLine(name))
-      : listCredits(entry).slice(0, 1)),
-    ...(date === undefined ? [] : [toSingleLine(date.slice(0, 'YYYY-MM-DD'.length))]),
-  ];
+  // The user who imported an ADR isn't its author, so it is credited to the first author that it names.
+  const isDocument = entry.imported === true || entry.path !== undefined;
+  const [author] = isDocument ? authors.slice(0, 1).map((name) => toSingleLine(name)) : listCredits(entry);
+
+  const credits = [label ?? getKindInfo(kind).name];
+  if (stage !== 'current') credits.push(getStateLabel(entry) ?? stage);
+  if (origin !== project) credits.push(toSafeName(origin));
+  if (author !== undefined) credits.push(author);
+  if (date !== undefined) credits.push(toSingleLine(date.slice(0, 'YYYY-MM-DD'.length)));
+
   const warnings = getWarnings(entry);
   const summary = extractSentences(content);
   return { title: toPlainTitle(entry.title), warnings, summary, credits: credits.join(' · ') };

@@ -217,9 +217,12 @@ export class LanguageService implements vscode.Disposable {
   async sendOperation(request: OperationRequest, token?: vscode.CancellationToken): Promise<OperationResponse> {
     if (this.isClosed) throw new HubError('going_away', 'The window is closing.');
     if (this.client.state === State.Stopped) this.start();
+
     try {
       await this.startPromise;
-      return await this.client.sendRequest(OPERATION_REQUEST, request, ...(token === undefined ? [] : [token]));
+      // The client would send an undefined token as a second parameter.
+      if (token === undefined) return await this.client.sendRequest(OPERATION_REQUEST, request);
+      return await this.client.sendRequest(OPERATION_REQUEST, request, token);
     } catch (error) {
       throw new HubError('internal', `The language server didn't answer (${getErrorMessage(error)}). Try again.`);
     }

@@ -165,14 +165,16 @@ export function getQuickFixes(
   const endOffset = textDocument.offsetAt(range.end);
   const splicesByEntry = entries
     .filter(({ span }) => span.start <= endOffset && startOffset <= span.end)
-    .map(findMissingFields);
-  return splicesByEntry.flatMap((splices) => {
+    .map(findMissingFields)
+    .filter((splices) => splices.length > 0);
+
+  return splicesByEntry.map((splices) => {
     const edits = splices.map(({ span, text }) =>
       hasSnippets
         ? { range: toRange(textDocument, span), snippet: { kind: 'snippet' as const, value: toSnippet(type, text) } }
         : { range: toRange(textDocument, span), newText: toPlainTemplate(type, text) },
     );
-    return edits.length === 0 ? [] : createQuickFix(textDocument, 'Add Missing Fields', edits);
+    return createQuickFix(textDocument, 'Add Missing Fields', edits);
   });
 }
 
@@ -218,6 +220,7 @@ export function getReviewActions(
 ): CodeAction[] {
   const entry = findEntryAt(document, textDocument.offsetAt(range.start));
   if (entry === undefined || getDeclaredStage(entry) === 'obsolete') return [];
+
   const createAction = (title: string, fields: MetadataFields): CodeAction => {
     const splices = setMetadataFields(textDocument.getText(), entry, fields);
     return createQuickFix(
@@ -226,12 +229,13 @@ export function getReviewActions(
       splices.map(({ span, text: newText }) => ({ range: toRange(textDocument, span), newText })),
     );
   };
-  const questions = { questions: `[${QUESTIONS_PROMPT}]` };
-  return [
-    ...(getField(entry.content, 'questions') === undefined ? [createAction('Add Search Questions', questions)] : []),
-    createAction('Confirm Still Valid', buildConfirmedFields(today)),
-    createAction('Retire Entry', buildRetiredFields(today)),
-  ];
+
+  const actions: CodeAction[] = [];
+  if (getField(entry.content, 'questions') === undefined)
+    actions.push(createAction('Add Search Questions', { questions: `[${QUESTIONS_PROMPT}]` }));
+  actions.push(createAction('Confirm Still Valid', buildConfirmedFields(today)));
+  actions.push(createAction('Retire Entry', buildRetiredFields(today)));
+  return actions;
 }
 
 const PRIORITIES = ['high', 'medium', 'low'];
@@ -256,11 +260,13 @@ export function getCompletions(
       newText: (hasSnippets ? toSnippet : toPlainTemplate)(type, rendered),
     },
   });
+
   const tag = /(?<=\s)#\w*$/.exec(line);
   if (tag !== null && type === 'task') {
     const tagStart = { line: position.line, character: tag.index };
     return PRIORITIES.map((priority) => createItem(`#priority:${priority}`, `#priority:${priority}`, tagStart));
   }
+
   if (!/^(?:#{0,2}|[-*]{0,2})\s?\w*$/.test(line)) return [];
   const offset = textDocument.offsetAt(position);
   const currentEntry = entries.find(({ span }) => span.start < offset && offset <= span.end + 2);

@@ -103,14 +103,17 @@ export function buildLensCommands(
   const state = getCurrentState(share, sha256);
   const title = lensTitle(share, sha256);
   const tooltip = share === undefined ? title : describeShare(share, state);
+
   // There is nothing to share, so the lens is only a label.
   if (state === 'shared') return [{ title, tooltip, command: '' }];
   if (share?.newerVersion === undefined || state === 'edited') return [{ ...shareCommand, title, tooltip }];
+
   const { id, title: versionTitle = '' } = share.newerVersion;
   const entry = { type: share.type, origin: project, id, number: share.number, title: versionTitle };
   const canOverwrite = state !== 'behind' || share.newerVersion.revertedTo === 'earlier';
-  return [
+  const commands: LensCommand[] = [
     { title, tooltip, command: 'ctxHub.feed.openEntry', arguments: [{ source: root, entry }] },
-    ...(canOverwrite ? [{ ...shareCommand, title: 'Overwrite with My Version' }] : []),
   ];
+  if (canOverwrite) commands.push({ ...shareCommand, title: 'Overwrite with My Version' });
+  return commands;
 }

@@ -319,9 +319,11 @@ export class OpenProject {
       await writeConnection(this.paths, env, connection);
       this.logInfo(`the local hub is now at ${address}`);
     }
+
     const key = getConnectionKey(connection);
     if (this.activeSync?.key === key) return;
     await this.disconnect();
+
     const info: ConnectionInfo = {
       address,
       project: connection.project,
@@ -334,6 +336,7 @@ export class OpenProject {
     const idleSnapshot = { phase: 'idle', address: undefined, cursor: undefined, head: undefined, outbox: 0 } as const;
     this.setStatus({ kind: 'connected', connection: info, sync: idleSnapshot });
     this.showReceived();
+
     const client = this.createSyncClient(info);
     this.activeSync = { client, key };
     client.start();
@@ -365,6 +368,7 @@ export class OpenProject {
   private noteSyncChange(connection: ConnectionInfo, sync: SyncSnapshot, progress: SyncProgress): void {
     const isHubShutDown = connection.isLocal && this.services.hub.isShutDown;
     this.setStatus({ kind: 'connected', connection, sync, isHubShutDown });
+
     // Watch the cursor, because the project's own new versions can clear a flag but raise no other event.
     if (sync.phase === 'live' && sync.cursor?.sequence !== progress.reportedSequence) {
       // A client reports only what is newer than the cache that it opened. So a flag that a command stored while the
@@ -376,6 +380,7 @@ export class OpenProject {
       if (hasLedgerChanged) void this.refreshShares();
       else this.promoteMergedDrafts();
     }
+
     // Don't rely on the file watcher to notice that entries were sent, because it drops events under load.
     if (sync.outbox < progress.outboxSize) void this.refreshShares();
     progress.outboxSize = sync.outbox;

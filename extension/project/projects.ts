@@ -105,12 +105,14 @@ export class WorkspaceProjects implements vscode.Disposable {
   async update(): Promise<void> {
     const folders = (vscode.workspace.workspaceFolders ?? []).filter(({ uri }) => uri.scheme === 'file');
     const folderProjects = folders.map(({ uri, name }) => ({ paths: resolveProjectPaths(uri.fsPath), name }));
+
     for (const [root, project] of this.byRoot) {
       if (folderProjects.some(({ paths }) => paths.root === root)) continue;
       this.byRoot.delete(root);
       this.feedEmitter.fire([project, { kind: 'gone' }]);
       void project.close();
     }
+
     const addedProjects: Project[] = [];
     for (const { paths, name } of folderProjects) {
       if (this.byRoot.has(paths.root)) continue;
@@ -119,6 +121,7 @@ export class WorkspaceProjects implements vscode.Disposable {
       addedProjects.push(project);
     }
     this.changeEmitter.fire(undefined);
+
     this.loadingCount++;
     const loads = addedProjects.map((project) => project.refresh().then(() => project.refreshRecords()));
     await Promise.all(loads).finally(() => this.loadingCount--);

@@ -25,16 +25,18 @@ export function describeConnection({
   const details = [['Project', origin || 'none'] as const, ['Status', describePhase(status)] as const];
   const pendingDetails = shares.pending === 0 ? [] : [['Queued entries', String(shares.pending)] as const];
   if (status.kind !== 'connected') return [...details, ...pendingDetails];
+
   const { connection, sync } = status;
   const lag = getLag(sync);
   const error = isLocalHubStopped(status) ? undefined : sync.lastError;
+  const errorDetails = error === undefined ? [] : [['Last error', error.message] as const];
   return [
     ...details,
     ['Hub', sync.address ?? connection.address],
     ['Connected as', connection.client],
     ['Received', `up to #${sync.cursor?.sequence ?? 0}${lag === 0 ? '' : `, ${lag} remaining`}`],
     ['Subscriptions', connection.types.map((type) => getTypeInfo(type).plural).join(', ')],
-    ...(error === undefined ? [] : [['Last error', error.message] as const]),
+    ...errorDetails,
     ...pendingDetails,
   ];
 }
@@ -93,11 +95,13 @@ export class StatusBar implements vscode.Disposable {
       pendingCount,
     });
     if (project === undefined || display === undefined) return this.statusItem.hide();
+
     this.statusItem.text = display.text;
     const { unreadCount, forYouCount } = this.counts;
     const readCommand = unreadCount + forYouCount > 0 ? 'ctxHub.showWhatsNew' : 'ctxHub.feed.focus';
     this.statusItem.command = isSignInExpired(project.status) ? 'ctxHub.signIn' : readCommand;
     this.statusItem.tooltip = buildTooltip(project);
+
     const labelParts = [
       describePhase(project.status),
       `${forYouCount} for you`,

@@ -39,6 +39,7 @@ async function listDiagnostics(project: Project): Promise<[vscode.Uri, vscode.Di
 export function watchDecisionLogs(projects: WorkspaceProjects, log: vscode.LogOutputChannel): vscode.Disposable {
   const collection = vscode.languages.createDiagnosticCollection('ctx decision log');
   const queue = new SerialQueue();
+
   const update = async (): Promise<void> => {
     // The check runs Git, so it needs trust.
     const results = await Promise.allSettled((vscode.workspace.isTrusted ? projects.all : []).map(listDiagnostics));
@@ -48,6 +49,7 @@ export function watchDecisionLogs(projects: WorkspaceProjects, log: vscode.LogOu
       else log.warn(`can't check the decision log: ${getErrorMessage(result.reason)}`);
     }
   };
+
   // A job that hasn't started yet will see this change too.
   const updates = throttle(THROTTLE_MS, () => void (queue.size <= 1 && queue.run(update)));
   return vscode.Disposable.from(

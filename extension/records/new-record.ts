@@ -40,16 +40,16 @@ export async function choosePlace(
   const place = await checkout.findDecisionPlace({ ...entry, near });
   const usual = entry.replaces === undefined ? place.usual : 'adr';
   if (usual === 'context' || (usual === 'undecided' && typing === undefined)) return {};
+
   const isNewChoice = usual === 'undecided' && (await usesContext(checkout));
-  const items: (Place & vscode.QuickPickItem)[] = [
-    ...place.folders.map((folder) => ({
-      label: withoutIcons(escapeLine(folder)),
-      description: 'as the next ADR',
-      folder,
-    })),
-    ...(isNewChoice ? [{ label: '.context', description: 'as an entry' }] : []),
-  ];
+  const items: (Place & vscode.QuickPickItem)[] = place.folders.map((folder) => ({
+    label: withoutIcons(escapeLine(folder)),
+    description: 'as the next ADR',
+    folder,
+  }));
+  if (isNewChoice) items.push({ label: '.context', description: 'as an entry' });
   if (items.length === 1) return items[0];
+
   const options = {
     title: isNewChoice ? 'Where do new decisions go?' : 'Which folder gets the ADR?',
     placeHolder: isNewChoice ? `Your answer is saved in ${PROJECT_FILE}` : 'Select a folder',

@@ -31,24 +31,22 @@ export function describeRecordState(record: ProjectRecord, shared: LifecycleFiel
   const published = (mirrored ?? merged) ? 'Merged' : 'Shared';
   if (entry.held !== undefined) return { text: `Merged · ${capitalize(HELD_LABELS[entry.held])}` };
   if (entry.source === 'record') return { text: 'Not shared', action };
+
   const unsent = entry.share_state && UNSENT_TEXTS[entry.share_state];
   // A replacement explains an edit of the status, but not a share that has failed.
   const isExplained = unsent === undefined || entry.share_state === 'edited';
   if (successor !== undefined && shared.stage !== 'draft' && isExplained) {
     const name = successor.label ?? toPlainTitle(successor.title, MAX_NAME_LENGTH);
-    return {
-      text: `${published} · ${successor.source === 'record' || successor.dormant === true ? 'Unshared' : 'Draft'} replacement: ${name}`,
-      action,
-    };
+    const isUnshared = successor.source === 'record' || successor.dormant === true;
+    return { text: `${published} · ${isUnshared ? 'Unshared' : 'Draft'} replacement: ${name}`, action };
   }
   if (unsent !== undefined) return { text: unsent, action };
   if (shared.stage === 'obsolete' && draft === undefined) return { text: capitalize(getStateLabel(shared) ?? '') };
   if (draft?.branch === undefined) return { text: published };
+
   if (draft.withdrawn ?? draft.expired) return { text: `Draft ${draft.withdrawn ? 'withdrawn' : 'expired'}`, action };
   const place = draft.branch === '' ? '' : ` on ${toSingleLine(draft.branch, MAX_NAME_LENGTH)}`;
   if (proposed === undefined) return { text: `Draft${place}`, action: 'copyLink' };
-  return {
-    text: `${published} · Draft ${proposed.declaredStage === 'obsolete' ? 'retirement' : 'edit'}${place}`,
-    action: 'copyLink',
-  };
+  const change = proposed.declaredStage === 'obsolete' ? 'retirement' : 'edit';
+  return { text: `${published} · Draft ${change}${place}`, action: 'copyLink' };
 }

@@ -16,7 +16,11 @@ import { SourceChecks } from './source-checks';
 
 const NO_RULES: RulesSnapshot = { rules: [], sources: [], folders: [], problems: [], retracted: [] };
 
-const hashOwnRules = ({ rules }: RulesSnapshot): string => rules.flatMap(({ entry }) => entry?.sha256 ?? []).join();
+const hashOwnRules = ({ rules }: RulesSnapshot): string =>
+  rules
+    .map(({ entry }) => entry?.sha256)
+    .filter((hash) => hash !== undefined)
+    .join();
 
 export class ProjectRuleState implements vscode.Disposable {
   snapshot = NO_RULES;

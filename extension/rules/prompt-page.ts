@@ -41,8 +41,10 @@ export class PromptPage implements vscode.Disposable {
     const { webview } = panel;
     this.openPrompt = { kind, panel };
     webview.html = toHtmlDocument(html, SCRIPT + script);
+
     const isCurrent = (): boolean => this.openPrompt?.panel === panel;
     void data?.then((value) => isCurrent() && webview.postMessage(value));
+
     try {
       return await new Promise<Choice | undefined>((resolve) => {
         webview.onDidReceiveMessage(resolve);

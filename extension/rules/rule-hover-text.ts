@@ -25,10 +25,10 @@ export function formatRuleHover(
   { title, excerpt, source }: Pick<RuleDetails, 'title' | 'excerpt' | 'source'>,
   isNew: boolean,
 ): string {
-  const notes = [
-    ...(source === undefined ? [] : [`Rule from ${source}.`]),
-    ...(isNew ? [] : ["This violation isn't new."]),
-  ];
+  const notes: string[] = [];
+  if (source !== undefined) notes.push(`Rule from ${source}.`);
+  if (!isNew) notes.push("This violation isn't new.");
+
   return [removeTitle(excerpt, title), notes.join(' ')]
     .map((text) => sanitizeMarkdown(escapeInvisible(text)))
     .filter((text) => text !== '')

@@ -140,10 +140,12 @@ export class RuleOperations {
       git,
       fingerprint: computeFingerprint(root, config, name),
     }));
+
     const followsHub = sources.some(({ project }) => project !== undefined);
     const warnings = followsHub ? await readRetractedRules(projectPaths(root), this.context.env) : [];
     const isRetracted = (rule: Rule): boolean =>
       warnings.some(({ file, line }) => file === rule.file && line === rule.line);
+
     return {
       rules: listRules(root, set),
       sources,

@@ -29,13 +29,9 @@ export const listAllRules = ({ set }: ProjectRules): Rule[] => [...set.rules, ..
 
 export function describeProjectRule(root: string, rules: ProjectRules, rule: Rule): RulePageData {
   const replacement = rules.set.shadowed.find((shadowed) => shadowed.rule === rule)?.localRule;
-  return {
-    ...toRulePageData(rule, describeSource(root, rules, rule)),
-    exceptions: [
-      ...(replacement === undefined ? [] : [`Off: replaced by ${replacement.file}`]),
-      ...(rules.set.exceptions.get(rule.id) ?? []).map(describeRuleException),
-    ],
-  };
+  const exceptions = (rules.set.exceptions.get(rule.id) ?? []).map(describeRuleException);
+  if (replacement !== undefined) exceptions.unshift(`Off: replaced by ${replacement.file}`);
+  return { ...toRulePageData(rule, describeSource(root, rules, rule)), exceptions };
 }
 
 /** @returns undefined if the entry isn't a valid rule, as when it only announces that a rule was deleted */

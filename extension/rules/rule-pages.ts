@@ -87,6 +87,7 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
 
   resolveCustomEditor({ uri }: vscode.CustomDocument, panel: vscode.WebviewPanel): void {
     panel.webview.options = { enableCommandUris: PAGE_COMMANDS, localResourceRoots: [] };
+
     let shownRule: ShownRule | undefined;
     let drawCount = 0;
     let matches: RulePageContent['matches'];
@@ -94,6 +95,7 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
     let searchKey: string | undefined;
     const { operations } = this.workspaceRules;
     const cancellation = new vscode.CancellationTokenSource();
+
     const show = createPageWriter(panel);
     const showRule = (): void => {
       if (shownRule !== undefined) show(renderRulePage({ ...shownRule, matches }));
@@ -103,6 +105,7 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
       searchKey = undefined;
       show(html);
     };
+
     // In a large project, files can be saved faster than it can be searched.
     const searches = coalesce(async () => {
       if (shownRule === undefined || !panel.visible) return;
@@ -117,6 +120,7 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
       searchKey = undefined;
       searches.request();
     };
+
     const draw = async (): Promise<void> => {
       const currentDraw = ++drawCount;
       try {
@@ -136,6 +140,7 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
           showInsteadOfRule(`<p>Couldn't show the rule. ${textToHtml(getErrorMessage(error))}</p>`);
       }
     };
+
     let wasVisible = panel.visible;
     const listeners = vscode.Disposable.from(
       vscode.workspace.onDidSaveTextDocument(({ uri: { fsPath } }) => {
@@ -172,10 +177,12 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
       const fallback = 'This rule no longer exists, or its file has an error.';
       return { root, reference: { id }, details, warnings: isWithheld ? [WITHHELD_NOTE] : [], fallback };
     }
+
     const address = parseEntryUri(uri);
     const project = address && (await findReader(this.projects, address.source));
     const history = address && project && (await findHistory(project.openCatalog(), address));
     if (project === undefined || history === undefined) return undefined;
+
     const { content, origin, client, received_at: receivedAt } = history.newest;
     const { held, flag, replaced_for } = history.entry;
     const day = new Date(receivedAt).toLocaleDateString('en-US', { dateStyle: 'medium' });

@@ -48,6 +48,7 @@ export function createRulesFeature(
   const thisFile = new ThisFile(workspace, activeFile);
   const view = new RulesView(workspace, thisFile);
   const promptPage = new PromptPage();
+
   subscriptions.push(
     promptPage,
     languageService.onDidChangeRules((root) => workspace.reload(root)),
@@ -61,6 +62,7 @@ export function createRulesFeature(
     provideShareLens(workspace),
     trackActiveRuleFile(workspace),
   );
+
   const findUnshared: RulesFeature['findUnshared'] = ({ id, folder, origin }) =>
     hasRuleFiles(id) ? operations.call('findUnshared', id, origin) : findUnsharedEntries(folder, origin);
   const plan = async <K extends ChangeKind>(root: string, change: Change<K>): Promise<PlanOf<K>> =>

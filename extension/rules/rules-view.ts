@@ -99,13 +99,15 @@ function buildProjectRows(state: ProjectRuleState, ownLabel: string, fileRows: r
     ...createGroupRow(`own:${project.id}`, ownLabel, localRows, snapshot.sources.length === 0),
     iconPath: new vscode.ThemeIcon('home'),
   };
-  return [
+
+  const rows: RuleRow[] = [
     ...sources.updates.map((update) => createUpdateRow(project.id, update)),
     ...snapshot.problems.map((problem) => createProblemRow(project.id, problem)),
     ...fileRows,
-    ...(localRows.length === 0 ? [] : [localGroup]),
-    ...snapshot.sources.map((source) => createSourceRow(state, source)),
   ];
+  if (localRows.length > 0) rows.push(localGroup);
+  for (const source of snapshot.sources) rows.push(createSourceRow(state, source));
+  return rows;
 }
 
 export class RulesView implements vscode.Disposable {

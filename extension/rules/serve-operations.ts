@@ -25,6 +25,7 @@ export function serveRuleOperations(
     return new Operations({ projects, isBusy, signal, env: process.env, trusts: (root) => getEditor().trusts(root) });
   });
   const runningOperations = new Set<Promise<OperationResponse>>();
+
   const run = async (method: keyof RuleOperations, args: readonly unknown[]): Promise<OperationResponse> => {
     try {
       const operations = await loadOperations();
@@ -36,6 +37,7 @@ export function serveRuleOperations(
       return { error: { code: 'internal', message: getErrorMessage(error) } };
     }
   };
+
   connection.onRequest(OPERATION_REQUEST, ({ method, args }: OperationRequest, token: CancellationToken) => {
     // A search takes the request's token as its last argument.
     const tokenArgs = method === 'findMatches' ? [token] : [];

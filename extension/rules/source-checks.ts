@@ -41,7 +41,9 @@ export class SourceChecks {
   }
 
   get updates(): PendingUpdate[] {
-    return [...this.trackedSources.values()].flatMap(({ status }) => status.update ?? []);
+    return [...this.trackedSources.values()]
+      .map(({ status }) => status.update)
+      .filter((update) => update !== undefined);
   }
 
   /** Sets the sources to check. An update is dropped if its source's settings or pinned file have changed. */
@@ -106,12 +108,15 @@ export class SourceChecks {
       .map(({ info }) => `${info.name} ${info.project ?? ''}`)
       .join('\n');
     if (!force && key === (this.hubWatch?.key ?? '')) return false;
+
     this.hubWatch?.controller.abort();
     this.hubWatch = { key, controller: new AbortController() };
     if (key === '') return true;
+
     const { paths, env, onChange } = this.options;
     const { signal } = this.hubWatch.controller;
-    const projects = [...new Set(listHubSources().flatMap(({ info }) => info.project ?? []))];
+    const sourceProjects = listHubSources().map(({ info }) => info.project);
+    const projects = [...new Set(sourceProjects.filter((project) => project !== undefined))];
     // Load the module on demand, to keep the rule parsers out of activation.
     void import('./watch-sources').then(({ watchHubSources }) =>
       watchHubSources({ paths, env, signal }, projects, {

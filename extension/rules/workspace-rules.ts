@@ -107,11 +107,13 @@ export class WorkspaceRules implements vscode.Disposable {
     for (const root of this.nestedProjects.keys()) if (!this.isNested(root)) this.nestedProjects.delete(root);
     for (const root of this.listNewNestedRoots()) this.nestedProjects.set(root, createNestedProject(root));
     const currentProjects = [...this.projects.all, ...this.nestedProjects.values()];
+
     for (const [project, state] of this.states) {
       if (currentProjects.includes(project)) continue;
       this.states.delete(project);
       state.dispose();
     }
+
     for (const project of currentProjects.filter((candidate) => !this.states.has(candidate))) {
       const state = new ProjectRuleState(project, this.operations, {
         changed: () => this.changeEmitter.fire(),

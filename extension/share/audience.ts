@@ -36,7 +36,7 @@ export async function describeNewAudience(hub: HubService, project: Project, typ
 }
 
 export async function describePlanAudience(hub: HubService, { connection }: Project, { steps }: Plan): Promise<string> {
-  const versions = steps.flatMap(({ version }) => version ?? []);
+  const versions = steps.map(({ version }) => version).filter((version) => version !== undefined);
   if (connection === undefined || versions.length === 0) return 'This changes only your files.';
   const draft = versions.map(({ meta }) => meta?.draft).find((branch) => branch !== undefined);
   return `The change will be shared with ${await nameReaders(hub, connection, draft)}.`;

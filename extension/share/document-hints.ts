@@ -34,6 +34,7 @@ export function provideDocumentHints(documents: EntryDocuments, log: vscode.LogO
   const hintStyle = vscode.window.createTextEditorDecorationType({
     after: { color: new vscode.ThemeColor('editorGhostText.foreground'), fontStyle: 'italic', fontWeight: 'normal' },
   });
+
   const draw = async (editor: vscode.TextEditor): Promise<void> => {
     const document = await documents.find(editor.document.uri);
     // An existing entry may always have been only a title.
@@ -44,6 +45,7 @@ export function provideDocumentHints(documents: EntryDocuments, log: vscode.LogO
   const drawAll = (): void => {
     for (const editor of vscode.window.visibleTextEditors) draw(editor).catch(logError);
   };
+
   drawAll();
   return vscode.Disposable.from(
     hintStyle,

@@ -18,19 +18,22 @@ export function provideDocumentLenses(
   const listCommands = async (uri: vscode.Uri): Promise<vscode.Command[]> => {
     const document = await documents.find(uri);
     if (document === undefined) return [];
+
     const { file, root, type, replaces } = document;
     const project = projects.byId(root);
     const readers = project && (await nameNewReaders(hub, project, type).catch(onHubError(() => undefined)));
     const share = readers === undefined ? 'Share…' : `Share with ${withoutIcons(readers)}`;
     const replacedTitle = replaces && withoutIcons(toPlainTitle(replaces.title, 60));
-    return [
+    const commands: vscode.Command[] = [
       // A lens drops an ordinary space after an icon.
       toStableCommand(`$(cloud-upload)\u00A0${share}`, 'ctxHub.document.share', { file }),
       toStableCommand('Keep Without Sharing', 'ctxHub.document.keep', { file }),
       toStableCommand('Discard', 'ctxHub.document.discard', { file }),
-      ...(replacedTitle === undefined ? [] : [{ title: `Replaces "${replacedTitle}"`, command: '' }]),
     ];
+    if (replacedTitle !== undefined) commands.push({ title: `Replaces "${replacedTitle}"`, command: '' });
+    return commands;
   };
+
   const changeEmitter = new vscode.EventEmitter<void>();
   const provideCodeLenses = async ({ uri }: vscode.TextDocument): Promise<vscode.CodeLens[]> =>
     (await listCommands(uri)).map((command) => new vscode.CodeLens(new vscode.Range(0, 0, 0, 0), command));

@@ -47,7 +47,10 @@ export class EntryDocuments implements vscode.Disposable {
       vscode.window.onDidChangeWindowState(({ focused }) => focused && this.changeEmitter.fire()),
       projects.onDidChange((project) => project === undefined && this.changeEmitter.fire()),
       vscode.window.tabGroups.onDidChangeTabs(({ closed }) => {
-        for (const file of closed.flatMap((tab) => getEditedFile(tab) ?? [])) this.removeIfUnused(file).catch(logError);
+        for (const tab of closed) {
+          const file = getEditedFile(tab);
+          if (file !== undefined) this.removeIfUnused(file).catch(logError);
+        }
       }),
     );
   }

@@ -21,19 +21,27 @@ async function showFlagOffers({ paths }: Project, outcomes: readonly ShareOutcom
   }
 }
 
-/** @param shouldShare false while readers still see the replacement as current */
+/**
+ * Offers to restore the entries that were replaced by entries that no longer apply.
+ * @param replacementIds the IDs of the entries that no longer apply
+ * @param shouldShare false if readers haven't been told about that. They would otherwise see both entries as current.
+ */
 export async function showRestoreOffer(
   project: Project,
   replacementIds: readonly string[],
   shouldShare: boolean,
 ): Promise<void> {
-  const replacedEntries = await (await openEditorCheckout(project.paths)).listSuperseded(replacementIds);
+  const checkout = await openEditorCheckout(project.paths);
+  const replacedEntries = await checkout.listSuperseded(replacementIds);
   if (replacedEntries.length === 0) return;
 
   const titles = replacedEntries.map(({ entry }) => `"${toPlainTitle(entry.title)}"`).join(', ');
   const restore = async (): Promise<void> => {
     await saveEntryFiles(project);
-    const restoredEntries = await (await openEditorCheckout(project.paths)).restore(replacementIds, !shouldShare);
+    // The files may have changed since the offer appeared.
+    const currentCheckout = await openEditorCheckout(project.paths);
+    const isLocalOnly = !shouldShare;
+    const restoredEntries = await currentCheckout.restore(replacementIds, isLocalOnly);
     await project.refreshShares();
     showSuccess(restoredEntries.some(({ unshared }) => unshared) ? 'Restored, but not shared yet' : 'Restored');
   };

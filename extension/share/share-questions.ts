@@ -62,10 +62,12 @@ async function confirmOverwrite(project: Project, { id, type, title, base }: Ste
   const history = await catalog.history(sharedName).catch(onHubError(() => undefined));
   const client = history?.newest.client;
   const author = client === undefined ? 'Someone' : toSafeName(getPersonName(client));
+
   const isRule = isRuleEntryId(id);
   const audience = isRule ? 'followers' : 'readers';
   const message = toMessageText(`${author} has shared another version of "${toPlainTitle(title)}".`);
   const detail = `Your text is saved locally, but it isn't based on that version. Overwriting replaces it for all ${audience}.`;
+
   const compare = 'Compare';
   const overwrite = 'Overwrite with My Version';
   // A rule's preview has its own diff.

@@ -194,6 +194,7 @@ export class Sharing {
   private warnAboutOutage(project: Project, { hubId, isLocal }: ConnectionInfo, reason: HubError): void {
     if (this.warnedHubs.has(hubId) || !getSetting(WARN_SETTING)) return;
     this.warnedHubs.add(hubId);
+
     const title = isLocal ? 'Start Hub' : 'Retry';
     const command = isLocal ? 'ctxHub.startLocalHub' : 'ctxHub.feed.retry';
     if (reason.code === 'unreachable') {
@@ -201,6 +202,7 @@ export class Sharing {
       void showPassingNotice(message, this.whilePending(project), toStableCommand(title, command));
       return;
     }
+
     // Show only the first sentence of the error. The full message is in the log.
     const [summary = ''] = reason.message.split(/(?<=\.)\s/);
     void showWarning(

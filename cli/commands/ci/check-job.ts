@@ -49,15 +49,16 @@ function formatFindings(report: CheckReport, rebasePath: (file: string) => strin
     })),
   ];
   if (diagnostics.length === 0) return '';
-  const { errors, warnings } = countCheckFindings(report);
+
   // Errors come first, so that a long list of warnings can't push them out of the comment.
-  const items = LEVELS.flatMap((level) => diagnostics.filter((diagnostic) => diagnostic.level === level)).map(
-    ({ location, level, message, violation }) => {
-      const ruleSuffix = violation === undefined ? '' : ` (${quoteForHost(violation.rule.id)})`;
-      const detailSuffix = violation?.detail === undefined ? '' : `: ${quoteForHost(violation.detail)}`;
-      return `${LEVEL_LABELS[level]} in ${location}: ${quoteForHost(message)}${ruleSuffix}${detailSuffix}`;
-    },
-  );
+  const sortedDiagnostics = LEVELS.flatMap((level) => diagnostics.filter((diagnostic) => diagnostic.level === level));
+  const items = sortedDiagnostics.map(({ location, level, message, violation }) => {
+    const ruleSuffix = violation === undefined ? '' : ` (${quoteForHost(violation.rule.id)})`;
+    const detailSuffix = violation?.detail === undefined ? '' : `: ${quoteForHost(violation.detail)}`;
+    return `${LEVEL_LABELS[level]} in ${location}: ${quoteForHost(message)}${ruleSuffix}${detailSuffix}`;
+  });
+
+  const { errors, warnings } = countCheckFindings(report);
   const advice = listExceptionAdvice(report, '`')
     .map((line) => `\n\n${line}`)
     .join('');

@@ -71,11 +71,13 @@ export async function runCiJob(
 
   const secrets = Object.keys(context.io.env)
     .filter((name) => SECRET_VARIABLE_PATTERN.test(name))
-    .flatMap((name) => readCiVariable(context.io.env, name) ?? [])
+    .map((name) => readCiVariable(context.io.env, name))
+    .filter((value) => value !== undefined)
     .filter(({ length }) => length >= MIN_SECRET_LENGTH);
   const maskSecrets = (text: string): string =>
     secrets.reduce((maskedText, secret) => maskedText.replaceAll(secret, '***'), text);
   const sanitizeForLog = (text: string): string => maskSecrets(text).split('\n').map(defuseLogCommands).join('\n');
+
   const hadHubDir = fs.existsSync(paths.hubDir);
   const home = fs.mkdtempSync(path.join(os.tmpdir(), 'ctx-job-'));
   const io: ProgramIo = {
@@ -87,6 +89,7 @@ export async function runCiJob(
   };
   const warn = (message: string): void =>
     context.io.stderr(`${host.formatWarning(sanitizeForLog(sanitizeLine(message)))}\n`);
+
   try {
     await runJob({
       ...context,

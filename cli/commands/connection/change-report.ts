@@ -153,16 +153,20 @@ export function formatChangeLines(
 ): string[] {
   const select = (state: ProjectItem['state']): ProjectItem[] =>
     items.filter((item) => item.state === state && isOwnBusiness(item));
+
   const incomplete = items.filter(({ leftOutSections }) => leftOutSections !== undefined);
   const edits = items.filter(
     ({ hasUnsharedEdit, state }) => hasUnsharedEdit && !['unmerged', 'shared'].includes(state),
   );
   const diverged = select('diverged');
-  const corrected = items.filter(isCorrectedAfterRetraction);
   const waiting = items.filter(({ awaitedId, newerVersion }) => awaitedId !== undefined && newerVersion === undefined);
+  const deleted = select('deleted').filter(({ hasUnsharedEdit }) => !hasUnsharedEdit);
+  const neverShared = select('local').filter(({ isLocalGuideline }) => isLocalGuideline !== true);
+
+  const corrected = items.filter(isCorrectedAfterRetraction);
   const ownCorrected = corrected.filter(({ versions }) => isOwnRetraction(versions));
   const otherCorrected = corrected.filter(({ versions }) => !isOwnRetraction(versions));
-  const deleted = select('deleted').filter(({ hasUnsharedEdit }) => !hasUnsharedEdit);
+
   const unconfirmed = select('behind').filter(lacksOnlyWarning);
   const selectBehind = (revertedTo: RevertedText | undefined): ProjectItem[] =>
     select('behind').filter((item) => !lacksOnlyWarning(item) && item.newerVersion?.revertedTo === revertedTo);
@@ -170,7 +174,7 @@ export function formatChangeLines(
   const reverted = selectBehind('earlier');
   const merged = behind.filter(({ newerVersion }) => newerVersion?.merged === true);
   const unmergedYet = behind.filter(({ newerVersion }) => newerVersion?.merged !== true);
-  const neverShared = select('local').filter(({ isLocalGuideline }) => isLocalGuideline !== true);
+
   const countNewer = ({ length }: readonly unknown[]): string =>
     `${pluralize(length, 'entry has', 'entries have')} a newer version`;
   return [
@@ -300,12 +304,14 @@ export function changesToJson(
   };
 }
 
-export const leftOutSectionsToJson = ({ items }: ProjectStates): object[] =>
-  items.flatMap(({ id, type, title, leftOutSections: sections }) =>
-    sections === undefined
-      ? []
-      : { id, type, title, sections: sections.titles, file: sections.file, line: sections.line },
-  );
+export function leftOutSectionsToJson({ items }: ProjectStates): object[] {
+  const rows: object[] = [];
+  for (const { id, type, title, leftOutSections: sections } of items) {
+    if (sections === undefined) continue;
+    rows.push({ id, type, title, sections: sections.titles, file: sections.file, line: sections.line });
+  }
+  return rows;
+}
 
 /** Lists every entry and rule that isn't simply shared. */
 export const statesToJson = ({ items, blockedItems }: ProjectStates): object[] =>

@@ -46,10 +46,12 @@ async function runSync(flags: JsonFlag, context: CommandContext): Promise<void> 
   await warnAboutNestedProjects('sync', io);
   const paths = await requireHubProject(io.cwd, io.env);
   const readerPaths = await resolveReaderProject(paths, io.env);
+
   // Reading works in a project that isn't connected, and may advise this command. It still fails, because it can't send.
   if (readerPaths !== paths && (await trySync(readerPaths.root, io)).failure === undefined)
     io.stderr("Received the hub's entries, but nothing can be sent from here.\n");
   await requireConnection(paths, io.env);
+
   const worktrees = await sendFromWorktrees(await openCommandCheckout(paths, io), io);
   const { received: receivedCount, shared: ownSharedCount, snapshot } = await syncOnce(paths.root, io);
   const sharedCount = ownSharedCount + worktrees.sharedCount;
@@ -58,36 +60,39 @@ async function runSync(flags: JsonFlag, context: CommandContext): Promise<void> 
     const message = `Nothing received, ${sharedCount} sent. An operator has not approved this client yet.`;
     throw new HubError('forbidden', message);
   }
+
   const { cursor, isLeaderless = false, outboxError } = snapshot;
   const pendingCount = snapshot.outbox + worktrees.pendingCount;
   const sequence = cursor?.sequence ?? 0;
   // If entries are still pending, the sync has already printed the reason.
   if (pendingCount > 0) context.exit.code = ERROR_CODE_INFO.not_shared.exit;
+
   const mergedDrafts = await promoteDrafts(paths, toCheckoutOptions(io, 'ctx'), { isForced: true });
   const { editCount, text: unsharedText } = await summarizeUnshared(paths, io, false);
   const dropped = await findDroppedEntries(paths, io.env);
   const droppedText = formatDroppedEntries(dropped)
     .map((line) => `${line}\n`)
     .join('');
+
   const mayBeBehind = isLeaderless || outboxError?.code === 'no_leader';
   if (mayBeBehind) io.stderr(`ctx: warning: ${LEADERLESS_WARNING}\n`);
-  const text = `${mayBeBehind ? 'Synced to' : 'Up to date at'} #${sequence}: ${receivedCount} received, ${sharedCount} sent\n${formatMergedDrafts(mergedDrafts, io)}${unsharedText}${droppedText}`;
+
   const otherFolders = await findWaitingFolders(paths, io.env);
-  const counts = { received: receivedCount, shared: sharedCount, sequence, waiting: pendingCount };
-  printResult(
-    flags,
-    io,
-    'synced',
-    {
-      ...counts,
-      unshared_edits: editCount,
-      merged_drafts: mergedDrafts.length,
-      ...(dropped.length > 0 && { dropped }),
-      other_folders: otherFolders,
-      ...(mayBeBehind && { leaderless: true }),
-    },
-    text + [...formatWaitingFolders(otherFolders, chooseWording(io)), ''].join('\n'),
-  );
+  const headline = `${mayBeBehind ? 'Synced to' : 'Up to date at'} #${sequence}: ${receivedCount} received, ${sharedCount} sent\n`;
+  const otherFoldersText = [...formatWaitingFolders(otherFolders, chooseWording(io)), ''].join('\n');
+  const text = headline + formatMergedDrafts(mergedDrafts, io) + unsharedText + droppedText + otherFoldersText;
+  const fields = {
+    received: receivedCount,
+    shared: sharedCount,
+    sequence,
+    waiting: pendingCount,
+    unshared_edits: editCount,
+    merged_drafts: mergedDrafts.length,
+    ...(dropped.length > 0 && { dropped }),
+    other_folders: otherFolders,
+    ...(mayBeBehind && { leaderless: true }),
+  };
+  printResult(flags, io, 'synced', fields, text);
 }
 
 /** Migrates a project's connection after its directory has been moved or copied. */
@@ -167,10 +172,13 @@ async function runListen({ json, journal: journalFile }: ListenFlags, context: C
   const { io } = context;
   const { root: projectDir } = requireCurrentProject(context);
   await requireConnection(requireCurrentProject(context), io.env);
+
   if (journalFile !== undefined) await recordJournal(io.env, path.resolve(io.cwd, journalFile));
   const journal = journalFile === undefined ? undefined : await Journal.open(path.resolve(io.cwd, journalFile));
+
   const printMessage = (message: string): void => io.stderr(`${message}\n`);
   const reportPhase = createPhaseReporter(printMessage);
+
   try {
     const error = await new Promise<HubError | undefined>((resolve) => {
       const client = new SyncClient({
@@ -233,6 +241,7 @@ export function addTo(program: Command, context: CommandContext): void {
       .option('--json', 'Print the result as JSON')
       .action((flags: JsonFlag) => run(flags, context));
   };
+
   const connectionCommand = program.command('connection').description("Manage this project's hub connection");
   // These commands work with or without the `connection` prefix. The help lists each of them only once.
   for (const parent of [program, connectionCommand]) {
@@ -244,8 +253,10 @@ export function addTo(program: Command, context: CommandContext): void {
       .option('--journal <file>', 'Also append every entry to this file, regardless of subscriptions')
       .action((flags: ListenFlags) => runListen(flags, context));
   }
+
   addShareCommand(program, 'share', context);
   addStatusCommand(program, context);
+
   addConnectionStatusCommand(connectionCommand, context);
   addSubscribeCommands(connectionCommand, context);
   addGuideSearchCommand(connectionCommand, context);
@@ -258,6 +269,7 @@ export function addTo(program: Command, context: CommandContext): void {
     UNREGISTER_HELP,
     runUnregister,
   );
+
   groupCommands(connectionCommand, {
     Commands: [
       'register',

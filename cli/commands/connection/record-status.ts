@@ -13,15 +13,21 @@ export async function showRecordStatus(isJson: boolean, io: ProgramIo): Promise<
   const paths = await findReadableProject(io.cwd, io.env);
   const found = paths && getFoundRecords(paths);
   if (paths === undefined || found === undefined) return false;
+
   const { count: records, warnings } = found;
   const folders = (await found.read()).collection.folders.map((folder) => folder || '.');
   const hub = await readConnection(await resolveReaderProject(paths, io.env), io.env);
   // Programs rely on the JSON that they got before a hub's host could read it.
   const hasHub = hub !== undefined && !(isJson && hub.own_hub === true);
-  const places = folders.map((folder) => (isImportable(folder) ? folder : `${folder}/`));
-  const summary = `${pluralize(records, chooseWording(io).adrInFull)} in ${places.join(', ')}. To check the log, run "ctx review".`;
-  if (!isJson)
-    io.stdout(`${[summary, ...warnings, ...(hasHub ? [] : [NO_HUB_MESSAGE])].map(sanitizeLine).join('\n')}\n`);
-  else if (!hasHub) io.stdout(formatJsonOutput('record_status', { records, folders }));
+
+  if (!isJson) {
+    const places = folders.map((folder) => (isImportable(folder) ? folder : `${folder}/`));
+    const summary = `${pluralize(records, chooseWording(io).adrInFull)} in ${places.join(', ')}. To check the log, run "ctx review".`;
+    const lines = [summary, ...warnings];
+    if (!hasHub) lines.push(NO_HUB_MESSAGE);
+    io.stdout(`${lines.map(sanitizeLine).join('\n')}\n`);
+  } else if (!hasHub) {
+    io.stdout(formatJsonOutput('record_status', { records, folders }));
+  }
   return !hasHub;
 }

@@ -146,6 +146,7 @@ async function runRegister(
     const advice = 'Use --token-file, "-" or CTX_ADMIN_TOKEN.';
     throw new HubError('usage', `Don't pass the token as an argument, because other users could see it. ${advice}`);
   }
+
   const previousConnection = await readPreviousConnection(paths, env);
   // A linked worktree uses the same hub as its main worktree.
   const knownConnection =
@@ -161,6 +162,7 @@ async function runRegister(
     onNotice: createNoticePrinter(io),
     log: (message: string) => io.stderr(`${message}\n`),
   };
+
   const adminToken = await readAdminToken(flags, stdinArgument, io);
   const joinedHub = adminToken === undefined ? await findJoinedHub(env, address, knownConnection?.hub_addr) : undefined;
   if (joinedHub !== undefined && flags.client !== undefined) {
@@ -169,11 +171,13 @@ async function runRegister(
       `This machine joined the hub as ${joinedHub.client}. --client requires the admin token.`,
     );
   }
+
   const registerAsAdmin = async (): Promise<RegistrationResult> => {
     const operatedHub = adminToken === undefined ? await findOperatedHub(env, address, knownConnection) : undefined;
     const hubAddress = operatedHub?.address ?? requireAddress(address ?? knownConnection?.hub_addr);
     const { text, sourceLabel, file } = adminToken ?? operatedHub ?? (await promptForToken(flags, io));
     requireToken(text, 'adm', sourceLabel);
+
     const peers = (flags.peers ?? '').split(',').filter((peer) => peer.trim() !== '');
     const registration = registerProject(paths, env, {
       ...registrationOptions,
@@ -193,11 +197,13 @@ async function runRegister(
   const result = await (joinedHub === undefined
     ? registerAsAdmin()
     : registerWithJoinedHub(paths, env, joinedHub, registrationOptions));
+
   // A committed name was already checked against this clone's origin.
   const isNameConfirmed = project === undefined && (await isProjectFileCommitted(paths));
   printRegistration(result, isNameConfirmed, flags, io);
   const nameWarning = explainWorktreeName(paths, result.connection.project);
   if (nameWarning !== undefined) createNoticePrinter(io)(`${nameWarning.problem} ${nameWarning.advice}`);
+
   // A rebuilt container has a new key, but entries signed with the old key may still be pending.
   for (const { file, entries } of await findOrphanedOutboxes(ensureHubFolder(paths, env), result.connection.project)) {
     const pendingNotice = `${pluralize(entries.length, 'entry is', 'entries are')} queued in ${file}, which belongs to another user or a previous connection`;
@@ -218,12 +224,14 @@ function printRegistration(
 ): void {
   const { project, client, hub_addr: address, hub_id: hubId } = connection;
   const { replaced: wasReplaced, taken: nameConflict } = extraFields;
+
   if (wasReplaced) {
     io.stderr(
       `ctx: warning: ${client} was already registered for project ${project} from another directory, and that token no longer works. ` +
         'If another user or machine relied on it, register again here with --client <name>, then register again there.\n',
     );
   }
+
   if (nameConflict !== undefined) {
     const advice = `To use a unique name: ctx connection register --project ${nameConflict.free}`;
     io.stderr(
@@ -237,6 +245,7 @@ function printRegistration(
       `ctx: ${formatSubjectAndVerb(otherPublishers, 'already share')} as ${project} and will be notified that you do too.${advice}\n`,
     );
   }
+
   const fields = { address, project, client, client_id: clientId, hub: hubId, others: otherPublishers, ...extraFields };
   printResult(flags, io, 'registered', fields, `Registered project ${project} as client ${client} at ${address}\n`);
   if (flags.json === true) return;

@@ -176,15 +176,12 @@ async function addWarnings({ checkout, flags, io }: ShareContext): Promise<void>
 function explainLeftOut(items: readonly ProjectItem[], io: ProgramIo): void {
   const guidelineCount = items.filter(({ isLocalGuideline }) => isLocalGuideline).length;
   const obsoleteItems = items.filter(({ isLocalGuideline }) => isLocalGuideline !== true);
-  const lines = [
-    ...formatSection(
-      `Left out ${pluralize(obsoleteItems.length, 'entry that is', 'entries that are')} retired, replaced or finished. To share one: ctx share --id <id>`,
-      obsoleteItems,
-    ).slice(1),
-    ...(guidelineCount === 0
-      ? []
-      : [`Left out ${pluralize(guidelineCount, 'imported guideline')}. To share one: ctx share --id <id>`]),
-  ];
+  const heading = `Left out ${pluralize(obsoleteItems.length, 'entry that is', 'entries that are')} retired, replaced or finished. To share one: ctx share --id <id>`;
+
+  // A section starts with a blank line, which a message doesn't need.
+  const lines = formatSection(heading, obsoleteItems).slice(1);
+  if (guidelineCount > 0)
+    lines.push(`Left out ${pluralize(guidelineCount, 'imported guideline')}. To share one: ctx share --id <id>`);
   if (lines.length > 0) io.stderr(`${lines.join('\n')}\n`);
 }
 
@@ -217,13 +214,15 @@ async function sendEdits(context: ShareContext, kinds: readonly EntryKind[] | un
   const editsPlan = await checkout.plan({ kind: 'share edits', kinds });
   const { leftOutItems, states } = editsPlan;
   const plan = flags.dryRun === true ? editsPlan : await offerToJoin(checkout, editsPlan, flags, io);
-  const heldIds = new Set(plan.steps.flatMap(({ id, leftOutSections }) => (leftOutSections === undefined ? [] : id)));
+  const heldIds = new Set(plan.steps.filter((step) => step.leftOutSections !== undefined).map(({ id }) => id));
   const sentItems = editsPlan.items.filter(({ id }) => !heldIds.has(id));
   if (kinds !== undefined) await warnAboutUncommittedRules(sentItems, context);
+
   const rows = sentItems.map((item) => toEditRow(item, chooseWording(io)));
   const entryList = `${formatEntryList(rows).join('\n')}\n`;
   const reportedItems = states.items.filter(({ versions }) => kinds === undefined || versions.length > 0);
   const jsonFields = { changes: changesToJson(reportedItems, sentItems) };
+
   const hasEdits = sentItems.length > 0 || plan.steps.some(({ refusal }) => refusal !== undefined);
   const shouldSend = flags.dryRun !== true && hasEdits;
   if (!shouldSend) {
@@ -231,6 +230,7 @@ async function sendEdits(context: ShareContext, kinds: readonly EntryKind[] | un
     const text = sentItems.length === 0 ? emptyMessage : `Would share:\n${entryList}`;
     printResult(flags, io, 'shared', { entries: [], ...jsonFields }, text);
   }
+
   const isSkippedChange = ({ id, state, hasUnsharedEdit, awaitedId }: ProjectItem): boolean =>
     awaitedId === undefined
       ? !hasUnsharedEdit && (state === 'diverged' || state === 'deleted' || state === 'retracted')
@@ -239,9 +239,11 @@ async function sendEdits(context: ShareContext, kinds: readonly EntryKind[] | un
   explainLeftOut(leftOutItems, io);
   if (!shouldSend) previewHeldEntries(plan, io);
   describeHiddenEntries(states).forEach(createNoticePrinter(io));
+
   if (!shouldSend && flags.dryRun !== true && (await viewOutbox(context.folder).count()) > 0)
     await trySync(checkout.paths.root, io);
   if (!shouldSend) return 0;
+
   if (flags.json !== true && sentItems.length > 0) io.stdout(entryList);
   return sendAndPrintOutcomes(plan, context, jsonFields);
 }
@@ -251,20 +253,24 @@ async function shareMergedBranch(context: ShareContext): Promise<number> {
   const { checkout, folder, flags, io } = context;
   const { failure } = await trySync(checkout.paths.root, io, FULL_SYNC_TIMEOUT_MS);
   if (failure !== undefined) throw new HubError('unreachable', failure);
+
   const importResult = await importChangedSources(context);
   const imports = importResult && (await readImportEvidence(folder, importResult));
   await addWarnings(context);
   const plan = await checkout.plan({ kind: 'share merged', imports });
+
   const skippedCount = plan.skipped.items.length + plan.skipped.blockedCount + plan.leftOutItems.length;
   if (skippedCount > 0) io.stderr(`Skipping ${pluralize(skippedCount, 'entry', 'entries')}.\n`);
   printSkipped(plan.skipped, io);
   explainLeftOut(plan.leftOutItems, io);
   for (const notice of plan.notices) createNoticePrinter(io)(notice);
+
   // Fail the job on conflicts, because people rarely read the log of a passing job.
   const exitCode = plan.skipped.conflicts.length > 0 ? ERROR_CODE_INFO.bad_data.exit : 0;
   if (flags.dryRun !== true) return (await sendAndPrintTotals(plan, context, { skippedCount })) || exitCode;
+
   previewHeldEntries(plan, io);
-  const entries = plan.steps.flatMap(({ version }) => version ?? []);
+  const entries = plan.steps.map(({ version }) => version).filter((version) => version !== undefined);
   const jsonEntries = entries.map((entry) => ({
     id: entry.id,
     type: entry.type,
@@ -400,6 +406,7 @@ async function sendAndPrintTotals(
   const { flags, io } = context;
   const result = await sendInBulk(plan, context, { sendsQueued: true });
   const { sharedCount = 0, pendingCount = 0, rejections = [], sendError } = result.totals ?? {};
+
   reportHeld(result, io);
   for (const { name, error } of rejections)
     io.stderr(`ctx: entry ${name} was rejected (${error.code}): ${error.message}\n`);
@@ -408,11 +415,13 @@ async function sendAndPrintTotals(
     io.stderr(`ctx: ${subject} still queued (${sendError.code}): ${sendError.message}\n`);
     return sendError.codeInfo.exit;
   }
+
   const jsonRejections = rejections.map(({ entry, error }) => ({
     id: entry.id,
     code: error.code,
     reason: error.message,
   }));
+
   const isIdle = plan.steps.length + sharedCount + rejections.length === 0;
   const idleText = skippedCount === undefined ? 'The outbox is empty' : 'Nothing to share';
   const text = `${isIdle ? idleText : `Shared ${pluralize(sharedCount, 'entry', 'entries')}`}\n`;

@@ -27,8 +27,11 @@ const MAX_COUNTED_ENTRIES = 1_000;
 /** Git sources aren't fetched, because that can be slow or ask for a password. */
 async function checkSources(paths: ProjectPaths, isOnline: boolean, { env, signal }: ProgramIo) {
   const sources = hasRuleFiles(paths.root) ? loadRulesConfig(paths.root, []).sources : [];
+  // A source either names a project on the hub or is a Git repository.
   const gitSources = sources.filter(({ project }) => project === undefined).map(({ name }) => name);
-  if (gitSources.length === sources.length) return { gitSources, outdatedSources: [] };
+  const hasHubSources = sources.some(({ project }) => project !== undefined);
+  if (!hasHubSources) return { gitSources, outdatedSources: [] };
+
   const readCache = (): Promise<OutdatedSource[]> => countPendingUpdates(paths.root, paths, env);
   const outdatedSources = await (isOnline
     ? fetchPendingUpdates({ paths, env, signal }).catch(onHubError(readCache))
@@ -36,9 +39,17 @@ async function checkSources(paths: ProjectPaths, isOnline: boolean, { env, signa
   return { gitSources, outdatedSources };
 }
 
+interface NewsOptions {
+  readonly isOnline: boolean;
+  /** Whether a repair of the hub may have dropped entries. If not, the search for them is skipped. */
+  readonly mayHaveDropped: boolean;
+  /** False for JSON, which doesn't count mentions. */
+  readonly isText: boolean;
+}
+
 export async function collectNews(
   paths: ProjectPaths,
-  { isOnline, mayHaveDropped, isText }: Readonly<Record<'isOnline' | 'mayHaveDropped' | 'isText', boolean>>,
+  { isOnline, mayHaveDropped, isText }: NewsOptions,
   io: ProgramIo,
 ) {
   const catalog = await openCatalog(paths, io);
@@ -48,9 +59,10 @@ export async function collectNews(
       return undefined;
     }),
   );
-  const { entries: items = [], hasMore = false, flags = [], mentions = [], answers = [] } = page ?? {};
+
+  const { entries = [], hasMore = false, flags = [], mentions = [], answers = [] } = page ?? {};
   return {
-    unreadItems: items.filter((item) => page?.isUnread(item)),
+    unreadItems: entries.filter((entry) => page?.isUnread(entry)),
     hasMore,
     flags,
     mentionCount: mentions.length,
@@ -77,8 +89,8 @@ function summarizeUnread({ unreadItems, hasMore }: News): string[] {
   if (unreadItems.length === 0) return [];
   const counts: string[] = [];
   for (const kind of ENTRY_KINDS) {
-    const { length } = unreadItems.filter((item) => item.kind === kind);
-    if (length > 0) counts.push(pluralize(length, kind));
+    const count = unreadItems.filter((item) => item.kind === kind).length;
+    if (count > 0) counts.push(pluralize(count, kind));
   }
   const origins = [...new Set(unreadItems.map(({ origin }) => origin))].sort();
   return [`  ${counts.join(', ')} from ${origins.join(', ')}${hasMore ? ', and more' : ''}`];

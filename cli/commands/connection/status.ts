@@ -258,12 +258,17 @@ function formatDetails(status: ProjectStatus): string[] {
   const { connection, cursor, pendingEntries, states, unverifiedCount, rejections, wording, names } = status;
   const unverifiedNote =
     unverifiedCount === 0 ? '' : `, plus ${pluralize(unverifiedCount, 'unverified line')} that ctx won't send`;
-  return [
+
+  const lines = [
     `Project:  ${connection.project || 'none'} as ${connection.client}`,
     `Address:  ${[connection.hub_addr, ...(connection.peers ?? [])].join(', ')}`,
     `Receives: ${formatSubscription(connection)}`,
     ...formatHubLines(status),
-    ...(status.mirror === undefined ? [] : [`Source:   ${describeMirrorState(status.mirror)}`]),
+  ];
+  if (status.mirror !== undefined) lines.push(`Source:   ${describeMirrorState(status.mirror)}`);
+
+  return [
+    ...lines,
     `Local at: ${formatPosition(cursor)}`,
     `Outbox:   ${pendingEntries.length === 0 ? 'empty' : `${pendingEntries.length} ${wording.queued}`}${unverifiedNote}`,
     ...rejections.map(
@@ -342,19 +347,23 @@ function formatSummary(
     connectionLabel = 'connected, but not synced';
   }
 
+  const readerLabel = cloneLines === undefined ? 'Outside a project, reading the hub' : 'Reading the hub';
+  const headerLines = [
+    `${project || readerLabel} at ${isOffline ? hub_addr : hub.address}, as ${client}: ${connectionLabel}`,
+    ...explanationLines,
+    ...(cloneLines ?? []),
+  ];
+  if (mirror !== undefined) headerLines.push(...formatMirrorLines(mirror, heldCount));
+  if (isLeaderless) headerLines.push(LEADERLESS_WARNING);
+
   const pendingRows = pendingEntries.map(({ type, id, content }) => ({
     type,
     id,
     title: getTitle(content),
     number: names?.findNumber(id),
   }));
-  const readerLabel = cloneLines === undefined ? 'Outside a project, reading the hub' : 'Reading the hub';
   return [
-    `${project || readerLabel} at ${isOffline ? hub_addr : hub.address}, as ${client}: ${connectionLabel}`,
-    ...explanationLines,
-    ...(cloneLines ?? []),
-    ...(mirror === undefined ? [] : formatMirrorLines(mirror, heldCount)),
-    ...(isLeaderless ? [LEADERLESS_WARNING] : []),
+    ...headerLines,
     ...formatStaleImports(staleImports),
     ...formatChangeLines(states, wording, !isOffline && !isSyncIncomplete),
     ...formatDrafts(drafts, wording),

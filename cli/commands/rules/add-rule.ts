@@ -60,24 +60,30 @@ function toCheckDefinitions(options: CheckOptions): CheckDefinition[] {
   const valuesByOption = new Map(Object.entries(options) as [string, string | OptionValues | undefined][]);
   const getValues = (name: string): OptionValues => [valuesByOption.get(name) ?? []].flat();
   const isSet = (name: string): boolean => getValues(name).length > 0;
+
   for (const field of new Set(Object.values(FIELDS_BY_KIND).flat().filter(isSet))) {
     const kinds = Object.keys(FIELDS_BY_KIND).filter((kind) => FIELDS_BY_KIND[kind]?.includes(field));
     if (!kinds.some(isSet))
       throw new HubError('usage', `${toFlag(field)} needs a check. Add ${kinds.map(toFlag).join(' or ')}.`);
   }
-  return CHECK_KINDS.filter(({ name }) => isSet(name)).flatMap(({ name: kind }): CheckDefinition[] => {
+
+  const definitions: CheckDefinition[] = [];
+  for (const { name: kind } of CHECK_KINDS) {
+    if (!isSet(kind)) continue;
     const [mainField, ...otherFields] = FIELDS_BY_KIND[kind] ?? [];
     const fields = otherFields.filter(isSet).map((field) => {
       const values = getValues(field);
       return [field, field === 'skip' || field === 'on' ? splitWords(values) : unwrapSingleValue(values)] as const;
     });
+
+    // Each pattern becomes a check of its own.
     const values = mainField === 'pattern' ? getValues(kind) : [unwrapSingleValue(getValues(kind))];
     const isMapping = mainField !== undefined && (fields.length > 0 || kind === 'alsoChange');
-    return values.map((value) => ({
-      kind,
-      value: isMapping ? { [mainField]: value, ...Object.fromEntries(fields) } : value,
-    }));
-  });
+    for (const value of values) {
+      definitions.push({ kind, value: isMapping ? { [mainField]: value, ...Object.fromEntries(fields) } : value });
+    }
+  }
+  return definitions;
 }
 
 export interface AddRuleOptions extends JsonFlag, CheckOptions {
@@ -172,9 +178,11 @@ export async function addRule(
   const paths = requireCurrentProject(context, options.share);
   const { root } = paths;
   validateArguments(name, title, options);
+
   const { rule, text, warnings } = buildRuleFile(name, toDefinition(title, options));
   for (const warning of warnings) createNoticePrinter(io)(warning);
   if (options.dryRun === true) return printDryRun([rule], options, context);
+
   const projectRules = loadProjectRules(root);
   const checkout = await openRuleCheckout(paths, io);
   const change = { kind: 'add', rule, text, shouldOverwrite: options.force } as const;
@@ -186,9 +194,10 @@ export async function addRule(
     wasAdded ? `Added rule ${name} to ${rebasePath(rule.file)}` : `Rule ${name} is already in ${rebasePath(rule.file)}`,
     // A shell can change a pattern. For example, cmd.exe removes an unquoted `^`.
     ...rule.checks.map(({ description }) => `  ${description}`),
-    ...(currentCheck === undefined ? [] : formatMatches(currentCheck, rebasePath)),
-    ...(updatedFiles.length === 0 ? [] : [`Updated ${updatedFiles.map(rebasePath).join(', ')}`]),
   ];
+  if (currentCheck !== undefined) lines.push(...formatMatches(currentCheck, rebasePath));
+  if (updatedFiles.length > 0) lines.push(`Updated ${updatedFiles.map(rebasePath).join(', ')}`);
+
   const outcome =
     options.share === true ? await (await import('./share-rule')).shareAddedRule(paths, name, io) : undefined;
   const json = {

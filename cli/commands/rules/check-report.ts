@@ -87,6 +87,7 @@ export function listCheckDiagnostics({
     line: ignore.line,
     ...describeIgnore(ignore),
   }));
+
   const fileDiagnostics = [...violationDiagnostics, ...noticeDiagnostics, ...ignoreDiagnostics].sort(compareLocations);
   return [
     ...problems.map(({ severity, ...problem }) => ({ ...problem, level: severity })),
@@ -146,6 +147,7 @@ export function listExceptionAdvice(
 /** Returns the part of the line that surrounds the match, and a row of carets that underlines the match. */
 function formatExcerpt({ lineText, column, endColumn }: RuleViolation): [text: string, carets: string] {
   const escape = (text: string): string => escapeInvisible(text.toWellFormed()).replaceAll('\t', '  ');
+
   const textBefore = lineText.slice(0, column - 1).trimStart();
   const leadingText =
     textBefore.length > MAX_EXCERPT_LENGTH / 2 && lineText.length > MAX_EXCERPT_LENGTH
@@ -155,15 +157,14 @@ function formatExcerpt({ lineText, column, endColumn }: RuleViolation): [text: s
   const textFromMatch = lineText.slice(column - 1, column - 1 + remainingWidth);
   const ellipsis = column - 1 + remainingWidth < lineText.length ? '…' : '';
   const text = defuseLogCommands(escape(leadingText + textFromMatch)) + ellipsis;
+
   // Measure from the end, because `defuseLogCommands` can add characters at the start of the line.
   const caretOffset = Math.max(
     0,
     measureWidth(text) - measureWidth(defuseLogCommands(`.${escape(textFromMatch)}`) + ellipsis) + 1,
   );
-  return [
-    text,
-    ' '.repeat(caretOffset) + '^'.repeat(Math.max(1, measureWidth(escape(textFromMatch.slice(0, endColumn - column))))),
-  ];
+  const caretCount = Math.max(1, measureWidth(escape(textFromMatch.slice(0, endColumn - column))));
+  return [text, ' '.repeat(caretOffset) + '^'.repeat(caretCount)];
 }
 
 /** Returns the rest of a match that spans lines, indented relative to its first line. */
@@ -179,14 +180,14 @@ export function formatFollowingLines({ lineText, followingLines = [] }: RuleViol
 function formatSummary(report: CheckReport, base?: string): string {
   const { errors, warnings } = countCheckFindings(report);
   const { hasRules, selectedFileCount, checkedFileCount, checkedCommits, isWholeFiles, uncheckedRules } = report;
-  const checkedCountTexts = [
-    ...(checkedFileCount > 0 ? [pluralize(checkedFileCount, 'changed file')] : []),
-    ...(checkedCommits.length > 0 ? [pluralize(checkedCommits.length, 'commit')] : []),
-  ];
-  const findingCountTexts = [
-    ...(errors > 0 ? [pluralize(errors, 'error')] : []),
-    ...(warnings > 0 ? [pluralize(warnings, 'warning')] : []),
-  ];
+
+  const checkedCountTexts: string[] = [];
+  if (checkedFileCount > 0) checkedCountTexts.push(pluralize(checkedFileCount, 'changed file'));
+  if (checkedCommits.length > 0) checkedCountTexts.push(pluralize(checkedCommits.length, 'commit'));
+  const findingCountTexts: string[] = [];
+  if (errors > 0) findingCountTexts.push(pluralize(errors, 'error'));
+  if (warnings > 0) findingCountTexts.push(pluralize(warnings, 'warning'));
+
   let summary: string;
   if (findingCountTexts.length > 0) summary = `${findingCountTexts.join(', ')}.`;
   else if (!hasRules) summary = 'This project has no rules. Add one with "ctx add rule".';
@@ -199,6 +200,7 @@ function formatSummary(report: CheckReport, base?: string): string {
   else summary = 'No changes to check. Use --base to check commits, or --all to check whole files.';
   summary += summarizeWeakenings(report.weakenedRules);
   if (uncheckedRules.size === 0) return summary;
+
   const command = isWholeFiles
     ? 'ctx rules'
     : `ctx rules --changed${base === undefined ? '' : ` --base ${shellQuote(base)}`}`;
@@ -264,6 +266,7 @@ export function formatCheckAnnotations(report: CheckReport, style: Omit<CheckRep
     line,
     ...(violation && violation.detail === undefined && { col: violation.column, endColumn: violation.endColumn }),
   });
+
   const annotations = [...listCheckDiagnostics(report), ...listCommitDiagnostics(report)].map((diagnostic) => {
     const { level, message, violation } = diagnostic;
     const properties = {
@@ -278,6 +281,7 @@ export function formatCheckAnnotations(report: CheckReport, style: Omit<CheckRep
     const propertyList = Object.entries(properties).map(([name, value]) => `${name}=${escapeProperty(String(value))}`);
     return `::${level} ${propertyList.join(',')}::${escapeData(details.filter((text) => text !== '').join('\n\n'))}\n`;
   });
+
   // GitHub keeps only ten annotations per level, and its log omits their files and lines. So the text always follows.
   return annotations.join('') + formatCheckText(report, { ...style, useColor: false });
 }

@@ -17,11 +17,8 @@ const MAX_SHOWN_FILES = 20;
 
 function formatItem(rule: Rule, files: readonly string[]): string[] {
   const omittedCount = files.length - MAX_SHOWN_FILES;
-  const details = [
-    ...formatRuleBody(rule),
-    ...files.slice(0, MAX_SHOWN_FILES).map((file) => `- ${file}`),
-    ...(omittedCount > 0 ? [`- and ${pluralize(omittedCount, 'other file')}`] : []),
-  ];
+  const details = [...formatRuleBody(rule), ...files.slice(0, MAX_SHOWN_FILES).map((file) => `- ${file}`)];
+  if (omittedCount > 0) details.push(`- and ${pluralize(omittedCount, 'other file')}`);
   return [`[ ] ${rule.id}: ${rule.title}`, ...details.map((line) => `    ${line}`.trimEnd()), ''];
 }
 

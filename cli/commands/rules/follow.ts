@@ -72,9 +72,11 @@ function listRuleSetWarnings(root: string): string[] {
 }
 
 export async function listOfferedSources(options: FollowOptions, context: CommandContext): Promise<void> {
-  if ((options.name ?? options.ref ?? options.folder ?? options.only ?? options.dryRun) !== undefined) {
+  const sourceOptions = [options.name, options.ref, options.folder, options.only, options.dryRun];
+  if (sourceOptions.some((option) => option !== undefined)) {
     throw new HubError('usage', 'Name the source to follow: ctx rules follow <source>.');
   }
+
   const projects = await listRuleOffers(toFetchContext(context));
   const width = Math.max(0, ...projects.map(({ project }) => project.length));
   const rows = projects.map(({ project, rules: ruleCount, reviewed: isReviewed, followed: isFollowed }) => {
@@ -99,6 +101,7 @@ export async function followSource(argument: string, options: FollowOptions, con
   const fetchContext = toFetchContext(context);
   const { root } = fetchContext.paths;
   const source = parseSourceArgument(argument, options, root, io.cwd);
+  // This throws if another source already has the name, which is better to learn before a slow fetch.
   findReplacedSource(requireValidConfig(root), source);
   const update = await fetchSource(source, fetchContext);
   if (options.dryRun === true) {
@@ -148,6 +151,7 @@ async function prepareAllUpdates(sources: readonly RuleSource[], context: FetchC
 
   const otherNames = updates.map(({ source }) => source.name).join(' ');
   const advice = otherNames === '' ? [] : [`To update the other sources, run "ctx rules update ${otherNames}".`];
+  // The error printer puts "ctx: " only before the first line, so each further failure needs its own.
   throw new HubError(failures[0].code, [...failures.map(({ message }) => message), ...advice].join('\nctx: '));
 }
 
@@ -179,8 +183,11 @@ export async function applySourceUpdates(
 
   const pinnedFiles = listChangedPinnedFiles(updates);
   // The index is built from the pinned files, so it can't be checked while those files are out of date.
-  const { files = [], problems = [] } = pinnedFiles.length > 0 ? {} : await updateRuleIndex(root, io.env, true);
-  return { updates, files: [...pinnedFiles, ...listUnfollowedFiles(root, config), ...files], problems };
+  if (pinnedFiles.length > 0)
+    return { updates, files: [...pinnedFiles, ...listUnfollowedFiles(root, config)], problems: [] };
+
+  const { files, problems } = await updateRuleIndex(root, io.env, isCheckOnly);
+  return { updates, files: [...listUnfollowedFiles(root, config), ...files], problems };
 }
 
 /**
@@ -200,8 +207,10 @@ export async function finishUpdate(
     ...listRuleSetWarnings(root),
     ...listStaleGeneratedFiles(root),
   ]);
-  if (options.check !== true && options.offline !== true)
-    printWarnings(io, await (await openRuleCheckout(fetchContext.paths, io)).reportAdoption());
+  if (options.check !== true && options.offline !== true) {
+    const checkout = await openRuleCheckout(fetchContext.paths, io);
+    printWarnings(io, await checkout.reportAdoption());
+  }
   if (result.problems[0] !== undefined) throw result.problems[0];
 }
 
@@ -211,10 +220,11 @@ export async function updateSources(names: readonly string[], options: UpdateOpt
   const result = await applySourceUpdates(names, options, context);
   const { updates, files, problems } = result;
 
-  const outOfDateMessage = `Out of date: ${files.join(', ')}. Run "ctx rules update${isOffline ? ' --offline' : ''}".`;
-  const upToDateLines = problems.length > 0 || updates.length > 0 ? [] : ['The generated rule files are up to date'];
-  let summary: readonly string[] = upToDateLines;
-  if (files.length > 0) summary = isCheckOnly ? [outOfDateMessage] : formatWrittenFiles(files);
+  let summary: readonly string[] = [];
+  if (files.length > 0 && isCheckOnly)
+    summary = [`Out of date: ${files.join(', ')}. Run "ctx rules update${isOffline ? ' --offline' : ''}".`];
+  else if (files.length > 0) summary = formatWrittenFiles(files);
+  else if (problems.length === 0 && updates.length === 0) summary = ['The generated rule files are up to date'];
 
   const json = {
     check: isCheckOnly,

@@ -44,13 +44,16 @@ function selectRules(ruleSet: RuleSet, files: readonly string[] | undefined): Li
     exceptions: ruleSet.exceptions.get(rule.id) ?? [],
   });
   if (files === undefined) return ruleSet.rules.map((rule) => toListedRule(rule, findRuleException(ruleSet, rule)));
-  return ruleSet.rules.flatMap((rule) => {
+
+  const listedRules: ListedRule[] = [];
+  for (const rule of ruleSet.rules) {
     const matchingFiles = files.filter((file) => rule.matchesPath(file.normalize('NFC')));
+    if (matchingFiles.length === 0) continue;
     const exceptions = matchingFiles.map((file) => findRuleException(ruleSet, rule, file));
-    return matchingFiles.length === 0
-      ? []
-      : [toListedRule(rule, exceptions.includes(undefined) ? undefined : exceptions[0])];
-  });
+    const isOffForAllFiles = !exceptions.includes(undefined);
+    listedRules.push(toListedRule(rule, isOffForAllFiles ? exceptions[0] : undefined));
+  }
+  return listedRules;
 }
 
 /**
@@ -178,10 +181,12 @@ export async function listRules(texts: readonly string[], options: JsonFlag, con
   const { io } = context;
   const home = userHome(io.env);
   const root = await requireRuleRoot(io.cwd, home);
+
   const args: string[] = [];
   for (const text of texts)
     args.push(fs.existsSync(path.resolve(io.cwd, text)) ? text : await toRuleReference(text, context));
   const paths = args.map((argument) => toWorkspacePath(root, io.cwd, argument, home));
+
   const projectRules = await loadRulesWithWarnings(root, io.env);
   const { set: ruleSet, skippedFiles } = projectRules;
   const files = paths.length === 0 ? undefined : await expandFolders(root, paths, args, home);
@@ -189,12 +194,12 @@ export async function listRules(texts: readonly string[], options: JsonFlag, con
   const otherProjects = await listOtherProjectRules(root, files, io);
   const otherRules = otherProjects.flatMap((otherProject) => otherProject.listedRules);
   const listedRules = files === undefined ? localRules : [...localRules, ...otherRules];
-  const problems = [
-    ...projectRules.problems,
-    ...(files === undefined ? [] : otherProjects.flatMap((otherProject) => otherProject.problems)),
-  ];
+
+  const otherProblems = files === undefined ? [] : otherProjects.flatMap((otherProject) => otherProject.problems);
+  const problems = [...projectRules.problems, ...otherProblems];
   // The list is incomplete if a rule couldn't be read.
   if (problems.some(({ severity }) => severity === 'error')) context.exit.code = 1;
+
   if (options.json === true) {
     const shadowedRules = ruleSet.shadowed.map(({ rule, localRule }) => ({ id: rule.id, by: localRule.id }));
     io.stdout(
@@ -208,6 +213,7 @@ export async function listRules(texts: readonly string[], options: JsonFlag, con
     );
     return;
   }
+
   for (const problem of problems) io.stderr(formatRuleProblem(problem, createPathRebaser(root, io.cwd)));
   const sections = paths.length === 0 ? formatOverview(listedRules, projectRules) : listedRules.map(formatDetails);
   const isEmpty = ruleSet.rules.length === 0 && (files === undefined || otherProjects.length === 0);
@@ -215,6 +221,7 @@ export async function listRules(texts: readonly string[], options: JsonFlag, con
   else if (listedRules.length === 0) sections.push([`No rules apply to ${args.join(', ')}.`]);
   else if (paths.length === 0)
     sections.push([`${pluralize(listedRules.length, 'rule')}. To read the rules for a file, run "ctx rules <path>".`]);
+
   if (paths.length === 0) {
     const projectSections = await describeOtherProjects(root, otherRules, io.cwd);
     sections.push(...projectSections, ...suggestIndex(root, projectRules));

@@ -30,10 +30,14 @@ export async function resolveRuleNumber(text: string, context: IoContext): Promi
  */
 export async function toRuleReference(text: string, context: IoContext): Promise<string> {
   const { cwd, env } = context.io;
-  const paths = /^#?\d+$|^(?:[^/]+\/)?rule:|^[^/]+\/[^/.]+$/i.test(text) ? findProject(cwd, userHome(env)) : undefined;
+  // Matches a number (`#12`), an entry ID (`shop/rule:no-todo`) or a project's rule (`shop/no-todo`).
+  const mayBeIdentifier = /^#?\d+$|^(?:[^/]+\/)?rule:|^[^/]+\/[^/.]+$/i.test(text);
+  const paths = mayBeIdentifier ? findProject(cwd, userHome(env)) : undefined;
   if (paths === undefined) return text;
+
   const { config, set } = loadProjectRules(paths.root);
   if (set.rules.some((rule) => refersToRule(text, rule))) return text;
+
   const [id = '', origin] = (await resolveRuleNumber(text, context)).toLowerCase().split('/').reverse();
   const ruleId = getRuleEntryId(id) ?? toRuleEntryId(id.replace(RULE_ID_PREFIX, ''), sha256Hex);
   const project = await readProjectName(paths, env, () => undefined);
@@ -45,6 +49,7 @@ export async function toRuleReference(text: string, context: IoContext): Promise
       (origin === undefined || [source, getOrigin(source)].includes(origin)),
   );
   if (matchingRule !== undefined) return origin === undefined ? matchingRule.name : matchingRule.id;
+
   // An exception may refer to a rule that no longer exists.
   return id.startsWith(RULE_ID_PREFIX) ? `${origin === undefined ? '' : `${origin}/`}${getRuleKey(ruleId)}` : text;
 }

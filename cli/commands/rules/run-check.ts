@@ -98,16 +98,15 @@ function formatFixHint(
     0,
     MAX_FIX_HINTS,
   );
+
   const describeCommand = (options: string): string =>
     isStaged === true ? `run "ctx check ${options}"` : `add ${options}`;
-  return [
-    ...(autoFixableViolations.length === 0 || isFixing === true
-      ? []
-      : [`To fix ${pluralize(autoFixableViolations.length, 'violation')}, ${describeCommand('--fix')}.\n`]),
-    ...followedRuleIds.map(
-      (id) => `To apply the fix of the followed rule ${id}, ${describeCommand(`--fix --rule ${id}`)}.\n`,
-    ),
-  ].join('');
+  const hints: string[] = [];
+  if (autoFixableViolations.length > 0 && isFixing !== true)
+    hints.push(`To fix ${pluralize(autoFixableViolations.length, 'violation')}, ${describeCommand('--fix')}.\n`);
+  for (const id of followedRuleIds)
+    hints.push(`To apply the fix of the followed rule ${id}, ${describeCommand(`--fix --rule ${id}`)}.\n`);
+  return hints.join('');
 }
 
 function formatReport(
@@ -122,11 +121,13 @@ function formatReport(
     fixed: fixedViolations.map(({ file, line, rule }) => ({ file, line, rule: rule.id })),
   };
   if (json === true || format === 'json') return formatJsonOutput('check', { ...toCheckJson(report), ...fixFields });
+
   // GitHub resolves annotation paths relative to the repository root.
   if (format === 'github') {
     const rebasePath = createPathRebaser(root, findRepositoryRoot(root) ?? root);
     return formatFixSummary(fixedViolations ?? []) + formatCheckAnnotations(report, { rebasePath, base });
   }
+
   const { useColor } = getTerminalStyle(io);
   const text = formatCheckText(report, {
     rebasePath: createPathRebaser(root, io.cwd),

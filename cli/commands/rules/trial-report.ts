@@ -27,6 +27,7 @@ const formatCount = (count: number, noun: string, plural = `${noun}s`): string =
 
 /** Returns the part of a line around its match. A minified line can be megabytes long. */
 function getExcerpt({ lineText, column }: FileViolation, maxLength: number): string {
+  // If the match would be in the excerpt's last quarter or beyond, start later, so that it is a third of the way in.
   const start = column > maxLength * 0.75 ? column - Math.floor(maxLength / 3) : 0;
   const end = start + maxLength;
   const prefix = start > 0 ? '…' : '';
@@ -34,11 +35,11 @@ function getExcerpt({ lineText, column }: FileViolation, maxLength: number): str
   return prefix + lineText.slice(start, end) + suffix;
 }
 
-/** Picks evenly spaced items. */
-const sampleEvenly = <T>(items: readonly T[], limit: number): T[] =>
-  items.filter(
-    (_, index) => Math.floor((index * limit) / items.length) > Math.floor(((index - 1) * limit) / items.length),
-  );
+/** Divides the items into `limit` equal ranges, and picks the first item of each. */
+function sampleEvenly<T>(items: readonly T[], limit: number): T[] {
+  const getRange = (index: number): number => Math.floor((index * limit) / items.length);
+  return items.filter((_, index) => getRange(index) > getRange(index - 1));
+}
 
 /** Samples all folders, because the first matches in path order are often all alike. */
 function sampleMatches(matches: readonly FileViolation[]): FileViolation[] {
@@ -66,18 +67,24 @@ function formatMatch(match: FileViolation, rebasePath: PathRebaser): string {
 
 const formatMatchTail = (match: FileViolation): string[] => formatFollowingLines(match).map((line) => `      ${line}`);
 
+function describeSkipReason(reason: string): string {
+  if (reason === 'unless') return 'by "unless"';
+  return reason === 'generated' ? 'in generated files' : `in ${reason}`;
+}
+
 function describeSkippedMatches({ skipCounts = {} }: RuleTrial): string {
-  const parts = Object.entries(skipCounts).map(([reason, count]) => {
-    const location = reason === 'unless' ? 'by "unless"' : `in ${reason === 'generated' ? 'generated files' : reason}`;
-    return `${count.toLocaleString('en-US')} ${location}`;
-  });
+  const parts = Object.entries(skipCounts).map(
+    ([reason, count]) => `${count.toLocaleString('en-US')} ${describeSkipReason(reason)}`,
+  );
   return parts.length === 0 ? '' : ` (skipped: ${parts.join(', ')})`;
 }
 
-/** A correct ban on a name matches no file, just like a mistyped glob. Only an example can tell them apart. */
+/** Describes a rule whose globs match no file. */
 function describeUnusedGlobs(rule: Rule): string {
   if (hasPatterns(rule) || rule.checks.some(({ subject }) => subject === 'commit'))
     return 'applies to no existing file';
+
+  // This rule bans a path, so matching no file is normal. But a mistyped glob looks the same, unless an example tests it.
   return rule.examples.fail.length > 0
     ? 'no file has such a path'
     : 'no file has such a path (to test the globs, add a path as a fail example)';
@@ -112,6 +119,7 @@ function formatFlaggedCommit(
         .join(': '),
     ),
   ];
+
   const omittedCount = violations.length + commitViolations.length - 1;
   const author = `${commit.isMerge ? 'merged by ' : ''}${toSingleLine(commit.authorName, MAX_AUTHOR_LENGTH)}`;
   const date = formatLocalDay(new Date(commit.authorTimeSeconds * 1000));
@@ -179,11 +187,13 @@ function formatOverview({ trials, replayedCommitCount }: TrialResult): string[] 
 }
 
 export function formatTrials(result: TrialResult, style: 'details' | 'overview', rebasePath: PathRebaser): string[] {
-  const formatTrial = (trial: RuleTrial): string[] => [
-    '',
-    ...formatDetails(trial, result.replayedCommitCount, rebasePath),
-  ];
-  const lines = style === 'overview' ? formatOverview(result) : result.trials.flatMap(formatTrial).slice(1);
+  const lines: string[] = style === 'overview' ? formatOverview(result) : [];
+  if (style === 'details') {
+    for (const trial of result.trials) {
+      if (lines.length > 0) lines.push('');
+      lines.push(...formatDetails(trial, result.replayedCommitCount, rebasePath));
+    }
+  }
   return [...lines, ...result.historyGaps.map((gap) => `The history is incomplete. ${gap}`)];
 }
 

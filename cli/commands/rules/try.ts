@@ -51,6 +51,7 @@ async function printTrial(projectRules: ProjectRules, request: TrialRequest, con
   const ruleSet = createRuleSet(request.rules, exceptions, '');
   const isRuleFile = (file: string): boolean =>
     projectRules.isRuleFile(file) || ruleSet.rules.some((rule) => rule.file === file);
+
   // Agents run this command without a terminal, and may give up on one that stays silent.
   const fileProgress = showProgress(io, "Trying today's code", PROGRESS_LOG_INTERVAL_MS);
   const commitProgress = showProgress(io, 'Trying past commits', PROGRESS_LOG_INTERVAL_MS);
@@ -65,12 +66,14 @@ async function printTrial(projectRules: ProjectRules, request: TrialRequest, con
   const problems = [...(request.problems ?? []), ...result.problems];
   const errors = [...problems, ...result.trials.flatMap(({ failedExamples }) => failedExamples)];
   if (errors.some(({ severity }) => severity === 'error')) context.exit.code = 1;
+
   const rebasePath = createPathRebaser(root, io.cwd);
   if (request.json !== true) for (const problem of problems) io.stderr(formatRuleProblem(problem, rebasePath));
-  const exceptionLines = ruleSet.rules.flatMap((rule) => {
+  const exceptionLines: string[] = [];
+  for (const rule of ruleSet.rules) {
     const exception = findRuleException(projectRules.set, rule);
-    return exception === undefined ? [] : [`${rule.id}: ${describeRuleException(exception)}`];
-  });
+    if (exception !== undefined) exceptionLines.push(`${rule.id}: ${describeRuleException(exception)}`);
+  }
   const lines = [...formatTrials(result, request.style, rebasePath), ...exceptionLines, ...request.closingLines];
   printResult(request, io, 'rules_tried', toTrialsJson({ ...result, problems }), toSafeLines(lines));
 }
@@ -105,6 +108,7 @@ async function tryNamedRules(names: readonly string[], options: TrialOptions, co
       if (rules.length > 0) unknownNames.delete(name);
       return rules;
     });
+
     if (rulesPerName.every((rules) => rules.length > 0)) {
       const rules = [...new Set(rulesPerName.flat())];
       const problems = projectRules.problems.filter(({ file }) => rules.some((rule) => rule.file === file));
@@ -114,11 +118,13 @@ async function tryNamedRules(names: readonly string[], options: TrialOptions, co
         context,
       );
     }
+
     const ruleErrors = projectRules.problems.filter(({ severity }) => severity === 'error');
     errors.push(...ruleErrors.map((problem) => formatRuleProblem(problem, rebasePath)));
     // Another project's rule of the same name must not stand in for one that has an error.
     if (ruleErrors.some(({ file }) => names.includes(getRuleNameFromPath(path.posix.basename(file)) ?? ''))) break;
   }
+
   const [unknownName] = unknownNames;
   if (unknownName === undefined)
     throw new HubError('usage', 'These rules belong to different projects. Try them one by one.');
@@ -135,10 +141,12 @@ export async function tryProjectRules(names: readonly string[], options: TrialOp
   const { set: ruleSet } = projectRules;
   const meansAll = names.join() === 'all' && !ruleSet.rules.some((rule) => refersToRule('all', rule));
   if (names.length > 0 && !meansAll) return tryNamedRules(await toRuleReferences(names, context), options, context);
+
   if (otherRoots.length > 0) {
     const folders = otherRoots.map((otherRoot) => toRelativePath(io.cwd, otherRoot) || '.').join(', ');
     createNoticePrinter(io)(`Didn't try the rules in ${folders}. Name a rule, or run this command in its project.`);
   }
+
   const closingLine =
     ruleSet.rules.length === 0
       ? 'This project has no rules to try. To draft some from your guidelines, use "ctx rules --draft".'

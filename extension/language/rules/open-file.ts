@@ -75,6 +75,7 @@ function runCheck({ project, file, check }: CheckTarget, text: string, baseline:
     if (Buffer.byteLength(text) > MAX_CHECKED_FILE_BYTES) {
       throw new HubError('too_large', `The file is larger than ${MAX_CHECKED_FILE_BYTES / 1024 / 1024} MiB.`);
     }
+
     // A file that hasn't moved is checked under one name, which differs from its path if AGENTS.md links to it.
     const movedFrom = (baseline.previousPaths ?? []).filter((path) => path !== file);
     const textCheck = check(
@@ -83,9 +84,9 @@ function runCheck({ project, file, check }: CheckTarget, text: string, baseline:
       movedFrom.length > 0 ? baseline : { ...baseline, previousPaths: [] },
     );
     if (movedFrom.length === 0) return { project, file, ...textCheck };
-    const previousRules = new Set(
-      movedFrom.flatMap((path) => (path.startsWith('../') ? [] : getRulesForPath(project.rules.set, path))),
-    );
+
+    const previousPathsInProject = movedFrom.filter((path) => !path.startsWith('../'));
+    const previousRules = new Set(previousPathsInProject.flatMap((path) => getRulesForPath(project.rules.set, path)));
     const violations = textCheck.violations.map((violation) =>
       previousRules.has(violation.rule) ? violation : { ...violation, isNew: true },
     );
@@ -118,10 +119,13 @@ export class OpenFile {
     const baselines = await Promise.all(targets.map((target) => this.getBaseline(target)));
     const text = targets.length === 0 ? '' : this.document.getText();
     if (looksBinary(Buffer.from(text.slice(0, BINARY_PROBE_BYTES))) || isLfsPointer(text)) return [];
-    return targets.flatMap((target, index) => {
+
+    const results: ProjectFindings[] = [];
+    for (const [index, target] of targets.entries()) {
       const baseline = baselines[index];
-      return baseline === undefined || isGeneratedFile(target.file, text) ? [] : [runCheck(target, text, baseline)];
-    });
+      if (baseline !== undefined && !isGeneratedFile(target.file, text)) results.push(runCheck(target, text, baseline));
+    }
+    return results;
   }
 
   /** @throws HubError if the fix isn't safe */
@@ -156,10 +160,13 @@ export class OpenFile {
   }
 
   private getTargets(): CheckTarget[] {
-    return this.projects.flatMap((project) => {
+    const targets: CheckTarget[] = [];
+    for (const project of this.projects) {
       if (!this.targets.has(project)) this.targets.set(project, this.createTarget(project));
-      return this.targets.get(project) ?? [];
-    });
+      const target = this.targets.get(project);
+      if (target !== undefined) targets.push(target);
+    }
+    return targets;
   }
 
   private createTarget(project: WatchedProject): CheckTarget | undefined {

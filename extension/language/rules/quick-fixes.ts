@@ -137,6 +137,7 @@ export async function getViolationFixes(
     const ruleDiagnostics = diagnostics.filter((item) => item.code === rule.id && item.range.start.line === line);
     if (ruleDiagnostics.length === 0) return [];
     offeredRuleIds.add(rule.id);
+
     const { root } = findings.project;
     const fixes = [
       await createReplacementFix(violation, context),
@@ -146,9 +147,9 @@ export async function getViolationFixes(
         createTurnOffFix(projectViolation, [toExactGlob(findings.file)], context),
       createTurnOffFix(projectViolation, [], context),
     ];
-    return fixes.flatMap((fix) =>
-      fix ? [{ ...fix, kind: CodeActionKind.QuickFix, diagnostics: ruleDiagnostics }] : [],
-    );
+    return fixes
+      .filter((fix) => fix !== undefined)
+      .map((fix) => ({ ...fix, kind: CodeActionKind.QuickFix, diagnostics: ruleDiagnostics }));
   });
   return (await Promise.all(actions)).flat();
 }

@@ -45,9 +45,11 @@ export function parseRuleDocument(
     ...sameNameFiles,
     { file, pathInFolder, read: () => Buffer.from(document.getText()) },
   ]);
+
   const rule = parsed.rules.find((candidate) => candidate.file === file);
   const problems = parsed.problems.filter((problem) => problem.file === file);
-  return { rule, problems: [...problems, ...(rule === undefined ? [] : checkRuleExamples(rule))] };
+  if (rule === undefined) return { rule, problems };
+  return { rule, problems: [...problems, ...checkRuleExamples(rule)] };
 }
 
 export const matchesSavedConfig = (document: TextDocument, { configText = '' }: WatchedProject): boolean =>

@@ -96,10 +96,12 @@ export async function findRuleMatches(
   const markIncomplete = (file: MatchedFile): void => {
     for (const [rule, list] of lists) if (file.rules.includes(rule)) list.isComplete = false;
   };
+
   const pace = createPacer(options);
   const selection = await listSelection(realRoot, { all: true });
   if (!(await pace())) return undefined;
   const changes = toProjectChanges(realRoot, selection);
+
   const textFiles: MatchedFile[] = [];
   for (const file of changes.files.toSorted((a, b) => (a.path < b.path ? -1 : 1))) {
     if (!(await pace())) return undefined;
@@ -110,6 +112,7 @@ export async function findRuleMatches(
       addMatch(rule, () => ({ file: file.path, line: 1, column: 1, endColumn: 1, text: '' }));
     if (fileRules.some(hasPatterns)) textFiles.push({ ...file, rules: fileRules.filter(hasPatterns) });
   }
+
   const instructionLinkTarget = resolveInstructionFile(realRoot);
   for await (const [file, content] of readInBatches(changes, textFiles)) {
     if (!(await pace())) return undefined;

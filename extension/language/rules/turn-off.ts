@@ -34,6 +34,7 @@ export function prepareException(
   const isUnreadable =
     project.rules.problems.some(({ file }) => file === RULES_CONFIG_FILE) && oldConfig.getText() === '';
   if (isUnreadable || parseRulesConfig(oldConfig.getText()).problems.length > 0) return undefined;
+
   const exception = { rule: scope.rule, reason: REASON_PLACEHOLDER, paths: scope.paths };
   const newText = editRulesConfig(oldConfig.getText(), { list: 'exceptions', remove: [], add: exception });
   const index = newText.lastIndexOf(REASON_PLACEHOLDER);
@@ -41,6 +42,7 @@ export function prepareException(
   const edits = [
     TextEdit.replace(fullRange, newText.slice(0, index) + newText.slice(index + REASON_PLACEHOLDER.length)),
   ];
+
   const createFile = CreateFile.create(uri, { ignoreIfExists: true });
   const exists = openConfig !== undefined || project.configText !== undefined;
   return {

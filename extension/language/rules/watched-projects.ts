@@ -116,6 +116,7 @@ export class WatchedProjects {
     const today = getToday();
     if (cachedProject?.today === today) return cachedProject;
     this.unload(root);
+
     // Watch before reading, so that no change is missed.
     const watchers: RuleWatcher[] = [];
     const watch = (files: readonly string[]): void => {
@@ -124,11 +125,13 @@ export class WatchedProjects {
       watchers.push({ stop: watchFiles(files, () => this.reload(root)), hasChanged: () => readStamps() !== stamps });
     };
     const inProject = (file: string): string => path.join(root, file);
+
     this.ruleWatchers.set(root, watchers);
     watch([RULES_CONFIG_FILE, MAIN_INSTRUCTION_FILE].map(inProject));
     const folders = [FOLLOWED_RULES_DIR, ...listRuleFolderPaths(loadRulesConfig(root, []))];
     watch(folders.map(inProject).flatMap(listWatchedPaths));
     if (!this.gitWatchers.has(root)) this.watchGit(root);
+
     const realRoot = resolveExistingPart(root);
     const local = loadLocalRules(root);
     const rules = loadProjectRules(root, local);
