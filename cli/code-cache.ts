@@ -109,8 +109,10 @@ function compile(filename: string, argv: readonly string[]): vm.Script {
   const cacheName = getCacheName(argv);
   const useCache = path.isAbsolute(folder) && /^[a-z]{1,20}$/.test(cacheName);
   const file = path.join(folder, `${cacheName}-${computeDigest(buildId, '').toString('hex', 0, 8)}.v8`);
+
   const cachedData = useCache ? readCache(file, buildId) : undefined;
   const script = new vm.Script(readModuleSource(filename), { filename, cachedData });
+
   if (useCache && (cachedData === undefined || script.cachedDataRejected === true)) {
     const mayCreateFolder = !argv.some((argument) => NO_TRACE_ARGUMENTS.includes(argument));
     process.once('exit', (exitCode) => {

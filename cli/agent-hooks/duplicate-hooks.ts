@@ -37,6 +37,7 @@ export async function claimHookEvent(
   // Copilot CLI also runs the hooks for VS Code, but gets its text from Claude Code's.
   if (format === 'vscode' && input.format !== 'vscode') return false;
   if (input.sessionId === '') return true;
+
   const isPlugin = PLUGIN_VARIABLES.some((variable) => io.env[variable] !== undefined);
   const responderName = `${isPlugin ? 'plugin' : 'project'} ${format ?? 'auto'}`;
   // This state has its own lock, so that the second hook doesn't have to wait until the first one has finished.

@@ -54,12 +54,14 @@ async function selectAgentCommits<T extends Pick<CommitViolation, 'commit'>>(
   startedAt: number,
 ): Promise<T[]> {
   if (findings.length === 0) return [];
+
   const [unpushedCommits, replacedCommits] = await Promise.all([
     readCommitLog(root, ['HEAD', '--not', ...baselines, '--remotes']),
     baselines.length === 0
       ? []
       : readCommitLog(root, [`--max-count=${MAX_REPLACED_COMMITS}`, ...baselines, '--not', 'HEAD']),
   ]);
+
   // Amending, rebasing and cherry-picking recreate the user's commits, but keep their author time.
   const isAgentCommit = ({ authorTimeSeconds, message }: LoggedCommit): boolean => {
     const originalCommits = replacedCommits.filter((commit) => commit.authorTimeSeconds === authorTimeSeconds);

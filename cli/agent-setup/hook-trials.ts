@@ -73,11 +73,13 @@ export async function runTrial(trial: Trial, cwd: string, agentEnv: Env): Promis
   const [program = '', ...args] = trial.command;
   const isServer = args.includes('mcp');
   const env = { ...agentEnv, ...ENV_OVERRIDES, ...trial.env };
+
   // On Windows, `ctx` is a batch file.
   const child = spawn(program, args, { cwd, env, stdio: ['pipe', 'pipe', 'ignore'], shell: isWindows && isServer });
   for (const emitter of [child, child.stdin]) emitter.on('error', () => undefined);
   if (isServer) child.stdin.write(`${JSON.stringify(INITIALIZE_REQUEST)}\n`);
   else child.stdin.end(`${JSON.stringify(HOOK_INPUT)}\n`);
+
   try {
     for await (const line of createInterface({ input: child.stdout, signal: AbortSignal.timeout(START_TIMEOUT_MS) })) {
       const response = line.startsWith('{') ? tryParseJson(line) : undefined;

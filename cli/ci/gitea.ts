@@ -89,6 +89,7 @@ export function createGiteaHost({ env, signal }: Pick<ProgramIo, 'env' | 'signal
       const fields = { Do: repository.default_merge_style, head_commit_id: commit, merge_when_checks_succeed: true };
       // Gitea rejects a request to schedule a merge that is already scheduled.
       if (await isMergeScheduled(pullNumber)) await disableAutoMerge(pullNumber);
+
       for (let attempt = 0; attempt < MAX_MERGE_POLLS; attempt++) {
         const isAccepted = await api.call('POST', `/pulls/${pullNumber}/merge`, fields).then(
           () => true,

@@ -89,6 +89,7 @@ export function createGitHubHost({ env, signal }: Pick<ProgramIo, 'env' | 'signa
         mergeMethod: mergeMethod.toUpperCase(),
         expectedHeadOid: commit,
       };
+
       return queryGraphQl(ENABLE_AUTO_MERGE, input).then(
         () => false,
         onHubError(async (error) => {

@@ -85,15 +85,18 @@ function parseJsonInput(type: EntryType, text: string, source: string): Partial<
   const validNames = [...getTypeInfo(type).fields, 'body', 'id', 'section', 'priority', ...LIST_FIELDS];
   const properties: Record<string, string | readonly string[]> = {};
   const fields: Record<string, string> = {};
+
   for (const [name, value] of Object.entries(parseJson(text, source)) as [string, unknown][]) {
     if (name !== 'title' && !validNames.includes(name)) {
       const advice = `Valid fields are: title, ${validNames.join(', ')}.`;
       throw new HubError('bad_data', `${source}: a ${type} has no field "${sanitizeLine(name)}". ${advice}`);
     }
+
     const isList = LIST_FIELDS.includes(name);
     const texts = isList && Array.isArray(value) ? (value as unknown[]) : [value];
     if (!texts.every((item) => typeof item === 'string'))
       throw new HubError('bad_data', `${source}: "${name}" must be a string.`);
+
     const [firstText = ''] = texts;
     if (getTypeInfo(type).fields.includes(name)) fields[name] = firstText;
     else properties[name] = isList ? texts : firstText;

@@ -173,22 +173,20 @@ function formatPreview({ entries, skippedSources, notices, quietItems }: ImportR
 
 /** Prints the entries that were written, or that a dry run would write. */
 function printImportedEntries(entries: readonly ImportedEntry[], isDryRun: boolean, io: ProgramIo): void {
-  for (const { source, input, addedEntry } of entries.filter(
-    (entry) => entry.addedEntry.added || entry.addedEntry.updated,
-  )) {
+  const changedEntries = entries.filter(({ addedEntry }) => addedEntry.added || addedEntry.updated);
+  for (const { source, input, addedEntry } of changedEntries) {
     const file = sanitizeLine(path.relative(io.cwd, addedEntry.file));
     const action = addedEntry.updated ? `Updated ${input.type} in ${file}` : `Added ${input.type} to ${file}`;
     if (isDryRun) io.stdout(`--- ${sanitizeLine(source)} → ${file}\n\n${sanitizeBlock(renderInput(input))}\n\n`);
     else io.stdout(`${action}: ${sanitizeTitle(addedEntry.entry.title)} (from ${sanitizeLine(source)})\n`);
   }
+
   const { newCount, updatedCount, unchangedCount } = countEntries(entries);
-  const entryCountText = pluralize(newCount, 'entry', 'entries');
-  const extraCounts = `${updatedCount === 0 ? '' : `, ${updatedCount} updated`}${unchangedCount === 0 ? '' : `, ${unchangedCount} already imported`}`;
-  io.stdout(
-    isDryRun
-      ? `Would add ${entryCountText}${extraCounts}. Nothing was written.\n`
-      : `Added ${entryCountText}${extraCounts}.\n`,
-  );
+  const counts = [pluralize(newCount, 'entry', 'entries')];
+  if (updatedCount > 0) counts.push(`${updatedCount} updated`);
+  if (unchangedCount > 0) counts.push(`${unchangedCount} already imported`);
+  const countText = counts.join(', ');
+  io.stdout(isDryRun ? `Would add ${countText}. Nothing was written.\n` : `Added ${countText}.\n`);
 }
 
 /** Prints warnings. An informational remark that applies to several files is printed on a single line. */
@@ -197,11 +195,13 @@ function printWarnings({ quietItems, ...result }: ImportResult, showsOnlyNew: bo
     (skippedSource) => !showsOnlyNew || skippedSource.isError || !quietItems.has(skippedSource),
   );
   const notices = result.notices.filter((notice) => !showsOnlyNew || (notice.needsReview && !quietItems.has(notice)));
+
   const printWarning = (prefix: string, text: string): void => io.stderr(`ctx: ${prefix}: ${sanitizeLine(text)}\n`);
   for (const { source, reason, isError } of skippedSources)
     printWarning(`${isError ? '' : 'note: '}${sanitizeLine(source)}`, reason);
   for (const { source, text } of notices.filter(({ needsReview }) => needsReview))
     printWarning(`note: ${sanitizeLine(source)}`, text);
+
   const noticesByText = groupBy(
     notices.filter(({ needsReview }) => !needsReview),
     ({ text }) => text,
@@ -256,6 +256,7 @@ async function confirmImport(
   const { newCount, updatedCount } = countEntries(preview.entries);
   const changeCount = newCount + updatedCount;
   printText(formatPreview(preview));
+
   if (flags.dryRun === true) return false;
   if (changeCount === 0) {
     // With --share, previously imported entries may still need to be shared.
@@ -263,6 +264,7 @@ async function confirmImport(
     // A conflict is reported until an import has recorded it.
     return flags.share === true || (flags.yes === true && preview.conflicts.length > 0);
   }
+
   if (flags.yes === true) return true;
   const writeSummary = `${pluralize(changeCount, 'entry', 'entries')} to ${sanitizeLine(path.relative(io.cwd, contextDir))}`;
   if (io.stdinIsTty && io.stderrIsTty && flags.json !== true)

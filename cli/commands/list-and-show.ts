@@ -218,10 +218,12 @@ async function markShown(catalog: Catalog, sequence: number, { notes }: EntryNot
 async function runShowLink(id: string, options: JsonFlag, { io }: IoContext): Promise<void> {
   const resolved = await resolveEntryOrGuide(id, options, { io });
   if (!('entry' in resolved)) return (await import('./show-guide')).showGuideLink(resolved, options, io);
+
   const { entry: newestEntry, catalog } = resolved;
   const sequence = requireEntryNumber(newestEntry);
   const { loadLinkedHub } = await import('../../core/client/catalog/entry-links');
   const hub = await loadLinkedHub(catalog.reader, io.env);
+
   const { number = sequence, first_id: firstId, newer_version: newerVersion, title } = newestEntry;
   const plainTitle = toPlainTitle(newerVersion?.title ?? title);
   const stableText = formatEntryLink(hub, number, plainTitle, firstId, resolved.heading);

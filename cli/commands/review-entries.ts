@@ -291,11 +291,13 @@ async function listEntriesWithoutQuestions(
       entry.stage !== 'obsolete' && entry.isRecord !== true && getField(entry.content, 'questions') === undefined,
   );
   const shownEntries = matchingEntries.slice(0, limit);
+
   if (json === true) {
     const entries = shownEntries.map(({ id, type, title, content }) => ({ id, type, title, content }));
     io.stdout(formatJsonOutput('questions', { entries, left: matchingEntries.length - shownEntries.length }));
     return;
   }
+
   for (const { id, content } of shownEntries) io.stdout(`${id}\n${sanitizeBlock(content)}\n\n`);
   if (matchingEntries.length === 0) io.stderr('Every entry has questions.\n');
   else io.stderr(`Showing ${shownEntries.length} of ${matchingEntries.length} entries without questions.\n`);

@@ -97,12 +97,14 @@ function formatTerminalGuide(hit: Hit<GuideView>, position: number, style: Termi
   const { headings, lines, line } = findGuidePassage(hit, position);
   const title = toSingleLine(hit.entry.title);
   const label = hit.entry.facts?.deprecated ? `[${DEPRECATED_LABEL}] ` : '';
+
   const room = Math.max(MIN_HEADING_WIDTH, style.width - measureWidth(`${label} · ${title}`));
   // The innermost heading says the most, so the outer ones give way.
   const paths = headings.map((_, index) => headings.slice(index).join(' › '));
   const heading = paths.find((path) => measureWidth(path) <= room) ?? fitToWidth(paths.at(-1) ?? '', room);
   const titleParts: RowPart[] =
     heading === '' || heading === title ? [[title, 'bold']] : [[heading, 'bold'], [` · ${title}`]];
+
   const details = [...listGuideDetails({ changed: hit.entry.changed }), ...describeFacts(hit.entry.facts)];
   return (
     formatRow([[label, 'yellow'], ...titleParts], style) +

@@ -72,10 +72,12 @@ function renderVersion(
 /** A note's text is indented, so that it can't imitate the line that says who wrote another. */
 function renderNotes({ notes, omitted }: EntryNotes, style: TerminalStyle): string[] {
   if (notes.length === 0) return [];
+
   const textIndent = INDENT + INDENT;
   const textStyle = { ...style, width: style.width - textIndent.length };
   const lines = [paint('Flags and answers', 'bold', style)];
   if (omitted > 0) lines.push(INDENT + paint(describeOmittedNotes(omitted), 'dim', style));
+
   for (const note of notes) {
     const heading = joinDetails([
       describeNote(note),

@@ -36,6 +36,7 @@ async function findTaskId(checkout: Checkout, text: string, verb: string, state:
     const id = await findOwnId(checkout, text, `task ${verb}`);
     return (await listTasks()).find((task) => task.id === id)?.id;
   };
+
   // Looking up an identifier may sync, which words don't need. A number may also be a word in another task's title.
   const isNumber = /^#?\d+$/.test(text.trim());
   const numberedId = isNumber ? await findByIdentifier().catch(onHubError(() => undefined)) : undefined;

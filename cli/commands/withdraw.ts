@@ -23,6 +23,7 @@ async function withdrawDraft(reference: string, flags: WithdrawFlags, { io }: Co
   const id = await requireOwnId(checkout, reference, 'withdraw', io);
   const plan = await checkout.plan({ kind: 'withdraw draft', id, branch: flags.branch });
   await checkout.withdrawDraft(plan);
+
   const { draft } = plan;
   const retirements = plan.steps.slice(1).map((step) => ({ id: step.id, title: step.title }));
   const version = plan.steps[0]?.version;

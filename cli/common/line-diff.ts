@@ -9,6 +9,7 @@ const toLines = (text: string): string[] => (text === '' ? [] : text.split(/(?<=
 export function formatLineDiff(oldText: string, newText: string): string {
   const oldLines = toLines(oldText);
   const newLines = toLines(newText);
+
   // Leave out the common start and end, or a change that is too large to compare would print the whole file.
   let start = 0;
   let oldEnd = oldLines.length;
@@ -18,6 +19,7 @@ export function formatLineDiff(oldText: string, newText: string): string {
     oldEnd--;
     newEnd--;
   }
+
   return compareLines(oldLines.slice(start, oldEnd), newLines.slice(start, newEnd))
     .filter(({ kind }) => kind !== 'unchanged')
     .map(({ kind, text }) => `  ${kind === 'added' ? '+' : '-'} ${sanitizeBlock(text.replace(/\r?\n$/, ''))}\n`)

@@ -21,6 +21,7 @@ export async function offerToRestore(
 ): Promise<readonly string[]> {
   const replacedEntries = await checkout.listSuperseded(replacementIds);
   if (replacedEntries.length === 0) return [];
+
   const titles = replacedEntries.map(({ entry }) => `"${sanitizeTitle(entry.title)}"`);
   const question = `It replaced ${titles.join(' and ')}. Make ${titles.length === 1 ? 'that' : 'those'} current again?`;
   if ((await prompter?.confirm(question)) !== true) {
@@ -30,6 +31,7 @@ export async function offerToRestore(
       );
     return replacedEntries.map(({ id }) => id);
   }
+
   for (const { id, title, unshared } of await checkout.restore(replacementIds, !shouldShare))
     io.stdout(
       `Current again: ${sanitizeTitle(title)}${unshared ? ` (to share it: ${shellCommand`ctx share --id ${id}`})` : ''}\n`,

@@ -95,8 +95,10 @@ function toParts(
     const { type, raw } = token;
     const start = end;
     end += raw.length;
+
     const documentParts = style.isDocument ? toDocumentParts(token, style, depth, color) : undefined;
     if (documentParts !== undefined) return documentParts;
+
     if (type === 'strong' || type === 'em' || type === 'del') {
       const { text = '' } = token as InlineText;
       const mark = raw.slice(0, (raw.length - text.length) / 2);
@@ -104,11 +106,13 @@ function toParts(
       const parts = toParts(token, style, depth + 1, INLINE_COLORS[type] ?? color);
       return isFieldLabel(source, start) ? parts : [[mark, color], ...parts, [mark, color]];
     }
+
     if (
       (type === 'link' || type === 'image') &&
       isWrittenAsLink(token as Tokens.Link, source[start - 1], style.isDocument)
     )
       return toLinkParts(toParts(token, style, depth + 1, color), token as Tokens.Link, type === 'image');
+
     // A backslash at the end of a line continues a shell command, unless it follows a word directly.
     if (type === 'br') return [[style.isDocument && source[start - 1] !== ' ' ? '\n' : raw, color]];
     return [toPart(raw, type === 'codespan' ? 'cyan' : color)];

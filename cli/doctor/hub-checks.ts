@@ -153,6 +153,7 @@ async function reachHub(connection: Connection, { env, signal }: ProgramIo): Pro
       openSession({ address, token, trust, hubId, move, signal }),
     ).catch(onHubError((error) => error)),
   );
+
   for (const [index, attempt] of attempts.entries()) {
     const session = await attempt;
     if (!(session instanceof HubError)) {

@@ -80,12 +80,14 @@ export async function checkKeyFile({ env }: ProgramIo): Promise<CheckResult> {
   const displayPath = sanitizeLine(userKeyPath(env));
   const stats = await fsp.lstat(userKeyPath(env)).catch(() => undefined);
   if (stats === undefined) return okResult('not created yet (created on first registration)');
+
   if (!stats.isFile() || stats.size !== KEY_BYTES)
     return failedResult(
       `${displayPath} is not a valid ${KEY_BYTES}-byte key`,
       'Register again: ctx connection register.',
       'config',
     );
+
   if (!isOpenToOthers(stats.mode)) return okResult(displayPath);
   return failedResult(
     `${displayPath} is readable by other users on this machine`,

@@ -34,10 +34,12 @@ function checkClocks(providerDate: string | null, hubOffsetMs: number): CheckRes
       'Sync both clocks with NTP.',
     );
   }
+
   const offsetsMs = { "the hub's": hubOffsetMs - providerOffsetMs, "this machine's": -providerOffsetMs };
   const [clockOwner, offsetMs = 0] =
     Object.entries(offsetsMs).find(([, ms]) => Math.abs(ms) > MAX_CLOCK_OFFSET_MS) ?? [];
   if (clockOwner === undefined) return okResult("both clocks match the provider's");
+
   const offsetText = `${Math.round(Math.abs(offsetMs) / 1_000)} s ${offsetMs > 0 ? 'ahead of' : 'behind'}`;
   return failedResult(`${clockOwner} clock is ${offsetText} the provider's`, 'Sync the clock with NTP.', 'config');
 }
@@ -64,6 +66,7 @@ async function checkClientId(provider: openid.Configuration, settings: ProviderS
 function checkRedirect({ status, headers }: Response, settings: ProviderSettings, redirectUri: string): CheckResult {
   const location = headers.get('location') ?? '';
   const registeredUri = settings.redirect_uri;
+
   if (location.startsWith(`${redirectUri}?`)) {
     const parameters = new URL(location).searchParams;
     const code = parameters.get('error') ?? 'login_required';
@@ -75,6 +78,7 @@ function checkRedirect({ status, headers }: Response, settings: ProviderSettings
       'config',
     );
   }
+
   if (status < 400 && !/[/?&]error\b/.test(location))
     return skippedResult(`the provider checks ${registeredUri} only after a user has signed in`);
   const advice = `Register it for the client. If the provider needs a fixed port, set --sso-redirect-uri.`;

@@ -211,6 +211,7 @@ export async function findImportedFiles(
 export async function findSourceFiles(paths: ProjectPaths, requestedPaths: readonly string[], cwd: string) {
   const allFiles = requestedPaths.length === 0 ? [...(await findDefaultFiles(paths))] : [];
   for (const name of requestedPaths) allFiles.push(...(await expandPath(path.resolve(cwd, name), paths.root)));
+
   const filesByPath = new Map<string, SourceFile>();
   for (const { file, link, isNamed, isIgnored = false, skipReason } of allFiles) {
     const type = ENTRY_TYPES.find((entryType) => paths.files[entryType] === file);
@@ -219,6 +220,7 @@ export async function findSourceFiles(paths: ProjectPaths, requestedPaths: reado
       (type !== undefined && !willMove) ||
       [paths.hubDir, paths.entriesDir].some((folder) => file.startsWith(folder + path.sep));
     if (isAlreadyInContext && isNamed) throw new HubError('usage', `${file} is already in this project's .context.`);
+
     const displayedFile = willMove ? getHandwrittenPath(file) : (link ?? file);
     const source = toRelativePath(paths.root, displayedFile);
     if (!isAlreadyInContext && !filesByPath.has(file))

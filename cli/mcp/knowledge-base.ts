@@ -74,10 +74,12 @@ export class KnowledgeBase {
     const onWarning = this.warnOnce;
     const reader = await resolveReaderProject(paths, env);
     const { isCurrent, failure } = await sync(reader);
+
     const project = await readProjectName(paths, env, onWarning);
     const connectionProblem = await describeMissingConnection(reader, env);
     const readSyncTime = async () => (await readSyncProgress(reader, env).catch(onHubError(() => undefined)))?.at;
     const ageNote = describeCacheAge(isCurrent ? new Date().toISOString() : await readSyncTime());
+
     return {
       catalog: new Catalog({ paths, project, reader, cwd: directory, env, onWarning }),
       connectionProblem,

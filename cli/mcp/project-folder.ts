@@ -76,8 +76,10 @@ export function createProjectResolver(
         `Folder ${optionFolder} does not exist. Fix --project in the MCP server configuration.`,
       );
     }
+
     const claudeProjectDir = await findFolder([env['CLAUDE_PROJECT_DIR'] ?? '']);
     if (claudeProjectDir !== undefined) return claudeProjectDir;
+
     const roots = (await listRoots()).flatMap(toLocalFolder);
     const openFolders = [...roots, ...splitFolderList(env['WORKSPACE_FOLDER_PATHS'])];
     const folder = (await findFolder(openFolders)) ?? cwd;
@@ -87,6 +89,7 @@ export function createProjectResolver(
       const repository = [env['CLAUDE_PROJECT_DIR'] ?? '', ...openFolders, cwd].find(isInRepository);
       if (repository !== undefined) return repository;
     }
+
     // On a machine that has joined a hub, agents can read entries even when they aren't running in a project.
     if (await requireReadableProject(folder, env).catch(onHubError(() => undefined, 'config'))) return folder;
     throw new HubError('config', `${cwd} is not in a project. Pass your project's path in the "folder" argument.`);

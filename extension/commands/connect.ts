@@ -154,6 +154,7 @@ export async function followInvitation(app: App, invitation: string): Promise<vo
 async function offerOrphanedEntries(project: Project, origin: string): Promise<void> {
   const orphanedEntries = (await findOrphanedOutboxes(project.folder, origin)).flatMap(({ entries }) => entries);
   if (orphanedEntries.length === 0) return;
+
   const items = orphanedEntries.map((entry) => ({
     label: toMessageText(getTitle(entry.content)),
     description: entry.type,
@@ -162,6 +163,7 @@ async function offerOrphanedEntries(project: Project, origin: string): Promise<v
   const title = 'These entries were queued by a previous connection or another user. Share them now?';
   const pickedItems = (await pickMany(items, { title })) ?? [];
   if (pickedItems.length === 0) return;
+
   const checkout = await openEditorCheckout(project.paths);
   const { outcomes } = await checkout.change({ kind: 'resend', entries: pickedItems.map(({ entry }) => entry) });
   for (const outcome of outcomes)

@@ -60,6 +60,7 @@ async function writeEdit(
   const foundItem = await checkout.findItem(original.id);
   if (foundItem?.location === undefined)
     throw new HubError('bad_data', "The entry is no longer in the project's files. It may be on another branch.");
+
   const item = await checkout.findItemToEdit(original.id);
   const textInFile = item.location?.text ?? '';
   const documentInFile = toEntryDocument(type, textInFile);
@@ -68,6 +69,7 @@ async function writeEdit(
     const mayOverwrite = await confirmOverwritingFile(file, item.title, documentInFile);
     if (!mayOverwrite) return undefined;
   }
+
   await checkout.change({ kind: 'edit', item, text: fromEntryDocument(type, textInFile, text) });
   if (hasColorCodes(text) && text !== documentInFile) void showWarning(COLOR_CODES_NOTICE);
   return { id: item.id, type, title: parseNewDocument(type, text).title, originalText: item.content };

@@ -244,14 +244,17 @@ export async function unfollowRules(app: App, argument: unknown): Promise<void> 
     showNoSources();
     return;
   }
+
   const chosenSource = await chooseOne(sources, 'Select a source to unfollow', ({ state, name }) => ({
     label: name,
     description: state.project.name,
   }));
   if (chosenSource === undefined) return;
+
   const { state, name } = chosenSource;
   const detail = `Its rules, and your exceptions to them, will be removed from ${state.project.name}.`;
   if (!(await showConfirmation(`Stop following ${name}?`, detail, 'Unfollow'))) return;
+
   for (const warning of await app.rules.operations.call('unfollow', state.project.id, name)) void showWarning(warning);
   await state.reload();
   showSuccess(`Stopped following ${name}`);

@@ -70,6 +70,7 @@ export async function chooseSubscriptions(_: App, project: Project): Promise<voi
     placeholder: 'Select the entry types to receive from other projects',
   });
   if (pickedItems === undefined) return;
+
   const connection = await requireConnection(project.paths, env);
   await replaceConnection(project.paths, env, connection, {
     ...connection,
@@ -113,6 +114,7 @@ export async function copyDiagnostics({ context, hub, projects }: App): Promise<
   const { address, pid, version, started_at, degraded } = runningHub ?? {};
   const { configuration } = (context.extension.packageJSON as Manifest).contributes;
   const settingNames = configuration.flatMap(({ properties }) => Object.keys(properties));
+
   const lines = [
     `ctx Hub ${hub.version}`,
     `${vscode.env.appName} ${vscode.version}, Node ${process.version}, ${os.platform()} ${os.arch()}`,
@@ -123,6 +125,7 @@ export async function copyDiagnostics({ context, hub, projects }: App): Promise<
     ...projects.all.flatMap((project) => describeConnection(project).map(([label, value]) => `${label}: ${value}`)),
     ...settingNames.map((name) => `${name}: ${JSON.stringify(vscode.workspace.getConfiguration().get(name))}`),
   ];
+
   await vscode.env.clipboard.writeText(lines.join('\n'));
   showSuccess('Diagnostics copied');
 }

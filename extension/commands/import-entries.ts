@@ -109,12 +109,14 @@ export async function offerImported(app: App, project: Project, result: ImportRe
   const ids = new Set(listChangedEntries(result).map(({ id }) => id));
   void showIgnoredWarning(project.paths, Object.values(project.paths.files));
   await project.refreshShares();
+
   const summary = `Imported ${formatCounts(listChangedEntries(result)) || 'nothing'} into ${name}`;
   const offerToShare = async (): Promise<void> => {
     if (project.connection === undefined) return;
     const title = `${summary}. Select the ones to share`;
     await showShareChecklist(app, [project], { title, includes: ({ id }) => ids.has(id), emptyMessage: summary });
   };
+
   showSuccess(summary);
   if (project.connection !== undefined) return offerToShare();
   const actions = createConnectActions(project).map(({ title, run }) => ({

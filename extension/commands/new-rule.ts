@@ -125,6 +125,7 @@ export async function newRule(app: App): Promise<void> {
   const isCode = editor !== undefined && isCodeFile(editor.document.uri);
   const pattern = isCode ? suggestPattern(editor.document.getText(editor.selection)) : '';
   const globs = isCode ? [suggestGlob(editor.document.uri.fsPath)] : [];
+
   const project = await chooseTrustedProject(app);
   if (project === undefined) return;
   const title = await vscode.window.showInputBox({

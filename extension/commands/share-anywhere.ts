@@ -110,6 +110,7 @@ async function listEarlierItems(app: App): Promise<ShareItem[]> {
     iconPath: new vscode.ThemeIcon('edit'),
     run: () => app.documents.show(document),
   }));
+
   const isAnyConnected = app.projects.all.some(({ connection }) => connection !== undefined);
   if (!isAnyConnected) return items;
   const checklist = {

@@ -38,12 +38,15 @@ async function reviewAndShare(app: App, project: Project, name: string, answered
   const [step] = plan.steps;
   if (step?.version === undefined)
     throw step?.refusal === undefined ? new Error('expected a version') : toError(step.refusal);
+
   const {
     question,
     version: { content },
   } = step;
   if (question !== undefined && question !== answered && !(await confirmStep(project, question, step))) return;
   if (!(await confirmShare(app, project, name, { content, previous }))) return;
+
+  // The rule or its shared version may have changed during the review. If so, the user reviews it again.
   const [latestStep] = (await operations.call('planShare', project.id, name)).plan.steps;
   const isUnchanged = latestStep?.version?.content === content && [undefined, question].includes(latestStep.question);
   if (isUnchanged)

@@ -42,10 +42,12 @@ export async function signInToHub(address: PublicAddress): Promise<JoinedHub | u
   const addressList = toMessageText(address.addresses.join(', '));
   const progress = { location: vscode.ProgressLocation.Window, title: `Contacting ${addressList}` };
   const settings = await vscode.window.withProgress(progress, () => fetchSignInSettings(address));
+
   const detail =
     `Your browser opens ${requireProvider(settings).issuer}. Continue only if this is your team's hub. ` +
     'It learns your name and email address, and everyone on it can read the entries you share.';
   if (!(await showConfirmation(`Sign in to the hub at ${addressList}?`, detail, 'Sign In'))) return undefined;
+
   try {
     const hub = await signInWithBrowser(address, settings, { env: process.env, showBrowser });
     showSuccess(`Signed in to ${addressList} as ${hub.client}`);

@@ -105,6 +105,7 @@ class ProjectWatcher implements vscode.Disposable {
       });
       this.diagnostics.set(vscode.Uri.file(path.join(paths.root, change.source)), [diagnostic]);
     }
+
     if (changes.length === 0) return this.statusItem.hide();
     this.statusItem.text = `$(sync) ${pluralize(changes.length, 'imported file')} changed`;
     this.statusItem.tooltip = `Update the entries that ${name} has imported from ${changes.length === 1 ? 'it' : 'them'}.`;

@@ -49,11 +49,13 @@ export async function startDecision(
   const { values = {}, predecessor } = options;
   const predecessorTitle = predecessor?.title ?? '';
   const predecessorName = predecessor?.label ?? toPlainTitle(predecessorTitle, 60);
+
   const typing = new EarlyTyping(getQuestion('decision', 'title'), saved);
   try {
     let title = values['title'];
     title ??= await typing.askTitle(`Replace ${predecessorName}`);
     if (title === undefined) return;
+
     const optionsWithTitle = { ...options, values: { ...values, title } };
     const place = await placeDecision(project, optionsWithTitle, typing);
     if (place === undefined) return;
@@ -79,14 +81,17 @@ export async function placeDecision(
   const about = code?.file === undefined ? [] : [code.file];
   const replaces = predecessor === undefined ? undefined : [{ id: predecessor.id }];
   const entry = { title, fields, about, replaces };
+
   const checkout = await openEditorCheckout(project.paths);
   const place = await choosePlace(checkout, entry, typing);
   if (place === undefined) return undefined;
+
   const { folder, isNewChoice } = place;
   if (folder !== undefined) {
     const record = await addRecord(project, checkout, folder, entry);
     await openNewRecord(record.file, typing);
   }
+
   if (isNewChoice === true) await checkout.saveDecisionPlace(folder);
   if (folder === undefined) return 'context';
   await project.refreshRecords();

@@ -143,6 +143,7 @@ export class FeedController {
   async markProjectRead(origin: string, lastSequences: ReadonlyMap<SourceId, number>): Promise<void> {
     const marked = new Map<SourceId, readonly ArrivedEntry[]>();
     const forYouKeys = new Set(this.model.forYouRows.map(({ entry }) => entryKey(entry)));
+
     for (const project of this.projects.readers) {
       const upToSequence = lastSequences.get(project.id) ?? 0;
       if (upToSequence <= 0) continue;
@@ -155,6 +156,7 @@ export class FeedController {
         unread.filter((entry) => !forYouKeys.has(entryKey(entry))),
       );
     }
+
     this.model.markRead([...marked.values()].flat());
     await this.saveManyMarks(marked);
   }

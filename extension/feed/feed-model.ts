@@ -512,6 +512,7 @@ export class FeedModel {
       isLoaded(item) ? this.getArrival(item) : toArrival(item.entry);
     const items = [...rows, ...unloaded].filter(({ entry }) => !layout.isFolded(entry));
     const allGroups = groupArrivals(items, getArrival, layout, now);
+
     const uncountedPeriods = this.listUncountedPeriods();
     const groups = allGroups
       .slice(0, countFillingGroups(allGroups, layout))

@@ -157,11 +157,13 @@ function buildSelection(
 ): FeedSelection {
   const { kinds, projects, hidden, unreadOnly } = filter;
   const otherProjects = projects.length === 0 ? [] : [...counts.keys()].filter((name) => !projects.includes(name));
+
   const isUnread = createUnreadTest(mark, reader);
   const isSelected = (entry: ArrivedEntry): boolean => {
     if (!unreadOnly) return true;
     return isUnread(entry) || openedKeys.has(entryKey(entry));
   };
+
   return {
     stepSize: STEP_SIZE,
     kinds: kinds.length === 0 ? undefined : kinds,

@@ -33,11 +33,13 @@ export async function pickGuideInFolder(
     .filter(({ path }) => path.startsWith(folder.path))
     .toSorted((a, b) => compareNaturally(a.path, b.path))
     .map((guide) => toItem(guide, folder.path));
+
   const name = toMessageText(`${folder.project}/${folder.path}`);
   if (items.length === 0) {
     void showInfo(`Couldn't list the guides in ${name}. They may have moved, or the hub may be offline.`);
     return undefined;
   }
+
   const title = `Guides in ${escapeLine(`${folder.project}/${folder.path}`)}`;
   const item = await vscode.window.showQuickPick(items, { title, matchOnDescription: true });
   return item && { ...folder, path: item.guide.path, title: item.guide.title };

@@ -33,12 +33,14 @@ const LATER_VERSION_WAIT_MS = 300;
 export async function readGuide(projects: WorkspaceProjects, { source, project, path, isLocal }: GuideAddress) {
   const reader = await findReader(projects, source);
   if (reader === undefined) return undefined;
+
   const catalog = reader.openCatalog();
   const access = await readAccess(reader, 'guide-search');
   if (isLocal) {
     const guide = (await catalog.loadGuides())?.find(path);
     return guide && { guide, catalog, access, pages: await loadCheckoutPages(catalog) };
   }
+
   if (access === undefined) throw new HubError('config', "This folder isn't connected to a hub.");
   if (access.state === 'off' || access.state === 'unanswered')
     throw new HubError('config', "Other projects' guides are turned off.");

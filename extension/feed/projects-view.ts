@@ -278,11 +278,13 @@ export class ProjectsView implements vscode.Disposable {
     const isOpenGuide = (node: ProjectsNode): boolean =>
       node.kind === 'guide' && node.path === path && node.guide.isLocal === isLocal && node.guide.project === origin;
     if (this.tree.selection.some(isOpenGuide)) return;
+
     await this.guides.waitFor(source);
     const project = this.listProjects().find(({ id }) => id === this.getProjectId(source, origin));
     if (project === undefined) return;
     await this.guides.waitFor(project.source, origin);
     await this.reload();
+
     let node: ProjectsNode | undefined = project;
     while (node !== undefined && isParent(node)) {
       const parent: ParentNode = node;
@@ -429,6 +431,7 @@ export class ProjectsView implements vscode.Disposable {
   private async reload(): Promise<void> {
     await this.guides.updateContext();
     if (!this.tree.visible) return;
+
     const parents: ParentNode[] = this.listProjects();
     try {
       // The list grows during this loop.
@@ -441,6 +444,7 @@ export class ProjectsView implements vscode.Disposable {
     } catch (error) {
       this.log.warn(`can't reload the Projects view: ${getErrorMessage(error)}`);
     }
+
     const changedNodes = this.treeChanges.findChanged();
     if (changedNodes?.length !== 0) this.changeEmitter.fire(changedNodes);
   }

@@ -21,6 +21,7 @@ export async function loadReadState(root: string): Promise<LoadedReadState | und
   const page = catalog && (await loadUserFeed(catalog, { limit: 0, listsMentions: true }));
   const mark = await loadReadMark(paths, env);
   if (connection === undefined || page === undefined || mark === undefined) return undefined;
+
   const { answers, mentions, reader } = page;
   return {
     markFile: getReadMarksPath(env, connection.hub_id),

@@ -40,12 +40,14 @@ export class TreeChanges<Node extends object> {
   findChanged(parent?: Node): Node[] | undefined {
     const shown = this.shownChildren.get(parent);
     if (shown === undefined) return parent && [];
+
     const current = this.describeChildren(parent);
     const listKeys = (nodes: typeof shown): unknown[] => nodes.map(({ key }) => key);
     if (!isDeepStrictEqual(listKeys(shown), listKeys(current))) {
       this.forget(parent);
       return undefined;
     }
+
     return shown.flatMap((child, index) => {
       const { node, appearance } = current[index] ?? child;
       Object.assign(child.node, node);

@@ -196,11 +196,13 @@ export class WhatsNewCards implements WhatsNewSource {
     const { label } = this.services.view.getTreeItem(row);
     const title = textToHtml(typeof label === 'string' ? label : '');
     const byline = textToHtml(details.filter((detail) => detail !== undefined).join(' · '));
+
     const steps = this.listSteps(row);
     const stepButtons =
       row.kind === 'document'
         ? '<div class="steps"><button type="button" class="primary" data-action="open">Continue Writing</button></div>'
         : renderSteps(steps);
+
     return [
       renderReason('own', reason),
       `<h3 class="title"><button type="button" class="open" data-action="open">${title}</button></h3>`,

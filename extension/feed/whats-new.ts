@@ -71,6 +71,7 @@ class WhatsNewPage {
         .run(() => this.update())
         .catch((error: unknown) => log.warn(`can't update What's New: ${getErrorMessage(error)}`)),
     );
+
     this.model = view.model;
     this.cards = new WhatsNewCards(services, (fence) => this.highlight(fence));
     this.forYou = new ForYouList((row) => this.cards.renderRow(row));
@@ -78,6 +79,7 @@ class WhatsNewPage {
       this.needsRendering = true;
       updates.request();
     };
+
     const listeners = vscode.Disposable.from(
       panel.webview.onDidReceiveMessage((message: PageMessage) => this.receive(message)),
       panel.onDidChangeViewState(() => {
@@ -98,6 +100,7 @@ class WhatsNewPage {
       updates.close();
       listeners.dispose();
     });
+
     panel.iconPath = vscode.Uri.joinPath(services.extensionUri, 'media', 'icon.png');
     panel.webview.options = WEBVIEW_OPTIONS;
     panel.webview.html = toHtmlDocument('<main class="whats-new"></main>', WHATS_NEW_SCRIPT, WHATS_NEW_STYLE);

@@ -236,6 +236,7 @@ export class HubService {
     // Never downgrade a newer hub that another editor started, because this version might not be able to read its data.
     if (alreadyOffered || !isOlderVersion(version, this.version)) return;
     await this.context.globalState.update(RESTART_OFFERED_KEY, this.version);
+
     const mismatch = `The local hub is running version ${version}, but the extension is version ${this.version}.`;
     // Without its options, an open hub would come back private and unprotected.
     if (!isPrivate && (await readSavedStart(this.dataDir)) === undefined)

@@ -92,16 +92,18 @@ async function startOnce(
   options.log(shellCommand`starting: ctx ${args}`);
   const { code, stderr } = await runCtx(script, args, START_TIMEOUT_MS, undefined, env);
   if (code === 0 && stderr !== '') options.log(stderr.trim());
+
   // Another window may have started the hub first, and that hub may not be ready yet.
   const isStarting = code === 0 || code === ERROR_CODE_INFO.locked.exit;
   const runningHub = await findRunningHub(dataDir, isStarting ? RESPONSE_TIMEOUT_MS : 0);
   if (runningHub !== undefined) await recordStartedHub(home, { dataDir, nonce: runningHub.nonce });
   if (runningHub !== undefined || (code !== 0 && !(await isPortFree(port)))) return runningHub;
+
   const fallbackReason = code === 0 ? 'it is not responding' : `it exited with code ${code}`;
-  throw new HubError(
-    'unreachable',
-    `The local hub did not start: ${stderr.trim() === '' ? fallbackReason : stderr.replaceAll(/^ctx: (?:reusing .*\n)?/gm, '').trim()}`,
-  );
+  // Remove each line's "ctx: " prefix, and the notice about reused options, which isn't the reason.
+  const errorText = stderr.replaceAll(/^ctx: (?:reusing .*\n)?/gm, '').trim();
+  const reason = stderr.trim() === '' ? fallbackReason : errorText;
+  throw new HubError('unreachable', `The local hub did not start: ${reason}`);
 }
 
 /** Returns the port that teammates know. A hub that an older version stopped has left it only in the audit log. */
@@ -177,10 +179,12 @@ export async function restartWithSemanticSearch(isOn: boolean, options: LocalHub
       advice,
     });
   }
+
   const env = (await mayInheritHost(dataDir)) ? {} : { CTX_HUB_HOST: undefined };
   await stopLocalHub(options);
   const args = ['hub', 'start', '--daemon', '--port', String(hub.port), '--data-dir', dataDir, flag];
   const restartedHub = (await startOnce(args, hub.port, options, env)) ?? (await ensureLocalHub(options));
+
   const alert = (await readLocalStatus(dataDir, restartedHub)).troubles?.find(({ name }) => name === 'semantic_search');
   if (alert !== undefined) throw new HubError('unreachable', alert.what, { advice: alert.next });
 }
@@ -229,10 +233,12 @@ export async function runCtx(
       timeout: timeoutMs,
       windowsHide: true,
     });
+
     let stdout = '';
     let stderr = '';
     child.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text));
     child.stderr.setEncoding('utf8').on('data', (text: string) => (stderr += text));
+
     child.once('error', reject);
     child.once('exit', (code) => {
       const finish = (): void => resolve({ code, stdout, stderr });

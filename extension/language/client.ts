@@ -77,9 +77,11 @@ class DeferredDiagnostics implements vscode.Disposable {
       this.latestByUri.delete(uri.toString());
       return show(uri, diagnostics);
     }
+
     this.latestByUri.set(uri.toString(), { diagnostics, show });
     const editor = vscode.window.activeTextEditor;
     if (editor?.document.uri.toString() !== uri.toString()) return show(uri, diagnostics);
+
     const { document, selection } = editor;
     const cursorEntryStart = findEntryStart(document, selection.active.line);
     const isDeferred = ({ code, range }: vscode.Diagnostic): boolean =>
@@ -141,6 +143,7 @@ export class LanguageService implements vscode.Disposable {
       true,
       true,
     );
+
     this.client = new LanguageClient(
       'ctxHub',
       'ctx Hub',
@@ -179,6 +182,7 @@ export class LanguageService implements vscode.Disposable {
         },
       },
     );
+
     const sendTrust = (): Promise<void> => this.send(TRUST_NOTIFICATION, readTrust());
     const startIfNeeded = (): void => this.startFor(vscode.workspace.textDocuments);
     this.listeners = vscode.Disposable.from(
@@ -203,6 +207,7 @@ export class LanguageService implements vscode.Disposable {
         this.rulesEmitter.fire(undefined);
       }),
     );
+
     startIfNeeded();
   }
 

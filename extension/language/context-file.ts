@@ -23,12 +23,14 @@ export function classifyContextFile(file: string): ContextFileKind | undefined {
   const path = file.replaceAll('\\', '/');
   const index = path.lastIndexOf('/.context/');
   if (index === -1) return undefined;
+
   const pathInContext = path.slice(index + '/.context/'.length);
   const [topFolder, folder = '', ...rest] = pathInContext.split('/');
   if (topFolder === 'entries') {
     const type = isEntryFileName(rest.at(-1) ?? '') ? TYPES_BY_PLURAL.get(folder) : undefined;
     return type && { root: path.slice(0, index), type, role: 'own' };
   }
+
   const match = ENTRY_FILE.exec(pathInContext);
   const type = match === null ? undefined : TYPES_BY_PLURAL.get((match[2] ?? '').toLowerCase());
   if (match === null || type === undefined) return undefined;

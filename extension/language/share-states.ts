@@ -68,6 +68,7 @@ export function lensTitle(share: SavedShare | undefined, sha256: string): string
   const { newerVersion } = share ?? {};
   const name = newerVersion === undefined ? 'a newer version' : formatVersionName(newerVersion);
   const newerTitle = `${newerVersion?.draft === undefined ? 'Newer version' : 'Draft'}: ${name}`;
+
   const titles: Readonly<Record<ShareState, string>> = {
     local: 'Share',
     pending: 'Queued',

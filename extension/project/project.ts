@@ -111,6 +111,7 @@ export class OpenProject {
     this.id = paths.root;
     this.storedName = name;
     this.logInfo = (message) => services.log.info(`${name}: ${message}`);
+
     this.recordWatcher = new RecordWatcher(paths.root, {
       openCatalog: () => this.openCatalog(),
       log: this.logInfo,
@@ -119,6 +120,7 @@ export class OpenProject {
         void this.refreshShares();
       },
     });
+
     this.watchers = [
       this.recordWatcher,
       watchFolder(paths.contextDir, '{*.md,entries/**,rules/**/*.md}', () => this.refresh()),
@@ -265,6 +267,7 @@ export class OpenProject {
     const previousFolder = await findPreviousFolder(this.paths, env);
     await this.showDisconnected({ kind: 'notConnected' });
     if (this.hasPrompted) return;
+
     if (previousFolder === undefined) {
       this.hasPrompted = await wasConnectedWithAnotherKey(this.paths, env);
       if (this.hasPrompted)
@@ -273,6 +276,7 @@ export class OpenProject {
         );
       return;
     }
+
     this.hasPrompted = true;
     void showInfo(`${this.name} was connected to a hub at its previous location, ${previousFolder.realRoot}.`, {
       title: 'Reuse Connection',

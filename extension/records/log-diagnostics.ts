@@ -20,6 +20,7 @@ const THROTTLE_MS = 2_000;
 async function listDiagnostics(project: Project): Promise<[vscode.Uri, vscode.Diagnostic[]][]> {
   const { root } = project.paths;
   if (project.records.all.length === 0 || (await findHead(root)) === undefined) return [];
+
   const base = (await findCheckBase(root)) ?? 'HEAD';
   const findings = await checkLogChange(project.openCatalog(), base, await buildDiffArgs(root, base));
   return findings.map((finding) => {

@@ -104,6 +104,7 @@ export class RecordsView implements vscode.Disposable {
 
   getChildren(node?: RecordsNode): RecordsNode[] {
     if (node !== undefined) return 'rows' in node ? [...node.rows] : [];
+
     const { all } = this.projects;
     const folders = all.flatMap((project) =>
       Array.from(
@@ -115,6 +116,7 @@ export class RecordsView implements vscode.Disposable {
         }),
       ),
     );
+
     const warnings = all.flatMap(({ records }) => records.warnings.map((warning) => ({ warning })));
     const topNodes = folders.length > 1 ? folders : folders.flatMap(({ rows }) => rows);
     return [...topNodes, ...warnings];

@@ -66,6 +66,7 @@ export async function chooseRulesToFollow(
     (results) => results.map(formatMatchLabel),
     () => offer.rules.map(() => "couldn't count matches"),
   );
+
   const html = renderFollowPage(update, offer, question);
   const checkedIndexes = await page.ask<number[]>({
     kind: 'follow',

@@ -66,6 +66,7 @@ function createSourceRow(state: ProjectRuleState, { name, git, project }: Source
   const rows = state.snapshot.rules
     .filter(({ source }) => source === name)
     .map((rule) => createRuleRow(rule, state.isWithheld(rule)));
+
   const { error } = state.sources.getStatus(name);
   const origin = git === undefined ? `Hub project ${project ?? name}` : `Git repository ${git}`;
   const failureLines = error === undefined ? [] : ["Can't check for updates. The pinned rules still apply.", error];

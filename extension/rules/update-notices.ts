@@ -46,6 +46,7 @@ export class UpdateNotices implements vscode.Disposable {
     if (ids === this.shownIds) return;
     this.shownIds = ids;
     clearTimeout(this.warningTimer);
+
     const [first] = updates;
     if (first === undefined) return this.statusItem.hide();
     const text = updates.length === 1 ? first.summary : pluralize(updates.length, 'rule update');
@@ -54,6 +55,7 @@ export class UpdateNotices implements vscode.Disposable {
     this.statusItem.accessibilityInformation = { label: text };
     this.statusItem.backgroundColor = isUrgent ? new vscode.ThemeColor('statusBarItem.warningBackground') : undefined;
     this.statusItem.show();
+
     this.warningTimer = setTimeout(() => {
       for (const pending of this.workspaceRules.updates) this.warnIfWithheld(pending);
     }, SETTLE_MS);

@@ -68,10 +68,12 @@ export class EarlyTyping {
       quickPick.onDidHide(() => resolve(undefined));
       quickPick.show();
     });
+
     const isFilter =
       this.inputBox.value === (this.title ?? '') && items.some(({ label }) => label.includes(quickPick.value));
     if (!isFilter) this.inputBox.value += quickPick.value;
     this.save();
+
     if (picked !== undefined) this.show();
     quickPick.dispose();
     return picked;

@@ -46,6 +46,7 @@ async function askForPredecessors(
   });
   if (picked === undefined) return undefined;
   if (picked.length === 0) return 0;
+
   await saveEntryFiles(project);
   const fields = { replaces: picked.map(({ reference }) => reference).join('; ') };
   const checkout = await openEditorCheckout(project.paths);

@@ -163,10 +163,12 @@ export class Sharing {
     for (const notice of notices) {
       if (notice !== undefined) void showInfo(toMessageText(notice));
     }
+
     const titles = mapTitles(result);
     const rejections = outcomes.filter((outcome) => outcome.kind === 'refused');
     const firstRejection = rejections[0];
     if (firstRejection === undefined) return;
+
     const getName = ({ id, error, name = id }: typeof firstRejection): string =>
       mustOmitTitle(error) ? name : (titles.get(id) ?? name);
     for (const rejection of rejections) this.log.warn(`not shared: ${getName(rejection)}: ${rejection.error.message}`);

@@ -68,6 +68,7 @@ export async function findUnsharedEntries(folder: HubFolder, project: string): P
       ({ state, hasUnsharedEdit }) =>
         state === 'unmerged' || state === 'diverged' || (state === 'deleted' && !hasUnsharedEdit),
     );
+
   return {
     entries: [...edits, ...additions].map(toUnsharedEntry),
     undecided: undecidedItems.map(toUnsharedEntry),

@@ -23,10 +23,12 @@ async function run(setting: string | undefined, flags: Flags, { io }: CommandCon
   const isOn = parseOnOff(setting);
   const reader = await syncBeforeRead(await requireHubProject(io.cwd, io.env), io);
   const connection = await requireConnection(reader, io.env);
+
   if (isOn !== undefined) {
     if (flags.agents !== true) await allowQueries(io.env, connection, 'guide-search', isOn);
     if (flags.agents === true || !isOn) await allowQueries(io.env, connection, 'agent-guide-search', isOn);
   }
+
   const user = await getQueryAccess(connection, io.env, 'guide-search');
   const agents = await getQueryAccess(connection, io.env, 'agent-guide-search');
   const savedNote = isOn === undefined ? '' : 'Saved your choice for later. ';

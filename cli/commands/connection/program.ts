@@ -102,17 +102,13 @@ async function runMove(flags: JsonFlag, context: CommandContext): Promise<void> 
   const isConnected = (await readConnection(paths, io.env)) !== undefined;
   const previousFolder = isConnected ? undefined : await findPreviousFolder(paths, io.env);
   if (!isConnected && previousFolder === undefined) throw await createNotConnectedError(paths, io.env);
+
   const migratedConnection = previousFolder && (await migrateMovedProject(previousFolder, io.env));
   const text = migratedConnection
     ? `Project ${migratedConnection.project} is now connected to ${sanitizeLine(migratedConnection.hub_addr)} from this directory\n`
     : 'The project is already connected\n';
-  printResult(
-    flags,
-    io,
-    'connection_moved',
-    { moved: migratedConnection !== undefined, from: previousFolder?.realRoot ?? null },
-    text,
-  );
+  const fields = { moved: migratedConnection !== undefined, from: previousFolder?.realRoot ?? null };
+  printResult(flags, io, 'connection_moved', fields, text);
 }
 
 /** Deletes the project's token and its copies of received entries. Pending and shared entries are not affected. */
@@ -192,6 +188,7 @@ async function runListen({ json, journal: journalFile }: ListenFlags, context: C
         },
         onEntries: (entries) => io.stdout(entries.map(json === true ? formatEntryJson : formatEntryLine).join('')),
       });
+
       const stop = (): void => void client.close().then(() => resolve(undefined));
       if (io.signal.aborted) stop();
       io.signal.addEventListener('abort', stop, { once: true });

@@ -300,14 +300,17 @@ async function shareFile(file: string, context: ShareContext): Promise<number> {
   const absolutePath = path.resolve(io.cwd, file);
   const text = await fsp.readFile(absolutePath, 'utf8').catch(rethrowFileError('read', absolutePath));
   const allLines = parseEntryLines(text, absolutePath, checkout.project);
+
   const projectLines = allLines.filter((line) => line !== 'foreign');
   const skippedCount = allLines.length - projectLines.length;
   if (skippedCount > 0) io.stderr(`Skipped ${pluralize(skippedCount, 'entry', 'entries')} from other projects.\n`);
+
   if (flags.dryRun === true) {
     for (const line of projectLines)
       io.stdout(`${line instanceof HubError ? sanitizeLine(line.message) : formatPreviewLine(line)}\n`);
     return 0;
   }
+
   const entries = projectLines.map((line) => {
     if (line instanceof HubError) throw line;
     return line;
@@ -324,9 +327,11 @@ async function shareText(typeName: string, content: string | undefined, context:
       : `To share an existing entry, run: ctx share --id ${sanitizeLine(typeName)}`;
     throw new HubError('usage', `The content is missing. ${advice}`);
   }
+
   const text = content === '-' ? await io.readStdin() : content;
   const type = parseType(typeName);
   const plan = await checkout.plan({ kind: 'publish', type, content: text });
+
   if (hasColorCodes(text)) {
     const advice = `To remove them, use: ctx add ${type} "…" --share`;
     createNoticePrinter(io)(`The text has color codes, which this form sends as they are. ${advice}`);
@@ -341,12 +346,14 @@ async function shareById(reference: string, context: ShareContext): Promise<numb
   const shouldReplace = flags.replace === true;
   // Sync first, so that the replacement supersedes the hub's latest version.
   if (shouldReplace) await checkout.receive(REQUEST_TIMEOUT_MS);
+
   const id = (await findOwnId(checkout, reference, 'share --id')) ?? parseIdentifier(reference).id;
   if (!id.startsWith(RULE_ID_PREFIX) && !isEntryId(id))
     throw new HubError(
       'usage',
       `"${sanitizeLine(reference)}" is not a valid entry ID. Use up to 128 characters from A-Z a-z 0-9 . _ : -`,
     );
+
   const firstPlan = await checkout.plan({ kind: 'share', ids: [id], isDeliberate: true, shouldReplace });
   const plan = await offerToJoin(checkout, firstPlan, flags, io);
   const { question, refusal } = plan.steps[0] ?? {};

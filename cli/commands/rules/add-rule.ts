@@ -153,6 +153,7 @@ async function findViolations(
 function formatMatches({ violations, checkedFileCount }: ProjectCheck, rebasePath: (file: string) => string): string[] {
   if (checkedFileCount === 0) return ['No files match its globs yet.'];
   if (violations.length === 0) return [`No violations today in ${pluralize(checkedFileCount, 'file')}.`];
+
   const fileCount = new Set(violations.map(({ file }) => file)).size;
   const shownLines = violations
     .slice(0, MAX_SHOWN_MATCHES)

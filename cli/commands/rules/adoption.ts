@@ -32,6 +32,7 @@ function findSources(sources: readonly SourceAdoption[], text: string): SourceAd
 function resolveTarget(sources: readonly SourceAdoption[], target: string): AdoptionQuery[] {
   const namedSources = findSources(sources, target);
   if (namedSources.length > 0) return namedSources.map(({ source }) => ({ source }));
+
   const slashIndex = target.lastIndexOf('/');
   const ruleName = target
     .slice(slashIndex + 1)
@@ -41,6 +42,7 @@ function resolveTarget(sources: readonly SourceAdoption[], target: string): Adop
   const candidates = slashIndex === -1 ? sources : findSources(sources, target.slice(0, slashIndex));
   const sourcesWithRule = candidates.filter(({ rules }) => rules.some((candidate) => candidate.rule === ruleName));
   if (sourcesWithRule.length > 0) return sourcesWithRule.map(({ source }) => ({ source, rule: ruleName }));
+
   const advice = 'Run "ctx rules adoption" to list the sources.';
   throw new HubError('bad_data', `The hub has no source or rule "${toSingleLine(target)}" that you can read.`, {
     advice,

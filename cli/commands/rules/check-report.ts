@@ -129,6 +129,7 @@ export function listExceptionAdvice(
 ): string[] {
   const changeViolations = violations.filter(({ check }) => check.subject === 'change');
   if (changeViolations.length + commitViolations.length === 0) return [];
+
   const ignore = `${quote}ctx-ignore <rule>: <reason>${quote}`;
   const hasTextViolations = changeViolations.length < violations.length;
   const advice = hasTextViolations
@@ -137,6 +138,7 @@ export function listExceptionAdvice(
         'For a rule about changes or commits, add that line to the commit message.',
       ]
     : [`To make an exception, add the line ${ignore} to the commit message.`];
+
   // A banned file, such as `.env`, is usually staged by mistake, and skipping the hook would commit it.
   if (isStaged && changeViolations.some(({ changes }) => changes?.[0]?.type === 'add'))
     return [UNSTAGE_ADVICE, ...advice];

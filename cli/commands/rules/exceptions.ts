@@ -30,19 +30,17 @@ export async function turnRuleOff(argument: string, reason: string, options: Off
   validateException(reason, options);
   const checkout = await openRuleCheckout(requireCurrentProject(context), context.io);
   const reference = await toRuleReference(argument, context);
+
   const { until } = options;
   const paths = (options.path ?? []).flatMap(splitGlobList);
   const change = { kind: 'turn off', rule: reference, reason, paths, until } as const;
   const { rule: ruleId = reference, files } = await changeRules(checkout, change, context.io);
-  const scopeText = `${paths.length === 0 ? '' : ` for ${paths.join(', ')}`}${until === undefined ? '' : ` until ${until}`}`;
-  const lines = [`Turned off ${ruleId}${scopeText}`, `Updated ${files.join(', ')}`];
-  printResult(
-    options,
-    context.io,
-    'rule_off',
-    { rule: ruleId, reason, paths, until: until ?? null, files },
-    toSafeLines(lines),
-  );
+
+  const pathNote = paths.length === 0 ? '' : ` for ${paths.join(', ')}`;
+  const untilNote = until === undefined ? '' : ` until ${until}`;
+  const lines = [`Turned off ${ruleId}${pathNote}${untilNote}`, `Updated ${files.join(', ')}`];
+  const fields = { rule: ruleId, reason, paths, until: until ?? null, files };
+  printResult(options, context.io, 'rule_off', fields, toSafeLines(lines));
   printWarnings(context.io, await checkout.reportAdoption());
 }
 

@@ -83,6 +83,7 @@ function formatOverview(listedRules: readonly ListedRule[], { set: ruleSet, skip
   const sortedRules = listedRules.toSorted(
     (a, b) => scopeOrder.indexOf(a.rule.scope) - scopeOrder.indexOf(b.rule.scope),
   );
+
   const groups = [...groupBy(sortedRules, ({ rule }) => describeRuleScope(rule))].map(([scope, group]) => [
     scope,
     ...group.flatMap(({ rule, activeException, exceptions }) => [
@@ -90,6 +91,7 @@ function formatOverview(listedRules: readonly ListedRule[], { set: ruleSet, skip
       ...exceptions.map((exception) => `    ${describeRuleException(exception)}`),
     ]),
   ]);
+
   const skippedLines = [
     ...ruleSet.shadowed.map(({ rule, localRule }) => `  ${rule.id}: replaced by ${localRule.file}`),
     ...skippedFiles.map(({ file, reason }) => `  ${file}: ${reason}`),

@@ -189,17 +189,20 @@ export async function runCheck(
   // Loaded on demand, because it needs the hub connection and its schemas, which add a tenth to a short check.
   const rule = flags.rule && (await (await import('./rule-identifier')).toRuleReferences(flags.rule, context));
   const options = rule === undefined ? flags : { ...flags, rule };
+
   const root = await requireRuleRoot(io.cwd, userHome(io.env)).catch(
     onHubError(
       async (error) => (await findCommittedProject(io.cwd, options.base))?.root ?? rejectMissingRules(error, context),
     ),
   );
   const paths = await resolveCheckedPaths(root, io, args, options.base);
+
   const buildReport = (): Promise<CheckReport> => buildCheckReport(root, { ...options, paths }, io);
   const firstReport = await buildReport();
   const fixedViolations =
     options.fix === true ? await fixViolations(root, firstReport, { ...options, paths }, io) : undefined;
   const report = fixedViolations === undefined || fixedViolations.length === 0 ? firstReport : await buildReport();
+
   context.exit.code = getCheckExitCode(report, options);
   io.stdout(formatReport(report, root, options, io, fixedViolations));
 }

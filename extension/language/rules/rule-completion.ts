@@ -105,15 +105,18 @@ const getKey = (line: string): string | undefined => /^(\w+):/.exec(line)?.[1]?.
 /** @param before the current line up to the word that is being typed */
 function listSuggestions(lines: readonly string[], line: number, before: string): readonly Suggestion[] {
   if (lines.every((text, index) => index === line || text.trim() === '')) return before === '' ? [TEMPLATE] : [];
+
   const { start = lines.length, end = lines.length } = findFrontMatter(lines) ?? {};
   if (line < start || line >= end) return [];
   if (before === '') {
     const presentKeys = lines.slice(start, end).map(getKey);
     return SETTINGS.filter(([label]) => !presentKeys.includes(label.toLowerCase()));
   }
+
   const typedKey = /^[\s-]*(\w+): +(?:\[[\w, ]*)?$/.exec(before)?.[1];
   if (typedKey !== undefined) return SETTING_VALUES.get(typedKey.toLowerCase()) ?? [];
   if (!/^\s*(?:- +)?$/.test(before)) return [];
+
   // The parent is the nearest setting above that is indented less.
   const parent = lines
     .slice(start, line)

@@ -151,6 +151,7 @@ export class RuleFeatures {
     const uri = String(lens.data);
     const searchableRule = this.findSearchableRule(uri);
     if (searchableRule === undefined) throw new ResponseError(LSPErrorCodes.ContentModified, 'The rule has changed.');
+
     const key = getRuleMatchKey(searchableRule.rule);
     const cachedSearch = this.searches.get(uri);
     const search = async (): Promise<string> => {
@@ -162,6 +163,7 @@ export class RuleFeatures {
       this.searches.set(uri, { key, matches });
       return formatMatchCount(searchableRule.rule, matches);
     };
+
     // Clicking the lens repeats the search, and shows the error.
     const title = await search().catch(onHubError(() => "Couldn't count the matches"));
     return { ...lens, command: Command.create(title, RULE_COMMANDS.showMatches, { uri }) };
@@ -218,9 +220,11 @@ export class RuleFeatures {
     if (config !== undefined && !matchesSavedConfig(config, this.projects.get(root))) {
       throw new HubError('config', `${RULES_CONFIG_FILE} has unsaved changes. Save it and try again.`);
     }
+
     const prompt = `Why doesn't this rule apply here? The reason is saved in ${RULES_CONFIG_FILE}.`;
     const reason = await editor.askReason({ title: `Turn Off ${scope.rule}`, prompt });
     if (reason === undefined) return;
+
     // Load the modules that write files and reach the hub on demand, because most sessions only check.
     const { changeRules } = await import('./change-rules');
     const context = { paths: projectPaths(root), env: process.env, signal: this.server.signal };

@@ -55,11 +55,13 @@ function listWatchedPaths(rootFolder: string): string[] {
   const paths = [rootFolder];
   const folders = new Set([resolveExistingPart(rootFolder)]);
   let entryCount = 0;
+
   for (const folder of folders) {
     paths.push(`${folder}${path.sep}.`);
     for (const entry of readOr([], () => fs.readdirSync(folder, { withFileTypes: true }))) {
       if (++entryCount > MAX_RULE_FOLDER_ENTRIES) return paths;
       if (isSkippedRuleFolderEntry(entry.name)) continue;
+
       const file = path.join(folder, entry.name);
       const target = entry.isSymbolicLink() ? resolveExistingPart(file) : file;
       if (/\.(?:md|mdc|markdown)$/i.test(entry.name)) paths.push(target);

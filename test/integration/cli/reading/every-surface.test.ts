@@ -448,9 +448,8 @@ describe('the same entries on every surface', () => {
       const operate = async (command: string): Promise<string> => (await hubCommand(hub.dataDir, command)).stdout;
       const readEditorBanner = async (): Promise<string> => {
         const catalog = openCatalog(reader);
-        const [{ id, type } = assert.fail()] = (await catalog.list({ project: 'yard' })).entries.filter(({ title }) =>
-          title.includes('gates'),
-        );
+        const { entries } = await catalog.list({ project: 'yard' });
+        const { id, type } = entries.find(({ title }) => title.includes('gates')) ?? assert.fail();
         const entryPage = await loadEntryPage(catalog, { origin: 'yard', id, type });
         return layOutEntry(entryPage?.shared?.entry ?? assert.fail(id)).banner;
       };
