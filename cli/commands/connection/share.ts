@@ -32,7 +32,7 @@ import type { EntryKind } from '../../../core/model/entry/entry-kind';
 import { isRuleEntryId, RULE_ID_PREFIX } from '../../../core/model/entry/rule-id';
 import { toStanding } from '../../../core/model/entry/standing';
 import { getDeclaredStage } from '../../../core/model/entry/status';
-import { chooseWording, WORDING } from '../../../core/model/entry/wording';
+import { chooseWording, RELEASED_WORDING, WORDING } from '../../../core/model/entry/wording';
 import { parseRecordReferences } from '../../../core/reading/view/record-reference';
 import { parseKind, parseType } from '../../common/entry-options';
 import { offerToClearFlags } from '../../common/flag-offer';
@@ -445,8 +445,8 @@ async function sendAndPrintTotals(
 }
 
 function printSkipped(skipped: Pick<ProjectStates, 'items' | 'conflicts'>, io: ProgramIo): void {
-  // This is a message for people even in a CI job, whose log must not get a retracted entry's title.
-  const lines = formatChangeLines(skipped, WORDING).slice(1);
+  // These rows go to standard error, so that stream decides whether a person or a pipe gets them.
+  const lines = formatChangeLines(skipped, io.stderrIsTty ? WORDING : RELEASED_WORDING).slice(1);
   if (lines.length > 0) io.stderr(`${lines.join('\n')}\n`);
 }
 

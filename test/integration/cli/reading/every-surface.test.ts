@@ -427,6 +427,7 @@ describe('the same entries on every surface', () => {
       const text = await depot.look('status');
       assert.match(text, /^Retracted\..*\n +decision +lead$/m);
       assert.doesNotMatch(text, /Crates of lead/);
+      assert.match(await depot.look('share', '--changed', '--dry-run'), /^Retracted\..*\n +decision +lead$/m);
       assert.match(await depot.print('status'), /^Retracted\..*\n.*Crates of lead paint$/m);
     });
 

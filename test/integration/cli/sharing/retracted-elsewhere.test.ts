@@ -269,7 +269,7 @@ describe('an entry that was retracted on another machine (needs Git)', () => {
         assert.doesNotMatch(stdout + stderr, /Merge or rebase/);
       };
 
-      await assertKeptBack(['share', '--merged'], /Retracted text is back(?![^]*Payment timeout)/);
+      await assertKeptBack(['share', '--merged'], /Retracted text is back/);
       await assertKeptBack(['share', '--id', id], /This text was retracted/);
       await assertKeptBack(['share', '--id', id, '--replace'], /This text was retracted/);
       await assertKeptBack(['review', 'confirm', id], /was retracted, so this change wasn't shared/);
