@@ -135,7 +135,9 @@ export async function recordAccess(
     return result;
   };
   const propose: LogEngine['propose'] = (command) =>
+    // Publishing and last-seen times don't change access, so they needn't wait.
     command.kind === 'publish' || command.kind === 'seen' ? engine.propose(command) : proposeAndCatchUp(command);
+  // `recorded` tells a restore which version of the client table includes the event, so that it needn't replay it.
   const note: AuditLog['note'] = (event, fields) =>
     audit.note(event, ACCESS_EVENTS.has(event) && !isBehind ? { ...fields, recorded: getRecordedVersion() } : fields);
   return { engine: { ...engine, propose }, audit: { ...audit, note } };

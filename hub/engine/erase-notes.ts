@@ -1,4 +1,7 @@
-/** Erases the text of flags and answers (docs/reference/protocol/entries.md#erased-notes). */
+/**
+ * Erases the text of notes. A note is a flag on an entry, or the answer that clears a flag
+ * (docs/reference/protocol/entries.md#erased-notes).
+ */
 
 import { randomUUID } from 'node:crypto';
 import { type HubError, onHubError } from '../../core/base/errors';
@@ -26,7 +29,11 @@ async function propose(engine: LogEngine, mark: Omit<StampedMark, 'id' | 'timest
   await executeCommand(engine, { kind: 'mark', mark: { ...stamp, ...mark } }, 'marked');
 }
 
-/** @param describe returns what readers still learn about a note */
+/**
+ * Writes the marks that erase these notes. Each mark covers one project and one entry type.
+ *
+ * @param describe returns what readers still learn about a note
+ */
 async function proposeErasure(
   { engine, client, content }: NoteEraser,
   notes: readonly NoteLine[],
@@ -61,11 +68,11 @@ async function loadVersions({ engine, summary }: NoteEraser, { entry }: NoteLine
 }
 
 function toFlagMark({ entry, sequence, kind, client }: NoteLine): FlagMark {
-  // The reason tells the flags apart.
+  // The note's sequence number stands in for its reason, so that `isDeciding` can tell which note is the current flag.
   return { id: entry.id, sequence, flag: isFlagKind(kind) ? { kind, client, reason: String(sequence) } : undefined };
 }
 
-/** Whether a note is its entry's current flag, or the clearing without which the entry would have one. */
+/** Whether a note decides its entry's flag: it is either the current flag, or the answer that cleared the flag. */
 async function isDeciding(eraser: NoteEraser, note: NoteLine): Promise<boolean> {
   const versions = await loadVersions(eraser, note);
   const marks = (await eraser.summary.findNotes(versions.map(entryKey))).map(toFlagMark);
@@ -76,8 +83,9 @@ async function isDeciding(eraser: NoteEraser, note: NoteLine): Promise<boolean> 
 }
 
 /**
- * Erases a note on an entry that stays. Readers no longer get its line, so a mark without text first takes its place:
- * otherwise, an erased answer would revive its flag, and older clients would go on showing an erased flag's text.
+ * Erases a note, and keeps its entry. Readers no longer receive an erased note's line. So if the note decides the
+ * entry's flag, a mark without text restates it first. Otherwise, erasing an answer would bring its flag back, and
+ * older clients would go on showing an erased flag's text.
  * @throws HubError `unsupported_version` if a node is older
  */
 export async function eraseNote(eraser: NoteEraser, note: NoteLine): Promise<void> {
@@ -96,7 +104,7 @@ export const listNotesWithText = async (summary: LogSummary, keys: readonly stri
 
 /**
  * Erases the notes on redacted versions. A failure doesn't undo their redaction, so the result reports it.
- * @param reportedCodes limits that to these errors, and throws the others
+ * @param reportedCodes if given, only errors with these codes are reported, and all others are thrown
  */
 export async function eraseNotesOf(
   eraser: NoteEraser,

@@ -10,23 +10,25 @@ import { HubError } from '../../core/base/errors';
 import { formatDuration } from '../config/cluster-config';
 
 /**
- * How far a node may fall behind before it counts as stalled. A busy node is always a little behind, and no node can
- * confirm anything during an election, which takes almost this long if one vote is split.
+ * How far a node may fall behind before it counts as stalled. The limit is generous, because a busy node is always a
+ * little behind. Also, no node can confirm anything during an election, which lasts almost this long if the first vote
+ * is split and has to be repeated.
  */
 const MAX_LAG_MS = 5_000;
 /** The most that the time between two ticks adds to the lag. */
 const MAX_TICK_MS = 1_000;
 /**
- * How long a revocation waits for the other nodes to apply it. The response then names those that haven't, and must
- * arrive within the 5 seconds that a client waits.
+ * How long a revocation waits for the other nodes to apply it. After that, the response lists the nodes that haven't
+ * confirmed it. This must be less than the 5 seconds that a client waits for the response.
  */
 export const CONFIRM_TIMEOUT_MS = 2_000;
 
+/** A point in time, on two clocks. */
 export interface Moment {
   readonly monotonicMs: number;
   /**
-   * Leaves out the time for which the process didn't run. On an overloaded machine, a node would otherwise send its
-   * clients away before it has had a chance to catch up.
+   * How long the process has been running, without the time for which it was suspended. If that time counted, a node on
+   * an overloaded machine would send its clients away before it had a chance to catch up.
    */
   readonly runningMs: number;
 }
@@ -89,7 +91,11 @@ export class Freshness {
     return this.lastTick.runningMs - (this.appliedAtMs ?? 0) > MAX_LAG_MS;
   }
 
-  /** @param state what is wrong with the node, such as "has had no leader" */
+  /**
+   * Returns an error if the node has been behind for so long that it may have missed a token's revocation.
+   *
+   * @param state what is wrong with the node, such as "has had no leader"
+   */
   getTokenTrustError(state: string): HubError | undefined {
     if (this.monotonicNow() - this.trustedAtMs <= Math.max(this.maxAuthAgeMs, MAX_LAG_MS)) return undefined;
     const cause =

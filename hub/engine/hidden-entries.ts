@@ -1,6 +1,6 @@
 /**
- * Tracks the entries that are withheld from readers because they were hidden or redacted, their notes, and erased notes.
- * Without this filter, a line that was read from disk just before that could still be sent to a reader afterward.
+ * Tracks the log lines that readers must not receive: hidden and redacted entries, the notes on them, and erased notes.
+ * Without this filter, a line that was read from disk just before it was hidden could still be sent afterward.
  */
 
 import { HubError } from '../../core/base/errors';
@@ -36,6 +36,7 @@ export class HiddenEntries {
   private recentRedactions: { readonly client: string; readonly redactedAtMs: number; readonly entryCount: number }[] =
     [];
 
+  /** Loads the log's marks, and then keeps up with new ones. Marks that arrive during the load are buffered. */
   static async follow(engine: Pick<LogEngine, 'marks' | 'onCommit'>): Promise<HiddenEntries> {
     const hiddenEntries = new HiddenEntries();
     const bufferedLines: LogLine[] = [];
@@ -81,7 +82,8 @@ export class HiddenEntries {
     const sequences = this.noteSequences.get(key) ?? [];
     sequences.push(sequence);
     this.noteSequences.set(key, sequences);
-    // An older hub took flags on such an entry, and one may be under way when the entry is marked.
+    // A note on a withheld entry is withheld too. Such notes exist because older hubs accepted them, and because a flag
+    // can be in flight while its entry is being hidden.
     if (this.hiddenKeys.has(key)) this.hiddenSequences.add(sequence);
     if (this.redactedAt.has(key)) this.redactedSequences.add(sequence);
   }

@@ -99,7 +99,7 @@ export const createStoreAccessors = (store: Store, state: HubState) =>
     gaps: () => store.gaps,
   }) satisfies Partial<LogEngine>;
 
-/** Call this after taking access away, and add the result to the response. */
+/** Lists the nodes that haven't applied a revocation yet. Call this after it, and add the result to the response. */
 export async function reportUnconfirmedNodes(
   engine: Pick<LogEngine, 'findUnconfirmedNodes'>,
 ): Promise<{ readonly unconfirmed_nodes?: readonly string[] }> {

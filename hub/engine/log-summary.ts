@@ -137,6 +137,7 @@ export class LogSummary {
 
   private indexNote({ origin, id, sequence, client, content, received_at: at }: StoredEntry, mark: Mark): void {
     const { kind, type, ids, notes, sequences = [] } = mark;
+    // A mark with `notes` erases their text. Its `sequences` are then those of the notes.
     for (const erasedSequence of notes === undefined ? [] : sequences) {
       const erased = this.notesBySequence.get(erasedSequence);
       if (erased !== undefined) erased.hasText = false;

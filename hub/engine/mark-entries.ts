@@ -145,10 +145,13 @@ async function findCopiesOnHub({ engine, summary, author }: MarkContext, origina
   return copies.sort((a, b) => a.sequence - b.sequence);
 }
 
-/** Precedes an ID without a project. A hub before 0.4.0 finds no such ID, instead of taking the first project's. */
+/**
+ * The prefix for an ID whose project isn't known, as in `*\/3fa85f`. A hub before 0.4.0 finds no entry for such an ID.
+ * Without the prefix, that hub would pick the first project that has the ID.
+ */
 export const ANY_PROJECT = '*/';
 
-/** Matches an entry's number. No ID can start with `#`. */
+/** Matches an entry's sequence number, such as `#42`. No ID can start with `#`. */
 const ENTRY_NUMBER = /^#([1-9]\d{0,14})$/;
 
 async function findEntryBySequence({ engine, author }: MarkContext, origin: string | undefined, sequence: number) {
@@ -160,7 +163,7 @@ async function findEntryBySequence({ engine, author }: MarkContext, origin: stri
   return undefined;
 }
 
-/** An operator selects a note by its number, as an entry. */
+/** Finds the note that a selection such as `#42` refers to. Only operators can select notes. */
 async function findSelectedNote(
   { engine, summary, author }: MarkContext,
   { origin, id = '' }: Selection,
@@ -177,8 +180,12 @@ const readLabel = (line: LogLine): string | undefined =>
   parseRecordContent(parseStoredEntry(line).content)?.fields.get('Record');
 
 /**
- * Finds an entry by ID, ID prefix, number, label or rule name.
- * @throws HubError `invalid` if several match
+ * Finds an entry by what a user typed. Only operators get past the first step.
+ * 1. The exact ID.
+ * 2. A sequence number, such as `#42`.
+ * 3. A rule's name.
+ * 4. A scan of the log for a label such as `ADR-3`, an ID in any project, or an ID prefix.
+ * @throws HubError `invalid` if several different entries match
  */
 async function findEntryById(context: MarkContext, origin: string | undefined, reference: string) {
   const { engine, summary, author } = context;
@@ -196,18 +203,20 @@ async function findEntryById(context: MarkContext, origin: string | undefined, r
   if (rule !== undefined) return rule;
 
   const idPrefix = id.toLowerCase();
-  // Every project has the same labels.
+  // A label needs a project, because every project numbers its records in the same way.
   const number = origin === undefined ? undefined : parseLabel(id);
-  const matchesId = (entry: SelectedEntry, line: LogLine): boolean =>
-    (number !== undefined && readLabel(line) === formatLabel(number)) ||
-    [id, ruleId].includes(entry.id) ||
-    (id.length >= MIN_ID_PREFIX_LENGTH && entry.id.toLowerCase().startsWith(idPrefix));
+  const matchesId = (entry: SelectedEntry, line: LogLine): boolean => {
+    if (number !== undefined && readLabel(line) === formatLabel(number)) return true;
+    if (entry.id === id || entry.id === ruleId) return true;
+    return id.length >= MIN_ID_PREFIX_LENGTH && entry.id.toLowerCase().startsWith(idPrefix);
+  };
   const matchingEntries = (await scanEntries(engine, { origin }, matchesId)).filter((entry) =>
     isVisible(author, entry),
   );
   const firstMatch = matchingEntries.find((entry) => entry.id === id) ?? matchingEntries[0];
   if (firstMatch === undefined || (firstMatch.id === id && origin !== undefined)) return firstMatch;
 
+  // Other versions of the same entry don't make the reference ambiguous. Neither do prefixes, if an ID matches exactly.
   const versions = await summary.findVersions(entryKey(firstMatch));
   const otherMatches = matchingEntries.filter(
     (entry) => !versions.has(entryKey(entry)) && (firstMatch.id !== id || entry.id === id),
@@ -267,8 +276,8 @@ function createWithheldError(key: string, warning = ''): HubError {
 }
 
 /**
- * A retraction may have erased its entry's notes just before this one was stored.
- * @throws HubError if it has
+ * Erases a note that was just stored, if its entry was retracted in the meantime. That retraction missed the note.
+ * @throws HubError if the entry was retracted
  */
 async function eraseLateNote(
   { engine, summary }: MarkContext,
@@ -295,7 +304,8 @@ async function flagEntry(
   if (!canRead(author.readFilter, { origin, type })) throw createUnknownEntryError(origin, id);
   await engine.catchUp();
 
-  // This isn't up to the state machine, because the flags that older versions stored must replay unchanged.
+  // Reject flags on withheld entries here, not in the state machine. Older versions stored such flags, and those must
+  // still replay unchanged.
   const line = await engine.find({ origin, id });
   if (line?.type === type && hiddenSequences.has(line.sequence)) throw createWithheldError(entryKey({ origin, id }));
 
@@ -307,7 +317,10 @@ async function flagEntry(
   return { count: 1, entries: [], others: [] };
 }
 
-/** No reader sees a note that its writer has replaced, or an old one, so nothing else tells an operator its number. */
+/**
+ * Lists the other notes on the same entry that still have text. Readers don't see old or replaced notes, so this list
+ * is the only way for an operator to learn their numbers.
+ */
 async function listOtherNotes(
   { summary, author }: MarkContext,
   note: NoteLine,
@@ -328,7 +341,10 @@ const toMarkedEntries = (entries: readonly SelectedEntry[]): readonly MarkedEntr
     .slice(0, MAX_LISTED_ENTRIES)
     .map(({ id, type, origin, client, sequence }) => ({ id, type, origin, client, sequence }));
 
-/** A user may mark their own versions, and those that repeat one of their drafts, as any clone does after a merge. */
+/**
+ * Returns the versions that the author may mark. An operator may mark all of them. A user may mark their own, and any
+ * version with the same text as one of their drafts, because any clone may publish that text after a merge.
+ */
 function selectPermitted(entries: readonly SelectedEntry[], { ownership }: MarkAuthor): readonly SelectedEntry[] {
   if (ownership === undefined) return entries;
   const seenHashes = new Set<string>();
@@ -367,10 +383,11 @@ export async function markEntries(
   }
 
   const markedSequences = new Set<number>();
-  const isMarked = ({ sequence, isRedacted }: SelectedEntry): boolean =>
-    isRedacted ||
-    markedSequences.has(sequence) ||
-    (mark !== 'redacted' && hiddenSequences.has(sequence) === (mark === 'hidden'));
+  const isMarked = ({ sequence, isRedacted }: SelectedEntry): boolean => {
+    if (isRedacted || markedSequences.has(sequence)) return true;
+    if (mark === 'redacted') return false;
+    return mark === 'hidden' ? hiddenSequences.has(sequence) : !hiddenSequences.has(sequence);
+  };
   let warning: string | undefined;
   // New versions may be shared while marking is in progress. Limit the number of passes, so that a stream of new
   // versions can't delay the response forever.
@@ -378,7 +395,7 @@ export async function markEntries(
     const entries = await findEntries({ engine, summary, author }, selection);
     const [first] = entries;
     if (first === undefined) throw createNoEntriesError(selection);
-    // A redaction erases the label that may have selected the entry.
+    // Select by ID in later passes, because the redaction erases the label that may have selected the entry.
     if (selection.id !== undefined) selection = { ...selection, origin: first.origin, id: first.id };
     const permittedEntries = selectPermitted(entries, author);
     const permitted = new Set(permittedEntries);
@@ -388,6 +405,7 @@ export async function markEntries(
         : 'This entry was written by another user. Ask them to retract it, or ask an operator to run:';
       throw new HubError('forbidden', `${problem} ${shellCommand`ctx hub redact ${entryKey(first)}`}`);
     }
+
     const unmarkedEntries = permittedEntries.filter((entry) => !isMarked(entry));
     if (unmarkedEntries.length === 0 || round > MAX_ROUNDS) {
       const report = {
@@ -401,13 +419,17 @@ export async function markEntries(
       const warnings = [noteWarning, warning].filter((text) => text !== undefined);
       return { ...report, copies, ...noteReport, ...(warnings.length > 0 && { warning: warnings.join(' ') }) };
     }
+
     if (mark === 'redacted') {
       author.beforeRedact?.(unmarkedEntries.length);
       warning = (await rememberLines(engine, unmarkedEntries, author.ownership ? 'writer' : 'operator')) ?? warning;
     }
-    for (const entry of mark !== 'shown' && selection.id !== undefined ? unmarkedEntries : []) {
-      const line = await engine.find(entry);
-      if (line !== undefined) author.beforeWithhold?.(parseStoredEntry(line));
+    const withholdsOneEntry = mark !== 'shown' && selection.id !== undefined;
+    if (withholdsOneEntry) {
+      for (const entry of unmarkedEntries) {
+        const line = await engine.find(entry);
+        if (line !== undefined) author.beforeWithhold?.(parseStoredEntry(line));
+      }
     }
     for (const target of groupIntoMarks(unmarkedEntries)) await proposeMark(engine, request, author, target);
     for (const { sequence } of unmarkedEntries) markedSequences.add(sequence);
@@ -441,7 +463,7 @@ export async function withholdAgain(engine: LogEngine, withheld: WithheldEntries
   for (const mark of ['redacted', 'hidden'] as const) {
     const unmarkedEntries = entries.filter((entry) => withheld.get(entryKey(entry)) === mark);
     const request = { mark, reason: eraser.content, of: {} };
-    // A writer may have erased them, so these lines don't hold back rules.
+    // Record the lines as a writer's, because a writer may have erased them. Only an operator's lines hold back rules.
     if (mark === 'redacted') await rememberLines(engine, unmarkedEntries, 'writer');
     for (const target of groupIntoMarks(unmarkedEntries)) await proposeMark(engine, request, OPERATOR, target);
     if (mark === 'redacted') await eraseNotesOf(eraser, unmarkedEntries, 'unsupported_version');

@@ -41,8 +41,8 @@ function createUnsupportedError(nodes: readonly RunningNode[]): HubError {
 }
 
 /**
- * Once all nodes have shared their mirrors, a silent node still counts as upgraded. Otherwise, no other node could take
- * over its mirrors.
+ * Assumes that unreachable nodes support sharing, once all nodes have shared their mirrors. Without that assumption, no
+ * other node could take over an unreachable node's mirrors.
  */
 export const assumeVersions = (nodes: readonly RunningNode[], table: ClientTable): readonly RunningNode[] =>
   nodes.map((node) => {
@@ -50,7 +50,10 @@ export const assumeVersions = (nodes: readonly RunningNode[], table: ClientTable
     return countsAsUpgraded ? { ...node, commandVersion: SHARING_VERSION } : node;
   });
 
-/** An older node can decode a `publish` that has an epoch, but would store what the others refuse. */
+/**
+ * Returns the command version that every node must support. A `publish` with an epoch needs a newer one: an older node
+ * could decode it, but would ignore the epoch, and store entries that the other nodes refuse.
+ */
 export const getRequiredVersion = (command: Command): number =>
   command.kind === 'publish' && command.epoch !== undefined ? SHARING_VERSION : getCommandVersion(command);
 

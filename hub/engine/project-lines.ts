@@ -7,7 +7,7 @@ import { type LogLine, type LogReader, parseMark, readPages } from '../store/log
 
 const PAGE_BYTES = 64 * 1024;
 
-/** Both numbers only grow, so equal counts mean that nothing has changed for a pass. */
+/** How many lines a project has. Both numbers only grow, so a mirror's pass can compare them to detect changes. */
 export interface LineCounts {
   readonly versions: number;
   /** The marks that withhold a version, or show it again. */

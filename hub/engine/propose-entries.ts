@@ -15,7 +15,7 @@ import { executeCommand, type LogEngine } from './log-engine';
 /**
  * Proposes a batch.
  * @param stamp stamps each entry, and can reject it
- * @param epoch a mirror's, which must still be current when the batch is applied
+ * @param epoch the epoch of the mirror that publishes, which must still be current when the batch is applied
  * @returns one result per entry
  * @throws HubError if the whole batch fails
  */

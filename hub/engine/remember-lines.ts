@@ -26,7 +26,7 @@ function requireRoom(table: ClientTable, project: string, by: HashGroup['by'], a
     throw new HubError('too_large', `It has reached its limit for lines that ${by}s have erased.`);
 }
 
-/** Returns the key of the project's group, or one for a new group. */
+/** Returns the key that the project's hashes are computed with, or a new random key if it has no hashes yet. */
 export const getGroupKey = (table: ClientTable, project: string, by: HashGroup['by']): string =>
   listHashGroups(table, project).find((group) => group.by === by)?.key ?? randomBytes(16).toString('hex');
 
@@ -47,7 +47,7 @@ export function storeHashes(
   return storeGroup(engine, { project, by, key, hashes: hashAll(key, new Set(texts)) });
 }
 
-/** @returns a warning if the hashes couldn't be stored, which must not delay the erasure */
+/** Runs `store`, and turns its failure into a warning, because missing hashes must not delay an erasure. */
 export async function tryToRemember(store: () => Promise<void>): Promise<string | undefined> {
   try {
     await store();
@@ -61,7 +61,8 @@ export async function tryToRemember(store: () => Promise<void>): Promise<string 
 }
 
 /**
- * Call this before the versions are marked, so that no pass sees the mark without the hashes.
+ * Stores the hashes of these versions' lines. Call this before the versions are marked, so that a mirror's pass never
+ * sees the mark without the hashes.
  * @returns see {@link tryToRemember}
  */
 export const rememberLines = (

@@ -29,6 +29,7 @@ const recordSchema = z.object({
 
 const COMMANDS = { redacted: 'redact', hidden: 'hide' } as const;
 
+/** Applies the marks in order, and returns what is withheld at the end. */
 function foldMarks(marks: readonly MarkRecord[]): WithheldEntries {
   const uniqueMarks = [...new Map(marks.map((mark) => [mark.id, mark])).values()];
   // Sort by time. Sequence numbers are reused after a restore, so they serve only as a tiebreaker.

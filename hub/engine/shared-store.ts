@@ -6,7 +6,7 @@ import { findSharedItem, getSharingMode, type SharedItem } from '../state/shared
 import { executeCommand, type LogEngine } from './log-engine';
 import { assumeVersions, type RunningNode } from './node-versions';
 
-/** Each attempt means that another node's change has succeeded. */
+/** How often a change is tried. An attempt only conflicts if another node's change has succeeded. */
 const MAX_ATTEMPTS = 8;
 
 export type SharingEngine = Pick<LogEngine, 'nodeId' | 'clients' | 'listRunningNodes' | 'propose' | 'catchUp'>;
@@ -18,13 +18,14 @@ export const listOlderNodes = (
 ): readonly RunningNode[] =>
   assumeVersions(listRunningNodes?.() ?? [], clients.table).filter((node) => node.commandVersion < version);
 
-/** A single hub has nobody to share with. */
+/** Whether the hub has several nodes that all support shared items, and isn't prepared for a rollback. */
 export const canShare = (engine: SharingEngine): boolean =>
   engine.nodeId !== undefined &&
   listOlderNodes(engine).length === 0 &&
   getSharingMode(engine.clients.table) !== 'rollback';
 
 /**
+ * Stores a shared item on all nodes.
  * @param value undefined deletes the item
  * @param base the revision that the change is based on
  * @throws HubError `id_conflict` if the item has changed since then
@@ -34,7 +35,7 @@ export async function putSharedItem(engine: SharingEngine, key: string, value: u
     key,
     revision: Math.max(base + 1, Date.now()),
     by: engine.nodeId ?? '',
-    // The other nodes get it as JSON.
+    // Convert the value to JSON and back, so that this node has exactly what the other nodes receive.
     value: value === undefined ? undefined : (JSON.parse(JSON.stringify(value)) as unknown),
   };
   await executeCommand(engine, { kind: 'share', item, base }, 'applied');
@@ -53,6 +54,7 @@ export async function retryOnConflict<T>(engine: SharingEngine, attempt: () => P
 }
 
 /**
+ * Changes a shared item, and starts over if another node changes it first.
  * @param change returns its argument to leave the item as it is
  * @returns whether it has changed the item
  */

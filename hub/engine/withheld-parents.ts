@@ -1,6 +1,8 @@
 /**
- * A reader links an entry's versions through `supersedes`, and never receives a hidden or redacted version. If a later
- * version supersedes that one, the reader would take the versions before and after the gap for two entries.
+ * Tells readers how to bridge the gap that a hidden or redacted version leaves in an entry's history.
+ *
+ * Say that v3 supersedes v2, v2 supersedes v1, and v2 is hidden. A reader never receives v2, so it would take v1 and v3
+ * for two entries. The hub therefore also tells it that v2 supersedes v1.
  */
 
 import { entryKey, isEntryType } from '../../core/model/entry/entry';
@@ -26,6 +28,7 @@ export async function findWithheldParents(
     if (!isEntryType(type)) continue;
 
     const parent = await findIfWithheld(origin, parseLineTail(line).supersedes);
+    // Follow the withheld versions back to the nearest one that readers receive.
     const ancestorIds = new Set<string>();
     for (let version = parent; version !== undefined;) {
       const { supersedes } = parseLineTail(version);

@@ -64,6 +64,7 @@ async function copyAudit(disk: Disk, sourceDir: string, targetDir: string): Prom
 }
 
 /**
+ * Writes a backup, verifies it, and deletes the partial copy if anything fails.
  * @param writeFiles writes everything except meta.json
  * @throws HubError `bad_data` if the log is corrupt
  */
@@ -79,6 +80,7 @@ async function backUp(
   try {
     const meta = await writeFiles(targetFiles);
     await redactCopy(disk, targetFiles, await loadRedactedSequences());
+    // Copying was the first half of the progress, and verifying is the second.
     const onProgress = (doneBytes: number, totalBytes: number): void =>
       options.onProgress?.((totalBytes + doneBytes) / 2, totalBytes);
     const { state, end } = await examineLog(disk, targetFiles, meta, { onProgress });

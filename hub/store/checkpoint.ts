@@ -1,4 +1,9 @@
-/** Reads and writes `entries.index`, a cache of the log's index tables that lets startup skip most of a long log. */
+/**
+ * Reads and writes `entries.index`, a cache of the log's index tables that lets startup skip most of a long log.
+ *
+ * The file has the SHA-256 of the rest in hex, a line with the JSON header, and three arrays of 32-bit words: each
+ * line's length, each block's CRC, and each line's ID fingerprint. An ordinal is a line's 0-based position in the log.
+ */
 
 import { randomInt } from 'node:crypto';
 import * as z from 'zod';

@@ -111,11 +111,13 @@ export class IdTable {
    * order.
    */
   addFingerprints(fingerprints: Uint32Array): void {
+    // A counting sort by partition, which is a fingerprint's top 8 bits. First, find where each partition ends.
     const ends = new Uint32Array(PARTITIONS);
     for (const fingerprint of fingerprints) ends[fingerprint >>> 24] = (ends[fingerprint >>> 24] ?? 0) + 1;
     for (let partition = 1; partition < PARTITIONS; partition++)
       ends[partition] = (ends[partition] ?? 0) + (ends[partition - 1] ?? 0);
 
+    // Then fill each partition's range with ordinals, from its end to its start.
     const ordinals = new Uint32Array(fingerprints.length);
     for (let ordinal = fingerprints.length - 1; ordinal >= 0; ordinal--) {
       const partition = (fingerprints[ordinal] ?? 0) >>> 24;

@@ -32,6 +32,7 @@ const contentlessLineSchema = z.union([
 export type ImportLine = { readonly lineNumber: number; readonly entry: StampedEntry };
 export type BadImportLine = { readonly lineNumber: number; readonly reason: string };
 
+/** Returns the entry, or the reason why it can't be imported. */
 function parseEntry(text: string, converter: LegacyEntryConverter): StampedEntry | string {
   let value: unknown;
   try {
@@ -51,6 +52,7 @@ function parseEntry(text: string, converter: LegacyEntryConverter): StampedEntry
 
 const decoder = new TextDecoder('utf-8', { fatal: true });
 
+/** Like {@link parseEntry}, but returns undefined for a blank line. */
 function parseLine(bytes: Uint8Array, converter: LegacyEntryConverter): StampedEntry | string | undefined {
   if (bytes.length > MAX_LINE_BYTES) return describeOversizedLine(bytes.length);
   let text: string;
@@ -87,7 +89,7 @@ export async function* readImport(
   }
 }
 
-/** By the key of an entry's or a note's line. */
+/** How each entry or note is withheld, by its `entryKey`. */
 export type WithheldEntries = ReadonlyMap<string, 'redacted' | 'hidden' | 'erased_note'>;
 
 /**
@@ -183,6 +185,10 @@ export class LegacyEntryConverter {
     };
   }
 
+  /**
+   * Chooses a line's ID. A line that repeats an ID with other content gets an ID derived from the previous one, and
+   * supersedes that one if it has the same type and project. An exact repeat keeps its ID, so the hub skips it.
+   */
   private resolveVersion(
     legacyId: string,
     { type, origin, content }: Pick<StampedEntry, 'type' | 'origin' | 'content'>,

@@ -23,7 +23,9 @@ export class LineTable {
   /** The blocks in order. The last one grows with the log. */
   readonly blocks: LineBlock[] = [];
   private lengths = new Uint32Array(INITIAL_CAPACITY);
+  /** The number of lines. */
   count = 0;
+  /** The total size of the lines, in bytes. */
   length = 0;
 
   /**

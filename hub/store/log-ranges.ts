@@ -71,6 +71,7 @@ export class LogRanges {
     );
   }
 
+  /** Counts the lines up to and including a sequence number. That is fewer than the number if the log has gaps. */
   private countLinesUpTo(sequence: number): number {
     let lineCount = sequence;
     for (const gap of this.initialMeta.gaps) {

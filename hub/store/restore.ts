@@ -66,7 +66,7 @@ function createMirrorRedoItem(project: string, mirror: StoredMirror | undefined)
   return { code: 'mirror', subject: project, message };
 }
 
-/** A guide keeps only the lines that it kept at the backup too. */
+/** Limits a mirror's kept lines (see `kept-lines.ts`) to those that the backup has too. */
 function limitKeptLines(mirror: StoredMirror, savedMirrors: readonly StoredMirror[]): StoredMirror {
   const saved = savedMirrors.find(({ project }) => project === mirror.project);
   return { ...mirror, keptLines: mirror.keptLines && intersectKeptLines(mirror.keptLines, saved?.keptLines) };
@@ -75,6 +75,7 @@ function limitKeptLines(mirror: StoredMirror, savedMirrors: readonly StoredMirro
 export type RestorePlan = Awaited<ReturnType<typeof planRestore>>;
 
 /**
+ * Works out what a restore would write, and what the operator has to redo. {@link applyRestore} carries that out.
  * @param auditFiles audit logs from outside the data directory
  * @throws HubError if the backup cannot be used here
  */
@@ -93,6 +94,7 @@ export async function planRestore(
   if (!isSameHub && ((await disk.stat(targetFiles.entries))?.size ?? 0) > 0) {
     throw new HubError('config', `${dataDir} contains another hub's entries. Choose another --data-dir.`);
   }
+
   const readClientTable = async (file: string): Promise<ClientTable | undefined> =>
     (await readClients(disk, file))?.table;
   const survivingClients = isSameHub

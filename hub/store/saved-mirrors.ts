@@ -16,18 +16,19 @@ export interface SavedMirrors {
   readonly holds: readonly GuideHold[];
 }
 
-/** A paused mirror gets a new position when it is resumed. */
+/** A placeholder for a shared mirror's position. Saved mirrors are paused, and get a new position when they resume. */
 const NO_POSITION = { position: { sequence: 0, digest: '' } };
 
-/** The last item with a key wins. */
+/** Merges lists by key. If several items have the same key, the last one wins. */
 export const mergeLists = <Item>(
   { getKey }: ListFile<Item>,
   ...lists: readonly (readonly Item[])[]
 ): readonly Item[] => [...new Map(lists.flat().map((item) => [getKey(item), item])).values()];
 
 /**
- * The mirrors are paused, because a hub can also be started in a backup's folder, without a restore.
- * @param dataDir a node's, whose files may be newer than the table if the nodes aren't sharing
+ * Reads the mirrors, organizations and holds from the shared items and from a data directory's files. Mirrors and
+ * organizations are returned paused, because someone may start a hub in the backup's folder without a restore.
+ * @param dataDir a node's data directory, whose files may be newer than the table if the nodes aren't sharing
  */
 export async function readSavedMirrors(
   disk: Disk,
@@ -44,7 +45,7 @@ export async function readSavedMirrors(
 
     const { items, isCopy } =
       dataDir === undefined ? { items: [], isCopy: false } : await readListOrNothing(list, disk, dataDir);
-    // After a rollback, the table may have lost its items.
+    // Files that only copy the shared items add nothing, unless the table has lost its items in a rollback.
     if (isCopy && table.sharedItems !== undefined) return shared;
     const currentItems = items.filter((item) => !isStale(item));
     return mergeLists(list, items, shared, currentItems);
@@ -66,7 +67,7 @@ export async function readSavedMirrors(
   };
 }
 
-/** These files aren't copies, so a hub that starts from them shares what they say. */
+/** Writes the lists as originals, not as copies of shared items, so that a hub that starts from them shares them. */
 export async function writeSavedMirrors(disk: Disk, dataDir: string, saved: SavedMirrors): Promise<void> {
   await writeListFile(MIRROR_LIST, disk, dataDir, saved.mirrors);
   await writeListFile(GUIDE_HOLDS, disk, dataDir, saved.holds);

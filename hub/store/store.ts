@@ -154,13 +154,15 @@ export class Store extends LogRanges {
     await this.log.flush();
     const { meta, durableEnd: watermark } = this;
     const log_inode = this.deps.logInode;
+
     const hasAdvanced = watermark.length !== meta.watermark.length || (isClosed && !meta.closed);
     if (hasAdvanced || raftWatermark !== meta.raft || log_inode !== meta.log_inode) {
       await this.replaceMeta({ closed: isClosed, watermark, log_inode, raft: raftWatermark });
     }
+
     const addedBytes = this.log.length - this.checkpointLength;
-    if (addedBytes >= CHECKPOINT_EVERY_BYTES || (isClosed && addedBytes > 0) || this.isCorrupt)
-      await this.writeCheckpoint();
+    const isCheckpointDue = addedBytes >= CHECKPOINT_EVERY_BYTES || (isClosed && addedBytes > 0);
+    if (isCheckpointDue || this.isCorrupt) await this.writeCheckpoint();
   }
 
   /**

@@ -81,6 +81,7 @@ export class PgConnection {
   private rejectOnLoss: (error: LogUnreachableError) => void = () => undefined;
   private readonly queryQueue = new SerialQueue();
   private hasWarning = false;
+  /** The server's version, location and durability, for the hub's status. */
   description = '';
 
   private constructor(
@@ -131,6 +132,7 @@ export class PgConnection {
   }
 
   get isInTransaction(): boolean {
+    // The status is `I` for an idle connection.
     return this.client.getTransactionStatus() !== 'I';
   }
 
@@ -163,8 +165,10 @@ export class PgConnection {
 
     REQUIRED_SETTINGS.forEach(([name, allowedValues], index) => {
       const value = serverInfo.settings[index] ?? '';
-      if (value === '' || (allowedValues as readonly string[]).includes(value) || (name === 'fsync' && serverInfo.neon))
-        return;
+      const isHidden = value === '';
+      const isAllowed = (allowedValues as readonly string[]).includes(value);
+      const isSafeOnNeon = name === 'fsync' && serverInfo.neon;
+      if (isHidden || isAllowed || isSafeOnNeon) return;
       const problem = `The database at ${this.server.location} has ${name} = ${value}, but the hub requires ${allowedValues[0]}`;
       throw new HubError(
         'config',
@@ -246,6 +250,7 @@ export async function runWithoutSideEffects<T>(work: () => Promise<T>): Promise<
   }
 }
 
+/** A fixed number of connections. Each is opened on first use, and reopened after it is lost. */
 export class PgConnectionPool {
   private readonly connections: (Promise<PgConnection> | undefined)[];
   private nextSlot = 0;

@@ -31,6 +31,11 @@ export interface HubDump {
  */
 const QUERY_TIMEOUT_MS = 120_000;
 
+/**
+ * Whether an earlier run has already imported this hub.
+ *
+ * @throws HubError `config` if the schema is in use, or has another hub's data
+ */
 async function isAlreadyImported(
   connection: PgConnection,
   { schema, location }: DatabaseUrl,
@@ -70,6 +75,7 @@ async function copyHub(
   }
   const changes = diffClientTables(NO_CLIENTS, clients);
   const putChanges = await prepareClientChanges(connection, schema, changes, { version: '1', changes: '$1' });
+  // `putChanges` only writes if `moved` has a row, and an empty `select` returns one.
   await connection.query(`with moved as (select), ${putChanges} select`, [encodeClientChanges(changes)]);
   // Preserve the client table version, because a restore uses it to order audit log records.
   await connection.query(

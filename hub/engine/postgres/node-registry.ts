@@ -59,11 +59,14 @@ export class NodeRegistry implements HubProcesses {
   readonly id: string;
   readonly nodeId: string | undefined;
   private liveNodes: readonly NodeRow[] = [];
-  /** Also has the processes that were killed or are cut off. One that stops deletes its row. */
+  /** Like `liveNodes`, but includes processes that were killed or are cut off. A clean shutdown deletes its row. */
   private allNodes: readonly NodeRow[] = [];
   /** The version of the client table that each process has last announced. */
   private readonly clientVersions = new Map<string, number>();
-  /** Every heartbeat repeats it, for a process that has started or reconnected since the last change. */
+  /**
+   * The notification that this process sends: `<process ID> <client table version>`. Every heartbeat repeats it, for
+   * processes that have started or reconnected since the last change.
+   */
   private announcement: string;
   /** How far this process's clock is ahead of the database's. */
   private clockOffsetMs = 0;
@@ -130,14 +133,21 @@ export class NodeRegistry implements HubProcesses {
     return payload !== '';
   }
 
-  /** Tells the other processes that this one has applied a change to access. Without that, they only warn about it. */
+  /**
+   * Tells the other processes which version of the client table this one has applied. Errors are ignored, because a
+   * lost announcement only makes the others report this process as unconfirmed.
+   */
   announceClients(version: number): void {
     this.announcement = `${this.id} ${version}`;
     const query = `select pg_notify('${this.schema}', $1)`;
     this.pool?.read((connection) => connection.query(query, [this.announcement])).catch(() => undefined);
   }
 
-  /** @param maxAuthAgeMs a process that has been silent for longer rejects all tokens anyway */
+  /**
+   * Waits briefly for the other processes to apply a version of the client table, and names those that haven't.
+   *
+   * @param maxAuthAgeMs a process that has been silent for longer is left out, because it rejects all tokens anyway
+   */
   async findUnconfirmedNodes(version: number, maxAuthAgeMs: number): Promise<readonly string[]> {
     const deadline = performance.now() + CONFIRM_TIMEOUT_MS;
     await Promise.race([this.refresh(), delay(CONFIRM_TIMEOUT_MS, undefined, { ref: false })]);
@@ -153,7 +163,7 @@ export class NodeRegistry implements HubProcesses {
     return this.listOtherProcesses().map(getNodeName);
   }
 
-  /** Leaves out the row that a killed process has left behind, once its node has restarted. */
+  /** Lists the newest process of each other node. That leaves out the rows of killed processes that have restarted. */
   private listOtherProcesses(): readonly NodeRow[] {
     const newestLast = this.allNodes.toSorted((a, b) => b.silent_ms - a.silent_ms);
     const processesByNode = new Map(newestLast.map((node) => [node.id.slice(0, NODE_ID_LENGTH), node]));
@@ -172,7 +182,7 @@ export class NodeRegistry implements HubProcesses {
     await pool.read((connection) => connection.query(deleteQuery, [this.id])).catch(() => undefined);
   }
 
-  /** A hub that restarts after a crash has two rows for a while. */
+  /** Lists each live address once. A hub that restarts after a crash has two rows for a while. */
   addresses(): readonly string[] {
     const addresses = this.liveNodes.map(({ address }) => address);
     return [...new Set(addresses.filter((address) => typeof address === 'string'))];

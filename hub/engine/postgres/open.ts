@@ -35,7 +35,7 @@ async function connectFirstTime({ url, localNode, warn, signal }: PostgresEngine
   let hubId = '';
   const initialize = async (connection: PgConnection): Promise<void> => {
     hubId = await openSchema(connection, url.schema, localNode !== undefined);
-    // Until it needs one of them, the hub works without.
+    // A failure here is only a warning, because the hub works without the extra tables until it first needs one.
     if (localNode !== undefined)
       await addMissingTables(connection, url.schema).catch(onHubError(({ message }) => warn(message)));
   };

@@ -33,6 +33,7 @@ import {
   toEntryValues,
 } from './schema';
 
+/** A low estimate of a line's size, for converting a limit in bytes into a limit in rows. */
 const MIN_LINE_BYTES = 200;
 const MAX_ROWS = 10_000;
 
@@ -83,6 +84,8 @@ class Statements implements LogStatements {
     const { schema } = this.log;
     const lastLine = lines.at(-1);
     if (lastLine === undefined) throw new Error('there is nothing to append');
+    // A compare-and-swap: `moved` has a row only if the head is still the expected one, and the other parts depend on
+    // it.
     return this.write(
       `with moved as (
          update ${schema}.hub set sequence = $1, digest = $2 where sequence = $3 and digest = $4
@@ -272,7 +275,8 @@ export class PostgresLog implements SharedLog {
   }
 
   readonly tryWriting = async (): Promise<void> => {
-    // The exception undoes the insert, so no reader sees these rows. A table of their own would need a privilege.
+    // Insert rows and then raise an exception, which undoes the insert, so that no reader sees them. The probe uses the
+    // entries table, because creating a table for it would need another privilege.
     const probeQuery = `do $$ begin
       insert into ${this.schema}.entries (${ENTRY_COLUMNS})
         select -n, '', n::text, '', '', repeat(' ', ${PROBE_ROW_BYTES}) from generate_series(1, ${PROBE_ROWS}) n;

@@ -12,7 +12,10 @@ import { lacksPrivilege, type PgConnection } from './connection';
 
 const FORMAT = 1;
 
-/** Earlier versions take every row of `clients` for a client or a user, so other rows have their own tables. */
+/**
+ * Tables with the same columns as `clients`, for the rest of the client table. They are separate because earlier
+ * versions assume that every row of `clients` is a client or a user.
+ */
 export const EXTRA_TABLES = ['erased_lines', 'ended_sessions', 'shared_items'] as const;
 
 /** Serializes hubs that create tables at the same time. */
@@ -24,7 +27,7 @@ const buildExtraTableSql = (schema: string, table: string): string =>
 /**
  * Builds the DDL. The `line` column has type text because it must hold the exact bytes defined in
  * docs/reference/protocol/entries.md#line. A jsonb column would reorder the fields.
- * @param hasSchema PostgreSQL checks the privilege to create something even if it exists
+ * @param hasSchema skips `create schema`, because PostgreSQL requires the privilege for it even if the schema exists
  */
 const buildSchemaSql = (schema: string, hubId: string, hasSchema: boolean): string => `
   begin;
@@ -78,7 +81,7 @@ export async function openSchema(connection: PgConnection, schema: string, canCr
 }
 
 /**
- * Earlier versions created an extra table only when they first needed it.
+ * Creates the extra tables that don't exist yet. Earlier versions created each one only when they first needed it.
  * @throws HubError if a table is missing, and can't be created
  */
 export async function addMissingTables(
@@ -112,7 +115,7 @@ export const encodeClientChanges = (changes: readonly ClientChange[]): string =>
 
 /**
  * Creates any extra tables that these changes need.
- * @param parameters `changes` stands for the result of {@link encodeClientChanges}
+ * @param parameters the SQL, such as `$1`, for the new version and for the result of {@link encodeClientChanges}
  * @returns common table expressions that store the changes, if one named `moved` has a row
  */
 export async function prepareClientChanges(
@@ -141,6 +144,7 @@ export const ENTRY_COLUMNS = 'sequence, origin, id, type, digest, line';
  */
 export function buildEntryRowsSql(firstParameter: number): string {
   const columns = ENTRY_COLUMNS.split(', ').map((_, index) => `string_to_array($${firstParameter + index}, E'\\n')`);
+  // The `replace` casts only the first column, `sequence`, to numbers.
   return `unnest(${columns.join(', ').replace(')', ')::bigint[]')}) as row (${ENTRY_COLUMNS})`;
 }
 

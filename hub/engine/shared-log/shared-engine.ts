@@ -187,7 +187,7 @@ class SharedEngine {
   }
 
   /**
-   * Catches up for a request, which must not wait for as long as that can take.
+   * Catches up on behalf of a request. Unlike {@link catchUp}, this gives up after a deadline.
    * @param retryMs how long to retry while the log is unreachable
    * @throws HubError `no_leader` if this process is still behind after that time
    */
@@ -202,7 +202,7 @@ class SharedEngine {
     });
   }
 
-  /** A long catch-up occupies the write loop, so the requests that wait for it can't time out there. */
+  /** Rejects the requests that have waited too long. They can't time out in the write loop during a long catch-up. */
   private rejectOverdueRequests(): void {
     const now = this.options.clock.monotonic();
     const createError = (): HubError =>

@@ -32,6 +32,10 @@ export async function examineLog(
   return { ...scan, state: classifyLog(scan, meta) };
 }
 
+/**
+ * Decides whether a bad line is damage or just a torn write, and whether the log matches meta.json. It is damage if the
+ * line was acknowledged: it lies before the watermark, the hub shut down cleanly, or a later batch follows it.
+ */
 function classifyLog(
   { firstBadLine: badLine, end, fileBytes, hasLaterBatch, hasSeenWatermark }: LogScan,
   meta: Meta,
@@ -99,6 +103,7 @@ export async function inspectDataDirectory({ disk, folder, onProgress }: Inspect
 }
 
 /**
+ * Checks a data directory, and throws `bad_data` if it has any problem.
  * @param outcomeNote the last sentence of the error message
  * @returns the position where the valid lines end. A torn tail may follow that position.
  */

@@ -128,7 +128,12 @@ class LogScanner {
     );
   }
 
-  /** @param problem the reason the bytes aren't a complete line, if any */
+  /**
+   * Checks a bad line, or any line after the first bad one. A valid line closes the open region, and a bad line opens
+   * or extends one.
+   *
+   * @param problem the reason the bytes aren't a complete line, if any
+   */
   private checkLine(line: Uint8Array, offset: number, problem?: string): void {
     this.lineNumber++;
     const { lineNumber, checker } = this;
@@ -161,6 +166,10 @@ class LogScanner {
     openRegion.unverifiedLine = undefined;
   }
 
+  /**
+   * Handles a line that parses, but doesn't follow the last valid line. If it chains to the line just before it, the
+   * region ends. Otherwise, it is remembered, so that the next line can be checked against it.
+   */
   private handleParsedLine(line: Uint8Array, parts: LineParts, openRegion: OpenRegion, offset: number): void {
     const { statedCursor, unverifiedLine, expectedSequence } = openRegion;
     const cursor = { sequence: parts.sequence, digest: readDigest(line, parts) };
@@ -203,6 +212,7 @@ class LogScanner {
     return true;
   }
 
+  /** Whether a line looks valid on its own, without the hash chain. */
   private isPlausible(line: Uint8Array, parts: LineParts, offset: number): boolean {
     const { watermark } = this;
     if (readLineType(line, parts) === undefined || !hasIntactContent(line, parts)) return false;
@@ -215,7 +225,8 @@ class LogScanner {
     const unverifiedLine = this.openRegion?.unverifiedLine;
     if (unverifiedLine === undefined) return;
     const { isInLaterBatch, digest, offset } = unverifiedLine;
-    if (!isInLaterBatch && digest !== this.watermark?.digest && offset >= (this.watermark?.length ?? 0)) return;
+    const isPastWatermark = digest !== this.watermark?.digest && offset >= (this.watermark?.length ?? 0);
+    if (!isInLaterBatch && isPastWatermark) return;
     this.checker = new ChainChecker(unverifiedLine, this.gaps);
     this.closeRegion(unverifiedLine, false);
   }

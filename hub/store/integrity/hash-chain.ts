@@ -67,6 +67,7 @@ export class ChainChecker {
     const { expectedSequence, head } = this;
     if (sequence !== expectedSequence) return `expected sequence ${expectedSequence} but found ${sequence}`;
 
+    // The first line after a gap has no previous line to chain to, so the gap records that line's hash instead.
     const anchorHash = this.gaps.get(head.sequence + 1)?.next_sha256;
     let digest: string;
     if (anchorHash === undefined) {

@@ -86,6 +86,7 @@ export async function planRepair(options: RepairOptions) {
   if (matchingMeta === undefined && !rebuildMeta) {
     throw createDataError(`${files.meta} belongs to another hub. Restore the correct file, or add --rebuild-meta.`);
   }
+
   const { regions, head, fileBytes } = await scanForRepair(options, hubId, matchingMeta);
   const { sequence, digest } = head;
   const tornTail = regions.find((region) => isTorn(region, matchingMeta));
@@ -99,11 +100,11 @@ export async function planRepair(options: RepairOptions) {
   const knownGaps = matchingMeta?.gaps ?? [];
   const lastAcknowledgedSequence = matchingMeta?.watermark.sequence ?? 0;
   // Check for acknowledged entries that are missing from the end of the log.
-  if (
+  const hasUnrecordedLoss =
     lastAcknowledgedSequence > sequence &&
     !corruptRegions.some(({ isAtEnd }) => isAtEnd) &&
-    !knownGaps.some(({ first }) => first === sequence + 1)
-  ) {
+    !knownGaps.some(({ first }) => first === sequence + 1);
+  if (hasUnrecordedLoss) {
     if (!acceptGap && !rebuildMeta && !quarantine) {
       throw createDataError(
         `Entries are missing at the end of ${files.entries}. Use --accept-gap to continue without them.`,
@@ -111,6 +112,7 @@ export async function planRepair(options: RepairOptions) {
     }
     gaps.push({ first: sequence + 1, last: lastAcknowledgedSequence, recorded_at });
   }
+
   const removedBytes = regions.reduce((sum, { length }) => sum + length, 0);
   const newMeta: Meta = {
     format: DATA_FORMAT,
@@ -229,6 +231,7 @@ async function appendTo(
 // An operator can also move corrupt lines to the quarantine file manually. The hub then accepts the resulting gap on
 // its next start.
 
+/** Matches a header that the hub wrote: `{"quarantined_at":"…","offset":120,"length":80` or `{"accepted_at":"…"`. */
 const QUARANTINE_HEADER = /^\{"(quarantined|accepted)_at":"[^"]*"(?:,"offset":\d+,"length":(\d+))?/;
 
 /** Counts the manually quarantined lines that haven't been recorded as a gap yet. */
@@ -240,6 +243,7 @@ function countManuallyQuarantined(quarantineBytes: Buffer): number {
     const [, event, length] = QUARANTINE_HEADER.exec(quarantineBytes.toString('utf8', offset, end)) ?? [];
     if (event === 'accepted') count = 0;
     else if (event === undefined && end > offset) count++;
+    // Skip the region that follows a `quarantined` header, because the hub moved it there itself.
     offset = end + 1 + (event === 'quarantined' ? Number(length) + 1 : 0);
   }
   return count;

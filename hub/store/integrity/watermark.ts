@@ -45,7 +45,10 @@ export async function readLastAfterWatermark(disk: Disk, folder: string): Promis
   return tail.lastLine;
 }
 
-/** A full disk must not stop the node from starting, because the Raft log has every entry that matters. */
+/**
+ * Saves a torn tail to a file, and returns the start of a sentence that says so. A full disk is not an error here,
+ * because the Raft log has every entry that matters.
+ */
 async function saveTornTail(disk: Disk, folder: string, log: DiskFile, from: number, to: number): Promise<string> {
   try {
     const savedFile = await cutTornTail({ disk, files: dataFiles(folder), now: new Date() }, log, from, to);
@@ -56,7 +59,7 @@ async function saveTornTail(disk: Disk, folder: string, log: DiskFile, from: num
   }
 }
 
-/** Saves and reports a torn last line first, as a single hub does. */
+/** Truncates the log to the watermark. A torn last line is saved and reported first, as on a single hub. */
 export async function truncateToWatermark(disk: Disk, folder: string, warn: (message: string) => void): Promise<void> {
   const range = await findRangeAfterWatermark(disk, folder);
   if (range === undefined) return;

@@ -86,6 +86,7 @@ function listAuditLogRedoItems(
   return [...redoItems, { code: 'audit_log_ends', message }];
 }
 
+/** Replays the state records on top of `base`, and then the events that those records don't cover. */
 function replayLog(base: ClientTable, sources: AccessSources, records: readonly StateRecord[]) {
   const { history, backupTime } = sources;
   const { table, time, redoItems } = replayRecords(base, backupTime, records, history);
@@ -107,7 +108,7 @@ function replayLog(base: ClientTable, sources: AccessSources, records: readonly 
   };
 }
 
-/** Lists the rows that differ in the newer table. A row that it lacks is undefined. */
+/** Lists the rows that differ between two tables. A row that the newer table lacks is undefined. */
 function listChangedRows(oldTable: ClientTable, newTable: ClientTable): Map<string, AccessRow | undefined> {
   const oldRows = encodeRows(oldTable);
   const newRows = encodeRows(newTable);
@@ -117,6 +118,10 @@ function listChangedRows(oldTable: ClientTable, newTable: ClientTable): Map<stri
   return new Map(changedIds.map((id) => [id, rowsById.get(id)]));
 }
 
+/**
+ * Chooses what to start from. A single hub's surviving table is current, so it is used as it is. A cluster node's may
+ * lag behind, and a backup's does, so the audit log is replayed on top of those.
+ */
 function combineSources(sources: AccessSources, records: readonly StateRecord[]): Omit<RestoredAccess, 'key'> {
   const { backupTable, survivingClients, otherLines } = sources;
   if (survivingClients === undefined) return replayLog(backupTable, sources, records);
@@ -133,7 +138,7 @@ function combineSources(sources: AccessSources, records: readonly StateRecord[])
   return { table: restrictRows(survivingTable, listChangedRows(backupTable, table)), redoItems };
 }
 
-/** A sign-out is final, so every source counts, whatever its age. */
+/** Merges the ended sessions from all sources, however old a source is, because a sign-out is final. */
 function collectEndedSessions({ backupTable, survivingClients, history, now }: AccessSources): readonly EndedSession[] {
   const stored = [...(backupTable.endedSessions ?? []), ...(survivingClients?.table.endedSessions ?? [])];
 

@@ -91,9 +91,9 @@ const needsNewToken = (record: ClientRecord): boolean =>
 function toRestoredRecord(record: ClientRecord, now: string): ClientRecord {
   let restored = record;
   if (isPlaceholderDigest(record)) restored = { ...restored, token_digest: DISABLED_DIGEST };
-  // The audit log has no jobs, so there is no telling which ID tokens were used since the backup.
+  // The audit log doesn't record CI jobs, so any ID token issued before now may have been used already.
   if (record.link !== undefined) restored = { ...restored, jobs: [], jobs_after: now };
-  // The restored log may lack what the last pass published.
+  // Mark the last pass as failed, because the restored log may lack what that pass published.
   if (record.mirror !== undefined) restored = { ...restored, last_pass: { has_failed: true } };
   return restored;
 }

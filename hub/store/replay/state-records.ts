@@ -100,6 +100,7 @@ export interface StateReplay {
   readonly redoItems: readonly RedoItem[];
 }
 
+/** Disables every token whose row isn't known to be current, and tells the operator why. */
 function failClosed(table: ClientTable, verifiedIds: ReadonlySet<string>, reason: string): Omit<StateReplay, 'time'> {
   const message =
     `${reason}, so all tokens that it could affect were disabled. To recover them, restore into an empty data ` +
@@ -107,6 +108,7 @@ function failClosed(table: ClientTable, verifiedIds: ReadonlySet<string>, reason
   return { table: disableUnverified(table, verifiedIds), redoItems: [{ code: 'tokens_disabled', message }] };
 }
 
+/** Brings `base` to the state of the newest record. Fails closed if the result doesn't have that record's hash. */
 function replayUpTo(base: ClientTable, newerRecords: readonly StateRecord[], allRecords: readonly StateRecord[]) {
   const newestRecord = newerRecords.at(-1);
   if (newestRecord === undefined) return { table: base, redoItems: [] };
@@ -126,7 +128,11 @@ function replayUpTo(base: ClientTable, newerRecords: readonly StateRecord[], all
 
 const findLatest = (times: readonly string[]): string => times.toSorted().at(-1) ?? '';
 
-/** @param baseTime a time such that `base` includes all earlier changes */
+/**
+ * Replays the records that are newer than `base`, and then restricts access for any that are unreadable or conflict.
+ *
+ * @param baseTime a time such that `base` includes all earlier changes
+ */
 export function replayRecords(
   base: ClientTable,
   baseTime: string,
