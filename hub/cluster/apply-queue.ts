@@ -26,6 +26,7 @@ export interface ApplyQueueDeps {
 
 export class ApplyQueue {
   private readonly tasks = new SerialQueue();
+  /** Maps each waiting callback to the index that it waits for. */
   private readonly waiters = new Map<(isApplied: boolean) => void, number>();
   /** A pending purge: the old Raft log segments can be deleted once the entry at `index` is applied. */
   private pendingPurge: { readonly redactionCount: number; readonly index: number } | undefined;
@@ -113,6 +114,8 @@ export class ApplyQueue {
     await diskFullRetry.run(() => machine.writeWatermark('in use'));
     const retainedIndex = await diskFullRetry.run(() => this.compact(machine.durableIndex));
     if (retainedIndex === undefined) return;
+    // If a kept segment may still have the text, wait for its entries and purge once more. Only then is the redaction
+    // done.
     const isRepeated = this.pendingPurge?.redactionCount === redactionCount;
     this.pendingPurge = retainedIndex > 0 && !isRepeated ? { redactionCount, index: retainedIndex } : undefined;
     if (this.pendingPurge === undefined) await diskFullRetry.run(() => machine.endRedaction());
@@ -120,7 +123,8 @@ export class ApplyQueue {
 
   private isPurgeDue(): boolean {
     const { core, machine } = this.deps;
-    // A new leader may have shortened the log, and an idle cluster would never reach the awaited index again.
+    // Wait only up to the end of the log. A new leader may have shortened it, and an idle cluster would never reach the
+    // awaited index again.
     return (
       machine.isRedacting && this.appliedIndex >= Math.min(this.pendingPurge?.index ?? 0, core.status().last.index)
     );

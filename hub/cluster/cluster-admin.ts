@@ -79,7 +79,7 @@ export class ClusterAdmin {
     }
   }
 
-  /** A recovery splits a cluster that still has a majority, so it must not be suggested then. */
+  /** Whether this node reaches a majority. If so, no error may suggest a recovery, which would split the cluster. */
   private reachesMajority(): boolean {
     return this.directory.reachesMajority(this.machine.clusterState.configuration.voters);
   }

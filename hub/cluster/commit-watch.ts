@@ -1,4 +1,9 @@
-/** Regularly finds out what the cluster has committed, and tells {@link Freshness} how much of that this node has. */
+/**
+ * Regularly finds out what the cluster has committed, and tells {@link Freshness} how much of that this node has.
+ *
+ * A node that can't apply entries, for example because its disk is full, may still trust its tokens if every entry that
+ * it hasn't applied is "harmless", which means that it takes no access and no text away.
+ */
 
 import { changesFlag } from '../../core/model/entry/entry';
 import type { Freshness, Moment } from '../engine/freshness';
@@ -13,14 +18,14 @@ const CHECK_MS = 500;
 /** Limits the memory of a node that stays stalled. Forgetting a check only delays a confirmation. */
 const MAX_OPEN_CHECKS = 2_000;
 
-/** A position that includes everything that was committed at the moment. */
+/** A log position that includes everything that was committed at `moment`. */
 interface Check extends LogPosition {
   readonly moment: Moment;
 }
 
 type AppliedClients = Pick<ClientDirectory, 'findMirror' | 'machine'>;
 
-/** Whether a node may serve reads without having applied the command. A new kind of command counts as restricting. */
+/** Whether a command is harmless, so a node may serve reads before applying it. Any unlisted kind is not. */
 export function restrictsNothing(command: Command, clients: AppliedClients): boolean {
   switch (command.kind) {
     case 'mark':
@@ -40,7 +45,7 @@ export class CommitWatch {
   private timer: NodeJS.Timeout | undefined;
   /** The checks that this node hasn't caught up with, oldest first. */
   private openChecks: readonly Check[] = [];
-  /** A verdict stays valid, because an entry is only judged once all unapplied ones before it are harmless. */
+  /** Caches {@link isHarmless}. A result stays valid, because an entry is judged only if all before it are harmless. */
   private readonly harmlessEntries = new WeakMap<RaftEntry, boolean>();
 
   constructor(
@@ -90,8 +95,9 @@ export class CommitWatch {
   }
 
   /**
-   * Nodes with full disks can't elect a leader, because they can't store a vote. But every majority includes a node
-   * with each committed entry, so a node that holds the logs of a majority holds all of them.
+   * Checks without a leader, by asking the other nodes where their logs end. That is needed if disks are full, because
+   * nodes that can't store a vote can't elect a leader. Every committed entry is on some node of any majority. So if
+   * this node has everything that a majority has, it has every committed entry.
    */
   private async askMajority(moment: Moment): Promise<void> {
     const infos = await this.peerMonitor.requestInfos();
@@ -102,6 +108,7 @@ export class CommitWatch {
     if (heldLogs.length > voters.length / 2) this.freshness.confirmAccess(moment);
   }
 
+  /** Whether this node's log reaches the position, and all of its unapplied entries up to there are harmless. */
   private holdsOnlyHarmlessUpTo(position: LogPosition): boolean {
     return this.replica.listUnapplied(position)?.every((entry) => this.isHarmless(entry)) === true;
   }

@@ -15,7 +15,7 @@ import type { Replica } from './replica';
 import type { SplitCheck } from './split-check';
 import type { StateMachine } from './state-machine';
 
-/** Long enough for an election with one split vote, so that a failover doesn't make every node unready. */
+/** How long a node without a leader stays ready. It covers a repeated election, so a failover leaves nodes ready. */
 const ELECTION_GRACE_MS = 5 * ELECTION_TIMEOUT_MS;
 
 const REMOVED_ADVICE = 'Stop it, or empty its data directory and add it again.';
@@ -34,9 +34,12 @@ interface NodeHealthDeps {
 }
 
 export class NodeHealth {
-  /** The monotonic time at which writes stopped reaching a leader. A node gets no grace before its first leader. */
+  /**
+   * The monotonic time at which writes stopped reaching a leader, or undefined while they do. It starts at -Infinity,
+   * so that a node isn't ready before it has had its first leader.
+   */
   private cutOffSince: number | undefined = -Infinity;
-  /** Nothing is confirmed during an election, so a node that was current when it lost its leader stays ready until then. */
+  /** Until this time, a node that was current when it lost its leader stays ready, although it can confirm nothing. */
   private graceEndsAt = -Infinity;
 
   constructor(private readonly deps: NodeHealthDeps) {}
@@ -50,7 +53,8 @@ export class NodeHealth {
     if (hasLostLeader && freshness.isCurrent) this.graceEndsAt = performance.now() + ELECTION_GRACE_MS;
     this.cutOffSince = reachesLeader ? undefined : (this.cutOffSince ?? performance.now());
 
-    // A restart must not let revoked tokens in again. Without a leader, though, this may be the last node that serves.
+    // A node that restarts with a full disk can't catch up, and may have missed revocations, so it must not trust its
+    // tokens. Without a leader it keeps trusting them, because it may be the last node that serves reads.
     if (reachesLeader && replica.writeError !== undefined) freshness.distrustStart();
   }
 
@@ -75,7 +79,7 @@ export class NodeHealth {
 
   listAlerts(): readonly AlertCause[] {
     const { store, replica, rejectedEntries, splitCheck } = this.deps;
-    // A write error says that nothing was stored, but the other nodes may well have stored the entry.
+    // Replace the store's disk alert. It says that nothing was stored, but the other nodes may have stored the entry.
     const storeAlerts = store.alerts.filter(({ name }) => name !== 'disk_full' || replica.writeError === undefined);
     const alerts = [...storeAlerts, ...splitCheck.listAlerts()];
     if (replica.writeError !== undefined)
@@ -106,7 +110,7 @@ export class NodeHealth {
     if (replica.leader !== NO_NODE) {
       if (!freshness.isStalled) return peerMonitor.alerts;
       const what = trustError?.problem ?? `${BEHIND_MESSAGE} Clients use other nodes, or are warned.`;
-      // One cause raises one alert.
+      // If a full disk is the cause, report the lag as part of that alert, instead of as a second one.
       const alert: AlertCause =
         replica.writeError === undefined
           ? { name: 'node_lagging', what, next: "Check this node's disk and network." }
@@ -114,7 +118,7 @@ export class NodeHealth {
       return [...peerMonitor.alerts, alert];
     }
 
-    // The usual advice for an unreachable node is to remove it, which needs a leader.
+    // Replace the usual advice for an unreachable node, which is to remove it. That needs a leader.
     const { what, next, unreachableNext = next } = this.explainMissingLeader();
     const alerts: AlertCause[] = [{ name: 'no_leader', what, next }];
     if (trustError !== undefined) alerts.push({ name: 'no_leader', what: trustError.problem, next });
@@ -123,7 +127,7 @@ export class NodeHealth {
     return alerts;
   }
 
-  /** A recovery splits a cluster that still has a majority, so only a node that reaches none suggests it. */
+  /** Explains why there is no leader. It suggests a recovery only without a majority, which a recovery would split. */
   private explainMissingLeader(): { what: string; next?: string; unreachableNext?: string } {
     const { directory, machine, peerMonitor, removalCheck } = this.deps;
     if (removalCheck.isRemoved)
@@ -140,6 +144,7 @@ export class NodeHealth {
       };
     }
 
+    // Look for another node that still has a leader.
     const witness = infos.find((info) => info.node !== node && info.leader !== NO_NODE && info.leader !== node);
     const leader = directory.listMembers().find(({ id }) => id === witness?.leader);
     if (leader === undefined) {

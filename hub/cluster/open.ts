@@ -189,7 +189,8 @@ function createLogEngine(parts: NodeParts, peerServer: PeerServer): LogEngine {
     // Another node may have just registered the client, so catch up first. Catching up requires a leader.
     refreshClients: async () => {
       if (replica.leader !== NO_NODE && (await replica.catchUp())) return;
-      // A client that is told that its token is invalid gives up, so a node that may just lack the token doesn't say so.
+      // Report a stall instead of an invalid token, because this node may just lack the token, and the client would
+      // give up.
       if (parts.freshness.isStalled) throw new HubError('no_leader', BEHIND_MESSAGE);
     },
     propose: (command) => (splitCheck.error === undefined ? engine.propose(command) : Promise.reject(splitCheck.error)),

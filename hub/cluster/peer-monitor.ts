@@ -38,7 +38,7 @@ export class PeerMonitor {
     this.timer = undefined;
   }
 
-  /** What the members that answered the latest poll have said. A paused one keeps its connections, but doesn't answer. */
+  /** The answers to the latest poll. A suspended member is missing here, although its connections stay open. */
   get latestInfos(): readonly MemberInfo[] {
     return listInfos(this.latestResponses);
   }
@@ -53,7 +53,7 @@ export class PeerMonitor {
     return listInfos(await this.directory.requestMembers(await this.getLocalInfo()));
   }
 
-  /** Leaves out this node, whose own answer waits for its disk. */
+  /** Asks only the other members, because this node's own answer would wait for its disk. */
   async requestOtherInfos(): Promise<readonly MemberInfo[]> {
     return listInfos(await this.directory.requestOtherMembers());
   }
@@ -96,7 +96,7 @@ export class PeerMonitor {
 const listInfos = (responses: readonly MemberResponse[]): readonly MemberInfo[] =>
   responses.map(({ info }) => info).filter((info) => info !== undefined);
 
-/** The median, so that a node whose own clock is wrong doesn't blame the others. */
+/** Returns the median clock offset. Comparing with it keeps a node whose own clock is wrong from blaming the others. */
 function findUsualOffset(responses: readonly MemberResponse[]): number {
   const offsets = responses.map(({ clockOffsetMs }) => clockOffsetMs).filter((offset) => offset !== undefined);
   return offsets.sort((a, b) => a - b)[Math.floor(offsets.length / 2)] ?? 0;

@@ -1,4 +1,4 @@
-/** A leader that can't apply entries can't confirm any write, so it transfers leadership to a node that can. */
+/** Makes a leader that can't apply entries transfer leadership to a node that can. Until then, no write succeeds. */
 
 import type { Freshness } from '../engine/freshness';
 import type { ClusterAdmin } from './cluster-admin';
@@ -24,7 +24,7 @@ export class StalledLeaderCheck {
       .finally(() => (this.isRunning = false));
   }
 
-  /** A leader that was just elected still counts as stalled, but has nothing to apply. */
+  /** Whether this node leads but can't apply entries. A newly elected leader may be stalled with nothing to apply. */
   private isStuck(): boolean {
     const { replica, freshness } = this;
     if (replica.role !== 'leader') return false;
@@ -32,7 +32,10 @@ export class StalledLeaderCheck {
     return replica.writeError !== undefined || (freshness.isStalled && applied < commit);
   }
 
-  /** A successor whose disk is just as full couldn't store its own vote, and the cluster would be left without a leader. */
+  /**
+   * Hands over only to a node that is up to date and can write. One with a full disk couldn't store its own vote, and
+   * the cluster would be left without a leader.
+   */
   private async handOver(): Promise<void> {
     const { commit } = this.replica.status();
     const infos = await this.peerMonitor.requestOtherInfos();

@@ -89,6 +89,7 @@ export function decodeMember({ context }: ConfigurationChange): Member | undefin
   return parseWithSchema(memberSchema, member, 'bad_data', 'A configuration change has no valid member');
 }
 
+/** Whether a mirror was removed or taken over between the two tables, so that its old epoch is no longer accepted. */
 function endsEpoch(before: ClientTable, after: ClientTable): boolean {
   const kept = new Set(after.records);
   return before.records.some(
@@ -119,6 +120,7 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
   clusterState: ClusterState;
   /** Entries up to this index survive a power failure and don't need to be reapplied. */
   durableIndex: number;
+  /** The number of redactions so far. One is unfinished while this exceeds `endedRedactionCount`. */
   redactionCount: number;
   private endedRedactionCount = 0;
   private pendingRedactions: number[] = [];
@@ -179,7 +181,8 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
     const isNewerThanTable = index > (state.clients.appliedIndex ?? 0);
     const clients =
       isNewerThanTable && plan.clients !== undefined ? { ...plan.clients, appliedIndex: index } : state.clients;
-    // A `publish` that is replayed against a later table would be refused, although the other nodes have stored it.
+    // Before an epoch ends, make the lines so far durable. Otherwise, a restart would replay a mirror's `publish`
+    // against the later table and refuse it, although the other nodes have stored it.
     if (clients !== state.clients && endsEpoch(state.clients, clients)) await this.writeWatermark('in use');
     if (clients !== state.clients) await store.replaceClients(clients);
 

@@ -32,11 +32,9 @@ const fileSchema = z.looseObject({
   version: z.int().min(0).max(MAX_VERSION),
   clients: z.array(recordSchema),
   people: z.array(personSchema).default([]),
-  /** Not covered by the checksum, so that earlier versions accept the file. */
+  // The checksum doesn't cover the next three fields, so that earlier versions accept the file.
   erased_lines: z.array(hashGroupSchema).optional(),
-  /** Likewise. */
   ended_sessions: z.array(endedSessionSchema).optional(),
-  /** Likewise. */
   shared_items: z.array(sharedItemSchema).optional(),
   checksum: z.string().optional(),
   applied_index: z.int().min(0).optional(),
@@ -63,8 +61,8 @@ export function encodeClients(table: ClientTable): Uint8Array {
 }
 
 /**
- * Removes the applied index and the shared items, for a backup. It has no Raft log, and has its mirrors in their own files.
- * The checksum covers neither.
+ * Removes the applied index and the shared items, for a backup. A backup has no Raft log, and keeps its mirrors in
+ * separate files. The checksum covers neither field, so it stays valid.
  */
 export const withoutClusterFields = (file: string, bytes: Uint8Array): Uint8Array =>
   encodeJsonFile({
@@ -96,10 +94,8 @@ export function decodeClients(file: string, bytes: Uint8Array) {
 
   const rawFile = value as { readonly clients: readonly unknown[]; readonly people?: readonly unknown[] };
   const { erased_lines, ended_sessions, shared_items } = parseResult.data;
-  const table = withEndedSessions(
-    withErasedLines(withSharedItems({ version, records, people, appliedIndex }, shared_items), erased_lines),
-    ended_sessions,
-  );
+  const tableWithItems = withSharedItems({ version, records, people, appliedIndex }, shared_items);
+  const table = withEndedSessions(withErasedLines(tableWithItems, erased_lines), ended_sessions);
   return { table, isEdited: checksum !== computeChecksum(version, rawFile.clients, rawFile.people ?? []) };
 }
 
@@ -225,6 +221,7 @@ export async function checkClients(disk: Disk, files: DataFiles): Promise<void> 
 }
 
 /**
+ * Loads the client table on startup. A single hub applies a manual edit, and logs what it changed.
  * @param minVersion the minimum version according to `meta.json`. A cluster node passes `raft` instead, which causes
  * manual edits to be rejected.
  */

@@ -43,6 +43,7 @@ export class RepairableError extends HubError {
   }
 }
 
+/** Matches the files that other users must not be able to read, such as `hub.key` and `entries.jsonl`. */
 const PRIVATE_NAMES = /^(hub\.|admin\.token|clients|meta|entries|audit)/;
 
 const SETGID = 0o2000;

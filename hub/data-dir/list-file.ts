@@ -1,4 +1,7 @@
-/** A JSON file in the data directory that holds one list. An empty list has no file, unless it is a copy. */
+/**
+ * A JSON file in the data directory that holds one list, such as the mirrors. While the nodes of a cluster share a
+ * list, the file is only a copy of it. An empty list has no file, unless it is such a copy.
+ */
 
 import path from 'node:path';
 import * as z from 'zod';
@@ -11,7 +14,7 @@ export interface ListFile<Item> {
   /** The file's name without `.json`, and the field that holds the list. */
   readonly name: string;
   readonly format: number;
-  /** Starts the keys of its items while nodes share them. */
+  /** The prefix of its items' keys among the shared items, such as `mirror`. */
   readonly sharedPrefix: string;
   readonly itemSchema: z.ZodType<Item>;
   readonly getKey: (item: Item) => string;
@@ -24,7 +27,9 @@ const getPath = (dataDir: string, name: string): string => path.join(dataDir, `$
 
 export interface MarkedList<Item> {
   readonly items: readonly Item[];
-  /** Whether it only repeats what the nodes share. Version 0.9.0 drops this mark when it changes the file. */
+  /**
+   * Whether the file is only a copy of what the nodes share. Version 0.9.0 drops this mark when it changes the file.
+   */
   readonly isCopy: boolean;
 }
 
@@ -61,6 +66,6 @@ export function writeListFile<Item>(
   );
 }
 
-/** An invalid list must not stop a backup or a restore. */
+/** Reads a list, and treats an invalid file as empty, because that must not stop a backup or a restore. */
 export const readListOrNothing = <Item>(list: ListFile<Item>, disk: Disk, dataDir: string): Promise<MarkedList<Item>> =>
   readMarkedList(list, disk, dataDir).catch(onHubError(() => ({ items: [], isCopy: false }), 'bad_data'));

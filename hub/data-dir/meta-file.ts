@@ -132,12 +132,10 @@ export function parseJsonFile(bytes: Uint8Array, createError: (reason: string, c
     return JSON.parse(text.replace(/^\ufeff/, '')); // Some editors add a byte order mark.
   } catch (error) {
     const reason = getErrorMessage(error);
+    // For example: Unexpected token 'x', ..."excerpt"... is not valid JSON
     const excerptStart = reason.search(/,? ?(?:\.\.\.)?"/);
-    throw createError(
-      reason.endsWith(INVALID_JSON_SUFFIX) && excerptStart !== -1
-        ? (reason.slice(0, excerptStart) + INVALID_JSON_SUFFIX).trim()
-        : reason,
-      error,
-    );
+    const hasExcerpt = reason.endsWith(INVALID_JSON_SUFFIX) && excerptStart !== -1;
+    const safeReason = hasExcerpt ? (reason.slice(0, excerptStart) + INVALID_JSON_SUFFIX).trim() : reason;
+    throw createError(safeReason, error);
   }
 }

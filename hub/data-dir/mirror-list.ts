@@ -1,4 +1,8 @@
-/** `mirrors.json`: the repositories that this hub process mirrors. */
+/**
+ * `mirrors.json`: the repositories that this hub process mirrors. A pass is one run of a mirror, which reads the
+ * repository and publishes what has changed. Where a comment says that an older version drops a field, a rollback to
+ * that version loses it.
+ */
 
 import * as z from 'zod';
 import { commitSchema } from '../../core/model/protocol/mirror';
@@ -23,9 +27,9 @@ export type Pause = z.infer<typeof pauseSchema>;
 const membershipSchema = z.object({
   /** The organization's address. */
   organization: z.string(),
-  /** The code host's ID, which a rename keeps. */
+  /** The repository's ID at the code host, which stays the same after a rename. */
   id: z.number(),
-  /** Whether the host had archived it when the hub last acted. An operator's choice stands until that changes. */
+  /** Whether the host had archived it when the hub last acted. The hub overrides an operator only if that changes. */
   archived: z.boolean().optional(),
   pause: pauseSchema.optional(),
 });
@@ -43,20 +47,23 @@ export const mirrorSettingsSchema = z.object({
   records: z.array(z.string()).readonly(),
   /** The identifier that the repository's clones register with. */
   repository: z.string().optional(),
-  /** Version 0.7.0 stores none. */
+  /** Missing for a mirror that version 0.7.0 added. */
   baseline: baselineSchema.optional(),
   member: membershipSchema.optional(),
   /** Whether it publishes guides. Undefined means no, and that an operator hasn't been asked. */
   guides: z.boolean().optional(),
-  /** Whether the operator's yes covers every guide. Version 0.9.0 stores none, and drops it. */
+  /** Whether the operator agreed to all guides, not only to those that 0.9.0 recognized. Version 0.9.0 drops it. */
   allGuides: z.boolean().optional(),
-  /** The paths and globs from `--add-guides`. Version 0.11.0 stores none, and drops it. */
+  /** The paths and globs from `--add-guides`. Version 0.11.0 drops it. */
   addedGuides: z.array(z.string()).readonly().optional(),
-  /** Like `guides`, for the images in guides and ADRs. Version 0.10.0 stores none, and drops it. */
+  /** Like `guides`, for the images in guides and ADRs. Version 0.10.0 drops it. */
   images: z.boolean().optional(),
   /** The commit in which a pass last checked `excludeGuides`. */
   guideCommit: commitSchema.optional(),
-  /** The only pages that may be published while an item there has stopped matching. The index is disposable. */
+  /**
+   * Set while an item of `excludeGuides` has stopped matching, as after a rename. Only these pages may then be
+   * published. The list is stored here because the guide index can be deleted at any time.
+   */
   pinnedPaths: z.array(z.string()).readonly().optional(),
   /** The records with chapters that readers didn't get, also once they are deleted. Version 0.11.0 drops it. */
   unpublishedRecords: z.array(z.string()).readonly().optional(),
@@ -78,7 +85,7 @@ const storedMirrorSchema = mirrorSettingsSchema.extend({
   position: z.object({ sequence: z.number(), digest: z.string() }),
   /** The keys of the held-back texts that an operator has released. */
   allowed: z.array(z.string()).readonly(),
-  /** Missing until a pass has read the guides. Version 0.10.0 stores none, and drops it. */
+  /** Missing until a pass has read the guides. Version 0.10.0 drops it. */
   keptLines: keptLinesSchema.optional(),
   paused: z.boolean(),
   /** The node that runs it, while the nodes share their mirrors. */
@@ -95,5 +102,8 @@ export const MIRROR_LIST: ListFile<StoredMirror> = {
   consequence: 'no mirror is running',
 };
 
-/** An older log lacks later redactions, so a pass would publish their text again, all the more if it was once allowed. */
+/**
+ * Pauses a mirror for a backup or a restore, and forgets what an operator has released. The older log lacks later
+ * redactions, so a pass would publish their text again.
+ */
 export const pauseMirror = (mirror: StoredMirror): StoredMirror => ({ ...mirror, paused: true, allowed: [] });

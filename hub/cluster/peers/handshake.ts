@@ -39,7 +39,9 @@ export const acceptSchema = z.object({
   identity: identitySchema.optional(),
   commandVersion: commandVersionSchema,
   refused: z.string().max(300).optional(),
-  /** Proves who refused. It is a separate field, because older nodes take `mac` and `identity` for an acceptance. */
+  /**
+   * Proves which node refused. It is a separate field, because older nodes read `mac` and `identity` as an acceptance.
+   */
   refused_by: z.object({ mac: hashSchema, identity: identitySchema }).optional(),
 });
 

@@ -194,6 +194,7 @@ function toRecords({ hardState, restore, entries }: RaftWrite, storedState: Hard
   if (restore !== undefined) contentRecords.unshift({ type: 'restore', payload: encodeJsonPayload(restore) });
   if (hardState === undefined) return contentRecords;
 
+  // The first record may only commit entries that are already on disk, and that this write doesn't replace.
   const lastRetainedIndex = restore === undefined ? (entries[0]?.index ?? Infinity) - 1 : storedState.commit;
   const commit = Math.min(hardState.commit, lastRetainedIndex);
   const firstRecord = toHardStateRecord({ ...hardState, commit });

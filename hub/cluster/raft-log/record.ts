@@ -56,6 +56,7 @@ export function readRecord(bytes: Buffer, offset: number): ReadRecord | undefine
   return { type, payload, durableBytes: bytes.readUIntBE(bodyStart, 6), end };
 }
 
+/** Finds the next valid record at or after an offset, skipping any invalid bytes. */
 export function findRecord(bytes: Buffer, startOffset: number): ReadRecord | undefined {
   for (let offset = bytes.indexOf(MAGIC, startOffset); offset !== -1; offset = bytes.indexOf(MAGIC, offset + 1)) {
     const record = readRecord(bytes, offset);

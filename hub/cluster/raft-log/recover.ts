@@ -116,6 +116,7 @@ const createUnreadableError = (problem: string): HubError =>
       'Remove this node (ctx hub peer remove), empty its data directory and add it again (ctx hub peer add).',
   );
 
+/** Rebuilds the log and the hard state from the records, in the order in which they were written. */
 class Replay {
   private hardState: HardState = { term: 0, vote: 0, commit: 0 };
   private base: LogPosition = LOG_START;

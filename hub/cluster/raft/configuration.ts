@@ -1,4 +1,7 @@
-/** Cluster configurations, membership changes and quorum calculations (thesis chapter 4). */
+/**
+ * Cluster configurations, membership changes and quorum calculations. In this folder, "thesis" means Diego Ongaro's
+ * "Consensus: Bridging Theory and Practice". This file follows its chapter 4.
+ */
 
 /** A node ID. IDs start at 1. */
 export type NodeId = number;

@@ -27,6 +27,7 @@ export class Progress {
    * (thesis §10.2.1, pipelining).
    */
   inflight: readonly { readonly lastIndex: number; readonly bytes: number }[] = [];
+  /** Whether sending waits for a response: after a probe, or while the in-flight window is full. */
   isFlowPaused = false;
   /** The highest commit index sent to this follower, capped at the last entry sent to it. */
   sentCommit = 0;
@@ -86,6 +87,7 @@ export class Progress {
     this.isFlowPaused = this.isFull;
   }
 
+  /** Whether sending this commit index would let the follower commit more of the entries that it was sent. */
   canUseCommit(commit: number): boolean {
     return commit > this.sentCommit && this.sentCommit < this.nextIndex - 1;
   }
@@ -94,6 +96,7 @@ export class Progress {
     this.sentCommit = Math.min(this.sentCommit, this.nextIndex - 1);
   }
 
+  /** Records that the follower has all entries up to `index`. Returns whether that is more than was known. */
   acknowledge(index: number): boolean {
     if (index <= this.match) return false;
     this.match = index;

@@ -45,6 +45,7 @@ export function broadcastAppend(state: RaftState): void {
   for (const [id] of getFollowers(state)) sendAppend(state, id);
 }
 
+/** Like {@link sendAppend}, but sends nothing if the follower has all entries. */
 export const sendMissing = (state: RaftState, followerId: NodeId): boolean => sendAppend(state, followerId, false);
 
 /**
