@@ -28,7 +28,8 @@ export class Metrics {
 
   readonly countEvent = (event: 'request' | 'error' | 'refused entry', code: ErrorCode = 'internal'): void => {
     if (event === 'request') this.requests.inc();
-    else (event === 'error' ? this.errors : this.rejectedEntries).inc({ code });
+    else if (event === 'error') this.errors.inc({ code });
+    else this.rejectedEntries.inc({ code });
   };
 
   /** Registers a metric whose value is read on every scrape. */

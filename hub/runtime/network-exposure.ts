@@ -17,7 +17,10 @@ export interface ExposureOptions {
   readonly onNotice: (message: string) => void;
 }
 
-/** A hub that was opened once, such as to try it, doesn't reopen on every network that its laptop joins. */
+/**
+ * Chooses the address to listen on. A remembered network address is dropped if the hub has no teammates. Otherwise, a
+ * hub that was opened once to try it would be open on every network that its laptop joins.
+ */
 export function chooseHost(
   { config, openedEngine }: RunningHubDeps,
   { background, onNotice }: ExposureOptions,
@@ -34,12 +37,13 @@ export function isOnlyHere({ config, openedEngine }: RunningHubDeps, host: strin
   // Only a proxy on this machine can connect to loopback.
   const { proxies } = config.guard;
   if (config.behindProxy) return !proxies.check('127.0.0.1', 'ipv4') && !proxies.check('::1', 'ipv6');
-  // If the owner chose loopback, another address is a tunnel's. If `chooseHost` did, that address leads nowhere.
+  // If `chooseHost` fell back to loopback, the advertised addresses lead nowhere. If the owner chose loopback, any
+  // other address belongs to a tunnel.
   if (host !== config.host) return true;
   return config.publicAddresses === undefined && isLoopbackOnly(openedEngine.engine.addresses());
 }
 
-/** @returns the options that were saved */
+/** Saves the options of a background start for the next one, and returns them. */
 export async function recordStart(
   { config, version }: RunningHubDeps,
   port: number,

@@ -130,13 +130,7 @@ export class RunningHub {
   private readonly guides: GuideStore;
   private readonly mirrors: MirrorService;
   private readonly organizations: OrganizationService;
-  private readonly trustCheckTimer = setInterval(() => {
-    if (this.deps.openedEngine.engine.getTokenTrustError() !== undefined) this.sessions.recheck();
-    else this.sessions.closeExpired();
-    const { mayBeBehind = false, writeFailure } = this.deps.openedEngine.engine.status();
-    // Wait until writes fail, so that a normal election doesn't send every listener looking for another node.
-    if (!mayBeBehind || writeFailure !== undefined) this.sessions.reportLeader(mayBeBehind);
-  }, TRUST_CHECK_MS).unref();
+  private readonly trustCheckTimer = setInterval(() => this.checkSessions(), TRUST_CHECK_MS).unref();
   /** The components to close, in order, once the server has closed. */
   private readonly components: readonly ({ close: () => void | Promise<void> } | undefined)[];
   private isStopping = false;
@@ -236,6 +230,17 @@ export class RunningHub {
     alerts.addSource(() => this.getSessionAlerts());
   }
 
+  /** Closes the sessions whose tokens have expired or can't be trusted, and tells listeners if this node is behind. */
+  private checkSessions(): void {
+    const { engine } = this.deps.openedEngine;
+    if (engine.getTokenTrustError() !== undefined) this.sessions.recheck();
+    else this.sessions.closeExpired();
+
+    const { mayBeBehind = false, writeFailure } = engine.status();
+    // Wait until writes fail, so that a normal election doesn't send every listener looking for another node.
+    if (!mayBeBehind || writeFailure !== undefined) this.sessions.reportLeader(mayBeBehind);
+  }
+
   private startSemanticSearch(): SemanticService | undefined {
     const { config, log, alerts, openedEngine } = this.deps;
     const vectorFile = dataFiles(config.dataDir).vectors;
@@ -327,7 +332,7 @@ export class RunningHub {
     return `${key.key}\n${config.cluster?.secret ?? this.adminToken.digest}`;
   }
 
-  /** A user may be removed while their request waits. */
+  /** Returns what the identity may read right now. That is nothing if its user was removed while the request waited. */
   private getReadFilter(identity: SessionIdentity): ReadFilter {
     return this.auth.findOwner(identity) === undefined ? NO_ACCESS : this.auth.getReadFilter(identity);
   }
@@ -520,7 +525,7 @@ export class RunningHub {
         batch_entries: MAX_BATCH_ENTRIES,
         heartbeat_ms: HEARTBEAT_INTERVAL_MS,
       },
-      // No other node knows this one's reader token.
+      // The reader token in hub.json works only on this node, so its holder isn't told about the others.
       cluster: identity.credential === 'host' ? [] : engine.addresses(),
       web_address: this.getWebAddress(),
       ...(mayBeBehind === true && { leaderless: true }),

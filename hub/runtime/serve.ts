@@ -133,7 +133,8 @@ export async function serveHub(
   process.stdout
     .removeAllListeners('error')
     .on('error', (error) => log?.warn({ err: error }, 'failed to write to standard output'));
-  const text = formatStartupMessage(hub, config, flags.json === true, sendReport !== undefined || io.stdoutIsTty);
+  const showToken = sendReport !== undefined || io.stdoutIsTty;
+  const text = formatStartupMessage(hub, config, flags.json === true, showToken);
   if (sendReport === undefined) io.stdout(text);
   else sendReport({ kind: 'serving', text });
 

@@ -1,4 +1,7 @@
-/** The cookies that hold a browser's unfinished single sign-on attempts. Each has its own, so several can be open. */
+/**
+ * The cookies that hold a browser's unfinished single sign-on attempts. Each attempt has its own cookie, so several
+ * tabs can sign in at once.
+ */
 
 import type { IncomingHttpHeaders } from 'node:http';
 import { sha256Hex } from '../../core/machine/files/sha256';
@@ -10,7 +13,10 @@ import { parseCookies } from './web-ui-sign-in';
 const MAX_ATTEMPTS = 10;
 const MAX_TOTAL_LENGTH = 6_000;
 
-/** A `Strict` cookie wouldn't come back from the provider. */
+/**
+ * Builds a `Set-Cookie` header. An empty attempt deletes the cookie. It is `Lax`, because the browser wouldn't send a
+ * `Strict` cookie when the provider redirects back.
+ */
 function formatCookie(name: string, attempt: string): string {
   const maxAgeSeconds = attempt === '' ? 0 : SIGN_IN_WINDOW_MS / 1_000;
   return `${name}=${attempt}; Path=/; Max-Age=${maxAgeSeconds}; HttpOnly; Secure; SameSite=Lax`;
@@ -30,9 +36,10 @@ export class AttemptCookies {
     return [...attempts].sort((a, b) => parseAttempt(b).startedAtMs - parseAttempt(a).startedAtMs);
   }
 
-  /** @returns the `Set-Cookie` headers */
+  /** Returns the `Set-Cookie` headers that store a new attempt, and delete those beyond the limits. */
   add(headers: IncomingHttpHeaders, attempt: string): readonly string[] {
     const cookies = [formatCookie(this.getName(attempt), attempt), formatCookie(this.baseName, attempt)];
+    // The new attempt is stored twice.
     let totalLength = 2 * attempt.length;
     for (const [index, older] of this.list(headers).entries()) {
       totalLength += older.length;
@@ -42,7 +49,7 @@ export class AttemptCookies {
     return cookies;
   }
 
-  /** @returns the `Set-Cookie` headers */
+  /** Returns the `Set-Cookie` headers that delete an attempt. */
   remove(headers: IncomingHttpHeaders, attempt: string): readonly string[] {
     return this.readCookies(headers)
       .filter(({ value }) => value === attempt)

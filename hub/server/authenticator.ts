@@ -99,7 +99,7 @@ export const LOCAL_OPERATOR: ControlIdentity = {
   role: 'operator',
 };
 
-/** No user can have this name, so no user's role or read limits apply. */
+/** The identity behind the reader token in hub.json. No user can be named `operator`, so no read limits apply. */
 const HOST_READER = {
   kind: 'machine',
   credential: 'host',
@@ -231,7 +231,8 @@ export class Authenticator {
       case 'cli': {
         const record = this.clients.findActive(id);
         if (record === undefined) return this.findJobIdentity(kind, id);
-        // A link or mirror has no secret. Its digest is public, so it must not be able to vouch for a web UI cookie either.
+        // A link or mirror has no secret, and its digest is public. So it must never authenticate, even for a web UI
+        // cookie.
         if (record.link !== undefined || record.mirror !== undefined) return undefined;
         const { token_digest: digest, project, client, person } = record;
         // Clients registered with the admin token are writers.

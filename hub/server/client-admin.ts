@@ -23,15 +23,12 @@ interface Registration {
 }
 
 function checkNames(project: string, client: string): void {
-  const check = (isValid: boolean, requirement: string, flag: string): void => {
-    if (isValid) return;
-    throw new HubError(
-      'invalid',
-      `The ${requirement} -) and start with a letter or digit. Choose a name with ${flag}.`,
-    );
-  };
-  check(isProjectName(project), 'project name must have 1 to 64 characters (a-z 0-9 . _', '--project');
-  check(isClientName(client), 'client name must have 1 to 128 characters (a-z 0-9 . _ @', '--client');
+  const createError = (requirement: string, flag: string): HubError =>
+    new HubError('invalid', `The ${requirement} and start with a letter or digit. Choose a name with ${flag}.`);
+  if (!isProjectName(project))
+    throw createError('project name must have 1 to 64 characters (a-z 0-9 . _ -)', '--project');
+  if (!isClientName(client))
+    throw createError('client name must have 1 to 128 characters (a-z 0-9 . _ @ -)', '--client');
 }
 
 const listAgents = ({ name, machines, access }: PersonRecord): readonly AgentInfo[] =>
@@ -44,6 +41,9 @@ const listAgents = ({ name, machines, access }: PersonRecord): readonly AgentInf
       last_seen,
       access,
     }));
+
+/** Gives an existing client with the same project and name a new secret, instead of a new ID. */
+const ALWAYS_REUSE_ID = (): boolean => true;
 
 export class ClientAdmin {
   constructor(private readonly context: HubContext) {}
@@ -65,7 +65,7 @@ export class ClientAdmin {
     // operator is reviewing.
     return this.context.needsApproval
       ? this.createClient({ ...clientFields, access: { pending: true } }, 'admin')
-      : this.createClient(clientFields, 'admin', () => true);
+      : this.createClient(clientFields, 'admin', ALWAYS_REUSE_ID);
   }
 
   /** Creates a project's repository token, and revokes its previous one. The caller must have checked permissions. */
@@ -73,7 +73,7 @@ export class ClientAdmin {
     return this.createClient(
       { project, client: repositoryClientName(project), access: { origins: [project] } },
       actor,
-      () => true,
+      ALWAYS_REUSE_ID,
     );
   }
 

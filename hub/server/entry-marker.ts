@@ -27,10 +27,10 @@ export interface MarkedGuide {
   readonly lines: readonly string[];
 }
 
-/** Guides aren't in the log, so the mirrors keep their marks. */
+/** Hides and redacts guides. Guides aren't in the log, so the mirrors store these marks. */
 export interface GuideMarker {
   readonly markGuide: (mark: GuideMark, actor: string) => Promise<MarkedGuide>;
-  /** Finds the published guides that have any of these lines, and lets each keep those. */
+  /** Finds the published guides that already have any of these lines, and lets those guides stay published. */
   readonly keepLines: (project: string, lines: ReadonlySet<string>) => Promise<readonly Match[]>;
   /** @returns undefined if the project has no guides */
   readonly markProject: (
@@ -38,11 +38,11 @@ export interface GuideMarker {
     mark: 'hidden' | 'shown',
     actor: string,
   ) => Promise<GuideMarkReport | undefined>;
-  /** If readers still get the guides that a mark was meant to take away, adds that to its error, and what to do. */
+  /** Extends a failed mark's error with a warning and advice, if readers still receive the guides. */
   readonly explainFailure: (mark: GuideMark, error: HubError) => Promise<HubError>;
-  /** Starts a pass, and waits for one that brings guides back. */
+  /** Starts a mirror pass, and waits for it if it brings guides back. */
   readonly update: (mark: Omit<GuideMark, 'path'>) => Promise<void>;
-  /** Resolves when the sources of the entries that were marked so far are no longer served. */
+  /** Resolves once the source files of all entries marked so far are no longer served as guides. */
   readonly settled: () => Promise<void>;
 }
 
@@ -51,7 +51,7 @@ const NO_ENTRIES: MarkReport = { count: 0, entries: [], others: [] };
 const mayReadGuides = ({ readFilter }: MarkAuthor, project: string): boolean =>
   readFilter.types === undefined && readFilter.origins?.has(project) !== false;
 
-/** Only an operator may, and only one who can read them. */
+/** Whether the author is an operator who can read the project's guides. Only other authors have `ownership`. */
 const mayMarkGuides = (author: MarkAuthor, project: string): boolean =>
   author.ownership === undefined && mayReadGuides(author, project);
 
@@ -93,12 +93,14 @@ export class EntryMarker {
     );
   }
 
+  /** Marks a single guide, or a whole project's guides and entries. Any other request only concerns entries. */
   private async markWithGuides(project: string, request: MarkRequest, identity: Identity): Promise<MarkReport> {
     const guideMark = await findGuideMark(this.context.engine, request);
     if (guideMark !== undefined) {
       const { lines, ...report } = await this.guides.markGuide(guideMark, getAuditName(identity));
       return { ...NO_ENTRIES, ...report, ...(await this.findRepeats(project, lines, this.toMarkAuthor(identity))) };
     }
+
     const mark = parseProjectMark(request)?.mark;
     if (mark === undefined) return this.markInLog(request, identity);
     const guides = await this.guides.markProject(project, mark, getAuditName(identity));
@@ -139,7 +141,7 @@ export class EntryMarker {
     return { ...report, ...(await this.findRepeats(first.origin, lines, author, ownKeys)) };
   }
 
-  /** Names only what the author may read. */
+  /** Lists the other entries and guides that still have the withheld lines, as far as the author may read them. */
   private async findRepeats(
     project: string,
     withheldLines: readonly string[],

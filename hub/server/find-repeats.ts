@@ -10,7 +10,7 @@ import type { HubContext } from './hub-context';
 const MAX_REPEATS = 100;
 
 export interface SharedLines {
-  /** As `listPassages` reduces them. */
+  /** The shared lines, in the normalized form that `listPassages` gives them. */
   readonly lines: readonly string[];
   /** A line counts once, however many of its sentences are shared. */
   readonly lineCount: number;
@@ -26,7 +26,10 @@ export function findSharedLines(text: string, lines: ReadonlySet<string>): Share
   };
 }
 
-/** Each search reads all of a project's text, so further lines of a long text count only where they stand alone. */
+/**
+ * How many lines are searched for inside longer lines. Each search reads all of a project's text, so any further lines
+ * are found only where they match a whole line.
+ */
 const MAX_SEARCHED_LINES = 200;
 
 /** Finds lines that a text has inside longer ones, however those are wrapped. */
@@ -40,6 +43,7 @@ function findEnclosedLines(text: string, searchedLines: readonly string[]): Shar
 }
 
 /**
+ * Finds the project's readable entries that contain any of the lines.
  * @param ownKeys the erased entry's versions. The response lists those that remain separately.
  * @returns one match for each entry, with its newest version that has such lines
  */
@@ -60,13 +64,14 @@ export async function findEntriesWith(
     const equalLines = findSharedLines(entry.content, lines);
     const shared = equalLines.lineCount > 0 ? equalLines : findEnclosedLines(entry.content, searchedLines);
     if (shared.lineCount === 0) continue;
+    // Identify the entry by the smallest key among its versions, so that a newer version replaces an older one.
     const [first = key] = [...(await summary.findVersions(key))].sort();
     matchesByEntry.set(first, { kind: 'entry', name: String(version.sequence), ...shared });
   }
   return [...matchesByEntry.values()];
 }
 
-/** Lists first what has a rare line, because a line that many texts have is most likely a template's. */
+/** Sorts the matches by their rarest line, because a line that many texts share most likely comes from a template. */
 export function toRepeats(matches: readonly Match[]): Repeat[] {
   const counts = new Map<string, number>();
   for (const line of matches.flatMap(({ lines }) => lines)) counts.set(line, (counts.get(line) ?? 0) + 1);

@@ -13,7 +13,7 @@ const STYLE_HASH = createHash('sha256').update(STYLE).digest('base64');
 export const isFromBrowser = ({ method, url = '', headers }: IncomingMessage): boolean =>
   method === 'GET' && !url.startsWith('/v1/') && headers.accept?.includes('text/html') === true;
 
-/** Says nothing about the hub, and repeats nothing from the request but an entry's number. */
+/** Sends the page. It reveals nothing about the hub, and echoes only the entry's number from a path like `/e/42`. */
 export function sendGuardPage({ url = '' }: IncomingMessage, response: ServerResponse): void {
   const sequence = /^\/e\/(\d{1,16})(?:\?|$)/.exec(url)?.[1];
   const page = `<!doctype html>

@@ -24,7 +24,7 @@ import {
 import type { ReadableGuides } from '../guides/readable-guides';
 import { SIMILAR_FILTER } from './similar-request';
 
-/** Fits the hashes of a checkout's guides, and the names of all mirrors. */
+/** Large enough for the hashes of a checkout's guides, and the names of all mirrors. */
 export const MAX_GUIDE_REQUEST_BYTES = 128 * 1024;
 
 const SEARCH_REQUEST = z.object({
@@ -52,7 +52,7 @@ const toWireGuide = ({ project, path, title, document, lineMap, facts, similar, 
   changed,
 });
 
-/** Includes the comma or line end that follows the value. */
+/** Returns a value's size as JSON, including the comma or line end that follows it. */
 const measureJson = (value: object): number => Buffer.byteLength(JSON.stringify(value)) + 1;
 
 function findSimilarEntries(
@@ -82,6 +82,7 @@ export async function answerGuideSearch(readable: ReadableGuides, body: unknown)
     abridged: guide.abridged,
   }));
 
+  // Add guides until the response is full. Start from its size without guides, with every optional field present.
   let bytes = measureJson({ ...response, related: found.related && [], partial: true });
   const fits = (guide: WireGuide): boolean => {
     bytes += measureJson(guide);

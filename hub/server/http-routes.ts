@@ -54,6 +54,7 @@ const LOST_UPGRADE_MESSAGE =
 
 /** The only control action that other hub processes can request. */
 const NODE_ACTION = 'audit_here';
+/** Matches the paths that need a token. For `/v1/control/stop`, the group captures the action, `stop`. */
 const KNOWN_PATH = /^\/(?:readyz|metrics|v1\/(?:hello|status)|v1\/control\/([a-z_]+))$/;
 
 function sendReadiness({ isReady }: Routes, response: ServerResponse): void {
@@ -88,8 +89,10 @@ async function handleRequest(routes: Routes, request: IncomingMessage, response:
   const permission = path === '/v1/hello' ? 'status' : 'figures';
   const isAllowed = isNode ? action === NODE_ACTION : hasPermission(identity, permission);
   if (!isAllowed) return 403;
-  if (action !== undefined)
-    return isNode || isOperator ? handleControl(routes.control.get(action), request, response) : 403;
+  if (action !== undefined) {
+    if (!isNode && !isOperator) return 403;
+    return handleControl(routes.control.get(action), request, response);
+  }
 
   if (request.method !== 'GET') return allowOnly(response, 'GET');
   if (path === '/readyz') {
@@ -100,8 +103,11 @@ async function handleRequest(routes: Routes, request: IncomingMessage, response:
   const trustError = routes.findTrustError?.(identity);
   if (trustError !== undefined) throw trustError;
   if (path === '/v1/hello') {
-    const hello = identity.kind === 'control' ? 403 : (routes.hello?.(identity) ?? 503);
-    if (typeof hello === 'number' || request.headers['if-none-match'] !== `"${hello.etag ?? ''}"`) return hello;
+    if (identity.kind === 'control') return 403;
+    const hello = routes.hello?.(identity);
+    if (hello === undefined) return 503;
+    const isUnchanged = request.headers['if-none-match'] === `"${hello.etag ?? ''}"`;
+    if (!isUnchanged) return hello;
     response.writeHead(304, { 'cache-control': 'no-store' }).end();
     return undefined;
   }
@@ -128,7 +134,7 @@ export function createHttpHandler(routes: Routes): (request: IncomingMessage, re
       return sendReply(handle?.(request, response) ?? Promise.resolve(503), request, response, routes.crash);
     }
 
-    // A complete upgrade request never gets here.
+    // Node handles a real upgrade elsewhere. If its key arrives here, a proxy has dropped the other upgrade headers.
     if (request.headers['sec-websocket-key'] !== undefined) return rejectRequest(response, 400, LOST_UPGRADE_MESSAGE);
     if (routes.webUi?.handle(request, response) === true) return undefined;
     if (!KNOWN_PATH.test(request.url ?? '')) return rejectUnknownUrl(request, response);

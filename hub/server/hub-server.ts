@@ -157,7 +157,8 @@ export class HubServer {
   private getBusyMessage(): string {
     if (this.deps.context.isStopping()) return 'The hub is stopping. Try again in a moment.';
     const sessionAlert = this.deps.alerts.list().find(({ name }) => name === 'sessions');
-    return `The hub has reached its session limit. Try again later${sessionAlert === undefined ? '' : `, or contact its operator: ${formatAlert(sessionAlert)}`}`;
+    const advice = sessionAlert === undefined ? '' : `, or contact its operator: ${formatAlert(sessionAlert)}`;
+    return `The hub has reached its session limit. Try again later${advice}`;
   }
 
   private openSession(ws: WebSocket, stream: Duplex, identity: SessionIdentity, peer: SessionPeer): void {

@@ -27,7 +27,7 @@ const IMAGE_HEADERS = {
   'x-content-type-options': 'nosniff',
   'cross-origin-resource-policy': 'same-origin',
   'referrer-policy': 'no-referrer',
-  // The browser asks before each use, so a reader who has lost the page gets no image.
+  // The browser must revalidate before each use, so a reader who has lost access to the page loses its images too.
   'cache-control': 'private, no-cache',
 };
 
@@ -62,7 +62,7 @@ export class ReadableImages {
   }
 }
 
-/** Answers a browser. */
+/** Sends an image to a browser as a file, with an ETag. */
 export async function sendImage(
   images: ReadableImages,
   query: URLSearchParams,
@@ -75,15 +75,17 @@ export async function sendImage(
   const file = await images.find(page, src);
   if (file === undefined) return 404;
   const headers = { ...IMAGE_HEADERS, etag: `"${file.blob}"` };
-  if (request.headers['if-none-match']?.includes(headers.etag) === true)
-    return void response.writeHead(304, headers).end();
+  if (request.headers['if-none-match']?.includes(headers.etag) === true) {
+    response.writeHead(304, headers).end();
+    return undefined;
+  }
   const bytes = await images.read(page, src, file);
   if (bytes === undefined) return 404;
   response.writeHead(200, { ...headers, 'content-type': file.type, 'content-length': bytes.length }).end(bytes);
   return undefined;
 }
 
-/** Answers a program. */
+/** Answers a program with one image in base64, or with the list of a page's images if the request names none. */
 export async function answerImageRead(images: ReadableImages, body: unknown): Promise<ImageReadResponse> {
   const { src, ...page } = parseWithSchema(IMAGE_REQUEST, body, 'invalid', 'Invalid request');
   const listed = await images.list(page);

@@ -1,4 +1,7 @@
-/** Holds back what the share job sends if it has an erased or hidden line, until an operator releases it. */
+/**
+ * Holds back entries from the share job (the CI job that publishes a repository's entries) if they contain a line that
+ * was erased or hidden. The job is told a name for the hold, with which an operator can release it.
+ */
 
 import { HubError, onHubError } from '../../core/base/errors';
 import { sha256Hex } from '../../core/machine/files/sha256';
@@ -19,8 +22,9 @@ import type { HubContext } from './hub-context';
 const DIGEST_LENGTH = 10;
 
 /**
- * Names a project's holds. The hub doesn't store a held text, so a name carries a signature that shows it is genuine.
- * Names change with each erasure, so that an earlier release doesn't apply to it.
+ * Creates and checks the names of a project's holds, which have the form `job-<digest of the lines>-<signature>`. The
+ * hub doesn't store held text, so only the signature shows that a name is genuine. Names change with each erasure, so
+ * that an earlier release doesn't apply to newly erased text.
  */
 async function createHoldNames({ engine, lines }: HubContext, project: string) {
   const keys = listHashGroups(engine.clients.table, project).map(({ key }) => key);
@@ -44,7 +48,7 @@ async function listWithheldVersions({ lines, hiddenEntries }: HubContext, projec
   return versions;
 }
 
-/** Finds those of these lines that readers have anyway, in any version. */
+/** Returns those of the `asked` lines that readers can see anyway, because a version that isn't withheld has them. */
 async function findReadable({ lines, hiddenEntries }: HubContext, project: string, asked: ReadonlySet<string>) {
   const readable = new Set<string>();
   for await (const version of lines.listVersions(project, await lines.count(project))) {
@@ -54,11 +58,14 @@ async function findReadable({ lines, hiddenEntries }: HubContext, project: strin
   return readable;
 }
 
-/** Whether the share job sent this. Released versions of the job are known only by their token. */
+/** Whether the share job sent this entry. Older versions of the job set no `tool`, and are known by their token. */
 export const isFromJob = ({ credential }: ClientIdentity, { meta }: PublishedEntry): boolean =>
   credential === 'repository' || meta?.tool?.startsWith(JOB_TOOL) === true;
 
-/** @returns the rejection for each entry that must wait */
+/**
+ * Returns a rejection for each entry that must wait for an operator. It checks twice: first as if no withheld line were
+ * readable elsewhere, which is fast, and then again for the suspects, after looking up which lines are.
+ */
 export async function findJobHolds(
   context: HubContext,
   project: string,
@@ -80,7 +87,7 @@ export async function findJobHolds(
 
   const check = (entry: PublishedEntry): readonly Finding[] =>
     findHolds({ kind: isRuleVersion(entry) ? 'rule' : 'entry', text: entry.content }, withheld);
-  // A secret alone is the sender's to allow, as for any entry.
+  // A secret by itself doesn't cause a hold here. As with any entry, the sender decides whether to allow it.
   const isLine = ({ cause }: Finding): boolean => cause !== 'secret';
   const suspects = entries
     // The hub answers a resent version as a duplicate, which restores nothing.
@@ -94,7 +101,7 @@ export async function findJobHolds(
     project,
     new Set(suspects.flatMap(({ content }) => listComparableLines(content))),
   );
-  // The names need a key, which a project with only hidden lines doesn't have yet.
+  // Signing the names needs a hash group's key. A project whose lines were only hidden has no group, so create one.
   if (groups.length === 0) await storeHashes(engine, project, 'operator', []).catch(onHubError(() => undefined));
   const names = await createHoldNames(context, project);
 
@@ -108,12 +115,16 @@ export async function findJobHolds(
   return holds;
 }
 
-/** @throws HubError `usage` if the name isn't one that the job would get now */
+/**
+ * Lets the share job publish what a hold kept back.
+ *
+ * @throws HubError `usage` if the name isn't one that the job would get now
+ */
 export async function releaseJobHold(context: HubContext, project: string, name: string): Promise<void> {
   await context.engine.catchUp();
   if (!(await createHoldNames(context, project)).isGenuine(name))
     throw new HubError('usage', 'That hold is mistyped or out of date. Run the share job again, and copy its command.');
-  // A new group would change the names.
+  // Store the release in an existing group, because a new group's key would change the names of all holds.
   const by = listHashGroups(context.engine.clients.table, project)[0]?.by ?? 'operator';
   await storeHashes(context.engine, project, by, [`release ${name}`]);
   context.audit.note('mirror_allow', { by: 'control', project, entry_id: name });

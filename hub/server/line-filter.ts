@@ -41,8 +41,11 @@ const formatNames = (names: ReadonlySet<string> | undefined): string =>
 const getFilterKey = ({ types, origins }: ReadFilter): string => `${formatNames(types)}:${formatNames(origins)}`;
 
 type Names = ReadonlySet<string> | undefined;
-const intersect = (a: Names, b: Names): Names =>
-  a === undefined || b === undefined ? (a ?? b) : new Set([...a].filter((name) => b.has(name)));
+function intersect(a: Names, b: Names): Names {
+  if (a === undefined) return b;
+  if (b === undefined) return a;
+  return new Set([...a].filter((name) => b.has(name)));
+}
 
 /**
  * Creates a filter.

@@ -59,6 +59,7 @@ export class LineReader {
     // If the cursor's line is corrupt, the cursor can't be verified.
     const isUnverifiable = position > 0 && (await log.readCorrupt?.(position - 1)) !== undefined;
     if (!isUnverifiable && (await log.hasCursor(cursor))) return { position, filter };
+    // A reader that has skipped corrupt lines has an altered cursor. See line-filter.ts.
     if (isUnverifiable || (log.isCorrupt?.() === true && (await log.hasCursor(reverseCursorHash(cursor))))) {
       return { position, filter: getPartialFilter(filter) };
     }

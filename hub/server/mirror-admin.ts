@@ -48,7 +48,8 @@ export class MirrorAdmin {
   }
 
   /**
-   * Makes this node a mirror's runner, with a new publisher, so that nothing from the old one is stored any more.
+   * Makes this node run a mirror. The mirror gets a new publisher ID, so the previous node can store nothing more.
+   *
    * @throws HubError `id_conflict` if the mirror's epoch has changed
    */
   async claim(project: string, epoch: string): Promise<void> {
@@ -61,8 +62,9 @@ export class MirrorAdmin {
   /** Says how a project's repository publishes, if it does. */
   findPublisherKind(project: string): PublisherKind | undefined {
     const record = this.findRepositoryClient(project);
-    if (record?.mirror !== undefined) return 'mirror';
-    return record && (record.link === undefined ? 'token' : 'link');
+    if (record === undefined) return undefined;
+    if (record.mirror !== undefined) return 'mirror';
+    return record.link === undefined ? 'token' : 'link';
   }
 
   /** Returns the identity that a mirror publishes as, unless it was removed, or replaced on another node. */
@@ -73,7 +75,7 @@ export class MirrorAdmin {
     return { kind: 'client', credential: 'repository', id, digest, project, client, person: undefined, role: 'writer' };
   }
 
-  /** Lets people share as before. */
+  /** Stops mirroring a project, so that what people share becomes current again, instead of a draft. */
   async remove(project: string): Promise<{ readonly removed: boolean }> {
     const { engine, audit } = this.context;
     await engine.catchUp();
@@ -97,13 +99,15 @@ export class MirrorAdmin {
     if (mirror === undefined) return { archived: false };
     if (mirror.archived_at !== undefined) return { archived: true };
     await executeCommand(engine, { kind: 'archive', clientId: mirror.id, at: new Date().toISOString() }, 'applied');
-    // A takeover in between gives it another ID.
+    // If another node took the mirror over in the meantime, the command named an old ID and had no effect.
     if (engine.clients.findMirror(project)?.id !== mirror.id) return this.archive(project);
     audit.note('archive', { by: 'control', client_id: mirror.id, project });
     return { archived: true };
   }
 
-  /** Call this after every check of the repository. It writes only what changes the answer that clients get. */
+  /**
+   * Records a pass. Call this after every check of the repository. It skips the write if clients would see no change.
+   */
   async report({ project, publisher: epoch, ok, commit, held: notes, shared }: PassReport): Promise<void> {
     const { engine } = this.context;
     const mirror = engine.clients.findMirror(project);
@@ -112,8 +116,16 @@ export class MirrorAdmin {
     const isRecent = Math.abs(Date.now() - Date.parse(succeeded_at)) < PASS_RECORD_INTERVAL_MS;
     const guides = this.publishesGuides(project);
     const held = notes ?? mirror.last_pass?.held ?? [];
-    const isSame = (commit ?? lastCommit) === lastCommit && guides === has_guides && hasSameNotes(mirror, held);
-    if (isSame && hasSameSharing(mirror, shared) && (ok ? !has_failed && isRecent : has_failed)) return;
+
+    const hasSameContent =
+      (commit ?? lastCommit) === lastCommit &&
+      guides === has_guides &&
+      hasSameNotes(mirror, held) &&
+      hasSameSharing(mirror, shared);
+    // A success is recorded again from time to time, because a silent mirror counts as stale.
+    const isOutcomeRecorded = ok ? !has_failed && isRecent : has_failed;
+    if (hasSameContent && isOutcomeRecorded) return;
+
     await executeCommand(
       engine,
       { kind: 'mirror_pass', project, ok, commit, guides, held, shared, epoch, at: new Date().toISOString() },

@@ -167,7 +167,9 @@ export class PeopleAdmin {
     };
 
     // If any node is too old to let an agent or a browser join, fail now, before creating a user or an invitation.
-    const minVersion = isLink ? BROWSER_VERSION : request.machine && RESTRICTED_TOKEN_VERSION;
+    let minVersion: number | undefined;
+    if (isLink) minVersion = BROWSER_VERSION;
+    else if (request.machine !== undefined) minVersion = RESTRICTED_TOKEN_VERSION;
     const { person } = await executeCommand(engine, { kind: 'invite', name, role, invitation, minVersion }, 'person');
     if (limits !== undefined && existingPerson === undefined) {
       // The invitation hasn't been returned yet, so it can't be used before the limits apply.
@@ -181,6 +183,7 @@ export class PeopleAdmin {
       expires_at,
       ...(isLink && { for: 'browser' }),
     });
+    // A request with a machine is for an agent's token, so redeem the invitation at once.
     const joinResult =
       request.machine && (await this.join({ ...request.machine, is_agent: true }, invitation.id, remoteAddress));
 
@@ -227,8 +230,10 @@ export class PeopleAdmin {
     caller: Identity,
   ): Promise<AdminResponse> {
     checkRepositoryTokenIssuer(caller, project, caller.person === undefined ? {} : this.getReadLimits(caller.person));
-    // Such a request was meant for a user or an agent. Its sender would discard the token that replaces the CI job's.
-    if ((request.role ?? request.valid_ms ?? request.machine ?? request.browser) !== undefined) {
+    // These options are only for users and agents. A sender who meant one of those would discard the new token, and the
+    // CI job's old token would be revoked for nothing.
+    const userOptions = [request.role, request.valid_ms, request.machine, request.browser];
+    if (userOptions.some((option) => option !== undefined)) {
       throw new HubError(
         'invalid',
         `${request.name} is not a user name. For a CI token, run: ctx hub invite --repository ${project}`,
@@ -243,7 +248,7 @@ export class PeopleAdmin {
     return { kind: 'invited', name, role: 'writer', line: accessString, expires_at: '', only_here, adopted: [] };
   }
 
-  /** A hub behind a local proxy is reachable, but not with an invitation that names only loopback addresses. */
+  /** Whether an invitation works only on this machine: the hub is private, or it names only loopback addresses. */
   private worksOnlyHere(addresses: readonly string[]): boolean {
     return this.deps.isOnlyHere || isLoopbackOnly(addresses);
   }
@@ -320,6 +325,7 @@ export class PeopleAdmin {
     const listActiveClients = (): readonly ClientRecord[] =>
       engine.clients.list().filter((record) => isActive(record) && isClientOf(record.client, formatTarget(target)));
     checkRevocation(identity, listActiveClients(), engine.clients);
+    // If there is nothing to revoke either, send the command anyway, so that it reports the unknown name.
     if ((person !== undefined && hasTargetMachine) || listActiveClients().length === 0) {
       await executeCommand(engine, { kind: 'remove', name, at: nowAsIso(), machine }, 'person');
     }

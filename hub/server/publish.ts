@@ -155,7 +155,7 @@ function toPublishResult(result: EntryResult): PublishResult {
   return { id, sequence: result.sequence, duplicate: result.kind === 'duplicate' };
 }
 
-/** Whether a version exists only to make a draft count. */
+/** Whether a version exists only to make a draft current, after a merge or an acceptance. */
 const isPromotion = ({ meta }: PublishedEntry): boolean => isMergeTool(meta?.tool) || meta?.tool === ACCEPT_TOOL;
 
 /** Whether the hub must mark this version as a draft if a person sends it to a mirrored project. */
@@ -167,10 +167,10 @@ const lacksMark = (entry: PublishedEntry): boolean => entry.meta?.draft === unde
  */
 function markAsDraft(entry: PublishedEntry, project: string, storedIds: ReadonlySet<string>): PublishedEntry {
   if (!lacksMark(entry)) return entry;
-  // As a draft, a promotion would make released clients send another one after every sync.
+  // Reject a promotion. If it were stored as a draft, older clients would send another one after every sync.
   if (isPromotion(entry) && !storedIds.has(entry.id)) {
     const message = `${project} is mirrored, so a draft becomes current only when it is merged, and the hub publishes it then.`;
-    // Released clients forget a rejection with this code once they have received the repository's version.
+    // Older clients forget a rejection with this code once they have received the repository's version.
     throw new HubError('id_conflict', message);
   }
   return { ...entry, meta: { ...entry.meta, draft: '' } };

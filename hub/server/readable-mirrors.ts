@@ -23,13 +23,13 @@ export function listReadableArchivedProjects(
   return clients.listArchivedProjects().filter((project) => canReadProject(filter, project));
 }
 
-/** @returns undefined if there are none */
+/** Returns the readable files that mirrors hold back, or undefined if there are none. */
 export function findReadableHeldFiles(clients: ClientDirectory, filter: ReadFilter): HeldFiles | undefined {
   const notes = clients.listReaderNotes().filter((note) => canRead(filter, note));
   return notes.length === 0 ? undefined : Object.fromEntries(notes.map((note) => [entryKey(note), note.state]));
 }
 
-/** @returns undefined if there are none */
+/** Describes the mirrors that the client may know of, or returns undefined if there are none. */
 export function listReadableMirrors(
   clients: ClientDirectory,
   auth: Authenticator,

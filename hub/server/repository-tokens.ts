@@ -21,6 +21,7 @@ export function reliesOnAdminToken(identity: Identity, clients: ClientDirectory)
   // Only the hub's machine can sign in to the web UI as `admin`.
   if (identity.kind === 'admin') return identity.credential === 'admin';
   if (identity.kind !== 'client' || identity.person === undefined) return false;
+  // A client that is older than its user was registered with the admin token, and adopted by the user later.
   return (clients.find(identity.id)?.created_at ?? '') < (clients.person(identity.person)?.created_at ?? '');
 }
 

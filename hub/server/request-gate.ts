@@ -78,13 +78,13 @@ export class RequestGate {
    * @returns undefined if the credential is invalid, or 503 if it can't be checked now
    */
   async identify({ headers }: IncomingMessage): Promise<Identity | undefined | 503> {
+    const hasWebSession = headers.cookie !== undefined || readTabSession(headers) !== undefined;
+    const usesWebSession = headers.authorization === undefined && hasWebSession;
     const findIdentity = (): Identity | undefined =>
-      headers.authorization === undefined && (headers.cookie ?? readTabSession(headers)) !== undefined
-        ? this.signIn?.identify(headers)
-        : this.auth.authenticate(headers.authorization);
+      usesWebSession ? this.signIn?.identify(headers) : this.auth.authenticate(headers.authorization);
     const identity = findIdentity();
     if (identity !== undefined || this.refreshClients === undefined) return identity;
-    // No node would accept this request, and a browser needs the 401 to offer a sign-in.
+    // A request without any credential would fail on every node. Don't risk a 503: a browser needs the 401 to sign in.
     if (headers.authorization === undefined && this.signIn?.hasSession(headers) !== true) return undefined;
 
     // Reload the clients, because this client may have just registered with another hub process.

@@ -14,6 +14,8 @@ import type { LogLine } from '../store/log-reader';
 
 /** While fewer bytes than this are buffered, callers never need to wait for the socket to drain. */
 const SMALL_FRAME_BYTES = 32 * 1024;
+/** Where a long close reason is cut, which leaves room for the ellipsis. */
+const TRUNCATED_REASON_BYTES = 117;
 const MAX_REASON_BYTES = 123;
 
 /** Wraps a session's socket. Using a class rather than closures saves memory when there are thousands of listeners. */
@@ -132,7 +134,8 @@ export class SessionSocket {
 /** Truncates a close reason to 123 bytes (RFC 6455, 5.5). */
 function truncateReason(reason: string): string {
   if (Buffer.byteLength(reason) <= MAX_REASON_BYTES) return reason;
-  const prefix = Buffer.from(reason).subarray(0, 117).toString('utf8');
+  const prefix = Buffer.from(reason).subarray(0, TRUNCATED_REASON_BYTES).toString('utf8');
+  // A character that was cut in two decodes as U+FFFD.
   return `${prefix.replace(/\ufffd$/, '')}…`;
 }
 
@@ -186,7 +189,7 @@ function encodeLinesFrame(
   return frame;
 }
 
-/** IDs and project names are ASCII. */
+/** Formats the `withheld` field. It is ASCII, as the frame requires, because IDs and project names are. */
 const formatWithheldField = (withheld: readonly WithheldVersion[]): string =>
   withheld.length === 0 ? '' : `,"withheld":${JSON.stringify(withheld)}`;
 

@@ -87,7 +87,11 @@ export class SessionTable {
     for (const session of this.sessions) session.reportHeld();
   }
 
-  /** @param projects those whose mirrors publish guides. Most changes to a mirror don't affect that. */
+  /**
+   * Tells listeners about new guides, but only if the list of projects has changed.
+   *
+   * @param projects the projects whose mirrors publish guides
+   */
   reportGuides(projects: readonly string[]): void {
     if (projects.join() === this.guideProjects) return;
     this.guideProjects = projects.join();

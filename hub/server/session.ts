@@ -53,9 +53,8 @@ type ReadRequest = RequestOfKind<'listen' | 'sync'>;
 function getRequestNumber(value: unknown): number | null {
   if (typeof value !== 'object' || value === null || !('request' in value)) return null;
   const { request: requestNumber } = value;
-  return typeof requestNumber === 'number' && Number.isSafeInteger(requestNumber) && requestNumber >= 0
-    ? requestNumber
-    : null;
+  if (typeof requestNumber !== 'number') return null;
+  return Number.isSafeInteger(requestNumber) && requestNumber >= 0 ? requestNumber : null;
 }
 
 /**
@@ -96,6 +95,7 @@ export class Session {
   private readonly initialPermissions: string;
   /** The token's expiry as of the last check. */
   private expiresAt: string | undefined;
+  // The `watches…` fields say which notifications the client asked for in its `listen` request.
   private watchesLeader = false;
   /** What the client was last told about this node. */
   private isLeaderless = false;
@@ -105,7 +105,7 @@ export class Session {
   private knowsOfGuides = false;
   /** The archived projects that the client was last told about. */
   private reportedArchived: readonly string[] = [];
-  /** The hub's whole list at the last comparison. Most changes to the client table leave it as it is. */
+  /** The hub's whole list when it was last compared. While the hub still has the same array, nothing has changed. */
   private comparedArchived: readonly string[] | undefined;
   /** The held files that the client knows of, and the notes that they were last compared with. */
   private reportedHeld: HeldFiles = {};
@@ -148,13 +148,9 @@ export class Session {
 
   /** Closes the session if its token or access has changed, or if this node may have missed such a change. */
   recheck(): void {
-    if (
-      !this.socket.isOpen() ||
-      this.isRevokingAccess ||
-      this.closeIfUnauthorized() ||
-      this.getPermissionsKey() === this.initialPermissions
-    )
-      return;
+    if (!this.socket.isOpen() || this.isRevokingAccess) return;
+    if (this.closeIfUnauthorized()) return;
+    if (this.getPermissionsKey() === this.initialPermissions) return;
     // The client reconnects automatically and picks up its new permissions.
     this.endWith(new HubError('going_away', "An operator changed this client's permissions. Reconnect to continue."));
   }
@@ -192,7 +188,7 @@ export class Session {
     this.socket.send(encodeTextFrame(JSON.stringify({ kind: 'archived', projects })));
   }
 
-  /** Tells a listener that a mirror has fallen behind a file, or has caught up. */
+  /** Tells a listener that a mirror has started or stopped holding back a file. */
   reportHeld(): void {
     const { engine, auth } = this.context;
     const allNotes = engine.clients.listReaderNotes();
@@ -204,6 +200,7 @@ export class Session {
     this.socket.send(encodeTextFrame(JSON.stringify({ kind: 'held', held })));
   }
 
+  /** Ends the session if its token has expired, was revoked or can't be trusted. Returns whether it did. */
   private closeIfUnauthorized(): boolean {
     const owner = this.context.auth.findOwner(this.identity);
     const isCurrent = owner?.digest === this.identity.digest;
@@ -219,7 +216,7 @@ export class Session {
       context: { auth, engine },
       identity,
     } = this;
-    // A client that stays connected must learn that its versions no longer count, or that they count again.
+    // Mirroring is part of the key, so that a client reconnects and learns whether its versions become drafts.
     const isMirrored = identity.kind === 'client' && engine.clients.findMirror(identity.project) !== undefined;
     return `${auth.role(identity)} ${accessKey(auth.access(identity))} ${isMirrored}`;
   }

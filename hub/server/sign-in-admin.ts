@@ -16,17 +16,14 @@ import { getAuditName, type Identity } from './authenticator';
 import type { HubContext } from './hub-context';
 import { checkUserName } from './user-name';
 
-/** Both kinds of link can give someone read access to everything, so the caller must have that access too. */
+/** Requires an operator without read limits, because linking a repository or an account can grant full read access. */
 async function requireUnlimitedOperator({ engine, auth }: HubContext, caller: Identity): Promise<void> {
   // Another node may just have changed the caller's role or limits, or the target.
   await engine.catchUp();
   if (caller.kind === 'control') return;
-  if (
-    caller.credential === 'machine' &&
-    auth.findOwner(caller)?.role === 'operator' &&
-    auth.access(caller) === undefined
-  )
-    return;
+  const isUnlimitedOperator =
+    caller.credential === 'machine' && auth.findOwner(caller)?.role === 'operator' && auth.access(caller) === undefined;
+  if (isUnlimitedOperator) return;
   throw new HubError(
     'forbidden',
     "Run this command on the hub's machine, or on a machine where you joined as an operator without read limits.",
@@ -42,7 +39,7 @@ export async function linkRepository(
   await requireUnlimitedOperator(context, caller);
   // Find a mistyped issuer now, instead of in every repository's next job.
   await keys.checkAvailable(requireIssuerUrl(link.issuer));
-  // The issuer decides how long that takes, and the caller may have been removed in the meantime.
+  // Check again, because the issuer may have been slow to respond, and the caller may have been removed since.
   await requireUnlimitedOperator(context, caller);
 
   const previousClient = engine.clients

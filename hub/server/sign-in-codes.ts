@@ -9,7 +9,7 @@ import { findSharedItem } from '../state/shared-items';
 
 const LIFETIME_MS = 60_000;
 const MAX_LOCAL_CODES = 1_000;
-/** Each shared code rewrites the client table. Beyond these limits, a code works only on its own node. */
+/** Limits on the codes that all nodes know, because each rewrites the client table. Others work on one node only. */
 const MAX_SHARED_CODES = 200;
 const MAX_SHARED_CODES_PER_OWNER = 10;
 /** A base-32 alphabet that omits easily confused letters. */
@@ -41,7 +41,10 @@ export class SignInCodes {
   /** The edits that wait for the write in progress to end. */
   private nextWrite: { readonly edits: Edit[]; readonly applied: Promise<ReadonlySet<Edit>> } | undefined;
 
-  /** @param getSigningKey returns a key that all nodes share. Without it, a short code could be found from its digest. */
+  /**
+   * @param getSigningKey returns a key that all nodes share. Digests are keyed, because a code is short enough to guess
+   * from a plain hash.
+   */
   constructor(
     private readonly engine: SharingEngine,
     private readonly getSigningKey: () => string,
@@ -49,12 +52,12 @@ export class SignInCodes {
 
   /** Creates a code such as `7K2QF-9MXTA`, valid for one minute. */
   async create(owner: CodeOwner): Promise<string> {
-    // Each node has its own admin token.
+    // An admin's code is never shared, because each node has its own admin token.
     if (owner.kind !== 'admin' && canShare(this.engine)) {
       const { code, pending } = this.generate(owner);
       if (await this.share(pending).catch(onHubError(() => false))) return code;
     }
-    // A new code, because the other may have been stored after all.
+    // Fall back to a code for this node only. Use a new one, because a failed write may still have stored the first.
     const { code, pending } = this.generate(owner);
     for (const [digest, { expiresAt }] of this.localCodes)
       if (expiresAt < Date.now() || this.localCodes.size >= MAX_LOCAL_CODES) this.localCodes.delete(digest);
@@ -63,6 +66,7 @@ export class SignInCodes {
   }
 
   /**
+   * Uses up a code, and returns its owner.
    * @returns undefined if the code is wrong, expired or used
    * @throws HubError if this node is too far behind to tell
    */

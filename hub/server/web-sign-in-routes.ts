@@ -35,7 +35,9 @@ function parsePage(text: string): string | undefined {
   return [url.pathname + url.search, url.pathname].find((page) => page.length <= MAX_PAGE_LENGTH);
 }
 
-/** The full error lists the nodes' addresses, which only an operator needs. */
+/**
+ * Describes a failed sign-out. A version error is reworded, because it lists node addresses that only operators need.
+ */
 const describeFailedSignOut = ({ code, problem }: HubError): SignedOut => ({
   ended: false,
   reason: code === 'unsupported_version' ? 'A node of this hub runs an older ctx, or is offline.' : problem,
@@ -174,7 +176,7 @@ export class WebSignInRoutes {
   /** @throws HubError if the session may still work */
   private async signOut({ headers }: IncomingMessage): Promise<void> {
     const { signIn, engine, audit } = this.context;
-    // Another node may just have started the session.
+    // If this node doesn't recognize the session, catch up first, because another node may just have started it.
     if (signIn.hasSession(headers) && signIn.prepareSignOut(headers) === undefined) await engine.catchUp();
     const signOut = signIn.prepareSignOut(headers);
     if (signOut === undefined) return;

@@ -15,7 +15,10 @@ import { allowOnly, rejectRequest, type Reply, sendText } from './http-responses
  */
 declare const CTX_PAGE: Readonly<Record<string, { readonly type: string; readonly text: string }>>;
 
-/** The paths that return the app shell. Routing within the app happens in the browser. */
+/**
+ * The paths that return the app shell, such as `/`, `/e/42`, `/g/app/docs/setup.md` and `/projects/app`. Routing within
+ * the app happens in the browser.
+ */
 export const SHELL_PATH = /^\/(?:e\/\d{1,16}|g\/[\w.-]+\/.+|overview|projects(?:\/[\w.-]+)?|rules|hub|join)?$/;
 
 const SECURITY_HEADERS = {

@@ -65,8 +65,10 @@ import { sendRedirect, serveDiagramScript, serveFile, SHELL_PATH } from './web-u
 /** The path of the diagram worker's script, which includes a hash. */
 declare const CTX_DIAGRAMS_URL: string;
 
+/** The paths that the web UI gets its data from, such as `/v1/entries/42/mentions` and `/v1/projects/app`. */
 const DATA_PATH =
   /^\/v1\/(page\/sign-in|entries(?:\/\d{1,16}(?:\/mentions)?)?|overview|projects(?:\/[\w.-]+)?|guide|image|rules|hub)$/;
+const DAY_PATTERN = /^\d{4}-\d{2}-\d{2}$/;
 const WEB_SIGN_IN_PATH = '/v1/page/sign-in';
 const MAX_QUERY_LENGTH = 400;
 const MAX_BODY_BYTES = 16 * 1024;
@@ -91,8 +93,9 @@ function parseQuery(params: URLSearchParams): WebQuery | undefined {
   const after = Number(params.get('after') ?? 0);
   if (type !== undefined && !isEntryType(type)) return undefined;
   if (kind !== undefined && !isEntryKind(kind)) return undefined;
-  if ((project !== undefined && !isProjectName(project)) || !Number.isSafeInteger(after) || after < 0) return undefined;
-  if (![from, to].every((day) => day === undefined || /^\d{4}-\d{2}-\d{2}$/.test(day))) return undefined;
+  if (project !== undefined && !isProjectName(project)) return undefined;
+  if (!Number.isSafeInteger(after) || after < 0) return undefined;
+  if (![from, to].every((day) => day === undefined || DAY_PATTERN.test(day))) return undefined;
   return { from, to, q: (params.get('q') ?? '').slice(0, MAX_QUERY_LENGTH), type, kind, project, guides, after };
 }
 
@@ -155,7 +158,8 @@ export class WebUiRoutes {
     const { host = '' } = request.headers;
     // Redirect to the dedicated host name, because a cookie on a shared name would be sent to every local server.
     if (!isSharedHostName(host) || needsTabSession(request.headers)) return serveFile('/', request, response);
-    const location = `http://${WEB_UI_HOST}${/:\d+$/.exec(host)?.[0] ?? ''}${request.url ?? '/'}`;
+    const portSuffix = /:\d+$/.exec(host)?.[0] ?? '';
+    const location = `http://${WEB_UI_HOST}${portSuffix}${request.url ?? '/'}`;
     sendRedirect(response, location);
   }
 
@@ -198,9 +202,9 @@ export class WebUiRoutes {
     // Look up read access when the query runs, because it can change while the query is queued.
     const runQuery = (): Promise<Reply> =>
       this.runQuery(path, query, { ...auth.getReadFilter(identity), isOperator }, identity, response);
-    // The first query about rules scans the log, and the first screen must not wait for that.
-    const queue = path === '/v1/rules' && query.has('exist') ? ' rules' : '';
-    return this.userQueue.run((identity.person ?? identity.id) + queue, runQuery);
+    // Asking whether rules exist can scan the whole log. It gets its own queue, so that the first screen doesn't wait.
+    const queueSuffix = path === '/v1/rules' && query.has('exist') ? ' rules' : '';
+    return this.userQueue.run((identity.person ?? identity.id) + queueSuffix, runQuery);
   }
 
   /**
@@ -232,13 +236,11 @@ export class WebUiRoutes {
   /** @returns undefined if semantic search is off */
   private createSimilarFinder(identity: SessionIdentity): SimilarFinder | undefined {
     const { semantic, queryLimiter, context } = this;
-    return (
-      semantic &&
-      (async (text, filters) => {
-        queryLimiter.spend(identity, 1, performance.now());
-        return semantic.findSimilar(text, context.auth.getReadFilter(identity), filters);
-      })
-    );
+    if (semantic === undefined) return undefined;
+    return async (text, filters) => {
+      queryLimiter.spend(identity, 1, performance.now());
+      return semantic.findSimilar(text, context.auth.getReadFilter(identity), filters);
+    };
   }
 
   private async handleSimilar(request: IncomingMessage, response: ServerResponse): Promise<Reply> {
@@ -337,6 +339,8 @@ export class WebUiRoutes {
     }
     if (path === '/v1/overview') return this.searchIndex.overview(reader);
 
+    // The remaining paths are `/v1/projects/<name>`, `/v1/entries/<name>/mentions`, `/v1/entries/<name>` and
+    // `/v1/entries`.
     const [, , collection, name, part] = path.split('/');
     if (name !== undefined && collection === 'projects')
       return this.describeProject(normalizeProjectName(name), reader, guides);
@@ -371,7 +375,7 @@ export class WebUiRoutes {
     }));
   }
 
-  /** A project that the reader can't read looks like one that doesn't exist. */
+  /** Describes a project's home page. A project that the reader can't read looks like one that doesn't exist. */
   private async describeProject(project: string, reader: WebReader, guides: ReadableGuides): Promise<ProjectHome> {
     const list = await this.searchIndex.project(project, reader);
     const guideList = await listProjectGuides(project, guides);

@@ -26,15 +26,22 @@ import type { SignInCodes } from './sign-in-codes';
 
 /** A cookie expires after this long without use. */
 const IDLE_TIMEOUT_MS = 30 * DAY_MS;
-/** A sign-out is remembered for longer than a cookie lasts, because a node may learn of it late or have another time. */
+/**
+ * A sign-out is remembered for longer than a cookie lasts, because a node may learn of it late, or its clock may
+ * differ.
+ */
 const SIGN_OUT_RETENTION_MS = IDLE_TIMEOUT_MS + DAY_MS;
-/** A session's time may be this far ahead. A larger difference means that the clock was set back. */
+/** How far a sign-in time may be moved ahead to keep it unique. A larger lead means that the clock was set back. */
 const MAX_SIGN_IN_LEAD_MS = 1_000;
 /** Operator permissions expire this long after sign-in. */
 const OPERATOR_LIFETIME_MS = DAY_MS / 2;
 
 type Owner = Pick<WebIdentity, 'kind' | 'id'>;
 
+/**
+ * Matches `<kind>.<owner ID>.<sign-in time>.<renewal time>.<signature>`. Both times are in base 36. The first group is
+ * the text that is signed.
+ */
 const COOKIE_PATTERN =
   /^((client|machine|browser|admin)\.([0-9a-f]{16})\.([0-9a-z]{1,11})\.([0-9a-z]{1,11}))\.([\w-]{43})$/;
 
@@ -125,10 +132,10 @@ export class WebUiSignIn {
     const { signedInAt } = session;
     const identity = { ...session.identity, webSessionStartMs: signedInAt };
     const isOperatorExpired = Date.now() > signedInAt + OPERATOR_LIFETIME_MS;
-    if (identity.kind === 'admin')
-      return isOperatorExpired
-        ? undefined
-        : { ...identity, credential: 'page', webSessionEndMs: signedInAt + OPERATOR_LIFETIME_MS };
+    if (identity.kind === 'admin') {
+      if (isOperatorExpired) return undefined;
+      return { ...identity, credential: 'page', webSessionEndMs: signedInAt + OPERATOR_LIFETIME_MS };
+    }
     return {
       ...identity,
       credential: 'page',
@@ -151,7 +158,10 @@ export class WebUiSignIn {
     return COOKIE_PATTERN.test(this.readSession(headers));
   }
 
-  /** Describes the end of a genuine session. Its company sign-in may have expired, because ctx can renew that. */
+  /**
+   * Builds the record that ends a valid session. This also works after the company sign-in has expired, because ctx
+   * could renew that and so bring the session back.
+   */
   prepareSignOut(
     headers: IncomingHttpHeaders,
   ): { readonly identity: WebIdentity; readonly session: EndedSession } | undefined {
@@ -182,7 +192,7 @@ export class WebUiSignIn {
 
   /** Builds the value of a cookie or tab session. */
   private createSession(identity: WebIdentity, signedInAt: number): string {
-    // Older nodes reject this kind. They would give a `machine` session its user's full role.
+    // A browser has its own kind, which older nodes reject. They would give a `machine` session its user's full role.
     const kind = isBrowser(identity) ? 'browser' : identity.kind;
     const text = [kind, identity.id, signedInAt.toString(36), Date.now().toString(36)].join('.');
     return `${text}.${this.sign(text, identity)}`;

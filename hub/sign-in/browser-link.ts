@@ -12,8 +12,8 @@ export const LINKS_DISABLED = 'This hub requires single sign-on, so sign-in link
 export const createLinkSecret = (): string => LINK_SECRET_PREFIX + randomBytes(16).toString('hex');
 
 /**
- * A token's digest is the hash of 64 hex digits, and this one isn't. So no token matches the invitation, even on an
- * older node that ignores `is_browser`.
+ * Derives the invitation record for a link. A token's digest is the hash of 64 hex digits, and this digest isn't. So no
+ * token matches the invitation, even on an older node that ignores `is_browser`.
  */
 export const deriveLinkRecord = (secret: string): Pick<InvitationRecord, 'id' | 'token_digest' | 'is_browser'> => ({
   id: sha256Hex(`ctx-browser-link-id.v1\n${secret}`).slice(0, 16),
@@ -31,6 +31,7 @@ export const createBrowserMachine = (now: Date): MachineRecord => ({
 });
 
 /**
+ * Redeems a sign-in link, which adds the browser to its user's machines.
  * @returns the new machine's ID, or undefined if the hub doesn't know the link
  * @throws HubError if the link was used or has expired
  */

@@ -22,8 +22,9 @@ import type { SignInContext } from './sign-in-context';
 import { SignInError } from './sign-in-error';
 
 /**
+ * Creates an attempt: `<time>.<random>.<page>`, optionally followed by `.<method>`.
  * @param page where the user goes afterward, which the provider never sees
- * @param method set if this repeats an attempt whose code was used up by the other method
+ * @param method how to send the client's secret. Set for a second attempt, if the provider refused the other way.
  */
 export function createAttempt(page: string, now: Date, method?: SecretMethod): string {
   const parts = [now.getTime(), randomBytes(16).toString('base64url'), Buffer.from(page).toString('base64url')];
@@ -109,6 +110,7 @@ export class BrowserSso {
   }
 
   /**
+   * Exchanges the provider's code for an ID token, and enrolls the browser.
    * @param query the provider's response
    * @returns the new machine's ID, or the method for another attempt
    * @throws HubError
@@ -141,6 +143,8 @@ export class BrowserSso {
       this.lastMethod = result.method;
       idToken = result.tokens.id_token ?? '';
     } catch (error) {
+      // If the provider refused the way that the secret was sent, and the code is used up, start over once the other
+      // way.
       if (!(error instanceof SpentGrantError)) throw this.describeFailure(error);
       if (method !== undefined) throw this.describeFailure(error.cause);
       return { retryWith: error.method };
@@ -168,7 +172,7 @@ export class BrowserSso {
     const { issuer, client_id } = this.config.client;
     const { clientId } = this.web;
     const server = (await this.context.keys.getProvider(issuer)).serverMetadata();
-    // Each user would have two accounts, and removing one would leave the other.
+    // With pairwise subjects, each user would have an account for each client, and removing one would leave the other.
     if (clientId !== client_id && String(server.subject_types_supported) === 'pairwise') {
       throw new HubError('config', `The provider at ${issuer} gives a user a different ID in each client.`, {
         advice: `Ask the hub's operator to remove --sso-web-client-id, and to add the web UI's redirect address and secret to the client ${client_id}.`,

@@ -16,7 +16,7 @@ const ALGORITHMS = ['RS256', 'RS384', 'RS512', 'PS256', 'PS384', 'PS512', 'ES256
 export const MAX_TOKEN_AGE_MS = 15 * 60_000;
 const CLOCK_TOLERANCE_S = 60;
 
-/** The header types of access tokens and logout tokens, which a provider signs with the same keys. */
+/** Matches `at+jwt` and `logout+jwt`, the types of access and logout tokens, which are signed with the same keys. */
 const OTHER_TOKEN_TYPE = /(?:^|\/)(?:at|logout)\+jwt$/i;
 
 const createMalformedError = (): SignInError =>
@@ -72,6 +72,7 @@ export async function verifyIdToken(
     throw toSignInError(error, issuer, now);
   });
   const { typ = 'JWT' }: { readonly typ?: unknown } = protectedHeader;
+  // Only a logout token has an `events` claim.
   if (typeof typ !== 'string' || OTHER_TOKEN_TYPE.test(typ) || 'events' in payload) throw createMalformedError();
   if (typeof payload.sub !== 'string' || payload.sub === '') throw createMalformedError();
   return payload as VerifiedClaims;
@@ -80,9 +81,7 @@ export async function verifyIdToken(
 /** Whether a client that verified `claimedAddress` must have reached this hub, and not one that relays its token. */
 export function isOwnAddress(claimedAddress: PublicAddress | undefined, ownAddress: PublicAddress): boolean {
   if (claimedAddress?.trust !== ownAddress.trust) return false;
-  // A certificate authority vouches for many hubs, so there the host names identify the hub.
-  return (
-    claimedAddress.trust !== CERTIFICATE_AUTHORITY ||
-    claimedAddress.addresses.every((host) => ownAddress.addresses.includes(host))
-  );
+  // A pinned key identifies one hub. A certificate authority vouches for many, so the host names must match too.
+  if (claimedAddress.trust !== CERTIFICATE_AUTHORITY) return true;
+  return claimedAddress.addresses.every((host) => ownAddress.addresses.includes(host));
 }

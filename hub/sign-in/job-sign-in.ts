@@ -14,9 +14,14 @@ import { authorizeJob, readJobClaims } from './job-claims';
 import { proposeIfEffective, type SignInContext } from './sign-in-context';
 import { quoteClaim, type SignInErrorReason, SignInError } from './sign-in-error';
 
-/** A job's record blocks its ID token. With the record's retention, this outlasts the token, even if clocks differ. */
+/**
+ * How long a job's token works. The job's record also stops its ID token from being used again. It is kept for a while
+ * after this time, so it outlasts the ID token even if clocks differ.
+ */
 const JOB_LIFETIME_MS = MAX_TOKEN_AGE_MS;
 const MAX_LINK_FIELD_LENGTH = 255;
+/** Matches a claim that is safe in a shell command without quotes, such as `acme/shop` or `https://gitlab.com`. */
+const SHELL_SAFE_CLAIM = /^[\w.:/-]{1,150}$/;
 
 /** Tells the job how to get linked. Only the job sees the command, so it may quote unverified claims. */
 function createUnlinkedError(reason: SignInErrorReason, claims: Claims, request: JobSignInRequest): SignInError {
@@ -35,7 +40,7 @@ function createUnlinkedError(reason: SignInErrorReason, claims: Claims, request:
   };
   const flags: string[] = [];
   for (const [name, value] of Object.entries(flagValues))
-    if (typeof value === 'string' && /^[\w.:/-]{1,150}$/.test(value)) flags.push(`--${name} ${value}`);
+    if (typeof value === 'string' && SHELL_SAFE_CLAIM.test(value)) flags.push(`--${name} ${value}`);
   // Without one of these, the command would link something else, so they are quoted instead of left out.
   for (const [name, value = ''] of Object.entries({ folder, branch, workflow: workflow.split('@refs/')[0] }))
     if (value !== '') flags.push(`--${name} ${escapeLine(shellQuote(value.slice(0, MAX_LINK_FIELD_LENGTH)))}`);
@@ -54,6 +59,7 @@ function checkAudience({ getAddress }: SignInContext, { aud }: Claims): void {
     const claimedAddress = hasPrefix ? parsePublicAddress(audience.slice(AUDIENCE_PREFIX.length)) : undefined;
     if (otherAudiences.length === 0 && isOwnAddress(claimedAddress, ownAddress)) return;
   } catch (error) {
+    // A malformed address is just a wrong audience. This rethrows any other error.
     onHubError(() => undefined, 'usage')(error);
   }
   const advice = `Set the job's hub address to ${formatPublicAddress(ownAddress)}`;

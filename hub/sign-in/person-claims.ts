@@ -9,8 +9,11 @@ import { quoteClaim, SignInError } from './sign-in-error';
 
 function checkClientId({ aud, azp }: Claims, clientId: string): void {
   const [audience, ...otherAudiences] = [aud].flat();
+  // `azp` is the authorized party: the client that asked for the token.
   if (audience === clientId && otherAudiences.length === 0 && (azp ?? clientId) === clientId) return;
-  const problem = `The ID token was issued to ${quoteClaim(azp === clientId ? aud : (azp ?? aud))}, not to the client ${clientId}.`;
+
+  const wrongClient = azp === clientId ? aud : (azp ?? aud);
+  const problem = `The ID token was issued to ${quoteClaim(wrongClient)}, not to the client ${clientId}.`;
   throw new SignInError(
     'audience',
     problem,
@@ -24,7 +27,7 @@ const listValues = (claims: Claims, claim: string): readonly string[] =>
     .filter((item) => typeof item !== 'object')
     .map((item) => (typeof item === 'string' ? item : JSON.stringify(item)));
 
-/** Anyone can enter any email address at some providers. */
+/** Whether a claim can be trusted. An email address must be verified, because some providers accept any address. */
 const isVerified = (claims: Claims, claim: string): boolean => claim !== 'email' || claims['email_verified'] === true;
 
 /** Shows a claim's values. Those that resemble a required one come first, because a long list is cut off. */
@@ -65,7 +68,7 @@ export function admitAccount(claims: VerifiedClaims, { requiredClaims }: SsoConf
   throw new SignInError('malformed', problem, "Ask the provider's administrator to use another subject.");
 }
 
-/** Leaves room for a number, in case another user has the same name. */
+/** The longest suggested name. It leaves room for a number, in case another user has the same name. */
 const MAX_NAME_LENGTH = 56;
 
 /** Suggests a name for a new user. The name is only a label. */

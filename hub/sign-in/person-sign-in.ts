@@ -67,7 +67,9 @@ const ENTRA_BACKDATING_MS = 5 * 60_000;
 /** A token that is this old on arrival was probably backdated, allowing for a minute's difference between clocks. */
 const BACKDATED_AGE_MS = ENTRA_BACKDATING_MS - 60_000;
 
-/** Counts the maximum age from the time of issue, so that sending a token again doesn't extend anything. */
+/**
+ * Returns when a sign-in expires. It counts from the token's time of issue, so sending a token again extends nothing.
+ */
 function computeExpiry(claims: VerifiedClaims, { maxAgeMs }: SsoConfig, now: Date): string {
   const issuedAtMs = claims.iat * 1_000;
   const ageMs = now.getTime() - issuedAtMs;

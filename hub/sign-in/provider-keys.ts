@@ -63,7 +63,9 @@ class IssuerKeys {
   }
 }
 
-/** Pass only issuers that an operator has configured or linked, never one that a token names. */
+/**
+ * The keys of all issuers. Pass only issuers that an operator has configured or linked, never one that a token names.
+ */
 export class ProviderKeys {
   private readonly issuers = new Map<string, IssuerKeys>();
 

@@ -78,6 +78,7 @@ export const isPlaceholderDigest = ({ token_digest }: { readonly token_digest: s
   token_digest.endsWith(DISABLED_DIGEST.slice(FINGERPRINT_CHARS));
 
 /**
+ * Parses a row from the audit log, and replaces each fingerprint with its token's digest.
  * @param digests from {@link indexDigests}; other tokens get a placeholder
  * @returns undefined for a corrupt row
  */

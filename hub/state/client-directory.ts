@@ -110,10 +110,10 @@ export class ClientDirectory {
 
   readonly listMirrors = (): readonly MirrorRecord[] => [...this.mirrors.values()];
 
-  /** Returns the names in alphabetical order, as the same array until they change. */
+  /** Returns the archived projects in alphabetical order. The array keeps its identity until the list changes. */
   readonly listArchivedProjects = (): readonly string[] => this.archivedProjects;
 
-  /** Returns the notes of all mirrors, as the same array until they change. */
+  /** Returns all mirrors' notes about files that they hold back. The array keeps its identity until they change. */
   readonly listReaderNotes = (): readonly ProjectNote[] => this.readerNotes;
 
   /** Returns all clients, including revoked clients. */

@@ -24,7 +24,7 @@ export interface ClientTable {
 
 export const NO_CLIENTS: ClientTable = { version: 0, records: [], people: [] };
 
-/** Gives a table the hashes of these lists. Omits the field if there are none. */
+/** Returns the table with the erased-line hashes of all these lists. Omits the field if there are none. */
 export function withErasedLines(table: ClientTable, ...lists: readonly ClientTable['erasedLines'][]): ClientTable {
   const erasedLines = mergeHashGroups(lists.filter((list) => list !== undefined).flat());
   return erasedLines.length === 0 ? table : { ...table, erasedLines };
@@ -72,7 +72,7 @@ function withAccess<T extends { readonly access?: ClientAccess }>(record: T, acc
 /** The maximum number of checkouts per project and machine. Above this limit, the oldest client is removed. */
 const MAX_CHECKOUTS = 20;
 
-/** Finds the oldest active clients with the new one's project and name, as many as must go to make room for it. */
+/** Finds the oldest active clients with the same project and name that must be removed to make room for a new one. */
 function findEvictedRecords(
   { records }: ClientTable,
   { id, project, client, person }: ClientRecord,

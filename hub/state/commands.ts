@@ -56,7 +56,7 @@ const minVersionSchema = z.int().min(1).optional();
 
 /** A command as sent between nodes, excluding entry content. */
 export const commandSchema = z.discriminatedUnion('kind', [
-  /** With `epoch`, the publisher's ID, the entries are refused once another node has taken the mirror over. */
+  /** `epoch` is the ID of a mirror's publisher. The entries are refused if another node has since taken over. */
   z.object({ kind: z.literal('publish'), entries: z.array(acceptedEntrySchema), epoch: z.string().optional() }),
   z.object({ kind: z.literal('mark'), mark: stampedMarkSchema }),
   /**
@@ -130,7 +130,7 @@ export const commandSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('erased_lines'), group: hashGroupSchema }),
   z.object({ kind: z.literal('sign_out'), session: endedSessionSchema, at: timestampSchema }),
   z.object({ kind: z.literal('share'), item: sharedItemSchema, base: z.int().min(0) }),
-  /** Gives a mirror the publisher `id` and the runner `node`, if its publisher still is `epoch`. */
+  /** Moves a mirror to `node`, with the new publisher ID `id`, provided that its publisher ID is still `epoch`. */
   z.object({
     kind: z.literal('mirror_claim'),
     project: projectSchema,
@@ -144,9 +144,11 @@ export const commandSchema = z.discriminatedUnion('kind', [
     project: projectSchema,
     ok: z.boolean(),
     commit: commitSchema.optional(),
-    /** Earlier versions ignore this. It needs no command version, because it only causes a notice. */
+    /**
+     * Whether the mirror publishes guides. Earlier versions ignore it, which is safe because it only causes a notice.
+     */
     guides: z.boolean().optional(),
-    /** Likewise. Every report repeats the notes, so a node has them soon after its upgrade. */
+    /** The files that are held back. Earlier versions ignore this too, but every report repeats it. */
     held: z.array(readerNoteSchema).readonly().optional(),
     /** Earlier versions ignore these too. */
     shared: sharedPassSchema.optional(),
@@ -168,11 +170,16 @@ export type Command =
 export type CommandFields<Kind extends Command['kind']> = Omit<Extract<Command, { readonly kind: Kind }>, 'kind'>;
 
 /**
- * The newest command version that this build supports. Version 2 adds the `unflagged` mark; agent, repository and guest
- * tokens; and grants that leave a user's other clients pending. Version 3 adds `maxNewProjects`, version 4 adds
- * sign-in, version 5 adds drafts, version 6 adds mirrors, version 7 archives them, version 8 remembers erased
- * lines and adds browser sign-in, version 9 ends web UI sessions and shares mirrors between nodes, and version 10 erases
- * notes.
+ * The newest command version that this build supports. Each version added:
+ * - 2: the `unflagged` mark; agent, repository and guest tokens; and grants that leave a user's other clients pending
+ * - 3: `maxNewProjects`
+ * - 4: sign-in
+ * - 5: drafts
+ * - 6: mirrors
+ * - 7: archived mirrors
+ * - 8: hashes of erased lines, and browser sign-in
+ * - 9: ending web UI sessions, and sharing mirrors between nodes
+ * - 10: erasing notes
  */
 export const COMMAND_VERSION = 10;
 
@@ -184,7 +191,7 @@ export const PER_CLIENT_APPROVAL_VERSION = 2;
 const SIGN_IN_VERSION = 4;
 /** Earlier versions can't decode an entry that has `meta.draft`. */
 export const DRAFT_VERSION = 5;
-/** Earlier versions would let anyone's version count in a mirrored project. */
+/** Earlier versions would make anyone's version current in a mirrored project, instead of marking it as a draft. */
 const MIRROR_VERSION = 6;
 /** Earlier versions would present an archived project's entries as current. */
 const ARCHIVE_VERSION = 7;
@@ -194,9 +201,9 @@ const ERASED_LINES_VERSION = 8;
 export const BROWSER_VERSION = 8;
 /** Earlier versions can't decode the command. They ignore its result, and so may still serve the table. */
 const SIGN_OUT_VERSION = 9;
-/** Likewise. */
+/** Earlier versions can't decode `share` or `mirror_claim`, but may still serve a table that has their results. */
 export const SHARING_VERSION = 9;
-/** Earlier versions would drop the mark's new fields, and so write another line. They can read a log that has it. */
+/** Earlier versions would drop the mark's new fields, and so write a different line. They can still read the line. */
 const NOTES_VERSION = 10;
 
 /** Names the features that make a cluster require this version. */
@@ -218,7 +225,7 @@ const getMachineMinVersion = ({ is_agent }: MachineRecord): number =>
   is_agent === true ? RESTRICTED_TOKEN_VERSION : 1;
 
 function getMarkVersion({ mark: { kind, notes, restates } }: StampedMark): number {
-  if ((notes ?? restates) !== undefined) return NOTES_VERSION;
+  if (notes !== undefined || restates !== undefined) return NOTES_VERSION;
   return kind === 'unflagged' ? 2 : 1;
 }
 

@@ -18,7 +18,10 @@ export const endedSessionSchema = z.object({
 });
 export type EndedSession = Readonly<z.infer<typeof endedSessionSchema>>;
 
-/** Beyond this, the oldest records become one. So a loop of sign-ins can neither fill the table nor revive a session. */
+/**
+ * Beyond this limit, the oldest records are merged into one that also covers all earlier sessions. Repeated sign-outs
+ * therefore can't fill the table, and no ended session starts to work again.
+ */
 export const MAX_ENDED_SESSIONS_PER_OWNER = 100;
 
 export const formatSessionOwner = ({ kind, id }: { readonly kind: string; readonly id: string }): string =>
@@ -34,6 +37,7 @@ function combine(later: EndedSession, earlier: EndedSession): EndedSession {
   return isSame ? { ...later, expires_at } : { ...later, expires_at, includes_earlier: true };
 }
 
+/** Reduces one owner's records to the limit, and merges those that a newer record already covers. */
 function compact(sessions: readonly EndedSession[]): EndedSession[] {
   const newestFirst: EndedSession[] = [];
   for (const session of sessions.toSorted((a, b) => b.signed_in - a.signed_in)) {

@@ -1,4 +1,4 @@
-/** The guides that mirrors must not publish. A hold has no text of its guide. */
+/** Holds record which guides a mirror must not publish, and why. A hold contains none of its guide's text. */
 
 import * as z from 'zod';
 import type { SharedItem } from './shared-items';
@@ -9,14 +9,20 @@ export const ALL_GUIDES = '';
 export const guideHoldSchema = z.object({
   project: z.string(),
   path: z.string(),
-  /** A `source` is held back only while its `entry` is withheld. It is noted early, because a redaction erases the link. */
+  /**
+   * `hidden` and `redacted` are an operator's marks. `source` means that the guide is the file that `entry` came from,
+   * and applies only while that entry is withheld. It is stored in advance, because a redaction erases that link.
+   */
   cause: z.enum(['hidden', 'redacted', 'source']),
   entry: z.string().optional(),
-  /** When the guide was redacted. A release applies to one redaction. Version 0.9.0 drops this and the next two. */
+  /**
+   * When the guide was redacted, so that a release applies to only one redaction. Version 0.9.0 drops this field,
+   * `hasErasedLines` and `lines`.
+   */
   at: z.string().optional(),
   /** Whether a redacted guide's lines are among the erased lines. */
   hasErasedLines: z.boolean().optional(),
-  /** A hidden guide's lines, hashed like erased lines. They leave with the hold. */
+  /** A hidden guide's lines, hashed like erased lines. Unhiding the guide deletes them together with the hold. */
   lines: z.object({ key: z.string(), hashes: z.string() }).optional(),
 });
 export type GuideHold = Readonly<z.infer<typeof guideHoldSchema>>;
@@ -35,7 +41,11 @@ export const getHoldKey = ({ project, path, cause, entry }: GuideHold): string =
 
 export const HOLD_PREFIX = 'hold';
 
-/** @returns what an operator did to a guide, if the item is such a hold or its deletion */
+/**
+ * Converts a shared item with a key such as `hold ["app","docs/a.md","hidden",null]` to the operator's mark.
+ *
+ * @returns undefined for any other item
+ */
 export function toGuideMark({ key, value }: SharedItem): GuideMark | undefined {
   if (!key.startsWith(`${HOLD_PREFIX} `)) return undefined;
   const [project, path, cause] = JSON.parse(key.slice(HOLD_PREFIX.length)) as unknown[];
@@ -47,7 +57,7 @@ export const addHolds = (holds: readonly GuideHold[], added: readonly GuideHold[
   ...new Map([...holds, ...added].map((hold) => [getHoldKey(hold), hold])).values(),
 ];
 
-/** A hold that exists keeps the details that aren't given. */
+/** Adds a mark's hold, or removes it for `shown`. An existing hold keeps any details that aren't given. */
 export function applyGuideMark(
   holds: readonly GuideHold[],
   { project, path, mark }: GuideMark,

@@ -212,7 +212,8 @@ class BatchPlanner {
       case 'mirror_claim':
         return this.applyChange(withClaim(clients, command));
       case 'share':
-        // A node that was rolled back may accept what the others refuse, and all must reach the same version.
+        // Raise the version even if the change is refused. A node that was rolled back may accept what the others
+        // refuse, and all nodes must still reach the same version.
         this.clients = { ...clients, version: clients.version + 1 };
         return this.applyChange(withSharedItem(this.clients, command.item, command.base));
       case 'sign_out':
@@ -271,6 +272,7 @@ class BatchPlanner {
     }
 
     const { kind, origin, type, ids, notes, restates } = stampedMark.mark;
+    // A mark that erases notes targets the notes' own lines, which are marks too.
     const targetType = notes === undefined ? type : 'mark';
     const sequences: number[] = [];
     for (const name of notes ?? ids.map((id) => ({ origin, id }))) {

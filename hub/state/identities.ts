@@ -25,7 +25,7 @@ const MAX_BROWSERS = 10;
 const hasAccount = ({ identity }: PersonRecord, { issuer, subject }: Account): boolean =>
   identity?.issuer === issuer && identity.subject === subject;
 
-/** Returns the account's user. That is a removed user only if the account has no other. */
+/** Returns the user who is linked to an account. An active user is preferred to a removed one. */
 export function findAccountOwner({ people }: ClientTable, account: Account): PersonRecord | undefined {
   const owners = people.filter((person) => hasAccount(person, account));
   return owners.find(({ removed_at }) => removed_at === undefined) ?? owners[0];
@@ -86,7 +86,7 @@ function withoutStaleMachines(table: ClientTable, { name, machines }: PersonReco
   return prunedTable;
 }
 
-/** Each sign-in of a browser adds a machine. Dropping the expired and the oldest ones keeps the user under the limit. */
+/** Drops a user's expired and oldest browsers. Each browser sign-in adds a machine, so they would pile up. */
 function makeRoomForBrowser(machines: readonly MachineRecord[], timestamp: string): readonly MachineRecord[] {
   const isSsoBrowser = ({ is_browser, expires_at }: MachineRecord): boolean =>
     is_browser === true && expires_at !== undefined;

@@ -52,7 +52,7 @@ export function withLinked(table: ClientTable, command: CommandFields<'link'>): 
     );
   }
 
-  // The last restore's cutoff applies to a new link too, even if the project was unlinked in between.
+  // Carry over the time of the last restore from any link, even a revoked one. Older ID tokens stay refused.
   const cutoffs = table.records.map((record) => record.jobs_after).filter((cutoff) => cutoff !== undefined);
   const jobs_after = cutoffs.sort().at(-1);
   const linkRecord: ClientRecord = {
@@ -89,7 +89,7 @@ function withoutOldJobs(record: ClientRecord, timestamp: string): ClientRecord {
   return { ...record, jobs: record.jobs.filter(isRetained) };
 }
 
-/** Records a job's token. Each ID token starts one job. The job itself may repeat the request. */
+/** Records a job's token. Each ID token can start only one job, but that job may repeat its request. */
 export function withJob(table: ClientTable, command: CommandFields<'job'>): ClientTable | HubError {
   const { linkId, job, issued_at, at: timestamp } = command;
   const records = table.records.map((record) => withoutOldJobs(record, timestamp));

@@ -60,13 +60,13 @@ export function withMirror(table: ClientTable, command: CommandFields<'mirror'>)
 export const createOldEpochError = (): HubError =>
   new HubError('forbidden', 'The mirror was removed, or replaced on another node.');
 
-/** A mirror's epoch is its publisher's ID, which every takeover replaces. */
+/** Whether a mirror still has this epoch. The epoch is the ID of its publisher, which changes with every takeover. */
 export const isCurrentEpoch = ({ records }: ClientTable, epoch: string): boolean =>
   records.some((record) => record.id === epoch && isActiveMirror(record));
 
 /**
- * Moves a mirror to another node, and keeps its last pass. Only the records decide whether that succeeds, because
- * every node has the same ones.
+ * Moves a mirror to another node, and keeps its last pass. Success depends only on the client records, which are the
+ * same on every node. The shared items may differ after a rollback.
  */
 export function withClaim(table: ClientTable, command: CommandFields<'mirror_claim'>): ClientTable | HubError {
   const { project, epoch, id, node } = command;

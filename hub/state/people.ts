@@ -205,6 +205,7 @@ export function findInvitees({ people }: ClientTable, inviter: RemovalTarget): r
     targets.push(...invitedMachines.filter(isNew));
   }
 
+  // Leave out the inviter, and the machines of users who are listed as a whole.
   const userNames = new Set(targets.filter(({ machine }) => machine === undefined).map(({ name }) => name));
   return targets.slice(1).filter(({ name, machine }) => machine === undefined || !userNames.has(name));
 }

@@ -46,11 +46,11 @@ const identitySchema = accountSchema.extend({
   is_unconfirmed: z.literal(true).exactOptional(),
 });
 
-/** Part of a pass's record if its runner shares its settings. Other nodes may then serve the guides, and take over. */
+/** What a pass records if its node shares the mirror's settings. Other nodes can then serve guides and take over. */
 export const sharedPassSchema = z.object({
   /** The commit whose guides are published. Missing if there are none, or they were removed. */
   guide_commit: z.string().optional(),
-  /** Whether the runner has found that no item of `excludeGuides` has stopped matching in that commit. */
+  /** Set if every `excludeGuides` pattern that used to match still matches in that commit. */
   exclusions_intact: z.literal(true).optional(),
   /** Whether it has held something back, or has other news for an operator. */
   has_findings: z.literal(true).optional(),

@@ -17,12 +17,15 @@ export const sharedItemSchema = z.object({
 });
 export type SharedItem = Readonly<z.infer<typeof sharedItemSchema>>;
 
-/** The part of the client table that has them. */
+/** The part of the client table that holds the shared items. */
 interface ItemTable {
   readonly sharedItems?: readonly SharedItem[] | undefined;
 }
 
-/** Its value is `shared` once nodes share mirrors, and `rollback` while they must write nothing that 0.9.0 can't read. */
+/**
+ * The key of the item that holds the {@link SharingMode}: `shared` once the nodes share their mirrors, or `rollback`
+ * while they must write nothing that 0.9.0 can't read.
+ */
 export const MODE_KEY = 'mode';
 export type SharingMode = 'shared' | 'rollback';
 
@@ -34,7 +37,11 @@ export const findSharedItem = ({ sharedItems = [] }: ItemTable, key: string): Sh
 export const getSharingMode = (table: ItemTable): SharingMode | undefined =>
   findSharedItem(table, MODE_KEY)?.value as SharingMode | undefined;
 
-/** @param base the newest revision that the proposer knew of, so that it overwrites nothing unseen */
+/**
+ * Stores an item, unless another node has changed it in the meantime.
+ *
+ * @param base the newest revision that the proposer knew of
+ */
 export function withSharedItem<T extends ItemTable>(table: T, item: SharedItem, base: number): T | HubError {
   const existing = findSharedItem(table, item.key);
   // A command may be delivered twice after a leader change. Two writes in the same millisecond differ only in value.

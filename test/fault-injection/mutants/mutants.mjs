@@ -874,7 +874,7 @@ export const mutants = [
       'a failed invitation rotates a token',
       'failed invitation',
       'PeopleAdmin.inviteRepository',
-      '(request.role ?? request.valid_ms ?? request.machine ?? request.browser) !== undefined',
+      'userOptions.some((option) => option !== undefined)',
       'false',
     ],
     [
@@ -927,7 +927,7 @@ export const mutants = [
   {
     name: 'leaves a user record behind when an agent token is rejected',
     tests: ['test/compat/mixed-cluster.test.ts'],
-    edits: [['PeopleAdmin.invite', 'request.machine && RESTRICTED_TOKEN_VERSION', 'undefined']],
+    edits: [['PeopleAdmin.invite', 'minVersion = RESTRICTED_TOKEN_VERSION', 'minVersion = undefined']],
   },
   {
     name: "lets an old node approve all of a user's clients",
