@@ -21,7 +21,7 @@ export interface GuideInfo extends Pick<Guide, 'path' | 'title' | 'urls' | 'chan
   readonly length: number;
 }
 
-/** A guide that goes when its record does. */
+/** A guide that is part of a decision record. It is taken down when that record is withheld. */
 export interface Chapter {
   readonly path: string;
   readonly recordIds: readonly string[];
@@ -36,7 +36,7 @@ export interface GuideFile {
 
 interface Header extends Omit<TermTable, 'cells'> {
   readonly guides: readonly (readonly [info: GuideInfo, byteLength: number])[];
-  /** Version 0.10.0 stores none, and drops them. */
+  /** Missing in files that version 0.10.0 wrote. */
   readonly chapters?: readonly Chapter[];
 }
 
@@ -53,7 +53,7 @@ export const encodeGuide = ({ path, title, document, lineMap, facts, changed, co
 
 export const decodeGuide = (json: Buffer): Guide => JSON.parse(json.toString()) as Guide;
 
-/** Doesn't wait for the disk, because the checksum reveals a torn file. */
+/** Writes the file without an fsync. If a crash tears it, the checksum reveals that, and it is rebuilt. */
 export function writeGuideFile(file: string, { guides, chapters, terms: { cells, ...table } }: GuideFile): void {
   const header: Header = { ...table, chapters, guides: guides.map(({ info, json }) => [info, json.length]) };
   const texts = guides.map(({ json }) => json);
@@ -66,11 +66,14 @@ export function readGuideFile(file: string): GuideFile & { readonly ranges: read
   const bytes = fs.readFileSync(file);
   if (!computeChecksum([bytes.subarray(CHECKSUM_BYTES)]).equals(bytes.subarray(0, CHECKSUM_BYTES)))
     throw new Error(`${file} is corrupt.`);
+
   const cellsStart = bytes.indexOf('\n', CHECKSUM_BYTES) + 1;
   const header = JSON.parse(bytes.toString('utf8', CHECKSUM_BYTES, cellsStart)) as Header;
   const { vocabulary, rowEnds, chapters = [] } = header;
+
   const cells = new Uint32Array(rowEnds.at(-1) ?? 0);
   let end = cellsStart + bytes.copy(new Uint8Array(cells.buffer), 0, cellsStart);
+
   const ranges: TextRange[] = [];
   const guides = header.guides.map(([info, byteLength]) => {
     ranges.push({ start: end, byteLength });

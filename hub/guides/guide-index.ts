@@ -62,14 +62,14 @@ export interface FoundGuides extends GuideCandidates, GuideCoverage {
 export type RecentGuide = Pick<GuideView, 'project' | 'path' | 'title' | 'changed' | 'facts'>;
 
 interface LoadedProject {
-  /** Changes when the file does. */
+  /** The file's size and change time, which tell whether it must be read again. */
   readonly version: string;
   readonly guides: readonly GuideInfo[];
   readonly chapters: readonly Chapter[];
   readonly ranges: readonly TextRange[];
 }
 
-/** A rare phrase of common words would otherwise keep the thread busy for seconds. */
+/** How many guides a phrase search may read. A rare phrase of common words would otherwise take seconds. */
 const MAX_PHRASE_READS = 1_000;
 
 export class GuideIndex {
@@ -84,7 +84,7 @@ export class GuideIndex {
     return { hashes: new Map(loaded.guides.map((guide) => [guide.path, guide.hash])), chapters: loaded.chapters };
   }
 
-  /** The caller must not change the same project again until this has finished. */
+  /** Rewrites a project's file with the changes. The caller must not run two of these for one project at once. */
   async apply(project: string, { changed, removed, chapters }: GuideChanges): Promise<void> {
     const file = path.join(this.folder, project);
     const replacedPaths = new Set([...removed, ...changed.map((guide) => guide.path)]);
@@ -119,7 +119,7 @@ export class GuideIndex {
       fs.mkdirSync(this.folder, { recursive: true, mode: 0o700 });
       writeGuideFile(file, { guides, chapters: chapters ?? previous?.chapters ?? [], terms: builder.build() });
     } catch (error) {
-      // The old file may have a guide that had to go.
+      // Delete the old file, because it may contain a guide that these changes were meant to take down.
       this.remove(project);
       throw new HubError('io_failed', `Cannot store the guides of ${project}: ${getErrorMessage(error)}`);
     }
@@ -139,7 +139,7 @@ export class GuideIndex {
     if (loaded === undefined) return undefined;
     const [range] = loaded.ranges;
     const guides = loaded.guides.map(toGuideName);
-    // A mirror indexes all guides again when this changes.
+    // Every guide has the same `filesUrl`, because a mirror indexes them all again when it changes. So read the first.
     return { guides, filesUrl: range && this.readView(project, range).filesUrl };
   }
 
@@ -170,11 +170,13 @@ export class GuideIndex {
     return range === undefined ? null : this.readView(project, range);
   }
 
-  /** Other projects have no effect on the result, not even on its statistics. */
+  /** Searches the guides of these projects. Other projects have no effect on the result, not even on its statistics. */
   search(projects: readonly string[], request: GuideSearchRequest): FoundGuides {
     const { query: text, all_words, limit, abridge, checkout } = request;
     const ownHashes = new Set(checkout?.path_hashes);
 
+    // Number the guides of all projects together. A guide's position is its index in `places` and in `lengths`. Guides
+    // that the client has in its own checkout are left out.
     const places: { readonly project: string; readonly info: GuideInfo; readonly range: TextRange }[] = [];
     const lengths: number[] = [];
     const rows = new Map<string, (number | undefined)[]>();
@@ -183,7 +185,8 @@ export class GuideIndex {
       const positions = loaded?.guides.map((guide, row) => {
         if (project === checkout?.project && ownHashes.has(hashGuidePath(guide.path))) return undefined;
         places.push({ project, info: guide, range: getAt(loaded.ranges, row) });
-        return lengths.push(guide.length) - 1;
+        lengths.push(guide.length);
+        return lengths.length - 1;
       });
       if (positions !== undefined) rows.set(project, positions);
     }

@@ -1,4 +1,7 @@
-/** Adds what the model thinks of a query to the guides that keywords have found. If it can't answer, they stand. */
+/**
+ * Adds semantic similarity to the results of a keyword search for guides. If the model can't answer, the keyword
+ * results are returned with a notice.
+ */
 
 import { onHubError } from '../../core/base/errors';
 import type { GuideView } from '../../core/documents/guides/guide';
@@ -14,14 +17,14 @@ import { addSimilarities } from '../../core/reading/search/guide-candidates';
 import type { FoundGuides } from './guide-index';
 
 export interface PageQuery extends Pick<GuideSearchRequest, 'checkout'> {
-  /** Those that the reader may see, and wants to search. No other guide affects the result. */
+  /** The projects that the reader may see, and wants to search. No other guide affects the result. */
   readonly projects: readonly string[];
   /** The pages that keywords have found. */
   readonly candidates: readonly GuideReadRequest[];
 }
 
 export interface SimilarPages {
-  /** In the order of the query's lists. A page without vectors has none. */
+  /** The similarities, in the same order as the query's lists. A page without vectors has none. */
   readonly candidates: readonly (PageSimilarity | undefined)[];
   readonly checkout: readonly (PageSimilarity | undefined)[];
   /** The most similar of the other pages. */
@@ -29,13 +32,20 @@ export interface SimilarPages {
   readonly indexing: boolean;
 }
 
-/** Both queries throw a HubError with a reason that any reader may see, in time for the keyword matches to be sent. */
+/**
+ * The semantic model. If a query fails or is slow, it throws a HubError early enough for the keyword matches to be
+ * sent. Any reader may see that error's message.
+ */
 export interface GuideModel {
   findSimilarPages(text: string, query: PageQuery): Promise<SimilarPages>;
   findSimilarEntries(text: string, reader: ReadFilter, filter: SimilarFilter): Promise<SimilarEntries>;
 }
 
-/** @param projects those that were searched */
+/**
+ * Adds similarities and related guides to what keywords have found.
+ *
+ * @param projects the projects that were searched
+ */
 export async function addGuideMeaning(
   found: FoundGuides,
   { query, checkout }: GuideSearchRequest,

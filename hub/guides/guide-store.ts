@@ -1,7 +1,7 @@
 /**
- * The guides that mirrors publish, as this node serves them: one disposable file for each project, outside the log, backups and
- * snapshots. The store keeps no decisions. The mirrors remember the opt-in and what an operator has hidden or redacted.
- * See ADR-9.
+ * Stores the guides that mirrors publish, as this node serves them. Each project has one file, which can be rebuilt at
+ * any time, and so is outside the log, backups and snapshots. The store doesn't decide what is published. The mirrors
+ * remember which projects publish guides, and what an operator has hidden or redacted. See ADR-9.
  */
 
 import fs from 'node:fs/promises';
@@ -27,12 +27,13 @@ export class GuideStore {
   private readonly folder: string;
   private publishers: ReadonlyMap<string, string> = new Map();
   private readonly queues = new Map<string, SerialQueue>();
-  /** The projects whose mirrors were last told of an index, and so send only what has changed. */
+  /** The projects for which {@link describe} last found an index. Their mirrors send only what has changed since. */
   private readonly indexedProjects = new Set<string>();
 
   /** The guides that are held back for an operator, as of each project's last pass. */
   private readonly waitingPaths = new Map<string, Set<string>>();
 
+  /** The removals in progress, which readers wait for. */
   private readonly removals = new Set<Promise<unknown>>();
 
   constructor(

@@ -4,14 +4,15 @@ import type { GuideCorpus } from '../../core/reading/search/guide-candidates';
 import { listPositions } from '../../core/reading/search/rank';
 import { toWordTerm } from '../../core/reading/search/terms';
 
-/** The longest words are usually the rarest. */
+/** How many of a phrase's words are checked. The longest are chosen, because they are usually the rarest. */
 const MAX_WORDS = 4;
 const MIN_WORD_LENGTH = 4;
-/** Other words are split or respelled when they are indexed. */
+/** Matches `cache`, `Cache` and `CACHE`. Words such as `cacheSize` are split or respelled when they are indexed. */
 const PLAIN_WORD = /^(?:[A-Z]?[a-z]+|[A-Z]+)$/;
 
 /**
- * Lists the guides that have the words, also as parts of longer ones.
+ * Lists the positions of the guides that may contain a phrase: those that have its longest words, also as parts of
+ * longer ones.
  * @param text what must occur exactly
  */
 export function listPhraseCandidates({ lengths, findPostings }: GuideCorpus, text: string): readonly number[] {
@@ -23,7 +24,8 @@ export function listPhraseCandidates({ lengths, findPostings }: GuideCorpus, tex
 
   const patterns = words.map((word) => {
     const lower = word.toLowerCase();
-    // An unfinished word can be longer than the stem of the whole one.
+    // A phrase may end in the middle of a word, whose indexed stem is then a prefix of what was typed. For example,
+    // `deploym` must match the term `deploy`.
     const stems = Array.from(lower.slice(MIN_WORD_LENGTH - 1), (_, cut) => lower.slice(0, -cut - 1));
     return new RegExp(`${lower}|${toWordTerm(lower)}|^(?:${stems.join('|')})$`);
   });

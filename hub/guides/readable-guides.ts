@@ -30,7 +30,7 @@ export class ReadableGuides {
   /** Lists the projects whose guides any node publishes. */
   listProjects(): readonly string[] {
     const { types, origins } = this.getFilter();
-    // A guide has no type, so it could say what the excluded types do.
+    // A reader who is limited to some entry types gets no guides, because a guide could repeat any type of entry.
     if (types !== undefined) return [];
     return this.clients
       .listMirrors()
@@ -74,7 +74,9 @@ export class ReadableGuides {
   /** @param project without it, the guides of all projects on this node are listed */
   async listRecent(project: string | undefined, limit: number): Promise<readonly RecentGuide[]> {
     await this.store.awaitRemovals();
-    const here = this.listProjects().filter((name) => name === (project ?? name) && this.store.isPublished(name));
+    const here = this.listProjects()
+      .filter((name) => project === undefined || name === project)
+      .filter((name) => this.store.isPublished(name));
     const guides = here.length === 0 ? [] : await this.store.worker.call('listRecent', here, limit);
     return this.areStillReadable(here) ? guides : [];
   }
@@ -99,6 +101,7 @@ export class ReadableGuides {
     return addGuideMeaning(found, request, searchedProjects, this.model, read);
   }
 
+  /** Runs a query about one project, and checks before and after it that the reader may see that project's guides. */
   private async ask<T>(
     project: string,
     query: () => Promise<T | undefined>,

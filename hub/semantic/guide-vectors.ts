@@ -1,4 +1,7 @@
-/** The sections of the published guides, kept in step with the guide store's files. A page is as similar as its best section. */
+/**
+ * The sections of the published guides and their vectors, kept in step with the guide store's files. A page is as
+ * similar to a query as its most similar section.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';
@@ -35,7 +38,9 @@ export class GuideVectors {
     return this.awaitedProjects.size > 0;
   }
 
-  /** Keeps what is known of a project until its next {@link update}. */
+  /**
+   * Notes that a project's file is being rebuilt, so that its stored vectors are kept until the next {@link update}.
+   */
   awaitUpdate(project: string): void {
     if (!this.projects.has(project)) this.awaitedProjects.add(project);
   }
@@ -70,6 +75,9 @@ export class GuideVectors {
     return this.listPages([...this.projects.keys()]).flatMap(({ hashes }) => hashes);
   }
 
+  /**
+   * Scores the pages that keywords found and those in the client's checkout, and finds the most similar other pages.
+   */
   findSimilar(query: Float32Array, { projects, candidates, checkout }: PageQuery): SimilarPages {
     const compare = (page: Page | undefined): PageSimilarity | undefined => page && this.compare(query, page);
     const candidatePages = candidates.map((guide) => this.projects.get(guide.project)?.get(hashGuidePath(guide.path)));
@@ -100,7 +108,7 @@ export class GuideVectors {
     return projects.flatMap((project) => [...(this.projects.get(project)?.values() ?? [])]);
   }
 
-  /** A page would sink if only some of its sections counted, so it has no similarity until all have a vector. */
+  /** Scores a page, once all of its sections have vectors. With only some of them, it would rank too low. */
   private compare(query: Float32Array, { hashes, lines }: Page): PageSimilarity | undefined {
     const best = this.vectors.isPending(hashes) ? undefined : this.vectors.findBest(query, hashes);
     return best && { similarity: best.similarity, line: getAt(lines, best.index) };

@@ -48,7 +48,7 @@ export interface ModelFiles {
 
 const STALL_TIMEOUT_MS = 30_000;
 
-/** Also looks at the top of the folder, where a browser saves a download. */
+/** Reads and verifies a model file. It also looks at the top of the folder, where a browser saves a download. */
 async function readModelFile(
   folder: string,
   { name, size, sha256 }: ModelFile,
@@ -64,7 +64,10 @@ async function readModelFile(
   return problem;
 }
 
-/** Read in the model's process, because other users of the machine can see a password in its arguments. */
+/**
+ * Reads the download server from `HF_ENDPOINT`. It isn't passed to this process as an argument, because it may contain
+ * a password, and other users of the machine can see arguments.
+ */
 function readMirror(): UrlWithLogin {
   const { HF_ENDPOINT: setting = '' } = process.env;
   const mirror = parseUrlWithLogin(setting.trim() || 'https://huggingface.co', 'https');

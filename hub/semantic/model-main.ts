@@ -33,7 +33,9 @@ function report(state: ModelState): void {
   lastState = JSON.stringify(state);
 }
 
-/** The process keeps running without a model, because it still has to erase the vectors of redacted entries. */
+/**
+ * Loads the model, and retries until that works. Meanwhile, the process still erases the vectors of redacted entries.
+ */
 async function loadModel(): Promise<void> {
   for (let retryMs = FIRST_RETRY_MS; embed === undefined; retryMs = Math.min(2 * retryMs, MAX_RETRY_MS)) {
     try {
@@ -67,9 +69,13 @@ async function serve(): Promise<never> {
   const unsaved = new Map<string, StoredVector>();
   let hasWholeLog = false;
   let hasPruned = false;
+  /** Whether an entry was redacted, or a guide was changed or removed, since the last pruning. */
   let hasLostText = false;
 
-  /** Erases the vectors that nothing uses. An entry or a guide may also have been redacted while this process wasn't running. */
+  /**
+   * Erases the vectors that nothing uses. That is needed after a text is lost, and once after startup, because an entry
+   * or a guide may have been redacted while this process wasn't running.
+   */
   const pruneIfNeeded = async (): Promise<void> => {
     const isFirstDue = !hasPruned && !guides.isWaiting;
     if (!isFirstDue && !hasLostText) return;
@@ -107,6 +113,7 @@ async function serve(): Promise<never> {
     }
   };
 
+  /** Computes one vector, and returns whether more texts are waiting. */
   const indexNext = async (): Promise<boolean> => {
     if (embed === undefined) return false;
     const pending = vectors.takePending();
@@ -128,6 +135,7 @@ async function serve(): Promise<never> {
     const hadModel = embed !== undefined;
     if (request !== undefined) send({ kind: 'result', callId: request.callId, result: await handle(request) });
     else if (await indexNext()) await nextTurn();
+    // Sleep, unless a request has arrived or the model has loaded in the meantime.
     else if (requests.length === 0 && hadModel === (embed !== undefined)) await once(events, 'work');
   }
 }

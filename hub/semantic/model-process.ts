@@ -41,7 +41,7 @@ export class ModelProcess {
     const child = spawnModel(options);
     this.child = child;
 
-    // At a low priority, a busy machine would take minutes to load the model.
+    // Lower the priority only once the model has loaded. On a busy machine, loading would otherwise take minutes.
     const lowerPriorityWhenReady = (message: ModelMessage): void => {
       if (message.kind !== 'state' || message.state.state !== 'ready' || child.pid === undefined) return;
       child.off('message', lowerPriorityWhenReady);
@@ -93,7 +93,7 @@ export class ModelProcess {
     });
   }
 
-  /** Loses at most the vectors that weren't saved yet. */
+  /** Kills the process. That loses at most the vectors that weren't saved yet. */
   kill(): void {
     this.child.kill('SIGKILL');
   }

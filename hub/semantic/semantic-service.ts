@@ -26,10 +26,13 @@ const QUERY_TIMEOUT_MS = 1_000;
 /** A client waits a second for guides, and must get the keyword matches in that time. */
 const GUIDE_QUERY_TIMEOUT_MS = 500;
 const MAX_PENDING_QUERIES = 16;
-/** A guide may have been redacted while its index was gone, so its vectors can't wait for a rebuild that keeps failing. */
+/**
+ * How long a project's vectors are kept while its guide index is rebuilt. The wait is limited, because one of its
+ * guides may have been redacted in the meantime, and the rebuild may keep failing.
+ */
 const MAX_REBUILD_MS = 10 * 60_000;
 const FIRST_RESTART_MS = 1_000;
-/** Also how long the process must run before its next exit counts as the first. */
+/** The longest delay before a restart. If the process has run for longer than this, the delay starts over. */
 const MAX_RESTART_MS = 5 * 60_000;
 
 interface SemanticServiceDeps {
@@ -186,7 +189,7 @@ export class SemanticService implements GuideModel {
     const { log } = this.deps;
     const { signal } = this.closing;
     try {
-      // The next process must get every project, so this loop must not outlive its own.
+      // Stop once another process has replaced this one, or this loop would take projects that the new one needs.
       for (let sequence = 0; !this.isClosing() && model === this.model;) {
         for (const project of this.changedProjects) {
           this.changedProjects.delete(project);

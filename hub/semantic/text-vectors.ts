@@ -10,11 +10,13 @@ import { computeCosine, type StoredVector } from './vectors';
  */
 export const MAX_SCANNED_SECTIONS = 40_000;
 
-/** Includes the model, so that another model's vectors are never reused. */
+/** Returns the key of a text's vector. It includes the model's ID, so that another model's vectors are never reused. */
 export const hashText = (text: string): string => sha256Hex(`${MODEL_ID}\n${text}`).slice(0, 32);
 
 export class TextVectors {
-  /** The texts that have no vector yet, by hash. A string could keep its whole log line in memory. */
+  /**
+   * The texts that have no vector yet, by hash. They are buffers, because a substring keeps its whole line in memory.
+   */
   private readonly pendingTexts = new Map<string, Buffer>();
   /** The keys of `pendingTexts`, oldest first. */
   private readonly queues = { entry: [] as string[], section: [] as string[] };

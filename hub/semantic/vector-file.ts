@@ -67,7 +67,9 @@ export class VectorFile {
     await this.removeOnError(this.database.write((sql) => sql.run(statement, JSON.stringify(hashes))));
   }
 
-  /** A file that can't be read or changed could keep a vector that must be erased. */
+  /**
+   * Deletes the file if the work fails, because a file that can't be changed could keep a vector that must be erased.
+   */
   private async removeOnError(work: Promise<unknown>): Promise<void> {
     try {
       await work;

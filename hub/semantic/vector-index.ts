@@ -23,7 +23,7 @@ interface IndexedEntry {
   readonly day: string;
   /** The keys of the entry's vectors. Empty if the model can't read the entry's language. */
   readonly hashes: readonly string[];
-  /** Those of a decision record's sections. */
+  /** The keys of the vectors of a decision record's sections. */
   readonly sectionHashes: readonly string[];
   /** All versions of the entry, oldest first. */
   readonly versions: readonly IndexedEntry[];
@@ -34,7 +34,7 @@ function matchesFilter(entry: IndexedEntry, { types, kind, origins, since = '', 
   return (
     types?.includes(entry.type) !== false &&
     origins?.includes(entry.origin) !== false &&
-    (kind ?? entry.kind) === entry.kind &&
+    (kind === undefined || kind === entry.kind) &&
     entry.day >= since &&
     entry.day <= until
   );
@@ -45,7 +45,9 @@ interface ScoredEntry {
   readonly similarity: number;
 }
 
-/** Keeps its list short and sorted, so that most entries take one comparison. */
+/**
+ * Returns the most similar entries that match a filter. The list stays short and sorted, so most take one comparison.
+ */
 function selectBest(scoredEntries: readonly ScoredEntry[], filter: SimilarFilter): ScoredEntry[] {
   const best: ScoredEntry[] = [];
   for (const scored of scoredEntries) {

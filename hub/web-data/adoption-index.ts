@@ -1,6 +1,6 @@
 /**
- * Serves the web UI's Rules page. The first query scans the log, and later queries read only the new lines. Of the
- * adoption entries, only the versions that count stay in memory with their text.
+ * Serves the web UI's Rules page. The first query scans the log, and later queries read only the new lines. An adoption
+ * entry reports which rules a project follows. Only the current ones stay in memory with their text.
  */
 
 import { SerialQueue } from '../../core/base/serial-queue';
@@ -87,6 +87,7 @@ export class AdoptionIndex {
   private async readNewLines(): Promise<readonly StoredEntry[]> {
     const { log } = this;
     if (this.cursor !== undefined && !(await log.hasCursor(this.cursor))) {
+      // The log was replaced, for example by a restore, so start over.
       for (const map of [this.groups, this.ruleVersions, this.adoptionVersions, this.adoptions]) map.clear();
       this.cursor = undefined;
       this.cachedReport = undefined;
@@ -144,7 +145,7 @@ export class AdoptionIndex {
     return isAdoption ? entry : undefined;
   }
 
-  /** Selects the adoption entries that count, loads their text, and releases the text of all others. */
+  /** Selects the current adoption entries, loads their text, and releases the text of all others. */
   private async selectVersions(newEntries: readonly StoredEntry[]): Promise<readonly AdoptionVersion[]> {
     const contents = new Map(newEntries.map(({ sequence, content }) => [sequence, content]));
     const selectedVersions = selectAdoptionVersions(

@@ -180,7 +180,11 @@ function findCandidates(view: ReaderView, searchQuery: Query, query: MixedQuery)
   return { entries, corpusStats };
 }
 
-/** @param identified an entry may have been redacted since its lookup, so its text is read again */
+/**
+ * Runs a search over entries and guides.
+ *
+ * @param identified the entry whose ID the query is. It is read again, in case it was redacted since its lookup.
+ */
 function search(
   view: ReaderView,
   request: SearchRequest,
@@ -212,6 +216,7 @@ function toAgentEntry({ sql, reader }: ReaderView, entry: ShownEntry): ShownEntr
   return { ...entry, name: selectNamedVersions(sql, entry.id, reader).length > 1 ? entryKey(entry) : entry.id };
 }
 
+/** Returns a function that turns an entry into a row of the list, with the search's terms highlighted. */
 function createRowBuilder(
   view: ReaderView,
   searchQuery: Query | undefined,
@@ -247,7 +252,7 @@ function createRowBuilder(
       warnings,
       title: highlight(link.title),
       passage: highlight(second ?? first),
-      // The page doesn't show a newer version that has matched.
+      // Leave out the line number if the match is in another version's text, which the page doesn't show.
       line: hit?.match.content === entry.content ? excerpts?.line : undefined,
       ...(second !== undefined && { summary: highlight(first) }),
       ...(corrections.length === 0 ? {} : { corrections }),
@@ -327,6 +332,7 @@ export class EntryIndex {
     return this.cache.backfill(skipWithheldVersions(parseLogLines(lines).receivedEntries, withheld));
   }
 
+  /** Returns one page of the timeline or of a search's results, with the counts for the filters beside it. */
   async list(
     query: WebQuery,
     reader: IndexReader,
@@ -360,6 +366,7 @@ export class EntryIndex {
       const rows =
         matchingEntries?.slice(after, after + OVERVIEW_ROWS) ??
         selectRecentEntries(sql, filters, reader, this.places.find(sql), after);
+      // Each filter shows what choosing another value would find, so its own selection is left out of its counts.
       const hasKindFilter = filters.types !== undefined || query.guides !== undefined;
       const anyKindCounts = hasKindFilter ? getCounts(withAnyKind(filters)) : counts;
       const firstEntry = after === 0 ? rows[0] : undefined;
@@ -476,6 +483,7 @@ export class EntryIndex {
         }),
       );
 
+      // An ID that matches no entry may name a guide: one that is published, held back, or on another node.
       const otherLookups = lookups.filter((_, index) => matchesById[index]?.length === 0);
       const guides = otherLookups.map(({ guide }) => guide).filter((guide) => guide !== undefined);
       const results = [...entries, ...guides];
@@ -499,7 +507,7 @@ export class EntryIndex {
     });
   }
 
-  /** For an ID that several projects have, `/mcp` returns each entry, as its released versions do. */
+  /** Finds the entries with an ID. If several projects have that ID, all are returned, as `/mcp` has always done. */
   private async findRequested(id: string, reader: IndexReader): Promise<EntryView[]> {
     const versions = await this.read((sql) => selectNamedVersions(sql, id, reader));
     const names = versions.length > 1 && versions.every((version) => version.id === id) ? versions.map(entryKey) : [id];
@@ -531,16 +539,18 @@ export class EntryIndex {
     return outcome.result;
   }
 
+  /** Counts the reader's entries. If the entries counted before haven't changed, only newer ones are added. */
   private getEntryCounts(sql: Sqlite, reader: ReadFilter): readonly EntryCount[] {
     const key = toLimitParams(reader).join(' ');
     const cachedCounts = this.countsByReader.get(key);
     const omitted = this.places.find(sql).ended;
     const getStateKey = (sequence: number): string => computeStateKey(sql, sequence) + omitted.join();
-    const validCounts =
-      cachedCounts?.stateKey === getStateKey(cachedCounts?.lastSequence ?? 0) ? cachedCounts : undefined;
-    const counts = (validCounts?.counts ?? []).concat(
-      countEntries(sql, reader, validCounts?.lastSequence ?? 0, omitted),
-    );
+
+    const isCacheValid = cachedCounts?.stateKey === getStateKey(cachedCounts?.lastSequence ?? 0);
+    const validCounts = isCacheValid ? cachedCounts : undefined;
+    const newCounts = countEntries(sql, reader, validCounts?.lastSequence ?? 0, omitted);
+    const counts = (validCounts?.counts ?? []).concat(newCounts);
+
     const lastSequence = selectSyncProgress(sql)?.cursor?.sequence ?? 0;
     this.countsByReader.set(key, { lastSequence, stateKey: getStateKey(lastSequence), counts });
     return counts;

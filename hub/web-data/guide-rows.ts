@@ -10,10 +10,13 @@ import { findGuidePassage } from '../../core/reading/search/guide-passage';
 import { highlightTerms } from '../../core/reading/search/query';
 import type { Searchable } from '../../core/reading/search/rank';
 
-/** Finding the passage of a long page takes several milliseconds. */
+/** The most guides on one page of results. Finding the matching passage of a long guide takes several milliseconds. */
 const MAX_GUIDE_ROWS = 12;
 
-/** Estimates what a search for only guides finds, because ranking them again would double the cost of a typo. */
+/**
+ * Estimates how many guides a search for only guides would find, in total and by project. It counts the hits and all
+ * candidates that have a term of the query. Ranking them again would double the cost of a query with a typo.
+ */
 export function countGuides(
   candidates: GuideCandidates | undefined,
   hits: readonly MixedHit<Searchable>[] = [],

@@ -137,11 +137,15 @@ export function toPersonRows(
   people: readonly PersonInfo[],
   isInvited: (name: string) => boolean,
 ): readonly PersonRow[] {
-  const rows = people.flatMap(({ name, role, projects, last_seen, machines, open_invitations, removed_at }) => {
-    if (removed_at !== undefined) return [];
+  const rows: PersonRow[] = [];
+  for (const { name, role, projects, last_seen, machines, open_invitations, removed_at } of people) {
+    if (removed_at !== undefined) continue;
     const invitation = machines.length > 0 ? undefined : open_invitations.at(-1);
-    return { name, role: isInvited(name) ? role : undefined, projects, last_seen, invited: invitation };
-  });
-  const getSortKey = ({ invited, last_seen = '' }: PersonRow): string => (invited === undefined ? last_seen : '9');
+    rows.push({ name, role: isInvited(name) ? role : undefined, projects, last_seen, invited: invitation });
+  }
+
+  const AFTER_EVERY_DATE = '9';
+  const getSortKey = ({ invited, last_seen = '' }: PersonRow): string =>
+    invited === undefined ? last_seen : AFTER_EVERY_DATE;
   return rows.sort((a, b) => getSortKey(b).localeCompare(getSortKey(a)));
 }

@@ -43,14 +43,17 @@ const PROPOSAL_CONDITION = `(standing = 'proposed' or (type = 'decision' and ins
 export const DRAFT_CONDITION = `newest is null and instr(line, '"draft":')`;
 const NOT_OMITTED_CONDITION = 'sequence not in (select value from json_each(?))';
 
-/** When a version arrived, if that is news, or else when it was written. If this changes, rename the indexes that store it. */
+/**
+ * The time at which the timeline lists a version: when it arrived, or, for an old entry that was only shared late, when
+ * it was written. If this expression changes, rename the indexes that store it.
+ */
 const LISTED_TIME = `iif(${BACKLOG_CONDITION}, written, ${RECEIVED_TIME})`;
 
-/** Identifies each entry by the sequence number of its newest version. */
+/** The timeline's exceptions. Each entry is identified by the sequence number of its newest version. */
 export interface TimelinePlaces {
-  /** The entries whose drafts have expired or were withdrawn. */
+  /** The entries that are left out, because their drafts have expired or were withdrawn. */
   readonly ended: readonly number[];
-  /** The version at which an entry is listed, unless that is its newest. It may be one of the entry's successor. */
+  /** Maps an entry to the version at whose time it is listed instead. That may be a version of its successor. */
   readonly moved: ReadonlyMap<number, number>;
 }
 
@@ -194,9 +197,11 @@ export function selectRecentEntries(
   const { types = ENTRY_TYPES, kind, project = null, since, until } = query;
   const condition = `${CURRENT_CONDITION} and written between ? and ? and type in (select value from json_each(?))
     and type = coalesce(?, type) and ${buildKindCondition(kind)} and origin = coalesce(?, origin)`;
+  // `~` sorts after every timestamp.
   const times = [since?.toISOString() ?? '', until?.toISOString() ?? '~'];
   const values = [...times, JSON.stringify(types), kind === undefined ? null : toEntryType(kind), project];
 
+  // The page merges two lists: the entries at their own time, and the moved ones at the time of another version.
   const order = 'order by time desc, position desc';
   const ordinary = `select sequence, ${LISTED_TIME} time, sequence position from entries indexed by timeline
     where ${condition} and ${NOT_OMITTED_CONDITION} ${order} limit ?`;
@@ -242,7 +247,10 @@ export function selectNewestVersion(
   return newestRow && parseStoredEntry(newestRow['line']);
 }
 
-/** Selects the versions with a number or a complete ID, in any project. A rule's ID and a colon select its later versions. */
+/**
+ * Selects the versions with a sequence number or a complete ID, in any project. A rule's ID followed by a colon is a
+ * prefix, which selects that rule's later versions.
+ */
 export function selectNamedVersions(sql: Sqlite, id: string, reader: ReadFilter): StoredEntry[] {
   const lastId = id.endsWith(':') && isRuleEntryId(id.slice(0, -1)) ? `${id}~` : id;
   const sequences = 'select ? union select sequence from entries indexed by by_id where id between ? and ?';
@@ -297,7 +305,7 @@ const toOverviewRow = (entry: ReceivedView): OverviewRow => ({
   news_at: entry.news?.at,
 });
 
-/** A draft edit or retirement is news, but doesn't make the decision a recent one. */
+/** Whether a decision is in the timeline only for a draft edit or retirement, which doesn't make it a recent one. */
 const isListedForDraft = ({ news, sequence, proposed }: ReceivedView): boolean =>
   proposed !== undefined && news?.sequence === sequence;
 
@@ -368,6 +376,7 @@ export function selectReferencedEntry(
   const [referencedEntry] = selectEntriesWhere(
     sql,
     reader,
+    // The `+` stops SQLite from using an index on `origin`, which is far less selective than the ID.
     `+origin = ? and id = ? and ${READABLE_CONDITION}`,
     origin,
     id,
@@ -377,7 +386,7 @@ export function selectReferencedEntry(
 
 /**
  * Returns the content for display, adding the title of each referenced entry that is visible to the reader.
- * @param namesRecords whether a record's name replaces its ID, which JSON keeps
+ * @param namesRecords whether to show a decision record as `shop/ADR-3` instead of by its ID. JSON output keeps the ID.
  */
 export const addReferenceTitles = (
   sql: Sqlite,
@@ -396,6 +405,7 @@ export const addReferenceTitles = (
 /** Describes the older entry that the given entry replaces. Returns undefined if both have the same title. */
 function describeReplacedEntry(sql: Sqlite, entry: ReceivedView, reader: ReadFilter): string | undefined {
   const { origin, supersedes, content } = entry;
+  // The field ends with the ID in parentheses, which is dropped.
   const replacedTitle = getField(addReferenceTitles(sql, entry, reader), 'replaces')?.replace(/(?:^| )\([^()]*\)$/, '');
   const condition = `origin = ? and id = ? and ${READABLE_CONDITION}`;
   const [previousVersion] =
@@ -424,6 +434,7 @@ function findEntriesToReview(
     {
       history: undefined,
       getConfirmedMs: (entry) => {
+        // The later of the day when it was written and the day when someone last confirmed it.
         const [day = ''] = [entry.createdAt, getField(entry.content, 'confirmed') ?? ''].toSorted().toReversed();
         return Date.parse(`${day.slice(0, 10)}T23:59:59`);
       },

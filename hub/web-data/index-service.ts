@@ -104,7 +104,7 @@ export class IndexService {
     this.unsubscribe = log.onCommit((lines) => {
       const unindexedCount = log.head().sequence - (this.cursor?.sequence ?? 0);
       const isDue = this.worker.isRunning && unindexedCount >= MAX_UNINDEXED_ENTRIES;
-      // Redacted text must not remain in the index file.
+      // Update the file at once after a mark, because redacted text must not remain in it.
       if (isDue || (lines.some(({ type }) => type === 'mark') && fs.existsSync(file))) void this.update();
     });
     // The hub may have been killed after a redaction but before the index was updated.
@@ -144,13 +144,13 @@ export class IndexService {
       };
     });
 
+    // An entry may have been hidden while the query was running.
     const { hiddenSequences } = this.deps;
     const isIncomplete = this.isIncomplete();
     const rows = entryList.rows.filter(({ sequence }) => !hiddenSequences.has(sequence));
-    const firstEntry =
-      rows[0]?.sequence === entryList.first?.sequence
-        ? entryList.first && this.omitHiddenChain(entryList.first)
-        : undefined;
+    const { first } = entryList;
+    const isFirstStillListed = first !== undefined && rows[0]?.sequence === first.sequence;
+    const firstEntry = isFirstStillListed ? this.omitHiddenChain(first) : undefined;
     return { ...entryList, rows, first: firstEntry, incomplete: isIncomplete, partial: isIncomplete };
   }
 
@@ -168,7 +168,7 @@ export class IndexService {
     return this.omitHiddenChain(await this.runQuery(findDetail));
   }
 
-  /** A guide is still shown while this index is unusable, but without its links to records. */
+  /** Resolves a guide's links. While the index is unusable, the guide is still shown, without its links to records. */
   guideLinks({ project, path, document }: GuideView, pages: ProjectPages, reader: ReadFilter): Promise<TextTargets> {
     const guide = { path, document };
     return this.runQuery(() => this.worker.call('guideLinks', project, guide, pages, this.toIndexReader(reader))).catch(
@@ -270,7 +270,7 @@ export class IndexService {
     return this.firstSequence > 1 || (this.cursor?.sequence ?? 0) < this.deps.log.head().sequence;
   }
 
-  /** An entry may have been hidden while the query was running. */
+  /** Drops the rows of entries that were hidden while the query was running. */
   private toIndexList({ rows, ...counts }: IndexRows): IndexList {
     const visibleRows = rows.filter(({ sequence }) => !this.deps.hiddenSequences.has(sequence));
     return { rows: visibleRows, ...counts, incomplete: this.isIncomplete() };

@@ -19,12 +19,14 @@ import { extractSentences } from '../../core/reading/search/excerpts';
 import type { ReceivedView } from '../../core/reading/view/entry-view';
 import { CURRENT_CONDITION, READER_CTE, toLimitParams } from './index-queries';
 
-/** The index answers one query at a time, so a huge project must not hold up other readers. */
+/**
+ * Limits on what is loaded of one project. Queries run one at a time, so a huge project would hold up other readers.
+ */
 const MAX_INDEXED_ENTRIES = 10_000;
 const MAX_INDEXED_CHARS = 64 * 1024 * 1024;
 /** How much text stays in memory, apart from that of the project that was read last. */
 const MAX_CACHED_CHARS = 16 * 1024 * 1024;
-/** Enough for a few lines in each of several thousand records. */
+/** Limits the work of finding mentions. It is enough to check a few lines in each of several thousand records. */
 const MAX_MENTION_WORK = 3_000_000;
 const LOAD_BATCH_SIZE = 100;
 
@@ -51,12 +53,11 @@ const sortForIndex = (entries: readonly ReceivedView[]): ReceivedView[] => [
     .sort((a, b) => compareNaturally(b.date ?? '', a.date ?? '') || b.number - a.number),
 ];
 
-/** Some teams give each record a folder of its own, which doesn't count. */
-const getFolder = (path = ''): string =>
-  path
-    .split('/')
-    .slice(0, isIndexPage(path) ? -2 : -1)
-    .join('/');
+/** Returns the folder that a record is listed under. For `adr/0001/README.md` that is `adr`, as for `adr/0001.md`. */
+function getFolder(path = ''): string {
+  const ownSegmentCount = isIndexPage(path) ? 2 : 1;
+  return path.split('/').slice(0, -ownSegmentCount).join('/');
+}
 
 function toIndexRow(entry: ReceivedView): IndexRow {
   const { sequence, number, kind, stage, label, path, title, date = '', successor, held, doubt, rejection } = entry;
@@ -146,6 +147,8 @@ export class ProjectIndex {
     const stateKey = JSON.stringify([view.sql.all(stateQuery, project), listHeldFiles(view, project)]);
     const cached = this.projects.get(key);
     const indexed = cached?.stateKey === stateKey ? cached : loadProject(view, project, stateKey);
+
+    // Evict the least recently used of the other projects.
     this.projects.delete(key);
     let cachedLength = [...this.projects.values()].reduce((sum, { length }) => sum + length, 0);
     for (const [oldKey, { length }] of this.projects) {
@@ -153,7 +156,7 @@ export class ProjectIndex {
       this.projects.delete(oldKey);
       cachedLength -= length;
     }
-    // A reader can ask for any name.
+    // Don't cache an empty project, because a reader can ask for any name.
     if (indexed.length > 0) this.projects.set(key, indexed);
     return indexed;
   }

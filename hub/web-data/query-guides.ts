@@ -67,7 +67,10 @@ async function listRecentGuides({ project, after }: WebQuery, readable: Readable
   }));
 }
 
-/** Adds what a search doesn't yield: all counts, those for other projects than the selected one, and a plain list. */
+/**
+ * Adds the guide fields that the search itself doesn't yield: the total count, the counts for projects other than the
+ * selected one, and the list of recent guides if there is no search text.
+ */
 export async function describeListGuides(
   query: WebQuery,
   list: GuideFields,
@@ -75,7 +78,8 @@ export async function describeListGuides(
 ): Promise<GuideFields> {
   const { q, project } = query;
   const countsByProject = await readable.count();
-  const missing = readable.listProjects().filter((name) => name === (project ?? name) && !countsByProject.has(name));
+  const isSelected = (name: string): boolean => project === undefined || name === project;
+  const missing = readable.listProjects().filter((name) => isSelected(name) && !countsByProject.has(name));
   const gaps = query.guides === 'only' ? { guide_notice: describeUnsearched(missing) } : {};
   const counts = [...countsByProject].filter(([, count]) => count > 0);
   if (counts.length === 0) return gaps;
@@ -87,7 +91,7 @@ export async function describeListGuides(
 
   if (q.trim() === '') {
     const guides = query.guides === 'only' ? await listRecentGuides(query, readable) : undefined;
-    const total = sum(counts.filter(([name]) => name === (project ?? name)));
+    const total = sum(counts.filter(([name]) => isSelected(name)));
     return { ...all, guides, guide_total: total, guide_projects: counts };
   }
 

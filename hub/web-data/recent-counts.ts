@@ -19,9 +19,11 @@ export async function countRecentEntries(
   { headSequence, endMs, intervalMs, intervalCount }: CountedPeriod,
 ): Promise<readonly number[]> {
   const counts = new Array<number>(intervalCount).fill(0);
-  /** Lines from before the first interval get the index -1. */
-  const getIntervalAt = (receivedAt: string): number =>
-    Math.max(-1, intervalCount - 1 - Math.max(0, Math.floor((endMs - Date.parse(receivedAt)) / intervalMs)));
+  /** Returns the index of the interval that a time falls in, or -1 if it is before the first. */
+  const getIntervalAt = (receivedAt: string): number => {
+    const intervalsAgo = Math.max(0, Math.floor((endMs - Date.parse(receivedAt)) / intervalMs));
+    return Math.max(-1, intervalCount - 1 - intervalsAgo);
+  };
   const readInterval = async (sequence: number): Promise<number> => {
     const [line] = await log.readAfter(sequence - 1, 1);
     return line === undefined ? -1 : getIntervalAt(parseLineTail(line).received_at);
@@ -48,6 +50,7 @@ export async function countRecentEntries(
   };
 
   if (headSequence > 0) await bisect(0, -1, headSequence, await readInterval(headSequence));
+  // The ranges included marks, so take those out again.
   for (const mark of await log.marks())
     if (mark.sequence <= headSequence) addCount(getIntervalAt(parseLineTail(mark).received_at), -1);
   return counts;

@@ -39,7 +39,7 @@ interface Reader {
 
 const listNumbers = (text: string): number[] => (text.match(/\d+/g) ?? []).map(Number);
 
-/** A path counts with its first number. */
+/** Lists the record numbers that are cited. For a path such as `0007-use-s3.md`, that is its first number. */
 function listCitedNumbers(cited: readonly Citation[]): ReadonlySet<number> {
   const numbers = new Set<number>();
   for (const { target } of cited) {
@@ -50,6 +50,9 @@ function listCitedNumbers(cited: readonly Citation[]): ReadonlySet<number> {
   }
   return numbers;
 }
+
+/** Matches the start of a field up to the end of its line, in JSON text, where a line break is `\n`. */
+const FIELD_LINE = /^\\n[^\\"]*/;
 
 /**
  * Selects the project's decisions whose label or path has a cited number. SQLite scans the line of every decision, but
@@ -63,7 +66,7 @@ function selectCandidates(
   const numbers = listCitedNumbers(cited);
   if (numbers.size === 0) return [];
 
-  // The stored line is JSON. A label starts a line, which it doesn't in a record's quoted document.
+  // Cut the label and source fields out of the stored JSON. Each starts a line, unlike any in the quoted document.
   const sequences = sql
     .all(
       `${READER_CTE} select sequence, substr(line, instr(line, '\\n${RECORD_MARKER}'), 60) label,
@@ -74,7 +77,7 @@ function selectCandidates(
     )
     .filter(({ label, source }) =>
       [label, source].some((field) =>
-        listNumbers(/^\\n[^\\"]*/.exec(String(field))?.[0] ?? '').some((number) => numbers.has(number)),
+        listNumbers(FIELD_LINE.exec(String(field))?.[0] ?? '').some((number) => numbers.has(number)),
       ),
     )
     .map(({ sequence }) => sequence);
@@ -93,7 +96,7 @@ interface CitingPage {
   readonly label?: string | undefined;
 }
 
-/** Leaves out the entry itself, and a citation that fits several records equally well. */
+/** Links each citation, such as `ADR-7`, to its record. Leaves out the entry itself, and any ambiguous citation. */
 function listCitations(view: Reader, { id, origin, path, label }: CitingPage, text: string): EntryDetail['citations'] {
   const lines = splitIntoParts(blankFencedCode(text.slice(0, MAX_SCANNED_LENGTH)));
   const distinct = new Map(
@@ -104,14 +107,14 @@ function listCitations(view: Reader, { id, origin, path, label }: CitingPage, te
   const citations = [...distinct.values()].slice(0, MAX_CITATIONS);
 
   const records = new CitedRecords(selectCandidates(view, origin, citations));
-  // With the file's name, the other records of a decision log would count as the citing one.
+  // Pass only the folder. With the file's name, all records in a file that has several would count as the citing one.
   const folder = path.slice(0, path.lastIndexOf('/') + 1);
 
   const links: EntryDetail['citations'][number][] = [];
   for (const citation of citations) {
     const [record, ...others] = records.find(citation, folder, { lines }) as ReceivedView[];
     if (record === undefined || others.length > 0) continue;
-    // An earlier version has another ID.
+    // Compare the path and label too, because an earlier version of this record has another ID.
     const isSelf = record.id === id || (record.path === path && record.label === label);
     if (!isSelf) links.push([citation.text, toEntryLink(record)]);
   }
@@ -120,7 +123,10 @@ function listCitations(view: Reader, { id, origin, path, label }: CitingPage, te
 
 type PageLink = NonNullable<TextTargets['guide_links']>[number];
 
-/** Records that the reader can't read take no part, so that they can't change where a link leads. */
+/**
+ * Finds where a text's relative links lead: to a guide, a folder of guides, a record or the code host. Records that the
+ * reader can't read are ignored, so that they can't change where a link leads.
+ */
 export function listLinks(
   view: Reader | undefined,
   text: LinkingText,

@@ -14,9 +14,10 @@ export class TimelinePlaceFinder {
   private key = '';
   private places: TimelinePlaces = { ended: [], moved: new Map() };
 
-  /** An expiry shows within an hour. */
+  /** Returns the exceptions. They are cached for up to an hour, so a draft's expiry may take that long to show. */
   find(sql: Sqlite): TimelinePlaces {
     const drafts = selectSequences(sql, `indexed by drafts where ${DRAFT_CONDITION}`);
+    // The last version that replaces another entry, or that has a newer version itself.
     const [lastClaim = 0] = selectSequences(
       sql,
       `indexed by replacing where ${REPLACING_CONDITION} order by sequence desc limit 1`,

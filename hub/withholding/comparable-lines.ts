@@ -1,6 +1,8 @@
 /**
- * Reduces a text to the lines, list items, paragraphs and sentences by which erased text is recognized. Hubs store hashes
- * of the result, so a change to `reduceLine` makes them forget lines.
+ * Reduces a text to the lines, list items, paragraphs and sentences by which erased text is recognized. Each of these
+ * is a "passage". For example, `- **Use** Redis for jobs.` is reduced to `useredisforjobs`.
+ *
+ * Hubs store hashes of the result, so after a change to `reduceLine`, they no longer recognize what was erased before.
  */
 
 import { blankFencedCode } from '../../core/base/code-fence';
@@ -15,16 +17,23 @@ const MIN_LINE_BYTES = 12;
 const HEADING = /^ {0,3}#{1,6}\s/;
 const UNDERLINE = /^(?:={3,}|-{3,})\s*$/;
 const FENCE = /^\s*(?:```|~~~)\S*\s*$/;
-/** A line that opens or closes a note or a block of HTML isn't part of the adjacent paragraph. */
+/**
+ * Matches a line that opens or closes a callout or a block of HTML, such as `> [!NOTE]`, `:::tip`, `{% endnote %}` or
+ * `<details>`. Such a line isn't part of the adjacent paragraph.
+ */
 const FRAME =
   /^[\s>]*(?:\[!\w+\]|(?:!!!|\?\?\?|:::).*|\{[%:][^{}]*\}|\{\{[<%][^{}]*\}\}|<\/?(?:aside|blockquote|details|div|p)(?: [^<>]*)?>)$/i;
-/** A tag with attributes stays, because those may have the secret. */
+/** Matches a formatting tag such as `<b>` or `<br/>`. A tag with attributes is kept, because they may hold a secret. */
 const PLAIN_TAG = /<\/?(?:b|br|code|div|em|i|li|ol|p|span|strong|td|th|tr|ul) ?\/?>/gi;
 const CELL_END = /<\/(?:li|p|td|th)>/gi;
+/** Matches what precedes an item's text, such as `> - [x] ` or `2. `. */
 const LIST_MARKERS = /^[\s>]*(?:(?:[-*+]|\d+[.)])\s+(?:\[.\]\s+)?)?/;
-/** A field's value is a paragraph of its own in an ADR. Only the usual labels are dropped, since others may be secret. */
+/**
+ * Matches a field's label, such as `**status:`. Dropping it makes the value equal the same text as a paragraph of an
+ * ADR. Only the usual labels are dropped, because any other may be a secret.
+ */
 const USUAL_LABEL = /^\W*(?:status|date|context|decision|rationale|consequences?|lesson|application)\W{0,3}:/;
-/** ctx fills these with paths, IDs and days, which unrelated entries have too. */
+/** The fields that ctx fills with paths, IDs and days. They are skipped, because unrelated entries have the same. */
 const GENERATED_FIELDS: readonly string[] = ['about', 'confirmed', 'record', 'replaces', 'source'];
 
 /** Keeps a line's letters and digits, so that spacing, letter case and markup make no difference. */
@@ -39,13 +48,14 @@ export const reduceLine = (line: string): string =>
 const isGenerated = (line: string): boolean =>
   GENERATED_FIELDS.includes(readLabelKey(line)) || line.includes(REMOVED_STATUS) || line.includes('Superseded by (');
 
-/** A line, or a list item or paragraph of several. Those are the same however they are wrapped. */
+/** A passage: a line, a list item or a paragraph. Its reduced form is the same however it is wrapped. */
 export interface ComparableText {
   readonly reduced: string;
   /** Its first line, as written. */
   readonly lineText: string;
+  /** The smaller passages in it, such as the lines of a paragraph. */
   readonly parts: readonly ComparableText[];
-  /** They may span its lines, and still match after it is split or extended. */
+  /** Its sentences, which can span lines. They still match after the paragraph is split or extended. */
   readonly sentences?: readonly ComparableText[];
 }
 
@@ -69,7 +79,9 @@ function enclose(parts: readonly ComparableText[], text: string, lineText: strin
   return [{ reduced, lineText, parts }];
 }
 
-/** `reduceLine` keeps the names of HTML tags, so a text that has any also counts without them. */
+/**
+ * Turns lines into a passage. A text with HTML tags gets a second one without them, as `reduceLine` keeps their names.
+ */
 function toPassages(lines: readonly string[], parts: readonly ComparableText[] = []): readonly ComparableText[] {
   const [lineText = ''] = lines;
   const text = lines.join(' ');
@@ -81,6 +93,7 @@ function toPassages(lines: readonly string[], parts: readonly ComparableText[] =
 const listLinePassages = (lines: readonly string[]): readonly ComparableText[] =>
   lines.flatMap((line) => toPassages([line]));
 
+/** Returns the passage for one list item or paragraph, with its lines as parts, and with its sentences. */
 function listItemPassages(lines: readonly string[]): readonly ComparableText[] {
   const linePassages = lines.length === 1 ? [] : listLinePassages(lines);
   const passages = toPassages(lines, linePassages);
@@ -98,6 +111,7 @@ function listItemPassages(lines: readonly string[]): readonly ComparableText[] {
   });
 }
 
+/** Splits a run of prose lines into its items, and returns their passages. */
 function listBlockPassages(lines: readonly string[]): readonly ComparableText[] {
   if (lines.length === 0) return [];
 
@@ -113,7 +127,11 @@ function listBlockPassages(lines: readonly string[]): readonly ComparableText[] 
   return toPassages(lines, passages);
 }
 
-/** @param content an entry's content, or a document */
+/**
+ * Splits a text into passages. Headings, code fences and generated fields are skipped.
+ *
+ * @param content an entry's content, or a document
+ */
 export function listPassages(content: string): readonly ComparableText[] {
   const record = parseRecordContent(content);
   const { frontMatter, body } = splitDocument(record?.document ?? content);
@@ -146,7 +164,10 @@ export const listAllPassages = (content: string): readonly ComparableText[] => l
 export const listComparableLines = (content: string): string[] =>
   listAllPassages(content).map(({ reduced }) => reduced);
 
-/** Lists the lines that are remembered of a version. Its title is a heading too, unless that is all that it says. */
+/**
+ * Lists the lines to remember when a version is erased. Its title is skipped like a heading, unless the entry says
+ * nothing else.
+ */
 export function listErasedLines(content: string): string[] {
   if (parseRecordContent(content) !== undefined) return listComparableLines(content);
 

@@ -6,11 +6,12 @@ import { capitalize } from '../../core/model/fields/labels';
 import { formatLineNumbers } from '../../core/model/protocol/secret-scanner';
 import type { Finding } from './find-holds';
 
+/** Up to this many lines are listed one by one, and more as ranges. */
 const MAX_SINGLE_LINES = 10;
-/** Blank lines and a heading don't end a range. */
+/** Lines this close together form one range, so that blank lines and a heading don't end it. */
 const MAX_GAP = 4;
 
-/** Leaves out no line, because a release covers them all. */
+/** Formats line numbers, such as `12 lines (within 3–20, 41)`. None is left out, because a release covers them all. */
 function formatLines(lines: readonly number[]): string {
   if (lines.length <= MAX_SINGLE_LINES) return formatLineNumbers(lines);
 

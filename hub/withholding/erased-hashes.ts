@@ -1,4 +1,4 @@
-/** Hashes what a project's erasures remember, and looks it up. */
+/** Computes and looks up the keyed hashes by which a project remembers what was erased. */
 
 import { createHmac } from 'node:crypto';
 import { lazy } from '../../core/base/lazy';
@@ -7,6 +7,7 @@ import { HASH_LENGTH, type HashGroup, splitHashes } from '../state/erased-lines'
 import type { GuideHold } from '../state/guide-holds';
 
 /**
+ * A text whose hash is stored. Its first word says what it is:
  * - `line` is an erased line, paragraph or list item, and `page` all of a redacted guide.
  * - `release` is a hold of the share job that an operator has released.
  * - `kept` is a line that a guide had when it was erased or hidden. Only version 0.10.0 adds those to a group.
@@ -18,13 +19,16 @@ export type Remembered = `${'line' | 'page' | 'release' | 'kept' | 'image' | 'st
 export const hashWithKey = (key: string, text: Remembered): string =>
   createHmac('sha256', key).update(text).digest('base64url').slice(0, HASH_LENGTH);
 
-/** Sorted, so that their order says nothing about the text. */
+/** Hashes the texts and joins the hashes. They are sorted, so that their order reveals nothing about the text. */
 export const hashAll = (key: string, texts: Iterable<Remembered>): string =>
   Array.from(texts, (text) => hashWithKey(key, text))
     .sort()
     .join('');
 
-/** A group keeps the order in which hashes were added, so two more of them let a hold name its erasure. */
+/**
+ * Puts a start and an end marker around an erasure's hashes. A group keeps its hashes in the order in which they were
+ * added, so the markers later tell which erasure a hash belongs to.
+ */
 export const encloseHashes = (key: string, erasureId: string, hashes: string): string =>
   hashWithKey(key, `start ${erasureId}`) + hashes + hashWithKey(key, `end ${erasureId}`);
 
@@ -49,7 +53,7 @@ function nameHashes({ key, hashes }: HashGroup, erasures: ReadonlyMap<string, st
 }
 
 export class ErasedHashes {
-  /** Most passes have no new text to look up. */
+  /** The groups, with their hashes as sets. This is lazy, because most passes have no new text to look up. */
   private readonly listSets = lazy(() =>
     this.groups.map((group) => ({
       by: group.by,
@@ -66,6 +70,7 @@ export class ErasedHashes {
   ) {}
 
   /**
+   * Whether a text is remembered.
    * @param isForRule counts only what operators have erased. Otherwise, any writer could block a merged rule by sharing
    * and retracting a line of it.
    */

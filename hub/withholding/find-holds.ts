@@ -35,7 +35,7 @@ export interface Finding {
   readonly isFinal?: boolean;
 }
 
-/** A private key is found by its header, which all keys share. */
+/** How many lines of a private key a release covers. The scanner finds only the header, which all keys share. */
 const KEY_LINES = 8;
 
 type RawFinding = Omit<Finding, 'line'> & { readonly lineText: string };
@@ -44,8 +44,9 @@ type RawFinding = Omit<Finding, 'line'> & { readonly lineText: string };
 const OWN_FIELDS = ['Source', 'Authors'];
 
 /**
- * A record's other fields repeat parts of its document, but not line by line. One is left out if the document has the
- * same kinds of secret, or those would be listed twice.
+ * Returns the text to scan for secrets. A decision record's fields repeat parts of its document, so one secret could be
+ * listed twice. If the document has secrets, a field that repeats it is therefore scanned only if it has a kind of
+ * secret that the document doesn't.
  */
 function chooseScannedText(content: string): string {
   const record = parseRecordContent(content);
@@ -85,7 +86,8 @@ function listWithheldLines({ kind, text }: Candidate, withheld: WithheldText): r
   const findings: RawFinding[] = [];
 
   /**
-   * Reports the smallest parts that are withheld: lines before their paragraph, and sentences only if that isn't.
+   * Adds a finding for each of the smallest parts that are withheld. It tries a passage's parts first, then the passage
+   * as a whole, and its sentences only if the whole isn't withheld.
    * @param enclosing the reduced texts of the passages around this one
    * @returns whether the findings now cover the whole passage
    */
@@ -100,7 +102,7 @@ function listWithheldLines({ kind, text }: Candidate, withheld: WithheldText): r
       return false;
     }
 
-    // Readers may have the same paragraph with other line breaks.
+    // Skip text that readers can see anyway. Check the enclosing passages too, because line breaks may differ.
     if ([reduced, ...enclosing].some((line) => withheld.isReadable(line))) return false;
     findings.push({ cause: found.cause, detail: found.source, text: reduced, lineText });
     return true;
@@ -120,6 +122,6 @@ function addLineNumbers(findings: readonly RawFinding[], candidate: Candidate): 
 export function findHolds(candidate: Candidate, withheld: WithheldText): readonly Finding[] {
   const withheldLines = listWithheldLines(candidate, withheld);
   const secrets = listSecrets(candidate.text);
-  // They are numbered separately, because a line that is in both lists would be taken for its own repeat.
+  // Number the two lists separately. Otherwise, a line that is in both would be taken for two lines with the same text.
   return [...addLineNumbers(withheldLines, candidate), ...addLineNumbers(secrets, candidate)];
 }

@@ -1,6 +1,7 @@
 /**
- * A published guide keeps the withheld lines that it had at their erasure, until an edit removes them. The guide index
- * is disposable and differs between nodes, so a mirror's settings say which lines those are.
+ * Kept lines: when a line is erased or hidden, a published guide that already has that line stays published, and keeps
+ * the line until an edit removes it. The mirror's settings record those lines, because the guide index can be deleted,
+ * and differs between nodes.
  */
 
 import * as z from 'zod';
@@ -19,13 +20,13 @@ export type KeptLines = Readonly<z.infer<typeof keptLinesSchema>>;
 /** The hashes of the kept lines, by path. */
 export type KeptHashes = ReadonlyMap<string, ReadonlySet<string>>;
 
-/** Readers have these lines, so their hashes need no secret key. */
+/** Hashes a kept line. The key is just the path, because readers can see these lines anyway. */
 export const hashKeptLine = (path: string, line: string): string => hashWithKey(path, `kept ${line}`);
 
 export const readKeptHashes = (kept: KeptLines | undefined): KeptHashes =>
   new Map(kept?.pages.map(({ path, hashes }) => [path, new Set(splitHashes(hashes))]));
 
-/** Sorted, so that the same lines never make a new version of the settings. */
+/** Formats the hashes for the settings. They are sorted, so that the same lines never count as a change. */
 export function formatKeptHashes(hashesByPath: KeptHashes): KeptLines['pages'] {
   const pages: { path: string; hashes: string }[] = [];
   for (const path of [...hashesByPath.keys()].sort()) {
@@ -35,7 +36,7 @@ export function formatKeptHashes(hashesByPath: KeptHashes): KeptLines['pages'] {
   return pages;
 }
 
-/** A guide that is held back gains nothing. */
+/** Adds kept lines to guides, except to those that are held back. */
 export function addKeptLines(
   kept: KeptLines,
   added: readonly { readonly path: string; readonly lines: readonly string[] }[],

@@ -3,11 +3,13 @@
 /** About eight words. Unrelated texts share shorter sentences, such as "Ask in the channel if you need help." */
 const MIN_SENTENCE_BYTES = 40;
 
-/** An abbreviation ends a sentence too, which does no harm, because it does so in both texts. */
+/** Matches the end of a sentence or table cell. It also matches after `e.g.`, but does so in both compared texts. */
 const BOUNDARY = /[.!?]["'’”)\]*_`]{0,4}\s|[。！？|]/g;
-/** Such as `Note:`, `Note -`, `**Note**` or `[Note]`, after any list marker. */
+/** Matches a sentence's label, such as `Note:`, `Note -`, `**Note**` or `[Note]`, after any list marker. */
 const LABEL = /^[^:：]{1,40}?(?::[*_]{0,2}\s|：|\s[-–—]\s|\w(?:\*\*|__|\])\s)/;
-/** Many pages link to the same address, so its length says nothing. */
+/**
+ * Matches a link's target or a URL. It doesn't count toward the length, because many pages link to the same address.
+ */
 const ADDRESS = /\]\([^()\s]*\)|https?:\/\/\S+/g;
 
 export interface Sentence {
@@ -22,7 +24,7 @@ const isDistinctive = (text: string): boolean =>
 
 const countBreaks = (text: string): number => text.split('\n').length - 1;
 
-/** A sentence that starts with a label is listed with and without it. */
+/** Lists a paragraph's distinctive sentences. One that starts with a label is listed with and without it. */
 export function listSentences(paragraph: string): readonly Sentence[] {
   const ends = Array.from(paragraph.matchAll(BOUNDARY), (match) => match.index + match[0].length);
   const sentences: Sentence[] = [];

@@ -1,6 +1,7 @@
 /**
- * The images of the pages that were hidden or redacted. Their hashes are among the erased lines, which every node, backup
- * and earlier version keeps. Each hash names its page, and counts only while that is withheld.
+ * Remembers the images of hidden and redacted pages, so that no other page can show them. An image is identified by its
+ * Git blob. The hashes are stored with the erased lines, which every node, backup and earlier version keeps. An image
+ * is withheld only for as long as a page that showed it is.
  */
 
 import type { GuideHold } from '../state/guide-holds';
@@ -13,6 +14,7 @@ export type PageKey = `${'guide' | 'entry'} ${string}`;
 /** The blobs that each page showed when it was withheld. */
 export type PageBlobs = ReadonlyMap<PageKey, readonly string[]>;
 
+/** Lists the texts to hash for each image: its page, its blob and both together, so that each can be looked up. */
 export function listImageTexts(pages: PageBlobs): Remembered[] {
   const texts: Remembered[] = [];
   for (const [page, blobs] of pages) {
@@ -23,7 +25,7 @@ export function listImageTexts(pages: PageBlobs): Remembered[] {
 
 export const knowsImagesOf = (erased: ErasedHashes, page: PageKey): boolean => erased.has(`image ${page}`);
 
-/** Leaves out what the hashes have already. */
+/** Leaves out the images whose hashes are already stored. */
 export function omitRemembered(pages: PageBlobs, erased: ErasedHashes): PageBlobs {
   const rest = new Map<PageKey, readonly string[]>();
   for (const [page, blobs] of pages) {
@@ -47,7 +49,7 @@ export function listWithholdingPages(blob: string, pages: PageBlobs, erased: Era
   return withholdingPages;
 }
 
-/** Releases a blob for one page, until that is redacted again. */
+/** Returns the key that releases an image for one page. The key changes if that page is redacted again. */
 export function toImageReleaseKey(blob: string, page: PageKey, holds: readonly GuideHold[]): string {
   const redactions = holds.filter(({ path, cause }) => cause === 'redacted' && page === `guide ${path}`);
   return toReleaseKey(page, `\0image ${blob} ${formatRedactionTimes(redactions)}`);

@@ -19,7 +19,7 @@ export interface WithheldFacts {
   readonly groups: readonly HashGroup[];
   readonly versions: readonly WithheldVersion[];
   readonly guideHolds: readonly GuideHold[];
-  /** Whether readers have a line anyway, so that it doesn't count. */
+  /** Whether readers can see a line elsewhere anyway. Such a line holds nothing back. */
   readonly isReadable: (line: string) => boolean;
 }
 
@@ -75,7 +75,11 @@ export class WithheldText {
     return this.facts.isReadable(line);
   }
 
-  /** @param line as `listPassages` reduces it */
+  /**
+   * Says whether a line was erased or hidden, and with which entry or guide.
+   *
+   * @param line as `listPassages` reduces it
+   */
   find(line: string, isForRule: boolean): Withholding | undefined {
     if (this.erased.has(`line ${line}`, isForRule))
       return { cause: 'erased', source: this.erased.findErasure(`line ${line}`) };
