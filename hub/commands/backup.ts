@@ -112,11 +112,8 @@ function assertOutside(dataDir: string, target: string): void {
     return; // The target does not exist yet. Any error is reported when it is created.
   }
   const relativePath = path.relative(dataDir, path.join(parent, path.basename(target)));
-  if (
-    relativePath !== '' &&
-    (relativePath === '..' || relativePath.startsWith(`..${path.sep}`) || path.isAbsolute(relativePath))
-  )
-    return;
+  const isOutside = relativePath === '..' || relativePath.startsWith(`..${path.sep}`) || path.isAbsolute(relativePath);
+  if (isOutside) return;
   throw new HubError(
     'usage',
     `${target} is inside the data directory. Choose another location, preferably on another disk.`,
@@ -124,7 +121,7 @@ function assertOutside(dataDir: string, target: string): void {
 }
 
 const MAX_RETAINED_BACKUPS = 10_000;
-/** Matches the timestamped directories that `--keep` creates. */
+/** Matches the timestamped directories that `--keep` creates, such as `ctx-hub-20260314T093000123Z`. */
 const TIMESTAMPED_NAME = /^ctx-hub-\d{8}T\d{9}Z$/;
 
 function parseKeepCount(text: string): number {

@@ -123,7 +123,10 @@ export const DATA_DIR_FLAG = ['--data-dir <dir>', 'Data directory (default: ~/.c
 export const addCommonFlags = (command: Command): Command =>
   command.option(...DATA_DIR_FLAG).option('--json', 'Print the result as JSON');
 
-/** For a command that only warns about an old copy, and so must work even if the record of moves is unreadable. */
+/**
+ * Finds out whether the data directory is the old copy of a hub that has moved to another machine. An error is only a
+ * warning, because the commands that call this must work even if the record of moves is unreadable.
+ */
 export const checkForOldCopy = (io: HubCommandContext['io'], dataDir: string): Promise<DepartedHub | undefined> =>
   findDepartedHub(io.env, dataDir).catch(
     onHubError(({ message }): undefined => {
@@ -145,7 +148,7 @@ export function addHubCommand<Flags extends CommandFlags>(
   run: (run: CommandRun<Flags>, ...args: string[]) => Promise<void>,
 ): Command {
   const command = addCommonFlags(begin(parent, usage, description, help));
-  // These commands go to the hub's new address by themselves, unless they are told to use the old copy.
+  // A command that has `--addr` follows a hub to its new machine, unless `--data-dir` names the old copy.
   const canFollowMove = (flags: Flags): boolean =>
     flags.dataDir === undefined && command.options.some(({ long }) => long === '--addr');
   return command.action(async (...args: unknown[]) => {

@@ -38,17 +38,21 @@ export async function readToken(io: ProgramIo, { tokenFile }: HubFlags): Promise
   return envToken === '' ? undefined : envToken;
 }
 
-/** Returns the hub that used to run here, if the command is meant for it and not for its old copy. */
+/**
+ * Returns the hub that has moved away from this machine, if the command is meant for it. It is if `--addr` names the
+ * hub's new address, or if neither `--addr` nor `--data-dir` is given.
+ */
 export async function findAddressedDepartedHub({
   io,
   flags,
   dataDir,
 }: CommandRun<HubFlags>): Promise<DepartedHub | undefined> {
-  const hub =
-    flags.dataDir === undefined || flags.addr !== undefined ? await findDepartedHub(io.env, dataDir) : undefined;
-  return flags.addr === undefined || parseHubAddress(flags.addr).text === hub?.address ? hub : undefined;
+  if (flags.addr === undefined) return flags.dataDir === undefined ? findDepartedHub(io.env, dataDir) : undefined;
+  const hub = await findDepartedHub(io.env, dataDir);
+  return parseHubAddress(flags.addr).text === hub?.address ? hub : undefined;
 }
 
+/** Connects with the first credential that is available: a given admin token, a joined machine's, or a moved hub's. */
 export async function openRemoteSession(run: CommandRun<HubFlags>): Promise<HubSession> {
   const { io, flags, dataDir } = run;
   const { addr } = flags;
@@ -87,7 +91,7 @@ export async function requestHub<K extends HubResponse['kind']>(
   return withSession(openRemoteSession(run), (session) =>
     session.request(body, kind).catch(
       onHubError((error) => {
-        // Released hubs report a request that they don't know only in this way.
+        // Older hubs have no error code for an unknown request, so recognize it by its message.
         if (!error.message.includes('unknown message kind')) throw error;
         const problem = `The hub at ${session.address} runs an older ctx, which doesn't support this command.`;
         throw new HubError('unsupported_version', problem, {

@@ -56,7 +56,10 @@ export async function warnAboutPrivateHub(run: InviteRun): Promise<void> {
   );
 }
 
-/** Only the hub's machine can add a mirror. The invitation exists already, so a failed check is ignored. */
+/**
+ * Suggests a first mirror, but only on the hub's machine, because no other can add one. Errors are ignored, because the
+ * invitation has already been created.
+ */
 export async function suggestMirror(run: InviteRun): Promise<void> {
   const hub = await findAddressedHub(run);
   const status = hub && (await readLocalStatus(run.dataDir, hub).catch(onHubError(() => undefined)));

@@ -147,7 +147,8 @@ async function listLinks(run: CommandRun<LinkFlags>): Promise<void> {
 }
 
 /**
- * Anyone who can create a repository chooses its name, so a name alone must not hand over an existing project.
+ * Checks that a repository may be linked to a project. Anyone who can create a repository chooses its name, so a
+ * matching name alone must not hand over an existing project.
  * @param clients the project's clients, including revoked ones, whose entries are still on the hub
  * @param mayTakeOver whether the operator chose this project or repository, or accepts matching names
  * @throws HubError `invalid`
@@ -163,7 +164,7 @@ function checkLink(project: string, link: RepositoryLink, clients: readonly Clie
     const advice = 'If it is the same project, link this repository alone, or add --take-over.';
     throw new HubError('invalid', `The project exists, and ${describeRepository(link)} would ${effect}. ${advice}`);
   }
-  // GitLab's ID tokens don't name a pipeline file that is outside the project.
+  // Reject a pipeline file such as `ci.yml@group/other` or a URL, because GitLab's ID tokens don't name such a file.
   if (link.host === 'gitlab' && /@|^https?:/.test(link.workflow)) {
     const advice = `Use a token instead: ctx hub invite --repository ${project}`;
     throw new HubError(
@@ -200,7 +201,8 @@ async function linkRepositories(run: CommandRun<LinkFlags>, name: string | undef
   for (const [project, { link, isPublic, isListed }] of plannedLinks) {
     try {
       const clients = clientsByProject.get(project) ?? [];
-      checkLink(project, link, clients, !isListed || name !== undefined || run.flags.takeOver === true);
+      const mayTakeOver = !isListed || name !== undefined || run.flags.takeOver === true;
+      checkLink(project, link, clients, mayTakeOver);
       await applyLink(run, project, link, clients.some(isRepositoryToken));
 
       if (isPublic && !link.allow_public_reads) {

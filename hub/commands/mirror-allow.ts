@@ -16,7 +16,7 @@ const listHeldFiles = ({ guides }: Partial<PassReport> = {}) => [
 
 type Hold = Pick<HeldEntry, 'id' | 'file' | 'key' | 'message'>;
 
-/** The ID of a guide or an image is its path. */
+/** Lists the held-back entries, guides and images that can be released. The ID of a guide or an image is its path. */
 function listReleasable(pass: MirrorStatus['lastPass']): readonly Hold[] {
   const holds: Hold[] = [...(pass?.held ?? [])];
   for (const { file, key, message } of listHeldFiles(pass)) {
@@ -36,7 +36,7 @@ async function allowForJob(run: MirrorRun, project: string, id: string): Promise
 
 type Releasable = Hold & { readonly project: string };
 
-/** A node knows a mirror's holds only once it has read the repository itself. */
+/** Explains why a name matches no hold. This node may not know the holds, if it hasn't read the repository itself. */
 function createNotHeldError(mirrors: readonly MirrorStatus[], name: string): HubError {
   const named = mirrors.filter(({ project }) => name.startsWith(`${project}/`));
   const unread = (named.length > 0 ? named : mirrors).find(({ state, lastPass }) => state !== 'archived' && !lastPass);
@@ -62,6 +62,7 @@ function rejectUnreleasable(mirrors: readonly MirrorStatus[], name: string): voi
   }
 }
 
+/** Finds a hold by its ID or file, each with or without the project, or else by a prefix of its ID. */
 function findHeld(mirrors: readonly MirrorStatus[], name: string): Releasable {
   const heldEntries = mirrors.flatMap(({ project, lastPass }) =>
     listReleasable(lastPass).map((held) => ({ ...held, project })),
@@ -79,7 +80,11 @@ function findHeld(mirrors: readonly MirrorStatus[], name: string): Releasable {
   throw new HubError('usage', `"${escapeLine(name)}" matches several entries. Use one of: ${names}`);
 }
 
-/** @throws HubError `bad_data` if the argument has the fingerprint of other findings */
+/**
+ * Finds the hold that an argument of `--allow` names. The argument may end with a fingerprint of the findings.
+ *
+ * @throws HubError `bad_data` if the findings have changed since that fingerprint was printed
+ */
 export function findListed(mirrors: readonly MirrorStatus[], argument: string): Releasable {
   const { name, fingerprint } = splitFingerprint(argument);
   const held = findHeld(mirrors, name);
@@ -89,10 +94,13 @@ export function findListed(mirrors: readonly MirrorStatus[], argument: string): 
   throw new HubError('bad_data', escapeLine(addReleaseAdvice(problem, project, id, key)));
 }
 
-/** Releases nothing unless every name is right. */
+/** Matches a hold of the share job, such as `shop/job-3fa85f6457-b3fc2c963f`. */
+const JOB_HOLD = /^([^/]+)\/(job-[\da-f]{6,}-[\da-f]+)$/;
+
+/** Releases the named holds. If any name is wrong, nothing is released. */
 export async function runAllow(run: MirrorRun, names: readonly string[]): Promise<void> {
   for (const name of names) {
-    const [, project = '', id] = /^([^/]+)\/(job-[\da-f]{6,}-[\da-f]+)$/.exec(name) ?? [];
+    const [, project = '', id] = JOB_HOLD.exec(name) ?? [];
     if (id === undefined) continue;
     if (names.length > 1) throw new HubError('usage', "Release one of the share job's holds at a time.");
     return allowForJob(run, requireProjectName(project), id);
@@ -103,7 +111,7 @@ export async function runAllow(run: MirrorRun, names: readonly string[]): Promis
   const listed = names.map((name) => findListed(mirrors, name));
   const released = [...new Map(listed.map((held) => [`${held.project}/${held.id}`, held])).values()];
 
-  // Scripts have nobody to ask.
+  // Ask only in a terminal, and only if a name has no fingerprint, which would show that the operator saw the findings.
   const asks =
     run.io.stdinIsTty && run.io.stderrIsTty && names.some((name) => splitFingerprint(name).fingerprint === undefined);
   for (const { project, file, message } of released)

@@ -41,7 +41,7 @@ async function requestWithProgress<T>(run: MirrorRun, label: string, action: str
     }
   };
 
-  // The request itself reports a hub that doesn't respond.
+  // Ignore errors from polling, because the request itself reports a hub that doesn't respond.
   poll().catch(() => undefined);
   try {
     return await request<T>(run, action, parameters);
@@ -60,6 +60,7 @@ export async function addOrganization(run: MirrorRun, settings: OrganizationRequ
   if (io.stderrIsTty) io.stderr('Listing the repositories…\n');
   const preview = await requestWithProgress<OrganizationPreview>(run, 'Looking for ADRs', 'org_preview', settings);
   const { planId, organization, additions, guideOnlyCount = 0 } = preview;
+  // An older hub ignores options that it doesn't know.
   if (settings.guides === true && organization.allGuides !== true) throw createOldHubError();
   if (settings.images === true && organization.images !== true) throw createOldHubError();
   if (flags.guides === true) await suggestSemanticSearch(run.dataDir, io);
@@ -77,7 +78,7 @@ export async function addOrganization(run: MirrorRun, settings: OrganizationRequ
   const hasGuides =
     guideOnlyCount > 0 || additions.some((addition) => addition.preview.guides?.isMoreThanReadme === true);
   const guides = organization.guides === undefined && hasGuides ? await askAboutGuides(run, 'guides') : undefined;
-  // That makes more repositories projects, so it needs another preview.
+  // Preview again, because repositories that have only guides now become projects too.
   if (guides === true) return addOrganization(run, { ...settings, guides });
 
   const isUndecided = organization.guides === true && organization.images === undefined;
@@ -93,8 +94,10 @@ export async function addOrganization(run: MirrorRun, settings: OrganizationRequ
 
 function resolveTokenFile({ io }: MirrorRun, name: string): string {
   const file = path.resolve(io.cwd, name);
-  // The hub reads it again and again, so standard input won't do. The name isn't repeated, because it may be the token.
-  if (fs.existsSync(file) && !/^\/(?:dev\/(?:fd\/|std)|proc\/)/.test(file)) return file;
+  // The hub reads the file repeatedly, so it can't be a stream such as `/dev/stdin` or `/dev/fd/3`. The error doesn't
+  // repeat the name, because the user may have passed the token itself.
+  const isStream = /^\/(?:dev\/(?:fd\/|std)|proc\/)/.test(file);
+  if (fs.existsSync(file) && !isStream) return file;
   throw new HubError('usage', "--token-file must name a file that the hub's user can keep reading.");
 }
 
@@ -102,6 +105,8 @@ export async function runOrganization(run: MirrorRun, address: string): Promise<
   const { tokenFile, include, exclude, guides, images, dryRun } = run.flags;
   const kind = findStopped(run.flags);
   const url = parseOrganizationAddress(address);
+
+  // `--no-guides` and `--no-images` take effect at once, without a preview.
   const isStopped =
     kind !== undefined &&
     dryRun !== true &&

@@ -19,14 +19,14 @@ export type MirrorFlags = CommandFlags<
     Partial<Record<'records' | 'addGuides' | 'dropGuides' | 'allow' | 'include' | 'exclude', readonly string[]>>
   >;
 export type MirrorRun = CommandRun<MirrorFlags> & {
-  /** What previews have said, which the result doesn't repeat. */
+  /** The lines that previews have already printed, which the result doesn't repeat. */
   readonly printedLines: Set<string>;
 };
 
 /** What a mirror publishes only if an operator asks. */
 export type Extra = 'guides' | 'images';
 
-/** Stopping guides stops images too. */
+/** Returns what `--no-guides` or `--no-images` turns off. Turning off guides turns off images too. */
 export const findStopped = (flags: MirrorFlags): Extra | undefined =>
   (['guides', 'images'] as const).find((kind) => flags[kind] === false);
 
@@ -49,7 +49,11 @@ export function printPreview({ io, printedLines }: MirrorRun, text: string): voi
   for (const line of text.split('\n')) printedLines.add(line.trim());
 }
 
-/** @param isUpdate whether the command has run passes, and fails if one has */
+/**
+ * Prints the mirrors and organizations.
+ *
+ * @param isUpdate whether the command has run passes. If so, a failed pass sets the exit code.
+ */
 export function printMirrors(
   run: MirrorRun,
   { mirrors, organizations = [], notice }: MirrorList,
@@ -58,6 +62,7 @@ export function printMirrors(
   if (notice !== undefined) run.io.stderr(`ctx: ${notice}\n`);
 
   const followedUrls = new Set(organizations.map(({ organization }) => organization.url));
+  // An organization's mirrors with nothing to report are listed under it, and get no block of their own.
   const isFolded = (mirror: MirrorList['mirrors'][number]): boolean =>
     followedUrls.has(mirror.settings?.member?.organization ?? '') && isUneventful(mirror);
   const blocks = [
@@ -94,7 +99,7 @@ export const createOldHubError = (): HubError =>
   new HubError('config', 'The hub still runs an older version of ctx. Restart it, and try again.');
 
 /**
- * `--yes` doesn't count as consent, because scripts pass it.
+ * Asks whether to publish something extra. `--yes` doesn't count as consent, because scripts pass it.
  * @returns undefined if there is nobody to ask
  */
 async function askToPublish({ io, flags }: MirrorRun, question: string): Promise<boolean | undefined> {
@@ -105,11 +110,9 @@ async function askToPublish({ io, flags }: MirrorRun, question: string): Promise
 export const askAboutGuides = (run: MirrorRun, guides: string): Promise<boolean | undefined> =>
   askToPublish(run, `Also publish ${guides}, such as READMEs and runbooks, to the same readers?`);
 
-/** Asks nothing if there are none. */
-export const askAboutImages = async (run: MirrorRun, count: number): Promise<boolean | undefined> =>
-  count === 0
-    ? undefined
-    : askToPublish(
-        run,
-        `Also publish the ${pluralize(count, 'image')} in guides and ADRs? ctx can't check a screenshot for secrets.`,
-      );
+/** Asks whether to publish images, unless there are none. */
+export async function askAboutImages(run: MirrorRun, count: number): Promise<boolean | undefined> {
+  if (count === 0) return undefined;
+  const images = pluralize(count, 'image');
+  return askToPublish(run, `Also publish the ${images} in guides and ADRs? ctx can't check a screenshot for secrets.`);
+}

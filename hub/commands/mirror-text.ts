@@ -15,7 +15,7 @@ import { nameRunner, type RunnerNode } from '../mirror/sharing/silent-nodes';
 import { addReleaseAdvice } from '../withholding/release-command';
 
 const MAX_LISTED = 10;
-/** An operator must see every folder that is about to be published. */
+/** A preview lists more folders than a report, because an operator must see what is about to be published. */
 const MAX_PREVIEWED_FOLDERS = 40;
 const MAX_LISTED_FOLDERS = 5;
 
@@ -31,7 +31,7 @@ export function formatList(heading: string, items: readonly string[], limit = MA
 
 const formatProblem = ({ file, message }: FileProblem): string => `${file}: ${message}`;
 
-/** `--records` replaces the folders that a mirror reads, so the command repeats them. */
+/** Builds the command that adds ADR folders. It repeats the current ones, because `--records` replaces the list. */
 function formatAddCommand(settings: MirrorSettings, { recordFolders }: PassReport, added: readonly string[]): string {
   const { url, project, branch, followsDefault, folder, records } = settings;
   const knownPaths = records.length > 0 ? records : recordFolders;
@@ -88,7 +88,7 @@ export function formatImages({ images }: GuideReport, settings: MirrorSettings, 
 export const describeGuides = ({ count, folders }: GuideReport, maxFolders = MAX_PREVIEWED_FOLDERS): string =>
   folders === undefined ? pluralize(count, 'guide') : formatFolderCounts(folders, maxFolders);
 
-/** Never names a path, because an operator might run the command without having looked at the pages. */
+/** Suggests `--add-guides`. It names no path, because an operator might run it without having looked at the pages. */
 export function adviseAddingGuides({ leftOut = [] }: GuideReport, project: string): string[] {
   if (!leftOut.some(({ reason }) => canBeAdded(reason))) return [];
   return [shellCommand`To publish some of them: ctx hub mirror --project ${project} --add-guides <path>`];
@@ -130,10 +130,12 @@ function formatGuidePreview({ guides, guideChanges, settings }: MirrorPreview): 
   ];
 }
 
-/** The last pass may be from before the guides or the images were turned off. */
+/** Returns the last pass's report on guides, without the guides or images that have been turned off since. */
 function findGuideReport({ settings, lastPass }: Omit<MirrorStatus, 'state'>): GuideReport | undefined {
-  const report = settings?.guides === true ? lastPass?.guides : undefined;
-  return settings?.images === true ? report : report && { ...report, images: undefined };
+  if (settings?.guides !== true) return undefined;
+  const report = lastPass?.guides;
+  if (report === undefined || settings.images === true) return report;
+  return { ...report, images: undefined };
 }
 
 export const formatLines = (heading: string, lines: readonly string[]): string =>
@@ -151,7 +153,7 @@ const REPLACED_PUBLISHERS = {
   mirror: "Replaces the project's present mirror.",
 } as const;
 
-/** "Published 0" would then seem to be about its guides. */
+/** Whether a mirror has guides but no entries. "Published 0" is then left out, because it would seem to mean guides. */
 function hasOnlyGuides(
   { found, publishedIds, retired, guides }: PassReport,
   settings: MirrorSettings | undefined,
@@ -371,7 +373,7 @@ function toReportJson(report: PassReport) {
   };
 }
 
-/** No other node takes such a mirror over. */
+/** Says which node runs a mirror that the nodes don't share. No other node takes such a mirror over. */
 function describeUnsharedRunner(node: RunnerNode | undefined): readonly string[] {
   if (node === undefined) return [];
   return [`Runs on ${nameRunner(node)}${node.silent ? ", which isn't answering" : ''}. Run its commands there.`];

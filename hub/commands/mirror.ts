@@ -38,6 +38,7 @@ import { suggestSemanticSearch } from './model-progress';
 
 async function requestPreview(run: MirrorRun, source: PreviewRequest): Promise<MirrorPreview> {
   const preview = await request<MirrorPreview>(run, 'preview', source);
+  // An older hub ignores options that it doesn't know, so check that the preview reflects each one.
   if (source.guides === true && preview.settings.allGuides !== true) throw createOldHubError();
   if (source.images === true && preview.settings.images !== true) throw createOldHubError();
   if (changesGuidePaths(source) && preview.settings.addedGuides === undefined) throw createOldHubError();
@@ -45,7 +46,7 @@ async function requestPreview(run: MirrorRun, source: PreviewRequest): Promise<M
   throw createOldHubError();
 }
 
-/** The hub keeps the mirror's other options. */
+/** Builds a request that previews an existing mirror again. The hub keeps the mirror's other options. */
 const toRepeatRequest = ({ url, folder, project }: MirrorSettings): PreviewRequest => ({
   url,
   folder,
@@ -88,7 +89,7 @@ async function addMirror(run: MirrorRun, source: PreviewRequest): Promise<readon
     await request(run, 'discard', preview.settings);
     throw error;
   };
-  // A mistyped folder would look like a repository without records.
+  // Fail if a folder from `--records` can't be read. Otherwise, a typo would look like a repository without records.
   const missing = preview.problems.find(({ file }) => flags.records !== undefined && source.records?.includes(file));
   if (missing !== undefined)
     return giveUp(new HubError('bad_data', escapeLine(`${missing.file}: ${missing.message} Nothing was changed.`)));
@@ -99,16 +100,16 @@ async function addMirror(run: MirrorRun, source: PreviewRequest): Promise<readon
   if (!(await confirm(run, question, `${verb} the mirror`)))
     return giveUp(new HubError('usage', 'Nothing was changed.'));
 
+  // Ask about guides, and then about images, unless those are decided already.
   const { settings, guides: found } = preview;
-  const guides =
-    settings.guides ??
-    (found?.isMoreThanReadme === true ? await askAboutGuides(run, pluralize(found.count, 'guide')) : undefined);
-  const images =
-    settings.images ?? (guides === true ? await askAboutImages(run, found?.images?.count ?? 0) : undefined);
+  let { guides, images } = settings;
+  if (guides === undefined && found?.isMoreThanReadme === true)
+    guides = await askAboutGuides(run, pluralize(found.count, 'guide'));
+  if (images === undefined && guides === true) images = await askAboutImages(run, found?.images?.count ?? 0);
   return requestMirrors(run, 'add', { ...settings, guides, images });
 }
 
-/** Some hosts take a token as the user name, and an address is stored. */
+/** Parses an address and drops its user name, because the address is stored, and some hosts take a token there. */
 function parseAddress({ io }: MirrorRun, text: string): string {
   const url = parseMirrorAddress(text, io.cwd);
   if (!hasLogin(url)) return url;
@@ -118,7 +119,7 @@ function parseAddress({ io }: MirrorRun, text: string): string {
   return hideLogins(url);
 }
 
-/** A project that is already mirrored, on any node, keeps its folder. */
+/** Returns the folder from `--folder`. Without that option, a project that is already mirrored keeps its folder. */
 async function chooseFolder(run: MirrorRun, project: string | undefined): Promise<string> {
   const { folder } = run.flags;
   if (folder !== undefined || project === undefined) return parseRepositoryPath(folder ?? '', '--folder');
@@ -126,7 +127,7 @@ async function chooseFolder(run: MirrorRun, project: string | undefined): Promis
   return mirror?.settings?.folder ?? mirror?.folder ?? '';
 }
 
-/** Needs no fetch, so it works while the code host is down. */
+/** Stops publishing a project's guides or images. It needs no fetch, so it works while the code host is down. */
 async function stopPublishing(run: MirrorRun, project: string, kind: Extra): Promise<readonly MirrorStatus[]> {
   await request(run, `stop_${kind}`, { project });
   run.io.stderr(`Stopped publishing the ${kind} of ${project}.\n`);
@@ -141,6 +142,7 @@ async function runAdd(run: MirrorRun, address: string): Promise<void> {
   const project = run.flags.project === undefined ? undefined : requireProjectName(run.flags.project);
   const root = await chooseFolder(run, project);
 
+  // `--no-guides` and `--no-images` take effect at once. A preview follows only if something else changes too.
   if (stopped !== undefined && dryRun !== true) {
     const isNamedMirror = (mirror: MirrorStatus): boolean => {
       if (project !== undefined) return mirror.project === project;
@@ -268,8 +270,8 @@ async function runReread(run: MirrorRun): Promise<void> {
 }
 
 /**
- * People also give a mirror's address.
- * @returns undefined for another address
+ * Finds the project that a name or a repository's address refers to.
+ * @returns undefined for an address that isn't mirrored
  */
 async function findProject(run: MirrorRun, name: string): Promise<string | undefined> {
   if (!name.includes('/')) return requireProjectName(name);
@@ -313,6 +315,7 @@ async function runNow(run: MirrorRun): Promise<void> {
   run.exit.code = ERROR_CODE_INFO.config.exit;
 }
 
+/** Counts the options that were given. */
 const count = (...values: readonly unknown[]): number => values.filter((value) => value !== undefined).length;
 
 function checkGuidePathFlags(flags: MirrorFlags, address: string | undefined): void {

@@ -32,7 +32,7 @@ const MAX_DETAILS = 3;
 
 type Findings = Pick<OrganizationPlan, 'hiddenCount' | 'leftOut' | 'problems' | 'unusedGlobs'>;
 
-/** Returns the texts that apply. */
+/** Takes `[condition, text]` pairs, and returns the texts whose condition is true. */
 const select = (...items: readonly (readonly [applies: boolean, text: string])[]): string[] =>
   items.filter(([applies]) => applies).map(([, text]) => text);
 
@@ -73,7 +73,10 @@ function formatFindings({ hiddenCount = 0, leftOut, problems, unusedGlobs }: Fin
 
 const countGuides = ({ guides }: Addition['preview']): number => guides?.count ?? 0;
 
-/** Counts those that the organization's mirrors publish once the preview is confirmed, or would with `--images`. */
+/**
+ * Counts the images that the organization's mirrors will publish once the preview is confirmed, or that they would
+ * publish with `--images`.
+ */
 export const countImages = ({ additions, guideStarts = [] }: OrganizationPreview): number =>
   [...additions, ...guideStarts].reduce((sum, { preview }) => sum + (preview.guides?.images?.count ?? 0), 0);
 
@@ -156,7 +159,7 @@ function formatChange({ project, kinds, name, member }: MemberChange): string {
   return `${project}: ${kinds.map((kind) => texts[kind]).join(', ')}`;
 }
 
-/** Lists every repository, because the operator decides about all of them at once. */
+/** Formats the preview. It lists every repository, because the operator decides about all of them at once. */
 export function formatOrganizationPreview(preview: OrganizationPreview, wording: Wording): string {
   const { organization, repositoryCount, additions, changes, publicAccess } = preview;
   const publishing = [...additions, ...(preview.guideStarts ?? [])];
@@ -195,7 +198,10 @@ export function formatOrganizationPreview(preview: OrganizationPreview, wording:
   ]);
 }
 
-/** @param members the mirrors that have no report of their own */
+/**
+ * Returns a line that says how many pages wait for the operator to publish them as guides, or no line if none do.
+ * @param members the mirrors that have no report of their own
+ */
 function formatAwaitingGuides(
   { organization, outcome }: OrganizationStatus,
   members: readonly MirrorStatus[],
@@ -213,7 +219,10 @@ function formatAwaitingGuides(
   ]);
 }
 
-/** @param members the mirrors that need only a line each */
+/**
+ * Formats the status report of one organization.
+ * @param members the mirrors that need only a line each
+ */
 export function formatOrganization(
   status: OrganizationStatus,
   members: readonly MirrorStatus[],

@@ -300,7 +300,9 @@ async function changeRole(run: CommandRun<HubFlags>, name: string, role: string)
 
 async function removeUser(run: CommandRun<HubFlags<never, 'invited' | 'hide'>>, userOrMachine: string): Promise<void> {
   const { io, flags } = run;
+  // The argument is a user (`ada`), one of their machines (`ada@laptop`), or a CI token (`repository@@shop`).
   const target = userOrMachine.replace(/(?<=^repository@@).+/s, normalizeProjectName);
+  // Split at the first `@`. Without one, the whole argument is the name.
   const [, name = userOrMachine, machine] = /^([^@]*)@(.*)$/s.exec(target) ?? [];
   const body = { kind: 'person_remove', name, machine, invited: flags.invited === true ? true : undefined } as const;
   const { removed: removedNames, invited: invitees, unconfirmed_nodes } = await requestHub(run, body, 'removed');
@@ -367,7 +369,7 @@ export function addPeopleCommands(hub: Command, context: HubCommandContext): voi
       throw new HubError('usage', '--agent requires a name, and cannot be combined with --from, --role or --expires.');
     }
 
-    // Don't restart the hub for a request that it would reject.
+    // Validate the options first. `offerToOpenHub` may restart the hub, which is pointless for an invalid request.
     if (role !== undefined) parseRole(role);
     if (expires !== undefined) parseDuration(expires, '--expires');
     if (name === undefined || isPersonName(name)) await offerToOpenHub(run);

@@ -43,8 +43,14 @@ function parseSince(text: string): string {
   throw new HubError('usage', `${requirement}, not "${escapeLine(text)}".`);
 }
 
+/** Matches `12` and `#12`. */
 const ENTRY_NUMBER = /^#?[1-9]\d*$/;
 
+/**
+ * Works out which entries a command selects. The argument names one entry (`12`, `shop/0198a2c4` or `0198a2c4`) or one
+ * guide (`shop/docs/deploy.md`). Without an argument, `--project` or `--person` selects entries, and `--since` narrows
+ * them.
+ */
 function parseSelection(entryRef: string | undefined, { project, person, since }: MarkFlags): MarkRequest['of'] {
   if (entryRef === undefined) {
     const selection = {
@@ -73,6 +79,7 @@ function parseSelection(entryRef: string | undefined, { project, person, since }
 export const requestMark = (run: CommandRun<HubFlags>, request: MarkRequest): Promise<MarkReport> =>
   requestHub(run, { kind: 'mark', ...request }, 'marked', 60_000);
 
+/** Redacts directly in the data directory of a stopped hub, or in a backup. */
 async function redactInFolder(engine: LogEngine, dataDir: string, request: MarkRequest): Promise<MarkReport> {
   const guideMark = await findGuideMark(engine, request);
   if (guideMark === undefined) return markEntries(engine, new Set(), request, OPERATOR);
@@ -121,7 +128,7 @@ const createMarkAction =
             redactInFolder(engine, resolveDataDir(flags.in, run.io), request),
           );
 
-    // A stopped hub has no workers that could erase single vectors or guides.
+    // A stopped hub has no workers that could erase single vectors or guides, so delete all of them.
     if (flags.in !== undefined && mark === 'redacted') {
       const dataDir = resolveDataDir(flags.in, run.io);
       removeVectors(dataFiles(dataDir).vectors);

@@ -66,14 +66,17 @@ const gitLabSchema = z
 
 const repositorySchema = z.union([gitHubSchema, gitLabSchema]);
 
-/** A search wraps its results, and so does the list of an app's repositories. */
+/**
+ * One page of an API response. Most pages are plain arrays, but a search wraps its results in `items`, and the list of
+ * an app's repositories is in `repositories`.
+ */
 const pageSchema = z.union([
   z.array(z.unknown()),
   z.object({ items: z.array(z.unknown()) }).transform(({ items }) => items),
   z.object({ repositories: z.array(z.unknown()) }).transform(({ repositories }) => repositories),
 ]);
 
-/** Both programs print the body of an error response to standard output. */
+/** The body of an error response. `gh` and `glab` both print it to standard output, so it can end up in the list. */
 const hostErrorSchema = z.object({ message: z.string() });
 
 const FORMAT_ADVICE =
@@ -86,7 +89,8 @@ const createListError = (problem: string, advice = FORMAT_ADVICE): HubError =>
 function parseJsonValues(text: string, source: string): unknown[] {
   if (text.includes('\0'))
     throw createListError(`${source} is not UTF-8 text`, 'Save it as a file, and pass its name to --from.');
-  // Files that were joined together each have a byte order mark. Strings are matched only to skip them.
+  // Turn `{…} {…}` into `{…}, {…}`, so that the values can be parsed as one array. The pattern also matches strings,
+  // but only to skip the brackets in them. Files that were concatenated may each start with a byte order mark.
   const commaSeparatedText = text
     .replaceAll('\uFEFF', '')
     .replaceAll(/"[^"\\]*(?:\\.[^"\\]*)*"?|[\]}](?=\s*[[{])/g, (match) =>
@@ -106,7 +110,10 @@ function parseRepository(item: unknown, position: string): RepositoryInfo {
   throw createListError(problem, "Check the repository's name, and that your account can read it.");
 }
 
-/** @param source the input's name, for error messages */
+/**
+ * Parses the output of `gh api` or `glab api`, which is one repository or pages of repositories.
+ * @param source the input's name, for error messages
+ */
 export function parseRepositoryList(text: string, source: string): readonly RepositoryInfo[] {
   const toItems = (value: unknown): unknown[] => pageSchema.safeParse(value).data ?? [value];
   const values = parseJsonValues(text, source);
@@ -115,6 +122,7 @@ export function parseRepositoryList(text: string, source: string): readonly Repo
   if (items.length > MAX_REPOSITORIES)
     throw new HubError('usage', `${source} has more than ${MAX_REPOSITORIES} repositories. Link them in parts.`);
   if (items.length === 0) throw createListError(`${source} has no repositories`);
+  // The input is a list, unless it is a single repository with no array or page around it.
   const isListed = items.length > 1 || items[0] !== values[0];
   return items.map((item, index) => ({ ...parseRepository(item, `${source}: item ${index + 1}`), isListed }));
 }

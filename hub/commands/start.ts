@@ -128,7 +128,7 @@ async function runStart(command: Command, context: HubCommandContext): Promise<n
   if (departedHub !== undefined)
     note(`warning: ${departedHub.notice} To move back to this copy, run "ctx join" with its address.`);
 
-  // The parent plans the start to report problems, and its child arrives at the same plan.
+  // For a background start, both processes make the plan: the parent to report problems, and the child to use it.
   const background =
     isParent || daemonChild === true ? await planBackgroundStart(command, dataDir, io, note) : undefined;
   const flags = command.opts<Flags>();
@@ -138,7 +138,8 @@ async function runStart(command: Command, context: HubCommandContext): Promise<n
 
   if (!isParent) return serveHub(config, flags, context, background);
   const exitCode = await startDaemon(dataDir, context);
-  // A start that only reuses these options doesn't wait, so that the hub is back as quickly as without them.
+  // Wait for the model only if this command line asks for semantic search. A start that reuses saved options doesn't
+  // wait, so that the hub is back as quickly as it would be without semantic search.
   const isModelRequested = ['semanticSearch', 'semanticModel'].some(
     (name) => command.getOptionValueSource(name) === 'cli',
   );

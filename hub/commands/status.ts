@@ -50,7 +50,7 @@ interface Report {
   readonly location: string;
   readonly status?: StatusInfo | undefined;
   readonly peers?: readonly PeerRow[] | undefined;
-  /** Only the hub's machine learns what a mirror holds back. */
+  /** The mirrors in detail, including what they hold back. Only a report from the hub's own machine has them. */
   readonly mirrors?: MirrorList | undefined;
   readonly error?: HubError;
   readonly waitReason?: string | undefined;
@@ -84,7 +84,10 @@ const requestReport = (location: string, sessionPromise: Promise<HubSession>): P
     return { state: toHealthState(status.problems.length > 0), location: session.address, status };
   }).catch(onHubError((error) => ({ state: 'stopped', location, error })));
 
-/** If the list is unreadable, the status still names the mirrors, and `ctx hub mirror` says what is wrong. */
+/**
+ * Requests the mirrors' details, or returns undefined if that fails. The status then still names the mirrors, and `ctx
+ * hub mirror` says what is wrong.
+ */
 const requestMirrors = (dataDir: string): Promise<Report['mirrors']> =>
   requestLocalHub(dataDir, 'mirror_list').then(
     (response) => response as MirrorList,
@@ -113,7 +116,7 @@ async function getLocalReport(run: StatusRun): Promise<Report> {
       const requestStatus = (): Promise<StatusInfo> => readLocalStatus(dataDir, hub.file);
       const firstStatus = await requestStatus();
       const peers = firstStatus.engine === 'raft' ? await requestPeers(dataDir) : undefined;
-      // Listing the peers has updated the alerts about them.
+      // Listing the peers has updated the alerts about them, so request the status again.
       const status = peers === undefined ? firstStatus : await requestStatus();
 
       // A node that still runs a version before 0.4.0 raises no alerts about its peers.

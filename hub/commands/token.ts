@@ -60,7 +60,8 @@ async function rotateToken({ io, dataDir, printResult }: CommandRun): Promise<vo
   const hasOtherNodes = other_nodes.length > 0;
   const text = `New admin token (shown once, stored in ${file}): ${token}\n`;
   printResult('admin_token', { token, file, ...(hasOtherNodes && { other_nodes }) }, text);
-  // A database doesn't list a stopped hub, which accepts its old token again when it starts.
+  // With PostgreSQL, always warn. The database doesn't list stopped hubs, and they accept the old token when they
+  // start.
   if (hasOtherNodes || rotated.engine === 'postgres') io.stderr(`ctx: warning: ${describeOtherNodes(rotated)}\n`);
 }
 

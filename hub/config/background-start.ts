@@ -87,7 +87,7 @@ const filterOptions = (options: SavedStart['options'], keep: (flag: string) => b
 /** Returns the protections that a copy of the data directory keeps: those that don't depend on the old machine. */
 function selectPortableOptions(original: SavedStart, givenFlags: readonly string[], env: ProgramIo['env']) {
   const isSignIn = (flag: string): boolean => flag.startsWith('--sso-');
-  // Part of the sign-in options, or a mix of old and new ones, could admit the wrong people.
+  // Keep the sign-in options only as a whole. A part of them, or a mix of old and new, could admit the wrong people.
   const keepsSignIn =
     !givenFlags.some((flag) => isSignIn(flag) && !original.not_saved.includes(flag)) &&
     !findMissingFlags(original, env).some((flag) => isSignIn(flag) && !givenFlags.includes(flag));
@@ -116,7 +116,10 @@ export async function warnAboutLostProtections(
 }
 
 /**
- * Adds the last start's options to `command`, unless the command line has options of its own.
+ * Adds the last start's options to `command`. There are three cases:
+ * 1. The data directory is a copy: only its portable protections are kept.
+ * 2. The command line has no options, or only adjusting ones such as `--port`: the saved options are reused.
+ * 3. The command line has other options: they replace the saved ones.
  * @param note receives what the user should know about the result
  * @throws HubError `config` if the hub would start without a protection or its storage
  */

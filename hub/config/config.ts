@@ -38,6 +38,7 @@ const toFlag = (name: string): string => `--${name.replaceAll(/[A-Z]/g, (letter)
 function parseIntegerFlag(flags: StartFlags, name: NumberFlag, fallback: number, min = 1, max = 1_000_000): number {
   const text = flags[name];
   if (text === undefined) return fallback;
+
   const value = /^\d{1,9}$/.test(text) ? Number(text) : NaN;
   if (value >= min && value <= max) return value;
   throw new HubError('usage', `${toFlag(name)} must be an integer from ${min} to ${max}, not "${text}".`);
@@ -71,7 +72,8 @@ function parseProxyRanges(ranges: readonly string[]): net.BlockList {
     const family = net.isIP(address);
     const maxPrefixLength = family === 4 ? 32 : 128;
     const prefixLength = Number(bits ?? maxPrefixLength);
-    if (family === 0 || extraParts.length > 0 || !/^\d{0,3}$/.test(bits ?? '') || prefixLength > maxPrefixLength) {
+    const hasValidPrefix = /^\d{0,3}$/.test(bits ?? '') && prefixLength <= maxPrefixLength;
+    if (family === 0 || extraParts.length > 0 || !hasValidPrefix) {
       throw new HubError(
         'usage',
         `--behind-proxy must be an IP address or a range such as 10.0.0.0/8, not "${range}".`,

@@ -27,13 +27,13 @@ export interface RequiredClaim {
 /** The client with which the hub signs in users of the web UI. */
 export interface WebClient {
   readonly clientId: string;
-  /** Only the provider may get this. */
+  /** The client's secret. The hub sends it only to the provider. */
   readonly secret: string | undefined;
   readonly redirectUri: string;
 }
 
 export interface SsoConfig {
-  /** The client that ctx uses. The hub gives all of it to anyone. */
+  /** The client that ctx uses. It is public: the hub gives it to anyone who asks, including its secret. */
   readonly client: OpenIdClient;
   readonly redirectUri: string;
   /** Undefined if users of the web UI can't use single sign-on. */
@@ -69,7 +69,7 @@ function parseWebRedirectUri(text: string): string {
 
 function readWebSecret(file: string, { client_secret }: OpenIdClient): string {
   const secret = decodeTextFile(readSmallFileBytes(file))?.trim() ?? '';
-  // Google offers the secret as a JSON file.
+  // Accept one line of printable ASCII. Reject JSON, because Google offers the secret as a JSON file.
   if (!/^[ -~]+$/.test(secret) || secret.startsWith('{"'))
     throw new HubError('config', `${file} must contain only the web client's secret, on one line.`);
   if (secret !== client_secret) return secret;
@@ -117,7 +117,9 @@ export function parseSsoConfig(flags: SsoFlags, cwd = '.'): SsoConfig | undefine
   const alternatives = ssoRequireAny.map((text) => parseRequiredClaim(text, '--sso-require-any'));
   const requiredClaims = ssoRequire.map((text) => [parseRequiredClaim(text, '--sso-require')]);
   if (alternatives.length > 0) requiredClaims.push(alternatives);
-  if ((requiredClaims.length === 0) !== (flags.ssoAllowEveryone === true)) {
+  const hasRequirements = requiredClaims.length > 0;
+  const allowsEveryone = flags.ssoAllowEveryone === true;
+  if (hasRequirements === allowsEveryone) {
     throw new HubError(
       'usage',
       'Say who may sign in, with either --sso-require <claim>=<value> or --sso-allow-everyone. ' +

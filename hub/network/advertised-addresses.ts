@@ -48,13 +48,17 @@ export function findCertifiedAddress(addresses: readonly string[], cert: string)
   const certifiedAddress = addresses.find(
     (address) => certificate.checkHost(parseHubAddress(address).host) !== undefined,
   );
+  // If the certificate covers none of them, use one of its own names: a loopback name only for a loopback hub.
   const names = certificate.subjectAltName?.match(/(?<=DNS:)[\w.-]+/g) ?? [];
   const name = names.find((hostName) => isLoopbackHost(hostName) === isLoopbackOnly(addresses)) ?? names[0];
   const { port, text } = parseHubAddress(addresses[0] ?? '');
   return certifiedAddress ?? (name === undefined ? text : createHubAddress(name, port));
 }
 
-/** Returns the origin at which browsers on other machines can open the web UI. They can't verify a hub key. */
+/**
+ * Returns the origin at which browsers on other machines can open the web UI. That takes a proxy or the operator's
+ * certificate, because browsers can't verify a hub key.
+ */
 export function findWebAddress({ addresses, trust }: PublicAddress, cert: string | undefined): string | undefined {
   const address = trust === CERTIFICATE_AUTHORITY ? addresses[0] : cert && findCertifiedAddress(addresses, cert);
   return address === undefined || isLoopbackOnly([address]) ? undefined : new URL(`https://${address}`).origin;

@@ -19,6 +19,7 @@ export interface ReceivedRequest extends Pick<IncomingMessage, 'headers'> {
   readonly socket: Pick<Socket, 'remoteAddress' | 'localAddress'>;
 }
 
+/** Converts an IPv4 address in IPv6 form, such as `::ffff:10.0.0.1`, to `10.0.0.1`. */
 const normalizeIp = (address: string): string => address.replace(/^::ffff:(?=\d+\.)/, '');
 const LOOPBACK = /^(127\.|::1$)/;
 /** Matches host names that browsers always resolve to loopback. */

@@ -75,7 +75,7 @@ export function parseHubKey(pem: string): HubKey {
   return { cert: createSelfSignedCertificate(key), key: pem, trust: computeKeyPin(crypto.createPublicKey(key)) };
 }
 
-/** From 128 on, DER puts the number of a length's bytes before it. */
+/** Encodes a length in DER. From 128 on, the first byte says how many bytes the length itself has. */
 function encodeLength(length: number): number[] {
   if (length < 0x80) return [length];
   if (length < 0x100) return [0x81, length];
@@ -88,24 +88,34 @@ function encodeDer(tag: number, ...parts: readonly Uint8Array[]): Buffer {
   return Buffer.concat([Buffer.from([tag, ...encodeLength(content.length)]), content]);
 }
 
+// The tags of the ASN.1 types.
+const INTEGER = 0x02;
+const BIT_STRING = 0x03;
+const UTF8_STRING = 0x0c;
+const UTC_TIME = 0x17;
+const GENERALIZED_TIME = 0x18;
 const SEQUENCE = 0x30;
+const SET = 0x31;
+const VERSION_FIELD = 0xa0;
+
 const ECDSA_WITH_SHA256 = encodeDer(SEQUENCE, Buffer.from('06082a8648ce3d040302', 'hex'));
 const COMMON_NAME = Buffer.from('0603550403', 'hex');
 const DISTINGUISHED_NAME = encodeDer(
   SEQUENCE,
-  encodeDer(0x31, encodeDer(SEQUENCE, COMMON_NAME, encodeDer(0x0c, Buffer.from('ctx hub')))),
+  encodeDer(SET, encodeDer(SEQUENCE, COMMON_NAME, encodeDer(UTF8_STRING, Buffer.from('ctx hub')))),
 );
 /** Clients check only the key, so the certificate never expires (RFC 5280, 4.1.2.5). */
 const UNLIMITED_VALIDITY = encodeDer(
   SEQUENCE,
-  encodeDer(0x17, Buffer.from('700101000000Z')),
-  encodeDer(0x18, Buffer.from('99991231235959Z')),
+  encodeDer(UTC_TIME, Buffer.from('700101000000Z')),
+  encodeDer(GENERALIZED_TIME, Buffer.from('99991231235959Z')),
 );
 
 /** Creates a self-signed certificate (RFC 5280) for the key, because TLS requires one. */
 function createSelfSignedCertificate(key: crypto.KeyObject): string {
-  const version = encodeDer(0xa0, encodeDer(0x02, Buffer.from([2])));
-  const serial = encodeDer(0x02, Buffer.from([1]), crypto.randomBytes(8));
+  // Version 3 is encoded as 2.
+  const version = encodeDer(VERSION_FIELD, encodeDer(INTEGER, Buffer.from([2])));
+  const serial = encodeDer(INTEGER, Buffer.from([1]), crypto.randomBytes(8));
   const publicKey = crypto.createPublicKey(key).export({ type: 'spki', format: 'der' });
   const body = encodeDer(
     SEQUENCE,
@@ -117,7 +127,7 @@ function createSelfSignedCertificate(key: crypto.KeyObject): string {
     DISTINGUISHED_NAME,
     publicKey,
   );
-  const signature = encodeDer(0x03, Buffer.from([0]), crypto.sign('sha256', body, key));
+  const signature = encodeDer(BIT_STRING, Buffer.from([0]), crypto.sign('sha256', body, key));
   return new X509Certificate(encodeDer(SEQUENCE, body, ECDSA_WITH_SHA256, signature)).toString();
 }
 
@@ -179,9 +189,14 @@ const readNumber = (data: Buffer, offset: number, size: number): number =>
  * the hub key uses neither SNI nor HTTP/2.
  */
 function isThirdPartyClient(clientHello: Buffer): boolean {
-  let offset = 43; // Next come the length-prefixed session ID, cipher suites and compression methods.
+  // Skip the headers, the version and the random bytes, which have a fixed size.
+  let offset = 43;
+  // Skip the session ID, the cipher suites and the compression methods. Each starts with a length of this many bytes.
   for (const size of [1, 2, 1]) offset += size + readNumber(clientHello, offset, size);
+  // Skip the total length of the extensions.
   offset += 2;
+
+  // Each extension has a type and a length, of two bytes each.
   while (offset < clientHello.length) {
     const type = readNumber(clientHello, offset, 2);
     const end = offset + 4 + readNumber(clientHello, offset + 2, 2);
@@ -228,7 +243,7 @@ export function addTls(server: http.Server, hubCertificate: Certificate): (certi
       if (chunk === null) return dropConnection();
       initialBytes = Buffer.concat([initialBytes, chunk]);
       const isTls = initialBytes[0] === TLS_HANDSHAKE_RECORD;
-      // The ClientHello may arrive in several chunks.
+      // The ClientHello may arrive in several chunks. Its record has a header of 5 bytes, which ends with the length.
       if (isTls && initialBytes.length < 5 + readNumber(initialBytes, 3, 2)) return void socket.once('readable', read);
 
       clearTimeout(handshakeTimer);
