@@ -2,10 +2,13 @@
 
 import type { ComponentChildren } from 'preact';
 
-/** Bounds the time that a line full of unclosed quotes can take. */
+/** A quoted string. The length limit bounds the time that a line full of unclosed quotes can take. */
 const STRING = String.raw`(?<string>"(?:[^"\\\n]|\\.){0,300}"|(?<!\w)'(?:[^'\\\n]|\\.){0,300}')`;
+/** `# comment`, at the start of a line or after a space. */
 const HASH_COMMENT = String.raw`(?<comment>(?<!\S)#.*)`;
+/** A line comment (but not the slashes in `https://`), or a block comment, which may be unclosed. */
 const SLASH_COMMENT = String.raw`(?<comment>(?<![:\w])//.*|/\*[^]*?(?:\*/|(?![^])))`;
+/** `true`, `null` or a number such as `1.5`, unless it is part of a longer name or a path. */
 const LITERAL = String.raw`(?<literal>(?<![\w./-])(?:true|false|null|nil|None|True|False|\d[\d.]{0,30})(?![\w./-]))`;
 
 const keywords = (words: string): string =>
@@ -21,6 +24,10 @@ const SQL_KEYWORDS = keywords(
   is join key left limit not on or order primary references returning select set table union unique update values where with`,
 );
 
+/**
+ * For each family of languages: a pattern for their names, and one for their tokens. The token pattern joins the listed
+ * parts. Each part is a named group, and that name becomes the token's CSS class, such as `code-comment`.
+ */
 const FAMILIES: readonly (readonly [languages: RegExp, pattern: RegExp])[] = (
   [
     [

@@ -46,10 +46,13 @@ export const Highlighted = ({ text }: { readonly text: HighlightedText }): JSX.E
   <bdi>{text.map((part, index) => (index % 2 === 0 ? part : <mark key={index}>{part}</mark>))}</bdi>
 );
 
-/** Shortens a long text before the first match. Its start stays, because that names the section, such as "Rejected". */
+/**
+ * Shortens the long text before a search's first match by replacing its middle with "…". Its start stays, because that
+ * names the section, such as "Rejected".
+ */
 const shortenLead = (lead: string): string => lead.replace(/^(.{14,32}) .{12,}? (.{0,20})$/u, '$1 … $2');
 
-/** A search result's passage, with its first match in the two lines that are shown. */
+/** A search result's passage. It is shortened so that its first match falls within the two lines that are shown. */
 export function Passage({ text }: { readonly text: HighlightedText }): JSX.Element {
   const [lead = '', ...rest] = text;
   return (
@@ -134,7 +137,10 @@ export const formatFullDay = (text: string): string => fullDayFormat.format(pars
 export const formatLongDate = (text: string): string =>
   text.includes('T') ? `${formatFullDay(text)}, ${formatTime(text)}` : formatFullDay(text);
 
-/** Drops the time if it only stands for a date: an entry without one is shared as written at noon UTC. */
+/**
+ * Drops a time of exactly noon UTC, because an entry that has only a date is shared with that time.
+ * `2026-01-31T12:00:00Z` -> `2026-01-31`
+ */
 export const omitInventedTime = (timestamp: string): string => timestamp.replace(/T12:00:00(?:\.000)?Z$/, '');
 
 /** Returns when an entry was written, which for a record is the day that it states. */
@@ -145,7 +151,7 @@ export const formatNumber = (value: number): string => value.toLocaleString('en-
 export const formatCount = (count: number, singular: string, plural = `${singular}s`): string =>
   `${formatNumber(count)} ${count === 1 ? singular : plural}`;
 export const formatEntryCount = (count: number): string => formatCount(count, 'entry', 'entries');
-/** Leaves out the entries if there are only guides. */
+/** Returns a text such as "3 entries", "3 entries and 2 guides" or "2 guides". */
 export function formatContents(entries: number, guides = 0): string {
   if (guides === 0) return formatEntryCount(entries);
   return (entries === 0 ? '' : `${formatEntryCount(entries)} and `) + formatCount(guides, 'guide');

@@ -15,7 +15,10 @@ const COPIED_MS = 2_000;
 
 const notice = signal<JSX.Element | undefined>(undefined);
 
-/** @param caveat is shown once the text is copied */
+/**
+ * Copies a text to the clipboard, or shows it for manual copying if the browser refuses.
+ * @param caveat a notice to show once the text is copied
+ */
 export async function copy(buttonId: string, text: string, caveat?: JSX.Element): Promise<void> {
   try {
     await navigator.clipboard.writeText(text);
@@ -32,14 +35,21 @@ export async function copy(buttonId: string, text: string, caveat?: JSX.Element)
   setTimeout(() => (copiedButtonId.value = ''), COPIED_MS);
 }
 
-/** This page's own address is of no use to a teammate if it is local, as it is behind the relay of `ctx open`. */
+/**
+ * Returns the hub's ID and the web address to put in links. The address is undefined if the hub has no public one and
+ * this page's own is local, as it is with `ctx open`, because a teammate couldn't open that.
+ */
 export function getLinkedHub(): LinkedHub {
   const { hub: hubId = '', web_address: webAddress } = state.currentUser.peek() ?? {};
   const isLocal = /^(?:127\.[\d.]+|\[::1\])$|(?:^|\.)localhost$/.test(location.hostname);
   return { hubId, webAddress: webAddress ?? (isLocal ? undefined : location.origin) };
 }
 
-/** @returns undefined if nothing is open, or for a folder, which only a browser opens */
+/**
+ * Returns the link to the open entry, guide or folder.
+ * @returns undefined if nothing is open, or for a folder if the hub has no web address, because only a browser can open
+ * a folder
+ */
 function formatLink(hub: LinkedHub, heading: string | undefined): string | undefined {
   const entry = state.selectedEntry.peek();
   const guide = state.guideResponse.peek()?.guide;
@@ -50,7 +60,10 @@ function formatLink(hub: LinkedHub, heading: string | undefined): string | undef
   return buildGuideLink(hub, { project: state.indexedProject.peek() ?? '', path: folder }, {});
 }
 
-/** @param editorLink works for a teammate who has joined the hub */
+/**
+ * The notice after a local link was copied.
+ * @param editorLink an alternative link, which works for a teammate who has joined the hub
+ */
 const LocalLinkCaveat = ({ editorLink }: { readonly editorLink: string | undefined }): JSX.Element => (
   <p>
     Copied. This link works only on this computer.{' '}
@@ -69,7 +82,7 @@ function copyPlace(buttonId: string, heading: string | undefined): void {
   if (link !== undefined) void copy(buttonId, link, caveat);
 }
 
-/** Like the address bar, the link names the section that the reader has gone to. */
+/** Copies the link to the open page. Like the address bar, the link names the section that the reader has gone to. */
 export const copyLink = (): void => copyPlace('link', state.openSection.peek());
 
 function chooseSection(section: string): void {

@@ -63,7 +63,8 @@ function SearchField(): JSX.Element {
     if (isStart && !matchMedia('(pointer: coarse)').matches) input.current?.focus({ preventScroll: true });
   }, [isStart]);
 
-  // Back returns to the page from which the user has started to type.
+  // The first keystroke on an open page or project adds a history entry, so that Back returns there. Other keystrokes
+  // replace the current history entry.
   const search = (q: string): void =>
     state.navigate(state.searchHref(q), state.filters.value.q !== '' || !(project ?? state.isPageOpen.value));
   return (
@@ -138,7 +139,7 @@ function Results(): JSX.Element {
   if (!list) return <></>;
   const { total, rows, guides = [], incomplete, all } = list;
   const isStart = state.isStart.value;
-  // The first screen has the timeline only if it has nothing else to list.
+  // The first screen omits this list if it shows recent decisions instead, or if the hub has only guides.
   if (isStart && (state.recentDecisions.value.length > 0 || (all === 0 && list.guide_all !== undefined))) return <></>;
   if (total + guides.length === 0 && !incomplete) return <EmptyState all={all} />;
 
@@ -219,7 +220,7 @@ function ProjectFilter(): JSX.Element {
   );
 }
 
-/** The date range filter, which only an address can set. */
+/** Shows the date range filter. It has no control of its own, and is set with `from` and `to` in the URL. */
 function DateRange(): JSX.Element {
   const { from, to } = state.filters.value;
   if (from === undefined && to === undefined) return <></>;
@@ -269,7 +270,7 @@ function List(): JSX.Element {
 
 /* Entry. */
 
-/** Returns the status, unless it is too long for a label, and is among the fields. */
+/** Returns the status to show as a label. A status that is too long for a label is among the fields instead. */
 const getShortStatus = ({ status, fields }: EntryDetail): string | undefined =>
   fields.some(({ name }) => name === 'Status') ? undefined : status;
 
@@ -321,7 +322,7 @@ function Details({ entry }: { readonly entry: EntryDetail }): JSX.Element {
 
 function Notices({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   const { stage, successor, flags, reason, replaced_by: newerVersion } = entry;
-  // A flag's warning has only the start of the latest note.
+  // A flag's warning has only the start of the latest note. If `OpenFlags` shows the whole notes, omit that warning.
   const hasOpenNotes = entry.notes.some(({ open }) => open);
   const warnings = entry.warnings.filter(({ label }) => !(hasOpenNotes && isFlagKind(label)));
   const isRetired = stage === 'obsolete' && (newerVersion ?? successor) === undefined;
@@ -374,9 +375,11 @@ function describeOther(entry: EntryLink): string {
 
 function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   const { title, origin, written_at, replaces, others, stage } = entry;
+  // Choose the status for the byline. It is left out if a notice above the title already gives the stage, or if the
+  // entry's own text contradicts it (`doubt`).
   const hasStageNotice = entry.replaced_by === undefined && (stage === 'draft' || stage === 'obsolete');
   const isInDoubt = stage === 'current' && entry.doubt !== undefined;
-  // A record's document has its team's own word, such as "Rejected". Another entry has only its status.
+  // A record's status is still shown if it is the team's own word, such as "Rejected". Only a record has authors.
   const isOwnWord =
     stage === 'obsolete' &&
     entry.authors === undefined &&
@@ -384,6 +387,7 @@ function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   const ownStatus = (hasStageNotice && !isOwnWord) || isInDoubt ? undefined : getShortStatus(entry);
   // This version's status, such as "Active", would contradict the newer one.
   const status = entry.replaced_by?.stage === 'obsolete' ? 'Earlier version' : ownStatus;
+  // An entry that replaces one with the same title, ignoring Markdown marks, is shown as an edit of it.
   const isEdit = replaces?.title.replaceAll(/[`*]/g, '') === title.replaceAll(/[`*]/g, '');
 
   return (
@@ -431,7 +435,7 @@ function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
 }
 
 function Actions({ entry }: { readonly entry: EntryDetail }): JSX.Element {
-  // A record that opens at a passage has its notices out of view.
+  // A record that opens at a search passage has its notices scrolled out of view, so the bar repeats the main one.
   let caveat: string | undefined;
   if (state.passageLine.value > 0) caveat = entry.stage === 'current' ? entry.warnings[0]?.label : describeStage(entry);
   return (
@@ -476,7 +480,10 @@ function OpenPage(): JSX.Element {
   return state.openGuidePage.value === undefined ? <EntryPane /> : <GuidePane />;
 }
 
-/** A project with guides has its home page here too, so that its tree stays in place when a page opens. */
+/**
+ * The list beside the open page. It also shows the home page of a project with guides, so that the tree of guides stays
+ * in place when a page opens.
+ */
 export function EntriesScreen(): JSX.Element {
   const project = state.openProject.value;
   return (

@@ -27,6 +27,7 @@ export function MarkdownText({
     if (textModule.peek() === undefined) void import('./entry-text').then((loaded) => (textModule.value = loaded));
   }, []);
 
+  // A very long text is cut off, unless the reader has expanded it or may be heading for a place in the rest.
   const passageEnd = text.split('\n', source.passageLine ?? 0).join('\n').length;
   const showsAll = isExpanded.value || openSection.value !== undefined || passageEnd > MAX_COLLAPSED_LENGTH;
   const visibleText = showsAll ? text : text.slice(0, MAX_COLLAPSED_LENGTH);
@@ -58,7 +59,10 @@ const FieldValue = ({
     </div>
   );
 
-/** Of a status that names the same successor as the notice, only the reason is left. */
+/**
+ * Returns the fields to show. If the status names the same successor as the notice above the title, only its reason is
+ * kept, as a "Note": `Superseded by <link> on 2026-01-31: too slow` -> `too slow`.
+ */
 function listFields({ fields, warnings }: EntryDetail): readonly EntryField[] {
   const { link: successorLink } = warnings.find(({ label }) => label === 'obsolete') ?? {};
 
@@ -80,7 +84,7 @@ function listFields({ fields, warnings }: EntryDetail): readonly EntryField[] {
 export function EntryBody({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   const { rule } = entry;
   const source = { ...entry, page: entryPage(entry.sequence) };
-  // An empty line follows the front matter.
+  // If there is front matter, an empty line follows it, which moves the passage down by one line.
   const line = passageLine.value > 0 ? passageLine.value + Number(entry.front_matter !== undefined) : undefined;
   const fields = listFields(entry);
   // Only a record has authors. Its first field is its document.

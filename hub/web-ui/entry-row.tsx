@@ -13,10 +13,10 @@ export function Row({ row, isSearch }: { readonly row: EntryRow; readonly isSear
   if (isSearch) emphasis = 'hit';
   else if (state.isNew(row)) emphasis = 'new';
 
-  // One word is enough for what every row of a project has in common.
+  // All rows of an archived project have this warning, so they show only the word "archived".
   const rowWarnings = warnings.filter(({ label }) => label !== 'archived');
   const newsTime = isSearch ? undefined : row.news_at;
-  // A search shows what has matched.
+  // An obsolete entry shows why it is obsolete, except in search results, which show the matching passage.
   const reason = isSearch || stage !== 'obsolete' || row.reason === undefined ? undefined : [row.reason];
   const time = newsTime ?? getWrittenTime(row);
 

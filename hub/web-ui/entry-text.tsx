@@ -19,12 +19,12 @@ export interface TextProps {
 }
 
 export function FieldText({ text, source }: TextProps): JSX.Element {
-  // A field's links may be defined in another, usually the last.
+  // A link such as `[text][name]` may be defined in another field, usually the last, so pass all fields as context.
   const context = text.includes('[') ? source.fields.map((field) => field.text).join('\n\n') : '';
   return <>{printPage(buildPage({ form: 'value', text, context }, createTextLinks(source)).body, source.page)}</>;
 }
 
-/** Agents read the Markdown, which has more than the page shows, such as where each link leads. */
+/** Shows the Markdown that agents read. It has more than the page shows, such as where each link leads. */
 function MarkdownSource({ text }: { readonly text: string }): JSX.Element {
   const isOpen = useSignal(false);
   return (

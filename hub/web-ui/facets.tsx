@@ -30,7 +30,7 @@ export function Facets(): JSX.Element {
   const projects = countByProject(list);
   const visibleProjects = projects.slice(0, isExpanded.value ? undefined : MAX_COLLAPSED_PROJECTS);
 
-  // A project narrows a search or another filter. On its own, it leads to its home page.
+  // Clicking a project narrows the current search or filter. If there is none, it opens the project's home page.
   const isBrowsing = Object.values({ ...activeFilters, project: '' }).every((value = '') => value === '');
   const getHref = (key: Facet, value: string): string => {
     if (value === activeFilters[key]) return state.listHref({ [key]: undefined });

@@ -1,4 +1,4 @@
-/** A project's guides by folder. A closed folder costs nothing, so thousands of guides open quickly. */
+/** A project's guides by folder. A closed folder's contents aren't rendered, so thousands of guides open quickly. */
 
 import { computed, signal, useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
@@ -20,7 +20,9 @@ export const projectGuides = computed(() => state.projectHome.value?.guides ?? [
 const parts = computed(() => buildSiteTree(projectGuides.value));
 const readingOrder = computed(() => parts.value.flatMap(listInOrder));
 
-/** A folder that has only another folder shares its row. */
+/**
+ * Formats a folder's name. A folder that contains only one other folder shares a row with it, as in "Ops / Runbooks".
+ */
 export const formatFolderName = ({ name }: FolderProps['folder']): string =>
   name
     .split('/')
@@ -50,7 +52,10 @@ const Contents = ({ folder }: FolderProps): JSX.Element => (
   </ul>
 );
 
-/** It is open if it has the open page. A reader's own choice lasts until another page opens. */
+/**
+ * A folder in the tree. It starts out expanded if it contains the open page. If the reader expands or collapses it,
+ * that lasts until another page opens.
+ */
 function Folder({ folder }: FolderProps): JSX.Element {
   const openPath = state.guidePath.value;
   const hasOpenPage = openPath.startsWith(folder.path);
@@ -76,7 +81,7 @@ export const GuideTree = (): JSX.Element =>
     </nav>
   );
 
-/** A small screen has no room beside the page. */
+/** The tree of guides as a menu, for small screens, which have no room for it beside the page. */
 export function GuideMenu(): JSX.Element {
   const isOpen = useSignal(false);
   const count = projectGuides.value.length;

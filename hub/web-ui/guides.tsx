@@ -19,7 +19,7 @@ interface GuideProps {
   readonly guide: GuideDetail;
 }
 
-/** The dates of reviews would crowd a result, unless one is overdue. */
+/** Lists a guide's facts for a search result. To keep it short, the review date is included only if it is overdue. */
 function describeRowFacts({ facts = {} }: GuideRow): string[] {
   const { status, owner, review_due, review_overdue } = facts;
   return describeFacts({ status, owner, ...(review_overdue && { review_due, review_overdue }) });
@@ -128,7 +128,7 @@ export function GuidePane(): JSX.Element {
   );
 }
 
-/** About half a screen. */
+/** The number of characters to show of a shortened front page, which is about half a screen. */
 const OPENING_LENGTH = 600;
 
 /** Cuts a text after a paragraph, without ending on a heading. */
@@ -137,7 +137,10 @@ function getOpening(document: string): string {
   return end === -1 ? document : document.slice(0, end).replace(/\n#.{0,200}$/, '');
 }
 
-/** @param isShort leaves room for what follows */
+/**
+ * The guide that starts a project's home page, such as its README.
+ * @param isShort shows only the opening, to leave room for the index below
+ */
 export function FrontPage({ isShort }: { readonly isShort: boolean }): JSX.Element {
   const guide = state.guideResponse.value?.guide;
   if (!guide) return <></>;

@@ -1,4 +1,4 @@
-/** An entry's versions, and its replacements across projects, which its chain doesn't have. */
+/** An entry's versions, and the replacements that its replacement chain doesn't show: those across projects. */
 
 import type { JSX } from 'preact';
 import type { RelatedEntry } from '../../core/model/entry/stage';
@@ -30,7 +30,7 @@ export function History({ entry: { history, successor, chain } }: { readonly ent
   const { versions, omitted } = history;
   const isOutsideChain = ({ number }: RelatedEntry): boolean => chain.every((link) => link.number !== number);
   const replaces = history.replaces.filter(isOutsideChain);
-  // A notice above the title names the successor that counts.
+  // Leave out the main successor, because a notice above the title already names it.
   const successors = history.replaced_by.filter(isOutsideChain).filter(({ number }) => number !== successor?.number);
   if (versions.length + replaces.length + successors.length < 2) return <></>;
 

@@ -124,7 +124,8 @@ const NODE_STATES = { leads: 'leader', follows: 'in sync', behind: 'behind', awa
 const toPercent = (samples: number): string => `${(100 * samples) / MAX_SAMPLES}%`;
 
 function Lane({ node: { lane, name, state } }: { readonly node: HubNode }): JSX.Element {
-  // Find the node's most recent outage that has already ended.
+  // A lane has one letter per sample, and `-` means offline. Find the most recent outage that has already ended, which
+  // is the last run of dashes between two letters, as in `ff---f`.
   const outage = [...lane.matchAll(/[^-](-+)(?=[^-])/g)].at(-1);
   const outageEnd = outage === undefined ? 0 : MAX_SAMPLES - lane.length + outage.index + outage[0].length;
 

@@ -34,6 +34,7 @@ const SCREENS = [
 const listScreens = (): readonly (typeof SCREENS)[number][] =>
   SCREENS.filter(({ screen }) => screen !== 'hub' || state.currentUser.value?.operator === true);
 
+/** Whether the sidebar shows a screen. Rules is shown only if there are rules, or while it is open. */
 const isListed = ({ screen }: (typeof SCREENS)[number]): boolean =>
   screen !== 'rules' || state.rulesExist.value?.exist === true || state.screen.value === 'rules';
 
@@ -157,18 +158,21 @@ function moveFocus(offset: number): void {
   links[Math.max(0, links.indexOf(document.activeElement as HTMLElement) + offset)]?.focus();
 }
 
+/** Handles `j` and `k`: moves to the next row (`offset` 1) or the previous one (-1) of the list on screen. */
 function moveSelection(offset: number): void {
   if (state.screen.peek() !== 'entries') moveFocus(offset);
   else if (state.indexedProject.peek() === undefined) state.whenListed(() => selectRow(offset));
   else selectIndexRow(offset);
 }
 
+/** Opens the neighbor of the open page in a project's index or tree of guides. */
 function selectIndexRow(offset: number): void {
   const links = [...document.querySelectorAll<HTMLAnchorElement>('.list :is(.index, .tree) a')];
   const next = links[links.findIndex(({ pathname }) => pathname === location.pathname) + offset];
   if (next !== undefined) state.navigate(next.href, true);
 }
 
+/** Opens the neighbor of the selected row in the timeline or search results, and loads more rows near the end. */
 function selectRow(offset: number): void {
   const rows = state.results.peek();
   const index = rows.findIndex(state.isSelected);
@@ -189,10 +193,12 @@ function openSelectedEntry(): void {
   else if (entry) state.navigate(state.entryHref(entry.sequence));
 }
 
+/** Whether the previous key was `g`, which starts a shortcut of two keys, such as `g p`. */
 let isAfterGoKey = false;
 
+/** Runs a key's shortcut, and returns whether the key has one. */
 function runShortcut(key: string): boolean {
-  // `g o` opened the Overview screen, which is now part of the first one.
+  // `g o` used to open the Overview screen, which is now part of the Entries screen.
   const initial = key === 'o' ? 'e' : key;
   const screen = isAfterGoKey ? listScreens().find(({ name }) => name.toLowerCase().startsWith(initial)) : undefined;
   const actions: Readonly<Record<string, () => void>> = {
@@ -243,7 +249,10 @@ addEventListener('keydown', (event) => {
 
 /* Start. */
 
-/** Any other fragment names a place on the page. */
+/**
+ * Whether a URL fragment is a sign-in code, a sign-in link's secret or an invitation. Any other fragment names a
+ * section of the page.
+ */
 const isCredential = (fragment: string): boolean =>
   state.screen.peek() === 'join' ||
   SIGN_IN_CODE.test(fragment) ||
@@ -301,6 +310,7 @@ function Page(): JSX.Element {
   if (state.currentUser.value === null || (currentScreen === undefined && linkCode.value === '')) return <SignIn />;
   if (state.isForbidden.value) return <AwaitingApproval />;
 
+  // The Entries screen shows the home page of a project with guides, because the tree of guides is in its list.
   const hasTree = project !== undefined && state.projectHome.value?.guides !== undefined;
   const { View } = (hasTree ? undefined : currentScreen) ?? SCREENS[0];
   return (

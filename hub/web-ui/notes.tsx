@@ -5,12 +5,14 @@ import { pluralize } from '../../core/base/units';
 import type { EntryDetail } from '../../core/model/protocol/web-api';
 import { formatFullDay, Icon } from './components';
 
-/** An operator needs a note's number to erase it. */
+/** A note's date and number. An operator needs the number to erase the note. */
 function NoteDetails({ at, sequence }: EntryDetail['notes'][number]): JSX.Element {
   return <span class="note-details">{at === '' ? '' : ` · ${formatFullDay(at)} · note ${sequence}`}</span>;
 }
 
-/** These go above the title, whole, because a long entry would push them out of view. */
+/**
+ * The flags that are still open, in full. They go above the title, because a long entry would push them out of view.
+ */
 export function OpenFlags({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   const flags = entry.notes.filter(({ open }) => open);
   return (

@@ -12,7 +12,7 @@ const READING_LINE_PX = 150;
 
 const getSection = (link: HTMLAnchorElement): string => new URL(link.href).searchParams.get(SECTION_PARAM) ?? '';
 
-/** A heading in a collapsed block has no position. */
+/** Returns where a link's heading is in the window, or Infinity if it is missing or in a collapsed block. */
 function getHeadingTop(link: HTMLAnchorElement): number {
   const heading = document.getElementById(toAnchorId(getSection(link)));
   return heading?.closest('details:not([open])') === null ? heading.getBoundingClientRect().top : Infinity;
@@ -21,12 +21,16 @@ function getHeadingTop(link: HTMLAnchorElement): number {
 function findCurrentLink(links: readonly HTMLAnchorElement[], pane: Element): HTMLAnchorElement | undefined {
   const isAtEnd = pane.scrollTop > 0 && pane.scrollTop + pane.clientHeight >= pane.scrollHeight - 1;
   if (!isAtEnd) return links.findLast((link) => getHeadingTop(link) < READING_LINE_PX);
-  // The last sections may be too short to reach the reading line.
+  // At the end of the page, the last sections may be too short to reach the reading line. Prefer the section that the
+  // reader has clicked, if it is in view.
   const chosen = links.find((link) => getSection(link) === openSection.peek() && getHeadingTop(link) > 0);
   return chosen ?? links.at(-1);
 }
 
-/** @param children list items with links to sections */
+/**
+ * The "On this page" list.
+ * @param children list items with links to sections
+ */
 export function Outline({ children }: RenderableProps<object>): JSX.Element {
   const list = useRef<HTMLUListElement>(null);
   const toggle = useRef<HTMLButtonElement>(null);
@@ -60,7 +64,7 @@ export function Outline({ children }: RenderableProps<object>): JSX.Element {
 
   const closeOnEscape = (event: KeyboardEvent): void => {
     if (event.key !== 'Escape' || !isOpen.value) return;
-    // Escape would also leave the page.
+    // Without this, Escape would also leave the page.
     event.stopPropagation();
     isOpen.value = false;
     toggle.current?.focus();

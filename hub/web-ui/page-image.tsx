@@ -8,14 +8,17 @@ import { fetchFromHub, hasTabSession } from './state';
 interface ImageProps {
   readonly src: string;
   readonly alt?: string;
-  /** Missing in a link, which a click follows instead. */
+  /** Undefined if the image is inside a link. A click then follows the link instead of enlarging the image. */
   readonly tabindex?: number;
 }
 
-/** An empty image, which takes up room until the real one is near. */
+/** An empty image, which reserves the space until the real one scrolls into view. */
 const BLANK = 'data:image/svg+xml,<svg xmlns="http://www.w3.org/2000/svg"/>';
 
-/** A `blob:` address would have the hub's origin, so an SVG could run a script there once it is opened. */
+/**
+ * Fetches an image as a `data:` URL. A `blob:` URL would have the hub's origin, so an SVG could run a script there once
+ * it is opened.
+ */
 async function fetchAsData(src: string, signal: AbortSignal): Promise<string> {
   const response = await fetchFromHub(src, { signal });
   const reader = new FileReader();
@@ -24,7 +27,10 @@ async function fetchAsData(src: string, signal: AbortSignal): Promise<string> {
   return reader.result as string;
 }
 
-/** A browser sends no header for an `<img>`, so a tab that has signed in with one fetches the image itself. */
+/**
+ * Returns the `src` for an image. Some tabs sign in with a header instead of a cookie, and a browser can't send that
+ * header for an `<img>`. Such a tab fetches the image itself when it scrolls into view.
+ */
 function useSource(src: string, image: RefObject<HTMLImageElement | null>): string {
   const data = useSignal(BLANK);
   useEffect(() => {
@@ -34,7 +40,7 @@ function useSource(src: string, image: RefObject<HTMLImageElement | null>): stri
     const observer = new IntersectionObserver((entries) => {
       if (!entries.some(({ isIntersecting }) => isIntersecting)) return;
       observer.disconnect();
-      // The browser then reports the failure, as it does for any image.
+      // If the request fails, show an invalid image, so that the browser reports the failure as it does for any image.
       fetchAsData(src, leaving.signal).then(show, () => show('data:,'));
     });
     observer.observe(image.current);

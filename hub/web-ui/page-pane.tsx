@@ -11,7 +11,7 @@ interface PaneProps {
   readonly actions: ComponentChildren;
 }
 
-/** Give each page its own key, so that it starts at its top. */
+/** The pane of the open page. Callers give each page its own `key`, so that a new page starts scrolled to the top. */
 export const PagePane = ({ label, actions, children }: RenderableProps<PaneProps>): JSX.Element => (
   <section class="entry" aria-label={label}>
     <header>
@@ -32,7 +32,7 @@ export function PageTitle({ children }: RenderableProps<object>): JSX.Element {
   useEffect(() => {
     if (!isFocusDue || !state.isPageOpen.peek()) return;
     state.isPageFocusDue.value = false;
-    // A section takes the focus itself.
+    // If the URL names a section, that takes the focus instead.
     if (state.openSection.peek() === undefined) title.current?.focus({ preventScroll: true });
   }, [isFocusDue]);
   return (

@@ -1,9 +1,13 @@
-/** Returns the reader to their place on Back, Forward and reload. A browser does that only for the window's own scrolling. */
+/**
+ * Restores the reader's place, which is how far each pane was scrolled, on Back, Forward and reload. A browser does
+ * that only for the window's own scrolling. The place is saved in the history entry. While the page loads again, which
+ * is called "returning", each change to the DOM scrolls the panes toward it.
+ */
 
 const PANES = ['.list', '.entry', '.wide-screen'];
-/** Safari limits how often a page may change its history. */
+/** How long after the last scroll event to save the place. Safari limits how often a page may change its history. */
 const SAVE_DELAY_MS = 350;
-/** A diagram above the place may still be on its way. */
+/** How long to keep returning after the place is reached, because a diagram above it may still be loading. */
 const SETTLE_MS = 1_000;
 
 /** The positions to return to, while their page is loading. */

@@ -28,7 +28,10 @@ const getStageFilter = (): Stage | undefined => STAGES.find((stage) => stage ===
 const isProposal = ({ stage, kind }: IndexRow): boolean =>
   stage === 'proposed' || (stage === 'draft' && kind === 'decision');
 
-/** Whether folders count their records separately, as the services in one repository may. */
+/**
+ * Whether folders number their records separately, as the services in one repository may. That shows when two folders
+ * have a record with the same label, such as ADR-1.
+ */
 function hasNumbersPerFolder(records: readonly IndexRow[]): boolean {
   const merged = records.filter(({ stage }) => stage !== 'draft');
   return [...groupBy(merged, ({ label }) => label).values()].some((same) =>
@@ -87,7 +90,7 @@ function Sections({
   const stage = getStageFilter();
   const isArchived = home.mirror?.archived === true;
   const rows = home.rows.filter((row) => row.stage === (stage ?? row.stage));
-  // An archived project decides nothing anymore.
+  // An archived project decides nothing anymore, so its proposals don't count as open.
   const isOpen = (row: IndexRow): boolean => !isArchived && isProposal(row);
   const isByFolder = hasNumbersPerFolder(home.rows.filter(({ label }) => label !== undefined));
 
@@ -105,7 +108,7 @@ function Sections({
   );
 }
 
-/** The page that was open last, so that a reader who comes back continues from there. */
+/** The path of the page that was open last. When the reader returns to the index, its link gets the focus. */
 let lastOpenedPath: string | undefined;
 
 const findLastOpenedLink = (): HTMLElement | undefined =>
@@ -113,7 +116,7 @@ const findLastOpenedLink = (): HTMLElement | undefined =>
     ({ pathname }) => pathname === lastOpenedPath,
   );
 
-/** The project's guides, and beside an open page its index too. */
+/** The list beside a project's pages: its tree of guides, and its index of entries too while a page is open. */
 export function IndexBesidePage({ project }: { readonly project: string }): JSX.Element {
   const home = state.projectHome.value;
   const isPageOpen = state.isPageOpen.value;
@@ -133,7 +136,7 @@ export function IndexBesidePage({ project }: { readonly project: string }): JSX.
   );
 }
 
-/** It is the whole screen, unless the project has guides. */
+/** A project's home page. It fills the screen, unless the project has guides, whose tree is then beside it. */
 export function ProjectHomePane({ project }: { readonly project: string }): JSX.Element {
   const home = state.projectHome.value;
   useLayoutEffect(() => {

@@ -10,7 +10,7 @@ import type { SummaryText } from '../../core/rules/patterns/pattern-summary';
 import { formatCount, Link } from './components';
 import { entryList, fetchRuleAdoption, rulesHref } from './state';
 
-/** The Rules screen lists the rest. */
+/** How many exceptions a rule's page shows. The Rules screen lists the rest. */
 const MAX_EXCEPTIONS = 5;
 
 const Field = ({ name, children }: { readonly name: string; readonly children: ComponentChildren }): JSX.Element => (

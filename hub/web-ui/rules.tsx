@@ -16,6 +16,7 @@ interface SourceProps {
   readonly source: SourceAdoption;
 }
 
+/** Returns the state filters that match a row. A row with exceptions also matches "off", whatever its own state. */
 const withExceptions = (state: AdoptionState, exceptions: readonly unknown[]): readonly AdoptionState[] =>
   exceptions.length > 0 && state !== 'off' ? [state, 'off'] : [state];
 

@@ -31,7 +31,10 @@ function BrowserSignIn({ sso_url, links }: SignInOptions): JSX.Element | null {
   ) : null;
 }
 
-/** Waits for a click, because chat previews and mail scanners open links, and some run their scripts. */
+/**
+ * The screen that a sign-in link opens. It waits for a click before it uses up the link, because chat previews and mail
+ * scanners open links, and some run their scripts.
+ */
 export function LinkScreen({
   secret,
   onSignedIn,

@@ -21,15 +21,22 @@ import { savePlace, stopReturning } from './place';
 if (location.pathname === '/overview') history.replaceState(null, '', `/${location.hash}`);
 
 const currentUrl = signal(new URL(location.href));
-/** Whether the page that is opening takes the focus. One that only follows a list's selection doesn't. */
+/**
+ * Whether the page that is opening should take the focus. It shouldn't if it opens only because the selection in a list
+ * has moved.
+ */
 export const isPageFocusDue = signal(true);
 
-/** @param replace skips the history entry, for example on each keystroke of a search */
+/**
+ * Goes to a URL within the web UI.
+ * @param replace replaces the current history entry instead of adding one, for example on each keystroke of a search
+ */
 export function navigate(href: string, replace = false): void {
   if (!replace) savePlace();
   stopReturning();
   history[replace ? 'replaceState' : 'pushState'](null, '', href);
-  // The first replacements only tidy the address that the reader has opened.
+  // A replacement normally leaves the focus alone. But one that happens before the page's title has appeared only
+  // tidies the URL that the reader has opened, so the page still takes the focus.
   isPageFocusDue.value =
     !replace || (isPageFocusDue.peek() && document.getElementById('title') === null && isPageOpen.peek());
   currentUrl.value = new URL(location.href);
@@ -52,7 +59,10 @@ export const stageFilter = computed(() => currentUrl.value.searchParams.get('sta
 export const projectHref = (project: string, stage?: string): string =>
   `/projects/${project}${toQueryString({ stage })}`;
 
-/** To a user, a rule is a type like any other, so `type` in the page's URL is the API's `kind`. */
+/**
+ * The list's filters, as the page's URL has them. Its `type` is the API's `kind`, because to a user, a rule is a type
+ * like any other.
+ */
 type Filters = Omit<page.WebQuery, 'after' | 'type' | 'kind' | 'guides'> & { readonly type?: ResultKind | undefined };
 export type ResultKind = EntryKind | 'guide';
 
@@ -86,15 +96,16 @@ const toApiQuery = ({ type: kind, ...otherFilters }: Filters): string =>
 
 export const listHref = (changes: Partial<Filters> = {}): string =>
   `/${toQueryString({ ...filters.value, ...changes })}`;
-/** Clearing a search of a project's guides leads back to their tree. */
+/** Returns the URL of a search for `q`. Clearing the search in a project with guides leads back to its home page. */
 export function searchHref(q: string): string {
   const { project, ...otherFilters } = { ...filters.value, q };
   const home = responses.value.get(getProjectPath(project)) as page.ProjectHome | null | undefined;
   const isBackInTree = project !== undefined && home?.guides !== undefined && toQueryString(otherFilters) === '';
   return isBackInTree ? projectHref(project) : listHref({ q });
 }
+/** Returns a page's URL with the current filters, so that the list beside the page stays the same. */
 export function pageHref(path: string, line = 0): string {
-  // A guide or a folder has its project's index beside it anyway.
+  // A folder, a home page and a guide of the indexed project need no filters, because their path implies the list.
   const isImplied =
     path.endsWith('/') || path.startsWith('/projects/') || path.startsWith(`/g/${indexedProject.value ?? ''}/`);
   const list = isImplied ? {} : { ...filters.value, ...indexParams.value };
@@ -162,7 +173,10 @@ export const entryList = responseFor<page.EntryList>(ENTRIES_PATH);
 const DECISIONS_PATH = `${ENTRIES_PATH}?kind=decision`;
 const decisionList = responseFor<page.EntryList>(DECISIONS_PATH);
 const MAX_RECENT_DECISIONS = 8;
-/** A decision with a warning, such as a draft retirement, is left to the timeline. */
+/**
+ * The newest current decisions, for the first screen. A decision with a warning, such as a draft retirement, appears
+ * only in the timeline.
+ */
 export const recentDecisions = computed(() =>
   (decisionList.value?.rows ?? [])
     .filter(({ stage, warnings }) => stage === 'current' && warnings.length === 0)
@@ -187,7 +201,7 @@ export const adoptionReport = computed(() =>
 
 type Result = page.EntryRow | page.GuideRow;
 
-/** The rows on screen, with the guides in their places. */
+/** The rows on screen: the entries, with each guide inserted at its position. */
 export const results = computed(() => {
   const rows: Result[] = [...(entryList.value?.rows ?? [])];
   for (const guide of entryList.value?.guides ?? []) rows.splice(guide.position - 1, 0, guide);
@@ -198,6 +212,7 @@ export const resultHref = (row: Result): string =>
 export const isSelected = (row: Result): boolean =>
   'sequence' in row ? row.sequence === selectedEntry.value?.sequence : toGuidePage(row) === openGuidePage.value;
 
+/** The first row of the list if it is a guide. It is shown beside the list until the reader opens a page. */
 const topGuide = computed(() => {
   const [first] = screen.value !== 'entries' || isPageOpen.value || isStart.value ? [] : results.value;
   return first === undefined || 'sequence' in first ? undefined : first;
@@ -211,14 +226,17 @@ export const openGuidePage = computed(() => {
 /** The line to show of the open guide's file or record's document, or 0. */
 export const passageLine = computed(() => topGuide.value?.line ?? Number(currentUrl.value.searchParams.get('line')));
 const GUIDE_PATH = '/v1/guide';
-/** Only the latest guide is kept, because no message tells a tab that one has changed or was removed. */
+/**
+ * The response for the guide that was requested last. Other guides aren't cached, because no message tells a tab that a
+ * guide has changed or was removed.
+ */
 const latestGuide = responseFor<{
   readonly page: string;
   readonly guide: page.GuideDetail | undefined;
   /** The reason that the guide can't be shown. */
   readonly problem: 'missing' | 'held' | 'failed';
 }>(GUIDE_PATH);
-/** Undefined while it loads. */
+/** The response for the open guide, or undefined while it loads. */
 export const guideResponse = computed(() =>
   latestGuide.value?.page === openGuidePage.value ? latestGuide.value : undefined,
 );
@@ -230,6 +248,7 @@ const requestedEntry = computed(() => {
   const sequence = selectedSequence.value || (entryList.value?.first?.sequence ?? 0);
   return responses.value.get(getEntryPath(sequence)) as page.EntryDetail | null | undefined;
 });
+/** Whether the link's entry ID differs from that of the entry that now has the link's number. */
 export const isLinkRenumbered = computed(() => {
   const linkedId = currentUrl.value.searchParams.get(ID_PARAM);
   const id = requestedEntry.value?.id;
@@ -267,7 +286,7 @@ export function fetchFromHub(path: string, init: RequestInit): Promise<Response>
   return fetch(path, { ...init, headers, referrerPolicy: 'same-origin' });
 }
 
-/** Whether the node says that it may lack newer entries, or serves none for that reason. */
+/** Whether the hub's node is behind: it says that it may lack newer entries, or it refuses requests for that reason. */
 export const isBehind = signal(false);
 /** Why the hub failed to load something for this screen, which would otherwise just stay empty. */
 export const loadError = signal<string | undefined>(undefined);
@@ -305,7 +324,7 @@ interface ServerError {
   readonly message?: string;
 }
 
-/** @returns undefined unless the hub itself reports a failure. A proxy's error has another body. */
+/** Returns the error in a 5xx response, if it comes from the hub itself. A proxy's error has a different body. */
 async function readServerError(response: Response): Promise<ServerError | undefined> {
   if (response.status < SERVER_ERROR) return undefined;
   const body = (await response.json().catch(() => undefined)) as { error?: ServerError } | undefined;
@@ -321,7 +340,8 @@ function countPending(change: 1 | -1): void {
 }
 
 /**
- * @param onNotFound receives the body that says why
+ * Requests JSON from the hub, and updates the connection status from the outcome.
+ * @param onNotFound receives the body of a 404 response, which says why
  * @returns null if not found, or undefined if the request failed, in which case the UI shows why
  */
 async function getJson<T>(
@@ -357,7 +377,7 @@ export async function loadResource(path: string): Promise<void> {
 }
 
 const RETRY_MS = 400;
-/** By path, because a project's index and an entry's mentions can be on screen together. */
+/** One timer per path, because a project's index and an entry's mentions can be on screen together. */
 const indexRetryTimers = new Map<string, ReturnType<typeof setTimeout>>();
 
 /** Loads a list, and repeats that while the hub is indexing and the list is still on screen. */
@@ -379,14 +399,14 @@ let listRequest = new AbortController();
 /** The query that produced the current list. This value is cleared when the list's rows may be stale. */
 let listedQuery: string | undefined;
 
-/** Unlike `listedQuery`, this stays set during a live update, which shouldn't dim the list. */
+/** The query of the rows on screen. Unlike `listedQuery`, it stays set in a live update, which shouldn't dim them. */
 const shownQuery = signal<string | undefined>(undefined);
 /** Whether the rows on screen belong to an earlier search or filter. */
 export const isListLoading = computed(() => shownQuery.value !== toApiQuery(filters.value));
 
 let pendingAction: { readonly query: string; readonly run: () => void } | undefined;
 
-/** Runs an action on the list once that matches the search box, which it doesn't while the user types. */
+/** Runs an action as soon as the list matches the search box. While the user types, the list lags behind. */
 export function whenListed(run: () => void): void {
   const query = toApiQuery(filters.peek());
   if (query === listedQuery) run();
@@ -431,7 +451,8 @@ async function loadGuide(): Promise<void> {
     storeResponse(GUIDE_PATH, undefined);
     return;
   }
-  // The segments are already percent-encoded, unless the address was typed.
+  // The page is `/g/<project>/<path>`, and is already percent-encoded. But an address that was typed may contain `&` or
+  // `+`, which have a meaning in a query.
   const [, , project = '', ...segments] = requested.replaceAll(/[&+]/g, encodeURIComponent).split('/');
   const path = `${GUIDE_PATH}?project=${project}&path=${segments.join('/')}&guides=none`;
   let problem = 'failed';
@@ -440,7 +461,7 @@ async function loadGuide(): Promise<void> {
     storeResponse(GUIDE_PATH, { page: requested, guide: guide ?? undefined, problem });
 }
 
-/** A list pages through its entries, unless it has only guides. */
+/** Counts the loaded and total rows for paging. These are entries, unless the list is filtered to guides. */
 export function countRows({ rows, total, guides = [], guide_total = 0 }: page.EntryList): {
   loaded: number;
   total: number;
@@ -484,7 +505,10 @@ export async function fetchRuleAdoption(
   return report?.sources.find(({ kind }) => kind === 'hub');
 }
 
-/** Only the first screen keeps the overview, because an old copy could show an entry that has since been retracted. */
+/**
+ * Loads the overview on the first screen, and drops it elsewhere, because an old copy could show an entry that has
+ * since been retracted.
+ */
 function loadOverview(): void {
   if (isStart.peek()) void loadResource(OVERVIEW_PATH);
   else storeResponse(OVERVIEW_PATH, undefined);
@@ -504,6 +528,7 @@ function loadScreen(): void {
 }
 
 export async function startApp(): Promise<void> {
+  // Load the screen now, and again whenever a part of the URL that affects its data changes.
   computed(() =>
     screen.value === 'entries'
       ? toQueryString({ ...filters.value, ...indexParams.value })
@@ -516,6 +541,7 @@ export async function startApp(): Promise<void> {
   });
   openGuidePage.subscribe(() => void loadGuide());
   selectedEntry.subscribe((entry) => {
+    // A link to an entry's latest version is redirected there once the entry has loaded.
     if (!entry || !currentUrl.peek().searchParams.has(LATEST_PARAM)) return;
     const query = toQueryString({ ...filters.value, [SECTION_PARAM]: openSection.value });
     navigate(entryPage((entry.replaced_by ?? entry).sequence) + query, true);
@@ -638,6 +664,10 @@ interface ServerMessage {
   readonly entries?: readonly { readonly mark?: unknown; readonly origin?: string }[];
 }
 
+/**
+ * Handles a WebSocket message: `hello` on connecting, `leader` when the node gains or loses its leader, and `entries`
+ * for new entries. A mark is a log entry that hides, unhides or redacts other entries.
+ */
 function receive({ kind, head, leaderless = false, entries = [] }: ServerMessage): void {
   if (kind === 'hello' || kind === 'leader') isBehind.value = leaderless;
   if (kind === 'hello') {
@@ -647,7 +677,7 @@ function receive({ kind, head, leaderless = false, entries = [] }: ServerMessage
   } else if (kind !== 'entries' || entries.length === 0) return;
 
   const hasMark = entries.some(({ mark }) => mark !== undefined);
-  // A list that is on its way has the whole text of its first entry, and would bring it back.
+  // Cancel a pending list request. Its response has the whole text of its first entry, and could bring that text back.
   if (hasMark) listRequest.abort();
   // Drop redacted or hidden entries immediately, including any that changed while the tab was disconnected.
   if (kind === 'hello' || hasMark) {

@@ -1,4 +1,7 @@
-/** Links to a place in a record or a guide. The URL names the place in its query, which survives a sign-in, unlike a fragment. */
+/**
+ * Links to a section of a record or a guide. The URL names the section in its query, because a query survives a sign-in
+ * and a fragment doesn't.
+ */
 
 import type { JSX, RenderableProps } from 'preact';
 import { useEffect } from 'preact/hooks';
@@ -7,7 +10,7 @@ import { toAnchorId } from '../../core/reading/page/tree';
 import { isReturning } from './place';
 import { isPageOpen, navigate, openSection, pageHref } from './state';
 
-/** Unlike `decodeURIComponent`, this accepts a stray percent sign. */
+/** Decodes percent escapes. Unlike `decodeURIComponent`, this accepts a stray percent sign. */
 const decodeFragment = (fragment: string): string => new URLSearchParams(`s=${fragment}`).get('s') ?? '';
 
 export function sectionHref(page: string, section: string): string {
@@ -16,7 +19,7 @@ export function sectionHref(page: string, section: string): string {
   return url.pathname + url.search;
 }
 
-/** Moves the place that a fragment such as `#rollback` names into the query, and scrolls there if the page is loaded. */
+/** Moves a fragment such as `#rollback` into the query, and scrolls to that section if the page is loaded. */
 export function openFragment(fragment: string): void {
   const url = new URL(location.pathname + location.search, location.origin);
   if (isPageOpen.peek()) url.searchParams.set(SECTION_PARAM, decodeFragment(fragment));
@@ -29,7 +32,7 @@ function expandAround(target: Element): void {
     details.open = true;
 }
 
-/** Leaves the focus where it is, because the user may still be typing the search. */
+/** Scrolls to the passage that a search has found. The focus stays put, because the user may still be typing. */
 function scrollToPassage(): void {
   const passage = document.querySelector('.record .passage');
   if (passage === null) return;
@@ -38,7 +41,10 @@ function scrollToPassage(): void {
   if (top < 0 || top > innerHeight * 0.6) passage.scrollIntoView();
 }
 
-/** Site generators differ in the punctuation that they keep, and a wiki link has the heading's words. */
+/**
+ * Keeps only letters and digits, to compare anchors loosely. Site generators differ in the punctuation that they keep,
+ * and a wiki link has the heading's words.
+ */
 const toLetters = (id: string): string => id.replaceAll(/[^\p{L}\p{N}]/gu, '');
 
 const findAnchor = (id: string): HTMLElement | undefined =>

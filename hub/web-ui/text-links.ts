@@ -33,7 +33,7 @@ function createImageFinder({ page, listed }: NonNullable<TextTargets['images']>)
   return (src) => {
     const { file, problem = 'the hub has yet to read it' } = images.get(src) ?? {};
     if (file === undefined) return { problem };
-    // A new version has a new address, so that an open page loads it.
+    // `v` gives each version of the image its own address, so that an open page loads a new version.
     return { ...file, uri: `${IMAGE_PATH}?${new URLSearchParams({ ...page, src, v: file.blob.slice(0, 12) })}` };
   };
 }
@@ -56,7 +56,7 @@ export function createTextLinks(source: PageText): TextLinks {
     findTarget: (href) => {
       const { file, heading } = splitHref(href);
       const path = paths.get(href);
-      // A record may have been renamed since, but it keeps its number.
+      // A relative link that leads to no page may name a record that has been renamed, so look for it by its number.
       const target = typeof path === 'object' || URL.canParse(href) ? path : (citations.get(file) ?? path);
       return target === undefined ? undefined : toLinkTarget(target, heading);
     },
