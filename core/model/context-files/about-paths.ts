@@ -5,11 +5,15 @@ import { getField } from '../fields/parse';
 /** Matches `:10`, `:10-20` and `#L10-L20`. */
 export const LINE_SUFFIX = /(?::\d+(?:[-–:]\d+)?|#L\d+(?:-L?\d+)?)$/;
 
-/** Paths are separated by commas, semicolons or line breaks. A path in backticks, or a glob's braces, may contain those. */
+/**
+ * Matches one item: text in backticks, or text up to a separator. A glob's braces, as in `*.{ts,js}`, stay together.
+ */
+const ITEM = /`([^`]+)`|(?=\S)(?:\{[^`{}\n]{0,200}\}|[^`,;\n]){1,1000}/g;
+
+/** Lists the field's items, which are separated by commas, semicolons or line breaks. */
 export function listAboutItems(content: string): string[] {
   const field = getField(content, 'about') ?? '';
-  const items = field.matchAll(/`([^`]+)`|(?=\S)(?:\{[^`{}\n]{0,200}\}|[^`,;\n]){1,1000}/g);
-  return [...items].map(([bare, quoted = bare]) => quoted.trim());
+  return [...field.matchAll(ITEM)].map(([wholeItem, textInBackticks]) => (textInBackticks ?? wholeItem).trim());
 }
 
 export interface AboutItem {
@@ -35,12 +39,14 @@ function toAboutItem(text: string): AboutItem {
 }
 
 export const listAboutPaths = (content: string): string[] =>
-  listAboutItems(content).flatMap((item) => toAboutItem(item).path || []);
+  listAboutItems(content)
+    .map((item) => toAboutItem(item).path)
+    .filter((path) => path !== '');
 
-/** Each item costs a comparison with every file, and the entry's text is untrusted. */
+/** The most items that are read. Each one costs a comparison with every file, and the entry's text is untrusted. */
 const MAX_ITEMS = 200;
 
-/** People also separate paths with spaces alone, so an item with spaces counts both as a whole and in parts. */
+/** Parses the field. People also separate paths with spaces, so `a b` yields the three paths `a b`, `a` and `b`. */
 export const parseAbout = (content: string): AboutItem[] =>
   listAboutItems(content)
     .flatMap((item) => (item.includes(' ') ? [item, ...item.split(' ')] : item))

@@ -102,9 +102,10 @@ function insertInputs(originalFile: ParsedText, inputs: readonly EntryInput[], t
     if (!(error instanceof HubError) || error.code !== 'bad_data') throw error;
     throw new HubError('bad_data', `${target.file}: ${error.message}`, { cause: error });
   }
+
   const { entries } = originalFile.document;
   const editedFile = applyVerifiedSplices(originalFile, splices, inputs, entries.length + inputs.length, target);
-  // An import can't ask its author to reword a record.
+  // Skip this check for an import, which matches content, because nobody is there to choose another label.
   if (!target.matchContent) assertOthersUnchanged(entries, editedFile.document.entries, inputs);
   return editedFile;
 }
@@ -113,12 +114,14 @@ function replaceEntries(originalFile: ParsedText, inputs: readonly EntryInput[],
   if (inputs.length === 0) return originalFile;
   const { text, document } = originalFile;
   const spansById = new Map(document.entries.map(({ id, span }) => [id, span]));
-  const splices = inputs.flatMap((input) => {
+
+  const splices: Splice[] = [];
+  for (const input of inputs) {
     const span = spansById.get(input.id);
-    if (span === undefined) return [];
+    if (span === undefined) continue;
     const markdown = closeEntry(input.type, renderInput(input), text.slice(0, span.start), text.slice(span.end));
-    return [{ span, text: markdown.replaceAll('\n', detectLineEnding(text)) }];
-  });
+    splices.push({ span, text: markdown.replaceAll('\n', detectLineEnding(text)) });
+  }
   return applyVerifiedSplices(originalFile, splices, inputs, document.entries.length, target);
 }
 
@@ -148,6 +151,7 @@ interface CheckedInput {
   readonly content: string | HubError;
 }
 
+/** Selects the valid inputs that duplicate neither an entry nor an earlier input. */
 function selectNewInputs(
   { document }: ParsedText,
   inputs: readonly CheckedInput[],
@@ -155,27 +159,34 @@ function selectNewInputs(
 ): EntryInput[] {
   const ids = new Set(document.entries.map(({ id }) => id));
   const contents = new Set<string | HubError>(matchContent ? document.entries.map(({ content }) => content) : []);
-  return inputs.flatMap(({ input, content }) => {
-    if (content instanceof HubError || ids.has(input.id) || contents.has(content)) return [];
+
+  const newInputs: EntryInput[] = [];
+  for (const { input, content } of inputs) {
+    if (content instanceof HubError || ids.has(input.id) || contents.has(content)) continue;
     ids.add(input.id);
     if (matchContent) contents.add(content);
-    return [input];
-  });
+    newInputs.push(input);
+  }
+  return newInputs;
 }
 
+/** Selects the inputs that have an entry's ID but other content, and may overwrite that entry. */
 function selectReplacingInputs(
   { document }: ParsedText,
   inputs: readonly CheckedInput[],
   { mayReplace }: TargetFile,
 ): EntryInput[] {
   const entriesById = new Map(document.entries.map((entry) => [entry.id, entry]));
-  return inputs.flatMap(({ input, content }) => {
+
+  const replacingInputs: EntryInput[] = [];
+  for (const { input, content } of inputs) {
     const entry = entriesById.get(input.id);
-    if (entry === undefined || content instanceof HubError || hasContent(entry, content)) return [];
+    if (entry === undefined || content instanceof HubError || hasContent(entry, content)) continue;
     // Replacing an entry would also erase other text inside it, such as a commented-out entry.
     const texts = entry.keptSpans.length === 0 ? [entry.ownContent, entry.legacyContent] : [entry.legacyContent];
-    return texts.some((text) => mayReplace?.(input.id, text) === true) ? [input] : [];
-  });
+    if (texts.some((text) => mayReplace?.(input.id, text) === true)) replacingInputs.push(input);
+  }
+  return replacingInputs;
 }
 
 function createIdConflictError(file: string, line: number, id: string): HubError {
@@ -208,6 +219,7 @@ function addToFile(originalFile: ParsedText, checkedInputs: readonly CheckedInpu
   const entriesByContent = new Map(
     matchContent ? locatedEntries.map((locatedEntry) => [locatedEntry.entry.content, locatedEntry]) : [],
   );
+
   const addedInputs = new Set(newInputs);
   const updatedInputs = new Set(replacements);
   const outcomes = checkedInputs.map(({ input, content }): AddOutcome => {
@@ -283,5 +295,6 @@ export function addInputs(
     if (changedFile !== undefined) changes.push({ file, text: changedFile.text, parsed: changedFile });
     for (const [index, checkedInput] of fileInputs.entries()) outcomes.set(checkedInput, fileOutcomes[index]);
   }
-  return { changes, outcomes: checkedInputs.flatMap((checkedInput) => outcomes.get(checkedInput) ?? []) };
+  const orderedOutcomes = checkedInputs.map((checkedInput) => outcomes.get(checkedInput));
+  return { changes, outcomes: orderedOutcomes.filter((outcome) => outcome !== undefined) };
 }

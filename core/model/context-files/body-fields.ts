@@ -11,6 +11,7 @@ import { omitGroupLabels } from './completeness';
 import type { EntryInput } from './model';
 import { buildOutline, filterWithinSpan } from './outline';
 
+/** Reads the fields in the text below a title. Conventions and tasks have none. */
 export const readBodyFields = (type: EntryType, body = ''): readonly Field[] =>
   getTypeInfo(type).form === 'heading' && body.includes('**') ? readEntryText(body, findLiteralText(body)).fields : [];
 
@@ -26,7 +27,10 @@ function endAtHeadings(body: string, fields: readonly Field[], maxLevel: number)
   });
 }
 
-/** @param replace returns a field's new text, `''` to remove the field, or undefined to keep it */
+/**
+ * Replaces or removes some of a body's fields.
+ * @param replace returns a field's new text, `''` to remove the field, or undefined to keep it
+ */
 export function replaceFields(
   body: string,
   fields: readonly Field[],
@@ -39,6 +43,7 @@ export function replaceFields(
     if (newText === undefined) continue;
     text += body.slice(offset, field.span.start) + newText;
     offset = field.span.end;
+    // A removed field takes the whitespace below it along.
     if (newText === '') offset += body.slice(offset).search(/\S|$/);
   }
   return text + body.slice(offset);
@@ -49,7 +54,7 @@ export function replaceFields(
  * @param templateLabels the labels that ctx wrote, which are removed even if the author's own labels follow
  */
 export function removeEmptyFields(type: EntryType, body: string, templateLabels: readonly string[]): string {
-  // A label can introduce subheadings, but not the sections of a document.
+  // A `###` heading below a label belongs to that field. A `#` or `##` heading starts a section, and ends the field.
   const fields = endAtHeadings(body, readBodyFields(type, body), 2);
   const fieldStarts = new Set(omitGroupLabels(type, fields).map(({ span }) => span.start));
   return replaceFields(body, fields, ({ key, name, value, span }) => {
@@ -69,15 +74,18 @@ export function overrideBodyFields<D extends Pick<EntryInput, 'type' | 'fields' 
   const values = new Map(Object.entries(input.fields));
   const overriddenKeys = new Set<string>();
   const fields = endAtHeadings(input.body, readBodyFields(input.type, input.body), Infinity);
+
   const body = replaceFields(input.body, fields, ({ key, name, value: oldValue }) => {
     const value = values.get(key)?.trim();
     if (value === undefined) return undefined;
     if (overriddenKeys.has(key))
       throw new HubError('invalid', `The text has **${name}** more than once, so an option can't replace it.`);
     overriddenKeys.add(key);
+
     // A status is one paragraph, and the author's prose may follow it.
     const prose = key === 'status' ? oldValue.slice(oldValue.search(/\n[ \t]*\n|$/)) : '';
     return value === '' ? prose.trimStart() : renderField(name, value) + prose;
   });
+
   return { ...input, body, fields: Object.fromEntries([...values].filter(([key]) => !overriddenKeys.has(key))) };
 }

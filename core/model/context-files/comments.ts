@@ -6,14 +6,17 @@ import { findCodeSpans } from '../fields/code-spans';
 import type { Span } from '../fields/fields';
 import { findFirstIndexFrom, getHeadingText, isInside } from './outline';
 
+/** Finds the code blocks, and the code spans in paragraphs and headings. */
 export function findCodeRanges(text: string): readonly Span[] {
-  return scanBlocks(text).flatMap((block): readonly Span[] => {
-    if (block.kind === 'code') return [block];
-    if (block.kind !== 'paragraph' && block.kind !== 'heading') return [];
-    const { start } = block;
-    const spans = findCodeSpans(text.slice(start, block.end));
-    return spans.map((span) => ({ start: start + span.start, end: start + span.end }));
-  });
+  const ranges: Span[] = [];
+  for (const block of scanBlocks(text)) {
+    if (block.kind === 'code') ranges.push(block);
+    if (block.kind !== 'paragraph' && block.kind !== 'heading') continue;
+
+    for (const { start, end } of findCodeSpans(text.slice(block.start, block.end)))
+      ranges.push({ start: block.start + start, end: block.start + end });
+  }
+  return ranges;
 }
 
 /**
@@ -25,6 +28,7 @@ export function removeHtmlComments(
   preserveCode = false,
 ): { readonly text: string; readonly comments: readonly string[] } {
   if (!text.includes('<!--')) return { text, comments: [] };
+
   const codeRanges = preserveCode ? findCodeRanges(text) : [];
   const comments: string[] = [];
   let output = '';
@@ -35,8 +39,10 @@ export function removeHtmlComments(
     commentStart = text.indexOf('<!--', Math.max(commentStart + 1, copiedOffset))
   ) {
     if (isInside(commentStart, codeRanges)) continue;
+    // The end marker may overlap the start marker, as in `<!-->`.
     const commentEnd = text.indexOf('-->', commentStart + '<!'.length);
     if (commentEnd === -1) break;
+
     output += text.slice(copiedOffset, commentStart);
     copiedOffset = commentEnd + '-->'.length;
     comments.push(text.slice(commentStart, copiedOffset));
@@ -48,10 +54,12 @@ export function removeHtmlComments(
 const DOCUMENT_COMMENT =
   /(?<!\\)(?:<!(?=--)|\{\/\*)|^ {0,3}\[(?:\/{1,3}|_|comment|todo)\]:[ \t]*(?:#|<>)[ \t]+["'(].*/gim;
 
+const END_MARKERS: Readonly<Record<string, string>> = { '<!': '-->', '{/*': '*/}' };
+
 /** Removes every kind of comment outside code, also below a fence that is never closed. An unclosed comment is text. */
 export function removeDocumentComments(text: string, isMdx: boolean): string {
   const starts = [...text.matchAll(DOCUMENT_COMMENT)].filter(([start]) => isMdx || start !== '{/*');
-  return removeComments(text, starts, (start) => ({ '<!': '-->', '{/*': '*/}' })[start] ?? '');
+  return removeComments(text, starts, (start) => END_MARKERS[start] ?? '');
 }
 
 /**
@@ -64,23 +72,27 @@ export function removeComments(
   getEnd: (start: string) => string,
 ): string {
   if (starts.length === 0) return text;
+
   const codeRanges = findCodeRanges(blankLooseFence(text));
+  // Where each end marker was last found, or -1 if there are no more. Searching again each time would be quadratic.
   const nextEnds = new Map<string, number>();
   let output = '';
   let copiedOffset = 0;
   for (const [position, { 0: start, index }] of starts.entries()) {
     if (index < copiedOffset || isInside(index + start.length - 1, codeRanges)) continue;
+
     const end = getEnd(start);
     let endIndex = nextEnds.get(end) ?? 0;
     if (endIndex !== -1 && endIndex < index + start.length) endIndex = text.indexOf(end, index + start.length);
     nextEnds.set(end, endIndex);
     if (endIndex === -1) continue;
-    // A sentence may only mention the marker. The end then belongs to the next comment, or is an arrow in a diagram.
+
+    // In "Start a comment with <!--", the marker is only mentioned. The end that was found then belongs to the next
+    // comment, or is an arrow in a diagram, and removing everything up to it would remove visible text.
     const nextStart = Math.min(endIndex, starts[position + 1]?.index ?? Infinity);
-    const isMention =
-      (nextStart < endIndex || isInside(endIndex, codeRanges)) &&
-      /\w[ "'(]+$/.test(text.slice(Math.max(0, index - 3), index)) &&
-      text.slice(index, nextStart).includes('\n\n');
+    const isEndDoubtful = nextStart < endIndex || isInside(endIndex, codeRanges);
+    const followsWord = /\w[ "'(]+$/.test(text.slice(Math.max(0, index - 3), index));
+    const isMention = isEndDoubtful && followsWord && text.slice(index, nextStart).includes('\n\n');
     if (!isMention) {
       output += text.slice(copiedOffset, index);
       copiedOffset = endIndex + end.length;
@@ -106,6 +118,10 @@ export interface IdComment {
   readonly span: Span;
 }
 
+/**
+ * Reads the `<!-- ctx:id=… -->` at the end of a line.
+ * @param offset where the line starts in its file
+ */
 export function parseIdComment(line: string, offset = 0): IdComment | undefined {
   const match = line.includes(ID_PREFIX) ? ID_COMMENT.exec(line) : null;
   if (match === null) return undefined;

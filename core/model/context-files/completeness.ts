@@ -19,6 +19,19 @@ export function omitGroupLabels(type: EntryInput['type'], fields: readonly Field
 
 const isSentence = (text: string): boolean => !isPlaceholder(removeHtmlComments(text).text);
 
+function isExplainingField(key: string, value: string, title: string): boolean {
+  if (isBookkeepingField(key)) {
+    // A date or a status explains nothing. But a field runs up to the next label, so prose may follow its first
+    // paragraph.
+    const firstParagraphEnd = value.search(/\n[ \t]*\n|\n#|$/);
+    return key !== 'questions' && isSentence(value.slice(firstParagraphEnd));
+  }
+
+  // Version 0.4.0 and earlier copied the title to the field `Decision`.
+  const repeatsTitle = key === 'decision' && value === title;
+  return !repeatsTitle && isSentence(value);
+}
+
 /** Whether the body or any field explains the title. A convention or task needs only its title. */
 export function hasExplanation({
   type,
@@ -27,12 +40,5 @@ export function hasExplanation({
   fields,
 }: Pick<EntryInput, 'type' | 'title' | 'body' | 'fields'>): boolean {
   if (!hasHeadingEntries(type) || isSentence(body ?? '')) return true;
-  return Object.entries(fields).some(([name, value]) => {
-    const key = toFieldKey(name);
-    // A field runs up to the next label, so a document's sections may follow its date or status.
-    if (isBookkeepingField(key))
-      return key !== 'questions' && isSentence(value.slice(value.search(/\n[ \t]*\n|\n#|$/)));
-    // Version 0.4.0 and earlier copied the title to this field.
-    return !(key === 'decision' && value === title) && isSentence(value);
-  });
+  return Object.entries(fields).some(([name, value]) => isExplainingField(toFieldKey(name), value, title));
 }

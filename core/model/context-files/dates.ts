@@ -46,8 +46,8 @@ const ENGLISH_MONTHS = 'january february march april may june july august septem
 );
 
 /**
- * Loading the other languages takes longer than reading a hundred dates.
- * @returns 0 for any other word
+ * Returns a month's number. English is tried first, because loading the other languages is slow.
+ * @returns 0 if the word isn't a month
  */
 function getMonthNumber(name: string): number {
   const index = ENGLISH_MONTHS.findIndex((month) => month === name || month.slice(0, 3) === name);
@@ -66,25 +66,36 @@ function formatValidDay(year: string, month: string, day = '1'): string | undefi
   return isCalendarDay(date) ? date : undefined;
 }
 
-/** The months have Latin names. A pattern with all of Unicode's letters takes far longer to compile than to run. */
+/**
+ * Matches a Latin letter, which is enough for these languages. A pattern with all of Unicode's letters compiles slowly.
+ */
 const LETTER = String.raw`[a-z\u00C0-\u024F]`;
 const MONTH = String.raw`(?<month>${LETTER}{3,12})\.?`;
 const DAY = String.raw`(?<day>\d{1,2})(?:st|nd|rd|th|er|[.ºª°])?`;
 
 /** The supported date formats. A date without a day is read as the first of the month. */
 const DATE_FORMATS: readonly RegExp[] = [
+  // 2024-03-04, 2024/3/4 and 2024年3月4日
   /(?<![\d.])(?<year>\d{4})(?:[-/.]|年 ?)(?<month>\d{1,2})(?:[-/.]|月 ?)(?<day>\d{1,2})(?!\d)(?: ?日)?/gu,
+  // 26/03/2018, 3-4-24 and 4.3.2024
   /(?<![\d./-])(?<first>\d{1,2})(?<mark>[-/.])(?<second>\d{1,2})\k<mark>(?<year>\d{4}|\d{2})(?![\d/-]|\.\d)/gu,
+  // 4 March 2024, 4. März 2024 and 4 de marzo de 2024
   new RegExp(String.raw`(?<!\d)${DAY}[ -]?(?:(?:de|of) )?${MONTH},?[ -](?:de )?(?<year>\d{4}|['’]\d\d)(?!\d)`, 'giu'),
+  // March 4th, 2024
   new RegExp(String.raw`(?<!${LETTER})${MONTH} ${DAY},? (?<year>\d{4})(?!\d)`, 'giu'),
+  // 2024-Mar-04
   new RegExp(String.raw`(?<!\d)(?<year>\d{4})[ -]${MONTH}[ -]${DAY}(?!\d)`, 'giu'),
+  // 20240304
   /(?<!\d)(?<year>20\d\d)(?<month>\d\d)(?<day>\d\d)(?!\d)/gu,
+  // March 2024
   new RegExp(String.raw`(?<!${LETTER})${MONTH} (?:de )?(?<year>\d{4})(?!\d)`, 'giu'),
+  // 2024-03
   /(?<![\d./-])(?<year>\d{4})[-/](?<month>\d{2})(?![\d/-])/gu,
 ];
 
 type DateReading = Omit<FoundDate, 'text'> | undefined;
 
+/** Turns the groups of one of {@link DATE_FORMATS} into a date, unless that day doesn't exist. */
 function interpretDate({
   year = '',
   month = '',
@@ -95,8 +106,10 @@ function interpretDate({
 }: Record<string, string>): DateReading {
   if (firstNumber === undefined) {
     const isoDay = formatValidDay(year, month, day);
-    return isoDay === undefined ? undefined : { day: isoDay, ...(day === undefined ? { isMonthOnly: true } : {}) };
+    if (isoDay === undefined) return undefined;
+    return day === undefined ? { day: isoDay, isMonthOnly: true } : { day: isoDay };
   }
+
   // `3/4/2024` is ambiguous, but dates written with periods always put the day first.
   const dayFirstDate = formatValidDay(year, secondNumber, firstNumber);
   const monthFirstDate = separator === '.' ? undefined : formatValidDay(year, firstNumber, secondNumber);
@@ -111,9 +124,11 @@ function interpretDate({
 /** Only the start of a long text is searched for a date. */
 const MAX_SEARCHED_LENGTH = 2_000;
 
+/** Finds the first valid date in a text, in any of the formats. */
 export function findDate(text: string): FoundDate | undefined {
   const leadingText = text.slice(0, MAX_SEARCHED_LENGTH).replaceAll(NO_BREAK_SPACES, ' ');
   if (!/\d\d/.test(leadingText)) return undefined;
+
   let earliestIndex = Infinity;
   let earliestDate: FoundDate | undefined;
   for (const dateFormat of DATE_FORMATS) {
@@ -152,15 +167,20 @@ export interface DatedText {
   readonly isSeparated: boolean;
 }
 
+/** Matches what may precede the date: nothing, or a weekday in English, German or French, such as `Fri` or `Montag`. */
 const WEEKDAY = /^(?:(?:mon|tue|wed|thu|fri|sat|sun|mo|di|mi|do|fr|sa|so|lu|ma|me|je|ve)\p{L}{0,8})?$/iu;
 
 /** Reads `[2025-05-02 09:12] - Use Redis` and `2025-05-02: Use Redis`. */
 export function parseDatedText(text: string): DatedText | undefined {
   const leadingText = text.slice(0, 40);
   const date = /\d/.test(leadingText) ? findDate(leadingText) : undefined;
-  const dateIndex = date === undefined ? -1 : text.indexOf(date.text);
-  if (date === undefined || dateIndex === -1 || !WEEKDAY.test(text.slice(0, dateIndex).replaceAll(/[\s[(*_.,]/g, '')))
-    return undefined;
+  if (date === undefined) return undefined;
+
+  const dateIndex = text.indexOf(date.text);
+  if (dateIndex === -1) return undefined;
+  const wordBeforeDate = text.slice(0, dateIndex).replaceAll(/[\s[(*_.,]/g, '');
+  if (!WEEKDAY.test(wordBeforeDate)) return undefined;
+
   const remainingText = text.slice(dateIndex + date.text.length);
   const [dateSuffix = '', punctuation = ''] = AFTER_DATE.exec(remainingText) ?? [];
   const remainder = remainingText.slice(dateSuffix.length);

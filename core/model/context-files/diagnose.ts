@@ -14,8 +14,9 @@ import { hasHeadingEntries } from './parse';
 import { formatJoinAdvice } from './section-notes';
 import { findUnparsedText, createProblem, FORMAT_HINTS } from './unparsed-text';
 
+/** Reports placeholders such as "TBD", and an entry that has only a title. */
 function findEntryProblems({ type, title, titleSpan, fields, content }: ContextEntry): Problem[] {
-  // Under a label of the author's own, as in "**Cons**: none", a short answer is meant.
+  // Only the standard fields are checked. Under the author's own label, as in "**Cons**: none", a short answer is fine.
   const templateFields = omitGroupLabels(type, fields).filter(({ key }) =>
     [...getTypeInfo(type).fields, 'questions'].includes(key),
   );
@@ -23,22 +24,28 @@ function findEntryProblems({ type, title, titleSpan, fields, content }: ContextE
     { label: 'The title', value: title, span: titleSpan },
     ...templateFields.map(({ name, value, span }) => ({ label: `**${name}**`, value, span })),
   ];
+
   const problems = labeledValues
     .filter(({ value }) => isPlaceholder(value))
     .map(({ label, value, span }) =>
       createProblem('placeholder', `${label} is ${value === '' ? 'empty' : `a placeholder ("${value}")`}.`, span),
     );
-  // A placeholder already shows where the sentence goes.
-  if (problems.length > 0 || !hasHeadingEntries(type) || hasExplanation({ type, ...parseContent(type, content) }))
-    return problems;
+  // A placeholder already shows where the sentence goes, so it isn't also reported as missing.
+  if (problems.length > 0) return problems;
+
+  if (!hasHeadingEntries(type) || hasExplanation({ type, ...parseContent(type, content) })) return [];
   return [createProblem('missing-field', `This ${type} has only a title. Add a sentence that explains it.`, titleSpan)];
 }
+
+/** Matches the keys of labels that people use for `Replaces`, such as `Supersedes`. */
+const REPLACES_KEY = /^(?:replace|super[sc]ede)s?$/;
+/** Matches an entry's ID in parentheses, which is how a reference starts: `(shop/0190f3c2)`. */
+const REFERENCE_START = /^\([\w.:/-]+\)/;
 
 /** Reports a reference to a replaced entry under a label that readers don't look for. */
 function findLabelProblems({ content, titleSpan }: ContextEntry): Problem[] {
   const field = parseEntryText(content).fields.find(
-    ({ name, key, value }) =>
-      name !== 'Replaces' && /^(?:replace|super[sc]ede)s?$/.test(key) && /^\([\w.:/-]+\)/.test(value),
+    ({ name, key, value }) => name !== 'Replaces' && REPLACES_KEY.test(key) && REFERENCE_START.test(value),
   );
   if (field === undefined) return [];
   const message = `ctx ignores **${field.name}**, so the older entry stays current. Change the label to "Replaces".`;
@@ -48,18 +55,21 @@ function findLabelProblems({ content, titleSpan }: ContextEntry): Problem[] {
 /** Reports duplicate entries: those that share an ID, and those that have no ID but share a heading. */
 function findDuplicateProblems(entries: readonly ContextEntry[]): Problem[] {
   const seenKeys = new Set<string>();
-  return entries.flatMap(({ type, id, date, title, titleSpan }) => {
+  const problems: Problem[] = [];
+  for (const { type, id, date, title, titleSpan } of entries) {
     const key = id === undefined ? `heading ${date ?? ''} ${title}` : `id ${id}`;
     if (!seenKeys.has(key)) {
       seenKeys.add(key);
-      return [];
+      continue;
     }
+
     const detail =
       id === undefined
         ? 'has the same heading, so both would be shared as one entry. Change one of the titles.'
         : `has the ID ${id}. Remove the ID comment from the copy.`;
-    return [createProblem('duplicate-id', `Another ${type} in this file ${detail}`, titleSpan)];
-  });
+    problems.push(createProblem('duplicate-id', `Another ${type} in this file ${detail}`, titleSpan));
+  }
+  return problems;
 }
 
 /** Reports entry headings with a missing or invalid date, because those entries can't be sorted. */
@@ -88,8 +98,9 @@ const findUnclosedBlockProblems = (blocks: readonly OpaqueBlock[]): Problem[] =>
     );
 
 /**
- * Like {@link findUnparsedText}, but reports a section that follows an entry as that, and not as a faulty entry.
- * @param headingProblems included, unless they are in such a section
+ * Reports text that belongs to no entry. A section that was typed into an entry, but whose heading ends that entry,
+ * gets advice of its own, in place of what {@link findUnparsedText} says about it.
+ * @param headingProblems are reported too, unless they are in such a section
  */
 function findUnreadText(
   document: ContextDocument,
@@ -103,6 +114,7 @@ function findUnreadText(
     const message = `This section isn't part of the ${document.type} above it, because its heading ends that entry. ${formatJoinAdvice(level, 1)}`;
     return sections.map(({ heading }) => createProblem('loose-section', message, heading));
   });
+
   const otherProblems = [...headingProblems, ...findUnparsedText(document, text, outline)].filter(
     ({ span }) => !isInside(span.start, spans),
   );
@@ -115,6 +127,7 @@ const sortByPosition = (problems: readonly Problem[]): Problem[] =>
 const CONFLICT_MESSAGE =
   'Unresolved merge conflict. Keep the correct text and delete the <<<<<<<, ======= and >>>>>>> lines.';
 
+/** Returns all of a file's problems, from top to bottom. */
 export function diagnose(document: ContextDocument, text: string, outline = buildOutline(text)): Problem[] {
   const { conflicts, entries } = document;
   return sortByPosition([

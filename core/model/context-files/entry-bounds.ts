@@ -46,9 +46,13 @@ function mergeSpans(spans: readonly Span[]): Span[] {
 
 const isClosedComment = (block: MarkdownBlock): boolean => block.kind === 'html' && block.isComment && block.isClosed;
 
+/** Matches a heading in a comment, and captures its `#` marks and the start of its date, if it has one. */
 const COMMENTED_HEADING = /^[ \t]*(?:<!-{2,}[ \t]*)?(#{1,6})[ \t]+(\[\d{4}-\d)?/gm;
 
-/** An entry's ID comment closes the comment around it, but the author means it to end at the matching `-->`. */
+/**
+ * Finds where the author meant a comment to end. To Markdown, the `-->` of a commented-out entry's ID comment ends the
+ * whole comment, but the author means the matching one.
+ */
 function findIntendedCommentEnd(text: string, comment: Span, limit: number): number {
   let depth = 0;
   for (const { 0: marker, index } of text.slice(comment.start, limit).matchAll(/<!--|-->/g)) {
@@ -58,7 +62,10 @@ function findIntendedCommentEnd(text: string, comment: Span, limit: number): num
   return findContentEnd(text, comment.end, limit);
 }
 
-/** Some editors comment out each line separately, so the comments that directly follow a match count too. */
+/**
+ * Finds the comments in a range that hide an entry. Some editors comment out each line separately, so the comments that
+ * directly follow such a one are joined with it.
+ */
 function findComments(
   text: string,
   range: Span,
@@ -107,7 +114,7 @@ const ENTRY_FIELDS =
 const ENTRY_TEXT = new RegExp(String.raw`^(?:#{3,6}[ \t]|${buildLabelPattern(ENTRY_FIELDS)})`, 'im');
 
 /** Returns the offset of a block's `---` line, unless it has none, or the line underlines a title. */
-export function findSeparator(text: string, block: MarkdownBlock): number | undefined {
+function findSeparator(text: string, block: MarkdownBlock): number | undefined {
   const isBelowSentence =
     block.kind === 'heading' &&
     block.isSetext &&
@@ -117,12 +124,15 @@ export function findSeparator(text: string, block: MarkdownBlock): number | unde
   return isSeparator(text.slice(line.start, line.end)) ? line.start : undefined;
 }
 
+export const findLastSeparator = (text: string, blocks: readonly MarkdownBlock[]): number | undefined =>
+  blocks.map((block) => findSeparator(text, block)).findLast((offset) => offset !== undefined);
+
 /**
  * Returns the offset of the line that starts a file's footer.
  * @param visibleEnd where its last visible text ends
  */
 function findFooterStart(text: string, visibleEnd: number, blocks: readonly MarkdownBlock[]): number | undefined {
-  const separator = blocks.flatMap((block) => findSeparator(text, block) ?? []).at(-1);
+  const separator = findLastSeparator(text, blocks);
   // `***` and `___` don't separate entries, so they count only below the last `---`.
   const otherRule = blocks.findLast(
     ({ kind, depth, start, end }) => kind === 'rule' && depth === 0 && start > (separator ?? 0) && end < visibleEnd,
@@ -171,6 +181,7 @@ export function findHeadingExtent(
     const end = findContentEnd(text, Math.max(heading.end, idSpan?.end ?? 0), limit);
     return { span: { start: heading.start, end }, limit, commentedEntries: [] };
   }
+
   const commentedEntries = findCommentedOutEntries(text, range, outline.opaqueBlocks, heading.level);
   const isOwnId = idSpan !== undefined && !isInside(idSpan.start, commentedEntries);
   const minEnd = Math.max(heading.end, isOwnId ? idSpan.end : 0);
@@ -190,9 +201,11 @@ export function findHeadingExtent(
   if (footer !== undefined) visibleEnd = findContentEnd(text, minEnd, footer.start, invisibleSpans);
 
   // Comments and definitions below the visible text belong to the entry, up to its separator.
-  const [separator] = [...findLineSpans(text, visibleEnd, footer?.start ?? limit)].find(
+  const separatorLine = [...findLineSpans(text, visibleEnd, footer?.start ?? limit)].find(
     ([start, end]) => isSeparator(text.slice(start, end)) && !isInside(start, invisibleSpans),
-  ) ?? [footer?.start ?? (mayHaveFooter ? visibleEnd : limit)];
+  );
+  const endWithoutSeparator = footer?.start ?? (mayHaveFooter ? visibleEnd : limit);
+  const separator = separatorLine?.[0] ?? endWithoutSeparator;
   const end = findContentEnd(text, visibleEnd, separator, otherSpans);
   return { span: { start: heading.start, end }, limit, commentedEntries, footer };
 }
@@ -200,7 +213,9 @@ export function findHeadingExtent(
 export interface EntryBounds extends EntryExtent {
   /** Text inside the span that isn't part of the entry. Sorted. */
   readonly excludedSpans: readonly Span[];
-  /** Text inside the span that deleting the entry must leave: the excluded spans, and definitions that others use too. */
+  /**
+   * Text inside the span that deleting the entry must leave: the excluded spans, and definitions that others use too.
+   */
   readonly keptSpans: readonly Span[];
   /** The definitions outside the span that the entry uses, in file order. */
   readonly borrowedDefinitions: readonly Span[];
@@ -220,6 +235,7 @@ function createResolver(
     new Map(candidates.toReversed().map((definition) => [definition.label, definition]));
   const looseDefinitions = mapByLabel(definitions.filter(({ start }) => !isInside(start, entrySpans)));
   const allDefinitions = mapByLabel(definitions);
+
   return (ownReferences: readonly LinkReference[], ownRange: Span): ReadonlySet<LinkDefinition> => {
     const ownDefinitions = mapByLabel(filterWithinSpan(definitions, ownRange));
     const usedDefinitions = new Set<LinkDefinition>();
@@ -258,12 +274,15 @@ export function findEntryBounds(
   const commentedEntries = extents.flatMap((extent) => extent.commentedEntries);
   if (allDefinitions.length === 0 && commentedEntries.length === 0)
     return extents.map((extent) => ({ excludedSpans: [], keptSpans: [], borrowedDefinitions: [], ...extent }));
+
   const isVisible = ({ start }: Span): boolean => !isInside(start, commentedEntries);
   const definitions = allDefinitions.filter(isVisible);
   const references =
     definitions.length === 0 ? [] : findLinkReferences(text, outline.blocks, definitions).filter(isVisible);
   const resolve = createResolver(extents, definitions, references);
+
   const entrySpans = extents.map(({ span }) => span);
+  // The references outside all entries get the index -1.
   const referencesByEntry = groupBy(
     references.filter(({ start }) => !isInside(start, definitions)),
     ({ start }) => (isInside(start, entrySpans) ? findFirstIndexFrom(entrySpans, start + 1) - 1 : -1),
@@ -271,6 +290,7 @@ export function findEntryBounds(
   const usedDefinitions = extents.map(({ span, limit }, index) =>
     resolve(referencesByEntry.get(index) ?? [], { start: span.start, end: limit }),
   );
+
   const listBorrowed = ({ span }: EntryExtent, index: number): LinkDefinition[] =>
     [...(usedDefinitions[index] ?? [])]
       .filter(({ start }) => !isInside(start, [span]))
@@ -279,7 +299,9 @@ export function findEntryBounds(
     ...extents.flatMap(listBorrowed),
     ...resolve(referencesByEntry.get(-1) ?? [], { start: 0, end: 0 }),
   ]);
+
   return extents.map((extent, index) => {
+    // A definition in this entry is lent if other text uses it, and foreign if only other text does.
     const lentDefinitions = filterWithinSpan(definitions, extent.span).filter((definition) =>
       usedElsewhere.has(definition),
     );

@@ -48,6 +48,7 @@ function toValidDate(writtenDate: string): string | undefined {
 }
 
 const BOLD_LABEL = buildLabelPattern(String.raw`([^*\n]{1,60}?)`);
+/** Matches `**Status**: Accepted` or `Status: Accepted`, also as a list item. */
 const LABEL = new RegExp(String.raw`^(?:[-*+][ \t]+)?(?:${BOLD_LABEL}|([A-Za-z]{4,20}):(?=[ \t]|$))(.*)$`, 'gm');
 
 /** Returns the labels directly below a heading, with their values. */
@@ -77,6 +78,7 @@ export function findEntryHeadings(text: string, type: EntryType, outline: Outlin
   const entryHeadings: EntryHeading[] = [];
   let currentEntryEnd = 0;
   let daySection: { readonly writtenDate: string; readonly level: number; readonly end: number } | undefined;
+
   for (const [index, heading] of headings.entries()) {
     if (isInside(heading.start, managedRegions)) continue;
     const title = getHeadingText(text, heading);
@@ -84,17 +86,21 @@ export function findEntryHeadings(text: string, type: EntryType, outline: Outlin
     const nextHeading = headings[index + 1];
     const subheading = nextHeading !== undefined && nextHeading.level > heading.level ? nextHeading : undefined;
     const hasFieldBelow = subheading !== undefined && fields.includes(toFieldKey(getHeadingText(text, subheading)));
+
+    // A heading that is only a day isn't an entry. It gives its date to the entries below it.
     const [, headingDay] = DAY_HEADING.exec(title) ?? [];
     if (headingDay !== undefined && subheading !== undefined && !hasFieldBelow && heading.start >= currentEntryEnd) {
       daySection = { writtenDate: headingDay, level: subheading.level, end };
       continue;
     }
+
     const inheritedDate =
       daySection !== undefined && heading.start < daySection.end && heading.level === daySection.level
         ? daySection.writtenDate
         : undefined;
     const [datePrefix = '', bracketedDate, bareDate = inheritedDate] = DATE_PREFIX.exec(title) ?? [];
     if (heading.start < currentEntryEnd && (heading.level !== 2 || bracketedDate === undefined)) continue;
+
     const writtenDate = bracketedDate ?? bareDate;
     let date = writtenDate === undefined ? undefined : toValidDate(writtenDate);
     if (writtenDate === undefined) {
@@ -103,6 +109,7 @@ export function findEntryHeadings(text: string, type: EntryType, outline: Outlin
       const labeledDate = findDate(labels.get('date') ?? '');
       date = labeledDate?.alternativeDay === undefined ? labeledDate?.day : undefined;
     }
+
     const previousEntry = entryHeadings.at(-1);
     // A nested entry ends the enclosing `# [date] Title` entry.
     if (previousEntry !== undefined && previousEntry.end > heading.start)

@@ -29,12 +29,12 @@ import { separateTags } from './tags';
  */
 const CONTROL_CHARACTERS = /[\u0000-\u0008\u000B\u000C\u000E-\u001F\u007F-\u009F\u2028\u2029]/g;
 
-/** Node.js doesn't know the form with colons, such as `38:5:196`. */
+/** Matches a terminal's color code. `stripVTControlCharacters` misses the form with colons, such as `38:5:196`. */
 const COLOR_CODE = /\u001B\[[\d:;]*m/g;
 
 export const hasColorCodes = (text: string): boolean => text.includes('\u001B');
 
-/** Removing only the control character would leave the rest of a code, such as `[31m`, in the text. */
+/** Removes whole codes. Removing only the escape character would leave the rest, such as `[31m`, in the text. */
 export const removeColorCodes = (text: string): string =>
   hasColorCodes(text) ? stripVTControlCharacters(text.replaceAll(COLOR_CODE, '')) : text;
 
@@ -50,6 +50,7 @@ interface GivenText extends Pick<EntryInput, 'title' | 'body'> {
 export const losesColorCodes = ({ title, body = '', fields = {}, source }: GivenText): boolean =>
   [title, body, source?.text ?? '', ...Object.values(fields)].some(hasColorCodes);
 
+/** Removes color codes and control characters, and normalizes line endings and surrounding whitespace. */
 export const cleanText = (text: string): string =>
   normalizeContent(toLf(removeColorCodes(text).toWellFormed()).replaceAll(CONTROL_CHARACTERS, ''));
 
@@ -84,10 +85,12 @@ export function parseContent(
   return { title, fields: Object.fromEntries(fields), body: emptyToUndefined(introduction) };
 }
 
+const BLANK_LINE_OR_RULE = /^[ \t]*(?:-[ \t]*-[ \t]*-[-\t ]*)?$/;
+
 /** Strips trailing horizontal rules, which would be parsed as entry separators. */
 function stripTrailingRules(text: string): string {
   const lines = text.split('\n');
-  while (lines.length > 1 && /^[ \t]*(?:-[ \t]*-[ \t]*-[-\t ]*)?$/.test(lines.at(-1) ?? '')) lines.pop();
+  while (lines.length > 1 && BLANK_LINE_OR_RULE.test(lines.at(-1) ?? '')) lines.pop();
   return lines.join('\n').trimEnd();
 }
 
@@ -116,6 +119,10 @@ const createInvalidError = (message: string): HubError => new HubError('invalid'
 /** Formats a field name for error messages, such as `--context` in the CLI. */
 export type FieldLabel = (field: string) => string;
 
+/**
+ * Rejects Markdown that would end the entry early, or hide part of it or of the file.
+ * @param textName names the field or body in the message
+ */
 function checkText(textName: string, text: string, type: EntryType): void {
   const blocks = scanBlocks(text);
   if (hasHeadingEntries(type)) {
@@ -128,12 +135,14 @@ function checkText(textName: string, text: string, type: EntryType): void {
         `The ${textName} contains the heading "${line}", which would end the entry. Use ### or deeper.`,
       );
     }
+
     const [commentedEntry] = findCommentedOutEntries(text, { start: 0, end: text.length }, blocks);
     if (commentedEntry !== undefined) {
       throw createInvalidError(
         `The ${textName} has a comment with a heading in it, which counts as another, commented-out entry. Remove the comment, or the heading's "#" marks.`,
       );
     }
+
     const marker = blocks.find((block) => parseRegionMarker(block, text) !== undefined);
     if (marker !== undefined) {
       const line = text.slice(marker.start, marker.end);
@@ -144,6 +153,7 @@ function checkText(textName: string, text: string, type: EntryType): void {
   } else if (findCommentedOutItems(text, { start: 0, end: text.length }, blocks).length > 0) {
     throw createInvalidError(`The ${textName} has a commented-out list item, which wouldn't be shared. Remove it.`);
   }
+
   const unclosedBlock = blocks.find((block) => isOpaque(block) && !block.isClosed);
   if (unclosedBlock === undefined) return;
   const blockName = unclosedBlock.kind === 'code' ? 'code fence' : 'HTML comment or tag';
@@ -157,23 +167,37 @@ export function readInputParts<D extends Pick<EntryInput, 'type' | 'fields' | 'b
   return { ...input, body, fields: { ...fields, ...input.fields } };
 }
 
+/** Finds a field whose value is a placeholder, such as "TBD". */
+function findPlaceholderField(input: EntryInput, parts: EntryInput): readonly [string, string] | undefined {
+  return Object.entries(parts.fields).find(([name, value]) => {
+    if (Object.hasOwn(input.fields, name)) return isPlaceholder(value);
+
+    // This field is part of a whole text. An empty label there introduces other labels, and under the author's own
+    // label, as in "**Cons**: none", a short answer is fine.
+    if (value.trim() === '' || !getTypeInfo(input.type).fields.includes(name)) return false;
+    if (!isPlaceholder(value)) return false;
+    // "Pending" looks like a placeholder, but is a real status.
+    return name !== 'status' || classifyStatusText(value) === undefined;
+  });
+}
+
+/**
+ * Checks that an input has a title and, for a decision or learning, a sentence, and that neither is a placeholder.
+ * @throws HubError `invalid`
+ */
 export function checkCompleteness(input: EntryInput, formatLabel: FieldLabel): void {
   const parts = readInputParts(input);
   const { type, title, section } = parts;
-  // Under a label of the author's own, as in "**Cons**: none", a short answer is meant. An empty label introduces those.
-  const fields = Object.entries(parts.fields).filter(
-    ([name, value]) =>
-      Object.hasOwn(input.fields, name) || (value.trim() !== '' && getTypeInfo(type).fields.includes(name)),
-  );
-  // In a document, "Pending" is a status like any other.
-  const isStatedStatus = (key: string, text: string): boolean =>
-    key === 'status' && !Object.hasOwn(input.fields, key) && classifyStatusText(text) !== undefined;
   if (title === '') throw createInvalidError(`A ${type} needs a title.`);
   if (isPlaceholder(getParsedTitle(input)))
     throw createInvalidError(`A ${type} needs a meaningful title, not "${title}".`);
-  const [name, value = ''] = fields.find(([key, text]) => isPlaceholder(text) && !isStatedStatus(key, text)) ?? [];
-  if (name !== undefined)
+
+  const placeholderField = findPlaceholderField(input, parts);
+  if (placeholderField !== undefined) {
+    const [name, value] = placeholderField;
     throw createInvalidError(`${formatLabel(name)} is a placeholder ("${value}"). Write a sentence.`);
+  }
+
   if (!hasExplanation(parts)) {
     const fieldList = getTypeInfo(type).requiredFields.map(formatLabel).join(', ');
     throw createInvalidError(
@@ -200,6 +224,7 @@ export function checkInputStructure(input: EntryInput, formatLabel = formatField
     throw createInvalidError(`${formatLabel('id')} must be 1 to ${MAX_ID_LENGTH} characters from A-Z a-z 0-9 . _ : -`);
   }
   if (title === '') throw createInvalidError(`A ${type} needs a title.`);
+
   for (const [field, value] of Object.entries(fields)) {
     if (!hasHeadingEntries(type) || !isFieldName(field)) {
       const validFields = getTypeInfo(type).fields.map(formatLabel).join(', ') || 'none';
@@ -208,6 +233,7 @@ export function checkInputStructure(input: EntryInput, formatLabel = formatField
     checkText(formatLabel(field), value, type);
   }
   if (body !== undefined) checkText('text', body, type);
+
   if (priority === undefined) return;
   const priorityTag =
     type === 'task' ? separateTags(title).tags.find((candidateTag) => candidateTag.startsWith('priority:')) : undefined;
@@ -221,11 +247,12 @@ export function checkInputStructure(input: EntryInput, formatLabel = formatField
   }
 }
 
-/** Checks that every line would be read back as part of the entry. A task's tags are meant to stay behind. */
+/** Checks that every line would be read back as part of the entry. */
 function checkNothingIsLost(input: EntryInput): void {
   const { type, body = '', fields } = input;
   const [entry] = parseContext(type, renderInput(input)).entries;
   if (entry === undefined) return;
+
   const contentLines = new Set(entry.content.split('\n').map((line) => line.trim()));
   const paragraphs = [body, ...Object.entries(fields).map(([name, value]) => renderField(name, value))];
   const text = removeReferenceTitles(paragraphs.join('\n\n'));
@@ -233,6 +260,7 @@ function checkNothingIsLost(input: EntryInput): void {
   for (const [start, end] of findLineSpans(text)) {
     const line = text.slice(start, end).trim();
     if (line === '' || isSeparator(line) || contentLines.has(line)) continue;
+    // A task's line may differ because its tags stay in the file, which is intended everywhere but in code.
     if (type === 'task' && !isInside(end - 1, codeBlocks)) continue;
     const advice = type === 'task' ? 'Put it in a ``` code block.' : 'Move it above the last "---", or remove it.';
     throw createInvalidError(`The line "${line}" wouldn't be read as part of the ${type}. ${advice}`);
@@ -276,10 +304,12 @@ export function copyEntryToInput(entry: UntrustedEntry, localIdentity: Pick<Entr
   const { type, content, origin, client, sequence, timestamp } = entry;
   const { title, body = '' } = splitContent(stripAllComments(removeInvisible(content)));
   const provenance = `${origin} #${sequence} (${client.replace(/@.*/, '')}, ${timestamp.slice(0, 10)})`;
+
   // Drop any existing "Copied from" field, which could be forged.
   const ownText = replaceFields(body, readBodyFields(type, body), ({ key }) =>
     key === COPIED_FROM_FIELD ? '' : undefined,
   );
+
   const copiedParts = hasHeadingEntries(type)
     ? { fields: { [COPIED_FROM_FIELD]: provenance }, body: ownText, isWholeText: true }
     : { fields: {}, body: `${renderField(COPIED_FROM_FIELD, provenance)}\n\n${body}` };

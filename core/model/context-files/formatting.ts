@@ -5,20 +5,25 @@ import { BACKTICK_FENCE, splitFence } from '../../base/code-fence';
 import { removeReferenceTitles } from '../fields/reference-titles';
 import { toLf } from './fields';
 
+/** Writes each construct outside code blocks in one fixed way. */
 const normalizeProse = (text: string): string =>
   text
+    // Quote markers, which move when lines are wrapped.
     .replaceAll(/^(?:[ \t]*>)+/gm, '')
+    // Horizontal rules, bullets and list numbers.
     .replaceAll(/^[ \t]*[-*_](?:[ \t]*[-*_]){2,}[ \t]*$/gm, '---')
     .replaceAll(/^[ \t]*[-*+][ \t]+/gm, '- ')
     .replaceAll(/^[ \t]*\d{1,9}[.)][ \t]+/gm, '1. ')
+    // The angle brackets around a URL.
     .replaceAll(/<(https?:[^\s<>]+)>/g, '$1')
-    // The title of a link.
+    // The quotes around a link's title.
     .replaceAll(/(?<=\s)'([^'\n]{0,200})'\)/g, '"$1")')
-    // Code spans are matched first, so that their content stays as it is.
+    // Escapes are dropped, and `_` becomes `*`. Code spans are matched first, so that their content stays as it is.
     .replaceAll(
       /(`[^`]+`)|\\([^\w\s]|_)|_/g,
       (_, code?: string, escapedCharacter?: string) => code ?? (escapedCharacter ?? '_').replace('_', '*'),
     )
+    // Line wrapping, and then a table's padding and the dashes below its header.
     .replaceAll(/\s+/g, ' ')
     .replaceAll(/ ?\| ?/g, '|')
     .replaceAll(/\|:?-+:?(?=\|)/g, '|-')
@@ -33,15 +38,17 @@ function normalizeFenceLine(line: string): string {
   return info === undefined ? line : BACKTICK_FENCE + info.trimStart();
 }
 
-/** In other languages, indentation can be significant, so only the fence and trailing spaces count as formatting. */
+/** Removes what a formatter would change in a code block, which depends on its language. */
 function normalizeCode(text: string): string {
   const lines = text.split('\n').map((line) => normalizeFenceLine(line.trimEnd()));
   const [firstLine = ''] = lines;
   const language = firstLine.startsWith(BACKTICK_FENCE) ? firstLine.slice(BACKTICK_FENCE.length) : '';
+
   if (FORMATTED_LANGUAGE.test(language)) return lines.join('').replaceAll(/[\s'";,()]/g, '');
-  return (YAML_LANGUAGE.test(language) ? lines.map((line) => line.replaceAll(/(?<=\S) +|['"]/g, '')) : lines).join(
-    '\n',
-  );
+  // In YAML, quotes and the spaces within a line are formatting, but indentation isn't.
+  if (YAML_LANGUAGE.test(language)) return lines.map((line) => line.replaceAll(/(?<=\S) +|['"]/g, '')).join('\n');
+  // In other languages, any space may be significant, except at the end of a line.
+  return lines.join('\n');
 }
 
 /**
@@ -50,7 +57,7 @@ function normalizeCode(text: string): string {
  * for comparing and hashing.
  */
 export function removeFormatting(markdown: string): string {
-  // Version 0.6.0 and earlier share the titles.
+  // Version 0.6.0 and earlier shared references to other entries with their titles, and later ones without.
   const text = removeReferenceTitles(toLf(markdown));
   const parts: string[] = [];
   let offset = 0;

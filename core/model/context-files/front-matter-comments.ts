@@ -1,14 +1,19 @@
-/** Removes the comments from front matter. It goes by lines, because front matter is often invalid. Runs in linear time. */
+/**
+ * Removes the comments from front matter. It goes by lines, because front matter is often invalid. Runs in linear time.
+ */
 
 import { LEADING_COMMENTS, splitFrontMatter } from './front-matter';
 
 /** Matches what precedes a line's value: its indent and dashes, and its name. */
 const VALUE_START = /^(\s*(?:- +)*)((?:"[^"]*"|'[^']*'|[^\s"'#:=[{][^#:=]{0,100}?) *[:=：](?!\/\/))?\s*/;
+/** Matches a value such as `|` or `>-`, which starts a block of text on the next line. */
 const BLOCK_TEXT = /^(?:[&!]\S+ +)?[|>][-+\d]{0,2}$/;
-/** A quote opens a string only at the start of a value, or of an item in brackets. */
+/**
+ * Matches a `#` or an opening quote. A quote opens a string only at the start of a value, or of an item in brackets.
+ */
 const STRING_OR_HASH = /(?<=^|[[{,:=] {0,9})(?:"""|'''|["'])|#/g;
 
-/** @returns the offset after the closing quote, or -1 */
+/** Returns the offset after a string's closing quote, or -1. Single quotes are escaped by doubling them. */
 function findStringEnd(text: string, start: number, quote: string): number {
   for (let offset = start; offset < text.length; offset++) {
     const isEscape = quote === "'" ? text.startsWith("''", offset) : quote.startsWith('"') && text[offset] === '\\';
@@ -18,7 +23,10 @@ function findStringEnd(text: string, start: number, quote: string): number {
   return -1;
 }
 
-/** Like `protectHashes`, this takes `#31` for an issue, and `#word` in a title or description for text. */
+/**
+ * Whether the `#` at an offset starts a comment. To YAML, it does after any space. But authors mean `#31` as an issue's
+ * number, and `#word` in a title or description as text, so those stay, as they do in `protectHashes`.
+ */
 function startsYamlComment(value: string, offset: number, name: string): boolean {
   if (!/\s/.test(value[offset - 1] ?? ' ')) return false;
   const textStart = /^(?:title|description)\b/i.test(name) ? /[^\s#]/ : /\d/;
@@ -42,7 +50,9 @@ function scanValue(value: string, name: string, isToml: boolean): { end: number;
   return { end: value.length };
 }
 
+/** Drops the lines that are comments, and cuts the comments off the others. */
 function removeComments(lines: readonly string[], isToml: boolean): string[] {
+  /** The quote of a string that continues from the previous line, or an empty string. */
   let quote = '';
   /** In a block of text, the indent that its lines have at least. */
   let textIndent = Infinity;
@@ -84,7 +94,7 @@ function isProse(lines: readonly string[], body: string): boolean {
 }
 
 /**
- * Front matter that has nothing but comments is removed as a whole.
+ * Returns the page without the comments in its front matter. If that has nothing else, it is removed as a whole.
  * @param text with LF line endings
  */
 export function removeFrontMatterComments(text: string): string {
@@ -98,6 +108,6 @@ export function removeFrontMatterComments(text: string): string {
   if (settings.trim() === '') return header === '' ? body : `${header}\n${body}`;
 
   const start = text.indexOf(frontMatter, header.length);
-  // Pages take an opening line with a blank line below it for a horizontal rule.
+  // Drop blank lines at the top, because a `---` with a blank line below it would be shown as a horizontal rule.
   return text.slice(0, start) + settings.replace(/^\s*\n/, '') + text.slice(start + frontMatter.length);
 }

@@ -12,17 +12,28 @@ export interface PageParts {
   readonly body: string;
 }
 
+/** Matches `name: value` or `name = value`. */
 const FIELD = /^["']?([\w-]+)["']? ?[:=：](.*)$/;
+/** Matches a value in double or single quotes. */
 const QUOTED = /^(?:"(.*?)(?<!\\)"|'(.*?)'(?= |$))/;
+/** Matches a line that continues a value: an indented one, a list item, or a closing bracket. */
+const CONTINUATION = /^(?:\s|- |\])/;
 export const MAX_VALUE_LENGTH = 2_000;
 
+/** Reads one value, without its quotes or a trailing comment. `null` and `~` are empty. */
 function readScalar(text: string): string {
-  const [, double, single] = QUOTED.exec(text) ?? [];
-  const plain = text.replace(/(?:^| )#(?: .*|$)/, '').trim();
-  return double?.replaceAll('\\"', '"') ?? single?.replaceAll("''", "'") ?? (/^(?:null|~)$/i.test(plain) ? '' : plain);
+  const [, doubleQuoted, singleQuoted] = QUOTED.exec(text) ?? [];
+  if (doubleQuoted !== undefined) return doubleQuoted.replaceAll('\\"', '"');
+  if (singleQuoted !== undefined) return singleQuoted.replaceAll("''", "'");
+
+  const withoutComment = text.replace(/(?:^| )#(?: .*|$)/, '').trim();
+  return /^(?:null|~)$/i.test(withoutComment) ? '' : withoutComment;
 }
 
-/** @param lines the rest of the field's line, and the lines that continue it */
+/**
+ * Reads a field's value: a list with one item per line, a block of text (`|` or `>`), a list in brackets, or one value.
+ * @param lines the rest of the field's line, and the lines that continue it
+ */
 function readValue([first = '', ...others]: readonly string[]): string {
   if (first === '') {
     const itemLines = others.filter((line) => line.startsWith('- '));
@@ -42,13 +53,13 @@ function readFields(frontMatter: string, isToml: boolean): ReadonlyMap<string, s
   const linesByName = new Map<string, string[]>();
   let lines: string[] = [];
   for (const line of frontMatter.split('\n')) {
-    // What follows belongs to a table.
+    // Below a table's header, such as `[params]`, no field is at the top level.
     if (isToml && /^\[[\w."[-]+\]/.test(line)) break;
     const [, name, rest = ''] = FIELD.exec(line.slice(indent)) ?? [];
     if (name !== undefined) {
       lines = [rest.trim()];
       linesByName.set(name.toLowerCase(), lines);
-    } else if (/^(?:\s|- |\])/.test(line)) lines.push(line.trim());
+    } else if (CONTINUATION.test(line)) lines.push(line.trim());
   }
   return new Map([...linesByName].map(([name, valueLines]) => [name, readValue(valueLines)]));
 }
@@ -58,6 +69,7 @@ function splitJsonFields(text: string): PageParts | undefined {
   const [json = ''] = /^\{(?:.*\}$|[^]*?\n\}$)/my.exec(text) ?? [];
   const values = tryParseJson(json);
   if (typeof values !== 'object' || values === null) return undefined;
+
   const toText = (value: unknown): string =>
     [value]
       .flat()
@@ -67,7 +79,10 @@ function splitJsonFields(text: string): PageParts | undefined {
   return { fields: new Map(fields), body: text.slice(json.length) };
 }
 
-/** @param text with LF line ends */
+/**
+ * Splits a page into its front matter's fields and its body.
+ * @param text with LF line ends
+ */
 export function splitPageByLines(text: string): PageParts {
   const [comments = ''] = LEADING_COMMENTS.exec(text) ?? [];
   const rest = text.slice(comments.length).trimStart();

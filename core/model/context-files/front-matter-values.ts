@@ -8,10 +8,13 @@ export type FrontMatterValues = Readonly<Record<string, unknown>>;
 
 /** The YAML parser is recursive, and running out of stack inside it can abort the process. */
 const MAX_DEPTH = 300;
-/** The parser searches the document for each alias. If there are more, they are read as text. */
+/** The parser searches the whole document for each alias, so front matter with more than this isn't parsed. */
 const MAX_ALIASES = 100;
 
-/** Goes by an upper bound for the nesting depth. Each level takes a bracket, an indicator or more indentation. */
+/**
+ * Whether YAML may be nested too deeply to parse. This overestimates the depth: each level needs a bracket, an
+ * indicator such as `- `, or more indentation, so it counts all of those.
+ */
 export function isTooDeep(frontMatter: string): boolean {
   const estimateLineDepth = (line: string): number => line.search(/\S/) + line.split(/[-?:]\s/).length;
   const lineDepth = frontMatter.split('\n').reduce((maxDepth, line) => Math.max(maxDepth, estimateLineDepth(line)), 0);
@@ -22,7 +25,7 @@ export const isMapping = (value: unknown): value is FrontMatterValues =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /**
- * The caller must check {@link isTooDeep} first.
+ * Parses YAML. The caller must check {@link isTooDeep} first.
  * @param merge whether `<<` adds the fields of another mapping
  * @returns undefined if the text is invalid, and null if it is valid but isn't a mapping
  */
@@ -30,17 +33,19 @@ export function parseYamlValues(frontMatter: string, merge = false): FrontMatter
   try {
     const document = parseYaml(frontMatter, { logLevel: 'error', merge });
     if (document.errors.length > 0) return undefined;
+
     let aliasCount = 0;
     visit(document, {
       Alias() {
         aliasCount++;
       },
-      // As numbers, the version 1.10 and the ticket 0123 would each lose a zero.
+      // Keep a value as it was written if converting changes it. As numbers, 1.10 and 0123 would each lose a zero.
       Scalar(_key, node) {
         if (node.value !== null && JSON.stringify(node.value) !== node.source) node.value = node.source;
       },
     });
     if (aliasCount > MAX_ALIASES) return undefined;
+
     const values: unknown = document.toJS();
     return isMapping(values) ? values : null;
   } catch {

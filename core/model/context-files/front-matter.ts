@@ -5,7 +5,7 @@
 const YAML_DELIMITER = '---';
 const TOML_DELIMITER = '+++';
 const YAML_END = /^(?:-{3,}|\.{3})$/;
-/** A license or a linter's directive can stand above the front matter. */
+/** Matches the HTML comments above the front matter, such as a license or a linter's directive. */
 export const LEADING_COMMENTS = /^(?:\s*<!--[^]*?-->){1,9}/;
 
 /** The lines between the delimiters, as indexes. */
@@ -69,6 +69,7 @@ export function findLooseFrontMatter(lines: readonly string[], startIndex: numbe
 }
 
 /**
+ * Splits a page into its YAML or TOML front matter and its body.
  * @param text with LF line endings
  * @returns undefined unless the text starts with complete front matter
  */
@@ -77,6 +78,7 @@ export function splitFrontMatter(text: string): FrontMatterParts | undefined {
   const delimiter = isToml ? TOML_DELIMITER : YAML_DELIMITER;
   const lines = text.split('\n');
   const start = findFrontMatter(lines, delimiter)?.start;
+
   // The first line never closes the front matter, so that a doubled opening line does no harm.
   const isClosingLine = (line: string): boolean => (isToml ? line === delimiter : YAML_END.test(line));
   const end = start === undefined ? undefined : findLine(lines, start + 1, isClosingLine);

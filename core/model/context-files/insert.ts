@@ -111,6 +111,7 @@ function insertBelowEntry(
   return createInsertion(text, end, SEPARATOR + closeEntry(type, markdown, text.slice(0, end), text.slice(end)));
 }
 
+/** Inserts each decision or learning above the first entry that is older. */
 function insertHeadingEntries(
   text: string,
   type: EntryType,
@@ -132,6 +133,7 @@ function insertHeadingEntries(
     }
     return entries[index]?.heading;
   });
+
   return [...inputsByNextHeading].map(([olderHeading, groupInputs]) => {
     const markdown = groupInputs.map((input) => renderInput(input)).join(SEPARATOR);
     if (olderHeading === undefined && lastHeading !== undefined)
@@ -170,13 +172,16 @@ function mapSectionsByTitle(
   return headingsByTitle;
 }
 
+/** Whether a list has blank lines between its items, judging by the last two. */
 function isLooseList(text: string, items: readonly ItemBlock[]): boolean {
   const [previousItem, lastItem] = items.slice(-2);
   if (previousItem === undefined || lastItem === undefined) return false;
   return /(?:\r\n|\n|\r(?!\n))[ \t]*[\r\n]/.test(text.slice(previousItem.end, lastItem.start));
 }
 
-/** Renders list items. An item with several paragraphs is followed by a blank line, so that it's clear where it ends. */
+/**
+ * Renders list items. An item with several paragraphs is followed by a blank line, so that it's clear where it ends.
+ */
 function renderList(inputs: readonly EntryInput[], bullet = '-', separator = '\n'): string {
   const getGapAfter = (previousInput?: EntryInput): string => {
     if (previousInput === undefined) return '';
@@ -199,12 +204,14 @@ function insertIntoSection(
   const sectionBlocks = filterWithinSpan(blocks, { start: heading.start + 1, end });
   const topLevelBlocks = sectionBlocks.filter(({ start, depth }) => depth === 0 && !isInside(start, managedRegions));
   const items = topLevelBlocks.filter((block): block is ItemBlock => block.kind === 'item' && !block.isOrdered);
+
   const lastItem = items.at(-1);
   if (lastItem !== undefined) {
     const separator = isLooseList(text, items) ? '\n\n' : '\n';
     const bullet = text.charAt(lastItem.start);
     return createInsertion(text, lastItem.end, separator + renderList(inputs, bullet, separator));
   }
+
   // Insert below the section's introduction and above any trailing rule.
   const introduction = topLevelBlocks.findLast(({ kind }) => kind !== 'rule') ?? heading;
   assertNoUnclosedBlock(text, [introduction]);
@@ -229,11 +236,13 @@ function insertSections(
   return createInsertion(text, indexHeading.start, `${getGapBefore(text, indexHeading.start)}${markdown}\n\n`);
 }
 
+/** Inserts each convention or task at the end of its section, and creates the sections that are missing. */
 function insertBullets(text: string, type: EntryType, inputs: readonly EntryInput[], outline: Outline): Splice[] {
   const inputsBySection = groupBy(inputs, ({ section = DEFAULT_SECTION }) => {
     if (!isIndexSection(section)) return toTitleKey(section);
     throw new HubError('invalid', `"${section}" is the file's table of contents. Choose a different section.`);
   });
+
   const headings = listUnmanagedHeadings(outline);
   const headingsByTitle = mapSectionsByTitle(text, type, headings);
   const splices: Splice[] = [];
@@ -246,6 +255,7 @@ function insertBullets(text: string, type: EntryType, inputs: readonly EntryInpu
       splices.push(insertIntoSection(text, sectionInputs, heading, end, outline));
     }
   }
+
   // Add new sections last, because other splices may also be at the end of the file.
   if (newSections.length > 0) splices.push(insertSections(text, type, newSections, outline));
   return splices;
@@ -266,6 +276,7 @@ export function insertEntries(
   const splices = usesHeadings
     ? insertHeadingEntries(text, type, inputs, outline)
     : insertBullets(text, type, inputs, outline);
+
   const conflicts = findConflicts(text);
   // Insert above Git conflict markers, because an entry between the markers could be lost when the conflict is
   // resolved.
@@ -302,6 +313,7 @@ export function findTask<T extends IdentifiedTask>(tasks: readonly T[], query: s
     ({ entry }) => entry.title.toLowerCase().includes(normalizedQuery),
     ({ entry }) => normalizedQuery.split(/\s+/).every((word) => entry.title.toLowerCase().includes(word)),
   ];
+
   for (const matcher of normalizedQuery === '' ? [] : matchers) {
     const matchingTasks = tasks.filter(matcher);
     const tasksInOtherState = matchingTasks.filter(({ entry }) => entry.state !== targetState);
@@ -309,11 +321,13 @@ export function findTask<T extends IdentifiedTask>(tasks: readonly T[], query: s
     const [firstCandidate] = candidates;
     if (firstCandidate === undefined) continue;
     if (candidates.length === 1) return firstCandidate;
+
     const lines = candidates.slice(0, MAX_LISTED_TASKS).map(({ id, entry }) => `\n  ${id}  ${entry.title}`);
     if (candidates.length > MAX_LISTED_TASKS) lines.push(`\n  and ${candidates.length - MAX_LISTED_TASKS} more`);
     const message = `${candidates.length} tasks match "${query}". Specify one by ID:`;
     throw new HubError('usage', message + lines.join(''));
   }
+
   throw new HubError(
     'bad_data',
     `No task matches "${query}" in this checkout. Run "ctx list task --local" to see its tasks, or pull the newest commits.`,

@@ -28,7 +28,10 @@ const LINK_DEFINITION = new RegExp(
 );
 const FOOTNOTE_DEFINITION = /\[(\^[^\s[\]]{1,999})\]:(?:[^\r\n]|(?:\r\n|\r(?!\n)|\n)(?![ \t]*\[[^[\]\r\n]+\]:))*/y;
 
-/** A `---` directly below text makes it a heading, but is usually meant as a separator. */
+/**
+ * Returns the text of a paragraph or heading. Headings count, because a `---` directly below a definition turns it into
+ * one, although it is meant as a separator.
+ */
 function getProse(block: MarkdownBlock): Span | undefined {
   if (block.kind === 'heading') return { start: block.textStart, end: block.textEnd };
   return block.kind === 'paragraph' ? block : undefined;
@@ -47,6 +50,7 @@ export function findLinkDefinitions(text: string, blocks: readonly MarkdownBlock
   for (const [index, block] of blocks.entries()) {
     const prose = getProse(block);
     if (prose === undefined || text.charAt(prose.start) !== '[' || !startsLine(text, prose.start)) continue;
+
     const paragraph = text.slice(prose.start, prose.end);
     for (let offset = 0; offset < paragraph.length;) {
       const pattern = paragraph.startsWith('[^', offset) ? FOOTNOTE_DEFINITION : LINK_DEFINITION;
@@ -55,6 +59,7 @@ export function findLinkDefinitions(text: string, blocks: readonly MarkdownBlock
       if (definition === undefined || label.trim() === '') break;
       const start = prose.start + offset;
       offset += definition.length;
+
       // A footnote's other paragraphs are indented, which looks like code.
       const nextBlock = pattern === FOOTNOTE_DEFINITION && offset === paragraph.length ? blocks[index + 1] : undefined;
       const isContinued = nextBlock?.kind === 'code' && !nextBlock.isFenced && nextBlock.depth === block.depth;
@@ -83,9 +88,12 @@ export function findLinkReferences(
   const references: LinkReference[] = [];
   const definitionStarts = new Set(definitions.map(({ start }) => start));
   const linkDefinitions = definitions.filter((definition) => !isFootnote(definition));
-  for (const prose of blocks.flatMap((block) => getProse(block) ?? [])) {
+  for (const block of blocks) {
+    const prose = getProse(block);
+    if (prose === undefined) continue;
     const paragraph = text.slice(prose.start, prose.end);
     if (!paragraph.includes('[')) continue;
+
     const codeSpans = findCodeSpans(paragraph);
     const maskedText = paragraph.replaceAll(/[[\]<]/g, (character, index: number) =>
       isInside(index, codeSpans) ? '`' : character,
@@ -95,6 +103,7 @@ export function findLinkReferences(
       if (first === undefined || definitionStarts.has(start) || isInside(start, linkDefinitions)) continue;
       const isCheckbox = index === 0 && first.length === 1 && BEFORE_CHECKBOX.test(text.slice(start - 2, start));
       if (isCheckbox || (parenthesis !== undefined && !first.startsWith('^'))) continue;
+
       const addReference = (labelStart: number, { length }: string, isShortcut: boolean): void => {
         const label = normalizeLabel(paragraph.slice(labelStart, labelStart + length));
         references.push({ label, start, end: start + match.length, isShortcut });

@@ -1,6 +1,12 @@
 /**
- * Finds the sections that were typed into a decision or learning, but whose heading ends it.
- * The parser reads them as it always has, because the hashes of shared entries depend on that.
+ * Finds the sections that were typed into a decision or learning, but whose heading ends it:
+ *
+ *     ## [2027-01-04] Queue emails
+ *     We send them from a worker.
+ *     ## Rollout        <- a loose section. With `###`, it would be part of the entry.
+ *
+ * Sharing the entry would leave "Rollout" out, so callers warn, or offer to join the two. The parser itself can't
+ * include such sections, because the hashes of shared entries depend on how it has always read them.
  */
 
 import type { HeadingBlock, MarkdownBlock } from '../../base/blocks';
@@ -8,7 +14,7 @@ import { getAt } from '../../base/get-at';
 import { getTypeInfo } from '../entry/entry-types';
 import type { Span } from '../fields/fields';
 import { findDate } from './dates';
-import { findContentEnd, findSeparator, isSeparator, subtractBlocks } from './entry-bounds';
+import { findContentEnd, findLastSeparator, isSeparator, subtractBlocks } from './entry-bounds';
 import { type EntryHeading, findEntryHeadings, hasBracketedDate } from './entry-headings';
 import type { ContextDocument, ContextEntry } from './model';
 import {
@@ -27,7 +33,7 @@ export interface LooseSection {
   readonly heading: HeadingBlock;
   /** The end of its text, above any separator. */
   readonly end: number;
-  /** The parts of it that the parser reads as entries, because it was typed above some of the entry's fields. */
+  /** The entries that the parser finds in it, which happens if it was typed above some of the entry's fields. */
   readonly entries: readonly ContextEntry[];
 }
 
@@ -65,7 +71,7 @@ function findClosingSeparator(text: string, range: Span, outline: Outline, isLas
     const contentEnd = findContentEnd(text, range.start, lastBlock.end);
     if (listLines(text, { start: contentEnd, end: lastBlock.end }).some(isSeparator)) return contentEnd;
   }
-  return isLast ? blocks.flatMap((block) => findSeparator(text, block) ?? []).at(-1) : undefined;
+  return isLast ? findLastSeparator(text, blocks) : undefined;
 }
 
 /** Whether a heading starts something of its own, such as a table of contents or an entry that has lost its date. */
@@ -90,6 +96,7 @@ interface TextBetweenEntries {
   readonly unreadTitle?: string | undefined;
 }
 
+/** Reads the headings between an entry and the next one, up to a `---` or a heading that starts something else. */
 function readSections(
   text: string,
   own: EntryHeading,
@@ -104,14 +111,17 @@ function readSections(
   for (const [index, heading] of headings.entries()) {
     const range = { start: heading.end, end: headings[index + 1]?.start ?? limit };
     const separator = findClosingSeparator(text, range, outline, next === undefined);
-    // Its heading groups the entries below it, or joining it would swallow them.
+
+    // A heading directly above deeper entries, such as `# 2026`, groups them. Joining it would swallow those entries.
     const groupLevel = separator === undefined ? heading.level : own.heading.level;
     const isGroup = range.end === limit && next !== undefined && next.heading.level > groupLevel;
+
     const title = getHeadingText(text, heading);
     const end = findContentEnd(text, heading.end, separator ?? range.end);
     const unreadTitle = end > heading.end && !isInside(heading.start, outline.managedRegions) ? title : undefined;
     if (standsAlone(text, heading, range.end, outline)) return { sections, reachesNext: false, unreadTitle };
     if (isGroup) return { sections, reachesNext: separator === undefined, unreadTitle };
+
     sections.push({ title, heading, end });
     if (separator !== undefined) return { sections, reachesNext: false };
   }
@@ -125,14 +135,17 @@ function listFieldPositions({ type, fields }: ContextEntry): number[] {
 }
 
 /**
- * Whether an undated entry has only the remaining fields of the one above it.
+ * Whether an undated entry is really the rest of the one above it, because it has only the fields that come later in
+ * the template. That happens when a section is typed between an entry's `Context` and its `Decision`.
  * @param earlierPositions see {@link listFieldPositions}
  */
 function continuesFields(earlierPositions: readonly number[], entry: ContextEntry, text: string): boolean {
   const positions = listFieldPositions(entry);
   if (entry.id !== undefined || positions.length === 0) return false;
+
   // ctx writes a sentence above the fields, so a section that is typed below the sentence gets all of them.
   if (earlierPositions.length === 0) return text.slice(entry.titleSpan.end, entry.fields[0]?.span.start).trim() !== '';
+
   const lastPosition = earlierPositions.reduce((last, position) => Math.max(last, position));
   const hasOnlyStatus = getTypeInfo(entry.type).fields[lastPosition] === 'status';
   return !hasOnlyStatus && positions.every((position) => position > lastPosition);
@@ -149,6 +162,7 @@ function findSplitCause(
   isMarked: boolean,
 ): SplitOffTitle['cause'] {
   if (next.writtenDate === undefined) return isMarked ? 'fields' : undefined;
+
   const ownTitle = getHeadingText(text, own.heading);
   const nextTitle = getHeadingText(text, next.heading);
   // ctx puts an entry's date in brackets, but some files have a style of their own.
@@ -156,6 +170,7 @@ function findSplitCause(
   return hasBareDate(nextTitle) && !hasBareDate(ownTitle) ? 'date' : undefined;
 }
 
+/** Reads what follows the entry at an index. `entries` and `entryHeadings` are in the same order. */
 function readTail(
   text: string,
   entries: readonly ContextEntry[],
@@ -167,9 +182,10 @@ function readTail(
   const isUndated = (position: number): boolean =>
     position < entries.length && getAt(entryHeadings, position).writtenDate === undefined;
   const entry = getAt(entries, index);
-  // Among headings that have neither a date nor an ID, no section stands out.
+  // If the entry's own heading has neither a date nor an ID, a section can't be told from the next entry.
   const isMarked = own.writtenDate !== undefined || entry.id !== undefined;
   const canJoin = isMarked && own.heading.level < MAX_LEVEL;
+
   const parts = [entry];
   let nextIndex = index + 1;
   while (
@@ -178,6 +194,7 @@ function readTail(
     continuesFields(parts.flatMap(listFieldPositions), getAt(entries, nextIndex), text)
   )
     parts.push(getAt(entries, nextIndex++));
+
   const next = entryHeadings[nextIndex];
   const nextEntry = entries[nextIndex];
   const { sections, reachesNext, unreadTitle } = readSections(text, own, next, outline);
@@ -189,6 +206,7 @@ function readTail(
     const cause = findSplitCause(text, own, next, isMarked);
     return cause && { text: getHeadingText(text, next.heading), cause, entry: nextEntry };
   };
+
   const addEntries = (section: Omit<LooseSection, 'entries'>): LooseSection => ({
     ...section,
     entries: parts.filter(({ span }) => section.heading.start <= span.start && span.start < section.end),
@@ -201,7 +219,7 @@ function readTail(
   };
 }
 
-/** Leaves out the entries that have no tail. */
+/** Maps each entry that isn't closed by `---`, and that something may belong to, to that tail. */
 export function findEntryTails(
   { type, entries }: ContextDocument,
   text: string,
@@ -212,10 +230,12 @@ export function findEntryTails(
   for (const [index, own] of entryHeadings.entries()) {
     const entry = entries[index];
     if (entry === undefined) continue;
+
     const gap = { start: entry.span.end, end: own.end };
     const gapBlocks = filterWithinSpan(outline.blocks, gap).filter(isComment);
     const isClosed = subtractBlocks(text, gap, gapBlocks).some((part) => listLines(text, part).some(isSeparator));
     if (isClosed || entry.footer !== undefined) continue;
+
     const tail = readTail(text, entries, entryHeadings, index, outline);
     if (tail.sections.length > 0 || tail.splitOff !== undefined) tails.set(entry, tail);
   }

@@ -21,6 +21,7 @@ interface MergeResult {
 /** Performs a three-way line merge of one entry, adding conflict markers where needed. */
 export type MergeLines = (base: string, ours: string, theirs: string) => MergeResult;
 
+/** The unit of the merge: an entry, or one line outside the entries. */
 interface Piece {
   /** Identifies the piece across all versions of the file. */
   readonly key: string;
@@ -41,6 +42,7 @@ function splitIntoPieces(type: EntryType, text: string): readonly Piece[] {
     countsByLabel.set(label, occurrence);
     pieceSpans.push({ key: `${occurrence} ${label}`, start, end, isEntry });
   };
+
   /**
    * Turns each line outside an entry into a separate piece. This lets both sides add rows to the same index, for
    * example.
@@ -51,6 +53,7 @@ function splitIntoPieces(type: EntryType, text: string): readonly Piece[] {
       if (line.trim() !== '' && !/^\s*---\s*$/.test(line)) addPiece(`text ${line}`, { start, end }, false);
     }
   };
+
   let offset = 0;
   for (const entry of parseContext(type, text).entries) {
     addLinePieces(offset, entry.span.start);
@@ -58,6 +61,7 @@ function splitIntoPieces(type: EntryType, text: string): readonly Piece[] {
     offset = entry.span.end;
   }
   addLinePieces(offset, text.length);
+
   return pieceSpans.map(({ key, start, end, isEntry }, index) => {
     const nextPiece = pieceSpans[index + 1];
     const gap = text.slice(end, nextPiece?.start);
@@ -80,15 +84,18 @@ function mergeTask(base: string, ours: string, theirs: string): string | undefin
   const ourState = getState(ours);
   const theirState = getState(theirs);
   if (getState(base) === undefined || ourState === undefined || theirState === undefined) return undefined;
+
   const state = pickChangedSide(getState(base), ourState, theirState);
   const text = pickChangedSide(removeState(base), removeState(ours), removeState(theirs));
   return state === undefined ? undefined : text?.replace(CHECKBOX, `$1${state}`);
 }
 
-const toDatedEntry = ({ text }: Piece): DatedEntry => ({
-  id: text.split(/[\r\n]+/, 2).flatMap((line) => parseIdComment(line)?.id ?? [])[0],
-  date: parseHeadingDate(text.replace(/^#+ /, '')),
-});
+/** Reads the ID and the date that an entry is sorted by. The ID is in its first or second line. */
+function toDatedEntry({ text }: Piece): DatedEntry {
+  const [firstLine = '', secondLine = ''] = text.split(/[\r\n]+/, 2);
+  const idComment = parseIdComment(firstLine) ?? parseIdComment(secondLine);
+  return { id: idComment?.id, date: parseHeadingDate(text.replace(/^#+ /, '')) };
+}
 
 /**
  * Inserts a new piece after the piece that preceded it on the side that added it. If several new entries follow the
@@ -142,13 +149,19 @@ export function mergeContext(
   const basePieces = indexPieces(versions.base);
   const ourPieces = indexPieces(versions.ours);
   const theirPieces = indexPieces(versions.theirs);
+
+  // A line's text is its key, so an edited line looks deleted and added. Two different edits can't be merged.
   const joinAddedLineKeys = (side: ReadonlyMap<string, Piece>): string =>
-    [...side.values()].flatMap(({ key, isEntry }) => (isEntry || basePieces.has(key) ? [] : [key])).join('\n');
+    [...side.values()]
+      .filter(({ key, isEntry }) => !isEntry && !basePieces.has(key))
+      .map(({ key }) => key)
+      .join('\n');
   const isLineChangedOnBothSides = [...basePieces.values()].some(
     ({ key, isEntry }) => !isEntry && !ourPieces.has(key) && !theirPieces.has(key),
   );
   if (isLineChangedOnBothSides && joinAddedLineKeys(ourPieces) !== joinAddedLineKeys(theirPieces)) return undefined;
 
+  // Start with our pieces, and merge their edits into them.
   const pieces: Piece[] = [];
   let isClean = true;
   for (const piece of ourPieces.values()) {
@@ -159,15 +172,18 @@ export function mergeContext(
       if (basePiece?.text !== piece.text) pieces.push(piece);
       continue;
     }
+
     const versionTexts = [basePiece?.text ?? '', piece.text, theirPiece.text] as const;
     let text = pickChangedSide(basePiece?.text, piece.text, theirPiece.text) ?? mergeTask(...versionTexts);
     if (text === undefined) {
       const lineMerge = mergeLines(...versionTexts);
       isClean &&= lineMerge.isClean;
-      ({ text } = lineMerge);
+      text = lineMerge.text;
     }
     pieces.push({ ...piece, text });
   }
+
+  // Add the pieces that only they have: new ones, and those that they edited and we deleted.
   const isOnlyOurs = ({ key }: Piece): boolean => !basePieces.has(key) && !theirPieces.has(key);
   const keptKeys = new Set(pieces.map(({ key }) => key));
   let previousKey: string | undefined;
@@ -176,6 +192,8 @@ export function mergeContext(
     if (isAdded) insertPiece(pieces, piece, previousKey, isOnlyOurs);
     if (isAdded || keptKeys.has(piece.key)) previousKey = piece.key;
   }
+
+  // Joining pieces can change where an entry ends, so check that each one still reads as it did.
   const text = joinPieces(pieces, [...ourPieces.values()], type);
   const listEntryTexts = (markdown: string): string[] =>
     parseContext(type, markdown).entries.map(({ span }) => markdown.slice(span.start, span.end));

@@ -21,12 +21,13 @@ export function addMetadataFields(input: EntryInput, metadata: MetadataFields): 
   const nonEmptyFields = Object.entries(metadata).filter(([, value]) => value.trim() !== '');
   if (hasHeadingEntries(input.type))
     return { ...input, fields: { ...input.fields, ...Object.fromEntries(nonEmptyFields) } };
+
   const paragraphs = [
     input.body ?? '',
     ...nonEmptyFields.map(([name, value]) => `${renderLabel(name)} ${toLf(value).trim()}`),
   ];
   const body = paragraphs.filter((text) => text !== '').join('\n\n');
-  return { ...input, ...(body === '' ? {} : { body }) };
+  return body === '' ? { ...input } : { ...input, body };
 }
 
 /** Returns the indentation of the text below an entry's first line. */
@@ -42,21 +43,26 @@ export function setMetadataFields(text: string, entry: ContextEntry, metadata: M
   const { type, span } = entry;
   const indent = getBodyIndent(type, text, entry);
   const ownText = text.slice(span.start, span.end);
+
   // Readers get a list item without its indentation. Moving that to the end of each line keeps the lines' offsets.
   const indentedLine = new RegExp(String.raw`^( {0,3}\t| {0,${indent.length}})(.*)`, 'gm');
   const readerText = indent === '' ? ownText : ownText.replaceAll(indentedLine, '$2$1');
   const title = { start: 0, end: entry.titleSpan.end - span.start };
   const { spans, comments } = findLiteralText(ownText);
   const entryText = readEntryText(readerText, { spans: [title, ...spans], comments });
-  return (Object.entries(metadata) as [MetadataFieldName, string][]).flatMap(([key, value]) => {
+
+  const splices: Splice[] = [];
+  for (const [key, value] of Object.entries(metadata) as [MetadataFieldName, string][]) {
     const change = planFieldChange(entryText, key, value, indent);
     const oldValue = removeLabel(ownText.slice(change.span.start, change.span.end)).replace(/^[ \t]+/, '');
     // A status of several lines is a history, which stays below the new one.
-    const history =
-      key === 'status' && value !== '' && /[\r\n]/.test(oldValue.trim()) ? `\n\n${indent}${oldValue}` : '';
+    const keepsHistory = key === 'status' && value !== '' && /[\r\n]/.test(oldValue.trim());
+    const history = keepsHistory ? `\n\n${indent}${oldValue}` : '';
+
     const start = span.start + change.span.start;
     const end = span.start + change.span.end;
     const newText = toLf(change.text + history).replaceAll('\n', detectLineEnding(text));
-    return start === end && newText === '' ? [] : { span: { start, end }, text: newText };
-  });
+    if (start !== end || newText !== '') splices.push({ span: { start, end }, text: newText });
+  }
+  return splices;
 }

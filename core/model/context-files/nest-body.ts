@@ -17,14 +17,19 @@ import { separateStatus } from './separate-status';
 const ENTRY_LEVEL = 2;
 const MAX_LEVEL = 6;
 
-/** Lists the top-level headings of both styles. A `---` below a sentence, a field or a definition is meant as a rule. */
+/** Whether Markdown's underlined heading is meant as text with a rule below it, such as a sentence or a field. */
+function isTextAboveRule(text: string, heading: HeadingBlock): boolean {
+  if (!heading.isSetext) return false;
+  const title = getHeadingText(text, heading);
+  const hasSeveralLines = /[\r\n]/.test(title);
+  return hasSeveralLines || (heading.level === 2 && /^[*[]|[.!?]$/.test(title.trimEnd()));
+}
+
+/** Lists the top-level headings, both those with `#` and the underlined ones. */
 export const listHeadings = (text: string, { blocks }: Outline): HeadingBlock[] =>
-  blocks.flatMap((block) => {
-    if (block.kind !== 'heading' || block.depth > 0) return [];
-    const title = getHeadingText(text, block);
-    const isText = /[\r\n]/.test(title) || (block.level === 2 && /^[*[]|[.!?]$/.test(title.trimEnd()));
-    return block.isSetext && isText ? [] : block;
-  });
+  blocks.filter(
+    (block): block is HeadingBlock => block.kind === 'heading' && block.depth === 0 && !isTextAboveRule(text, block),
+  );
 
 function setLevel(text: string, heading: HeadingBlock, level: number): Splice {
   const { start, end, isSetext } = heading;
@@ -33,7 +38,7 @@ function setLevel(text: string, heading: HeadingBlock, level: number): Splice {
   return { span: { start, end }, text: `${marker} ${escapeTitle(getHeadingText(text, heading).trimEnd())}` };
 }
 
-/** A heading with an ID is an entry that was pasted in, and not a section. */
+/** Rejects a heading with an ID, which is an entry that was pasted in, and not a section. */
 function assertNoEntry(text: string, headings: readonly HeadingBlock[], { blocks }: Outline): void {
   const advice = 'Give each entry a text of its own, or remove that comment to make it a section of this one.';
   for (const heading of headings) {
@@ -56,6 +61,7 @@ export function moveHeadingsDown(text: string, entryLevel: number): string {
     level <= entryLevel || (level === ENTRY_LEVEL && hasBracketedDate(getHeadingText(text, heading)));
   const endingHeadings = outline.headings.filter((heading) => endsEntry(heading, heading.level));
   if (endingHeadings.length === 0) return text;
+
   assertNoEntry(text, endingHeadings, outline);
   const headings = listHeadings(text, outline);
   let distance = 1;
@@ -64,12 +70,16 @@ export function moveHeadingsDown(text: string, entryLevel: number): string {
   return applySplices(text, splices);
 }
 
-/** Below the last visible text, a `---` would cut off the comments and link definitions that follow it. */
+/**
+ * Removes each `---` below the last visible text, because it would cut off the comments and link definitions that
+ * follow it.
+ */
 function removeClosingRules(text: string): string {
   const { blocks, opaqueBlocks } = buildOutline(text);
   const comments = opaqueBlocks.filter((block) => block.kind === 'html' && block.isComment && block.depth === 0);
   const hiddenSpans = [...comments, ...findLinkDefinitions(text, blocks)].sort((a, b) => a.start - b.start);
   const visibleEnd = findContentEnd(text, 0, text.length, hiddenSpans);
+
   const rules = [...findLineSpans(text, visibleEnd)].filter(
     ([start, end]) =>
       (start === 0 || text[start - 1] === '\n') &&
@@ -84,6 +94,7 @@ function removeClosingRules(text: string): string {
 }
 
 /**
+ * Returns a body that stays whole below an entry's heading.
  * @param body has LF line endings
  * @param entryLevel the level of the heading above it
  * @throws HubError `invalid` if it contains another entry

@@ -127,10 +127,13 @@ export function buildSections(
   isEntry: (heading: HeadingBlock) => boolean,
 ): ContextSection[] {
   const sectionEnds = findSectionEnds(headings, text.length);
-  return headings.flatMap((heading, index): ContextSection[] => {
+  const sections: ContextSection[] = [];
+  for (const [index, heading] of headings.entries()) {
     const { level, start, textStart, textEnd } = heading;
-    if (level === 1 || isEntry(heading)) return [];
+    if (level === 1 || isEntry(heading)) continue;
+
     const span = { start, end: start + text.slice(start, sectionEnds[index]).trimEnd().length };
-    return [{ title: getHeadingText(text, heading), level, span, titleSpan: { start: textStart, end: textEnd } }];
-  });
+    sections.push({ title: getHeadingText(text, heading), level, span, titleSpan: { start: textStart, end: textEnd } });
+  }
+  return sections;
 }

@@ -12,7 +12,7 @@ import { getTypeInfo } from '../entry/entry-types';
 import { findFields, type Span } from '../fields/fields';
 import { STATUS_MARKER } from '../fields/markers';
 import { removeReferenceTitles } from '../fields/reference-titles';
-import { parseIdComment, type IdComment } from './comments';
+import { findIdLine, parseIdComment, type IdComment } from './comments';
 import { findConflicts } from './conflict-markers';
 import {
   type EntryBounds,
@@ -46,7 +46,7 @@ export const parseContext = (type: EntryType, text: string): ContextDocument =>
 /** An entry that can be parsed once the bounds of all entries are known. */
 interface EntryCandidate {
   readonly extent: EntryExtent;
-  readonly parse: (bounds: EntryBounds) => ContextEntry | [];
+  readonly parse: (bounds: EntryBounds) => ContextEntry | undefined;
 }
 
 export function buildDocument(type: EntryType, text: string, outline: Outline): ContextDocument {
@@ -55,15 +55,17 @@ export function buildDocument(type: EntryType, text: string, outline: Outline): 
   const entryHeadingBlocks = new Set(entryHeadings.map(({ heading }) => heading));
   const isExcludedFromSections = (heading: HeadingBlock): boolean =>
     entryHeadingBlocks.has(heading) || (usesHeadings && isInside(heading.start, outline.managedRegions));
+
   const definitions = findLinkDefinitions(text, outline.blocks);
   const candidates = usesHeadings
     ? listHeadingEntries(text, type, entryHeadings, outline, definitions)
     : listItemEntries(text, type, outline);
   const extents = candidates.map(({ extent }) => extent);
   const bounds = findEntryBounds(text, extents, outline, definitions);
+  const entries = bounds.map((entryBounds, index) => candidates[index]?.parse(entryBounds));
   return {
     type,
-    entries: candidates.flatMap(({ parse }, index) => (bounds[index] === undefined ? [] : parse(bounds[index]))),
+    entries: entries.filter((entry) => entry !== undefined),
     sections: buildSections(text, outline.headings, isExcludedFromSections),
     conflicts: findConflicts(text),
   };
@@ -89,6 +91,7 @@ export const hasContent = (entry: ContextEntry, content: string): boolean =>
 const joinContent = (title: string, body: string): string => (body === '' ? title : `${title}\n\n${body}`);
 
 /**
+ * Returns the three forms of an entry's text: `content`, `ownContent` and `legacyContent` (see `ContextEntry`).
  * @param readBody returns the normalized text of some spans
  * @param legacySpan the body as 0.4.0 reads it
  */
@@ -105,6 +108,7 @@ function readContents(
       ? legacyContent
       : joinContent(title, readBody(subtractBlocks(text, { start: legacySpan.start, end: span.end }, excludedSpans))),
   );
+
   const definitionLines = borrowedDefinitions.map(({ start, end }) => toLf(text.slice(start, end)).trimEnd());
   // A link definition directly below a footnote would be part of the footnote.
   const definitionText = definitionLines.map((line) => (line.startsWith('[^') ? `${line}\n` : line)).join('\n');
@@ -119,11 +123,7 @@ function findIdComment(
 ): IdComment | undefined {
   const headingComment = parseIdComment(getHeadingText(text, heading), heading.textStart);
   if (headingComment !== undefined) return headingComment;
-  for (const { kind, depth, start, end } of opaqueBlocks) {
-    const idComment = kind === 'html' && depth === 0 ? parseIdComment(text.slice(start, end), start) : undefined;
-    if (idComment?.span.start === start) return idComment;
-  }
-  return undefined;
+  return findIdLine(text, opaqueBlocks);
 }
 
 /** Returns the ID that is stored in a decision or learning. */
@@ -176,6 +176,7 @@ function parseHeadingEntry(
   const bodyParts = subtractBlocks(text, { start: heading.end, end: span.end }, excludedSpans);
   const readBody = (parts: readonly Span[]): string =>
     normalizeContent(toLf(parts.map((part) => removeIdLine(text, part, idComment)).join('')));
+
   const titleEnd =
     idComment !== undefined && idComment.span.start < heading.end ? idComment.span.start : heading.textEnd;
   const rawTitle = getHeadingText(text, heading).slice(titleStart - heading.textStart, titleEnd - heading.textStart);
@@ -235,6 +236,7 @@ function getItemText(
       ? idComment.span
       : { start: end, end };
   const rawText = text.slice(start, idSpan.start) + text.slice(idSpan.end, end);
+
   const indentSpaces = ' '.repeat(indent);
   const dedentedText = rawText.replaceAll(
     new RegExp(`^(?: {0,3}\\t| {1,${indent}})`, 'gm'),
@@ -259,6 +261,7 @@ function parseItemEntry(
   const isTask = type === 'task';
   const [checkbox = '', checkboxMark] = isTask ? (CHECKBOX.exec(text.slice(contentStart, end)) ?? []) : [];
   if (isTask && checkboxMark === undefined) return undefined;
+
   const textStart = contentStart + checkbox.length;
   const [firstBlock] = innerBlocks;
   const [firstLine = ''] = /^[^\r\n]*/.exec(text.slice(textStart, end)) ?? [];
@@ -267,6 +270,7 @@ function parseItemEntry(
     start: textStart,
     end: Math.max(textStart, isParagraph ? firstBlock.end : textStart + firstLine.length),
   };
+
   const idComment = findItemIdComment(text, item, innerBlocks);
   const codeBlocks = innerBlocks.filter((block) => block.kind === 'code');
   const readPart = (span: Span): TextWithTags => {
@@ -280,6 +284,7 @@ function parseItemEntry(
     normalizeContent(parts.map((part) => (part === bodySpan ? bodyPart : readPart(part)).text).join(''));
   const title = titlePart.text.replaceAll(/\s+/g, ' ').trim();
   if (title === '') return undefined;
+
   const tags = [...titlePart.tags, ...bodyPart.tags];
   const date = tags.find((tag) => tag.startsWith('added:'))?.slice('added:'.length);
   return {
@@ -306,6 +311,7 @@ function listItemEntries(text: string, type: EntryType, { blocks, managedRegions
     if (block.kind === 'heading' && !block.isSetext && block.level > 1) section = getHeadingText(text, block);
     // Numbered lists are explanations rather than entries, unless they have checkboxes.
     if (block.kind !== 'item' || (block.isOrdered && type !== 'task') || isIndexSection(section ?? '')) continue;
+
     let endIndex = index + 1;
     while ((blocks[endIndex]?.depth ?? 0) > 0) endIndex++;
     const innerBlocks = blocks.slice(index + 1, endIndex);
@@ -315,7 +321,7 @@ function listItemEntries(text: string, type: EntryType, { blocks, managedRegions
     const commentedEntries = findCommentedOutItems(text, span, innerBlocks.slice(1));
     entries.push({
       extent: { span, limit: block.end, commentedEntries },
-      parse: (bounds) => parseItemEntry(text, type, block, innerBlocks, itemSection, bounds) ?? [],
+      parse: (bounds) => parseItemEntry(text, type, block, innerBlocks, itemSection, bounds),
     });
   }
   return entries;

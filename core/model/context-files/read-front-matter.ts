@@ -17,18 +17,23 @@ interface Block {
   readonly values?: FrontMatterValues | null | undefined;
 }
 
-/** The YAML parser is slow, and a page's settings are rarely a tenth as long. */
+/**
+ * Longer front matter is read line by line. The YAML parser is slow, and a page's settings are rarely a tenth as long.
+ */
 const MAX_PARSED_LENGTH = 16 * 1024;
 
-/** The opening line may name the language, and may have a comment. */
+/** Matches an opening line, which may name the language and have a comment: `---`, `---toml` or `--- # settings`. */
 const OPENING_LINE = /^(?:%YAML .*\n)?-{3,9} ?(yaml|yml|toml|json|js)?(?:[ \t]+#.*|[ \t]*)\n/;
 const CLOSING_COMMENT = /^(---|\.\.\.)[ \t]+#.*/m;
-/** Hexo needs no opening line, and puts JSON without its braces between `;;;`. */
+/** Matches front matter for Hexo, which needs no opening line, and puts JSON without its braces between `;;;`. */
 const HEXO_BLOCK = /^(?:;;;\n)?((?:[ \t]*"?[\w-]+"?:.*\n)(?:.+\n){0,99}?)(?:---|;;;)(?:\n|$)/;
 const JSON_TOKEN = /"(?:[^"\\]|\\.)*"?|[{}]/g;
 
 const PLAIN_VALUE = String.raw`(?:[A-Za-z\d/](?:(?!: | #)[^\t\n])*|"[^"\\\n]*"|'[^'\n]*')`;
-/** Most front matter has only such lines. They need no parser, which would slow down a first search by a quarter. */
+/**
+ * Matches `name: value` or `- value` without any special syntax. Most front matter has only such lines, and is read
+ * without the parser, which would slow down a first search by a quarter.
+ */
 const PLAIN_LINE = new RegExp(String.raw`^(?:[\w-]+:(?: ${PLAIN_VALUE})?| *- ${PLAIN_VALUE})?$`);
 
 function parseValues(frontMatter: string, isToml: boolean): Block['values'] {
@@ -37,12 +42,15 @@ function parseValues(frontMatter: string, isToml: boolean): Block['values'] {
   return isTooDeep(frontMatter) ? undefined : parseYamlValues(frontMatter, true);
 }
 
-/** Hugo accepts a JSON object without delimiters. */
+/** Finds the JSON object at the start of a text, by counting braces. Hugo accepts that as front matter. */
 function findJsonBlock(text: string): Block | undefined {
   let depth = 0;
   for (const { 0: token, index } of text.slice(0, MAX_PARSED_LENGTH).matchAll(JSON_TOKEN)) {
     if (token === '{') depth++;
-    if (token !== '}' || --depth > 0) continue;
+    if (token !== '}') continue;
+    depth--;
+    if (depth > 0) continue;
+
     const frontMatter = text.slice(0, index + 1);
     const body = text.slice(index + 1);
     const values = /^[ \t]*(?:\n|$)/.test(body) ? tryParseJson(frontMatter) : undefined;
@@ -78,7 +86,9 @@ function toText(value: unknown): string {
   return isScalar ? String(value).slice(0, MAX_VALUE_LENGTH).replaceAll(/\s+/g, ' ').trim() : '';
 }
 
-/** Goes only one level down, because aliases can form a cycle. */
+/**
+ * Flattens values to names and texts, such as `owner.team`. It goes one level down, because aliases can form a cycle.
+ */
 function listValues(values: FrontMatterValues, prefix = ''): (readonly [name: string, text: string])[] {
   const pairs: (readonly [name: string, text: string])[] = [];
   for (const [key, value] of Object.entries(values)) {
@@ -95,7 +105,10 @@ function listValues(values: FrontMatterValues, prefix = ''): (readonly [name: st
   return pairs;
 }
 
-/** @param written the fields as they are written. YAML would end `Fix #31 first` early, and take `{{ name }}` for a mapping. */
+/**
+ * Turns the parser's values into fields. A list's items are separated by commas.
+ * @param written the fields as they are written
+ */
 function toFields(values: FrontMatterValues, written: PageParts['fields']): PageParts['fields'] {
   const fields = new Map<string, string>();
   for (const [name, text] of listValues(values)) {
@@ -105,6 +118,7 @@ function toFields(values: FrontMatterValues, written: PageParts['fields']): Page
     fields.set(name, isSkipped ? earlier : joined);
   }
 
+  // YAML ends `Fix #31 first` early, and takes `{{ name }}` for a mapping. In these fields, the author meant the text.
   for (const name of ['title', 'description', 'tags']) {
     const text = written.get(name);
     const parsed = fields.get(name);
@@ -115,14 +129,15 @@ function toFields(values: FrontMatterValues, written: PageParts['fields']): Page
 }
 
 /**
- * A nested field has a name such as `owner.team`.
+ * Splits a page into its front matter's fields and its body. A nested field has a name such as `owner.team`.
  * @param text with LF line ends
  */
 export function splitPage(text: string): ParsedPage {
   const byLines = splitPageByLines(text);
   const [comments = ''] = LEADING_COMMENTS.exec(text) ?? [];
   const { frontMatter, values, body = text } = findBlock(text.slice(comments.length).trimStart()) ?? {};
-  // Between two horizontal rules, a sentence with a colon is valid YAML too.
+
+  // Between two horizontal rules, a sentence with a colon is valid YAML too. So one name must be a single word.
   if (!values || !Object.keys(values).some((name) => /^[\w-]+$/.test(name)))
     return { ...byLines, unparsed: frontMatter };
   return { fields: toFields(values, byLines.fields), body };

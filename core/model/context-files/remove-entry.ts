@@ -17,10 +17,24 @@ const countLineEndings = (gap: string): number => gap.match(LINE_ENDING)?.length
 function skipBlankLines(text: string, offset: number): number {
   const rest = text.slice(offset);
   const gap = rest.slice(0, rest.length - rest.trimStart().length);
-  return gap === rest ? text.length : offset + Math.max(gap.lastIndexOf('\n'), gap.lastIndexOf('\r')) + 1;
+  const isRestBlank = gap === rest;
+  if (isRestBlank) return text.length;
+
+  const lastLineEnding = Math.max(gap.lastIndexOf('\n'), gap.lastIndexOf('\r'));
+  return offset + lastLineEnding + 1;
 }
 
-/** Extends an entry's span by one of the two gaps around it, so that the text closes up. */
+/**
+ * Extends an entry's span by one of the two gaps around it, so that the text closes up. That is usually the gap below,
+ * from `start` to `end`:
+ *
+ *     The previous entry's text.     <- previousEnd
+ *     ---                            <- previousTextEnd
+ *     ## [2027-01-04] The entry      <- start
+ *     Its text.                      <- span.end
+ *     ---
+ *     ## [2027-01-03] The next one   <- end
+ */
 function findRemovedSpan({ text, document }: ParsedText, entry: ContextEntry): Span {
   const { type, span } = entry;
   const lineStart = Math.max(text.lastIndexOf('\n', span.start), text.lastIndexOf('\r', span.start)) + 1;
@@ -29,14 +43,18 @@ function findRemovedSpan({ text, document }: ParsedText, entry: ContextEntry): S
   const separator = hasHeadingEntries(type) ? (SEPARATOR.exec(text.slice(gapEnd))?.[0] ?? '') : '';
   const end = separator === '' ? gapEnd : skipBlankLines(text, gapEnd + separator.length);
   const previousTextEnd = text.slice(0, start).trimEnd().length;
-  if (previousTextEnd === 0) return { start, end };
+  const isFirstText = previousTextEnd === 0;
+  if (isFirstText) return { start, end };
 
   const previousEnd = document.entries[document.entries.indexOf(entry) - 1]?.span.end ?? previousTextEnd;
   const followsSeparator = /^[-\s]*$/.test(text.slice(previousEnd, start));
-  // A footer below `***` has its own line above it, so the separator above the entry is no longer needed.
+
+  // If the file's footer starts with a rule of its own, such as `***`, the `---` above the entry is removed too.
   const [nextLine = ''] = /^.*/.exec(text.slice(end)) ?? [];
   if (entry.footer !== undefined && followsSeparator && THEMATIC_BREAK.test(nextLine))
     return { start: previousEnd, end: text.slice(0, end).trimEnd().length };
+
+  // The last entry takes the gap above it along, and leaves the file's final line ending.
   if (end === text.length) return { start: followsSeparator ? previousEnd : previousTextEnd, end: span.end };
 
   // Keep the wider gap, so that the last item of a list leaves the blank line before the next heading.
@@ -46,7 +64,11 @@ function findRemovedSpan({ text, document }: ParsedText, entry: ContextEntry): S
   return isGapAfterWider ? { start: previousTextEnd, end: span.end } : { start, end };
 }
 
-/** Lists ways to remove an entry, the tidiest first. The others leave a separator, which may end the entry above. */
+/**
+ * Lists ways to remove an entry, the tidiest first. The later ones keep or add a `---`, which is needed if the text
+ * below would otherwise become part of the entry above. Link definitions that other entries use (`keptSpans`) always
+ * stay.
+ */
 function listRemovals(source: ParsedText, entry: ContextEntry): Splice[] {
   const { text } = source;
   const { type, span, keptSpans } = entry;
@@ -64,17 +86,18 @@ function listRemovals(source: ParsedText, entry: ContextEntry): Splice[] {
     return [{ span: { start, end }, text: gapBefore + keptText + gapAfter }];
   }
 
-  const withSeparator = { span, text: ['---', ...keptTexts].join(lineEnding.repeat(2)) };
-  if (keptText !== '') return [{ span, text: keptText }, withSeparator];
+  const replaceWithSeparator = { span, text: ['---', ...keptTexts].join(lineEnding.repeat(2)) };
+  if (keptText !== '') return [{ span, text: keptText }, replaceWithSeparator];
 
   const removedSpan = findRemovedSpan(source, entry);
-  const onlyEntry = { span: { start: span.start, end: skipBlankLines(text, span.end) }, text: '' };
+  const removeOnlyEntry = { span: { start: span.start, end: skipBlankLines(text, span.end) }, text: '' };
   const isSeparatorOfFooter = entry.footer !== undefined && !text.slice(0, span.start).trimEnd().endsWith('---');
-  if (isSeparatorOfFooter) return [onlyEntry, withSeparator];
-  return [{ span: removedSpan, text: '' }, onlyEntry, withSeparator];
+  if (isSeparatorOfFooter) return [removeOnlyEntry, replaceWithSeparator];
+  return [{ span: removedSpan, text: '' }, removeOnlyEntry, replaceWithSeparator];
 }
 
 /**
+ * Removes an entry in the first way that leaves the other entries as they are.
  * @returns the file's new text
  * @throws HubError `bad_data` if removing the entry would change another one
  */

@@ -13,7 +13,7 @@ import { toLf } from './fields';
 import { detectLineEnding } from './insert';
 import { buildOutline, getHeadingText } from './outline';
 
-/** Readers expect a title above the body. */
+/** A stand-in title, because the functions that read an entry's fields expect one above the body. */
 const TITLE = 'Title\n\n';
 
 const HISTORY_TITLE = /^(?:status|(?:status )?history|changelog):?$/i;
@@ -31,11 +31,12 @@ function isStatusStep(line: string): boolean {
   return isStep && classifyStatusText(clause) !== undefined;
 }
 
-/** @returns the offset of the first block that follows the status and its history, if there is one */
+/** Returns the offset of the first block that follows the status and its history, if there is one */
 function findTextStart(text: string, { span, valueStart }: Field, oldStatus: string): number | undefined {
   const blocks = buildOutline(text).blocks.filter(
     ({ depth, start }) => depth === 0 && valueStart < start && start < span.end,
   );
+
   const oldLines = new Set(oldStatus.split('\n'));
   const listLines = ({ start, end }: MarkdownBlock): string[] => text.slice(start, end).trimEnd().split('\n');
   const isHistory = (block: MarkdownBlock | undefined): boolean =>
@@ -47,6 +48,7 @@ function findTextStart(text: string, { span, valueStart }: Field, oldStatus: str
     const isAttached = !text.endsWith('\n\n', block.start);
     return isValue || isAttached || oldLines.has(listLines(block)[0] ?? '') || isHistory(block);
   };
+
   return blocks.find((block, index) => !continuesStatus(block, index))?.start;
 }
 
@@ -56,7 +58,10 @@ function classify(statusText: string): ReturnType<typeof classifyField> {
   return field && classifyField(text, field);
 }
 
-/** The status may change later, and any status word overrides "Proposed". */
+/**
+ * Whether the text below a status changes how it is read. The status may be edited later, so this also tries
+ * "Proposed", which any other status word overrides.
+ */
 const mayBeMisread = (status: string, textBelow: string): boolean =>
   [status, renderField('status', 'Proposed')].some((text) => classify(`${text}\n\n${textBelow}`) !== classify(text));
 
@@ -76,12 +81,15 @@ export function separateStatus(body: string, oldBody = ''): string {
   if (field === undefined || field.value === oldStatus) return body;
   const textStart = findTextStart(text, field, oldStatus);
   if (textStart === undefined) return body;
+
   const above = text.slice(TITLE.length, field.span.start);
   const status = text.slice(field.span.start, textStart).trimEnd();
   const below = text.slice(textStart).trimEnd();
   if (!mayBeMisread(status, text.slice(textStart, field.span.end))) return body;
+
   const movedBody = `${above}${below}\n\n${status}`;
-  // Readers take a first line such as "Rejected" for a notice, and may find another status or an option further down.
+  // The status can't move if nothing is above it, because a first line such as "Rejected" would then be read as a
+  // notice. And in its new place, readers must still find it first.
   const canMove =
     hasVisibleText(above) &&
     findStatus(TITLE + movedBody)?.span.start === TITLE.length + movedBody.length - status.length;

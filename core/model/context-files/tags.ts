@@ -56,26 +56,30 @@ function selectTagWords(words: readonly Word[]): ReadonlySet<Word> {
  */
 export function separateTags(text: string): TextWithTags {
   if (!text.includes('#')) return { text, tags: [] };
+
   const tags: string[] = [];
   const outputLines: string[] = [];
   const maskedLines = maskCode(text).split('\n');
   /** Whether the previous tag's value has wrapped onto this line. */
   let hasWrappedValue = false;
   for (const [lineIndex, line] of text.split('\n').entries()) {
-    const words: Word[] =
-      hasWrappedValue || maskedLines[lineIndex]?.includes('#') === true ? splitWords(maskedLines[lineIndex] ?? '') : [];
+    const maskedLine = maskedLines[lineIndex] ?? '';
+    const words: Word[] = hasWrappedValue || maskedLine.includes('#') ? splitWords(maskedLine) : [];
     const [firstWord] = words;
     if (firstWord === undefined) {
       outputLines.push(line);
       hasWrappedValue = false;
       continue;
     }
+
     if (hasWrappedValue && firstWord.tag === undefined) {
       tags.push(`${tags.pop() ?? ''}${line.slice(firstWord.start, firstWord.end)}`);
       words.shift();
     }
     const tagWords = selectTagWords(words);
     for (const { start, end } of tagWords) tags.push(line.slice(start + 1, end));
+
+    // Put the other words back together, with the line's indentation and the spaces that each had before it.
     const proseWords = words.filter((word) => !tagWords.has(word));
     const parts = proseWords.map(({ previousEnd, start, end }, index) =>
       line.slice(index === 0 ? start : previousEnd, end),

@@ -29,6 +29,7 @@ export const createProblem = (code: ProblemCode, message: string, { start, end }
   span: { start, end },
 });
 
+/** Matches an entry's heading with a real date. The template's `[YYYY-MM-DD]` doesn't match. */
 const HIDDEN_ENTRY = /^#{1,6}[ \t]+\[\d{4}-\d\d?-\d\d?[^\]\n]*\][ \t]+\S.*$/m;
 
 /**
@@ -36,14 +37,17 @@ const HIDDEN_ENTRY = /^#{1,6}[ \t]+\[\d{4}-\d\d?-\d\d?[^\]\n]*\][ \t]+\S.*$/m;
  * comment.
  */
 function findCommentedEntries(text: string, { opaqueBlocks }: Outline): Problem[] {
-  return opaqueBlocks.flatMap((block) => {
-    if (block.kind !== 'html' || !block.isComment || !block.isClosed) return [];
+  const problems: Problem[] = [];
+  for (const block of opaqueBlocks) {
+    if (block.kind !== 'html' || !block.isComment || !block.isClosed) continue;
     const match = HIDDEN_ENTRY.exec(text.slice(block.start, block.end));
-    if (match === null) return [];
+    if (match === null) continue;
+
     const start = block.start + match.index;
     const message = 'This entry is inside a comment, so it is ignored. Move it below the closing "-->".';
-    return [createProblem('not-read', message, { start, end: start + match[0].length })];
-  });
+    problems.push(createProblem('not-read', message, { start, end: start + match[0].length }));
+  }
+  return problems;
 }
 
 /** Matches `[ ] text`, `- [] text`, `☐ text`, `TODO: text`. */
@@ -77,6 +81,17 @@ interface UnparsedRun {
   nextBlock: MarkdownBlock | undefined;
 }
 
+/** The Unicode pattern is slow to compile, so it is tried only for text that isn't ASCII. */
+function hasLetterOrDigit(text: string): boolean {
+  if (/[a-z\d]/i.test(text)) return true;
+  const isAscii = /^[\0-\x7F]*$/.test(text);
+  return !isAscii && /[\p{L}\p{N}]/u.test(text);
+}
+
+/**
+ * Groups the visible text outside the entries into runs. Sections that describe the file or list its contents are
+ * skipped.
+ */
 function findUnparsedRuns(
   { type, entries }: ContextDocument,
   text: string,
@@ -84,6 +99,7 @@ function findUnparsedRuns(
 ): readonly UnparsedRun[] {
   const entrySpans = entries.map(({ span, footer }) => ({ start: span.start, end: (footer ?? span).end }));
   const definitions = findLinkDefinitions(text, blocks);
+
   const unparsedRuns: UnparsedRun[] = [];
   let heading: HeadingBlock | undefined;
   let currentRun: UnparsedRun | undefined;
@@ -91,9 +107,8 @@ function findUnparsedRuns(
     const isDefinition = isInside(block.start, definitions) && isInside(block.end - 1, definitions);
     const isHidden = block.kind === 'html' || (block.kind === 'code' && !block.isClosed) || isDefinition;
     if (block.depth > 0 || isHidden || isInside(block.start, managedRegions)) continue;
-    const blockText = text.slice(block.start, block.end);
-    // Check the Unicode pattern last, because it is slow to compile.
-    if (!/[a-z\d]/i.test(blockText) && (/^[\0-\x7F]*$/.test(blockText) || !/[\p{L}\p{N}]/u.test(blockText))) continue;
+    if (!hasLetterOrDigit(text.slice(block.start, block.end))) continue;
+
     const isHeading = block.kind === 'heading' && !block.isSetext;
     // A list below a paragraph is part of an explanation. Any other list in the task file is assumed to contain tasks.
     const startsNewRun = type === 'task' && currentRun?.firstBlock.kind === 'item' && block.kind !== 'item';
@@ -106,6 +121,7 @@ function findUnparsedRuns(
       unparsedRuns.push(currentRun);
     } else currentRun.end = block.end;
   }
+
   return unparsedRuns.filter((run) => {
     const title = run.heading === undefined ? '' : getHeadingText(text, run.heading);
     return !isIndexSection(title) && (type === 'convention' || !isAboutFile(title));
@@ -118,6 +134,8 @@ export const introducesRules = (text: string): boolean =>
     text,
   );
 
+const MAX_INTRODUCTION_LENGTH = 500;
+
 /** Whether text was probably meant as an entry rather than an introduction. */
 function isMeantAsEntry(
   { heading, firstBlock, end, nextBlock }: UnparsedRun,
@@ -127,13 +145,17 @@ function isMeantAsEntry(
   const isList = firstBlock.kind === 'item' || text.startsWith('|', firstBlock.start);
   const isAboveSections = heading === undefined || heading.level === 1;
   if (isList || (entries.length === 0 && !isAboveSections)) return true;
-  if (type !== 'convention')
-    return type === 'task' ? MALFORMED_TASK.test(text.slice(firstBlock.start, end)) : !isAboveSections;
-  if (firstBlock.kind !== 'paragraph' || firstBlock.end !== end || end - firstBlock.start > 500) return true;
-  const blockText = text.slice(firstBlock.start, end);
-  return nextBlock?.kind === 'heading'
-    ? !isAboveSections
-    : !/[:\uFF1A][*_]{0,3}$/.test(blockText) && !introducesRules(blockText);
+  if (type === 'task') return MALFORMED_TASK.test(text.slice(firstBlock.start, end));
+  if (type !== 'convention') return !isAboveSections;
+
+  // Among conventions, only one short paragraph can be an introduction.
+  const isOneParagraph = firstBlock.kind === 'paragraph' && firstBlock.end === end;
+  if (!isOneParagraph || end - firstBlock.start > MAX_INTRODUCTION_LENGTH) return true;
+  if (nextBlock?.kind === 'heading') return !isAboveSections;
+
+  const paragraph = text.slice(firstBlock.start, end);
+  const endsWithColon = /[:\uFF1A][*_]{0,3}$/.test(paragraph);
+  return !endsWithColon && !introducesRules(paragraph);
 }
 
 function findIgnoredText(document: ContextDocument, text: string, outline: Outline): Problem[] {
@@ -141,20 +163,26 @@ function findIgnoredText(document: ContextDocument, text: string, outline: Outli
   const { headings } = outline;
   const entrySpans = entries.map(({ span }) => span);
   const sectionEnds = findSectionEnds(headings, text.length);
-  return findUnparsedRuns(document, text, outline).flatMap((run): Problem[] => {
-    if (!isMeantAsEntry(run, document, text)) return [];
+
+  const problems: Problem[] = [];
+  for (const run of findUnparsedRuns(document, text, outline)) {
+    if (!isMeantAsEntry(run, document, text)) continue;
     const { heading, firstBlock, end } = run;
     if (!hasHeadingEntries(type) || heading === undefined || heading.level === 1) {
       const message = `This text is ignored because it is not formatted as a ${type}. Use ${FORMAT_HINTS[type]}.`;
-      return [createProblem('not-read', message, { start: firstBlock.start, end })];
+      problems.push(createProblem('not-read', message, { start: firstBlock.start, end }));
+      continue;
     }
+
     // Skip a section that contains entries, because its other text is only an introduction to them.
     const sectionEnd = sectionEnds[findFirstIndexFrom(headings, heading.start)] ?? text.length;
     const hasEntry = (entrySpans[findFirstIndexFrom(entrySpans, heading.start)]?.start ?? Infinity) < sectionEnd;
-    if (hasEntry || /^(?:\[|group:)/i.test(getHeadingText(text, heading))) return [];
+    if (hasEntry || /^(?:\[|group:)/i.test(getHeadingText(text, heading))) continue;
+
     const message = `This section is ignored because its heading is not in the expected format. Use ${FORMAT_HINTS[type]}.`;
-    return [createProblem('not-read', message, heading)];
-  });
+    problems.push(createProblem('not-read', message, heading));
+  }
+  return problems;
 }
 
 const COLOR_CODE_START = '\u001b[';

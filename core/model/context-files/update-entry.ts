@@ -37,6 +37,7 @@ function findUniqueSpan(searchText: string, text: string, { span }: ContextEntry
   const escapedText = searchText.trim().replaceAll(/[\\^$.*+?()[\]{}|/]/g, String.raw`\$&`);
   const pattern = new RegExp(escapedText.replaceAll(/\s+/g, String.raw`\s+`), 'gu');
   const matches = escapedText === '' ? [] : [...text.slice(span.start, span.end).matchAll(pattern)];
+
   const [firstMatch] = matches;
   if (firstMatch === undefined) throw new HubError('bad_data', 'The entry does not contain this text.');
   if (matches.length > 1)
@@ -44,6 +45,7 @@ function findUniqueSpan(searchText: string, text: string, { span }: ContextEntry
       'bad_data',
       `The entry contains this text ${matches.length} times. Include more of the surrounding text.`,
     );
+
   const start = span.start + firstMatch.index;
   return { start, end: start + firstMatch[0].length };
 }
@@ -54,6 +56,7 @@ const countHiddenTextProblems = ({ document, text, outline }: ParsedText): numbe
 
 const BOUNDARY_PROBLEM = 'This text would end the entry early or merge it with the next one.';
 
+/** Parses the file's new text, and finds the entry in it again by where it starts. */
 function reparse({ source, entry }: EntryInText, text: string): EntryInText {
   if (text === source.text) return { source, entry };
   const newSource = parseText(entry.type, text);
@@ -72,16 +75,19 @@ function keepTogether({ source: { text }, entry: { type, span } }: EntryInText, 
   return nested + closed.slice(nested.length).replaceAll('\n', detectLineEnding(text));
 }
 
+/** Replaces a passage of an entry, and checks that the entry still ends where it should. */
 function correctText(original: EntryInText, { oldText, newText }: Correction): EntryInText {
   const { source, entry } = original;
   const span = findUniqueSpan(oldText, source.text, entry);
   const indent = getBodyIndent(entry.type, source.text, entry);
   const lines = removeColorCodes(newText).trim().split(/\r?\n/);
   const indentedLines = lines.map((line, index) => (index === 0 || line === '' ? line : indent + line));
+
   const textAbove = source.text.slice(entry.span.start, span.start);
   const textBelow = source.text.slice(span.end, entry.span.end);
   const markdown = keepTogether(original, textAbove + indentedLines.join(detectLineEnding(source.text)) + textBelow);
   const corrected = reparse(original, applySplice(source.text, { span: entry.span, text: markdown }));
+
   const keepsBoundaries =
     corrected.source.document.entries.length === source.document.entries.length &&
     countHiddenTextProblems(corrected.source) === countHiddenTextProblems(source);
@@ -90,6 +96,7 @@ function correctText(original: EntryInText, { oldText, newText }: Correction): E
 }
 
 /**
+ * Corrects a passage, sets a task's state and sets fields, in that order.
  * @returns the file and the entry after the change
  * @throws HubError `bad_data` if the text to correct doesn't occur exactly once, or the entry's boundaries would change
  */
