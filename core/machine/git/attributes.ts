@@ -23,6 +23,7 @@ const CHECK_ATTRIBUTES = ['check-attr', '-z', '--stdin', ...VALUE_ATTRIBUTES, 't
 
 const toInput = (files: readonly string[]): string => files.map((file) => `${file}\0`).join('');
 
+/** Parses the output of `git check-attr -z`, which has three fields for each attribute: file, name and value. */
 function parseAttributes(output: string): AttributesByPath {
   const attributes = new Map<string, FileAttributes>();
   const fields = splitNul(output);
@@ -32,7 +33,10 @@ function parseAttributes(output: string): AttributesByPath {
       if (value === 'unset') attributes.set(file, { ...attributes.get(file), [name]: false });
       continue;
     }
-    const isAbsent = ['unspecified', 'unset', '', name === 'linguist-generated' ? 'false' : 'set'].includes(value);
+
+    // A bare `linguist-generated` means yes, but a bare `filter` or `encoding` names nothing.
+    const meaninglessValue = name === 'linguist-generated' ? 'false' : 'set';
+    const isAbsent = ['unspecified', 'unset', '', meaninglessValue].includes(value);
     if (!isAbsent) attributes.set(file, { ...attributes.get(file), [name]: value });
   }
   return attributes;

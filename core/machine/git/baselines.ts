@@ -31,7 +31,9 @@ const resolveCommit = (repository: string, ref: string): Promise<string | undefi
 /** Explains why Git doesn't know a name, unless fetching more history is all that's needed. */
 async function adviseOnMissingBase(repository: string, base: string, isShallow: boolean): Promise<string | undefined> {
   if (!PLAIN_REF.test(base)) return undefined;
-  if (/^[\da-f]{4,}$/i.test(base)) {
+
+  const looksLikeCommitId = /^[\da-f]{4,}$/i.test(base);
+  if (looksLikeCommitId) {
     const matches = await readGitLines(repository, ['rev-parse', `--disambiguate=${base}`]);
     return matches.length > 1 ? 'This short ID is ambiguous. Use more of its digits.' : undefined;
   }
@@ -57,6 +59,7 @@ async function adviseOnMissingBase(repository: string, base: string, isShallow: 
   return `This is a ${cloneKind} clone: run "${fetchCommand}", or set "fetch-depth: 0" in GitHub Actions.${remoteAdvice}`;
 }
 
+/** Explains why there is no commit to compare with: the base is unknown, or it shares no history with HEAD. */
 async function createBaseError(repository: string, base: string, isBaseKnown: boolean): Promise<HubError> {
   const isShallow = await isShallowRepository(repository);
   const fallbackAdvice = isShallow

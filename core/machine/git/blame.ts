@@ -11,10 +11,15 @@ export interface CommittedLine {
   readonly timeMs: number;
 }
 
-/** @throws HubError `config` */
+/**
+ * Returns a file's lines, each with the time of its last change.
+ * @throws HubError `config`
+ */
 export async function readCommittedLines(file: string): Promise<readonly CommittedLine[]> {
-  // This describes each commit only once. With `--line-porcelain`, a long file takes seconds.
+  // `--porcelain` describes each commit only once. With `--line-porcelain`, a long file takes seconds.
   const blame = await queryGit(path.dirname(file), ['blame', '--porcelain', '--', path.basename(file)]);
+
+  // Each line's text is indented by a tab. Above it are its commit's ID and, the first time, that commit's details.
   const timesByCommit = new Map<string, number>();
   const lines: CommittedLine[] = [];
   let commit = '';
@@ -33,12 +38,17 @@ export interface LineOrigin {
   readonly isCutOff: boolean;
 }
 
-/** @returns undefined if the line isn't committed, or if `git blame` fails */
+/**
+ * Finds the commit that wrote a line.
+ * @returns undefined if the line isn't committed, or if `git blame` fails
+ */
 export async function findLineOrigin(root: string, file: string, line: number): Promise<LineOrigin | undefined> {
   const git = (args: readonly string[]): Promise<string> => queryGit(root, args).catch(onHubError(() => ''));
   // `-C` follows an entry that has moved to a file of its own.
   const options = ['--porcelain', '--no-textconv', '--ignore-revs-file=', '-w', '-C', `-L${line},${line}`];
   const blame = await git([...(await buildNoFilterArgs(root)), 'blame', ...options, '--', file]);
+
+  // The ID of an uncommitted line is all zeros.
   const [commit] = /^(?!0+ )[\da-f]{40,}/.exec(blame) ?? [];
   if (commit === undefined) return undefined;
   return { commit, isCutOff: blame.includes('\nboundary\n') && (await isShallowClone(git)) };

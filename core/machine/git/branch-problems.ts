@@ -15,7 +15,10 @@ export interface BranchProblem {
 
 const DEFAULT_NAMES = ['main', 'master', 'trunk'];
 
-/** A fetch neither moves the remote's `HEAD` nor, by default, deletes the branch that it still names. */
+/**
+ * Detects that the default branch was renamed on the remote, such as from `master` to `main`. A clone doesn't notice,
+ * because a fetch neither moves the remote's `HEAD` nor, by default, deletes the old branch.
+ */
 async function findRenamedBranch(
   root: string,
   branch: DefaultBranch,
@@ -27,12 +30,16 @@ async function findRenamedBranch(
   const refs = new Set(await readGitLines(root, ['for-each-ref', '--format=%(refname)', 'refs/heads', 'refs/remotes']));
   const fetched = (await listFetchedBranches(root, remoteUrl)).flatMap(({ names }) => names);
   const current = await askGit(readCurrentBranch, root);
-  const isSuccessor = (other: string): boolean =>
-    other !== name &&
-    refs.has(`refs/remotes/${remote}/${other}`) &&
-    ((fetched.includes(other) && !fetched.includes(name)) || (other === current && !refs.has(`refs/heads/${name}`)));
+
+  const isSuccessor = (other: string): boolean => {
+    if (other === name || !refs.has(`refs/remotes/${remote}/${other}`)) return false;
+    const wasFetchedInstead = fetched.includes(other) && !fetched.includes(name);
+    const isUsedInstead = other === current && !refs.has(`refs/heads/${name}`);
+    return wasFetchedInstead || isUsedInstead;
+  };
   const successor = DEFAULT_NAMES.find(isSuccessor);
   if (successor === undefined) return undefined;
+
   const command = shellCommand`git fetch --prune ${remote}`;
   return {
     problem: `this clone takes ${toSingleLine(name)} for the default branch, so drafts wait for a merge there`,
@@ -46,6 +53,7 @@ export const toGitProblem = (failure: string): BranchProblem => ({
   advice: 'Make sure that "git status" works here, or set CTX_GIT to the path of Git.',
 });
 
+/** Finds the first reason, if any, why ctx may not know the default branch. */
 export async function findBranchProblem(
   root: string,
   askGit: AskGit = rememberAnswers(),

@@ -4,8 +4,9 @@ import { PLAIN_LOG } from './query';
 import { isAncestorOfHead } from './revisions';
 import { streamGit, tryGit } from './stream';
 
-/** Reading more would take several seconds. A file that none of them has changed gets no day. */
+/** The most commits to read, because more would take several seconds. A file that none of them changed gets no day. */
 const MAX_COMMITS = 20_000;
+/** Starts the field that describes a commit, to tell it from the file names that follow. */
 const COMMIT_MARK = '\u0001';
 
 export interface LastChange {
@@ -18,7 +19,9 @@ export interface LastChange {
 async function* listChanges(repository: string, prefix: string, commits: string) {
   const format = ['-z', '--root', '--name-only', '--no-renames', '--no-show-signature', '--format=%x01%cs %H'];
   const args = [...PLAIN_LOG, ...format, `--max-count=${MAX_COMMITS}`, `--relative=${prefix}`, commits, '--'];
+
   const decoder = new TextDecoder();
+  /** The start of a field that continues in the next chunk. */
   let rest = '';
   let day = '';
   let commit = '';
@@ -57,7 +60,7 @@ export async function readLastChanges(
 /** Whether a change that was made elsewhere has yet to reach the checkout. */
 export async function lacksChange(root: string, { day, commit }: LastChange): Promise<boolean> {
   if (await isAncestorOfHead(root, commit)) return false;
-  // A shallow clone also lacks the commits that it builds on.
+  // A shallow clone lacks old commits although it has their changes, so there the dates decide.
   if ((await tryGit(root, ['rev-parse', '--is-shallow-repository'])) === 'false') return true;
   const headDay = await tryGit(root, [...PLAIN_LOG, '-1', '--no-show-signature', '--format=%cs']);
   return headDay !== undefined && day > headDay;

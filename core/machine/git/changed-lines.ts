@@ -27,6 +27,7 @@ function parseFileName(text: string): string | undefined {
   return typeof name === 'string' && name !== '/dev/null' ? name.slice('a/'.length) : undefined;
 }
 
+/** Records changed lines, and joins them with the previous range if the two touch. */
 function addLine({ ranges }: ChangedFile, start: number, end: number): void {
   const last = ranges.at(-1);
   if (last !== undefined && start <= last.end + 1) last.end = Math.max(last.end, end);
@@ -34,6 +35,7 @@ function addLine({ ranges }: ChangedFile, start: number, end: number): void {
 }
 
 /**
+ * Lists the files that a change touches, and then reads its diff to find their lines.
  * @param diffArgs see `buildDiffArgs`
  * @param excludedPatterns patterns of tracked files to leave out
  * @returns the changed, deleted and untracked files, relative to `root`. A renamed file has both of its names.
@@ -50,6 +52,7 @@ export async function readChangedLines(
     queryGit(root, [...args, '--no-renames', '--name-only', '-z', ...pathspecs]),
     queryGit(root, ['ls-files', '--others', '--exclude-standard', '-z']),
   ]);
+
   const files = new Map<string, ChangedFile>([
     ...splitNul(names).map((name): [string, ChangedFile] => [name, { ranges: [], lines: [] }]),
     ...splitNul(untrackedNames).map((name): [string, ChangedFile] => [
@@ -58,18 +61,23 @@ export async function readChangedLines(
     ]),
   ]);
   if (names === '') return files;
+
   const format = ['--no-color', '--find-renames', '--src-prefix=a/', '--dst-prefix=b/', '--inter-hunk-context=0'];
   let file: ChangedFile | undefined;
+  /** The number that the next line has in the new file. */
   let line = 0;
   let isInHeader = true;
+  /** Whether the previous row removed a line. A row that starts with `\` is only Git's note about a missing newline. */
   let hasRemoval = false;
   for await (const row of streamGitLines(root, [...args, ...format, `--unified=${NEARBY_LINES}`, ...pathspecs])) {
     const sign = row[0];
     const text = row.slice(1).replace(/\r$/, '');
+
     // An edited line is removed and added. Only a removal without an addition touches its neighbors.
     if (hasRemoval && file !== undefined && sign !== '+' && sign !== '-' && sign !== '\\')
       addLine(file, line - 1, line);
     if (sign !== '\\') hasRemoval = !isInHeader && sign === '-';
+
     if (row.startsWith('diff ')) {
       file = undefined;
       isInHeader = true;

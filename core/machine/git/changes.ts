@@ -53,6 +53,10 @@ const RENAME_LIMIT = 5000;
 const RAW_DIFF = ['diff', '--raw', '-z', '--no-abbrev', '--no-ext-diff', '--no-textconv'];
 const DIFF_OPTIONS = ['--find-renames', `-l${RENAME_LIMIT}`, '--ignore-submodules'];
 
+/**
+ * Parses `git diff --raw -z`. Each record is a field such as `:100644 100644 <old blob> <new blob> M`, and then a path,
+ * or two for a rename. A regular file's mode starts with `100`.
+ */
 function parseRawDiff(output: string): DiffRecord[] {
   const fields = splitNul(output);
   const records: DiffRecord[] = [];
@@ -77,7 +81,10 @@ function parseRawDiff(output: string): DiffRecord[] {
   return records;
 }
 
-/** Git's diff has no blob ID for a file in the working tree, so those with a new mode have to be hashed. */
+/**
+ * Marks the files of which only the mode has changed. Git's diff has no blob ID for a file in the working tree, so
+ * those with a new mode are hashed here.
+ */
 async function markModeChanges(
   repository: string,
   configArgs: readonly string[],
@@ -131,8 +138,8 @@ export async function isKnownToGit(projectRoot: string, file: string, base: stri
 /**
  * Finds unstaged moves. Git doesn't detect that a file was moved until the new path is in the index, so this adds the
  * untracked paths to a temporary copy of the index and runs the diff again.
- * @param placeholderBlob any blob ID. Git reads the working tree instead of this blob, because the index entries have no
- * timestamps.
+ * @param placeholderBlob any blob ID. Git reads the working tree instead of this blob, because the index entries have
+ * no timestamps.
  */
 async function diffWithUntracked(
   repository: string,
@@ -144,11 +151,8 @@ async function diffWithUntracked(
   return withTemporaryIndex(async (runOnIndex, temporaryIndexFile) => {
     if (fs.existsSync(indexFile)) fs.copyFileSync(indexFile, temporaryIndexFile);
     const input = untrackedFiles.map((name) => `100644 ${placeholderBlob}\t${name}\0`).join('');
-    await runOnIndex(
-      repository,
-      [...diffArgs.slice(0, diffArgs.indexOf('diff')), 'update-index', '-z', '--index-info'],
-      input,
-    );
+    const configArgs = diffArgs.slice(0, diffArgs.indexOf('diff'));
+    await runOnIndex(repository, [...configArgs, 'update-index', '-z', '--index-info'], input);
     return parseRawDiff(await runOnIndex(repository, diffArgs));
   });
 }
@@ -277,6 +281,7 @@ export async function* readGitBlobs(
   const input = blobIds.map((id) => `${id}\n`).join('');
   for await (let chunk of streamGit(repository, ['cat-file', '--batch', '--buffer'], { input })) {
     while (chunk.length > 0) {
+      // Each blob starts with the line `<ID> blob <size>`, which may be split between chunks.
       if (blob === undefined) {
         const end = chunk.indexOf('\n');
         header += chunk.toString('latin1', 0, end === -1 ? undefined : end);

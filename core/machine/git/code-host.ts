@@ -20,6 +20,7 @@ const toPathTest =
 export const guessHostKind = (hostname: string, repositoryRoot: string): HostKind | undefined =>
   findHostKind(hostname, toPathTest(repositoryRoot));
 
+/** Goes by the host's name, and otherwise by the CI files that the repository has. */
 function findHostKind(hostname: string, hasPath: PathTest): HostKind | undefined {
   if (hostname.includes('github')) return 'github';
   if (hostname.includes('gitlab')) return 'gitlab';
@@ -60,10 +61,16 @@ export async function buildFilesUrl({
   findBranch,
 }: HostedFolder): Promise<string | undefined> {
   const page = toRepositoryPage(remoteUrl);
-  const kind = page && (page.hostname === 'bitbucket.org' ? 'bitbucket' : findHostKind(page.hostname, hasPath));
-  const branch = kind && (await findBranch(kind !== 'gitea'));
-  if (page === undefined || kind === undefined || branch === undefined) return undefined;
-  return `${page.href}/${BROWSE_PATHS[kind]}/${encodePath(branch)}/${folder === '' ? '' : `${encodePath(folder)}/`}`;
+  if (page === undefined) return undefined;
+  const kind = page.hostname === 'bitbucket.org' ? 'bitbucket' : findHostKind(page.hostname, hasPath);
+  if (kind === undefined) return undefined;
+
+  const acceptsHead = kind !== 'gitea';
+  const branch = await findBranch(acceptsHead);
+  if (branch === undefined) return undefined;
+
+  const folderPath = folder === '' ? '' : `${encodePath(folder)}/`;
+  return `${page.href}/${BROWSE_PATHS[kind]}/${encodePath(branch)}/${folderPath}`;
 }
 
 /** Like {@link buildFilesUrl}, for a checkout's folder on the default branch. */

@@ -11,6 +11,7 @@ export interface LoggedCommit extends BranchCommit {
   readonly authorTimeSeconds: number;
 }
 
+/** The commit's ID, its parents, the author's time, name and email address, and the message. */
 const LOG_FIELDS = ['%H', '%P', '%at', '%an', '%ae', '%B'];
 
 /**
@@ -29,11 +30,13 @@ export async function readCommitLog(repository: string, revisions: readonly stri
   const fields = splitNul(
     await readGit(repository, [...PLAIN_LOG, ...formatOptions, ...fileOptions, ...revisions, '--']),
   );
+
   const commits: LoggedCommit[] = [];
   // Each record is an empty field, the fields of the format, and the files.
   for (let start = 1; start < fields.length;) {
     const nextRecordStart = fields.indexOf('', start + LOG_FIELDS.length);
     const end = nextRecordStart === -1 ? fields.length : nextRecordStart;
+
     const [id = '', parentIds = '', authorTimeText, authorName = '', authorEmail = '', body = '', ...paths] =
       fields.slice(start, end);
     const parents = parentIds === '' ? [] : parentIds.split(' ');
@@ -45,8 +48,10 @@ export async function readCommitLog(repository: string, revisions: readonly stri
       authorName,
       authorEmail,
       message: normalizeNewlines(body).trimEnd(),
+      // Git prints a line feed between the message and the first file.
       files: paths.map((file, index) => (index === 0 ? file.replace(/^\n/, '') : file)),
     });
+
     start = end + 1;
   }
   return commits;

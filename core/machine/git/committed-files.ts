@@ -12,6 +12,7 @@ export interface CommittedFile {
 }
 
 /**
+ * Reads a file as a commit has it.
  * @param revision a commit, or an empty string for the index
  * @param file relative to `cwd`
  * @throws HubError `config` if the revision lacks the file
@@ -38,6 +39,7 @@ export async function readFileVersions(
   root: string,
   batchInput: string,
 ): Promise<{ commit: string; fileText: string }[]> {
+  // Git prints this above each version, so it must be text that no file has.
   const boundary = `${randomUUID()}:`;
   const batchOutput = await queryGit(root, ['cat-file', `--batch=${boundary}%(rest)`], batchInput);
   // For a commit that deletes the file, Git prints one line and no boundary.
@@ -48,7 +50,10 @@ export async function readFileVersions(
   });
 }
 
-/** @param file relative to the repository, or to `cwd` if it starts with `./` */
+/**
+ * Whether a commit has a file or folder.
+ * @param file relative to the repository, or to `cwd` if it starts with `./`
+ */
 export const hasCommittedPath = async (cwd: string, commit: string, file: string): Promise<boolean> =>
   (await tryGit(cwd, ['cat-file', '-e', `${commit}:${file}`])) !== undefined;
 
@@ -91,6 +96,7 @@ export const listCommittedPaths = async (cwd: string, folders: readonly string[]
 
 /** Lists a folder's files on every local and fetched branch, with four Git commands however many there are. */
 export async function listBranchFiles(root: string, folder: string): Promise<string[]> {
+  // Find the folder's tree on each branch. Most branches have the same one.
   const tips = (await queryGit(root, ['rev-parse', '--branches', '--remotes'])).match(/\w+/g) ?? [];
   const objects = await queryGit(
     root,
@@ -99,6 +105,8 @@ export async function listBranchFiles(root: string, folder: string): Promise<str
   );
   const [first, ...others] = new Set(objects.match(/^\w+(?= tree )/gm));
   if (first === undefined) return [];
+
+  // List the first tree's files, and then the files in which each other tree differs from it.
   const repository = findRepositoryRoot(root) ?? root;
   const listing = await queryGit(repository, ['ls-tree', '-rz', '--name-only', first]);
   const changes = await queryGit(
@@ -106,5 +114,6 @@ export async function listBranchFiles(root: string, folder: string): Promise<str
     ['diff-tree', '--stdin', '-r', '-z', '--name-only'],
     others.map((tree) => `${first} ${tree}\n`).join(''),
   );
+  // `diff-tree` repeats each pair of IDs above its files.
   return splitNul(listing + changes.replaceAll(/\w{40,64} \w{40,64}\n/g, ''));
 }

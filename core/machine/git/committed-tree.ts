@@ -15,6 +15,7 @@ export interface TreeEntry {
   readonly isLink: boolean;
 }
 
+const LINK_MODE = '120000';
 const MAX_LINK_DEPTH = 8;
 const MAX_LINK_BYTES = 4096;
 
@@ -28,10 +29,14 @@ export async function listTreeEntries(
   const output = await readGit(repository, ['--literal-pathspecs', 'ls-tree', '-r', '-z', commit, '--', ...paths], {
     maxBytes,
   });
-  return splitNul(output).flatMap((record) => {
+
+  const entries: TreeEntry[] = [];
+  for (const record of splitNul(output)) {
+    // A submodule is a commit and not a blob, so it doesn't match.
     const [, mode, blob = '', file = ''] = /^(\d+) blob (\w+)\t(.*)$/s.exec(record) ?? [];
-    return mode === undefined ? [] : [{ path: file, blob, isLink: mode === '120000' }];
-  });
+    if (mode !== undefined) entries.push({ path: file, blob, isLink: mode === LINK_MODE });
+  }
+  return entries;
 }
 
 /** Returns the sizes of blobs in bytes, without reading them. */
@@ -45,6 +50,7 @@ export async function readBlobSizes(
 }
 
 /**
+ * Reads one blob of at most `maxBytes`.
  * @returns undefined if the repository doesn't have the blob
  * @throws HubError `config` if it is larger, or Git takes too long
  */
@@ -71,16 +77,19 @@ export class CommittedTree {
   async list(startPath: string): Promise<TreeEntry[]> {
     const files: TreeEntry[] = [];
     const visitedFolders = new Set<string>();
+    // The loop also visits the links that it adds to this list.
     const pendingPaths = [startPath];
     for (const pendingPath of pendingPaths) {
       const realPath = await this.resolve(pendingPath);
       if (realPath === undefined || visitedFolders.has(realPath) || pendingPaths.length > MAX_RULE_FOLDER_ENTRIES)
         continue;
+
       const file = this.entriesByPath.get(realPath);
       if (file !== undefined) {
         files.push({ ...file, path: pendingPath });
         continue;
       }
+
       visitedFolders.add(realPath);
       const prefix = realPath === '.' ? '' : `${realPath}/`;
       for (const entry of this.entries.filter((candidate) => candidate.path.startsWith(prefix))) {
@@ -96,6 +105,7 @@ export class CommittedTree {
   async read(files: readonly TreeEntry[], maxBytes: number): Promise<Map<string, Buffer>> {
     const contents = new Map<string, Buffer>();
     if (files.length === 0) return contents;
+
     const blobIds = files.map(({ blob }) => blob);
     let index = 0;
     for await (const { bytes, size } of readGitBlobs(this.repository, blobIds, maxBytes)) {
@@ -112,6 +122,7 @@ export class CommittedTree {
     for (let count = 1; count <= parts.length; count++) {
       const link = this.entriesByPath.get(parts.slice(0, count).join('/'));
       if (link?.isLink !== true) continue;
+
       const target = (await this.read([link], MAX_LINK_BYTES)).get(link.path)?.toString();
       if (target === undefined || target.startsWith('/')) return undefined;
       const linkedPath = path.posix.join(path.posix.dirname(link.path), target, ...parts.slice(count));

@@ -11,18 +11,24 @@ export async function readGitUserName(cwd: string, env: NodeJS.ProcessEnv): Prom
   return name === '' ? undefined : name;
 }
 
+const USER_SCOPES = ['system', 'global', 'command'];
+
 /** Returns the user's `core.editor`. A repository's own setting is ignored, because it could name any program. */
 export async function readGitEditor(cwd: string, env: NodeJS.ProcessEnv): Promise<string | undefined> {
   const args = ['config', '--null', '--show-scope', '--get-all', 'core.editor'];
   const result = await runGit(cwd, args, { env }).catch(onHubError(() => undefined));
-  // Each value follows its scope.
+
+  // Scopes and values alternate, and a later value overrides an earlier one.
   const parts = (result?.stdout.toString() ?? '').split('\0');
-  return parts.findLast((_, index) => index % 2 === 1 && /^(?:system|global|command)$/.test(parts[index - 1] ?? ''));
+  const isUsersValue = (index: number): boolean => index % 2 === 1 && USER_SCOPES.includes(parts[index - 1] ?? '');
+  return parts.findLast((_, index) => isUsersValue(index));
 }
 
 /** Like {@link readGitUserName}, but with this process's environment. */
-export const readAuthorName = async (cwd: string): Promise<string | undefined> =>
-  ((await tryGit(cwd, ['config', 'user.name'])) ?? '') || undefined;
+export async function readAuthorName(cwd: string): Promise<string | undefined> {
+  const name = await tryGit(cwd, ['config', 'user.name']);
+  return name === '' ? undefined : name;
+}
 
 /** Returns the author that a new commit would have, with empty strings if Git doesn't know one. */
 export async function readAuthorIdentity(cwd: string): Promise<{ authorName: string; authorEmail: string }> {
@@ -42,6 +48,7 @@ export const readRemoteUrlSettings = (cwd: string): Promise<string> =>
 export const readExcludesFile = (cwd: string): Promise<string | undefined> =>
   tryGit(cwd, ['config', '--path', '--get', 'core.excludesFile']);
 
+/** Returns the configured `core.hooksPath`, if there is one. */
 export async function readHooksPath(repository: string): Promise<string | undefined> {
   const settings = await queryGit(repository, ['config', '--type=path', '--get-all', 'core.hooksPath']).catch(() => '');
   // The last value is ctx's own, which turns hooks off for its Git commands.

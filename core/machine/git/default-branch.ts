@@ -74,7 +74,8 @@ async function readBranchRefs(cwd: string): Promise<BranchFacts['refs']> {
 }
 
 /**
- * In a fork, `upstream` decides. `defaultBranch` in `.context/project.yml` overrides the remote's choice of branch.
+ * Finds the branch that work is merged into. In a fork, `upstream` decides. `defaultBranch` in `.context/project.yml`
+ * overrides the remote's choice of branch.
  * @param cwd the project's folder, or the repository's root
  * @returns undefined if the repository doesn't show which branch is the default, as in a single-branch clone
  */
@@ -96,12 +97,21 @@ async function readBranchFacts(cwd: string): Promise<BranchFacts> {
   return { refs, remoteUrls, initialName };
 }
 
-/** A setting such as `origin/main` may also mean `main`. */
+/** Lists the branch names that the setting may mean. `origin/main` may also mean `main`. */
 function listSettingNames(settingName: string, remotes: readonly string[]): string[] {
   const prefixes = remotes.map((remote) => `${remote}/`).filter((prefix) => settingName.startsWith(prefix));
   return [settingName, ...prefixes.map((prefix) => settingName.slice(prefix.length))];
 }
 
+/**
+ * Chooses the default branch from the first of these that has one:
+ *
+ * 1. `upstream`, or the remote that the local default branch tracks, unless that holds another project.
+ * 2. The remote that was cloned.
+ * 3. The local branches.
+ *
+ * In each, the setting wins. Otherwise, the remote's `HEAD` and the usual names are tried.
+ */
 async function chooseBranch(
   cwd: string,
   { refs, remoteUrls, initialName }: BranchFacts,
@@ -141,13 +151,15 @@ async function chooseBranch(
 }
 
 /**
- * Returns the ref that checks compare with. After "Sync fork", `origin` has merged commits that a stale `upstream`
- * lacks. They look like the fork's own commits, so they make a check stricter, but never make a draft count.
+ * Returns the ref that checks compare with: the default branch, or the other remote's copy if that is ahead of it. That
+ * happens after "Sync fork", when `origin` has merged commits that a stale `upstream` lacks. Drafts don't use this ref,
+ * because those commits can't be told from the fork's own.
  */
 export async function findCheckBase(cwd: string): Promise<string | undefined> {
   const { ref, otherRef } = (await findDefaultBranch(cwd)) ?? {};
   if (ref === undefined || otherRef === undefined) return ref;
-  return (await tryGit(cwd, ['merge-base', '--is-ancestor', ref, otherRef])) === undefined ? ref : otherRef;
+  const isOtherAhead = (await tryGit(cwd, ['merge-base', '--is-ancestor', ref, otherRef])) !== undefined;
+  return isOtherAhead ? otherRef : ref;
 }
 
 const queryHead = (cwd: string): Promise<string | undefined> => tryGit(cwd, ['symbolic-ref', '--quiet', 'HEAD']);
@@ -175,6 +187,7 @@ export async function isOnDefaultBranchByFiles(cwd: string): Promise<boolean> {
   return branch.otherRef === undefined || branch.otherRef.replace(/^refs\/remotes\/[^/]+\//, '') === name;
 }
 
+/** Whether the default branch is checked out. If Git can't run, the files in `.git` decide. */
 export async function isOnDefaultBranch(cwd: string, askGit: AskGit = askAfresh): Promise<boolean> {
   const defaultBranch = await findDefaultBranch(cwd, askGit);
   if (defaultBranch !== undefined) return defaultBranch.name === (await askGit(readCurrentBranch, cwd));
@@ -210,6 +223,7 @@ export async function readLastFetchTime(cwd: string, { ref, name, remoteUrl }: D
   if (remoteUrl === undefined) return Date.now();
   const readSeconds = async (...args: string[]): Promise<number> => {
     const output = await tryGit(cwd, [...PLAIN_LOG, '-1', '--date=unix', ...args, '--']);
+    // The output is a number of seconds or, from a reflog, `origin/main@{<seconds>}`.
     return Number(/(?:^|\{)(\d+)\}?$/.exec(output ?? '')?.[1] ?? 0);
   };
 

@@ -60,8 +60,10 @@ export async function sampleDiffLines(
       fileLength = 0;
       isInHeader = true;
     } else if (line.startsWith('@@')) isInHeader = false;
+
     if (isInHeader || !/^[+-]/.test(line)) continue;
     if (line.startsWith('-')) onRemovedLine?.(line.slice(1));
+
     if (fileLength + line.length > MAX_SAMPLE_PER_FILE || totalLength > MAX_SAMPLE) continue;
     sample.push(line.slice(1));
     fileLength += line.length;

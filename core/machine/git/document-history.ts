@@ -21,12 +21,14 @@ export class FormerNames {
   }
 
   /**
-   * @param oldName undefined if this is where the name began
+   * Records that something got its name by a rename, or by being created.
+   * @param oldName undefined if it was created
    * @returns the current name, if it is one of those that are followed
    */
   add(name: string, oldName: string | undefined): string | undefined {
     const currentName = this.currentNames.get(name);
     if (currentName === undefined) return undefined;
+
     this.currentNames.delete(name);
     if (oldName === undefined) return currentName;
     this.currentNames.set(oldName, currentName);
@@ -53,16 +55,20 @@ export function createHistoryReader(repository: string, prefix: string): History
   const options = ['--topo-order', '-M', '-z', '--name-status', '--diff-filter=AR', '--format=%as %an'];
   const args = [...PLAIN_LOG, ...options, `--relative=${prefix}`, 'HEAD', '--', ...PATHSPECS];
   const readFields = lazy(async () => splitNul(await readGit(repository, args, { maxBytes: MAX_HISTORY_BYTES })));
+
   return async (files) => {
     const formerPaths = new FormerNames(files);
     const origins = new Map<string, FileOrigin>();
     const fields = (files.length === 0 ? [] : await readFields()).values();
+    // A commit starts with its day and author. Then come `A` and a path for an addition, or `R100` and two for a
+    // rename.
     let origin: FileOrigin = {};
     for (const field of fields) {
       const status = field.trim();
       const [, day, author] = /^(\d\S*)(?: (.+))?/.exec(status) ?? [];
       if (day !== undefined) origin = { day, author };
       if (!/^(?:A|R\d+)$/.test(status)) continue;
+
       const oldPath = status === 'A' ? undefined : fields.next().value;
       const file = formerPaths.add(fields.next().value ?? '', oldPath);
       if (file !== undefined) origins.set(file, origin);

@@ -8,6 +8,7 @@ import path from 'node:path';
 import type { Env } from '../files/platform';
 import { findGitDir, findRepositoryRoot } from './repository';
 
+/** Variables that tell Git which repository to use, such as `GIT_DIR`. */
 const REPOSITORY_VARIABLES =
   /^GIT_(?:DIR|(?:IMPLICIT_)?WORK_TREE|INDEX_FILE|COMMON_DIR|NAMESPACE|PREFIX|SHALLOW_FILE|QUARANTINE_PATH|.*OBJECT_DIRECTOR.*)$/i;
 /** Variables that change how Git reads our paths or formats a diff. Some editors set them. */
@@ -31,10 +32,11 @@ function findHookIndex(
     const ownGitDir = fs.realpathSync.native(findGitDir(repository));
     const folder = fs.realpathSync.native(path.dirname(file));
     if (fs.existsSync(path.join(folder, 'HEAD'))) return folder === ownGitDir ? file : undefined;
+
     // The index is outside any Git directory, so only `GIT_DIR` can tell which repository it belongs to.
-    return gitDir === undefined || fs.realpathSync.native(path.resolve(repository, gitDir)) === ownGitDir
-      ? file
-      : undefined;
+    if (gitDir === undefined) return file;
+    const hookGitDir = fs.realpathSync.native(path.resolve(repository, gitDir));
+    return hookGitDir === ownGitDir ? file : undefined;
   } catch {
     // A path that doesn't exist here was relative to another repository.
     return undefined;

@@ -19,6 +19,7 @@ export async function listFileChanges(
 ): Promise<FileChange[]> {
   const options = ['-m', '--root', '--relative', '--full-history', '--topo-order', `--max-count=${maxCommits}`];
   const log = await queryGit(root, [...RAW_LOG, ...options, ...refs, '--', ...pathspecs]);
+  // A regular file's mode starts with `100`, and a deleted one's is all zeros.
   return parseRawLog(log)
     .filter(({ newMode }) => /^(?:100\d+|0+)$/.test(newMode))
     .map(({ newBlob, path, commit }) => [newBlob, path, commit]);
@@ -57,7 +58,9 @@ export async function findAddedAndRemovedFiles(
 export const readPatches = (root: string, pathspecs: readonly string[]): Promise<string> =>
   queryGit(root, [...PLAIN_LOG, '-p', '--unified=0', '--format=', 'HEAD', '--', ...pathspecs]);
 
-/** Like {@link readPatches}, but for a history of any size. It detects renames, and lists a commit before its parents. */
+/**
+ * Like {@link readPatches}, but for a history of any size. It detects renames, and lists a commit before its parents.
+ */
 export function streamPatchLines(root: string, pathspecs: readonly string[]): AsyncGenerator<string, void> {
   const options = ['--topo-order', '--format=', '-M', '--patch', '--unified=0'];
   return streamGitLines(root, [...PLAIN_LOG, ...options, 'HEAD', '--', ...pathspecs]);
@@ -80,13 +83,15 @@ export async function listTextChanges(
   // A stash is a merge commit, for which Git prints a patch only with `-m`.
   const options = ['-m', '--first-parent', '-p', '--unified=0', '--format=%x00%ct', `-S${text}`];
   const output = await tryGit(root, [...PLAIN_LOG, ...refs, ...options, '--', ...pathspecs]);
+
+  // Each commit starts with a NUL and its time.
   return (output ?? '')
     .split('\0')
     .slice(1)
     .map((patch) => {
       const [seconds, ...lines] = patch.split(/\r?\n/);
       const select = (sign: string): string[] =>
-        lines.flatMap((line) => (line.startsWith(sign) && line.includes(text) ? line.slice(1) : []));
+        lines.filter((line) => line.startsWith(sign) && line.includes(text)).map((line) => line.slice(1));
       return { timeMs: 1_000 * Number(seconds), addedLines: select('+'), removedLines: select('-') };
     });
 }

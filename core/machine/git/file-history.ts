@@ -29,7 +29,10 @@ export async function listIgnoredPaths(root: string): Promise<readonly string[]>
   return splitNonEmpty(await queryGit(root, args).catch(() => ''), '\0');
 }
 
-/** Returns a pathspec for all files with this one's extension. It follows renames, and one for each file is far slower. */
+/**
+ * Returns a pathspec for all files with this one's extension. Git then sees both sides of a rename, and is far faster
+ * than with a pathspec for each file.
+ */
 const toExtensionPathspec = (file: string): string =>
   `:(top)*${(path.posix.extname(file) || path.posix.basename(file)).replaceAll(/[*?[\]\\]/g, String.raw`\$&`)}`;
 
@@ -45,9 +48,11 @@ export async function readFirstCommitDates(
   try {
     const [isShallow, prefix] = await Promise.all([hasShallowHistory(root), readFolderPrefix(root)]);
     if (isShallow) return datesByFile;
+
     const filesByHistoricalPath = new Map(files.map((file) => [`${prefix}${file}`, file]));
     const pathspecs = [...new Set(files.map(toExtensionPathspec))];
     const logOptions = ['--no-relative', '--name-status', '-M', '--diff-filter=AR', '--date=short', '--format=%x01%ad'];
+
     let day = '';
     for (const line of splitNonEmpty(await queryGit(root, [...PLAIN_LOG, ...logOptions, '--', ...pathspecs]), '\n')) {
       if (line.startsWith('\u0001')) day = line.slice(1);
@@ -92,6 +97,9 @@ const MAX_COMMITS = 20_000;
 export const readFileHistory = (cwd: string, revisions: readonly string[]): Promise<FileHistory> =>
   findRemovedFiles(cwd, [...PLAIN_LOG, `--max-count=${MAX_COMMITS}`, '--format=%x01%cs %ct', ...revisions]);
 
+/** Matches a commit's date and time, or one of its files: `D` or `R`, a path and, for a rename, the new path. */
+const REMOVAL_LOG_LINE = /^(?:\u0001(\S+) (\d+)|([DR])\d*\t([^\t\n]+)(?:\t(.+))?)$/gm;
+
 /**
  * Finds deleted and renamed files.
  * @param args arguments for `git log`, or for `git diff` from `buildDiffArgs`
@@ -101,34 +109,32 @@ export async function findRemovedFiles(cwd: string, args: readonly string[]): Pr
     queryGit(cwd, [...args, '--diff-filter=DR', renameOption, '--name-status', '--']);
   // A partial clone lacks old blobs, so fall back to detecting only exact renames.
   const log = await readLog('-M').catch(() => readLog('-M100%'));
+
   const removedFiles: MissingFile[] = [];
   let day = '';
   let timeMs = Date.now();
-  // Each commit's output starts with its date and time, followed by a status, a path and, for a rename, the new path.
-  for (const [, date, seconds, kind = '', file = '', newPath] of log.matchAll(
-    /^(?:\u0001(\S+) (\d+)|([DR])\d*\t([^\t\n]+)(?:\t(.+))?)$/gm,
-  )) {
+  for (const [, date, seconds, kind = '', file = '', newPath] of log.matchAll(REMOVAL_LOG_LINE)) {
     if (date !== undefined) {
       day = date;
       timeMs = Number(seconds) * 1_000;
-    } else
-      removedFiles.push({
-        path: file,
-        day,
-        removedAtMs: timeMs,
-        ...(kind === 'R' && newPath !== undefined ? { newPath } : {}),
-      });
+      continue;
+    }
+    const removedFile = { path: file, day, removedAtMs: timeMs };
+    removedFiles.push(kind === 'R' && newPath !== undefined ? { ...removedFile, newPath } : removedFile);
   }
   if (removedFiles.length === 0) return new FileHistory([], []);
+
   const listArgs = ['ls-files', '-z', '--full-name', '--exclude-standard'];
   const deletedFiles = new Set((await queryGit(cwd, [...listArgs, '--deleted', ':/'])).split('\0'));
   const knownFiles = (await queryGit(cwd, [...listArgs, '--cached', '--others', ':/'])).split('\0');
+
   // If a removed file is now ignored, it was only untracked, not deleted. `git check-ignore` fails if none of the files
   // are ignored.
   const pathspecInput = removedFiles.map((file) => `:/${file.path}\0`).join('');
   const ignoredOutput = await queryGit(cwd, ['check-ignore', '--no-index', '--stdin', '-z'], pathspecInput).catch(
     () => '',
   );
+
   const currentFiles = knownFiles.filter((file) => !deletedFiles.has(file));
   return new FileHistory(
     [...currentFiles, ...splitNonEmpty(ignoredOutput, '\0').map((file) => file.slice(':/'.length))],
@@ -158,14 +164,18 @@ export async function listFileVersions(
   // With `-c`, a merge lists only the files that differ from all of its parents, such as resolved conflicts.
   const logOptions = ['--raw', '-c', '--root', '--no-abbrev', '--no-renames', '--no-follow', '--no-relative', '-z'];
   const log = await queryGit(root, [...PLAIN_LOG, ...refs, ...logOptions, '--format=%x01%H %ct', '--', folder]);
-  return log.split('\u0001').flatMap((record) => {
+
+  const versions: FileVersion[] = [];
+  for (const record of log.split('\u0001')) {
     const [, commit = '', seconds] = /^(\w+) (\d+)/.exec(record) ?? [];
     // The last object ID before the status letters is the file's new content. It's all zeros for a deleted file.
-    return [...record.matchAll(/ ([\da-f]+) [A-Z]+\0([^\0]+)/g)].flatMap(([, blob = '', name = '']) => {
+    for (const [, blob = '', name = ''] of record.matchAll(/ ([\da-f]+) [A-Z]+\0([^\0]+)/g)) {
+      if (/^0+$/.test(blob)) continue;
       const file = name.slice(name.lastIndexOf(`${folder}/`));
-      return /^0+$/.test(blob) ? [] : [{ file, commit, blob, timeMs: Number(seconds) * 1_000 }];
-    });
-  });
+      versions.push({ file, commit, blob, timeMs: Number(seconds) * 1_000 });
+    }
+  }
+  return versions;
 }
 
 /** Lists the IDs that a repository has had, one for each root commit. A shallow clone has none. */

@@ -29,11 +29,15 @@ export class ImageHistory {
   /** Lists the files of the same name, but with other content, that were deleted after this one got its content. */
   listDeletedNamesakes(file: string, blob: string): readonly string[] {
     const deleted: string[] = [];
+    const changesByCommit = groupBy(this.changesByName.get(toNameKey(file)) ?? [], ({ commit }) => commit);
+
+    // Go back through the commits, until the one that gave the file its content.
     let name = file;
-    for (const changes of groupBy(this.changesByName.get(toNameKey(file)) ?? [], ({ commit }) => commit).values()) {
+    for (const changes of changesByCommit.values()) {
       const deletions = changes.filter(isDeletion);
-      if (changes.some((change) => change.path === name && change.oldBlob !== blob)) {
-        // Moving a file doesn't make it newer.
+      const getsContentHere = changes.some((change) => change.path === name && change.oldBlob !== blob);
+      if (getsContentHere) {
+        // If the file was only moved here, its content is older, so go on with its former path.
         const move = deletions.find(({ oldBlob }) => oldBlob === blob);
         if (move === undefined) break;
         name = move.path;

@@ -23,9 +23,8 @@ const readProjectSetting = (bytes: Buffer | undefined, key: SettingKey): string 
 /** Lists the roots of the projects that contain `cwd`, nearest first, or else of the projects inside it. */
 async function listProjectRoots(cwd: string): Promise<readonly string[]> {
   const folders = [...walkUp(path.resolve(cwd))];
-  const roots = folders
-    .slice(0, folders.indexOf(findRepositoryRoot(cwd) ?? '') + 1)
-    .filter((folder) => isDirectory(path.join(folder, CONTEXT_FOLDER)));
+  const foldersInRepository = folders.slice(0, folders.indexOf(findRepositoryRoot(cwd) ?? '') + 1);
+  const roots = foldersInRepository.filter((folder) => isDirectory(path.join(folder, CONTEXT_FOLDER)));
   return roots.length > 0 ? roots : listNestedProjectRoots(cwd);
 }
 
@@ -33,19 +32,21 @@ async function listProjectRoots(cwd: string): Promise<readonly string[]> {
 export async function listNestedProjectRoots(folder: string): Promise<readonly string[]> {
   const args = ['ls-files', '-z', '--cached', '--others', '--exclude-standard', '--', `*/${CONTEXT_FOLDER}/*`];
   const files = splitNul((await tryGit(folder, args)) ?? '');
-  return [
-    ...new Set(files.map((file) => path.join(folder, file.slice(0, file.indexOf(`/${CONTEXT_FOLDER}/`))))),
-  ].sort();
+  const roots = files.map((file) => path.join(folder, file.slice(0, file.indexOf(`/${CONTEXT_FOLDER}/`))));
+  return [...new Set(roots)].sort();
 }
 
-/** Reads `defaultBranch` as people write it, such as `origin/develop`. A branch's name has no spaces. */
+/** Turns `defaultBranch` as people write it, such as `origin/develop` or `refs/heads/develop`, into `develop`. */
 export const toBranchName = (setting: string | undefined): string | undefined =>
   setting?.replaceAll(/\s/g, '').replace(/^(?:(?:refs\/)?(?:heads|remotes\/[^/]+)|origin)\/(?=.)/, '');
 
 const toObjectName = (cwd: string, commit: string, root: string, file: string): string =>
   `${commit}:./${toRelativePath(cwd, path.join(root, file))}`;
 
-/** @param commit undefined for the working tree */
+/**
+ * Reads one setting of the project at `root`.
+ * @param commit undefined for the working tree
+ */
 async function readSetting(cwd: string, commit: string | undefined, root: string, key: SettingKey) {
   const bytes = await (
     commit === undefined
@@ -76,6 +77,8 @@ export async function isOtherProject(cwd: string, ref: string, ownRef: string): 
     (await tryGit(cwd, ['cat-file', '-e', toObjectName(cwd, commit, root, CONTEXT_FOLDER)])) !== undefined;
   const [isInOther, isPushed] = await Promise.all([hasProject(ref), hasProject(ownRef)]);
   if (!isInOther) return true;
+
+  // Both have a `.context`, so their names decide. Until the project is pushed, its name is in the working tree.
   const [other, own] = await Promise.all(
     [ref, isPushed ? ownRef : undefined].map((commit) => readSetting(cwd, commit, root, 'name')),
   );

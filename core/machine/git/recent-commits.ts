@@ -28,10 +28,12 @@ async function readReflog(repository: string, sinceMs: number) {
     'HEAD',
     '--',
   ]);
+
   return (reflog?.split('\n') ?? [])
     .filter((line) => line !== '')
     .map((line) => {
       const [commit = '', parents = '', selector = '', message = ''] = line.split('\0');
+      // The selector has the time of the move: `HEAD@{<seconds>}`.
       const isRecent = Number(/\{(\d+)\}/.exec(selector)?.[1]) >= Math.floor(sinceMs / 1000);
       return {
         commit,
@@ -61,12 +63,16 @@ export async function listPickedCommits(repository: string, sinceMs: number): Pr
     .map(({ commit }) => commit);
   if (unfinishedPick !== undefined) pickedCommits.push(unfinishedPick);
   if (pickedCommits.length === 0) return [];
+
   const formatArgs = ['--no-walk', '--format=%H%x00%at%x00%ae%x00%ce'];
   const log = await tryGit(repository, ['log', ...formatArgs, ...pickedCommits, '--']);
-  return (log?.split('\n') ?? []).flatMap((line) => {
+  const commits: string[] = [];
+  for (const line of log?.split('\n') ?? []) {
     const [commit = '', authorTimeSeconds, authorEmail, committerEmail] = line.split('\0');
-    return Number(authorTimeSeconds) < Math.floor(sinceMs / 1000) || authorEmail !== committerEmail ? [commit] : [];
-  });
+    const isOlder = Number(authorTimeSeconds) < Math.floor(sinceMs / 1000);
+    if (isOlder || authorEmail !== committerEmail) commits.push(commit);
+  }
+  return commits;
 }
 
 /** Returns the commit that was checked out at the given time, or the first commit of a worktree that is newer. */
@@ -74,6 +80,7 @@ export async function findCommitAt(root: string, timeMs: number): Promise<string
   const repository = findRepositoryRoot(root);
   const reflog = repository === undefined ? [] : await readReflog(repository, timeMs);
   const entry = reflog.find(({ isRecent }) => !isRecent) ?? reflog.at(-1);
+  // If even the oldest move is a commit made since then, nothing was checked out at that time.
   return entry?.isRecent === true && entry.isNewCommit ? undefined : entry?.commit;
 }
 
@@ -90,12 +97,15 @@ export async function findBaselinesSince(
   const repository = findRepositoryRoot(root);
   const head = await readHeadCommit(root);
   if (repository === undefined || head === undefined || head === startCommit) return undefined;
+
   const recentEntries = (await readReflog(repository, sinceMs)).filter(
     ({ isRecent, isNewCommit }) => isRecent && isNewCommit,
   );
   const parentsByNewCommit = new Map(recentEntries.map(({ commit, parents }) => [commit, parents]));
+
   // The start commit is always a baseline, because an amend or a rebase recreates commits that are older than it.
   const baselines = new Set(startCommit === undefined ? [] : [startCommit]);
+  // Walk back from HEAD through the new commits. Each older commit that this reaches is a baseline too.
   const reachedCommits = new Set([head]);
   for (const commit of reachedCommits) {
     const parents = commit === startCommit ? undefined : parentsByNewCommit.get(commit);

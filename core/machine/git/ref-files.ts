@@ -23,7 +23,9 @@ export interface BranchFacts {
 }
 
 const BRANCH_FOLDERS = ['refs/heads', 'refs/remotes'];
+/** Matches `[core]` and `[remote "origin"]`. */
 const SECTION = /^\s*\[([\w.-]+)(?:\s+"(.*)")?\]/;
+/** Matches `name = value`, with or without quotes, up to a comment. */
 const SETTING = /^\s*([\w-]+)\s*=\s*(?:"(.*)"|([^#;]*))/;
 
 async function readText(file: string): Promise<string> {
@@ -33,7 +35,10 @@ async function readText(file: string): Promise<string> {
 
 const parseSymbolicRef = (text: string): string | undefined => /^ref: (\S+)/.exec(text)?.[1];
 
-/** @returns undefined without a readable repository, and for reftable, whose `HEAD` file is only a placeholder */
+/**
+ * Finds the folders that hold `HEAD` and the branches.
+ * @returns undefined without a readable repository, and for reftable, whose `HEAD` file is only a placeholder
+ */
 function findRefFolders(cwd: string): { readonly gitDir: string; readonly commonDir: string } | undefined {
   const repository = findRepositoryRoot(cwd);
   if (repository === undefined) return undefined;
@@ -82,7 +87,10 @@ async function readRefTargets(commonDir: string): Promise<ReadonlyMap<string, st
   return targets;
 }
 
-/** @returns undefined if the files can't be read */
+/**
+ * Reads the branches, the remotes and the settings that tell which branch is the default.
+ * @returns undefined if the files can't be read
+ */
 export async function readBranchFiles(cwd: string): Promise<BranchFacts | undefined> {
   const commonDir = findRefFolders(cwd)?.commonDir;
   if (commonDir === undefined || (await readText(path.join(commonDir, 'config'))) === '') return undefined;

@@ -19,16 +19,20 @@ interface RemoteUrl {
 }
 
 /**
- * Drops the user, password and query, which may be credentials.
+ * Parses `https://host/path`, `ssh://host:port/path` or `user@host:path`. Drops the user, password and query, which may
+ * be credentials.
  * @returns undefined for a local path
  */
 export function parseRemoteUrl(url: string): RemoteUrl | undefined {
   const text = url.trim().replaceAll('\\', '/');
   if (text === '' || LOCAL_PATH.test(text)) return undefined;
   const [, scheme, address = ''] = /^(?:([a-z][\w+.:-]*):\/\/)?(.*)$/is.exec(text) ?? [];
+
   // A password may contain an unescaped slash, so drop everything up to the last @.
   const hostStart = address.lastIndexOf('@') + 1;
   const [hostAndPath = ''] = address.slice(hostStart).split(/[?#]/, 1);
+
+  // Without a scheme, a colon starts the path and not a port. An IPv6 address is in brackets.
   const hostPattern = scheme === undefined ? /^(\[[^\]]*\]|[^/:]*):?\/?/ : /^(\[[^\]]*\]|[^/:]*)(?::(\d*))?\/?/;
   const [prefix = '', hostname = '', port] = hostPattern.exec(hostAndPath) ?? [];
   return {
@@ -52,17 +56,17 @@ export function hasLogin(address: string): boolean {
 /** Reduces a remote's URL to `host/path`. Released versions compare this form with the one in `project.yml`. */
 export function normalizeRemoteUrl(url: string): string {
   const remote = parseRemoteUrl(url);
-  if (remote === undefined)
-    return trimRepositoryPath(
-      url
-        .trim()
-        .replaceAll('\\', '/')
-        .replace(/^file:\/\//i, ''),
-    );
+  if (remote === undefined) {
+    const localPath = url.trim().replaceAll('\\', '/');
+    return trimRepositoryPath(localPath.replace(/^file:\/\//i, ''));
+  }
   return [remote.hostname, remote.repositoryPath.toLowerCase()].filter((part) => part !== '').join('/');
 }
 
-/** An SSH host may serve port 443, or be an alias for one of several accounts, such as `github.com-work`. */
+/**
+ * Turns an SSH host into the host of the website. `ssh.github.com`, which serves port 443, and an alias for one of
+ * several accounts, such as `github.com-work`, both become `github.com`.
+ */
 export const toWebHostname = (hostname: string): string =>
   hostname.replace(/^(?:alt|vs-)?ssh\.|-ssh(?=\.)/, '').replace(/(\.(?:com|org|net|io))[-_][^.]*$/, '$1');
 
@@ -88,15 +92,18 @@ function toCanonicalLocation({ hostname, repositoryPath }: RemoteUrl): { host: s
 const isNamedAfter = (alias: string, host: string): boolean =>
   alias.replace(/(?:[-_]|\.(?!(?:com|org|net|\w\w)$))[a-z\d]+$/, '.') === host.replace(/\.[^.]*$/, '.');
 
-/** Whether `alias` may be a `Host` in an SSH configuration: a name without a domain, or `host` with a suffix or prefix. */
+/**
+ * Whether `alias` may be a `Host` in an SSH configuration: a name without a domain, or `host` with a suffix or prefix.
+ */
 const mayBeAlias = (alias: string, host: string): boolean =>
   !alias.includes('.') ||
   isNamedAfter(alias, host) ||
   ['-', '_', '.'].some((mark) => alias.startsWith(host + mark) || alias.endsWith(mark + host));
 
-/** A path at which a server is often installed, or Gerrit's `a/` for signing in. SSH addresses have neither. */
+/** Matches a path at which a server is often installed, or Gerrit's `a/` for signing in. SSH addresses have neither. */
 const WEB_PREFIX = /^(?:(?:git|gitlab|gitea|forgejo|gerrit|r|tfs)\/)?(?:a\/)?$/;
 
+/** Whether two paths are the same, apart from a {@link WEB_PREFIX} on the first. */
 const isWebPathOf = (webPath: string, location: string): boolean =>
   webPath.endsWith(location) && WEB_PREFIX.test(webPath.slice(0, webPath.length - location.length));
 
@@ -109,6 +116,7 @@ export function isSameRepository(recorded: string, url: string): boolean {
   const [recordedRemote, remote] = [recorded, url].map(parseRemoteUrl);
   if (recordedRemote === undefined || remote === undefined)
     return normalizeRemoteUrl(recorded) === normalizeRemoteUrl(url);
+
   const first = toCanonicalLocation(recordedRemote);
   const second = toCanonicalLocation(remote);
   const isSameHost =

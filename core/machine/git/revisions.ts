@@ -4,7 +4,7 @@ import { onHubError } from '../../base/errors';
 import { PLAIN_LOG, queryGit } from './query';
 import { readGit, readGitLines, tryGit } from './stream';
 
-/** Keeps the cost of reading a reflog from growing with the project's age. */
+/** The most stashes to read. It keeps the cost of reading a reflog from growing with the project's age. */
 const MAX_REFLOG_COMMITS = 100;
 
 /** @returns undefined if Git doesn't know the revision */
@@ -45,11 +45,8 @@ export const findCommitBefore = async (cwd: string, time: string): Promise<strin
  */
 export async function listFolderCommits(repository: string, folder: string, maxCount: number): Promise<string[]> {
   const rangeArgs = ['--first-parent', `--max-count=${maxCount}`, 'HEAD', '--'];
-  const output = await readGit(repository, [
-    'rev-list',
-    ...rangeArgs,
-    ...(folder === '' ? [] : [`:(literal)${folder}`]),
-  ]);
+  const pathspecs = folder === '' ? [] : [`:(literal)${folder}`];
+  const output = await readGit(repository, ['rev-list', ...rangeArgs, ...pathspecs]);
   return output.split('\n').filter((id) => id !== '');
 }
 
@@ -69,10 +66,13 @@ export async function listBranches(root: string, commits: readonly string[] = []
   const filters = commits.map((commit) => `--contains=${commit}`);
   const format = '--format=%(refname) %(upstream:track)';
   const lines = await readGitLines(root, ['for-each-ref', format, ...filters, 'refs/heads', 'refs/remotes']);
-  return lines.flatMap((line) => {
+
+  const branches: Branch[] = [];
+  for (const line of lines) {
     const [ref, name = ''] = /^refs\/(?:heads|remotes\/[^/]+)\/([^ ]+)/.exec(line) ?? [];
-    return ref === undefined || name === 'HEAD' ? [] : { ref, name, isUpstreamGone: line.endsWith(' [gone]') };
-  });
+    if (ref !== undefined && name !== 'HEAD') branches.push({ ref, name, isUpstreamGone: line.endsWith(' [gone]') });
+  }
+  return branches;
 }
 
 /** Lists the full names of the local and remote branches whose tip is checked out. */

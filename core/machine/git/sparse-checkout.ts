@@ -11,8 +11,11 @@ import { readGit, splitNul } from './stream';
 /** Lists the files that match the pathspecs, and that Git tracks but hasn't checked out. */
 export async function listOmittedFiles(repository: string, pathspecs: readonly string[]): Promise<string[]> {
   if (!fs.existsSync(path.join(findGitDir(repository), 'info/sparse-checkout'))) return [];
+
+  // With `-t`, Git puts `S` before each file that the checkout skips.
   return splitNul(await readGit(repository, ['ls-files', '-t', '-z', '--', ...pathspecs]))
-    .flatMap((record) => (record.startsWith('S ') ? [record.slice('S '.length)] : []))
+    .filter((record) => record.startsWith('S '))
+    .map((record) => record.slice('S '.length))
     .filter((file) => !fs.existsSync(path.join(repository, file)));
 }
 

@@ -33,7 +33,10 @@ export async function* streamGit(
   }
 }
 
-/** @throws HubError `too_large` if the output exceeds `maxBytes` */
+/**
+ * Returns all of Git's standard output.
+ * @throws HubError `too_large` if the output exceeds `maxBytes`
+ */
 export async function readGit(
   repository: string,
   args: readonly string[],

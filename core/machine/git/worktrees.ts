@@ -21,20 +21,17 @@ function readLinkedWorktree(gitDir: string): string | undefined {
   }
 }
 
-/** Oldest first. Git writes `commondir` only once. */
+/** Lists the linked worktrees, oldest first. Git writes the file `commondir` only once, so its time is their age. */
 function listLinkedWorktrees(commonDir: string): readonly string[] {
-  return listDirectory(path.join(commonDir, 'worktrees'))
-    .flatMap((name) => {
-      const gitDir = path.join(commonDir, 'worktrees', name);
-      const folder = readLinkedWorktree(gitDir);
-      if (folder === undefined) return [];
-      return {
-        folder,
-        createdMs: fs.statSync(path.join(gitDir, 'commondir'), { throwIfNoEntry: false })?.mtimeMs ?? 0,
-      };
-    })
-    .sort((a, b) => a.createdMs - b.createdMs)
-    .map(({ folder }) => folder);
+  const worktrees: { folder: string; createdMs: number }[] = [];
+  for (const name of listDirectory(path.join(commonDir, 'worktrees'))) {
+    const gitDir = path.join(commonDir, 'worktrees', name);
+    const folder = readLinkedWorktree(gitDir);
+    if (folder === undefined) continue;
+    const stats = fs.statSync(path.join(gitDir, 'commondir'), { throwIfNoEntry: false });
+    worktrees.push({ folder, createdMs: stats?.mtimeMs ?? 0 });
+  }
+  return worktrees.sort((a, b) => a.createdMs - b.createdMs).map(({ folder }) => folder);
 }
 
 /** Returns the real path of the same folder in every other worktree that still exists. */
@@ -44,8 +41,10 @@ export function listOtherWorktrees(folder: string): string[] {
   const commonDir = findGitCommonDir(repository);
   const linked = listLinkedWorktrees(commonDir);
   if (linked.length === 0) return [];
+
   const main = findMainWorktree(commonDir);
-  return [...(main !== undefined && isDirectory(main) ? [toRealPath(main)] : []), ...linked]
+  const worktrees = main !== undefined && isDirectory(main) ? [toRealPath(main), ...linked] : linked;
+  return worktrees
     .filter((worktree) => worktree !== toRealPath(repository))
     .map((worktree) => path.join(worktree, path.relative(repository, folder)));
 }
@@ -61,6 +60,7 @@ export function findWorktreeLayout(root: string): { readonly mainRoot: string | 
       path.dirname(gitDir) === toRealPath(commonDir, 'worktrees') &&
       readLinkedWorktree(gitDir) === toRealPath(repository);
     if (!isListed) return undefined;
+
     const main = findMainWorktree(commonDir);
     return { mainRoot: main && path.join(main, path.relative(repository, root)) };
   } catch {
