@@ -54,9 +54,9 @@ export const HOOK_PATTERN = /ctx\S* agent --hook/;
 const silenceInPosixShell = (command: string): string => `${command} 2>/dev/null || true`;
 
 /**
- * Like `silenceInPosixShell`, for agents that run the same command in a POSIX shell and, on Windows, in PowerShell. PowerShell has no
- * `/dev/null`, and version 5.1 has no `||`. A POSIX shell expands `${null-/dev/null}` to `/dev/null`. PowerShell reads
- * it as an unset variable, and discards output that is redirected to it.
+ * Like `silenceInPosixShell`, for agents that run the same command in a POSIX shell and, on Windows, in PowerShell.
+ * PowerShell has no `/dev/null`, and version 5.1 has no `||`. A POSIX shell expands `${null-/dev/null}` to `/dev/null`.
+ * PowerShell reads it as an unset variable, and discards output that is redirected to it.
  */
 const silenceInAnyShell = (command: string): string => `${command} 2>\${null-/dev/null}; exit 0`;
 
@@ -114,7 +114,8 @@ const buildSkillFile = (folder: string): Agent['files'] => ({
 });
 
 /**
- * Copilot CLI and Devin also read Claude Code's hooks, so giving them their own hook files would inject the context twice.
+ * Copilot CLI and Devin also read Claude Code's hooks, so giving them their own hook files would inject the context
+ * twice.
  */
 const CLAUDE_HOOKS = [
   buildHook(

@@ -69,6 +69,10 @@ function applyEdit(
   return text === undefined ? undefined : byteOrderMark + text;
 }
 
+/** Whether a file has any of an edit's values, which shows in that uninstalling would change it. */
+const isInstalled = (content: string | undefined, edit: ConfigEdit): boolean =>
+  applyEdit(content, edit, false) !== content;
+
 export interface ConfigChange {
   readonly target: TargetFile;
   /** `undefined` when the file does not exist. */
@@ -154,7 +158,7 @@ async function resolveOwners(
   if (servers.length === 0 && config.content === undefined) return undefined;
 
   const serverEdit = createConfigEdit({ ...config, values: servers });
-  if (applyEdit(oldText, serverEdit, false) === oldText) return { owners: isInstall ? [root] : undefined };
+  if (!isInstalled(oldText, serverEdit)) return { owners: isInstall ? [root] : undefined };
 
   const owners = (await readOwners(env))[realPath] ?? (looksInstalled ? [root] : []);
   const isOwner = owners.includes(root);
@@ -187,7 +191,7 @@ function withoutApprovals(target: TargetFile, approvals: readonly string[]): Tar
 async function findUserApprovals(target: TargetFile, key: string, oldText: string | undefined, env: Env) {
   const presentApprovals = listApprovals(target).filter((approval) => {
     const values = target.config?.values.filter(({ value }) => value === approval) ?? [];
-    return applyEdit(oldText, createConfigEdit({ values }), false) !== oldText;
+    return isInstalled(oldText, createConfigEdit({ values }));
   });
   if (presentApprovals.length === 0 || !INSTALLED_WITH_APPROVALS.test(oldText ?? '')) return presentApprovals;
   const recordedApprovals = (await readOwners(env))[key] ?? [];
@@ -210,9 +214,7 @@ async function editFile(requestedTarget: TargetFile, realPath: string, request: 
     const ownership = await resolveOwners(target, realPath, oldText, request);
     const newText = applyEdit(oldText, ownership?.hooksOnlyEdit ?? target.edit, isInstall);
     const warning = target.edit.getWarning?.(newText?.replace(BYTE_ORDER_MARK, '') ?? '') ?? ownership?.warning;
-    const wasSetUp = target.inProject
-      ? applyEdit(oldText, target.edit, false) !== oldText
-      : ownership?.isOwner === true;
+    const wasSetUp = target.inProject ? isInstalled(oldText, target.edit) : ownership?.isOwner === true;
 
     if (!dryRun && newText !== oldText) {
       if (oldText === undefined) {

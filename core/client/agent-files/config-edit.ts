@@ -44,7 +44,10 @@ export const detectEol = (text: string): string => (text.includes('\r\n') ? '\r\
 /** Creates the error for a file that the user must fix manually. */
 export const createManualEditError = (problem: string): HubError => new HubError('bad_data', problem);
 
-/** Whether `existingValue` runs the same command as our value. Ignores other fields, such as timeouts, which users may edit. */
+/**
+ * Whether `existingValue` runs the same command as our value. Ignores other fields, such as timeouts, which users may
+ * edit.
+ */
 export function isOurValue(existingValue: unknown, ourValue: ConfigValue['value']): boolean {
   if (typeof ourValue === 'string') return existingValue === ourValue;
   return ['command', 'args'].every((key) =>

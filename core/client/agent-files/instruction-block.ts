@@ -64,7 +64,10 @@ export const instructionEdit = createBlockEdit(INSTRUCTIONS);
 
 const MAX_NAMED_FOLDERS = 5;
 
-/** Creates the edit for a project that may keep decisions as ADRs. An unusual folder name could pass for an instruction. */
+/**
+ * Creates the edit for a project that may keep decisions as ADRs. Only folders with plain names are mentioned, because
+ * an unusual name could pass for an instruction.
+ */
 export function createInstructionEdit(recordFolders: readonly string[]): ConfigEdit {
   const names = recordFolders.filter((folder) => /^[\p{L}\d_./-]+$/u.test(folder)).map((folder) => `\`${folder}\``);
   if (names.length === 0) return instructionEdit;

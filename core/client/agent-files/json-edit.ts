@@ -37,6 +37,7 @@ function mergeValues(baseValue: unknown, addition: unknown): unknown {
 /** Renders the content of a new file. */
 export function renderJsonConfig({ requiredFields = {}, values }: AgentConfigFile): string {
   const mergedConfig = values.map(({ path, value }) => nestValue(path, value)).reduce(mergeValues, requiredFields);
+  // Put a list of one string on one line, as in `"args": ["mcp"]`.
   return `${JSON.stringify(mergedConfig, null, 2).replaceAll(/\[\s+("[^"]*")\s+\]/g, '[$1]')}\n`;
 }
 
@@ -256,7 +257,8 @@ function removeValue(text: string, ourValue: ConfigValue): string | undefined {
     textBefore.replace(/\r?\n$/, ''),
     ...nodePath.map((_, depth) => removeAtDepth(depth)),
   ];
-  // A string looks the same whether we inserted it or pretty-printed its list, but nobody wraps an empty list.
+  // Don't consider removing only the string if it is alone in a list that spans several lines. That would leave an
+  // empty list on several lines, which nobody writes.
   const arrayNode = containers.at(-2);
   const isWrapped =
     arrayNode?.children?.length === 1 &&

@@ -34,14 +34,21 @@ function describeOurTable({ values: [firstValue] }: AgentConfigFile) {
 
 /** Removes a table and its subtables. Preserves blank lines and comments before the next table. */
 function removeTables(text: string, parent: string, name: string): string {
+  // Matches `[mcp_servers.ctx]` and `[mcp_servers.ctx.env]`, with or without quotes and spaces.
   const headerPattern = new RegExp(
     String.raw`^[ \t]*\[[ \t]*(["']?)${parent}\1[ \t]*\.[ \t]*(["']?)${name}\2[ \t]*[.\]]`,
   );
+
   const remainingLines: string[] = [];
+  // Where our table starts, while the loop is inside it.
   let cutIndex: number | undefined;
   for (const line of text.split(/(?<=\n)/)) {
-    if (/^[ \t]*\[/.test(line)) cutIndex = headerPattern.test(line) ? remainingLines.length : undefined;
-    if (cutIndex === undefined || /^\s*(?:#|$)/.test(line)) remainingLines.push(line);
+    const isTableHeader = /^[ \t]*\[/.test(line);
+    if (isTableHeader) cutIndex = headerPattern.test(line) ? remainingLines.length : undefined;
+
+    // A blank line or comment is kept for now, and is cut if another line of our table follows it.
+    const isBlankOrComment = /^\s*(?:#|$)/.test(line);
+    if (cutIndex === undefined || isBlankOrComment) remainingLines.push(line);
     else remainingLines.length = cutIndex;
   }
   return remainingLines.join('');
@@ -82,6 +89,7 @@ function createTableEdit(config: AgentConfigFile): ConfigEdit {
     if (text !== undefined && isOurValue(ourTable, values)) return text;
     if (ourTable !== undefined)
       throw createManualEditError(`"${parent}.${name}" already exists with a different command. Rename or remove it`);
+
     const newText = appendBlock(text, lines);
     if (differsOnlyInOurTable(text ?? '', newText)) return newText;
     throw createManualEditError(
@@ -91,10 +99,12 @@ function createTableEdit(config: AgentConfigFile): ConfigEdit {
 
   function remove(text: string): string | undefined {
     if (!isOurValue(splitTables(text).ourTable, values)) return text;
+
     const block = lines.join(detectEol(text));
     const start = text.indexOf(block);
     const restoredText = start === -1 ? text : removeBlock(text, start, start + block.length);
     if (differsOnlyInOurTable(restoredText ?? '', text)) return restoredText;
+
     const remainingText = removeTables(text, parent, name);
     if (differsOnlyInOurTable(remainingText, text)) return remainingText.trim() === '' ? undefined : remainingText;
     throw createManualEditError(`ctx cannot remove "${parent}.${name}" in its current format. Remove it manually`);

@@ -61,7 +61,10 @@ export class ActiveConnection {
     if (this.value !== undefined) this.value = await saveAdvertisedAddresses(project, env, this.value, session);
   }
 
-  /** Keeps the last answer while a node is unreachable, so that an outage doesn't make work on a branch count. */
+  /**
+   * Records whether the hub supports drafts and mirrors the project. While a node is unreachable, the hub answers
+   * `unknown`. The last answer is then kept, so that an outage doesn't turn a branch's drafts into current versions.
+   */
   async saveDraftSupport({ hello }: HubSession): Promise<void> {
     const drafts = hello.drafts === 'supported' || undefined;
     if (hello.drafts !== 'unknown' && this.value?.drafts !== drafts) await this.save({ drafts });

@@ -12,12 +12,15 @@ import type { ProjectCache } from './project-cache';
 const getMarkerPath = ({ entries, connection }: ProjectCache): string =>
   `${entries.file}-read-${sha256Hex(connection.token).slice(0, 16)}`;
 
-/** Without the marker, a project falls back to the position of its Markdown export. */
+/** Ignores a file error, because without the marker, a project falls back to the position of its Markdown export. */
 function ignoreFileError(error: unknown): void {
   if (getErrno(error) === undefined) throw error;
 }
 
-/** @returns 0 if nothing was recorded since the cache's last full resync */
+/**
+ * Reads the marker file, which has one line: `<epoch> <sequence>`.
+ * @returns 0 if nothing was recorded since the cache's last full resync
+ */
 export function readAuthorizedSequence(cache: ProjectCache, epoch: string | undefined): number {
   try {
     const [, savedEpoch, sequence = 0] = /^(\w+) (\d+)\n/.exec(fs.readFileSync(getMarkerPath(cache), 'utf8')) ?? [];

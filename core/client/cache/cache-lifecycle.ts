@@ -1,4 +1,6 @@
-/** Moves a project between cache databases when its connection changes, and deletes the databases that no project uses. */
+/**
+ * Moves a project between cache databases when its connection changes, and deletes the databases that no project uses.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';

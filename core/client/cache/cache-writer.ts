@@ -117,6 +117,7 @@ export class CacheWriter {
     if (hadAdoptionEntries) exporter.schedule(['convention']);
     writer.reportedSequence = getSequence(writer.appliedCursor);
     exporter.exportedPosition = readExportPosition(folder.project);
+
     // Even when offline, replace the export if it was edited or was generated from another database.
     const isExportUsable = readExportedSequence(folder.project, writer.progress?.epoch) !== undefined;
     if (!isExportUsable && exporter.exportedPosition !== writer.exportPosition) exporter.schedule(ENTRY_TYPES);
@@ -231,7 +232,7 @@ export class CacheWriter {
       // The cache may hold entries that this client can no longer read.
       await releaseCache(env, this.cache);
       this.cache = createProjectCache(env, { ...connection, access }, log);
-      await this.beginResync(hadSynced);
+      await this.beginResync({ shouldNotify: hadSynced });
       if (hadSynced) log("An operator changed this client's read limits. Resyncing all entries.");
     }
 
@@ -320,7 +321,7 @@ export class CacheWriter {
     await journal?.reset(journal.access);
     await this.cache.entries.reset(this.progress?.epoch);
     this.ledger.recordedIds.clear();
-    await this.beginResync(true);
+    await this.beginResync({ shouldNotify: true });
     const resendNotice =
       requeuedCount === 0 ? '' : ` Resending ${pluralize(requeuedCount, 'local entry', 'local entries')}.`;
     log(`The hub was restored. Resyncing all entries.${resendNotice}`);
@@ -360,7 +361,7 @@ export class CacheWriter {
     onCacheReplaced?.();
   }
 
-  private async beginResync(shouldNotify: boolean): Promise<void> {
+  private async beginResync({ shouldNotify }: { readonly shouldNotify: boolean }): Promise<void> {
     await this.reloadProgress();
     this.reportedSequence = 0;
     this.exporter.schedule(ENTRY_TYPES);
@@ -404,7 +405,8 @@ export class CacheWriter {
 
   private get exportPosition(): string {
     const { connection, entries } = this.cache;
-    // `freeze` relies on this position, so advance it only after confirming that this token may read the entries.
+    // `freeze` takes this as the last position that the token was allowed to read. So it advances only after the hub
+    // has accepted the token, or in a database that is already frozen.
     const isConfirmed = this.isAuthorized || entries.file === getFrozenCachePath(this.options.env, connection);
     const cursor = isConfirmed ? this.appliedCursor : undefined;
     return formatExportPosition(this.progress?.epoch, cursor, this.progress);

@@ -83,9 +83,10 @@ async function eraseFromLegacyMirror(folder: HubFolder, retractions: readonly Re
   if (affectedFiles.length > 0) await removeLegacyMirror(folder);
 }
 
-/** The Markdown files have each entry's current flag. See `formatFlag`. */
+/** Whether a line of the Markdown export shows a flag, whose note may have been erased. See `formatFlag`. */
 const isFlagLine = (line: string): boolean => line.includes(' marked this ');
 
+/** Rewrites the exported files of each entry type that still has retracted text. */
 async function eraseFromExport(
   folder: HubFolder,
   env: Env,

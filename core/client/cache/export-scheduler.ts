@@ -42,7 +42,10 @@ export class ExportScheduler {
     private readonly getSource: () => ExportSource,
   ) {}
 
-  /** The sweep runs with the work that the next call to {@link schedule} starts. */
+  /**
+   * Asks for a sweep, which erases retracted text from the user's other files. It runs with the work that the next call
+   * to {@link schedule} starts.
+   */
   requestSweep(): void {
     this.needsSweep = true;
   }
@@ -77,6 +80,7 @@ export class ExportScheduler {
     this.staleTypes.clear();
     const { position, isAuthorized } = this.getSource();
     if (types.length === 0 && (position === this.exportedPosition || !isAuthorized)) return;
+
     this.exportedPosition = position;
     const startCpuUsage = process.cpuUsage();
     const { folder } = this.options;
@@ -86,6 +90,7 @@ export class ExportScheduler {
       for (const type of types) this.staleTypes.add(type);
       throw error;
     });
+
     // Throttle exports, which would otherwise take up most of the time during the first sync with a large hub.
     // Count only CPU time, so that waiting for a lock, a slow disk or a sleeping laptop doesn't delay the next export.
     const { user: userMicroseconds, system: systemMicroseconds } = process.cpuUsage(startCpuUsage);

@@ -32,8 +32,9 @@ export class LedgerUpdater {
   }
 
   /**
-   * Records entries that another folder has received. The cache links them past retracted versions, but the hub
-   * recognizes a resent version only with its real parent.
+   * Records entries that another folder has received into the shared cache. The cache links an entry past its retracted
+   * predecessors, so the real parent is restored here, by finding the ID from which the entry's own was derived. The
+   * hub recognizes a resent version only with that parent.
    */
   async recordCachedEntries(projectEntries: readonly StoredEntry[], retractions: readonly Retraction[]): Promise<void> {
     const retractedIds = retractions.flatMap(({ ids }) => ids);

@@ -42,6 +42,7 @@ interface MirrorState {
   readonly archive: Readonly<Record<string, FileRecord>>;
 }
 
+/** Reads a file's entries, if its content matches one of the signed records. Returns undefined otherwise. */
 async function readVerifiedEntries(file: string, type: EntryType, records: readonly (FileRecord | undefined)[]) {
   const content = (await readRegularFile(file).catch(() => undefined))?.bytes ?? Buffer.alloc(0);
   const record = records.find((candidate) => candidate?.sha256 === sha256Hex(content.subarray(0, candidate?.bytes)));

@@ -53,7 +53,10 @@ function readExportState(paths: ProjectPaths) {
   return { position, contents: JSON.parse(contentsJson) as ExportContents };
 }
 
-/** @param labels are part of the position, because they change the export without moving the cursor */
+/**
+ * Formats how far an export has got, as `<epoch> <sequence>`. The epoch identifies one filling of the cache.
+ * @param labels their hash is appended, because they change the export without moving the cursor
+ */
 export function formatExportPosition(epoch = '', cursor?: Pick<Cursor, 'sequence'>, labels?: MirrorLabels): string {
   const text = formatMirrorLabels(labels);
   const position = `${epoch} ${cursor?.sequence ?? 0}`;
@@ -163,7 +166,7 @@ export async function writeExport(
   });
 }
 
-/** Loads the version that counts, as its JSON line and as the Markdown file shows it. */
+/** Loads an entry's current version, both as its JSON line and as the Markdown file shows it. */
 function readExportedEntry(sql: Sqlite, reader: EntryReader, row: CachedEntry) {
   const { number, author, stage, flag, successor, content, archived, held, doubt, rejection, retired_by } =
     reader.describe(row);
@@ -181,7 +184,7 @@ function readExportedEntry(sql: Sqlite, reader: EntryReader, row: CachedEntry) {
   if (archived === true) labels.push('archived');
 
   const text = { ...entry, sequence: number, client: author ?? entry.client, flag, labels, notes };
-  // Agents read the Markdown file, and nothing rewrites it when a draft expires.
+  // Drafts are left out of the Markdown file, because agents read it, and nothing rewrites it when a draft expires.
   return { line: serializeEntry(entry), text: isDraft(entry) ? undefined : text };
 }
 
@@ -213,6 +216,7 @@ async function exportType(
       ...Object.entries(reader.getHeldFiles()),
     ];
 
+    // If the hash of the entries that were exported last time is still the same, only the rest are appended.
     const hashSequences = (subset: readonly number[]): string => sha256Hex(JSON.stringify([reports, subset]));
     const unchangedCount =
       hashSequences(exportedSequences.slice(0, previousCount)) === previousHash ? previousCount : 0;

@@ -22,8 +22,8 @@ import { readExportPosition, formatExportPosition } from './markdown-export';
 import { createProjectCache, SESSION_FORMAT } from './project-cache';
 
 /**
- * The not-modified check runs only if the last session waited less than this for the hub. A slower hub, or a hub behind a
- * proxy, wouldn't respond to the check in time.
+ * The not-modified check runs only if the last session waited less than this for the hub. A slower hub, or a hub behind
+ * a proxy, wouldn't respond to the check in time.
  */
 const FAST_SESSION_MS = 250;
 
@@ -67,6 +67,7 @@ export async function loadLastSync(
     ]),
   );
   const file = path.join(folder.backupDir, 'last-session');
+
   /** Whether the last sync is still current. Rejects if no sync was recorded. */
   async function check(hasEtag: (etag: string) => boolean | Promise<boolean>): Promise<boolean> {
     const [savedFingerprint, etag = ''] = fs.readFileSync(file, 'utf8').split(' ');
@@ -76,8 +77,8 @@ export async function loadLastSync(
   }
 
   /**
-   * @param finalSnapshot the final state of a completed sync. If this is omitted, the next command skips the not-modified
-   * check.
+   * @param finalSnapshot the final state of a completed sync. If this is omitted, the next command skips the
+   * not-modified check.
    * @param waitMs excludes this process's own work, or the large projects that gain most would never get the check
    */
   async function save(finalSnapshot: SyncSnapshot | undefined, waitMs: number): Promise<void> {

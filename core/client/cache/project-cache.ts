@@ -105,8 +105,10 @@ export async function openProjectCache(
   const cache = createProjectCache(env, connection, onWarning);
   if (!fs.existsSync(folder.mirrorState.file)) return cache;
   if ((await cache.entries.progress())?.adopted?.includes(folder.dir) === true) return cache;
+
   const legacyMirror = await readLegacyMirror(folder, connection);
   if (legacyMirror === undefined) return cache;
+
   const mirrorConnection = { ...connection, access: legacyMirror.access };
   const migratedCache = createProjectCache(env, mirrorConnection, onWarning);
   await migratedCache.entries.importLegacyMirror(folder.dir, connection.project, legacyMirror);
@@ -128,6 +130,7 @@ export async function findProjectCache(paths: ProjectPaths, env: Env, onWarning:
 /** Returns the project names that this folder has used on the hub, starting with the current one. */
 function listProjectNames({ dir }: HubFolder, { hub_id, project }: Connection): readonly string[] {
   const files = fs.existsSync(dir) ? fs.readdirSync(dir) : [];
+  // Put a marker in place of the project's name, to get the text before and after it.
   const [prefix, suffix] = getArchivedLedgerName({ hub_id, project: '\n' }).split('\n') as [string, string];
   const archivedLedgers = files.filter((name) => name.startsWith(prefix) && name.endsWith(suffix));
   return [...new Set([project, ...archivedLedgers.map((name) => name.slice(prefix.length, -suffix.length))])];
@@ -181,6 +184,8 @@ export async function buildCacheView(
     return sameOriginEntries.filter((entry) => !recognizedEntries.has(entry));
   };
 
+  // An entry that the files don't have is still the project's own if this branch once committed it. Git is asked only
+  // if there are such entries.
   const isInFiles = (id: string): boolean =>
     hashesById.has(id) || versions.get(id)?.some((version) => hashesById.has(version.id)) === true;
   const needsBranchIds =

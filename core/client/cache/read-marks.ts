@@ -86,7 +86,9 @@ export async function startReadMarks(
   await editMarks(getReadMarksPath(env, hub), addFirstMark).catch(onHubError(() => undefined));
 }
 
-/** Continues from version 0.3, in which an entry was unread for a day, or until it was listed. */
+/**
+ * Estimates a mark for a user who has none, as version 0.3 did: an entry is unread for a day, or until it was listed.
+ */
 async function estimateMark(paths: ProjectPaths, env: Env, cache: ProjectCache): Promise<StoredReadMark | undefined> {
   const { values = [] } = (await findHubFolder(paths, env)?.readSequences.read()) ?? {};
   const [saved] = values as readonly { readonly sequences?: readonly number[] }[];
@@ -110,7 +112,7 @@ function rewindIfRestored(sql: Sqlite, mark: StoredReadMark): StoredReadMark {
   return { ...mark, upTo: selectSequenceAt(sql, upToTime) };
 }
 
-/** A new subscription continues from the mark that was used last. */
+/** Returns the mark for this project's subscription. A new subscription continues from the mark that was used last. */
 async function findMark(marks: MarksByView, { connection, entries }: ProjectCache) {
   const mark = marks[getViewKey(connection)] ?? Object.values(marks).at(-1);
   return mark && ((await entries.read((sql) => rewindIfRestored(sql, mark))) ?? mark);
@@ -151,6 +153,7 @@ export async function updateReadMark(
     const hasMoved = usesSeed || changedMark.upTo !== storedMark?.upTo;
     newMark = hasMoved ? { ...changedMark, upToTime: await cache.entries.read(readTime) } : changedMark;
 
+    // Move this view's mark to the end, which records that it changed last.
     const viewKey = getViewKey(cache.connection);
     const { [viewKey]: _, ...otherMarks } = marks;
     return { ...otherMarks, [viewKey]: newMark };
@@ -158,7 +161,9 @@ export async function updateReadMark(
   return newMark;
 }
 
-/** Loads the mark, and stores one if there is none, so that unread entries stop expiring. See {@link updateReadMark}. */
+/**
+ * Loads the mark, and stores one if there is none, so that unread entries stop expiring. See {@link updateReadMark}.
+ */
 export async function loadReadMark(paths: ProjectPaths, env: Env): Promise<StoredReadMark | undefined> {
   const cache = await findProjectCache(paths, env, () => undefined);
   if (cache === undefined) return undefined;

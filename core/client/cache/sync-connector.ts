@@ -159,7 +159,7 @@ export class SyncConnector {
     return { kind: isPermanent ? 'rejected' : 'session lost', error: result, hasOtherNode };
   }
 
-  /** The last session's writer is reused unless the connection has changed. */
+  /** Opens the cache writer. The last session's is reused unless the connection has changed. */
   private async openWriter(): Promise<{ readonly writer: CacheWriter; readonly connection: Connection }> {
     const connection = await this.connection.readForAttempt();
     let { writer } = this;

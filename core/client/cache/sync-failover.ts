@@ -14,7 +14,7 @@ const MAX_BACKOFF_STEPS = 4;
 const SEARCH_AFTER_WRITE_MS = 2_000;
 
 export class SyncFailover {
-  /** The node that the last session was closed for. */
+  /** The node to connect to next, if the last session was closed in order to switch to it. */
   nextAddress: string | undefined;
   /**
    * The nodes that have rejected entries with `no_leader` in this round. Without this list, a client would circle
@@ -64,6 +64,7 @@ export class SyncFailover {
     return isLeaving;
   }
 
+  /** Looks for another node that has a leader, and closes the session if there is one. */
   private async leave(openTimeoutMs: number, isCandidate: (address: string) => boolean): Promise<boolean> {
     if (this.current === undefined) return false;
     const { session, connection, signal } = this.current;

@@ -25,7 +25,10 @@ export interface AnswerOptions extends SearchOptions, Pick<SearchRequest, 'order
   readonly isKeywordsOnly?: boolean | undefined;
 }
 
-/** If the rules in effect are wanted, one of them takes the place of its copy on the hub. */
+/**
+ * Finds the entry whose identifier the query is. If the rules in effect are wanted, one of them takes the place of its
+ * copy on the hub.
+ */
 async function findIdentified(
   source: CatalogSource,
   { text = '' }: Query,
@@ -40,7 +43,11 @@ async function findIdentified(
   return (await source.loadRuleMerger(filters, rules))([entry]).find(isSame);
 }
 
-/** @throws HubError if nothing matches and the cache is unusable */
+/**
+ * Runs one search. It starts the request for the hub's guides, searches locally in the meantime, and then ranks both
+ * together.
+ * @throws HubError if nothing matches and the cache is unusable
+ */
 export async function answerQuery(
   source: CatalogSource,
   query: Query,

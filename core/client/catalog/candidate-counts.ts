@@ -36,6 +36,7 @@ export function countLocalTerms(
   terms: readonly string[],
   postings: readonly Postings[],
 ): CandidateCounts {
+  // Postings alternate between a position and its count. Each column maps one term's positions to their counts.
   const columns = postings.map(
     (values) => new Map(listPositions(values).map((position, index) => [position, getAt(values, 2 * index + 1)])),
   );

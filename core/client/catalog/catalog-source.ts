@@ -85,7 +85,10 @@ export class CatalogSource {
     return isReadOnlyProject(paths, env) ? undefined : (records ?? checkRecords(paths, env));
   });
 
-  /** Guides don't make a repository a project, so a user who has only joined a hub may be in one that has them. */
+  /**
+   * Loads the checkout's guides. A user who has only joined a hub may be in a repository that has guides but isn't a
+   * project, so that is used if there is no project.
+   */
   readonly loadGuides = lazy(async () => {
     const { paths, project, env, cwd, onProgress } = this.options;
     const records = await this.checkRecords();
@@ -184,7 +187,9 @@ export class CatalogSource {
     return cache?.entries.read((sql) => work(sql, new EntryReader(sql, { checkout })));
   }
 
-  /** Like {@link readShared}, for a list that is usually empty. The project's files are loaded only if it may not be. */
+  /**
+   * Like {@link readShared}, for a list that is usually empty. The project's files are loaded only if it may not be.
+   */
   async listShared<T>(mayHaveAny: (sql: Sqlite) => boolean, list: (reader: EntryReader) => T[]): Promise<T[]> {
     const cache = await this.findCache();
     if ((await cache?.entries.read(mayHaveAny)) !== true) return [];
@@ -226,7 +231,10 @@ export class CatalogSource {
     };
   }
 
-  /** Describes the rules in effect. One of the project's own has its share state once {@link withRuleStates} has loaded that. */
+  /**
+   * Describes the rules in effect. One of the project's own has its share state once {@link withRuleStates} has loaded
+   * that.
+   */
   describeRules(rules: readonly FileEntry[]): EntryView[] {
     return rules.map((file) => {
       const { id, origin } = file;

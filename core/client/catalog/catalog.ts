@@ -125,7 +125,10 @@ export class Catalog {
   /** Reports a problem, unless this catalog has already reported it. */
   readonly warn = (message: string): void => this.source.warn(message);
 
-  /** Names the folders that may hold records, but were left out. Only a full list or an empty result needs that. */
+  /**
+   * Warns about folders that may hold decision records, but were left out. Only a full list or an empty result needs
+   * that.
+   */
   async warnAboutDoubts({ source, types = ENTRY_TYPES, project }: EntryQuery = {}): Promise<void> {
     if (source === undefined && project === undefined && types.includes('decision'))
       (await this.source.checkRecords())?.doubts.forEach(this.warn);
@@ -148,7 +151,9 @@ export class Catalog {
     return (await this.runSearch(query, () => searchEntries(this.source, text, query, options))).entries;
   }
 
-  /** Like {@link search}, for a question that a person or an agent asks. It also finds guides, and favors this project. */
+  /**
+   * Like {@link search}, for a question that a person or an agent asks. It also finds guides, and favors this project.
+   */
   answer(text: Query, query: MixedQuery = {}, options: AnswerOptions = {}): Promise<SearchAnswer<EntryView>> {
     return this.runSearch(query, () => answerQuery(this.source, text, query, options));
   }
@@ -303,7 +308,10 @@ export class Catalog {
     );
   }
 
-  /** Lists the hub's versions of the checkout's records, which a query for received entries returns too. */
+  /**
+   * Lists the sequence numbers of the hub's versions of the checkout's records ("twins"). A query for received entries
+   * returns those too.
+   */
   listTwinSequences(): Promise<ReadonlySet<number | undefined>> {
     return this.source.read({ source: 'hub' }, ({ files }) => new Set(listSequences(files.duplicates)));
   }
@@ -405,7 +413,9 @@ export class Catalog {
     return [...new Map(entries.map((entry) => [entry.sequence, entry])).values()];
   }
 
-  /** Lists the flags that the project has yet to answer, newest first. Outside a project, those on the user's entries. */
+  /**
+   * Lists the flags that the project has yet to answer, newest first. Outside a project, those on the user's entries.
+   */
   async listOpenFlags(): Promise<OpenFlag[]> {
     const cache = await this.source.findCache();
     if (cache === undefined) return [];

@@ -20,6 +20,10 @@ export interface ComparedStates {
   readonly missing: ReadonlyMap<string, ProjectItem>;
 }
 
+/**
+ * Whether an entry is compared with its shared versions. A decision record is compared only if this project has shared
+ * it, and it has no twin. See `checkout-records.ts`.
+ */
 const hasShareState = (entry: IndexedEntry, { versions, twins }: CheckoutFiles): boolean =>
   entry.isRecord !== true || (versions?.has(entry.id) === true && twins?.has(entry) !== true);
 

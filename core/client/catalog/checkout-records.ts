@@ -1,5 +1,6 @@
 /**
- * Makes each of a checkout's records appear once, although `.context` may have a copy of it, and the hub a twin.
+ * Makes each of a checkout's decision records appear once. A record may have a "copy", which `ctx import` has written
+ * to `.context`, and a "twin", which is the hub's entry for the same record. The table says which one is shown:
  *
  * | The project is | With a copy | With a twin                                        | With neither |
  * | -------------- | ----------- | -------------------------------------------------- | ------------ |
@@ -42,25 +43,30 @@ export interface CheckoutFiles extends Pick<LocalIndex, 'versions'> {
   readonly hasAllTwins?: boolean;
 }
 
-interface Place {
+interface CheckoutContext {
   readonly paths: ProjectPaths;
   readonly project: string;
   readonly env: Env;
 }
 
 /** Lists the projects on the hub that may have these records, the most likely first. Forks have the same ID. */
-async function listTwinProjects({ paths, project, env }: Place, cache: ProjectCache): Promise<string[]> {
+async function listTwinProjects({ paths, project, env }: CheckoutContext, cache: ProjectCache): Promise<string[]> {
   const repositories = (await cache.entries.read(selectRepositoryIds)) ?? new Map<string, undefined>();
   const listClones = (id: string | undefined): string[] =>
     [...repositories.keys()].filter((name) => id !== undefined && repositories.get(name) === id);
   if (cache.connection.project === project) return [project, ...listClones(repositories.get(project))];
   if (repositories.size === 0) return [];
+
   const { readProjectFile } = await import('../project/project-file');
-  const { name = [] } = (await readProjectFile(paths).catch(onHubError(() => undefined))) ?? {};
+  const projectFile = await readProjectFile(paths).catch(onHubError(() => undefined));
   const id = await findRepositoryId(paths, env);
   // A shallow clone has no ID, so its folder's name has to do.
   const isNamesake = id === undefined || id === (repositories.get(project) ?? id);
-  return [name, isNamesake ? project : [], listClones(id)].flat();
+
+  const names: string[] = [];
+  if (projectFile?.name !== undefined) names.push(projectFile.name);
+  if (isNamesake) names.push(project);
+  return [...names, ...listClones(id)];
 }
 
 function toKnownEntry(chain: CachedChain): CachedChain & KnownEntry {
@@ -70,10 +76,16 @@ function toKnownEntry(chain: CachedChain): CachedChain & KnownEntry {
   return { ...chain, ids, draft, path: describeRecord(entry)?.path, title: getTitle(entry.content) };
 }
 
-/** Of several entries with one path, the one that counts comes before a draft, and that before a deleted one. */
-const getRank = ({ newest: { entry } }: CachedChain): number => (isRemoval(entry.content) ? 2 : Number(isDraft(entry)));
+/** Orders entries that have the same path: a current one first, then a draft, then a deleted one. */
+function getRank({ newest: { entry } }: CachedChain): number {
+  if (isRemoval(entry.content)) return 2;
+  return isDraft(entry) ? 1 : 0;
+}
 
-/** A copy, and what an earlier version mirrored, has no document to compare. */
+/**
+ * Whether shared content has a record's text. An imported copy, or what an earlier version mirrored, has no document to
+ * compare, so the same title is enough.
+ */
 function hasSameText(record: IndexedEntry, content: string): boolean {
   const text = record.readText();
   const other = parseRecordContent(content);
@@ -84,12 +96,18 @@ function hasSameText(record: IndexedEntry, content: string): boolean {
   );
 }
 
-async function findTwins(place: Place, cache: ProjectCache, records: readonly IndexedRecord[], index: LocalIndex) {
+/** Matches the records with the hub's entries. `duplicates` has the twins, and the same texts in other projects. */
+async function findTwins(
+  checkout: CheckoutContext,
+  cache: ProjectCache,
+  records: readonly IndexedRecord[],
+  index: LocalIndex,
+) {
   const twins = new Map<IndexedEntry, CachedChain>();
   const duplicates = [] as CachedChain[];
   const { project, mirrored } = cache.connection;
-  const isConnected = project === place.project;
-  for (const origin of new Set(await listTwinProjects(place, cache))) {
+  const isConnected = project === checkout.project;
+  for (const origin of new Set(await listTwinProjects(checkout, cache))) {
     const chains = (await cache.entries.read((sql) => selectRecordChains(sql, origin))) ?? [];
     const entries = chains.toSorted((a, b) => getRank(a) - getRank(b)).map(toKnownEntry);
     for (const [record, chain] of matchRecords(records, entries, sha256)) {
@@ -103,6 +121,7 @@ async function findTwins(place: Place, cache: ProjectCache, records: readonly In
   return { twins, duplicates };
 }
 
+/** Maps each record to its imported copy in `.context`, if it has one. */
 function findCopies(records: readonly IndexedRecord[], { entries }: LocalIndex): Map<IndexedEntry, IndexedEntry> {
   const copies = entries
     .filter(({ type, id, isIdDerived }) => type === 'decision' && isDerivedId(id) && isIdDerived !== true)
@@ -110,6 +129,7 @@ function findCopies(records: readonly IndexedRecord[], { entries }: LocalIndex):
   return new Map([...matchRecords(records, copies, sha256)].map(([record, { entry }]) => [record, entry]));
 }
 
+/** Whether the cache has synced, with a subscription that leaves out no decisions. */
 async function hasAllDecisions({ connection: { types, days }, entries }: ProjectCache): Promise<boolean> {
   if (types?.includes('decision') === false || days !== undefined) return false;
   return (await entries.progress().catch(onHubError(() => undefined)))?.cursor !== undefined;
@@ -117,13 +137,13 @@ async function hasAllDecisions({ connection: { types, days }, entries }: Project
 
 /** @param cache its errors are reported when the entries are read */
 export async function addRecords(
-  place: Place,
+  checkout: CheckoutContext,
   index: LocalIndex,
   records: readonly IndexedRecord[],
   cache: ProjectCache | undefined,
 ): Promise<CheckoutFiles> {
-  const found = cache && (await findTwins(place, cache, records, index).catch(onHubError(() => undefined)));
-  const isMirrored = cache?.connection.mirrored === true && cache.connection.project === place.project;
+  const found = cache && (await findTwins(checkout, cache, records, index).catch(onHubError(() => undefined)));
+  const isMirrored = cache?.connection.mirrored === true && cache.connection.project === checkout.project;
   const pairs = [...findCopies(records, index)].map(([record, copy]) =>
     isMirrored ? { kept: record, omitted: copy } : { kept: copy, omitted: record },
   );

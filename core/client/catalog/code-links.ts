@@ -80,7 +80,10 @@ export class CodeLinks {
     return [...aboutLinks, ...(await this.findCited(code.file, citations, code)), ...textLinks];
   }
 
-  /** Lines follow the code. If it isn't clear where they are now, the link is to the whole file. */
+  /**
+   * Finds the entries whose "About" field names the file. Line numbers are adjusted to where that code is now. If that
+   * isn't clear, the link is to the whole file.
+   */
   async findByAbout({ file, lines: newLines }: CodeFile): Promise<FileLink[]> {
     const links: FileLink[] = [];
     for (const link of this.linker.findByAbout(file)) {

@@ -27,6 +27,7 @@ export async function loadLinkedHub(paths: ProjectPaths, env: Env): Promise<Link
   const { hub_id: hubId, hub_addr: address, trust } = connection;
   if (trust === CERTIFICATE_AUTHORITY && !isLoopbackHost(parseHubAddress(address).host))
     return { hubId, webAddress: toOrigin(address) };
+
   const session = openProjectSession({ paths, env }, connection, HELLO_TIMEOUT_MS);
   const reportedAddress = await withSession(session, ({ hello }) => Promise.resolve(hello.web_address)).catch(
     onHubError(() => undefined),

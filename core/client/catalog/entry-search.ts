@@ -30,7 +30,10 @@ export interface Candidates {
 /** The filters that the cache applies itself. With any other, each of its matches may be among the best that remain. */
 const INDEXED_FILTERS: readonly string[] = ['source', 'types', 'kind', 'project', 'since'];
 
-/** The table doesn't know of flags and weak matches, which move a local entry down in the results. */
+/**
+ * Extra local candidates to load. The term index doesn't know of flags and weak matches, which move an entry down in
+ * the results.
+ */
 const SPARE_CANDIDATES = 15;
 
 /** Loads the best matches for each of the texts. The statistics are those of the first. */

@@ -102,7 +102,7 @@ class FeedScan {
     } = this.query;
     this.lastSequence ??= selectEntryUpTo(sql, end)?.sequence ?? 0;
 
-    // An import takes no steps, however long it is.
+    // Skip over imported entries, so that an import takes no steps, however long it is.
     const upToSequence = selectLastArrival(sql, Math.min(end, this.lastSequence));
     const afterSequence = Math.max(start, upToSequence - stepSize);
     const types = kinds?.map(toEntryType) ?? ENTRY_TYPES;
@@ -171,7 +171,9 @@ export async function loadFeed(source: CatalogSource, query: FeedQuery): Promise
 
 const ENTRIES_PER_STEP = 100;
 
-/** Loads shared entries in the given order. Leaves out a version that has been retracted, or is no longer the newest. */
+/**
+ * Loads shared entries in the given order. Leaves out a version that has been retracted, or is no longer the newest.
+ */
 export async function loadSharedEntries(source: CatalogSource, sequences: readonly number[]): Promise<ReceivedView[]> {
   const entries = new Map<number, ReceivedView>();
   for (let start = 0; start < sequences.length; start += ENTRIES_PER_STEP) {
@@ -190,7 +192,9 @@ export async function listStoredSequences(source: CatalogSource, sequences: read
 
 const MAX_PROPOSALS = 100;
 
-/** Lists what the user's teammates have proposed for the project, newest first. An import's old proposals are left out. */
+/**
+ * Lists what the user's teammates have proposed for the project, newest first. An import's old proposals are left out.
+ */
 export async function loadOpenProposals(source: CatalogSource): Promise<ReceivedView[]> {
   const cache = await source.findCache();
   const { project, client = '' } = cache?.connection ?? {};

@@ -1,4 +1,7 @@
-/** What a page needs to know about guides besides its text: the project's other pages, its source, and the hub's version. */
+/**
+ * What a page needs to know about guides besides its text: the project's other pages, its source, and the hub's
+ * version.
+ */
 
 import { HubError, onHubError } from '../../base/errors';
 import { type GuideView, NO_PAGES, type PagePlace, type ProjectPages } from '../../documents/guides/guide';
@@ -18,7 +21,10 @@ export async function loadCheckoutPages(catalog: Catalog): Promise<ProjectPages>
   return { root, guides, recordPaths, filesUrl: await findFilesUrl(root) };
 }
 
-/** A page is still worth showing if the hub doesn't respond. Its links then lead to the code host. */
+/**
+ * Lists a project's guides on the hub. If the hub doesn't respond, there are none, and the page's links lead to the
+ * code host.
+ */
 export async function loadHubPages(
   access: QueryAccess | undefined,
   project: string,
@@ -30,9 +36,12 @@ export async function loadHubPages(
 export const findSourceUrl = ({ path, filesUrl: ownUrl }: GuideView, { filesUrl = ownUrl }: ProjectPages) =>
   filesUrl && toCodeHostUrl(filesUrl, { path });
 
+/** Drops the path from a code host's URL: "https://host/a/b/blob/main/" -> "https://host/a/b". */
 const toRepository = (filesUrl = ''): string => filesUrl.toLowerCase().replace(/\/(?:-\/)?(?:blob|src)\/.*/, '');
 
-/** Finds the mirror's copy of a guide in the checkout. A folder that isn't connected may only have the project's name. */
+/**
+ * Finds the mirror's copy of a guide in the checkout. A folder that isn't connected may only have the project's name.
+ */
 async function readMirroredCopy(guide: GuideView, pages: ProjectPages, access: QueryAccess, waitMs?: number) {
   const isConnected = access.connection.project === guide.project;
   if (!isConnected && pages.filesUrl === undefined) return undefined;

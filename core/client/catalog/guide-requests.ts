@@ -19,6 +19,7 @@ export interface GuideResponses<T> {
   readonly notice: string | undefined;
 }
 
+/** Asks all nodes about the projects that the first one couldn't search, until each project is covered. */
 async function askOtherNodes<T extends GuideCoverage>(
   access: QueryAccess,
   { path, buildBody, isResponse }: GuideRequest<T>,

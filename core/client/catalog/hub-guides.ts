@@ -1,4 +1,6 @@
-/** The guides and images that mirrors publish. Clients keep no copy of them, so each search and each read asks the hub. */
+/**
+ * The guides and images that mirrors publish. Clients keep no copy of them, so each search and each read asks the hub.
+ */
 
 import { HubError } from '../../base/errors';
 import { type GuideView, type ProjectPages, toGuideView } from '../../documents/guides/guide';
@@ -44,10 +46,13 @@ import { type QueryAccess, readQueryAccess } from './query-access';
 
 /** How long to wait for the hub when there is something else to show. */
 export const SIDE_WAIT_MS = 1_000;
-/** A read has nothing else to show. */
+/** The wait for a read is longer, because there is nothing else to show. */
 export const READ_WAIT_MS = 10_000;
 
-/** JSON output has these beside a guide's own fields, so a hub must not be able to add others. */
+/**
+ * Copies only the known facts. JSON output has them beside a guide's own fields, so a hub must not be able to add
+ * others.
+ */
 function pickFacts(facts: GuideFacts): GuideFacts {
   const { status, deprecated, owner, last_reviewed, review_due, review_date, review_overdue } = facts;
   return { status, deprecated, owner, last_reviewed, review_due, review_date, review_overdue };
@@ -180,7 +185,9 @@ export class HubGuideSearch {
     return this.responses.map((response) => toCandidates(response, query));
   }
 
-  /** After the search, what the hub's model has found, if it has answered. The candidates have their own similarities. */
+  /**
+   * After the search, what the hub's model has found, if it has answered. The candidates have their own similarities.
+   */
   get meaning(): Meaning | undefined {
     const similar = this.responses.find((response) => response.similar_entries)?.similar_entries;
     if (similar === undefined && this.responses.every(({ related }) => related === undefined)) return undefined;
@@ -189,7 +196,8 @@ export class HubGuideSearch {
 
   /**
    * After the search, says that the model is still indexing, or why it didn't answer.
-   * @param entryNotice what a separate request for similar entries has said. This search may have made up for its failure.
+   * @param entryNotice what a separate request for similar entries has said. This search may have made up for its
+   * failure.
    */
   describeMeaning(entryNotice?: string): string | undefined {
     const hasEntries = this.responses.some((response) => response.similar_entries !== undefined);

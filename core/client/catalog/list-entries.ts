@@ -14,13 +14,18 @@ import type { CatalogSource } from './catalog-source';
 import type { RuleMode } from './rule-entries';
 
 export interface Listing {
-  /** With a limit, newest first. Otherwise, local entries come first, in file order, and then the others, in log order. */
+  /**
+   * With a limit, newest first. Otherwise, local entries come first, in file order, and then the others, in log order.
+   */
   readonly entries: readonly EntryView[];
   /** Whether older entries were left out. */
   readonly isPartial: boolean;
 }
 
-/** The name of an entry's own file starts with the writer's local time, so name order is wrong across time zones. */
+/**
+ * Sorts entries by type, and then as their files have them. Entries with their own file come first, newest first. Their
+ * file names start with the writer's local time, so name order would be wrong across time zones.
+ */
 export function sortInFileOrder(entries: readonly IndexedEntry[], paths: ProjectPaths): IndexedEntry[] {
   const hasOwnFile = ({ type, file, isRecord }: IndexedEntry): boolean =>
     isRecord !== true && hasHeadingEntries(type) && file !== paths.files[type];

@@ -96,6 +96,10 @@ class Selection {
     };
   }
 
+  /**
+   * Selects a query's candidates: the best matches, the records with a number in the query, entries whose title is the
+   * query, and the best matches for alternatives of unknown or unfinished words.
+   */
   private addMatches({ terms, phrases, words = [], numbers = [], titleKey }: Query): void {
     const { localEntries } = this.snapshot;
 
@@ -129,7 +133,7 @@ class Selection {
     }
   }
 
-  /** An entry's successor must be able to rank above it. */
+  /** Selects the successors of the selected entries too, so that each can rank above the entry that it replaces. */
   private addSuccessors(): void {
     const successorIds = [...this.selected].map((position) => this.views[position]?.successor?.id);
     const ids = new Set(successorIds.filter((id) => id !== undefined));
@@ -185,7 +189,11 @@ const NOTHING_OMITTED: OmittedStats = { entries: 0, length: 0, documentFrequenci
 function countInTexts(entries: readonly EntryView[], term: string, limit: number): number {
   const findTerms = createTermFinder([term]);
   let count = 0;
-  for (const { content } of entries) if (findTerms(content).length > 0 && ++count >= limit) break;
+  for (const { content } of entries) {
+    if (findTerms(content).length === 0) continue;
+    count++;
+    if (count >= limit) break;
+  }
   return count;
 }
 

@@ -64,7 +64,7 @@ export function findInCheckouts(roots: readonly string[], relativePath: string):
   return undefined;
 }
 
-/** By the text that stands for each. */
+/** The targets, keyed by the text that refers to each. */
 export type LocalPathTargets = ReadonlyMap<string, LocalPathTarget>;
 
 /** @param describe is called with the cache, if the reader has one */

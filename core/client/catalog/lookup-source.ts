@@ -14,6 +14,7 @@ import { sortInFileOrder } from './list-entries';
 
 /** Loads the entries that the references may mean. See `selectEntriesByReference` for their forms. */
 export function loadByReferences(source: CatalogSource, references: readonly string[]): Promise<EntryView[]> {
+  // Keep only the ID or number: "web/01ab" -> "01ab".
   const parts = references.map((reference) => reference.replace(/^.*[/*]/, ''));
   const isNamed = (id: string): boolean => parts.some((part) => id.startsWith(part) || id.endsWith(part));
   const numbers = new Set(parts.map(Number));
@@ -32,13 +33,17 @@ export function loadByReferences(source: CatalogSource, references: readonly str
   });
 }
 
-/** Where a project has records of its own, a name without a project never means another project's. */
+/**
+ * Loads the decision records that a label or path may mean. If this project has records of its own, a name without a
+ * project never means another project's.
+ */
 function loadRecords(source: CatalogSource, reference: RecordReference): Promise<EntryView[]> {
   const { project } = source.options;
   return source.read({ project: reference.project }, ({ sql, view, localEntries, describeLocal, describeReceived }) => {
     const ownEntries = project === (reference.project ?? project) ? localEntries : [];
     const matches = ownEntries.filter((entry) => isReferenced(entry, reference));
     if (matches.length > 0 || sql === undefined || !view.types.includes('decision')) return describeLocal(matches);
+
     const origin = ownEntries.some(({ label }) => label !== undefined) ? project : reference.project;
     const localSequences = new Set(view.localSequences);
     const rows = selectReferencedRecords(sql, { ...reference, project: origin });

@@ -21,7 +21,7 @@ const ENTRIES_PER_STEP = 250;
 
 const getLastSequence = (versions: Versions): number => versions.at(-1)?.sequence ?? 0;
 
-/** Only the entries whose status doesn't tell their stage are parsed. */
+/** Gives each entry its category. Only the entries whose status doesn't tell their stage are parsed. */
 function categorize(sql: Sqlite, summaries: readonly EntrySummary[], claimedSequences: ReadonlySet<number>) {
   const source = new CachedVersions(sql, { nowMs: Date.now() });
   const unclear = summaries.filter(
@@ -63,6 +63,7 @@ export async function loadProjectContents(source: CatalogSource, origin: string)
     isDone = batch?.length !== ENTRIES_PER_STEP;
   }
 
+  // The entry that was written last comes first.
   entries.sort((a, b) => Number(a.written < b.written) - Number(a.written > b.written) || b.sequence - a.sequence);
   const listedEntries = entries.filter(({ isListed }) => isListed);
   const groups = groupBy(listedEntries, ({ category }) => category);

@@ -27,6 +27,7 @@ const getMachine = (connection: Connection, purpose: QueryPurpose): string | und
 const isOnThisMachine = (connection: Connection, purpose: QueryPurpose): boolean =>
   getMachine(connection, purpose) === hashHostName() && isLoopbackHost(parseHubAddress(connection.hub_addr).host);
 
+/** Stores the user's answer. A yes for a hub on this machine isn't stored, so that the user is asked if it moves. */
 export const allowQueries = (
   env: Env,
   connection: Connection,

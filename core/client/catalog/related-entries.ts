@@ -24,7 +24,8 @@ const compareByLabel = (a: EntryView, b: EntryView): number =>
 
 export async function loadRelatedEntries(source: CatalogSource, entry: EntryView): Promise<RelatedEntries> {
   const { origin = source.options.project, id, first_id: firstId = id, content } = entry;
-  // No text has this file name, so the second test keeps the records that the entry cites.
+  // Keep the entries that mention this one, and those that it cites. The second test also wants a file name, so it gets
+  // "\0", which no text has.
   const tests = [createMentionTest(entry), createCandidateTest('\0', findCitations(splitIntoParts(content)))];
   const isCandidate = (text: string): boolean => tests.some((test) => test(text));
   const { entries } = await listEntries(source, { project: origin, includesOlder: true, isCandidate });
@@ -32,8 +33,8 @@ export async function loadRelatedEntries(source: CatalogSource, entry: EntryView
   const { chain, via } = await source.read({ project: origin }, ({ reader }) => {
     // The checkout has the records that were never shared, but its statuses don't count while they wait for a merge.
     const needsMerge = entry.mirrored === true || entry.stage === 'draft' || entry.draft !== undefined;
-    const places = needsMerge ? [reader.shared] : [reader.inCheckout, reader.shared];
-    const chains = places.map(({ lifecycles }) => {
+    const readers = needsMerge ? [reader.shared] : [reader.inCheckout, reader.shared];
+    const chains = readers.map(({ lifecycles }) => {
       const lifecycle = lifecycles.find({ origin, id }) ?? lifecycles.find({ origin, id: firstId });
       return lifecycle === undefined ? [] : listReplacementChain(lifecycles, lifecycle);
     });

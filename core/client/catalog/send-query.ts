@@ -1,4 +1,6 @@
-/** Sends a search's request to the addresses that may have it. This is the only code that sends a query off the machine. */
+/**
+ * Sends a search's request to the addresses that may have it. This is the only code that sends a query off the machine.
+ */
 
 import type { Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -18,6 +20,7 @@ export interface QueryResponse {
 /** How long one of a cluster's nodes gets to connect before the next one is tried too. */
 const STAGGER_MS = 60;
 
+/** Connects to the addresses with staggered starts, and returns the first socket that opens. */
 async function dialFirst({ addresses, connection }: QueryAccess, signal: AbortSignal): Promise<[Socket, HubAddress]> {
   const race = new AbortController();
   const attemptSignal = AbortSignal.any([signal, race.signal]);

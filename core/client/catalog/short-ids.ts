@@ -14,7 +14,8 @@ function findUniquePrefix(id: string, ids: readonly string[]): string {
   for (let length = MIN_PREFIX_LENGTH; length < id.length; length++) {
     const prefix = id.slice(0, length);
     // Digits alone would be taken for an entry's number.
-    if (!/^\d+$|-$/.test(prefix) && !otherIds.some((otherId) => otherId.startsWith(prefix))) return prefix;
+    const isUsable = !/^\d+$/.test(prefix) && !prefix.endsWith('-');
+    if (isUsable && !otherIds.some((otherId) => otherId.startsWith(prefix))) return prefix;
   }
   return id;
 }
@@ -32,13 +33,19 @@ function nameRecords(project: string, entries: readonly EntryView[]): ReadonlyMa
   );
 }
 
-/** Scripts may look for an ID that they have chosen or stored. A record's ID is only a hash of its path. */
+/**
+ * Lists whole IDs, because scripts may look for one that they have chosen or stored. A record gets its name instead,
+ * because its ID is only a hash of its path.
+ */
 export function listPipedIds(project: string, entries: readonly EntryView[]): string[] {
   const recordNames = nameRecords(project, entries);
   return entries.map((entry) => recordNames.get(entry) ?? entry.name ?? entry.id);
 }
 
-/** Returns a record's label, `#12` for a shared entry, the name of an unshared rule, and otherwise a unique prefix of the ID. */
+/**
+ * Returns a record's label, `#12` for a shared entry, the name of an unshared rule, and otherwise a unique prefix of
+ * the ID.
+ */
 export async function listShortIds(
   project: string,
   entries: readonly EntryView[],

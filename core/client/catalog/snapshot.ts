@@ -71,7 +71,7 @@ interface SnapshotParts {
 export const listSequences = (chains: Iterable<Pick<CachedChain, 'versions'>> = []): number[] =>
   [...chains].flatMap(({ versions }) => versions.map(({ sequence }) => sequence));
 
-/** Lists the cached versions for which a record in the result stands. */
+/** Lists the cached versions to leave out, because a record from the checkout is shown in their place. */
 function listDuplicates(query: SnapshotQuery, { files, project }: SnapshotParts): number[] {
   const { duplicates = [], twins } = files;
   if (query.project !== undefined && query.project !== project) return [];
@@ -83,6 +83,7 @@ function listDuplicates(query: SnapshotQuery, { files, project }: SnapshotParts)
   return listSequences(duplicates);
 }
 
+/** Creates a search over several term indexes, which reports positions in `entries` as if they were one index. */
 function createPostingsFinder({ indexes }: SnapshotParts, entries: readonly IndexedEntry[]): Snapshot['findPostings'] {
   const listTables = lazy(() => {
     const wanted = new Set(entries);
@@ -102,6 +103,7 @@ function createPostingsFinder({ indexes }: SnapshotParts, entries: readonly Inde
     let start = 0;
     for (const { index, rows } of listTables()) {
       const postings = findPostings(index.getTerms(), rows, groupCount, classify);
+      // Postings alternate between a position and a count, and only the positions move.
       const shift = (value: number, offset: number): number => (offset % 2 === 0 ? start + value : value);
       merged = start === 0 ? postings : merged.map((values, group) => values.concat(postings[group]?.map(shift) ?? []));
       start += rows.length;
@@ -110,6 +112,9 @@ function createPostingsFinder({ indexes }: SnapshotParts, entries: readonly Inde
   };
 }
 
+/**
+ * Creates a function that builds the views of local entries. A record is shown as its twin on the hub, if it has one.
+ */
 function createLocalDescriber(query: SnapshotQuery, parts: SnapshotParts): Snapshot['describeLocal'] {
   const { files, states, sql, cacheView, reader } = parts;
   const view = { ...cacheView, localSequences: [...cacheView.localSequences, ...listSequences(files.duplicates)] };

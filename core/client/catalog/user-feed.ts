@@ -38,7 +38,9 @@ import type { FeedQuery, Feed } from './feed';
 
 export interface UserFeedQuery
   extends Pick<EntryQuery, 'project' | 'kind'>, Pick<FeedQuery, 'listsImports' | 'listsReplaced'> {
-  /** Selects the entries that the hub received since this time, whether or not they were read, instead of unread ones. */
+  /**
+   * Selects the entries that the hub received since this time, whether or not they were read, instead of unread ones.
+   */
   readonly since?: Date | undefined;
   /** Finding the mentions beyond the limit takes a second scan. */
   readonly listsMentions?: boolean | undefined;

@@ -81,6 +81,7 @@ export function parseSourceArgument(
   root: string,
   cwd: string,
 ): SourceSettings {
+  // A project's name has no slash or colon, and doesn't start with a dot.
   const isGit = /[/\\:]|^\./.test(sourceArgument);
   const { git, name } = isGit ? resolveGitAddress(sourceArgument, root, cwd) : { git: undefined, name: sourceArgument };
   const { ref, folder, only = [] } = options;
@@ -105,7 +106,11 @@ export function parseSourceArgument(
   return source;
 }
 
-/** @returns the index of the source in the current configuration, or -1 if the source is new */
+/**
+ * Finds the source that a new one replaces.
+ * @returns its index in the current configuration, or -1 if the source is new
+ * @throws HubError `cannot_create` if another source has the same name
+ */
 export function findReplacedSource({ sources }: RulesConfig, source: SourceSettings): number {
   const index = sources.findIndex(({ name }) => name === source.name);
   const existingSource = sources[index];

@@ -39,6 +39,7 @@ async function readFiles({ commit, run }: SourceRepository, files: readonly stri
   let offset = 0;
   return files.map(() => {
     const start = output.indexOf('\n', offset) + 1;
+    // Each object has a header line, such as "<id> blob 120", and then its content and a newline.
     const [, type, size] = /^(?:[0-9a-f]+ )?([a-z]+) (\d+)\n$/.exec(output.toString('utf8', offset, start)) ?? [];
     offset = size === undefined ? start : start + Number(size) + 1;
     return type === 'blob' ? output.subarray(start, offset - 1) : undefined;
@@ -50,6 +51,7 @@ async function readFiles({ commit, run }: SourceRepository, files: readonly stri
  * folder itself is a link or submodule, `links` contains the folder.
  */
 async function listFolder({ commit, run }: SourceRepository, folder: string) {
+  // Each record looks like "100644 blob <id>\t<path>". A regular file's mode starts with 100.
   const records = (await run(['ls-tree', '-r', '-z', commit, '--', folder])).toString().split('\0').slice(0, -1);
   const toPath = (record: string): string => record.slice(record.indexOf('\t') + 1);
   return {
@@ -73,14 +75,21 @@ async function listRuleFolders(repository: SourceRepository): Promise<string[]> 
   throw new HubError('bad_data', `Its ${problem.file} is invalid at line ${problem.line}: ${problem.message}`);
 }
 
-/** Returns the rule name for a file, using the same naming conventions as for local rule files. */
-function locateRule(folders: readonly string[], file: string) {
-  const folder = folders.find((candidate) => candidate === '.' || file.startsWith(`${candidate}/`));
-  if (folder === undefined) return [];
-  const pathInFolder = path.posix.relative(`/${folder}`, `/${file}`);
-  const name = getRuleNameFromPath(pathInFolder);
-  const isSkipped = /(?:^|\/)(?:\.|node_modules\/)|\p{Cc}/u.test(pathInFolder);
-  return name === undefined || isSkipped ? [] : [{ file, pathInFolder, name }];
+/** Matches a path with a dot file, a dot folder, `node_modules` or a control character in it. */
+const SKIPPED_PATH = /(?:^|\/)(?:\.|node_modules\/)|\p{Cc}/u;
+
+/** Selects the rule files and names their rules, using the same naming conventions as for local rule files. */
+function selectRuleFiles(folders: readonly string[], files: Iterable<string>) {
+  const ruleFiles: { file: string; pathInFolder: string; name: string }[] = [];
+  for (const file of files) {
+    const folder = folders.find((candidate) => candidate === '.' || file.startsWith(`${candidate}/`));
+    if (folder === undefined) continue;
+
+    const pathInFolder = path.posix.relative(`/${folder}`, `/${file}`);
+    const name = getRuleNameFromPath(pathInFolder);
+    if (name !== undefined && !SKIPPED_PATH.test(pathInFolder)) ruleFiles.push({ file, pathInFolder, name });
+  }
+  return ruleFiles;
 }
 
 /**
@@ -105,9 +114,10 @@ async function readAuthors(
   const authorsByRule = new Map<string, string>();
   for (const record of log.toString().split(/\0{2,}/)) {
     const [header = '', ...files] = record.split(/\0\n?/);
+    // The header is "<parents> <author>", so it starts with a space if the commit has no parents.
     if (isShallow && header.startsWith(' ')) continue;
     const author = toSingleLine(header.replace(/^(?:[0-9a-f]{40,} )+/, ''), 60);
-    for (const { name } of files.flatMap((file) => locateRule(folders, file))) {
+    for (const { name } of selectRuleFiles(folders, files)) {
       if (!authorsByRule.has(name)) authorsByRule.set(name, author);
     }
   }
@@ -195,7 +205,7 @@ async function readRules(
     }
   }
 
-  const markdownFiles = [...blobIdsByFile.keys()].flatMap((file) => locateRule(folders, file));
+  const markdownFiles = selectRuleFiles(folders, blobIdsByFile.keys());
   const allRuleFiles = omitSkills(markdownFiles, isFollowed, notices);
   if (allRuleFiles.length === 0) return failWithoutRules(repository, folders, isFollowed);
   const selectedFiles = allRuleFiles.filter(({ name }) => source.only.length === 0 || source.only.includes(name));

@@ -63,6 +63,7 @@ function assertHasPinnedVersions(log: ProjectRuleLog, source: SourceSettings, pi
   throw new HubError('diverged', `The hub doesn't have the pinned version of ${lostRule.rule.id}.`, { advice });
 }
 
+/** Gives each pinned rule the reason to report if it turns out to be no longer offered. */
 function explainRemovals(
   log: ProjectRuleLog,
   hubRules: ReadonlyMap<string, HubRule>,
@@ -97,12 +98,8 @@ export function resolveHubSource(
   assertHasPinnedVersions(log, source, pinnedSource);
   // Once a follower has pinned reviewed rules, it never falls back to drafts.
   const isReviewed = log.hasRepositoryToken || pinnedSource?.reviewed === true;
-  if (
-    isReviewed &&
-    pinnedSource?.reviewed !== true &&
-    log.versions.length > 0 &&
-    !log.versions.some(isReviewedVersion)
-  ) {
+  const hasOnlyDrafts = log.versions.length > 0 && !log.versions.some(isReviewedVersion);
+  if (isReviewed && pinnedSource?.reviewed !== true && hasOnlyDrafts) {
     const advice = 'Run "ctx share --merged" in its CI job, with a version of ctx that supports rules.';
     throw new HubError('bad_data', `The repository token of ${project} hasn't published any rules yet.`, { advice });
   }
@@ -117,12 +114,14 @@ export function resolveHubSource(
   if (selectedRules.filter(([, { currentVersion }]) => currentVersion !== undefined).length > MAX_RULES) {
     throw new HubError('too_large', `${project} has more than ${MAX_RULES} rules. Select some with --only.`);
   }
+
   let totalSize = 0;
   for (const [ruleId, { currentVersion, draftAuthor, flag }] of selectedRules) {
     const ruleName = pinnedNames.get(ruleId) ?? getRuleKey(ruleId);
     if (draftAuthor !== undefined)
       notices.push(`Ignored a draft of "${ruleName}" by ${draftAuthor}: it isn't merged yet.`);
     if (currentVersion === undefined) continue;
+
     const entry = parseRuleEntry(currentVersion.content);
     if (entry === undefined || toRuleEntryId(entry.name, sha256Hex) !== ruleId) {
       errorsByName.set(ruleName, 'Its current version has no valid rule settings.');
@@ -135,6 +134,7 @@ export function resolveHubSource(
       else rules.push({ rule, entryId: currentVersion.id, author: currentVersion.client, flag });
     }
   }
+
   if (log.versions.length === 0 && pinnedSource === undefined) {
     notices.push('Run "ctx rules follow" to list the projects that share rules.');
   }

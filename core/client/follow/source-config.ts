@@ -12,6 +12,7 @@ interface GitSetting {
   readonly value: string;
 }
 
+/** The settings that affect how Git connects, such as `core.sshCommand` and `http.proxy`. */
 const CONNECTION_KEY = /^(?:core\.(?:sshcommand|askpass)$|(?:ssh|http|credential|url)\.)/;
 /** The settings that are taken from a repository's own configuration. None of them names a program or a secret. */
 const REPOSITORY_KEY = /^(?:url\..*\.insteadof|credential\.(?:.*\.)?(?:username|usehttppath))$/;

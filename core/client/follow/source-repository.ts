@@ -20,6 +20,7 @@ import { runSourceGit } from './source-git';
 const FETCH_DEPTH = 50;
 const REMOTE = 'ctx-source';
 const FETCH_ARGS = ['fetch', '--quiet', '--no-tags', '--no-recurse-submodules'];
+/** Git's error when the server uses another hash function than the temporary repository. */
 const OTHER_HASH = /mismatched algorithms|object format/;
 
 type RunGit = (args: readonly string[], input?: string) => Promise<Buffer>;
@@ -60,6 +61,7 @@ async function withTemporaryClone<T>(
     const configFile = path.join(cwd, '.git', 'config');
     const configText = formatGitConfig([...settings, { key: `remote.${REMOTE}.url`, value: address }]);
     await fsp.appendFile(configFile, configText).catch(rethrowFileError('write', configFile));
+
     const explainFailure = (error: HubError): never => {
       if (ignoredKeys.length === 0 || !isGitFailure(error)) throw error;
       const keyList = toSingleLine(ignoredKeys.join(', '));
@@ -70,7 +72,7 @@ async function withTemporaryClone<T>(
       runSourceGit({ cwd, args, input, isRemote: true }, context).catch(onHubError(explainFailure)),
     );
   } catch (error) {
-    // Only `git clone` adopts the server's hash function.
+    // Try again with SHA-256, because only `git clone` adopts the server's hash function by itself.
     if (hash === 'sha256' || !isGitFailure(error) || !OTHER_HASH.test(error.message)) throw error;
     return await withTemporaryClone(address, context, work, 'sha256');
   } finally {
@@ -78,7 +80,10 @@ async function withTemporaryClone<T>(
   }
 }
 
-/** A server accepts only full commit IDs, so this downloads the history, without any files, and looks the ID up. */
+/**
+ * Expands a short commit ID. A server accepts only full ones, so this downloads the history, without any files, and
+ * looks the ID up.
+ */
 const expandCommitId = (address: string, id: string, context: FetchContext): Promise<string> =>
   withTemporaryClone(address, context, async (run) => {
     const refspecs = ['heads', 'tags'].map((kind) => `+refs/${kind}/*:refs/source/${kind}/*`);
@@ -86,6 +91,10 @@ const expandCommitId = (address: string, id: string, context: FetchContext): Pro
     return resolveCommit(run, id, id);
   });
 
+/**
+ * Fetches recent commits without their files, and runs `work`. If that fails, it tries again with all files, or with
+ * the full form of a short commit ID.
+ */
 async function withRemoteRepository<T>(
   address: string,
   ref: string | undefined,
@@ -113,6 +122,7 @@ async function withRemoteRepository<T>(
       },
       hash,
     );
+
   try {
     // A server that doesn't support filters sends every file.
     return await fetchAndRun(['--filter=blob:none']);
@@ -135,6 +145,7 @@ export async function withSourceRepository<T>(
   const kind = classifyGitAddress(address);
   if (ref !== undefined) validateGitRef(ref);
   if (kind === 'remote') return withRemoteRepository(address, ref, context, work);
+
   const cwd = path.resolve(context.paths.root, address);
   if (!isReachableDirectory(cwd))
     throw new HubError('unreachable', `The folder ${toSingleLine(address)} doesn't exist.`);

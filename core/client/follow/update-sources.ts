@@ -113,11 +113,13 @@ export async function prepareUpdate(source: SourceSettings, context: FetchContex
   const prepare = async (): Promise<PreparedUpdate> => {
     const { pinned: pinnedSource, problems, isNewerFormat } = readFollowedFile(context.paths.root, source.name);
     if (isNewerFormat) throw new HubError('unsupported_version', problems[0]?.message ?? '');
+
     const sameOriginPinnedSource =
       pinnedSource !== undefined && isPinnedFrom(pinnedSource, source) ? pinnedSource : undefined;
     const fetchedSource = await (source.git === undefined
       ? withReaderSession(context, (session) => fetchHubSource(session, source, sameOriginPinnedSource))
       : fetchGitSource(source.git, source, context));
+
     const update = planSourceUpdate(source, pinnedSource, fetchedSource);
     const { root } = context.paths;
     const notices = [...update.notices, ...listLostExceptions(root, update)];
@@ -126,6 +128,7 @@ export async function prepareUpdate(source: SourceSettings, context: FetchContex
         `The pinned file couldn't be read, so every rule is listed as added. Review it with "git diff HEAD".`,
       );
     }
+
     const text = update.nextSource === pinnedSource && problems.length === 0 ? undefined : formatAndVerify(update);
     return { ...update, notices, text };
   };

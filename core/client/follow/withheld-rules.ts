@@ -30,11 +30,15 @@ function listHubSources(root: string): HubSource[] {
 /** @param withheldVersions how each version was withheld, keyed by entry ID */
 function listWarnings(root: string, source: string, withheldVersions: ReadonlyMap<string, string>): RuleProblem[] {
   const pinnedRules = withheldVersions.size === 0 ? [] : (readFollowedFile(root, source).pinned?.rules ?? []);
-  return pinnedRules.flatMap(({ rule: { id, file, line }, entryId = '' }): RuleProblem[] => {
+
+  const warnings: RuleProblem[] = [];
+  for (const { rule, entryId = '' } of pinnedRules) {
     const reason = withheldVersions.get(entryId);
-    if (reason === undefined) return [];
-    return [{ file, line, severity: 'warning', message: `${id} was ${reason}. Run "ctx rules update ${source}".` }];
-  });
+    if (reason === undefined) continue;
+    const message = `${rule.id} was ${reason}. Run "ctx rules update ${source}".`;
+    warnings.push({ file: rule.file, line: rule.line, severity: 'warning', message });
+  }
+  return warnings;
 }
 
 /**

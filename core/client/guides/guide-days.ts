@@ -27,8 +27,9 @@ async function updateDays(root: string, saved: SavedDays | undefined, head: stri
     const changed = await listFilesChangedBetween(repository, prefix, saved.head, head).catch(onHubError(() => files));
     for (const file of changed) days.delete(file);
   }
+
   const unknown = files.filter((file) => !days.has(file));
-  // A page that is still being written would make Git read the whole history.
+  // Skip the pages that aren't committed yet, because looking for one would make Git read the whole history.
   const isFew = unknown.length > 0 && unknown.length <= MAX_PATH_ARGUMENTS;
   const found = await readLastChanges(
     repository,
@@ -46,6 +47,7 @@ export async function findGuideDays(
 ): Promise<ReadonlyMap<string, string>> {
   const head = files.length === 0 ? '' : await readHistoryHead(paths.root);
   if (head === '') return new Map();
+
   const saved = SAVED_DAYS.read(paths, env);
   const isCurrent = saved?.head === head && files.every((file, index) => file === saved.days[index]?.[0]);
   // A partial clone may lack what Git needs. Saving that avoids trying again for every search.

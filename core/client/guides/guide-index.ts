@@ -37,7 +37,7 @@ const encode = ({ guides, readTerms, readReasonsJson, ...index }: SavedIndex): B
     reasonsLength: addText(readReasonsJson()),
   }));
 
-/** An editor searches at every keystroke. */
+/** Keeps each index in memory, because an editor searches at every keystroke. */
 const indexesByFile = new Map<string, SavedIndex>();
 
 /** Reads only the guides that have changed since the last call, in any process. */
@@ -50,12 +50,14 @@ export async function loadGuideIndex(
   const file = getIndexPath(paths, env, 'guides');
   const settingsDigest = digestProjectFile(path.join(paths.root, SETTINGS_FILE));
   const key = sha256Hex(JSON.stringify([settingsDigest, records.documents.files, records.recordFiles]));
+
   const known = indexesByFile.get(file) ?? readTextStore(file, restore);
   const files = known?.key === key ? refreshStamps(paths.root, known.files, digestProjectFile) : undefined;
   // The parsers are slow to load.
   const read = async () => (await import('./read-guides')).readGuides(paths, records, known, onProgress);
   const index = known && files ? { ...known, files } : { ...(await read()), key };
   indexesByFile.set(file, index);
+
   if (index.files !== known?.files) {
     const isSlow = index.guides.reduce((sum, { length }) => sum + length, 0) >= MIN_SLOW_LENGTH;
     await saveInIndexFolder(file, () => encode(index), isSlow);

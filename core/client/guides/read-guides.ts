@@ -20,7 +20,7 @@ import { digestProjectFile, readStamp, type WatchedPath } from '../records/watch
 import { isInsideFolder } from '../rules/rule-projects';
 import type { GuideIndex, IndexedGuide, ProgressListener } from './indexed-guide';
 
-/** Fewer and smaller guides are read in about half a second. */
+/** Progress is reported from this many guides or bytes. Less than that is read in about half a second. */
 const MIN_SLOW_COUNT = 200;
 const MIN_SLOW_BYTES = 1024 * 1024;
 
@@ -44,7 +44,8 @@ function readSize(file: string): number {
 }
 
 /**
- * A link within the project is harmless, because its target is judged under its own name.
+ * Explains why a symbolic link is skipped. One within the project is harmless, because its target is judged under its
+ * own name.
  * @returns undefined for other files
  */
 export function describeLink(root: string, file: string): SkippedFile | undefined {

@@ -98,7 +98,7 @@ const listAllVersions: VersionLister = async (paths, type, refs) => {
   };
 };
 
-/** For a clone that has only the files that were checked out at some time. */
+/** Like `listAllVersions`, but skips the file contents that a partial clone hasn't downloaded. */
 const listPresentVersions: VersionLister = async (paths, type, refs) => {
   const missingBlobs = await listMissingBlobs(paths.root, refs, getEntryPaths(paths, type));
   const versions = [
@@ -108,7 +108,7 @@ const listPresentVersions: VersionLister = async (paths, type, refs) => {
   return { batchInput: toBatchInput(versions.filter(({ blob }) => !missingBlobs.has(blob))), isTruncated: true };
 };
 
-/** Lists only the files of one commit, which is all that a clone without old folders can do. */
+/** Lists only the files of one commit. This is also the fallback for a partial clone that lacks older trees. */
 const listTipVersions: VersionLister = async (paths, type, [ref = 'HEAD']) => {
   const pathspecs = getEntryPaths(paths, type).map((file) => toRelativePath(paths.root, file));
   const versions = (await listCommittedFiles(paths.root, ref, pathspecs))
@@ -205,7 +205,7 @@ async function listAdditionsAndDeletions(
   { id, type, title }: NamedEntry,
   refs: readonly string[],
 ): Promise<{ readonly timeMs: number; readonly isDeletion: boolean }[]> {
-  // A heading without a date starts an entry only if a field follows it.
+  // Parse the line as an entry. A heading without a date starts one only if a field follows it, so add a field.
   const readTitle = (line: string): string | undefined =>
     parseContext(type, `${line}\n\n${renderField('context', 'Any')}`).entries[0]?.title;
   const isOwnLine = (line: string): boolean =>
@@ -234,7 +234,9 @@ export async function isDeletedInCommits(
   return (await listAdditionsAndDeletions(paths, entry, refs)).some(({ isDeletion }) => isDeletion);
 }
 
-/** Returns when a branch that has an entry added it again, in epoch milliseconds, or undefined if it never deleted it. */
+/**
+ * Returns when a branch that has an entry added it again, in epoch milliseconds, or undefined if it never deleted it.
+ */
 export async function readRestoreTime(
   paths: ProjectPaths,
   entry: NamedEntry,
@@ -286,6 +288,8 @@ export async function readBranchIds(
   }
 
   // Cache failures too, because Git may take a long time to fail.
-  await branchIds.replace([{ key: cacheKey, ids: patchesByType && [...ids] }], false).catch(() => undefined);
+  await branchIds
+    .replace([{ key: cacheKey, ids: patchesByType && [...ids] }], { isLockHeld: false })
+    .catch(() => undefined);
   return patchesByType && ids;
 }

@@ -18,14 +18,14 @@ import { SignedFile } from '../state/signed-file';
 
 export const VIA_NO_FILE = 'no file';
 
-/** The ID is saved, because finding it means walking the whole history. */
+/** Returns the repository's ID. It is saved, because finding it means walking the whole history. */
 export async function readCachedRepositoryId({ project, dir, signer }: HubFolder): Promise<string | undefined> {
   if (findRepositoryRoot(project.root) === undefined) return undefined;
   const file = new SignedFile(path.join(dir, 'repository.jsonl'), signer);
   const [record] = ((await file.read().catch(onHubError(() => undefined)))?.values ?? []) as { id: string }[];
   if (record !== undefined) return record.id;
   const id = await readRepositoryId(project.root);
-  if (id !== undefined) await file.replace([{ id }], false).catch(() => undefined);
+  if (id !== undefined) await file.replace([{ id }], { isLockHeld: false }).catch(() => undefined);
   return id;
 }
 

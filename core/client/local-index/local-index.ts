@@ -55,17 +55,23 @@ export function isSettled({ sha256 }: IndexedEntry, versions: readonly EntryVers
 /** 0.4.0 and earlier could send a commented-out entry along with another. See `mayBeOvershared`. */
 const hasComment = ({ entry }: EntryVersion): boolean => entry?.content.includes('<!--') === true;
 
-/** Most of a ledger is the text of settled entries, which no reader needs from there. */
+/**
+ * Reads the versions without the text of settled entries, which is most of a ledger, and which their files have too.
+ */
 async function readLeanVersions(folder: HubFolder, entries: readonly IndexedEntry[]): Promise<EntryVersion[]> {
   const index = await readVersions(folder);
   const settled = new Set<unknown>();
   const unsettled = new Set<unknown>();
-  for (const entry of entries) (isSettled(entry, index.get(entry.id)) ? settled : unsettled).add(index.get(entry.id));
-  return [...new Set(index.values())].flatMap((chain) =>
-    settled.has(chain) && !unsettled.has(chain) && !chain.some(hasComment)
-      ? chain.map((version) => ({ ...version, entry: undefined }))
-      : chain,
-  );
+  for (const entry of entries) {
+    const chain = index.get(entry.id);
+    if (isSettled(entry, chain)) settled.add(chain);
+    else unsettled.add(chain);
+  }
+
+  return [...new Set(index.values())].flatMap((chain) => {
+    const needsText = !settled.has(chain) || unsettled.has(chain) || chain.some(hasComment);
+    return needsText ? chain : chain.map((version) => ({ ...version, entry: undefined }));
+  });
 }
 
 /** Counts the terms of only those entries that the known table lacks. */
@@ -89,25 +95,29 @@ async function updateIndex(paths: ProjectPaths, project: string, env: Env, known
   const folder = findHubFolder(paths, env);
   const versionsStamp = readVersionsStamp(folder);
   const files = await updateFiles(paths, project, known);
+
   const hasSameTexts = known !== undefined && hasSameFiles(known, { files }, 'sha256');
   const hasSameVersions = hasSameTexts && versionsStamp !== '' && versionsStamp === known.versionsStamp;
   const entries = listEntries({ files });
+
   // An unreadable ledger is reported when the cache is read, and when the user shares an entry.
   const versions =
     (hasSameVersions ? known.versions : undefined) ??
     (folder && (await readLeanVersions(folder, entries).catch(onHubError(() => undefined))));
+
   if (known?.readTerms === undefined) return { project, files, versionsStamp, versions, readTerms: undefined };
   const table = hasSameTexts && listEntries(known).length === entries.length ? undefined : updateTerms(entries, known);
   return { project, files, versionsStamp, versions, readTerms: table === undefined ? known.readTerms : () => table };
 }
 
-/** The file may keep a retracted entry, but ctx must not keep a copy of it. */
+/** Drops retracted entries before the index is saved. Their files may keep them, but ctx must not keep a copy. */
 function omitRetracted(data: IndexData, versions: VersionIndex | undefined): IndexData {
   const isRetracted = ({ id, sha256 }: IndexedEntry): boolean => {
     const chain = versions?.get(id) ?? [];
     return chain.at(-1)?.redacted === true || wasRetracted(chain, sha256);
   };
   if (!listEntries(data).some(isRetracted)) return data;
+
   const files = data.files.map((file): IndexedFile => {
     const entries = file.entries.filter((entry) => !isRetracted(entry));
     return entries.length === file.entries.length ? file : { ...file, entries, warning: undefined, isPartial: true };
@@ -144,6 +154,7 @@ export class LocalIndex {
     const last = indexesByFile.get(file);
     const lastData = last?.data ?? readIndexFile(file);
     const known = lastData?.project === project ? lastData : undefined;
+
     const data = await updateIndex(paths, project, env, known);
     const hasChanged = needsSaving(data, known);
     if (last !== undefined && !hasChanged && data.versions === known?.versions) return last;

@@ -77,6 +77,7 @@ export class RecordIndex {
       if (fs.existsSync(file)) await fs.promises.rm(file).catch(() => undefined);
       return undefined;
     }
+
     const last = indexesByFile.get(file);
     const known = last?.data ?? readIndexFile(file);
     const update = async (): Promise<RecordIndex> => {
@@ -84,6 +85,7 @@ export class RecordIndex {
       const entries = collection.records.map((record) => toIndexedRecord(record, paths.root));
       return new RecordIndex(file, toIndexData(entries, summary.stamp, known), true, retractedPaths);
     };
+
     const index =
       known?.files[0]?.stamp === records.stamp ? (last ?? new RecordIndex(file, known, false)) : await update();
     indexesByFile.set(file, index);
@@ -95,12 +97,15 @@ export class RecordIndex {
     if (this.data.readTerms !== undefined) return this.data.readTerms();
     const table = updateTerms(this.entries, undefined);
     this.data = { ...this.data, readTerms: () => table };
-    // A retraction deletes the file, and this index may be older than that.
+    // Save the terms only if the file still exists. A retraction deletes it, and this index may predate that.
     this.hasChanged ||= fs.existsSync(this.file);
     return table;
   }
 
-  /** Never fails. Without the retracted records, the saved index gets no stamp, so it only supplies terms. */
+  /**
+   * Saves the index without retracted records. If there are any, it gets no stamp, so it only supplies terms. Never
+   * fails.
+   */
   async save(): Promise<void> {
     if (!this.hasChanged) return;
     this.hasChanged = false;

@@ -40,7 +40,10 @@ function decode(bytes: Buffer): TextStore {
   return { header, readTerms: tableLength === 0 ? undefined : readTerms, takeText };
 }
 
-/** @returns undefined if the file is missing, unreadable or incomplete. That isn't an error, because it is just rebuilt. */
+/**
+ * Reads an index file.
+ * @returns undefined if it is missing, unreadable or incomplete. That isn't an error, because it is just rebuilt.
+ */
 export function readTextStore<T>(file: string, restore: (store: TextStore) => T): T | undefined {
   try {
     return restore(decode(readChecked(file).bytes));

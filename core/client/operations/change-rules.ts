@@ -37,9 +37,9 @@ export type RuleChange =
   | { readonly kind: 'unfollow'; readonly source: string }
   /** Writes the pinned files, and deletes those of sources that are no longer followed. */
   | { readonly kind: 'update'; readonly updates: readonly PreparedUpdate[] }
-  /** Follows the deletion of a rule's file, and removes its exceptions. */
+  /** Sent after a rule's file was deleted. Removes the rule's exceptions. */
   | { readonly kind: 'forget'; readonly rule: string }
-  /** Follows any other change to a rule's file. */
+  /** Sent after any other change to a rule's file. Only updates the index. */
   | { readonly kind: 'index' };
 
 export interface RuleChangeResult {
@@ -63,6 +63,7 @@ async function writeChange({ paths: { root }, options: { env } }: LoadedProject,
     const index = await syncRuleIndex(root, env);
     return { isChanged: true, files: [...files, ...index.files], warnings: [...warnings, ...index.warnings] };
   };
+
   switch (change.kind) {
     case 'add': {
       const { rule, text, shouldOverwrite } = change;

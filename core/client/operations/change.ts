@@ -1,4 +1,7 @@
-/** The changes that a surface can ask for, and the plans and results that it gets. All of it is plain data. */
+/**
+ * The changes that a surface (the CLI, the MCP server or the editor) can ask for, and the plans and results that it
+ * gets. All of it is plain data.
+ */
 
 import { type ErrorCode, HubError } from '../../base/errors';
 import type { LookupPolicy } from '../../machine/lookup/find-entry';
@@ -44,7 +47,7 @@ export interface NewEntry extends Pick<EntryInput, 'title' | 'body' | 'isWholeTe
   readonly questions?: readonly string[] | undefined;
   /** The files that the entry is about. */
   readonly about?: readonly string[] | undefined;
-  /** Those of this project are marked as superseded. */
+  /** The entries that this one replaces. Those of this project are marked as superseded. */
   readonly replaces?: readonly EntryReference[] | undefined;
 }
 
@@ -61,7 +64,10 @@ export interface EntryUpdate {
   readonly fields?: MetadataFields | undefined;
 }
 
-/** What the history of imported files shows. It says more than that of `.context`, to which the job commits nothing. */
+/**
+ * What the Git history of imported files shows. The CI job commits nothing to `.context`, so that folder's own history
+ * can't tell when an imported entry changed.
+ */
 export interface ImportEvidence {
   /** Whether an entry's source was changed after its newest version was shared. */
   readonly isSourceNewer: (item: ProjectItem) => Promise<boolean>;
@@ -146,7 +152,7 @@ export interface ChangeArguments {
 export type ChangeKind = keyof ChangeArguments;
 export type Change<K extends ChangeKind = ChangeKind> = { [P in K]: { readonly kind: P } & ChangeArguments[P] }[K];
 
-/** The released differences between the surfaces. */
+/** The ways in which a change behaves differently for people and for agents. Programs rely on them. */
 export interface Policy extends LookupPolicy {
   /** Whether finishing or reopening a task is shared at once. */
   readonly sharesTaskState: boolean;
@@ -227,7 +233,7 @@ export interface Step extends Pick<ProjectItem, 'id' | 'type' | 'title'> {
   /** Tells the user why readers don't get the change yet, although nothing has failed. */
   readonly held?: string | undefined;
   readonly version?: PublishedEntry | undefined;
-  /** Set if the version counts even if a branch is checked out. */
+  /** Set if the version is current for readers at once, and not a draft, even if it is shared from a branch. */
   readonly countsNow?: boolean;
   /** Set if readers may not get what the user expects. `onNotice` gets the same text when it is sent. */
   readonly warning?: string | undefined;
@@ -235,7 +241,9 @@ export interface Step extends Pick<ProjectItem, 'id' | 'type' | 'title'> {
   readonly base?: { readonly id: string; readonly isRetracted: boolean } | undefined;
   /** The item without which this version isn't sent. */
   readonly awaitedId?: string | undefined;
-  /** Set if the entry is flagged, and the change answers the flag: either by its version, or by a request of its own. */
+  /**
+   * Set if the entry is flagged, and the change answers the flag: either by its version, or by a request of its own.
+   */
   readonly clearsFlag?: 'version' | 'request' | undefined;
 }
 

@@ -10,9 +10,9 @@
  * The invariants of this folder:
  *
  * 1. Planning changes no entry and stores nothing on the hub, so a surface can show a plan and then drop it.
- * 2. A step fails with `locked` if its base was retracted, or another version was queued, since it was planned. One that
- *    writes a file or has asked a question also fails if the text has changed. Otherwise, it could overwrite an edit, or
- *    send text that was just retracted. The outbox's sender checks for teammates' versions.
+ * 2. A step fails with `locked` if its base was retracted, or another version was queued, since it was planned. One
+ *    that writes a file or has asked a question also fails if the text has changed. Otherwise, it could overwrite an
+ *    edit, or send text that was just retracted. The outbox's sender checks for teammates' versions.
  * 3. Files are written first, and a version is in the outbox before it is sent, so an unreachable hub loses nothing.
  * 4. A change queues only itself, because an earlier edit in the same file may be private, and retracted text must not
  *    return. `share-rules.ts` and `Policy` say when such an edit goes along.
@@ -274,6 +274,7 @@ export class Checkout {
     const { loaded } = this;
     const planner = PLANNERS[change.kind] as Planner<K>;
     const plan = (await planner(loaded, change, this.policy)) as PlanOf<K>;
+
     const hasVersions = plan.steps.some(({ version }) => version !== undefined);
     if (!hasVersions) return plan;
     const { markDrafts } = await import('./mark-drafts');
@@ -296,6 +297,7 @@ export class Checkout {
       await writeJoinedEntry(this.loaded, step, leftOutSections);
       ids.push(id);
     }
+
     if (ids.length === 0) return plan;
     this.reload();
     const joinedPlan = await this.plan({ ...plan.shareOptions, kind: 'share', ids });
@@ -346,12 +348,13 @@ export class Checkout {
     const planRetirement = async (): Promise<Plan> =>
       plan.canRetire ? this.plan({ kind: 'share deletion', id }) : { steps: [] };
     if (mustRetire) await planRetirement();
+
     const { steps } = await this.apply(plan);
     const ruleUpdate = steps[0]?.ruleUpdate;
     const toRefusedPlan = ({ code, message }: HubError): Plan => ({
       steps: [{ id, type, title, refusal: { code, problem: message } }],
     });
-    // Only now does the retirement repeat the shared text, and not an edit that was still queued.
+    // Plan it after the deletion, so that it repeats the shared text, and not an edit that was still queued.
     const retirement = await planRetirement().catch(onHubError(toRefusedPlan));
     return { files: ruleUpdate?.files ?? [], warnings: ruleUpdate?.warnings ?? [], retirement };
   }
@@ -382,12 +385,14 @@ export class Checkout {
   }
 
   /**
-   * Makes merged drafts count. Nobody has asked for that, so nothing stays queued.
-   * @returns what now counts, and whether the hub may accept the others later
+   * Promotes the drafts that were merged, so that readers get them as current. The user didn't ask for this, so a
+   * promotion that can't be sent doesn't stay queued.
+   * @returns the promoted drafts, and whether the hub may accept the others later
    */
   async promote(): Promise<{ readonly merged: readonly MergedDraft[]; readonly mayRetry: boolean }> {
     const { steps, totals } = await this.change({ kind: 'promote' });
     await this.dropUnsent(steps);
+
     const merged: MergedDraft[] = [];
     for (const { title, version, outcome } of steps) {
       if (version === undefined || outcome?.kind !== 'shared') continue;
@@ -404,6 +409,7 @@ export class Checkout {
   async withdrawDraft(plan: PlanOf<'withdraw draft'>): Promise<void> {
     const { steps, outcomes } = await this.apply(plan);
     await this.dropUnsent(steps);
+
     const failure = outcomes.find((outcome) => outcome.kind !== 'shared');
     if (failure !== undefined) {
       const cause = failure.kind === 'pending' ? failure.reason : failure.error;
@@ -434,7 +440,9 @@ export class Checkout {
     return listUncommittedRules(this.loaded.getFolder(), ruleIds);
   }
 
-  /** Sends what the project's linked worktrees have queued. Call this before a sync, which then receives those entries. */
+  /**
+   * Sends what the project's linked worktrees have queued. Call this before a sync, which then receives those entries.
+   */
   async sendFromWorktrees(log: (message: string) => void) {
     const { signal = new AbortController().signal } = this.loaded.options;
     const { sendWorktreeOutboxes } = await import('../outbox/worktree-outboxes');
@@ -460,12 +468,14 @@ export class Checkout {
     const { listRemainingImages } = await import('./remaining-images');
     const images = await listRemainingImages(this.loaded, id, versions);
     const report = await retractVersions(this.paths.root, id, this.loaded.options).finally(() => this.reload());
+
     let restored: RestoredEntry[] = [];
     // Readers still have the entry if another user shared a version of it.
     if (report.others.length === 0) {
       // An unreadable file must not make a completed retraction look like a failure.
       restored = await this.restore(ids).catch(onHubError(() => []));
     }
+
     // Restoring an entry removes the retracted title from its status.
     const restoredIds = new Set(restored.map((entry) => entry.id));
     const copies = report.copies.filter((copy) => copy.place === undefined || !restoredIds.has(copy.id));
@@ -485,10 +495,14 @@ export class Checkout {
     return restored;
   }
 
-  /** Git may have brought entries that a teammate has shared since the last sync. The hub would reject them as new. */
+  /**
+   * Syncs before sharing an ID that the ledger lacks. Git may have brought an entry that a teammate has shared since
+   * the last sync, and the hub would reject it as a new one.
+   */
   private async receiveIfUnknown(change: Change): Promise<void> {
     if (change.kind !== 'share' || change.isAddition === true) return;
     if (this.hasReceived || findRepositoryRoot(this.paths.root) === undefined) return;
+
     const versions = await this.loaded.readVersions();
     const hasUnknownId = change.ids.some((id) => !versions.has(id));
     if (hasUnknownId) await this.receive();
@@ -542,6 +556,7 @@ export class Checkout {
   ): Promise<Omit<ChangeResult, 'outcomes'>> {
     const hasWork = options.sendsQueued === true || steps.some(needsOutcome);
     if (!hasWork) return { steps };
+
     const { sendSteps } = await import('./send-steps');
     const sending = sendSteps(this.loaded, plan, steps, options);
     const hasWritten = steps.some(({ isChanged }) => isChanged);
@@ -557,6 +572,7 @@ export class Checkout {
     const stillFlagged: StepResult = { ...step, clearsFlag: undefined };
     if (outcome?.kind === 'refused') return stillFlagged;
     if (clearsFlag === 'version') return outcome?.kind === 'shared' ? step : stillFlagged;
+
     try {
       await this.flag({ origin: this.project, type, id }, 'unflagged');
       return step;

@@ -22,6 +22,7 @@ import type { LoadedProject } from './loaded-project';
 export const createChangedError = (subject: string): HubError =>
   new HubError('locked', `${subject} was changed in the meantime, so ctx left it as it is. Try again.`);
 
+/** Finds the step's entry, and throws unless it still has the text that it had when the step was planned. */
 function selectUnchanged(entries: readonly EntryInFile[], { id, location }: Step): EntryInFile {
   const match = entries.find(
     ({ id: entryId, entry: { span }, source }) =>
@@ -31,7 +32,10 @@ function selectUnchanged(entries: readonly EntryInFile[], { id, location }: Step
   return match;
 }
 
-/** @throws HubError `bad_data` if it is unclear which text the user means */
+/**
+ * Checks that an ID belongs to only one entry, in a file without a merge conflict.
+ * @throws HubError `bad_data` if it is unclear which text the user means
+ */
 export async function assertUnambiguous(loaded: LoadedProject, id: string): Promise<void> {
   const matches = (await loaded.readEntries()).filter((entry) => entry.id === id);
   const { file } = matches.find(({ source }) => source.document.conflicts.length > 0) ?? {};
@@ -52,12 +56,15 @@ async function editRule(
   const warnings = edit.kind === 'replace' ? checkRuleText(relativePath, edit.text) : [];
   if (!fs.existsSync(file) || locateRule(paths.root, relativePath).text !== text) throw createChangedError(file);
   if (edit.kind !== 'replace') return fsp.unlink(file).catch(rethrowFileError('delete', file));
-  // Projects use links to share a rule between agents.
+  // Write to the link's target, because projects use symbolic links to share a rule between agents.
   await writeFileAtomic(fs.realpathSync(file), edit.text.replaceAll('\n', detectLineEnding(text)));
   for (const warning of warnings) options.onNotice?.(warning);
 }
 
-/** @throws HubError `invalid` if the new text is, or `locked` if the item has changed */
+/**
+ * Writes a step's edit to the entry's or rule's file.
+ * @throws HubError `invalid` if the new text is invalid, or `locked` if the item has changed
+ */
 export async function editFiles(loaded: LoadedProject, step: Step): Promise<StepResult> {
   const { paths, project, options } = loaded;
   const { edit, location } = step;

@@ -21,10 +21,10 @@ export async function findFlaggedEdits(
 ): Promise<FlaggedEdit[]> {
   const versions = await readVersions(ensureHubFolder(catalog.paths, catalog.options.env));
   const edits = outcomes.filter(({ id, kind }) => {
-    const { supersedes, entry } = versions.get(id)?.at(-1) ?? {};
-    return (
-      kind !== 'refused' && supersedes !== undefined && entry !== undefined && getDeclaredStage(entry) !== 'obsolete'
-    );
+    const newest = versions.get(id)?.at(-1);
+    const isEdit = newest?.supersedes !== undefined;
+    const isStillCurrent = newest?.entry !== undefined && getDeclaredStage(newest.entry) !== 'obsolete';
+    return kind !== 'refused' && isEdit && isStillCurrent;
   });
   if (edits.length === 0) return [];
 

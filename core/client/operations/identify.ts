@@ -21,6 +21,9 @@ export type Identity =
     }
   | { readonly owner: 'another project'; readonly entry: EntryView };
 
+/**
+ * Lists everything that an identifier may refer to: the entries in the files, in the ledger and in the rejected list.
+ */
 async function listCandidates(loaded: LoadedProject) {
   const versions = await loaded.readVersions();
   const fileIds = (await loaded.readEntries()).map(({ id }) => id);
@@ -44,8 +47,12 @@ async function listCandidates(loaded: LoadedProject) {
   }));
 }
 
-/** Looks only at this folder, and only for a match that no other project's entry could take precedence over. */
-async function matchOwn(loaded: LoadedProject, text: string, policy: LookupPolicy, isLast: boolean) {
+/**
+ * Matches an identifier against this folder's own entries and rules: by number, full ID or rule name, and then by a
+ * part of the ID.
+ * @param allowsShortPart also accepts a very short part. Pass this only once no other project's entry has matched.
+ */
+async function matchOwn(loaded: LoadedProject, text: string, policy: LookupPolicy, allowsShortPart: boolean) {
   const candidates = await listCandidates(loaded);
   const versions = await loaded.readVersions();
   const exactMatch = matchEntry(candidates, text, ['number', 'id'], versions);
@@ -59,7 +66,7 @@ async function matchOwn(loaded: LoadedProject, text: string, policy: LookupPolic
   if (isRule) return { id: ruleId, isLoose: false };
 
   const isShort = text.length < MIN_PREFIX_LENGTH;
-  if (policy.requiresFullId === true || (isShort && !isLast)) return undefined;
+  if (policy.requiresFullId === true || (isShort && !allowsShortPart)) return undefined;
   const partMatch = matchEntry(candidates, text, ['prefix', 'suffix'], versions);
   if (partMatch === undefined) return undefined;
   const { id } = partMatch;
@@ -77,6 +84,13 @@ export async function lookUpAnywhere(
 }
 
 /**
+ * Finds what an identifier refers to. The first of these wins:
+ *
+ * 1. one of this project's entries or rules, before and then after a sync
+ * 2. any project's entry with that full identifier
+ * 3. one of this project's entries, by a very short part of its ID
+ * 4. any project's entry, by a part of its ID
+ *
  * @param receive syncs, which is needed only if this folder doesn't know the identifier
  * @throws HubError `usage` if several entries match
  */
@@ -89,25 +103,25 @@ export async function identify(
   const { project = initial.project, id: text } = parseIdentifier(reference);
   if (text === '') return undefined;
 
-  const findOwn = async (loaded: LoadedProject, isLast: boolean): Promise<Identity | undefined> => {
-    const match = project === loaded.project ? await matchOwn(loaded, text, policy, isLast) : undefined;
+  const findOwn = async (loaded: LoadedProject, { allowsShortPart = false } = {}): Promise<Identity | undefined> => {
+    const match = project === loaded.project ? await matchOwn(loaded, text, policy, allowsShortPart) : undefined;
     return match && { owner: 'this project', ...match };
   };
-  const knownMatch = await findOwn(initial, false);
+  const knownMatch = await findOwn(initial);
   if (knownMatch !== undefined) return knownMatch;
 
   const loaded = await receive();
-  const findAnywhere = async (requiresFullId: boolean): Promise<Identity | undefined> => {
+  const findAnywhere = async ({ requiresFullId = false } = {}): Promise<Identity | undefined> => {
     const entry = await lookUpAnywhere(loaded, reference, { requiresFullId });
     if (entry === undefined) return undefined;
     if (entry.origin !== undefined && entry.origin !== loaded.project) return { owner: 'another project', entry };
     return { owner: 'this project', id: entry.id, isLoose: !requiresFullId };
   };
   return (
-    (await findOwn(loaded, false)) ??
-    (await findAnywhere(true)) ??
-    (await findOwn(loaded, true)) ??
-    (policy.requiresFullId === true ? undefined : await findAnywhere(false))
+    (await findOwn(loaded)) ??
+    (await findAnywhere({ requiresFullId: true })) ??
+    (await findOwn(loaded, { allowsShortPart: true })) ??
+    (policy.requiresFullId === true ? undefined : await findAnywhere())
   );
 }
 

@@ -1,4 +1,6 @@
-/** Imports entries from other files, updates them when their source changes, and reports those that are gone from it. */
+/**
+ * Imports entries from other files, updates them when their source changes, and reports those that are gone from it.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';
@@ -80,7 +82,10 @@ export interface ImportResult {
   readonly quietItems: ReadonlySet<SkippedSource | ImportNotice>;
 }
 
-/** Gives each record the ID of its copy, which stays when the file is renamed, because other records refer to it. */
+/**
+ * Gives each record that was imported before the ID of its existing entry. The ID must survive a rename of the source
+ * file, because other records refer to it.
+ */
 function reuseIds(
   { root }: ProjectPaths,
   existingEntries: readonly ExistingEntry[],
@@ -189,7 +194,7 @@ function keepRecord({ history, records }: ImportRun, id: string): void {
   if (record !== undefined && !records.has(id)) records.set(id, record);
 }
 
-function recordSkip(run: ImportRun, source: string, reason: string, isQuiet: boolean): void {
+function recordSkip(run: ImportRun, source: string, reason: string, { isQuiet = false } = {}): void {
   const skippedSource = { source, reason, isError: false };
   run.skippedSources.push(skippedSource);
   if (isQuiet) run.quietItems.add(skippedSource);
@@ -229,7 +234,7 @@ function recordFailure(run: ImportRun, sourceInput: Omit<LinkedInput, 'key' | 's
   const record = run.history.get(id);
   const isSourceUnchanged = listContentVariants(sourceInput).some((text) => matchesImportRecord(record, text));
   const reason = `Already imported as ${id}, but the source or the entry has changed since. The entry was not updated.`;
-  recordSkip(run, source, reason, isSourceUnchanged);
+  recordSkip(run, source, reason, { isQuiet: isSourceUnchanged });
   if (!isSourceUnchanged && record !== undefined) run.conflicts.push(source);
   run.records.set(
     id,
@@ -254,6 +259,10 @@ function createDeletedRecordFinder(
   };
 }
 
+/**
+ * Imports the inputs of one entry type: settles their IDs, links them, skips those that were deleted locally, writes
+ * the new and changed ones, and records each outcome in `run`.
+ */
 async function importType(type: EntryType, allInputs: readonly InputFromSource[], run: ImportRun): Promise<void> {
   const { paths, options, history } = run;
   const inputsOfType = allInputs.filter(({ input }) => input.type === type);
@@ -266,7 +275,7 @@ async function importType(type: EntryType, allInputs: readonly InputFromSource[]
   run.notices.push(...linked.notices);
   for (const folder of new Set(linked.unlinkedSources.map((source) => path.posix.dirname(source)))) {
     const reason = "Some records here replace each other, but weren't linked when they were imported.";
-    recordSkip(run, folder, `${reason} To link them, import them by name.`, false);
+    recordSkip(run, folder, `${reason} To link them, import them by name.`);
   }
 
   const inputs = linked.inputs
@@ -289,7 +298,7 @@ async function importType(type: EntryType, allInputs: readonly InputFromSource[]
     if (record === undefined) return true;
     const { source, input } = match.sourceInput;
     const advice = 'To restore it, import this file by name.';
-    recordSkip(run, source, `Skipped "${input.title}" because it was deleted locally. ${advice}`, true);
+    recordSkip(run, source, `Skipped "${input.title}" because it was deleted locally. ${advice}`, { isQuiet: true });
     keepRecord(run, record.id);
     return false;
   });
@@ -355,6 +364,7 @@ export async function importSources(
   const reportedItems = [...skippedSources, ...notices];
   const namedSources = new Set(files.filter(({ isNamed }) => isNamed).map(({ source }) => source));
 
+  // Move handwritten files out of the way before their entries are written.
   for (const { file, source, willMove } of files) {
     if (willMove !== true || !inputs.some((sourceInput) => sourceInput.source === source)) continue;
     const destination = path.resolve(paths.root, source);
@@ -392,6 +402,7 @@ export async function importSources(
     textsBySource.delete(source);
   if (!options.dryRun) await writeImportHistory(paths, records, textsBySource);
 
+  // Don't repeat the notices about sources that haven't changed, or about index files.
   const unchangedSources = new Set([...entries, ...history.values()].map(({ source }) => source));
   for (const { source, addedEntry } of entries)
     if (addedEntry.added || addedEntry.updated) unchangedSources.delete(source);

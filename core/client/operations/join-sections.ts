@@ -1,4 +1,4 @@
-/** Joins the sections that hold an entry back, if the user agrees. */
+/** Joins an entry with the sections below it that keep it from being shared, if the user agrees. */
 
 import { HubError } from '../../base/errors';
 import { applySplice } from '../../model/context-files/insert';
@@ -27,12 +27,11 @@ export async function writeJoinedEntry(
     const fileText = match.source.text;
     const splice = joinSections(fileText, tail);
     const sectionSpan = { start: tail.sections[0]?.heading.start ?? 0, end: splice.span.end };
-    const [entryText, sectionText] = [match.entry.span, sectionSpan].map(({ start, end }) =>
-      fileText.slice(start, end),
-    );
+    const entryText = fileText.slice(match.entry.span.start, match.entry.span.end);
+    const sectionText = fileText.slice(sectionSpan.start, sectionSpan.end);
     if (entryText !== location?.text || sectionText !== text) throw createChangedError(file);
 
-    // Such a block runs to the end of the file, so the entries below it would be shared too.
+    // An unclosed code fence or comment runs to the end of the file, so the entries below it would be shared too.
     const blocks = filterWithinSpan(match.source.outline.opaqueBlocks, splice.span);
     if (blocks.some(({ isClosed, depth }) => !isClosed && depth === 0)) {
       const problem = `The section at ${file}:${line} has a code fence or comment that is never closed.`;

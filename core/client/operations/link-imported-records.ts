@@ -1,4 +1,4 @@
-/** Decides which of the records that replace each other an import links. */
+/** Decides which imported records get links to the records that they replace or are replaced by. */
 
 import { groupBy } from '../../base/group-by';
 import type { InputFromSource, ImportNotice } from '../../integrations/import/convert-sources';
@@ -23,7 +23,7 @@ function addLinkedSources(sources: Set<string>, inputs: readonly LinkedInput[]):
     linkedSources.flatMap((other) => [[source, other] as const, [other, source] as const]),
   );
   const linksBySource = groupBy(links, ([source]) => source);
-  // The set grows during this loop.
+  // Iterating over a set also visits what is added to it.
   for (const source of sources) for (const [, other] of linksBySource.get(source) ?? []) sources.add(other);
   return sources;
 }
@@ -61,6 +61,7 @@ export function linkImportedRecords(
       record?.unlinked === undefined && listContentVariants(original).some((text) => matchesImportRecord(record, text))
     );
   };
+  // Link a group of files only if one of them has changed or was asked for.
   const triggers = originals.filter(
     (original) =>
       sources.has(original.source) && linkedFiles.has(original.source) && (isRequested || !isAsImported(original)),

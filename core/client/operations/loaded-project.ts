@@ -63,7 +63,7 @@ export class LoadedProject {
     /** The project's name on the hub. */
     readonly project: string,
     readonly options: CheckoutOptions,
-    /** The versions that this folder knew to be retracted before the command received anything. */
+    /** The versions as they were before this command's first sync. See {@link knewOfRetraction}. */
     private readonly earlierVersions?: VersionIndex,
   ) {
     this.askGit = options.askGit ?? rememberAnswers();
@@ -73,7 +73,10 @@ export class LoadedProject {
     return new LoadedProject(this.paths, this.project, this.options, this.earlierVersions);
   }
 
-  /** Creates the user's key if it is missing, so a purely local change doesn't use it. */
+  /**
+   * Returns the project's hub folder. This creates the user's key if it is missing, so a purely local change must not
+   * call it.
+   */
   readonly getFolder = lazy((): HubFolder => ({
     ...ensureHubFolder(this.paths, this.options.env),
     askGit: this.askGit,
@@ -141,7 +144,7 @@ export class LoadedProject {
    */
   readonly readRuleFiles = lazy(async () => (await import('./rule-files')).listRuleFiles(this.paths.root));
 
-  /** If two entries have the same ID, the first one counts. */
+  /** Maps IDs to entries. If two entries have the same ID, the first one wins. */
   readonly indexEntries = lazy(async () => {
     const entries = await this.readEntries();
     return new Map(entries.toReversed().map((entry) => [entry.id, entry]));

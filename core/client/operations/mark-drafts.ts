@@ -1,4 +1,7 @@
-/** Marks what is shared from a branch as a draft, so that it doesn't count for readers until it is merged. */
+/**
+ * Marks what is shared from a branch as a draft. Readers don't get a draft as the entry's current text until it is
+ * merged. A version that isn't a draft is said to "count".
+ */
 
 import { lazy } from '../../base/lazy';
 import { MAX_META_VALUE_BYTES } from '../../base/limits';
@@ -30,10 +33,16 @@ import type { Plan, Step } from './change';
 import type { LoadedProject } from './loaded-project';
 import { buildCountingVersion } from './plan-promotion';
 
-/** New learnings and tasks count at once, and rules have a stricter review of their own. */
+/**
+ * The types whose new entries are drafts on a branch. New learnings and tasks count at once, and rules have a stricter
+ * review of their own.
+ */
 const DRAFTED_TYPES: readonly EntryType[] = ['decision', 'convention'];
 
-/** A repository that fetches every branch, and still doesn't show a default one, may have only this one. */
+/**
+ * Returns a warning if the clone fetches only some branches, which explains a missing default branch. A clone that
+ * fetches every branch gets none, because its repository may really have only this one.
+ */
 async function describeSingleBranchClone(root: string): Promise<string | undefined> {
   const remote = await findMainRemote(root);
   const refspecs = remote === undefined ? [] : await listFetchRefspecs(root, remote);
@@ -42,13 +51,18 @@ async function describeSingleBranchClone(root: string): Promise<string | undefin
   return `This clone lacks the default branch, so what you share is current at once, even if it isn't merged. To have drafts here, run ${command}, and then fetch.`;
 }
 
+/** Returns the branch name to record in a draft, or an empty one if the name is too long or looks like a secret. */
 function toDraftName(branch: string | undefined): string {
   const isUsable =
     branch !== undefined && utf8Length(branch) <= MAX_META_VALUE_BYTES && findSecret(branch) === undefined;
   return isUsable ? branch : '';
 }
 
-/** @returns no branch if what is shared from here counts, and an empty one for a detached commit or an unusable name */
+/**
+ * Finds the branch whose drafts this checkout shares.
+ * @returns no branch if what is shared from here isn't a draft, and an empty one for a detached commit or an unusable
+ * name
+ */
 async function findDraftBranch({ paths: { root, contextDir }, askGit }: LoadedProject): Promise<{
   readonly branch?: string;
   readonly warning?: string | undefined;
@@ -82,7 +96,11 @@ export async function predictDraft(loaded: LoadedProject, type: EntryType): Prom
   return DRAFTED_TYPES.includes(type) ? (await findDraftBranch(loaded)).branch : undefined;
 }
 
-/** A learning or task that takes a decision's place must wait for its merge too. Another project's entry may be one. */
+/**
+ * Whether a text newly replaces a decision or convention. A learning or task that does so must wait for its merge too.
+ * Another project's entry has an unknown type, so it is assumed to be one.
+ * @param countedContent the text that readers have now, whose replacements aren't new
+ */
 async function replacesDraftedType(loaded: LoadedProject, content: string, countedContent = ''): Promise<boolean> {
   const countedReferences = findReplacedReferences(countedContent);
   for (const { origin, id } of findReplacedReferences(content)) {
@@ -116,7 +134,10 @@ async function renewEndedDraft(loaded: LoadedProject, step: Step): Promise<Step>
 const withDraft = (version: PublishedEntry, draft: string | undefined): PublishedEntry =>
   draft === undefined ? version : { ...version, meta: { ...version.meta, draft } };
 
-/** The hub would mark these versions too, but only this folder knows the branch, and its outbox needs the mark. */
+/**
+ * Marks every new version as a draft, because in a mirrored project only the mirror publishes what is merged. The hub
+ * would mark them too, but only this folder knows the branch, and its outbox needs the mark.
+ */
 async function markMirrored<P extends Plan>(loaded: LoadedProject, plan: P): Promise<P> {
   const index = await loaded.readVersions();
   const getVersions = ({ version }: Step) => index.get(version?.id ?? '') ?? [];
@@ -135,6 +156,7 @@ async function markMirrored<P extends Plan>(loaded: LoadedProject, plan: P): Pro
   return { ...plan, steps: plan.steps.map(mark) };
 }
 
+/** Returns the plan with a draft mark on each version that has to wait for a merge. */
 export async function markDrafts<P extends Plan>(loaded: LoadedProject, plan: P): Promise<P> {
   // Sharing an unchanged text repeats its newest version, which may be this folder's own withdrawal.
   const withdraws = ({ version, base }: Step): boolean => isWithdrawal(version) && version?.id !== base?.id;
@@ -167,7 +189,8 @@ class DraftMarker {
     const newest = versions.at(-1);
     if (version.id === newest?.id) {
       const draft = texts.getDraft(newest);
-      // Until it is merged, a draft that is repeated stays one, even if the hub has lost it.
+      // Sharing a draft's text again promotes it if it was merged. Otherwise, it stays a draft, even if the hub has
+      // lost it.
       const startsToCount = draft !== undefined && (await this.isMerged(step, content, versions));
       if (startsToCount) return { ...step, version: buildCountingVersion({ ...version, versions }) };
       return { ...step, version: withDraft(version, draft) };

@@ -46,6 +46,10 @@ class DraftLocator {
     return { main, current, branches, stashes };
   });
 
+  /**
+   * Returns why a draft seems abandoned: its branch is gone, or has reverted the text. Returns undefined if the text is
+   * still on its branch, in the files, in a stash or on another open branch.
+   */
   async findAbandonment(entry: DraftEntry, draft: Version): Promise<Abandonment | undefined> {
     const { main, current, branches, stashes } = await this.readRefs();
     if (main === undefined || draft.meta?.via === VIA_NO_FILE) return undefined;
@@ -85,7 +89,10 @@ class DraftLocator {
     return wasHere || wasCommitted ? 'reverted' : undefined;
   }
 
-  /** Rules have files of their own, so only the checkout and the branch's name tell what became of one. */
+  /**
+   * Reads an entry's text at the tip of a ref. Rules aren't read, so only the checkout and the branch's name tell what
+   * became of one.
+   */
   private async readTip(entry: DraftEntry, ref: string): Promise<readonly string[] | undefined> {
     if (isRuleEntryId(entry.id)) return undefined;
     const tip = this.tips.get(ref) ?? new MergedTexts(this.loaded.getFolder(), this.loaded.project, ref);
@@ -98,11 +105,17 @@ class DraftLocator {
 function createDraftTest({ received }: DraftEntry, draft: Version): (texts: readonly string[] | undefined) => boolean {
   const otherTexts = new Set(received.map(({ content }) => removeFormatting(content)));
   otherTexts.delete(removeFormatting(draft.content));
-  return (texts) =>
-    isRemoval(draft.content) ? texts?.length === 0 : texts?.slice(0, 1).some((text) => !otherTexts.has(text)) === true;
+  return (texts) => {
+    if (isRemoval(draft.content)) return texts?.length === 0;
+    const text = texts?.[0];
+    return text !== undefined && !otherTexts.has(text);
+  };
 }
 
-/** Lists the latest draft on each branch. One that a teammate has withdrawn stays for a while, so that its author learns of that. */
+/**
+ * Lists the user's latest draft of each entry on each branch. One that a teammate has withdrawn stays listed for a
+ * while, so that its author learns of that.
+ */
 export async function listOwnDrafts(loaded: LoadedProject): Promise<readonly OwnDraft[]> {
   const connection = await readConnection(loaded.paths, loaded.options.env);
   if (connection === undefined) return [];

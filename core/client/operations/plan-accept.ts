@@ -37,7 +37,10 @@ export interface AcceptPlan extends Plan {
 
 const getAcceptedStatus = ({ type }: ProjectItem): string => (type === 'decision' ? 'Accepted' : '');
 
-/** Finds the entries in the files that would be current alongside this one, although one replaces the other. */
+/**
+ * Finds the "rivals" that accepting an entry has to retire: the current entries that it replaces, and those that have
+ * replaced it or its predecessors, over any number of steps.
+ */
 async function findRivals(loaded: LoadedProject, { id, content = '' }: ProjectItem): Promise<readonly LocalEntry[]> {
   const entries = await loaded.readEntries();
   const index = await loaded.readVersions();
@@ -60,7 +63,8 @@ async function findRivals(loaded: LoadedProject, { id, content = '' }: ProjectIt
 
   const isCurrent = getDeclaredStage({ type: 'decision', content }) === 'current';
   const chain = new Set([id, ...listReplaced(content)]);
-  // The set grows during this loop. Two entries that are already current may have split a predecessor on purpose.
+  // The loop also visits the IDs that it adds. If the entry is already current, its predecessors' other successors are
+  // left alone, because two entries may have split a predecessor on purpose.
   for (const member of chain) {
     if (isCurrent && listReplaced(content).includes(member)) continue;
     for (const successor of listSuccessors(member)) chain.add(successor);
@@ -78,7 +82,10 @@ async function findReplacedRecords(loaded: LoadedProject, { content = '' }: Proj
     .filter((item) => item.record !== undefined && getDeclaredStage({ content: item.content ?? '' }) === 'current');
 }
 
-/** Finds the latest draft since the last version that counts. Among several branches', it prefers that of the file's text. */
+/**
+ * Finds the draft to accept, among those since the last version that counts. If several branches have drafts, it takes
+ * the latest one of the branch that has the file's text.
+ */
 async function findDraft(
   loaded: LoadedProject,
   { versions, content = '' }: ProjectItem,
@@ -144,7 +151,7 @@ async function planDraft(loaded: LoadedProject, item: ProjectItem, draft: Shared
   return steps;
 }
 
-/** Nobody should accept a text without knowing that it isn't the one in front of them. */
+/** Returns a note if the accepted draft's text isn't the one in the user's file, so that nobody accepts it unawares. */
 function describeDraft(item: ProjectItem, draft: SharedText): string | undefined {
   if (removeFormatting(draft.content) === removeFormatting(item.content ?? '')) return undefined;
   const author = toSafeName(getPersonName(draft.client ?? ''));
@@ -219,7 +226,8 @@ export async function planAcceptance(
 
   const isBehind =
     newerVersion !== undefined && newerVersion.draft === undefined && !item.hasUnsharedEdit && state !== 'unmerged';
-  // No commit has the text of a proposal that was accepted outside its branch, so only this can bring it to the file.
+  // If the newer version only marks this text as accepted, the file may be updated. That acceptance was made outside
+  // the proposal's branch, so no commit has it, and no pull could bring it.
   const lacksOnlyAcceptance =
     newerVersion?.merged !== true &&
     newerVersion?.content === setField(content ?? '', 'status', getAcceptedStatus(item));

@@ -74,6 +74,7 @@ class MergePlanner {
     return item.newerVersion !== undefined && this.shouldOverride(item);
   }
 
+  /** Builds the version that marks a deleted entry as removed, from its last committed text. */
   private async planRemoval(item: ProjectItem): Promise<PublishedEntry | undefined> {
     const { history } = this;
     const [lastCommit] = await history.listCommits(item, item.versions);
@@ -109,7 +110,10 @@ class MergePlanner {
     return (await this.imports?.isSourceNewer(item)) === true && !(await this.isOldCheckout());
   }
 
-  /** The default branch may override a draft from another branch, but an old checkout must not override a correction. */
+  /**
+   * Whether the checkout is recent enough to override the newest version. The default branch may override a draft from
+   * another branch, but an old checkout must not override a correction.
+   */
   private async mayOverride(item: ProjectItem): Promise<boolean> {
     return (await this.isBranchNewer(item)) && !(await this.isOldCheckout());
   }
@@ -121,7 +125,10 @@ class MergePlanner {
     return isCommittedAfter(newest, await this.loaded.askGit(readLastChangeTime, this.loaded.paths, type));
   }
 
-  /** The default branch's text may always replace a draft. */
+  /**
+   * Whether the newest version is a draft, and the text is based on the last version before it. The default branch's
+   * text may always replace a draft.
+   */
   private async isBasedOnCounted(item: ProjectItem, content: string): Promise<boolean> {
     if (item.draft === undefined) return false;
     const texts = await SharedTexts.load(this.loaded.getFolder(), item.versions);
@@ -129,7 +136,10 @@ class MergePlanner {
     return base === 'newest' && !(await this.isOldCheckout());
   }
 
-  /** A text that was never shared may be an edit of retracted text. A later clone knows only that some version is missing. */
+  /**
+   * Whether a text that was never shared may be an edit of retracted text. A clone that was made after a retraction
+   * knows only that some version is missing, so any such version raises the doubt.
+   */
   private async mayRepeatRetractedText({ versions }: ProjectItem, textHash: string): Promise<boolean> {
     if (versions.some(({ sha256 }) => sha256 === textHash)) return false;
     return versions.some(({ redacted }) => redacted === true) || (await this.loaded.readUnseenIds()).size > 0;
@@ -158,10 +168,10 @@ export async function planMergeShare(loaded: LoadedProject, { imports }: Change<
   const skippedItems: ProjectItem[] = [];
   const leftOutItems: ProjectItem[] = [];
   const sectionNotices: string[] = [];
-  const { steps: promotions } = await planPromotions(loaded, true);
+  const { steps: promotions } = await planPromotions(loaded, { isMerged: true });
   const promotedIds = new Set(promotions.map(({ id }) => id));
   for (const item of items.filter(({ versions }) => !promotedIds.has(versions.at(-1)?.id ?? ''))) {
-    // An open pull request's draft is none of the job's business, and an abandoned one does no harm.
+    // Ignore a draft that this branch lacks. Its pull request may still be open, and an abandoned one does no harm.
     const lacksDraft = item.draft !== undefined && (item.state === 'behind' || item.state === 'unmerged');
     if (lacksDraft && (await imports?.isSourceNewer(item)) !== true) continue;
 

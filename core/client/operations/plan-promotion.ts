@@ -1,4 +1,7 @@
-/** Makes merged drafts count, by sharing their text again without the branch. It never sends any other text. */
+/**
+ * Promotes merged drafts to current versions, by sharing their text again without the draft mark. It never sends any
+ * other text.
+ */
 
 import type { PublishedEntry } from '../../model/entry/entry';
 import { MERGE_TOOL } from '../../model/entry/stage';
@@ -11,7 +14,9 @@ import { type DraftEntry, listDrafts, MergedTexts } from '../share-states/drafts
 import type { Plan, Step } from './change';
 import type { LoadedProject } from './loaded-project';
 
-/** Builds the version that makes a draft's text count. If that looks like a secret, its author has already allowed it. */
+/**
+ * Builds the version that makes a draft's text count. If that looks like a secret, its author has already allowed it.
+ */
 export const buildCountingVersion = (text: Parameters<typeof buildVersion>[0]): PublishedEntry => ({
   ...buildVersion(text, new Date(), { restates: true }),
   ...(findSecret(text.content) !== undefined && { allow_secret: true }),
@@ -27,7 +32,7 @@ function toPromotion({ type, title, versions, merged }: DraftEntry, index: Versi
 }
 
 /** @param isMerged whether the files themselves are the default branch's, as in the job */
-export async function planPromotions(loaded: LoadedProject, isMerged = false): Promise<Plan> {
+export async function planPromotions(loaded: LoadedProject, { isMerged = false } = {}): Promise<Plan> {
   // The hub publishes what is merged itself.
   if (await loaded.isMirrored()) return { steps: [] };
   const folder = loaded.getFolder();

@@ -35,7 +35,10 @@ export interface StatusChange {
   readonly reason?: string | undefined;
 }
 
-/** A link's text is the record's heading, as in adr-tools. */
+/**
+ * Describes a record as the target of a link. The link's text is the record's heading, as in adr-tools, without
+ * Markdown's backslash escapes.
+ */
 export const toTarget = ({ path: file, key, label, title }: DecisionRecord, id: string, text: string): Target => ({
   id,
   label,
@@ -55,7 +58,10 @@ export async function findTarget(loaded: LoadedProject, { origin, id, title }: E
   };
 }
 
-/** @param from the record that mentions it */
+/**
+ * Formats a reference to a decision, both as a relative Markdown link and for a place without links.
+ * @param from the record that mentions it
+ */
 export function toMention({ title, path: file, label }: Target, from: string): Mention {
   if (file === undefined) return { markdown: escapeInline(title), plain: title };
   const url = path.posix
@@ -64,10 +70,11 @@ export function toMention({ title, path: file, label }: Target, from: string): M
   const markdown = `[${escapeInline(title)}](${url})`;
   const [folder, name] = splitRecordPath(file);
   const { digits } = parseName(name);
-  return {
-    markdown,
-    plain: label && digits && folder === splitRecordPath(from)[0] ? label.replace(/(?<=-)\d+$/, digits) : markdown,
-  };
+
+  // In the same folder, the label is enough. It gets the file name's digits: "ADR-7" -> "ADR-0007".
+  if (label && digits && folder === splitRecordPath(from)[0])
+    return { markdown, plain: label.replace(/(?<=-)\d+$/, digits) };
+  return { markdown, plain: markdown };
 }
 
 const createStatusError = (record: DecisionRecord, problem: string, advice = 'Edit its status yourself.'): HubError =>
@@ -120,7 +127,10 @@ const findAgain = (
   { path: file, key }: DecisionRecord,
 ): DecisionRecord | undefined => records.find((candidate) => candidate.path === file && candidate.key === key);
 
-/** A team that writes no statuses needs only the successor's "Supersedes". Front matter has a place for a status. */
+/**
+ * Whether a superseded record's file may stay unchanged. In a team that writes no statuses, the successor's
+ * "Supersedes" line is enough. A file with front matter has a place for a status, so it is always marked.
+ */
 function mayStayUnmarked(root: string, { record, kind, reason }: StatusChange): boolean {
   if (kind !== 'superseded' || record.status !== undefined || reason) return false;
   if (!isMarkdown(record.path) || record.key !== '') return true;
@@ -128,10 +138,12 @@ function mayStayUnmarked(root: string, { record, kind, reason }: StatusChange): 
   return outline.frontMatter === undefined && locateStatuses(outline).length === 0;
 }
 
+/** Whether the successor's own text already makes the record read as replaced. */
 const isClaimed = (records: readonly DecisionRecord[], { record, successor }: StatusChange): boolean =>
   findAgain(records, record)?.replacedBy.some((location) => location.path === successor?.path) === true;
 
 /**
+ * Plans the status edits, and checks them by parsing the records as they would be afterward.
  * @param addition the new record, if the same plan writes one
  * @throws HubError `bad_data` unless readers would understand each change as it is meant
  */
@@ -185,20 +197,20 @@ export async function planStatusChanges(
   return steps;
 }
 
-/** A record keeps the successor that it names. */
+/** Throws if the record already names another successor. */
 export function assertReplaceable(record: DecisionRecord, successor: Target): void {
   const other = record.replacedBy.find((location) => location.path !== successor.path);
   if (other !== undefined)
     throw createStatusError(record, `is already replaced by ${formatPath(other.path)}`, 'Replace that ADR instead.');
 }
 
-/** If records superseded each other in a circle, none of them would apply. */
+/** Throws if the successor is itself replaced by this record. In such a circle, none of the records would apply. */
 async function assertNotPredecessor(loaded: LoadedProject, record: DecisionRecord, { id }: Target): Promise<void> {
   const items = await loaded.readRecords();
   const successor = id === undefined ? undefined : items.find(id);
   if (successor === undefined) return;
   const laterIds = new Set([items.getId(successor)]);
-  // The set grows during this loop.
+  // The loop also visits the IDs that it adds.
   for (const laterId of laterIds)
     for (const next of items.find(laterId)?.replacedBy ?? []) laterIds.add(items.getId(next));
   if (!laterIds.has(items.getId(record))) return;
@@ -246,7 +258,7 @@ export async function planRecordAcceptance(
   const find = (locations: DecisionRecord['replaces']): DecisionRecord[] =>
     locations.map((location) => items.find(items.getId(location))).filter((found) => found !== undefined);
   const rivals = new Set(status === 'current' ? [] : find([...record.replaces, ...record.replacedBy]));
-  // The set grows during this loop.
+  // Add the later successors too. The loop also visits the records that it adds.
   for (const rival of rivals) for (const next of find(rival.replacedBy)) if (next !== record) rivals.add(next);
 
   const successor = await findTarget(loaded, { id });

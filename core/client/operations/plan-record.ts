@@ -34,13 +34,17 @@ import { findTemplateZero, readNeighbors, readTemplate } from './record-neighbor
 
 type Addition = Change<'add record'>;
 
-/** A new folder, such as one for a topic or a year, takes its style from the records around it. */
+/**
+ * Lists the records whose style a new one follows. A new folder, such as one for a topic or a year, uses the rest of
+ * its series.
+ */
 function findNeighbors(records: readonly DecisionRecord[], series: Series<DecisionRecord> | undefined, folder: string) {
   const inFolder = listNeighbors(series?.records ?? records, folder);
   if (inFolder.length > 0) return inFolder;
   return listNeighbors(series?.records ?? [], '.');
 }
 
+/** Names and renders the new record's file, following the folder's template and neighboring records. */
 async function buildFile(
   loaded: LoadedProject,
   input: ReturnType<typeof readRecordInput> & { readonly about: readonly string[] },
@@ -171,11 +175,11 @@ export async function planRecord(loaded: LoadedProject, change: Addition, policy
   const id = items.getId(record);
   const file = path.join(root, edit.path);
   const { title, label } = record;
-  if (
+  const isRetiredByAccident =
     !input.isDocument &&
     getRecordStage(record) === 'obsolete' &&
-    classifyStatusText(input.fields['status'] ?? '') !== 'obsolete'
-  )
+    classifyStatusText(input.fields['status'] ?? '') !== 'obsolete';
+  if (isRetiredByAccident)
     throw new HubError('invalid', 'The title or text would mark the new ADR itself as retired. Reword it.');
 
   // A proposal replaces nothing until it is accepted.

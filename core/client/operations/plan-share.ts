@@ -62,7 +62,9 @@ async function planById(loaded: LoadedProject, id: string, change: Change<'share
 
 const IMAGE_NOTICE = 'The hub stores only text. Readers get the images from the code host, once you have pushed them.';
 
-/** A mirror serves the images of a record itself. */
+/**
+ * Adds a warning if the entry links to local images. Decision records get none, because a mirror serves their images.
+ */
 function noteImages({ paths }: LoadedProject, { record, location }: ProjectItem, step: Step): Step {
   if (step.version === undefined || record !== undefined || location === undefined) return step;
   if (listLocalImages(paths, step.version.content, location.file).length === 0) return step;
@@ -87,7 +89,9 @@ async function planMissingRule(
   return planWholeText(loaded, deletion, change);
 }
 
-/** Plans sending a stored copy again. Local files are the source of truth, so this is only for an entry that none has. */
+/**
+ * Plans sending a stored copy again. Local files are the source of truth, so this is only for an entry that none has.
+ */
 async function planStoredCopy(loaded: LoadedProject, id: string, item: ProjectItem | undefined): Promise<Step> {
   const newestCopy = item?.versions.at(-1)?.entry;
   if (newestCopy !== undefined) return toVersionStep(newestCopy);
@@ -224,6 +228,7 @@ export async function planEditShare(
   );
 
   const items = [...edits, ...additions, ...retirements];
+
   const itemSteps: Step[] = [];
   for (const item of items) {
     const itemWithText = await addText(item);

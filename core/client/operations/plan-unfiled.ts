@@ -46,6 +46,7 @@ export interface DeletionPlan extends Plan {
 }
 
 async function hasCommittedText({ file, text }: ItemLocation): Promise<boolean> {
+  // An empty revision means the index.
   for (const revision of ['HEAD', '']) {
     const storedText = await readCommittedFile(path.dirname(file), revision, path.basename(file)).catch(
       () => undefined,
@@ -111,12 +112,16 @@ async function requireNewestText(loaded: LoadedProject, { id, versions }: Projec
   throw new HubError('id_conflict', `This machine doesn't have the newest version of entry ${id}.`, { advice });
 }
 
-/** @param hasFile false marks the version, so that no clone waits for it to be merged, or takes a pull for a restore */
+/**
+ * Plans sending a shared text again as a new version.
+ * @param hasFile false marks the version as having no file, so that no clone waits for it to be merged, or mistakes a
+ * pull for a restore
+ */
 async function planSharedText(
   loaded: LoadedProject,
   item: ProjectItem,
   content: string,
-  hasFile: boolean,
+  { hasFile }: { readonly hasFile: boolean },
 ): Promise<Step> {
   const { id, versions } = item;
   const text = { id: isRuleEntryId(id) ? id : (versions.at(-1)?.id ?? id), type: item.type, content, versions };
@@ -141,19 +146,22 @@ export async function planRetirement(loaded: LoadedProject, item: ProjectItem, s
   // Only a file can have a draft.
   const hasDraft = shownVersions.length < versions.length;
   const hasFile = location !== undefined || versions.some(isFromOwnFile) || state === 'deleted' || hasDraft;
-  return planSharedText(loaded, item, content, hasFile);
+  return planSharedText(loaded, item, content, { hasFile });
 }
 
-/** Plans keeping an item that was never merged. The text stays the same, so it still matches if it is merged after all. */
+/**
+ * Plans keeping an item that was never merged. The text stays the same, so it still matches if it is merged after all.
+ */
 export const planKeeping = async (loaded: LoadedProject, item: ProjectItem): Promise<Step> =>
-  planSharedText(loaded, item, await requireNewestText(loaded, item), false);
+  planSharedText(loaded, item, await requireNewestText(loaded, item), { hasFile: false });
 
 export async function planDeletionShare(loaded: LoadedProject, { id }: Change<'share deletion'>): Promise<Plan> {
   const item = await loaded.findItem(id);
   if (item === undefined) return { steps: [] };
   const step = await planRetirement(loaded, item, REMOVED_STATUS);
   const { version } = step;
-  // The draft's own branch still has the entry, and may yet be merged. A mirror notices that by itself.
+  // If the entry has only drafts, withdraw it instead, because the draft's own branch still has it and may yet be
+  // merged. A mirror notices that by itself.
   const mayBeMerged =
     item.state !== 'deleted' && (await dropLastDrafts(loaded, item)).length === 0 && !(await loaded.isMirrored());
   if (version === undefined || !mayBeMerged) return { steps: [step] };

@@ -37,8 +37,8 @@ async function isFlagged(loaded: LoadedProject, { versions }: ProjectItem): Prom
 }
 
 /**
- * Confirming makes an entry current again if it was retired, or if its replacement is gone or obsolete. An entry that
- * is obsolete for any other reason can't be confirmed.
+ * Returns the fields that confirm or retire an entry. Confirming makes an entry current again if it was retired, or if
+ * its replacement is gone or obsolete. An entry that is obsolete for any other reason can't be confirmed.
  */
 async function buildVerdictFields(
   loaded: LoadedProject,
@@ -76,6 +76,7 @@ interface UpdateOptions extends Omit<Change<'update'>, 'kind'> {
   readonly sentIds?: ReadonlySet<string>;
 }
 
+/** Plans an update to an entry in a file: the edit, the version that shares it, and whether it clears a flag. */
 async function planInFile(
   loaded: LoadedProject,
   item: ItemWithText,
@@ -131,7 +132,10 @@ async function planInFile(
   };
 }
 
-/** A teammate's entry may be on a branch that this clone hasn't fetched. */
+/**
+ * Throws unless the user may retire an entry that isn't in the files. A teammate's entry may just be on a branch that
+ * this clone hasn't fetched.
+ */
 async function assertMayRetire(loaded: LoadedProject, { state, versions }: ProjectItem): Promise<void> {
   if (state === 'unmerged' || state === 'deleted') return;
   const newestVersions = versions.slice(-1);
@@ -182,7 +186,7 @@ async function planWithoutFile(loaded: LoadedProject, item: ProjectItem, verdict
   return { ...(await planRetirement(loaded, item, status)), clearsFlag: hasFlag ? 'version' : undefined };
 }
 
-/** A decision record has none of ctx's fields, so only a verdict applies to it. */
+/** Plans an update to a decision record. It has none of ctx's fields, so it can only be confirmed or retired. */
 async function planInRecord(
   loaded: LoadedProject,
   item: ProjectItem,
@@ -206,7 +210,7 @@ async function planInRecord(
 export async function planUpdates(loaded: LoadedProject, options: UpdateOptions, policy: Policy): Promise<Plan> {
   const stepsById = new Map<string, Step>();
   const updates = [...options.updates];
-  // The list grows during this loop.
+  // The loop also visits the retirements that it appends.
   for (const update of updates) {
     const item = await loaded.requireItem(update.id);
     const { id, content } = item;
@@ -218,7 +222,7 @@ export async function planUpdates(loaded: LoadedProject, options: UpdateOptions,
       continue;
     }
 
-    // A change to the copy of a mirrored record would never count.
+    // A change to the imported copy of a mirrored record would never reach readers, so its file is left alone.
     const isRecord = update.verdict?.kind === 'confirm' && (await findRecord(loaded, item)) !== undefined;
     const step =
       content === undefined || isRuleEntryId(id) || isRecord

@@ -24,7 +24,7 @@ export interface WithdrawalPlan extends Plan {
 
 const getBranch = ({ meta }: Version): string => meta?.draft ?? '';
 
-/** An expired draft can be withdrawn too, which removes it from its author's status. */
+/** Lists the drafts that can be withdrawn. That includes expired ones, which then leave their author's status. */
 function listWithdrawable({ received, openDrafts }: DraftEntry, branch: string | undefined): Version[] {
   const ends = findDraftEnds(received, Date.now());
   return openDrafts.filter(

@@ -1,4 +1,7 @@
-/** Makes merged drafts count after a sync. Most syncs get by with a look at a few files' times. */
+/**
+ * Promotes merged drafts after a sync. Most syncs only compare a few file stamps with those of the last check, and find
+ * nothing to do.
+ */
 
 import path from 'node:path';
 import { onHubError } from '../../base/errors';

@@ -300,7 +300,10 @@ function toShared(
 const markPrivate = (outcome: ShareOutcome): ShareOutcome =>
   outcome.kind === 'shared' ? { ...outcome, isPrivate: true } : outcome;
 
-/** Text below a `---` in a file's last entry may have been meant as part of that entry. */
+/**
+ * Returns a notice if a file's last entry is shared without the text below its `---`, which may have been meant as part
+ * of it.
+ */
 async function describeOmittedFooters(paths: ProjectPaths, entries: readonly PublishedEntry[]): Promise<string[]> {
   const notices: string[] = [];
   const types = entries.map((entry) => entry.type).filter(hasHeadingEntries);

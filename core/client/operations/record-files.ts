@@ -31,17 +31,16 @@ export const isMarkdown = (file: string): boolean => /\.(?:mdx?|markdown)$/i.tes
 export function resolveInside(root: string, file: string): string {
   const resolved = path.resolve(root, file);
   const parts = path.relative(root, resolved).split(path.sep);
-  if (path.join(root, ...parts) !== resolved || parts.some((part) => /^\.(?:\.|git)$/i.test(part)))
+  const hasForbiddenPart = parts.some((part) => part === '..' || /^\.git$/i.test(part));
+  if (path.join(root, ...parts) !== resolved || hasForbiddenPart)
     throw new HubError(
       'cannot_create',
       `${formatPath(file)} is outside the project's files. Choose a folder inside the project.`,
     );
 
-  const link = [...walkUp(resolved)].find(
-    (place) =>
-      place.length > root.length &&
-      withFileErrors('read', place, () => fs.lstatSync(place, { throwIfNoEntry: false }))?.isSymbolicLink(),
-  );
+  const isLink = (candidate: string): boolean | undefined =>
+    withFileErrors('read', candidate, () => fs.lstatSync(candidate, { throwIfNoEntry: false }))?.isSymbolicLink();
+  const link = [...walkUp(resolved)].find((candidate) => candidate.length > root.length && isLink(candidate));
   if (link === undefined) return resolved;
   throw new HubError(
     'cannot_create',
@@ -50,7 +49,7 @@ export function resolveInside(root: string, file: string): string {
 }
 
 /**
- * Keeps a byte order mark.
+ * Reads a record's text, and keeps its byte order mark.
  * @throws HubError if the file isn't readable text
  */
 export function readRecordText(root: string, file: string): string {
@@ -87,7 +86,9 @@ export const previewRecords = async (
 
 type Undo = () => Promise<void> | void;
 
-/** Root could write there anyway, but the folder's owner didn't mean that. */
+/**
+ * Throws if the file's folder is marked read-only. The root user could write there anyway, against its owner's wish.
+ */
 function assertWritableFolder(file: string): void {
   const folder = [...walkUp(path.dirname(file))].find((candidate) => fs.existsSync(candidate)) ?? file;
   if (isWindows || !isMarkedReadOnly(fs.statSync(folder).mode)) return;
@@ -111,7 +112,7 @@ async function createRecord(root: string, { path: name, text, numbered }: Record
   undos.push(() => fs.rmSync(file, { force: true }));
   if (numbered === undefined) return;
 
-  // Another process may have taken the same number for another title.
+  // Another process may have taken the same number for another title, so count the names that start with it.
   const parent = path.join(root, path.dirname(numbered));
   const start = path.basename(numbered);
   const rivals = listDirectory(parent).filter(

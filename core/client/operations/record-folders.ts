@@ -1,4 +1,10 @@
-/** Decides whether a new decision is an ADR, and in which folder. */
+/**
+ * Decides whether a new decision is an ADR, and in which folder. For example:
+ *
+ * - `docs/adr` is a "home", the folder of a series of records.
+ * - `docs/adr/payments` is a "topic", a subfolder that groups some of them.
+ * - `docs/adr/accepted` is a status folder. New records go there if it has any files.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';
@@ -146,6 +152,10 @@ async function listFolders(loaded: LoadedProject): Promise<readonly string[]> {
   return currentFolders.length > 0 ? currentFolders : found;
 }
 
+/**
+ * Finds where a new decision goes. The `decisions` setting wins, except that a replacement goes next to the records
+ * that it replaces. Without it, the ADR folders nearest to the user's files are offered.
+ */
 export async function findDecisionPlace(
   loaded: LoadedProject,
   { near, replaces = [], about = [] }: PlaceHints,

@@ -1,4 +1,6 @@
-/** Checks the text for a new decision record, and tells a whole document from texts for the template. */
+/**
+ * Checks the text for a new decision record, and decides whether it is a whole document or has to go into the template.
+ */
 
 import { scanBlocks } from '../../base/blocks';
 import { HubError } from '../../base/errors';
@@ -10,7 +12,11 @@ import { checkCompleteness, cleanInput, readInputParts } from '../../model/conte
 import type { EntryInput } from '../../model/context-files/model';
 import type { Change, NewEntry } from './change';
 
-/** @returns undefined if the text needs the template, as a reason or an extra section does */
+/**
+ * Returns the input as a whole document, if it has its own head, has a "Decision" section, or consists of several
+ * sections.
+ * @returns undefined if the text needs the template, as a reason or an extra section does
+ */
 function readDocument(input: EntryInput, source: NewEntry['source']): EntryInput | undefined {
   const outline = outlineRecord(cleanInput({ ...input, body: source?.text ?? input.body }).body ?? '');
   const isTitleFromText = source?.hasTitle === true;
@@ -37,11 +43,14 @@ export function readRecordInput({
 }: Change<'add record'>): Pick<NewRecord, 'title' | 'fields' | 'body' | 'isDocument'> {
   const input = { ...entry, type: 'decision', id: '', date: '', fields: entry.fields ?? {} } as const;
   const document = readDocument(input, entry.source);
-  // A text with headings keeps its labels where they are.
-  const cleanedInput = cleanInput(document ?? (/^##? /m.test(input.body ?? '') ? input : readInputParts(input)));
+  // In a text without headings, labels such as "Context:" become fields. A text with headings stays as it is.
+  const hasHeadings = /^##? /m.test(input.body ?? '');
+  const cleanedInput = cleanInput(document ?? (hasHeadings ? input : readInputParts(input)));
   const { title, fields, body: text = '' } = cleanedInput;
   checkCompleteness({ ...cleanedInput, isWholeText: false, ...(isUnfinished && { body: title }) }, formatLabel);
-  if ([text, ...Object.values(fields)].flatMap(scanBlocks).some((block) => 'isClosed' in block && !block.isClosed))
+
+  const blocks = [text, ...Object.values(fields)].flatMap(scanBlocks);
+  if (blocks.some((block) => 'isClosed' in block && !block.isClosed))
     throw new HubError(
       'invalid',
       'The text has an unclosed code block or comment, which would hide the sections after it. Close it.',

@@ -17,10 +17,13 @@ import { splitRecordPath } from '../records/numbering';
 import { formatPath, isMarkdown, readRecordText } from './record-files';
 
 const { posix } = path;
-/** Older records may follow a style that the team has left. */
+/** Only the latest records are read, because older ones may follow a style that the team has left. */
 const MAX_NEIGHBORS = 30;
 
-/** Reads the form of a record in another format too, so that the new one has the same sections. */
+/**
+ * Reads a record's outline. One in another format is converted to Markdown, so that the new record gets the same
+ * sections.
+ */
 function readNeighbor(root: string, record: NamedRecord): Neighbor {
   const [, name] = splitRecordPath(record.path);
   const text = readRecordText(root, record.path);
@@ -45,10 +48,14 @@ export function readNeighbors(root: string, records: readonly NamedRecord[]): Ne
   return neighbors;
 }
 
+/** Matches names such as `template.md`, `0000-template.md` and `adr-template-minimal.md`. */
 const TEMPLATE_NAME =
   /^(?:[\d._ -]|m?adr|rfc|decision|record|[xnymd])*(?:template|vorlage)(?:[._ -]|adr|full|minimal|short|long)*\.(?:mdx?|markdown)$/i;
 
-/** Packages often link to one template. A link that leaves the repository could copy a private file into a record. */
+/**
+ * Reads a template, which may be a symbolic link, because packages often share one. The link must stay in the
+ * repository, or it could copy a private file into a record.
+ */
 function readLinkedText(root: string, file: string): string {
   const resolve = (place: string): string => withFileErrors('read', place, () => fs.realpathSync(place));
   const repository = resolve(findRepositoryRoot(root) ?? root);
@@ -64,7 +71,9 @@ function readLinkedText(root: string, file: string): string {
 }
 
 /**
- * @param home the folder of the series, whose template also serves its topics
+ * Reads the template for a new record. It looks in the folder's `templates` subfolder, the folder itself and `home`.
+ * Last come the parent folder and the project's root, where the name must also mention ADRs or RFCs.
+ * @param home the folder of the series, whose template also serves its subfolders
  * @throws HubError if there is one, but it can't be used
  */
 export function readTemplate(root: string, folder: string, home = folder): string | undefined {

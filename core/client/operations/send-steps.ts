@@ -30,7 +30,10 @@ export interface SendOptions {
    * @returns undefined if nobody can be asked. Unshared edits are then sent, and anything else is rejected.
    */
   readonly ask?: ((question: Question, step: Step) => Promise<boolean | undefined> | boolean | undefined) | undefined;
-  /** `--allow-secret`. The hub gets this permission even if no secret is found here, because an older hub's scan is stricter. */
+  /**
+   * Set by `--allow-secret`. The hub gets this permission even if no secret is found here, because an older hub's scan
+   * is stricter.
+   */
   readonly allowsSecret?: boolean | undefined;
   /** The total time to wait for the hub. */
   readonly timeoutMs?: number | undefined;
@@ -223,7 +226,8 @@ async function findLinkFolders(loaded: LoadedProject, steps: readonly StepResult
  * @param sharedIds the versions that the project has shared. A record or an imported entry has a derived ID.
  */
 function isAfterFirstImport(sharedIds: readonly string[], versions: readonly PublishedEntry[]): boolean {
-  // A job shares all that is merged, so its first run was the import. A person may share a new entry before the old ones.
+  // A job shares all that is merged, so its first run was the import. A person may share a new entry before the old
+  // ones.
   const isJob = versions.some(({ meta }) => meta?.tool === JOB_TOOL);
   if (isJob) return sharedIds.length > 0;
   const cutoffMs = Date.now() - BACKLOG_AGE_MS;

@@ -50,7 +50,10 @@ export function toSendingStep(item: ProjectItem, version: PublishedEntry): Step 
   return { ...toStep(item), version, base };
 }
 
-/** Keeps a step that sends an item's whole text from losing or splitting some of it without a word. */
+/**
+ * Guards a step that sends an item's whole text. It is refused if sections below the entry would be left out, and gets
+ * a warning if a part would be split off as another entry.
+ */
 export function requireWholeEntry(item: ProjectItem, step: Step): Step {
   const { title, leftOutSections, splitOffTitle } = item;
   if (step.version === undefined) return step;
@@ -72,7 +75,7 @@ const sendText = (item: ItemWithText): Step => toSendingStep(item, buildVersion(
 
 const quote = ({ title }: ProjectItem): string => `"${toSingleLine(title)}"`;
 
-/** Retracted text may be a secret, and so may its title. */
+/** Names a retracted item by its ID, because its title may be a secret too. */
 const nameRetracted = (id: string): string => (isRuleEntryId(id) ? id : `Entry ${id}`);
 
 /** Whether the newest version has text that this checkout has never had. */
@@ -135,7 +138,7 @@ function wouldDiscardNewest(item: ProjectItem): boolean {
   return item.versions.length > 0 && !item.hasUnsharedEdit;
 }
 
-/** The default branch's text may always replace a draft. */
+/** Whether the newer version is an unmerged draft and this is the default branch, whose text may always replace one. */
 async function mayReplaceDraft(loaded: LoadedProject, { state, newerVersion }: ProjectItem): Promise<boolean> {
   const isOpenDraft = newerVersion?.draft !== undefined && newerVersion.merged !== true;
   if (state === 'diverged' || !isOpenDraft) return false;
@@ -185,8 +188,8 @@ async function planAfterRetraction(
 }
 
 /**
- * Plans repeating the version that counts, if the file has that version's text. Sharing the merged text goes back on
- * the user's own draft, but must not hide a colleague's.
+ * Plans repeating the last version that isn't a draft, if the file has its text and a teammate has shared a draft
+ * since. A new version with that text would hide the teammate's draft. The user's own draft may be undone that way.
  */
 async function findCountedRepetition(loaded: LoadedProject, item: ItemWithText): Promise<Step | undefined> {
   if (item.isColleagues !== true) return undefined;
@@ -243,6 +246,7 @@ export async function planOwnChange(
   const onlyNewestCounts = item.newerVersion?.merged === true && item.isMirrored !== true;
   const otherTexts = onlyNewestCounts ? [] : await readTextsSinceCounted(loaded, item);
   const sharedTexts = [newestText, ...otherTexts].filter((text) => text !== undefined);
+
   if (lacksNewestVersion(item)) {
     // A retirement that waited for its replacement may be all that differs, unless the newest version is one too.
     const isWaiting =
@@ -267,6 +271,7 @@ async function readTextsSinceCounted(loaded: LoadedProject, { versions }: Projec
     selection.map((version) => texts.getContent(version)).filter((text) => text !== undefined);
   // In a mirrored project, an older text holds nothing private, and a draft of it overwrites nothing.
   if (await loaded.isMirrored()) return getContents(versions);
+
   const finalCount = texts.dropLastDrafts(versions).length;
   if (finalCount === 0 || finalCount === versions.length) return [];
   // A change would take a queued draft's place, which only a change on the default branch may do.

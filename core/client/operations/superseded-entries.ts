@@ -43,7 +43,8 @@ export async function listRetirements(
       if (content === undefined || blocker !== undefined || record !== undefined) continue;
       if (isRuleEntryId(id) || successorIds.has(id)) continue;
 
-      // Entries that replace each other must not all become obsolete.
+      // Follow the planned successors. If they lead back to this entry, skip it, because entries that replace each
+      // other must not all become obsolete.
       let successorId: string | undefined = replacement.id;
       while (successorId !== undefined && successorId !== id) successorId = successorIds.get(successorId);
       if (successorId === undefined && getDeclaredStage({ type, content }) === 'current')
@@ -78,7 +79,7 @@ export async function findPreviousStatus(
     .filter(({ content }) => getDeclaredStage({ type, content }) !== 'obsolete');
   const hasDrafts = activeTexts.some(({ meta }) => meta?.draft !== undefined);
   const branch = (hasDrafts ? await folder.askGit(readCurrentBranch, folder.project.root) : undefined) ?? '';
-  // Another branch's draft has no say, unless the entry has never counted.
+  // Ignore other branches' drafts, unless there is no other text.
   const { content: lastCurrentText } =
     activeTexts.findLast(({ meta }) => (meta?.draft ?? branch) === branch) ?? activeTexts.at(-1) ?? {};
 

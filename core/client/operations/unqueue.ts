@@ -27,6 +27,7 @@ async function withUnsent<T>(
   );
 }
 
+/** Selects the entries that are versions of one entry. All IDs of an entry map to the same array in the index. */
 const selectVersionsOf = (id: string, entries: readonly PublishedEntry[], versions: VersionIndex): PublishedEntry[] =>
   entries.filter((entry) => versions.get(entry.id) === versions.get(id));
 
@@ -37,6 +38,7 @@ export async function unqueueVersions(folder: HubFolder, ids: readonly string[])
   await new Outbox(folder).forgetRejected(ids);
 }
 
+/** Removes every version of an entry from the rejected list, and returns how many there were. */
 export async function dropRejected(folder: HubFolder, id: string): Promise<number> {
   const outbox = new Outbox(folder);
   const knownIds = new Set([id, ...((await readVersions(folder)).get(id) ?? []).map((version) => version.id)]);

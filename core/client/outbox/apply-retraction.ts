@@ -25,11 +25,14 @@ async function findEditsOfUnseen(outbox: Outbox, ids: readonly string[]): Promis
   const unseenIds = ids.filter((id) => !versions.has(id));
   const edits = unseenIds.length === 0 ? [] : (await outbox.listUnsent()).filter(({ supersedes }) => supersedes);
   if (edits.length === 0) return [];
+
   const project = await readProjectName(paths, env, () => undefined);
   const history = await readBranchHistory(paths, project, [...new Set(edits.map(({ type }) => type))]);
+
   const directEdits = edits.filter(({ id, type, supersedes = '' }) => {
     const ruleId = getRuleEntryId(id);
     if (ruleId !== undefined) return unseenIds.some((unseenId) => getRuleEntryId(unseenId) === ruleId);
+
     const chain = versions.get(id) ?? [];
     const texts = chain
       .flatMap((version) => history?.texts.get(version.id)?.commits ?? [])
@@ -37,6 +40,7 @@ async function findEditsOfUnseen(outbox: Outbox, ids: readonly string[]): Promis
     const earlierVersions = chain.slice(0, chain.findIndex((version) => version.id === supersedes) + 1);
     return hasUnseenSuccessor({ id, type, versions: earlierVersions }, texts, new Set(unseenIds));
   });
+
   const directIds = directEdits.map(({ id }) => id);
   const affectedIds = collectVersionIds(directIds, edits);
   return edits.filter(({ id }) => affectedIds.has(id));
@@ -50,10 +54,12 @@ export async function applyRetraction(outbox: Outbox, ids: readonly string[]): P
   const hasQueued = (await outbox.count()) > 0;
   const queuedVersions = hasQueued ? await readVersions(outbox.folder) : undefined;
   const editsOfUnseen = hasQueued ? await findEditsOfUnseen(outbox, ids) : [];
+
   await outbox.unqueue(editsOfUnseen);
   const edits = await outbox.eraseText(ids, { keepsCorrections: true });
   await outbox.recordWithheld([{ ids }]);
   if (queuedVersions === undefined) return [];
+
   const versions = await readVersions(outbox.folder);
   return [...editsOfUnseen, ...edits].map((entry) => {
     const id = getRuleEntryId(entry.id) ?? queuedVersions.get(entry.id)?.[0]?.id ?? entry.id;

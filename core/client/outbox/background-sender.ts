@@ -61,15 +61,18 @@ export class BackgroundSender {
 
   private async run(session: HubSession, stopSignal: AbortSignal): Promise<void> {
     const { outbox, random } = this.options;
+
     // Stop waiting for another process's lock once the session has closed.
     const sessionEndController = new AbortController();
     void session.closed.then(({ error }) => sessionEndController.abort(error));
     const signal = AbortSignal.any([stopSignal, sessionEndController.signal]);
+
     const pause = (delayMs: number, ...wakeSignals: AbortSignal[]): Promise<void> =>
       delay(Math.min(delayMs, MAX_TIMER_MS), undefined, {
         signal: AbortSignal.any([signal, ...wakeSignals]),
         ref: false,
       }).catch(() => undefined);
+
     let consecutiveFailures = 0;
     const onBatch = (outcome: BatchOutcome): void => {
       if (outcome.sharedResults.length > 0) consecutiveFailures = 0;
@@ -77,6 +80,7 @@ export class BackgroundSender {
         this.options.log(`${describeVersion(entry)} was rejected and will not be retried: ${error.message}`);
       this.options.onShared(outcome);
     };
+
     while (!signal.aborted) {
       this.wakeController = new AbortController();
       const { signal: wakeSignal } = this.wakeController;
@@ -86,13 +90,16 @@ export class BackgroundSender {
         .then(() => sendBatches(session, outbox, { signal, onBatch }))
         .catch(asHubError);
       await this.recount().catch(() => undefined);
+
       if (lastError === undefined || this.pendingCount === 0) {
         this.lastError = undefined;
         await pause(MAX_TIMER_MS, wakeSignal);
         continue;
       }
+
       if (lastError.code === 'no_leader' && (await this.options.leaveNode())) return;
       if (!stopSignal.aborted) this.reportError(lastError);
+
       // A new send request cuts the backoff short, unless the hub asked for the delay.
       const { retryAfterMs = 0 } = lastError;
       const wakeSignals = retryAfterMs > 0 ? [] : [wakeSignal];

@@ -64,11 +64,12 @@ export function buildVersion(text: VersionedText, now: Date, { restates = false 
     if (newest.entry !== undefined) return newest.entry;
     let repetition: PublishedEntry = { ...firstVersion, id: newest.id, content: sharedText };
     if (newest.supersedes) repetition = { ...repetition, supersedes: newest.supersedes };
-    // Another folder's version is marked, or this folder would take it for its own and might undo it.
+    // Mark it as not from this folder's file. Otherwise, this folder would take it for its own and might undo it.
     return { ...repetition, meta: { via: VIA_NO_FILE } };
   }
 
-  // A new title gives an entry without an ID comment a new ID, by which its file finds the version.
+  // An entry without an ID comment gets a new ID when its title changes. The version must have that ID, so that the
+  // entry in the file can be matched with it.
   const isKnownId = versions.some((version) => version.id === id || version.supersedes === id);
   const isRenamed = !isKnownId && !isRuleEntryId(id);
   if (isRenamed) return { ...firstVersion, supersedes: newest.id };

@@ -29,7 +29,9 @@ export async function readVersions(folder: HubFolder): Promise<VersionIndex> {
 
 type VersionLink = Pick<EntryVersion, 'id' | 'supersedes'>;
 
-/** A rejected version isn't in the index, but the one that it follows is. */
+/**
+ * Returns all versions of a version's entry. A rejected version isn't in the index, so its predecessor is tried too.
+ */
 const findChain = ({ id, supersedes }: VersionLink, index: VersionIndex): readonly EntryVersion[] =>
   index.get(id) ?? index.get(supersedes ?? id) ?? [];
 

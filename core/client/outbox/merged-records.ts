@@ -20,7 +20,9 @@ import type { HubFolder } from '../state/hub-folder';
 import type { HubSession } from '../transport/hub-session';
 import { readSyncPages } from '../transport/sync-pages';
 
-/** Reads the records that have started to count since a time, and the IDs of all decisions that have arrived. */
+/**
+ * Fetches the merged decision records that arrived since a time, and the IDs of all decisions that arrived since then.
+ */
 async function fetchRecords(session: HubSession, origin: string, sinceMs: number) {
   const recordsByPath = new Map<string, RecordContent>();
   const storedIds = new Set<string>();
@@ -46,7 +48,10 @@ async function hasBoth(root: string, branch: string | undefined, files: readonly
   return areOnBranch.every(Boolean);
 }
 
-/** @throws HubError if the hub can't be read right now */
+/**
+ * Returns a rejection for each queued draft whose record was merged under another name.
+ * @throws HubError if the hub can't be read right now
+ */
 export async function rejectMergedRecords(
   session: HubSession,
   { project, env }: HubFolder,

@@ -25,11 +25,14 @@ export async function rejectOrphanedEdits(
   // An edit of a first version has that version's ID as its base, and so still belongs to the same entry.
   const rejectedEdits = rejections.filter(({ entry }) => entry.supersedes !== undefined);
   const errorsById = new Map(rejectedEdits.map(({ entry, error }) => [entry.id, error]));
-  const orphans = pendingEntries.flatMap((entry) => {
+
+  const orphans: RejectedResult[] = [];
+  for (const entry of pendingEntries) {
     const baseError = errorsById.get(entry.supersedes ?? '');
-    return baseError === undefined ? [] : { entry, error: explainRejection(baseError) };
-  });
+    if (baseError !== undefined) orphans.push({ entry, error: explainRejection(baseError) });
+  }
   if (orphans.length === 0) return [];
+
   // A teammate may have shared the same text as the base, which then has the same ID.
   const ledger = await readLedger(outbox.folder);
   return orphans.filter(({ entry }) => !ledger.has(entry.supersedes ?? ''));

@@ -26,11 +26,13 @@ export const mayHaveDropped = (versions: VersionIndex): boolean =>
 export async function listDroppedEntries(folder: HubFolder): Promise<readonly DroppedEntry[]> {
   const records = [...(await readLedger(folder)).values()];
   const replacedIds = new Set(records.map(({ supersedes }) => supersedes));
-  return records.flatMap(({ id, sequence, entry, dropped }) =>
-    dropped !== true || entry === undefined || replacedIds.has(id)
-      ? []
-      : { id, sequence, title: getTitle(entry.content) },
-  );
+
+  const droppedEntries: DroppedEntry[] = [];
+  for (const { id, sequence, entry, dropped } of records) {
+    if (dropped !== true || entry === undefined || replacedIds.has(id)) continue;
+    droppedEntries.push({ id, sequence, title: getTitle(entry.content) });
+  }
+  return droppedEntries;
 }
 
 /** The IDs of each entry's shared and queued versions, oldest first, by the ID of any of them. */

@@ -38,11 +38,16 @@ import {
   createWithheldRecord,
 } from './share-ledger';
 
-/** Returns the entry with the hub's mark, so that it is still a draft if it is ever sent again. */
+/**
+ * Returns the entry to keep in the ledger. If the hub stored it as a draft, it is marked as one, so that it is still a
+ * draft if it is ever sent again.
+ */
 export const toStoredCopy = ({ entry, draft }: SharedResult): PublishedEntry =>
   draft === undefined ? entry : { ...entry, meta: { ...entry.meta, draft } };
 
-/** A line in the outbox file: an entry, a tombstone for one, or a tombstone that also names the edit that replaced it. */
+/**
+ * A line in the outbox file: an entry, a tombstone for one, or a tombstone that also names the edit that replaced it.
+ */
 type OutboxLine = PublishedEntry | Tombstone | ReplacedVersion;
 
 interface Tombstone {
@@ -108,9 +113,11 @@ const isSharedRecord = (version: SharedRecord | PublishedEntry): boolean => 'seq
 function dropOutdatedRejections(rejections: readonly Rejection[], ledger: Ledger): readonly Rejection[] {
   const conflicts = rejections.filter(({ code, entry }) => code === 'id_conflict' && entry.supersedes !== undefined);
   if (conflicts.length === 0) return rejections;
+
   const sharedRecords = [...ledger.values()].sort((a, b) => a.sequence - b.sequence);
   const rejectedEntries = conflicts.map(({ entry }) => entry);
   const chains = buildVersionChains<SharedRecord | PublishedEntry>([...sharedRecords, ...rejectedEntries]);
+
   const isOutdated = ({ entry }: Rejection): boolean => {
     const chain = chains.get(entry.id) ?? [];
     const newestShared = chain.findLast(isSharedRecord);
@@ -146,7 +153,8 @@ function mayTakePlaceOf(old: PublishedEntry, edit: PublishedEntry): boolean {
 
 /** Returns a ledger record without its text, and marks it as retracted. */
 function eraseRecord({ entry, received_at, ...record }: SharedRecord): SharedRecord {
-  // Without its text, only the missing time of receipt shows that this folder wrote a version.
+  // A record without text is taken for this folder's own version if it has no `received_at`. So only a version that
+  // this folder wrote may lose that field.
   if (entry === undefined) return { ...record, received_at, redacted: true };
   if (!isMergeTool(entry.meta?.tool)) return { ...record, redacted: true };
   // A version that only promotes a draft may have a teammate's text, so it gets a time of receipt.
@@ -173,6 +181,7 @@ export class Outbox {
       const { pendingById } = contents;
       const newEntries = entries.filter((entry) => !isSameEntry(pendingById.get(entry.id), entry));
       this.assertRoomFor(newEntries, pendingById.size);
+
       const editsQueuedText = newEntries.some(({ supersedes = '' }) => pendingById.has(supersedes));
       if (editsQueuedText) return this.replaceUnsent(entries, contents);
       await this.folder.outbox.append(newEntries);
@@ -188,6 +197,7 @@ export class Outbox {
     const totalCount = pendingCount + newEntries.length;
     const isFull = totalCount > maxEntries || totalBytes > maxBytes;
     if (newEntries.length === 0 || !isFull) return;
+
     const problem = `The outbox ${file} is full (${pendingCount} queued)`;
     throw new HubError('cannot_create', `${problem}. Run "ctx share" to send the queued entries first.`);
   }
@@ -201,6 +211,7 @@ export class Outbox {
     const unsentById = new Map(unsentEntries.map((entry) => [entry.id, entry]));
     const pendingById = new Map(contents.pendingById);
     const tombstonesByReplacement = new Map(groupBy(contents.replacedVersions, ({ replacement }) => replacement));
+
     const queuedEntries: PublishedEntry[] = [];
     for (const edit of entries) {
       let entry = edit;
@@ -223,6 +234,7 @@ export class Outbox {
       pendingById.set(entry.id, entry);
       queuedEntries.push(entry);
     }
+
     const allTombstones = [...tombstonesByReplacement.values()].flat();
     await this.folder.outbox.replace([...allTombstones, ...pendingById.values()]);
     return queuedEntries;
@@ -247,13 +259,14 @@ export class Outbox {
       const currentEntries = entries.filter((entry) => isSameEntry(pendingById.get(entry.id), entry));
       const ids = new Set(currentEntries.map(({ id }) => id));
       if (ids.size === 0) return;
+
       const remainingTombstones = replacedVersions.filter(({ replacement }) => !ids.has(replacement));
       const remainingEntries = [...pendingById.values()].filter(({ id }) => !ids.has(id));
       await this.folder.outbox.replace([...remainingTombstones, ...remainingEntries, ...successors]);
     });
   }
 
-  /** Turns the queued drafts into versions that count. */
+  /** Removes the draft mark from the queued entries, for a hub that doesn't support drafts. */
   unmarkDrafts(): Promise<void> {
     const unmark = (entry: PublishedEntry): PublishedEntry => {
       const { draft, ...meta } = entry.meta ?? {};
@@ -321,11 +334,13 @@ export class Outbox {
   }): Promise<void> {
     const { sharedResults, rejectedResults } = batchOutcome;
     if (sharedResults.length + rejectedResults.length === 0) return;
+
     await this.withOutboxLock(async (contents) => {
       await this.appendToLedger(sharedResults);
       await this.appendRejections(rejectedResults, contents);
       const sentEntries = [...sharedResults, ...rejectedResults].map(({ entry }) => entry);
       await this.removeSettled(sentEntries, contents);
+
       // An edit is rejected under the first version's ID if the folder didn't know yet that the hub has the entry.
       const acceptedIds = sharedResults.flatMap(({ entry }) => [entry.id, entry.supersedes ?? entry.id]);
       await this.dropRejections(new Set(acceptedIds));
@@ -377,10 +392,11 @@ export class Outbox {
     this.cache = { stamp, contents: { pendingById, replacedVersions, lineCount, unverifiedLines: [] } };
   }
 
-  /** The hub already had a duplicate, so its text may have been redacted in the meantime. */
+  /** Erases the text of resent entries that the hub already had, if they have been redacted in the meantime. */
   private async eraseRedactedDuplicates(sharedResults: readonly SharedResult[]): Promise<void> {
     const duplicateIds = sharedResults.filter(({ duplicate }) => duplicate).map(({ entry }) => entry.id);
     if (duplicateIds.length === 0) return;
+
     const ledger = await readLedger(this.folder);
     const redactedIds = duplicateIds.filter((id) => ledger.get(id)?.redacted === true);
     await this.eraseIds(new Set(redactedIds));
@@ -420,6 +436,7 @@ export class Outbox {
       const rejections = await this.readRejections();
       const rejectedEntries = rejections.map(({ entry }) => entry);
       const versionIds = collectVersionIds(baseIds, [...rejectedEntries, ...pendingById.values()]);
+
       await this.eraseIds(new Set([...ids, ...versionIds]));
       return [...pendingById.values()].filter(({ id }) => versionIds.has(id) && !ids.includes(id));
     });
@@ -448,6 +465,7 @@ export class Outbox {
       const tombstones = [...idsToErase].map((id) => ({ settled: id }));
       return [...remainingLines, ...tombstones];
     });
+
     const needsErasing = ({ id, entry, redacted }: SharedRecord): boolean =>
       idsToErase.has(id) && (entry !== undefined || redacted !== true);
     await this.rewriteFile<SharedRecord>(this.folder.ledger, (lines) => {
@@ -455,6 +473,7 @@ export class Outbox {
       if (!records.some(needsErasing)) return undefined;
       return records.map((record) => (needsErasing(record) ? eraseRecord(record) : record));
     });
+
     await this.dropRejections(idsToErase);
   }
 
@@ -466,12 +485,15 @@ export class Outbox {
     return this.withOutboxLock(async ({ pendingById }) => {
       const ledger = await readLedger(this.folder);
       const records = [...ledger.values()];
+
       const entriesToResend: PublishedEntry[] = [];
       for (const { id, entry, dropped } of records) {
         if (entry !== undefined && dropped !== true && !pendingById.has(id)) entriesToResend.push(entry);
       }
+
       if (entriesToResend.length > 0) await startResend(this.folder);
       await this.folder.outbox.append(entriesToResend);
+
       // A correction of retracted text must still count as one when the retraction arrives again.
       const queuedEntries = [...entriesToResend, ...pendingById.values()];
       const baseIds = new Set(queuedEntries.map(({ supersedes }) => supersedes));
@@ -479,6 +501,7 @@ export class Outbox {
       const withheldRecords = retractedBases.map(({ id }) => createWithheldRecord(id));
       const droppedRecords = records.filter(({ dropped }) => dropped === true);
       const remainingRecords = [...droppedRecords, ...withheldRecords];
+
       await this.rewriteFile(this.folder.ledger, (lines) => (lines.length === 0 ? undefined : remainingRecords));
       return entriesToResend.length;
     });
@@ -544,6 +567,7 @@ export class Outbox {
     await fsp.mkdir(quarantineDir, { recursive: true });
     const quarantinePath = path.join(quarantineDir, path.basename(file));
     await appendLines(quarantinePath, unverifiedLines);
+
     const problem = `${file} contained ${pluralize(unverifiedLines.length, 'line')} without a valid signature for this user`;
     const advice = `To inspect the ignored content, run: ctx share --dry-run --from ${shellQuote(quarantinePath)}`;
     this.options.onNotice?.(`${problem}. ${advice}`);

@@ -25,7 +25,7 @@ import { formatOverwriteAdvice } from './entry-versions';
 import { rejectMergedRecords } from './merged-records';
 import { rejectOrphanedEdits } from './orphaned-edits';
 import type { Outbox } from './outbox';
-import { rebaseVersion } from './replace-queued';
+import { rebaseVersion, type ReplacedVersion } from './replace-queued';
 import { isResending } from './resend-marker';
 import { type Ledger, readLedger } from './share-ledger';
 
@@ -47,18 +47,25 @@ function findStartTime(ids: readonly string[], ledger: Ledger): string | undefin
   return startMs > 0 && Number.isFinite(startMs) ? new Date(startMs).toISOString() : undefined;
 }
 
+/** Lists the IDs of the versions that these entries supersede. */
+const listBaseIds = (entries: readonly PublishedEntry[]): string[] =>
+  entries.map(({ supersedes }) => supersedes).filter((id) => id !== undefined);
+
 /**
  * Lists the earlier versions of the queued drafts. Only the hub's copies show whether any of them has counted, and
  * whether the ID of a queued first version is taken.
  */
 function listDraftAncestors(pendingEntries: readonly PublishedEntry[], ledger: Ledger): string[] {
-  const ids = new Set(pendingEntries.filter(isDraft).flatMap(({ supersedes }) => supersedes ?? []));
-  // The set grows during this loop.
+  const ids = new Set(listBaseIds(pendingEntries.filter(isDraft)));
+  // Iterating over a set also visits what is added to it, so this follows each chain back to its first version.
   for (const id of ids) ids.add(ledger.get(id)?.supersedes ?? id);
-  const firstIds = new Set(pendingEntries.flatMap(({ id, supersedes }) => (supersedes === undefined ? id : [])));
+
+  const firstVersions = pendingEntries.filter(({ supersedes }) => supersedes === undefined);
+  const firstIds = new Set(firstVersions.map(({ id }) => id));
   return [...ids].filter((id) => firstIds.has(id) || (ledger.has(id) && ledger.get(id)?.redacted !== true));
 }
 
+/** Whether no two of these versions belong to the same entry. */
 function areUnrelated(entries: readonly PublishedEntry[], ledger: Ledger): boolean {
   const chains = buildVersionChains([...ledger.values(), ...entries]);
   return new Set(entries.map(({ id }) => chains.get(id))).size === entries.length;
@@ -87,8 +94,8 @@ export class OutdatedVersions {
   private cursor: Cursor | undefined;
   private hasWholeLog = false;
   /**
-   * The queued entries in which the last check found no conflict, if each belongs to another entry. Sending some of them
-   * then doesn't affect the others, so that result stands until the hub has anything else.
+   * The queued entries in which the last check found no conflict. This is set only if they are versions of different
+   * entries, so that sending some doesn't affect the others. It stays valid until the hub receives any other entry.
    */
   private clearedIds: ReadonlySet<string> = new Set();
 
@@ -106,19 +113,17 @@ export class OutdatedVersions {
     const { outbox } = this;
     const replacedVersions = await outbox.listReplaced();
     if (replacedVersions.length === 0) return;
+
     const replacedIds = replacedVersions.map(({ settled }) => settled);
     const pendingEntries = await outbox.listPending();
     this.trackIds([...replacedIds, ...pendingEntries.flatMap(({ id, supersedes = id }) => [id, supersedes])]);
     await this.catchUp(replacedIds, undefined).catch(onHubError(() => undefined, 'forbidden'));
+
     const replacedById = groupBy(replacedVersions, ({ replacement }) => replacement);
     for (const edit of pendingEntries) {
-      const [original] = (replacedById.get(edit.id) ?? [])
-        .flatMap(({ settled: id, sha256: hash }) => {
-          const version = this.hubVersions.get(id);
-          return version !== undefined && sha256Hex(version.content) === hash ? [version] : [];
-        })
-        .sort((a, b) => b.sequence - a.sequence);
+      const original = this.findNewestOnHub(replacedById.get(edit.id) ?? []);
       if (original === undefined || (original.id === edit.id && original.content === edit.content)) continue;
+
       const rebased = rebaseVersion(edit, original.id);
       const drafts = pendingEntries.filter(({ supersedes }) => supersedes === edit.id);
       await outbox.unqueue([edit, ...drafts], [rebased, ...drafts.map((draft) => rebaseVersion(draft, rebased.id))]);
@@ -126,6 +131,16 @@ export class OutdatedVersions {
         `The hub already had the earlier text as #${original.sequence}, so your edit is a new version. To erase both: ctx retract ${original.id}`,
       );
     }
+  }
+
+  /** Returns the newest of these replaced versions that the hub has with the same text. */
+  private findNewestOnHub(replacedVersions: readonly ReplacedVersion[]): HubVersion | undefined {
+    const storedVersions: HubVersion[] = [];
+    for (const { settled: id, sha256: hash } of replacedVersions) {
+      const version = this.hubVersions.get(id);
+      if (version !== undefined && sha256Hex(version.content) === hash) storedVersions.push(version);
+    }
+    return storedVersions.sort((a, b) => b.sequence - a.sequence)[0];
   }
 
   /**
@@ -154,7 +169,7 @@ export class OutdatedVersions {
     const isLedgerStale = isResend && pendingEntries.some(({ id }) => savedLedger.has(id));
     const ledger: Ledger = isLedgerStale ? new Map() : savedLedger;
     const pendingIds = new Set(pendingEntries.map(({ id }) => id));
-    const baseIds = pendingEntries.flatMap(({ supersedes }) => supersedes ?? []);
+    const baseIds = listBaseIds(pendingEntries);
     const sharedBaseIds = baseIds.filter((id) => !pendingIds.has(id));
     const neededIds = [...sharedBaseIds, ...listDraftAncestors(pendingEntries, ledger)];
     if (!isResend && neededIds.length === 0) return [];
@@ -253,6 +268,7 @@ export class OutdatedVersions {
   private async catchUp(baseIds: readonly string[], startTime: string | undefined): Promise<void> {
     if (this.hasWholeLog || startTime !== undefined) await this.fetchVersions(startTime);
     if (this.hasWholeLog || (startTime !== undefined && baseIds.every((id) => this.hubVersions.has(id)))) return;
+
     this.cursor = undefined;
     await this.fetchVersions(undefined);
     this.hasWholeLog = true;
@@ -265,6 +281,7 @@ export class OutdatedVersions {
       origins: [origin],
       versions_and: this.trackedIds.size > MAX_SYNC_IDS ? undefined : [...this.trackedIds],
     };
+
     for await (const page of readSyncPages(this.session, { ...filter, since: startTime, cursor: this.cursor })) {
       for (const entry of page.entries) {
         const { type, mark } = entry;

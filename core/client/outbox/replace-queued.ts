@@ -1,7 +1,7 @@
 /**
  * Lets an edit take the place of text that is still queued, so that the old text is never sent. The hub may have that
- * text all the same, if only its response was lost. The outbox therefore keeps the old text's hash, and the sender turns
- * the edit back into a new version if the hub has a version with that hash.
+ * text all the same, if only its response was lost. The outbox therefore keeps the old text's hash, and the sender
+ * turns the edit back into a new version if the hub has a version with that hash.
  */
 
 import type { PublishedEntry } from '../../model/entry/entry';

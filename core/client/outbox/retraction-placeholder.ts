@@ -1,4 +1,6 @@
-/** The entry that takes a retracted entry's ID in a new project, and is then retracted too. See `carry-retractions.ts`. */
+/**
+ * The entry that takes a retracted entry's ID in a new project, and is then retracted too. See `carry-retractions.ts`.
+ */
 
 import type { EntryType, PublishedEntry } from '../../model/entry/entry';
 

@@ -43,11 +43,13 @@ export async function sendBatches(
   // If one entry makes a whole batch fail, that many entries are sent singly to find it.
   let remainingSingleSends = 0;
   const sendNext = () => sendNextBatch(session, outbox, outdatedVersions, remainingSingleSends > 0);
+
   for (;;) {
     signal.throwIfAborted();
     const outcome = await withLock(outbox.folder.sendLock, lockOptions, sendNext);
     if (outcome === undefined) return undefined;
     onBatch(outcome);
+
     const { nextStep } = outcome;
     if (nextStep === 'continue') {
       remainingSingleSends = Math.max(0, remainingSingleSends - 1);
@@ -102,7 +104,10 @@ async function sendNextBatch(
   return outcome;
 }
 
-/** Older hubs reject drafts. Only the session can tell, because the hub may have been upgraded since the last sync. */
+/**
+ * Removes the draft marks from the outbox if the hub is too old for drafts, because it would reject them. Only the
+ * session can tell, because the hub may have been upgraded since the last sync.
+ */
 async function unmarkUnsupportedDrafts(session: HubSession, outbox: Outbox): Promise<void> {
   if (session.hello.drafts !== undefined) return;
   const pendingEntries = await outbox.listPending();
@@ -118,14 +123,15 @@ async function isQueued(outbox: Outbox, batch: readonly PublishedEntry[]): Promi
 }
 
 /**
- * In a mirrored project, the hub publishes from Git, so what a person sends is only a draft. Drafts never conflict, so a
- * first version whose ID the hub has with other text becomes a later version.
+ * In a mirrored project, the hub publishes from Git, so what a person sends is only a draft. Drafts never conflict, so
+ * a first version whose ID the hub has with other text becomes a later version.
  */
 async function requeueIdConflicts(outbox: Outbox, outcome: BatchOutcome): Promise<BatchOutcome> {
   const conflicts = outcome.rejectedResults.filter(
     ({ entry, error }) => error.code === 'id_conflict' && entry.supersedes === undefined,
   );
   if (conflicts.length === 0) return outcome;
+
   const firstVersions = conflicts.map(({ entry }) => entry);
   const laterVersions = firstVersions.map((entry) => rebaseVersion(entry, entry.id));
   await outbox.unqueue(firstVersions, laterVersions);

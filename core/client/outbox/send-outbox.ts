@@ -43,7 +43,7 @@ class OutboxSender {
   /** Undefined if sending has no time limit. */
   private readonly deadlineMs: number | undefined;
   private lastAddress: string | undefined;
-  /** Behind a load balancer, only the instance tells the nodes apart. */
+  /** The address and instance ID of the last node. Behind a load balancer, all nodes have the same address. */
   private lastNode: string | undefined;
   /** The nodes that have failed since an entry was last accepted. */
   private failureCount = 0;
@@ -106,7 +106,7 @@ class OutboxSender {
     return opening.catch(onHubError((error) => this.reportUnreachable(error), 'unreachable'));
   }
 
-  /** A hub that couldn't be reached until the deadline has timed out. */
+  /** Rethrows a connection error, as a timeout if the hub couldn't be reached until the deadline. */
   private reportUnreachable(error: HubError): never {
     const remainingMs = this.getRemainingMs();
     if (remainingMs === undefined || remainingMs > 2 * DEADLINE_MARGIN_MS) throw error;
@@ -119,10 +119,12 @@ class OutboxSender {
     const wouldWaitAgain = session.isLeaderless || node === this.lastNode;
     // Don't wait for an election twice.
     if (this.noLeaderError !== undefined && wouldWaitAgain) return { error: this.noLeaderError, hasOtherNode: false };
+
     if (this.deadlineMs !== undefined) signal.addEventListener('abort', () => session.terminate(), { once: true });
     this.lastAddress = session.address;
     this.lastNode = node;
     const hasOtherNode = listAddresses(connection).length > 1 || session.hello.cluster.length > 1;
+
     const onBatch = (outcome: BatchOutcome): void => this.noteBatch(outcome);
     const error = await sendBatches(session, this.outbox, { ...this.options, signal, onBatch });
     return { error, hasOtherNode };

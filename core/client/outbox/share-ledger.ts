@@ -38,8 +38,8 @@ export function createSeenRecord(
 }
 
 /**
- * Creates a placeholder for a withheld entry that this machine never received. The placeholder only records that the ID
- * is in use.
+ * Creates a placeholder for a withheld entry that this machine never received. It only records that the ID is in use.
+ * The sequence number 0 marks it as a placeholder, and its type is arbitrary, because the real one is unknown.
  */
 export const createWithheldRecord = (id: string): SharedRecord => ({
   id,
@@ -56,6 +56,7 @@ export const createWithheldRecord = (id: string): SharedRecord => ({
 export function buildLedger(lines: readonly object[]): Ledger {
   const ledger = new Map<string, SharedRecord>();
   for (const record of lines as readonly SharedRecord[]) {
+    // Take these two fields from the earlier line, unless the new line has them.
     const { entry, redacted } = { ...ledger.get(record.id), ...record };
     const inheritsFields = entry !== record.entry || redacted !== record.redacted;
     ledger.set(record.id, inheritsFields ? { ...record, entry, redacted } : record);

@@ -17,7 +17,10 @@ interface VersionedEntry {
   readonly versions: readonly EntryVersion[];
 }
 
-/** Lists the withheld versions of which this folder knows only the ID, so not their number or their entry. */
+/**
+ * Lists the IDs of withheld versions that this folder never received, and can't connect to any entry. The ledger has a
+ * placeholder with the sequence number 0 for each.
+ */
 export const listUnseenIds = (chains: Iterable<readonly EntryVersion[]>): ReadonlySet<string> =>
   new Set(
     [...chains]
@@ -28,8 +31,8 @@ export const listUnseenIds = (chains: Iterable<readonly EntryVersion[]>): Readon
   );
 
 /**
- * Returns an entry's versions. If an earlier one that this folder never received has this text, they include it, as
- * they would if the folder had received it.
+ * Returns an entry's versions. If `content` is the text of a retracted version that this folder never received, that
+ * version is included. It is found by deriving the ID that the text would have after each possible predecessor.
  */
 export function recognizeUnseenVersion(
   { id, type, versions }: VersionedEntry,
@@ -39,9 +42,11 @@ export function recognizeUnseenVersion(
   if (versions.length < 2) return versions;
   const candidateIds = new Set([...unseenIds, ...versions.filter(isPlaceholder).map((old) => old.id)]);
   if (candidateIds.size === 0) return versions;
+
   const parentIds = [...versions.slice(0, -1).map((version) => version.id), ...unseenIds];
   const supersedes = parentIds.find((parentId) => candidateIds.has(deriveVersionId({ id, type, content }, parentId)));
   if (supersedes === undefined) return versions;
+
   const unseenId = deriveVersionId({ id, type, content }, supersedes);
   const recognized = { ...createWithheldRecord(unseenId), type, sha256: sha256Hex(content), supersedes };
   const index = versions.findIndex((version) => version.id === unseenId);
@@ -62,6 +67,7 @@ export function hasUnseenSuccessor(
   const isUnseen = (content: string, parentId: string): boolean =>
     unseenIds.has(deriveVersionId({ id, type, content }, parentId));
   if (texts.some((text) => isUnseen(text, base?.id ?? id))) return true;
+
   // After several unseen versions, only the last one may have been committed. Then only the commits show the order.
   const baseIndex = texts.findIndex((text) => sha256Hex(text) === base?.sha256);
   const laterTexts = baseIndex === -1 ? [] : texts.slice(0, baseIndex);

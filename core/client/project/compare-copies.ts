@@ -36,6 +36,7 @@ export function compareWithSources(
   const allRecords = sources.flatMap(({ records }) => records);
   const inputsBySource = groupBy(keepUnchangedCopies(inputs, allRecords), ({ source }) => source);
 
+  // An unchanged record is also outdated if a record that was never imported replaces it.
   const replacingFiles = new Map<string, string | undefined>();
   const linkedInputs = newTexts.size === 0 ? [] : linkReplacements(inputs).inputs;
   for (const { source, key, input, linkedSources } of linkedInputs) {

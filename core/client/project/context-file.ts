@@ -157,7 +157,7 @@ async function applyUpdate<T>(
     for (const { file, text, parsed } of changes) {
       const existingFile = filesByPath.get(file);
       if (text === existingFile?.text) continue;
-      // An entry's own file goes with the entry.
+      // Delete an entry's own file once it is empty.
       if (text.trim() === '' && file !== paths.files[type]) {
         await fsp.unlink(file).catch(rethrowFileError('delete', file));
         continue;
@@ -168,6 +168,7 @@ async function applyUpdate<T>(
     }
     return result;
   };
+
   if (options.dryRun === true) return attemptUpdate();
 
   await requireCheckedOut(paths.contextDir);

@@ -26,7 +26,10 @@ export interface MovedText {
   readonly warnings: readonly string[];
 }
 
-/** A link whose target isn't beside the document stays as it is, because it may be written for its new place. */
+/**
+ * Rewrites a text's relative links for its new file. A link whose target isn't beside the document stays as it is,
+ * because it may already be written for the new file.
+ */
 export function moveLinks({ root, contextDir }: ProjectPaths, text: string, move: LinkMove): MovedText {
   const { from, to, oldText = '', adopt } = move;
   const oldFiles = new Set(listRelativeLinks(oldText).map(({ file }) => file));

@@ -23,7 +23,10 @@ don't conflict. Older entries stay in the Markdown files one level up, and ctx r
 Everyone on the project needs ctx 0.2.0 or later, because earlier versions don't read this folder.
 `;
 
-/** The README is also the setting, so the choice is committed and explains itself to anyone who finds the folder. */
+/**
+ * The README's existence turns this layout on. That way the choice is committed, and explains itself to anyone who
+ * finds the folder.
+ */
 const getReadmePath = ({ entriesDir }: ProjectPaths): string => path.join(entriesDir, 'README.md');
 
 export const usesOneFilePerEntry = (paths: ProjectPaths): boolean => fs.existsSync(getReadmePath(paths));

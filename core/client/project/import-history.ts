@@ -32,6 +32,7 @@ const isImportRecord = objectOf<ImportRecord>({
   unlinked: optional(isString),
 });
 
+/** Matches the line with the hash of a whole source file. See {@link formatSourceLine}. */
 const SOURCE_LINE = /^\{"source":[^\n]*\n/gm;
 const hasSource = objectOf({ source: isString });
 
@@ -67,7 +68,9 @@ export const matchesImportRecord = (record: ImportRecord | undefined, content: s
 
 export const getImportHistoryPath = ({ contextDir }: ProjectPaths): string => path.join(contextDir, 'imported.jsonl');
 
-/** Returns the line that records a source's text, so that readers can tell without parsing it that it hasn't changed. */
+/**
+ * Returns the line that records a source's text, so that readers can tell without parsing it that it hasn't changed.
+ */
 export const formatSourceLine = (source: string, text: string): string =>
   `${JSON.stringify({ source, file: hashContent(toLf(text)) })}\n`;
 
@@ -94,16 +97,19 @@ export async function writeImportHistory(
   const oldText = await readImportHistoryText(paths);
   const sourceLines = new Map((oldText.match(SOURCE_LINE) ?? []).map((line) => [parseSource(line), line]));
   for (const [source, text] of textsBySource) sourceLines.set(source, formatSourceLine(source, text));
+
   const sortedRecords = [...history.values()].sort(
     (a, b) => compareStrings(a.source, b.source) || compareStrings(a.id, b.id),
   );
-  // A line of its own keeps the records of unchanged entries out of Git's merges.
+  // Each source's hash has a line of its own after its records, so that a change to the source doesn't touch the
+  // records of unchanged entries, which Git would then have to merge.
   const text = [...groupBy(sortedRecords, ({ source }) => source)]
     .flatMap(([source, records]) => [
       ...records.map((record) => `${JSON.stringify(record)}\n`),
       sourceLines.get(source),
     ])
     .join('');
+
   // The hashes alone are no reason to change a file that an earlier version wrote.
   if (text !== oldText && text.replaceAll(SOURCE_LINE, '') !== oldText)
     await writeFileAtomic(getImportHistoryPath(paths), text);

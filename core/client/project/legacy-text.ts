@@ -25,16 +25,20 @@ export function getTextForms(entry: ContextEntry): TextForms {
 export const listForms = ({ content, legacyContent }: TextForms): readonly string[] =>
   legacyContent === undefined ? [content] : [content, legacyContent];
 
-/** Returns the form to compare with an entry's versions. Never send it as a new version, since it may have hidden text. */
+/**
+ * Returns the form to compare with an entry's versions. Never send it as a new version, since it may have hidden text.
+ */
 export function getTextAsShared(
   { content, legacyContent }: TextForms,
   chain: readonly { readonly sha256: string; readonly redacted?: boolean | undefined }[],
 ): string {
   if (legacyContent === undefined) return content;
+
   const legacyHash = sha256Hex(legacyContent);
   const hashes = [sha256Hex(content), legacyHash];
   const matches = chain.filter(({ sha256 }) => hashes.includes(sha256));
   const newestMatch = matches.at(-1);
+  // Use the form of the newest version if that matches. Otherwise, prefer a retracted one, so that it is recognized.
   const match = newestMatch === chain.at(-1) ? newestMatch : (matches.find(({ redacted }) => redacted) ?? newestMatch);
   return match?.sha256 === legacyHash ? legacyContent : content;
 }

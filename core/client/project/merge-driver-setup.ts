@@ -1,6 +1,6 @@
 /**
- * Sets up the merge driver. `.gitattributes` selects the driver, and the repository's local config holds the command for
- * this machine. Without ctx, Git uses its normal text merge.
+ * Sets up the merge driver. `.gitattributes` selects the driver, and the repository's local config holds the command
+ * for this machine. Without ctx, Git uses its normal text merge.
  */
 
 import fs from 'node:fs';
@@ -53,6 +53,7 @@ const DRIVER_SETTING = /^\[merge "ctx"\].*\r?\n(?:(?![ \t]*\[).*\r?\n)*?[ \t]*dr
 const OWN_COMMAND =
   /^ "(?:test -x .*?)?ELECTRON_RUN_AS_NODE=1 '(.+?)' '(.+?)' merge-file %A.*; git merge-file %A %O %B"$/;
 
+/** Undoes the escaping of a saved path: that of Git's configuration file, then the shell's, then Git's `%%`. */
 const unquoteSavedPath = (text: string): string =>
   text.replaceAll(/\\(.)/g, '$1').replaceAll(`'\\''`, "'").replaceAll('%%', '%');
 
@@ -71,7 +72,9 @@ function configureDriver(folder: string, mode: 'install' | 'repair'): void {
     if (repository === undefined) return;
     const config = fs.readFileSync(path.join(findGitCommonDir(repository), 'config'), 'utf8');
     const command = DRIVER_SETTING.exec(config)?.[1];
-    if (command === undefined ? mode === 'repair' : !needsRepair(command)) return;
+    const needsSaving = command === undefined ? mode === 'install' : needsRepair(command);
+    if (!needsSaving) return;
+
     const gitProgram = findGit();
     const script = path.join(__dirname, 'ctx.js');
     if (gitProgram === undefined || !fs.existsSync(script)) return;

@@ -1,4 +1,7 @@
-/** An editor saves a pasted image beside the document, whose folder is temporary. So the project gets a copy. */
+/**
+ * Copies the images that were pasted into a temporary document to the project. An editor saves them beside the
+ * document, so they would otherwise be deleted with it.
+ */
 
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
@@ -13,7 +16,10 @@ import type { ProjectPaths } from './project-directory';
 const IMAGE_FOLDER = 'images';
 const MAX_NAME_LENGTH = 60;
 
-/** Every pasted image is called `image.png`. With its hash in the name, two branches never add different ones as one file. */
+/**
+ * Names a copy after its content: "image.png" -> "image-1a2b3c4d.png". Every pasted image has the same name, so without
+ * the hash, two branches would add different images as one file.
+ */
 function nameCopy(file: string, bytes: Buffer, attempt: number): string {
   const { name, ext } = path.parse(file);
   const toPortable = (text: string): string => text.replaceAll(/[^\w.-]+/g, '-').slice(0, MAX_NAME_LENGTH);
@@ -22,7 +28,9 @@ function nameCopy(file: string, bytes: Buffer, attempt: number): string {
   return parts.filter((part) => part !== '').join('-') + toPortable(ext);
 }
 
-/** Never overwrites a file. A copy from an earlier attempt is used again. */
+/**
+ * Copies a file into a folder, and returns the copy's path. It never overwrites a file, and reuses an identical copy.
+ */
 function copyFile(file: string, folder: string, createdFiles: string[]): string {
   const { bytes } = withFileErrors('read', file, () => readChecked(file));
   return withFileErrors('write to', folder, () => {

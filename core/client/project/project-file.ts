@@ -38,7 +38,7 @@ export interface ProjectRecord extends RecordedLocation {
   readonly name: string;
 }
 
-/** If the remote has several addresses, this prefers the one in the project's record. */
+/** Reads the project's remote and its folder in the repository. Of several addresses, it prefers the recorded one. */
 export async function readProjectLocation(
   { root }: ProjectPaths,
   record: ProjectRecord | undefined,
@@ -63,9 +63,11 @@ export async function readProjectFile({ root }: ProjectPaths): Promise<ProjectRe
     new HubError('config', `${PROJECT_FILE} ${problem}.`, {
       advice: 'Fix it, or name the project yourself: ctx init --share --project <name>',
     });
+
   if (bytes.length > MAX_PROJECT_FILE_BYTES) throw createError(`is larger than ${MAX_PROJECT_FILE_BYTES} bytes`);
   const read = parseProjectFile(bytes);
   if (read === undefined) throw createError("isn't valid YAML");
+
   // A project may choose its other settings before it first connects.
   const hasOtherSetting = OPTION_KEYS.some((key) => read(key) !== undefined);
   if (read('name') === undefined && hasOtherSetting) return undefined;

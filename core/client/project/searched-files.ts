@@ -21,6 +21,7 @@ export async function listFilesRecursively(
     if (folder !== '' && ['EACCES', 'ENOENT', 'EPERM'].includes(getErrno(error) ?? '')) return [];
     throw toFileError(error, 'read', path.join(root, folder));
   });
+
   const files: string[] = [];
   for (const dirent of dirents.sort((a, b) => compareStrings(a.name, b.name))) {
     const relativePath = folder === '' ? dirent.name : `${folder}/${dirent.name}`;

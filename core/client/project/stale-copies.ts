@@ -14,7 +14,7 @@ import { formatSourceLine, type ImportRecord, parseImportHistory, readImportHist
 import { listNewAdrs } from './new-records';
 import type { ProjectPaths } from './project-directory';
 
-/** More than this many new records mean that nobody imports the folder any longer, or wants all of it. */
+/** The most new records to read. A folder that has more is no longer imported, or only in part. */
 const MAX_NEW_RECORDS = 50;
 
 export function findImportRecord(historyText: string, id: string): ImportRecord | undefined {
@@ -24,7 +24,9 @@ export function findImportRecord(historyText: string, id: string): ImportRecord 
   return parseImportHistory(historyText.slice(start, end === -1 ? undefined : end)).get(id);
 }
 
-/** The history comes from the repository, so it must not make a search read files outside the project. */
+/**
+ * Reads an imported file, unless it is outside the project. The path comes from the repository, so it isn't trusted.
+ */
 export async function readImportSource(root: string, source: string): Promise<string | undefined> {
   const file = await fsp.realpath(path.join(root, source)).catch(() => '');
   if (!file.startsWith(path.join(await fsp.realpath(root), path.sep))) return undefined;
@@ -32,7 +34,9 @@ export async function readImportSource(root: string, source: string): Promise<st
   return bytes && decodeTextFile(bytes);
 }
 
+/** Reads the ADRs in a folder that were never imported, by path. */
 async function readNewRecords(root: string, folder: string, historyText: string): Promise<Map<string, string>> {
+  // Search the JSON as text, without parsing each line. The prefix is a JSON string without its closing quote.
   const prefix = JSON.stringify(folder === '.' ? '' : `${folder}/`).slice(0, -1);
   const importedSources = (historyText.match(/(?<="source":)"(?:[^"\\\n]|\\.)*"/g) ?? [])
     .filter((json) => json.startsWith(prefix) && !json.includes('/', prefix.length))

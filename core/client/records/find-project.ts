@@ -13,7 +13,9 @@ const lookupChecks = new WeakMap<ProjectPaths, RecordSet>();
 /** Returns the records as they were when the project was found, so that a command needn't check them twice. */
 export const getFoundRecords = (paths: ProjectPaths): RecordSet | undefined => lookupChecks.get(paths);
 
-/** A repository that holds the whole home folder isn't a project. */
+/**
+ * Finds the repository around `cwd`. One that holds the whole home folder doesn't count, because it isn't a project.
+ */
 export function findRepository(cwd: string, home: string): ProjectPaths | undefined {
   const root = findRepositoryRoot(cwd);
   const holdsHome = root !== undefined && isInsideFolder(toRelativePath(root, path.resolve(home)));
@@ -33,6 +35,7 @@ export async function findReadableProject(
   const project = findProject(cwd, userHome(env));
   const repository = project === undefined ? findRepository(cwd, userHome(env)) : undefined;
   if (repository === undefined) return project;
+
   const records = await checkRecords(repository, env);
   lookupChecks.set(repository, records);
   if (records.count > 0) return repository;

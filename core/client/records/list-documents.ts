@@ -1,6 +1,7 @@
 /**
- * Lists the files of a working tree that may be decision records or guides, or settings about them. A folder's time changes when
- * a file is added or removed, so the saved list is checked with one `lstat` for each folder, and without Git.
+ * Lists the files of a working tree that may be decision records or guides, or settings about them. A folder's time
+ * changes when a file is added or removed, so the saved list is checked with one `lstat` for each folder, and without
+ * Git.
  */
 
 import fs from 'node:fs';
@@ -68,7 +69,10 @@ function readNames(dir: string): string[] | undefined {
 /** A folder's digest is its list of names, so an unchanged folder is never read again. */
 const digestNames = (names: readonly string[] | undefined): string => JSON.stringify(names ?? null);
 
-/** A tracked file is never ignored, and the size of Git's index changes when one is added. */
+/**
+ * Returns a hash that changes when Git's ignore rules may have. It includes the size of Git's index, because adding a
+ * file to Git also stops it from being ignored.
+ */
 function digestIgnoreRules(root: string, ignoreFiles: readonly string[]): string {
   const repository = findRepositoryRoot(root);
   const index = repository && fs.statSync(path.join(findGitDir(repository), 'index'), { throwIfNoEntry: false })?.size;
@@ -88,12 +92,16 @@ async function listOuterIgnoreFiles(root: string, repository: string, env: Env):
   ];
 }
 
-/** Git also lists a folder that has only ignored files so far, followed by those. A record may still be added there. */
+/**
+ * Lists the paths that Git ignores. Git also lists a folder that merely has only ignored files so far, followed by
+ * those files. Such a folder is dropped here, because a record may still be added to it.
+ */
 async function readIgnoredPaths(root: string): Promise<ReadonlySet<string>> {
   const ignored = await listIgnoredPaths(root);
   return new Set(ignored.filter((name, index) => !name.endsWith('/') || ignored[index + 1]?.startsWith(name) !== true));
 }
 
+/** Walks the project's folders. It reuses the saved names of each folder whose stamp hasn't changed. */
 async function searchTree(root: string, env: Env, saved: SavedList | undefined): Promise<SavedList> {
   const knownFolders = new Map(saved?.folders.map((watched) => [watched[0], watched]));
   const isHome = root === path.resolve(userHome(env));
@@ -115,7 +123,8 @@ async function searchTree(root: string, env: Env, saved: SavedList | undefined):
     folders.push([folder, stamp, digestNames(names)]);
     if (names === undefined) unreadableFolders.push(folder);
 
-    if (folder !== '' && names?.some((name) => PROJECT_MARKERS.includes(name.replace('/', '')))) return;
+    const isOtherProject = folder !== '' && names?.some((name) => PROJECT_MARKERS.includes(name.replace('/', '')));
+    if (isOtherProject) return;
     for (const name of names ?? []) {
       if (name === '.gitignore') ignoreFiles.push(dir + name);
       if (ignored.has(folder + name)) continue;
@@ -146,6 +155,7 @@ async function updateList(paths: ProjectPaths, env: Env): Promise<DocumentList> 
   const hasSameRules = saved !== undefined && saved.ignoreDigest === digestIgnoreRules(root, saved.ignoreFiles);
   const folders = hasSameRules ? refreshStamps(root, saved.folders, (dir) => digestNames(readNames(dir))) : undefined;
   if (saved !== undefined && folders === saved.folders) return saved;
+
   const list = saved && folders ? { ...saved, folders } : await searchTree(root, env, saved);
   await SAVED_LISTS.write(paths, env, list, list.folders.length >= MIN_SLOW_FOLDERS);
   return list;

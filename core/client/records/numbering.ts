@@ -15,7 +15,10 @@ import { formatLocalDate } from '../../model/context-files/entry-input';
 
 const { posix } = path;
 
-/** Splits a record's path into its collection's folder and its name, which includes a folder of its own. */
+/**
+ * Splits a record's path into its collection's folder and its name. The name includes the record's own folder, if it
+ * has one: "adr/0007-cache/README.md" -> ["adr", "0007-cache/README.md"].
+ */
 export function splitRecordPath(file: string): readonly [folder: string, name: string] {
   const parent = posix.dirname(file);
   const isNumbered = (name: string): boolean => (parseName(name).digits ?? parseName(name).date) !== undefined;
@@ -28,6 +31,7 @@ export function splitRecordPath(file: string): readonly [folder: string, name: s
 
 export const getRecordName = (record: NamedRecord): string => splitRecordPath(record.path)[1];
 
+/** Sorts records by the number or date in their file names, or else by the number in their label. */
 export function sortNewestFirst<R extends NamedRecord>(records: readonly R[]): R[] {
   const ranked = records.map((record) => {
     const { prefix, digits, date, slug } = parseName(getRecordName(record));
@@ -54,13 +58,17 @@ export function listNeighbors<R extends NamedRecord>(records: readonly R[], fold
 /** Deep enough for a topic, a status and a record's own folder. */
 const MAX_DEPTH = 4;
 
-const listFiles = (folder: string, depth = MAX_DEPTH): string[] =>
-  listDirectory(folder)
-    .filter((name) => !/^(?:\.git|node_modules)$/.test(name))
-    .flatMap((name) => {
-      const children = depth > 1 && !isImportable(name) ? listFiles(path.join(folder, name), depth - 1) : [];
-      return children.length === 0 ? name : children.map((child) => `${name}/${child}`);
-    });
+/** Lists the paths below a folder, relative to it. A subfolder is listed itself if it is empty or too deep. */
+function listFiles(folder: string, depth = MAX_DEPTH): string[] {
+  const files: string[] = [];
+  for (const name of listDirectory(folder)) {
+    if (name === '.git' || name === 'node_modules') continue;
+    const children = depth > 1 && !isImportable(name) ? listFiles(path.join(folder, name), depth - 1) : [];
+    if (children.length === 0) files.push(name);
+    for (const child of children) files.push(`${name}/${child}`);
+  }
+  return files;
+}
 
 export interface Numbering {
   readonly root: string;
@@ -69,7 +77,9 @@ export interface Numbering {
   readonly onNotice: ((message: string) => void) | undefined;
 }
 
-/** Lists the documents whose numbers a new record must avoid: its series' files in every worktree and on every branch. */
+/**
+ * Lists the documents whose numbers a new record must avoid: its series' files in every worktree and on every branch.
+ */
 export async function listTakenNames({ root, folder, series, onNotice }: Numbering): Promise<string[]> {
   const scope = (series?.home ?? getTopic(`${folder}/0001-new.md`)) || '.';
   const localFiles = [root, ...listOtherWorktrees(root)].flatMap((worktree) => listFiles(path.join(worktree, scope)));

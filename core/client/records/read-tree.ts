@@ -39,7 +39,7 @@ export interface TreeSummary {
 export interface TreeReading {
   readonly collection: RecordCollection;
   readonly summary: TreeSummary;
-  /** A file may keep retracted text, but ctx must not keep a copy of it. */
+  /** The records whose text was retracted. Their files may keep that text, but ctx's own caches must not. */
   readonly retractedPaths: ReadonlySet<string>;
 }
 
@@ -48,6 +48,7 @@ type SavedFacts = readonly [file: string, { readonly digest: string; readonly fa
 const SAVED_FACTS = new IndexPart<readonly SavedFacts[]>('record-facts');
 const MAX_NOTES = 5;
 
+/** Reads files for `readRecords`, caches what it parses from each, and notes every file and path that it used. */
 class WorkingTree implements FileTree, FactsCache {
   readonly paths: readonly string[];
   readonly watched = new Map<string, WatchedPath>();
@@ -146,8 +147,10 @@ export async function readTree(paths: ProjectPaths, env: Env, documents: Documen
   const collection = await readRecords(tree, { cache: tree });
   const retractedPaths = await listRetractedPaths(paths, env, collection);
   const facts = [...tree.facts].filter(([file]) => tree.watched.has(file) && !retractedPaths.has(file));
+
   const { length: count } = collection.records;
   if (tree.hasNewFacts || facts.length < tree.facts.size) await SAVED_FACTS.write(paths, env, facts, count > 0);
+
   const summary = {
     count,
     recordFiles: collection.files,

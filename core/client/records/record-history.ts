@@ -43,7 +43,10 @@ function readLooseHead(repository: string): string | undefined {
   }
 }
 
-/** Returns the commit that is checked out, or '' without a history. A shallow clone's first commit seems to add all. */
+/**
+ * Returns the commit that is checked out, or '' if there is no usable history. That includes a shallow clone, whose
+ * first commit seems to add every file.
+ */
 export async function readHistoryHead(root: string): Promise<string> {
   const repository = findRepositoryRoot(root);
   if (repository === undefined || !isGitEnabled()) return '';
@@ -57,13 +60,16 @@ async function keepValidOrigins(root: string, saved: SavedOrigins | undefined, h
   return new Map(changedFiles === undefined ? [] : saved.origins.filter(([file]) => !changedFiles.has(file)));
 }
 
-/** Avoids walking the history for a record that is still being written. */
+/** Drops the files that aren't committed yet, because looking for one would walk the whole history. */
 async function keepCommitted(root: string, files: readonly string[]): Promise<readonly string[]> {
   if (files.length === 0 || files.length > MAX_PATH_ARGUMENTS) return files;
   return keepCommittedFiles(root, files);
 }
 
-/** A partial clone may lack what Git needs. The records then have only the facts that they state. */
+/**
+ * Reads the files' history, or returns undefined if a partial clone lacks it. The records then have only the facts that
+ * they state.
+ */
 async function tryReadHistory(root: string, files: readonly string[]) {
   const readHistory = createHistoryReader(findRepositoryRoot(root) ?? root, await readFolderPrefix(root));
   return readHistory(files).catch(onHubError(() => undefined));
@@ -79,6 +85,7 @@ export async function findFormerPaths(
   const saved = SAVED_RENAMES.read(paths, env);
   const formerPaths = new Map(saved?.head === head ? saved.paths : []);
   if (head === '' || files.every((file) => formerPaths.has(file))) return formerPaths;
+
   const history = await tryReadHistory(paths.root, await keepCommitted(paths.root, files));
   if (history === undefined) return formerPaths;
   for (const file of files) formerPaths.set(file, history.formerPaths.get(file) ?? []);
@@ -86,7 +93,10 @@ export async function findFormerPaths(
   return formerPaths;
 }
 
-/** @param head see {@link readHistoryHead} */
+/**
+ * Finds the day on which each file was first committed, and its author.
+ * @param head see {@link readHistoryHead}
+ */
 export async function findOrigins(
   paths: ProjectPaths,
   env: Env,
@@ -101,6 +111,7 @@ export async function findOrigins(
     root,
     files.filter((file) => !origins.has(file)),
   );
+
   if (unknownFiles.length > 0) {
     const history = await tryReadHistory(root, unknownFiles);
     if (history === undefined) return origins;

@@ -31,10 +31,13 @@ export function digestFile(file: string, flags = 0): string {
   }
 }
 
-/** A link in a repository may lead anywhere. */
+/** Like {@link digestFile}, but doesn't follow a symbolic link, because one in a repository may lead anywhere. */
 export const digestProjectFile = (file: string): string => digestFile(file, NO_FOLLOW);
 
-/** @returns the same array if no stamp has changed, and undefined if a digest has */
+/**
+ * Checks whether any watched path has changed, and updates the stamps of those that were only saved again.
+ * @returns the same array if no stamp has changed, and undefined if a digest has
+ */
 export function refreshStamps(
   root: string,
   watched: readonly WatchedPath[],

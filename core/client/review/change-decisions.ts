@@ -30,7 +30,7 @@ export type ChangedFiles = ReadonlyMap<string, ChangedFile>;
 export const readChange = (root: string, diffArgs: readonly string[]): Promise<Map<string, ChangedFile>> =>
   readChangedLines(root, diffArgs, GENERATED_FILES, mayHaveCitation);
 
-/** A file that can't be read still has its links by name. */
+/** Reads a file's lines. An unreadable file has none, but entries can still be linked to it by its name. */
 export function readLines(root: string, file: string): readonly string[] {
   try {
     return readCodeText(path.join(root, file)).lines;
@@ -73,7 +73,7 @@ async function findCitedInLines(
   return citedLinks.map((link) => ({ ...link, file }));
 }
 
-/** A wrong record in a review is worse than none. */
+/** Drops ambiguous citations with a warning, because a wrong record in a review is worse than none. */
 function dropAmbiguous(links: readonly ChangeLink[], catalog: Catalog): ChangeLink[] {
   for (const { isAmbiguous, text, file } of links)
     if (isAmbiguous === true)
@@ -81,7 +81,9 @@ function dropAmbiguous(links: readonly ChangeLink[], catalog: Catalog): ChangeLi
   return links.filter(({ isAmbiguous }) => isAmbiguous !== true);
 }
 
-/** Finds the current decisions that are cited at a changed line, and the obsolete ones that the change starts to cite. */
+/**
+ * Finds the current decisions that are cited at a changed line, and the obsolete ones that the change starts to cite.
+ */
 async function findCitationLinks(links: CodeLinks, root: string, files: ChangedFiles): Promise<ChangeLink[]> {
   const changeLinks: ChangeLink[] = [];
   const addedLinks: ChangeLink[] = [];

@@ -29,7 +29,9 @@ export interface RecordLink {
   readonly candidates: readonly string[];
 }
 
+/** A `git grep` pattern for a path to a numbered document, such as `/0007-cache.md`. */
 const CITED_PATH = String.raw`/[^/ ]*[0-9][0-9][^/ ]*\.(md|markdown|adoc|rst)`;
+/** Matches a name that is only an example, such as `0001-title.md`, `0001-xxx.md` or `{number}.md`. */
 const PLACEHOLDER = /\.\.\.|…|(?:^|\d[-_])(?:example|template|title|slug|foo|x+)\.|[{<*]/i;
 
 const isRecordName = (file: string): boolean =>
@@ -46,6 +48,7 @@ async function listCitedPaths({ paths: { root }, warn }: Catalog): Promise<Omit<
       findCitations([text]).map((citation) => ({
         file,
         line,
+        // "../adr/0007-cache.md:12" -> "adr/0007-cache.md"
         target: citation.text.replace(/^(?:\.{0,2}\/)+|:\d+$/g, ''),
       })),
     );
@@ -57,11 +60,13 @@ export async function listRecordLinks(catalog: Catalog, records: readonly LocalR
   const fileNames = new Set(records.map((record) => getName(record.path)));
   const isInLog = (target: string): boolean =>
     folderNames.has(getName(getParent(target))) || fileNames.has(getName(target));
+  // Lists the full paths that a shortened one may mean: "adr/0007-cache.md" -> "docs/adr/0007-cache.md".
   const complete = (target: string): string[] =>
     folders
       .filter((folder) => endsWithPath(folder, getParent(target)))
       .map((folder) => path.posix.join(folder, getName(target)));
 
+  // The field lists paths in backticks: "`a.md`, `b.md`".
   const inRecords = records.flatMap(({ path: file, content }) =>
     (parseRecordContent(content)?.fields.get('Links')?.slice(1, -1).split('`, `') ?? [])
       .filter((target) => isRecordName(target) && isInLog(target))
@@ -79,6 +84,7 @@ export async function listRecordLinks(catalog: Catalog, records: readonly LocalR
  * @param files the records, of which one may be meant
  */
 export function createLinkReporter(root: string, files: readonly string[]): (link: RecordLink) => LogFinding {
+  // Suggest the only record with the same words in its name, or else the only one with the same number.
   const getWords = (file: string): string => toNameWords(getName(file).replace(/^\D*[\d-]+/, ''));
   const getDigits = (file: string): string | undefined => /^\D*\d[\d-]*\d/.exec(getName(file))?.[0];
   const listIndexes = lazy(() => [getWords, getDigits].map((getKey) => ({ getKey, byKey: groupBy(files, getKey) })));

@@ -27,6 +27,7 @@ function estimateWriteTimeMs(date: string | undefined, commitMs: number | undefi
 const ignoreGitError = <T>(gitQuery: Promise<readonly T[]>): Promise<readonly T[]> =>
   gitQuery.catch(onHubError(() => []));
 
+/** Whether only Git can date an entry precisely: its date has no time of day, or it has been confirmed. */
 const needsGit = ({ date = '', content }: EntryView): boolean =>
   !/-\d{6}$/.test(date) || getField(content, 'confirmed') !== undefined;
 
@@ -53,7 +54,7 @@ export async function readReviewDates(
     }
 
     const lines = blameByFile.get(entry.file) ?? [];
-    // An entry that has the field ends the search within its own lines.
+    // Find the line of the entry's "confirmed" field. If it has that field, the search ends within its own lines.
     let index = isConfirmed ? entry.line : lines.length;
     while (index < lines.length && readLabelKey(lines[index]?.text ?? '') !== 'confirmed') index++;
     return { added: lines[entry.line - 1], confirmed: lines[index] };

@@ -16,7 +16,10 @@ import { readConnection } from '../state/connection-file';
 
 type Finding = ReviewFinding<EntryView>;
 
-/** A version that came from no file is on no branch, so no merge will ever bring it to this one. */
+/**
+ * Reports an entry that is behind a version which was shared without a file. Such a version is on no branch, so no
+ * merge will ever bring it to this one.
+ */
 function describeDisagreement(entry: EntryView, newest: StoredEntry | undefined): Finding | undefined {
   const { id, number = id, share_state: state, newer_version: newerVersion } = entry;
   if (state !== 'behind' || newerVersion?.merged === true || newest === undefined) return undefined;

@@ -24,7 +24,10 @@ export interface BranchEvidence {
 /** The refs under which code hosts keep the merges that they make for a pull request or a merge queue. */
 const TEST_MERGE_REF = /\/(?:pull|pull-requests|merge-requests)\/\d+\/(?:merge|train)$|\/gh-readonly-queue\//;
 
-/** A person's merge is the tip of a branch, and the merge that a code host makes to test a pull request isn't. */
+/**
+ * Whether HEAD is the tip of a real branch. That tells a person's merge from the temporary one that a code host makes
+ * to test a pull request.
+ */
 async function isHeadOnBranch(repository: string): Promise<boolean> {
   // In such a pipeline, GitLab checks out the branch's tip without fetching its name.
   if (process.env['CI_MERGE_REQUEST_EVENT_TYPE'] === 'detached') return true;

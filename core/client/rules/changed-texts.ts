@@ -67,7 +67,8 @@ function describeLfsPointer(root: string, file: string): ChangedText {
 }
 
 /**
- * @param newVersion the content, unless it is to be read from the working tree
+ * Decodes a changed file and its previous versions, or says why it has no text to check.
+ * @param newVersion has no content if that is to be read from the working tree
  * @throws HubError if the file is unreadable
  */
 function decodeChange(root: string, newVersion: StoredVersion, storedVersions: readonly StoredVersion[]): ChangedText {

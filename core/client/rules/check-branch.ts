@@ -1,4 +1,4 @@
-/** Applies the rules about changes and commits to a project. `evaluateChange` decides, and this file feeds it. */
+/** Applies the rules about changes and commits to a project. It gathers the evidence that `evaluateChange` judges. */
 
 import { groupBy } from '../../base/group-by';
 import type { ChangedFile } from '../../machine/git/changes';
@@ -35,10 +35,12 @@ const NO_MERGE_BASE_REASON =
 
 const isInProject = (file: string): boolean => !file.startsWith('../');
 
+const CHANGE_TYPES = { added: 'add', edited: 'edit', deleted: 'delete' } as const;
+
+/** Converts a changed file to the changes that rules see. A rename becomes a deletion and an addition. */
 function toPathChanges({ path, status, previousVersions, isEdited, isModeOnly }: ChangedFile): PathChange[] {
   if (status === 'edited' && isModeOnly === true) return [{ path, type: 'edit', isModeOnly }];
-  if (status !== 'renamed')
-    return [{ path, type: ({ added: 'add', edited: 'edit', deleted: 'delete' } as const)[status] }];
+  if (status !== 'renamed') return [{ path, type: CHANGE_TYPES[status] }];
 
   const previousPath = previousVersions[0]?.path ?? path;
   // The file has moved along with its project.
@@ -50,11 +52,16 @@ function toPathChanges({ path, status, previousVersions, isEdited, isModeOnly }:
   ];
 }
 
-/** If a file is rewritten while its project moves, Git sees a deletion and an addition. To the project, it is an edit. */
-const listPathChanges = (files: readonly ChangedFile[]): PathChange[] =>
-  [...groupBy(files.flatMap(toPathChanges), ({ path }) => path)].flatMap(([path, changes]) =>
-    new Set(changes.map(({ type }) => type)).size > 1 ? { path, type: 'edit' } : changes,
-  );
+function listPathChanges(files: readonly ChangedFile[]): PathChange[] {
+  const pathChanges: PathChange[] = [];
+  for (const [path, changes] of groupBy(files.flatMap(toPathChanges), (change) => change.path)) {
+    // If a file is rewritten while its project moves, Git sees a deletion and an addition. The project sees an edit.
+    const hasMixedTypes = new Set(changes.map(({ type }) => type)).size > 1;
+    if (hasMixedTypes) pathChanges.push({ path, type: 'edit' });
+    else pathChanges.push(...changes);
+  }
+  return pathChanges;
+}
 
 /** Keeps the commits that change the project. A commit without files belongs to the project at the repository root. */
 function toProjectCommits(commits: readonly BranchCommit[], folder: string): BranchCommit[] {
@@ -64,7 +71,10 @@ function toProjectCommits(commits: readonly BranchCommit[], folder: string): Bra
     .filter(({ files }) => folder === '' || files.length > 0);
 }
 
-/** A file that the branch has shortened may grow back to the length that it had before the branch. */
+/**
+ * Drops the length violations of files that haven't grown since the branch started. A file that the branch has
+ * shortened may grow back. Only length violations have an `amount`.
+ */
 async function omitRestoredLengths(
   ruleSet: RuleSet,
   violations: readonly FileViolation[],
@@ -111,7 +121,7 @@ export async function checkBranch(
     isUpdateFile: (file) => isUpdateFile(root, file),
   };
   const findingsWithoutBranch = evaluateChange(ruleSet, evidence);
-  // The branch can only excuse, so most checks don't need to read it.
+  // The rest of the branch can only excuse a violation, so it needn't be read if none can be excused.
   if (!findingsWithoutBranch.violations.some(({ check }) => acceptsCommitIgnore(check))) return findingsWithoutBranch;
 
   const wholeBranch = await history.readBranch();
@@ -127,6 +137,7 @@ export async function checkBranch(
       : await omitRestoredLengths(ruleSet, options.textViolations, branchChanges);
   const findings = evaluateChange(ruleSet, { ...evidence, branch, textViolations });
 
+  // Some violations are only notices for now. This returns the reason, if there is one.
   const findNoticeReason = ({ check, changes = [] }: FileViolation): string | undefined => {
     if (isComplete || check.subject !== 'change') return undefined;
     if (check.canBeMetLater === true) return MET_LATER_REASON;

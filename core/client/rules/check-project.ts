@@ -129,11 +129,16 @@ async function readUncommittedWork(
   if (rules.length === 0 || isWholeFiles || commit !== undefined || repository === undefined) return undefined;
   if (!listPaths(changes.files).some((path) => getRulesForPath({ ...ruleSet, rules }, path).length > 0))
     return undefined;
+
   const { authorName, authorEmail } = await readAuthorIdentity(repository);
   const hasBase = base !== undefined || baselines !== undefined;
   const { files } = hasBase ? toProjectChanges(root, await listSelection(root, { staged })) : changes;
   return { authorName, authorEmail, files: listPaths(files) };
 }
+
+/** Progress is reported in quarters: one for matching globs, and three for scanning the files. */
+const PROGRESS_PARTS = 4;
+const SCAN_PARTS = 3;
 
 /** Checks a project's changes against a set of rules. */
 async function checkChanges(
@@ -151,7 +156,7 @@ async function checkChanges(
   const matchedFiles =
     options.matchedFiles ??
     matchFilesToRules(selectedFiles, { set: ruleSet, isRuleFile }, (completedCount, totalCount) =>
-      options.onProgress?.(completedCount, 4 * totalCount),
+      options.onProgress?.(completedCount, PROGRESS_PARTS * totalCount),
     );
   const uncheckedRules = findUncheckedRules(changes, { set: ruleSet, isRuleFile }, options.paths, matchedFiles);
   const filesToScan = matchedFiles.filter(({ rules }) => rules.some(hasPatterns));
@@ -173,10 +178,11 @@ async function checkChanges(
       problems.push({ file, line: 1, severity: 'error', message });
       break;
     }
-    // Glob matching counts as the first 25% of the reported progress.
-    options.onProgress?.(filesToScan.length + 3 * visitedFileCount++, 4 * filesToScan.length);
+
+    options.onProgress?.(filesToScan.length + SCAN_PARTS * visitedFileCount++, PROGRESS_PARTS * filesToScan.length);
     if (content.kind === 'unreadable') reportUnchecked(content.severity, content.reason);
     if (content.kind !== 'text') continue;
+
     try {
       const path = file === instructionLinkTarget ? MAIN_INSTRUCTION_FILE : file;
       const previousTexts = content.previousVersions.map(({ text }) => text);
@@ -189,6 +195,7 @@ async function checkChanges(
         { path, text: content.currentVersion.text, previous: previousTexts, previousPaths, hasGeneratedAttribute },
         rules,
       );
+
       if (content.isPreviousUnknown && textCheck.violations.length > 0) {
         reportUnchecked(
           'warning',
@@ -196,6 +203,7 @@ async function checkChanges(
         );
         continue;
       }
+
       textPaths.push(file);
       const newlyAppliedRules = findNewlyAppliedRules(matchedFile, rules, [
         checkedRules,
@@ -212,6 +220,7 @@ async function checkChanges(
       reportUnchecked('error', error.message);
     }
   }
+
   const { isWholeFiles } = changes;
   const { triggeringLines, problems: lineProblems } = await readTriggeringLines(ruleSet, changes);
   const reportedFiles = new Set(problems.map(({ file }) => file));
@@ -225,6 +234,7 @@ async function checkChanges(
     isSelected: isSelected('') ? undefined : isSelected,
     isRuleFile,
   });
+
   const checkedPaths = [...new Set([...textPaths, ...branchCheck.checkedPaths])];
   const counts = { selectedFileCount: selectedFiles.length, checkedFileCount: checkedPaths.length };
   return {

@@ -30,7 +30,7 @@ export interface RepositoryCheck extends ProjectCheck {
 const MAX_REASON_LENGTH = 500;
 
 /**
- * A misspelled name would select no rule, and the check would pass.
+ * Throws if a name matches no valid rule. A misspelled name would select no rule, and the check would pass.
  * @throws HubError `usage`
  */
 function assertRulesExist(names: readonly string[], projects: readonly ProjectRules[]): void {

@@ -33,7 +33,7 @@ export interface WeakenedRule extends Weakening {
 export const countHiddenViolations = ({ hiddenViolations, hiddenCommits }: WeakenedRule): number =>
   hiddenViolations.length + hiddenCommits.length;
 
-/** A change that consists only of a source's pinned file and the rule index, as an update does. */
+/** A change that looks like a run of `ctx rules update`: it touches only a source's pinned file and the rule index. */
 export interface ApparentUpdate {
   readonly root: string;
   readonly source: RuleSource;
@@ -43,7 +43,9 @@ export interface ApparentUpdate {
 export type UpdateVerdict = 'confirmed' | 'not confirmed' | 'unreachable';
 
 export interface ChangeCheckOptions extends ProjectCheckOptions {
-  /** Tells an update from an imitation of one. A confirmed update isn't reported, because the source decided it. */
+  /**
+   * Asks the source whether it really made this update. A confirmed one isn't reported, because the source decided it.
+   */
   readonly confirmUpdate?: ((update: ApparentUpdate) => Promise<UpdateVerdict>) | undefined;
 }
 
@@ -57,18 +59,23 @@ async function loadPreviousRules(changes: ProjectChanges, rules: ProjectRules): 
   if (repository === undefined) return [];
   const projects = baselines.map((commit) => ({ repository, commit, folder: previousFolder }));
   const committedResults = await Promise.all(projects.map((project) => areRulesCommitted(project, rules)));
-  return folder === previousFolder && committedResults.includes(true)
-    ? []
-    : Promise.all(projects.map(loadCommittedRules));
+  const areUnchanged = folder === previousFolder && committedResults.includes(true);
+  if (areUnchanged) return [];
+  return Promise.all(projects.map(loadCommittedRules));
 }
 
+/**
+ * Runs the rules from before the change, and returns what they report but the current rules don't, or report only as a
+ * warning.
+ */
 async function findHiddenViolations(
   root: string,
   [previousRules, currentRules]: readonly [CommittedRules, ProjectRules],
   reportedFindings: Findings,
   options: ProjectCheckOptions,
 ): Promise<Findings> {
-  // A new rule file may quote what other rules forbid. That doesn't excuse a folder that has just become a rule folder.
+  // Rule files aren't checked, because they may quote what other rules forbid. That includes new ones, but only in
+  // folders that held rules before. Otherwise, a change could hide code by declaring its folder a rule folder.
   const folders = ['.context', ...listRuleFolders(previousRules)];
   const isRuleFile = (file: string): boolean =>
     previousRules.isRuleFile(file) ||
@@ -157,6 +164,7 @@ async function withoutConfirmedUpdates(
   return weakenedRules.flatMap((weakenedRule) => replacements.get(weakenedRule) ?? weakenedRule);
 }
 
+/** Returns the `source:` and `version:` lines of a followed file. */
 const readVersionHeader = (text: string): string | undefined => /^source: .*\r?\nversion: .*/m.exec(text)?.[0];
 /** Formatters and Git's line ending conversion may change whitespace. */
 const removeWhitespace = (text = ''): string => text.replaceAll(/\s+/g, '');
@@ -200,7 +208,8 @@ async function findWeakenedRules(
     return attachHiddenViolations(weakenings, hiddenFindings);
   };
 
-  // During a merge, what one of the branches did isn't part of the change.
+  // A merge has several baselines. Report only the rules that are weaker than in all of them, because what one of the
+  // branches did isn't part of the change.
   const [firstComparison = [], ...otherComparisons] = await Promise.all(baselineRules.map(compareWithBaseline));
   const weakenedRules = firstComparison.filter(({ id }) =>
     otherComparisons.every((comparison) => comparison.some((weakenedRule) => weakenedRule.id === id)),

@@ -33,6 +33,7 @@ export interface CommittedProject {
 }
 
 const SHA1_LENGTH = 40;
+/** Matches a path with a dot file, a dot folder or `node_modules` in it. */
 const HIDDEN_PATH = /(?:^|\/)(?:\.|node_modules\/)/;
 
 export const listRuleFolders = ({ config }: Pick<ProjectRules, 'config'>): string[] => [
@@ -47,6 +48,7 @@ export const listRulePaths = (rules: Pick<ProjectRules, 'config'>): string[] => 
   ...listRuleFolders(rules),
 ];
 
+/** Whether a file on disk has a committed blob's content. It computes Git's blob ID itself, which needs no process. */
 function isSameOnDisk(repository: string, { path: file, blob, isLink }: TreeEntry): boolean {
   const content = isLink ? undefined : readWorkingTreeFile(repository, file, MAX_FOLLOWED_FILE_BYTES);
   if (content === undefined) return false;
@@ -59,8 +61,9 @@ function isSameOnDisk(repository: string, { path: file, blob, isLink }: TreeEntr
 }
 
 /**
- * A quick test that spares most checks from loading the rules twice. It reads the files itself, because Git's diff
- * leaves out ignored files and, with `--staged`, unstaged changes. False means that the rules may differ.
+ * Whether the rule files on disk are those of a commit. This spares most checks from loading the rules twice. It reads
+ * the files itself, because Git's diff leaves out ignored files and, with `--staged`, unstaged changes. False means
+ * that the rules may differ.
  */
 export async function areRulesCommitted(project: CommittedProject, rules: ProjectRules): Promise<boolean> {
   const { repository, commit, folder } = project;

@@ -10,7 +10,7 @@ import { listSelection } from './project-changes';
 export interface FileGitState {
   readonly attributes: FileAttributes;
   readonly isUnmerged: boolean;
-  /** A file that the branch adds stays editable until it is merged. */
+  /** Whether this branch adds the file. If so, it may be fixed even if a rule forbids editing it. */
   readonly isAddedByBranch: () => Promise<boolean>;
 }
 

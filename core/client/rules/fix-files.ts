@@ -27,6 +27,7 @@ export interface FixResult {
   readonly unfixedFiles: readonly { readonly file: string; readonly reason: string }[];
 }
 
+/** Whether a file, or any folder above it, is a symbolic link. */
 const isBehindLink = (file: string): boolean =>
   path.dirname(file) !== file && (fs.lstatSync(file).isSymbolicLink() || isBehindLink(path.dirname(file)));
 
@@ -53,6 +54,7 @@ export async function fixFiles(
   const scope = await resolveRepositoryScope(folder, options);
   const allProjects: FixProject[] = [];
   for await (const project of loadScopedProjects(scope, options)) allProjects.push(project);
+
   const fixedViolations: (readonly FileViolation[])[] = [];
   const unfixedFiles: FixResult['unfixedFiles'][number][] = [];
   const skipFile = (file: string, reason: string): void =>
@@ -70,6 +72,7 @@ export async function fixFiles(
       for (const file of repositoryFiles) skipFile(file, 'It belongs to another repository.');
       continue;
     }
+
     const getGitState = await readGitStates(repository, repositoryFiles, options.base);
     for (const file of repositoryFiles) {
       try {

@@ -42,10 +42,11 @@ export const rebaseWeakenedRule = (weakenedRule: WeakenedRule, rebase: (file: st
   hiddenViolations: weakenedRule.hiddenViolations.map((violation) => ({ ...violation, file: rebase(violation.file) })),
 });
 
+/** Keeps the first item for each key. */
 const uniqueBy = <T>(items: readonly T[], getKey: (item: T) => readonly unknown[]): T[] =>
   [...groupBy(items, (item) => getKey(item).join('\0')).values()].flatMap((group) => group.slice(0, 1));
 
-/** An ignore is unused only if no project has a use for it. */
+/** Keeps one ignore for each key, and prefers a used one. An ignore is unused only if no project has a use for it. */
 function mergeIgnores<T extends Pick<RuleIgnore, 'state'>>(ignores: readonly T[], getKey: (item: T) => unknown[]): T[] {
   return [...groupBy(ignores, (ignore) => getKey(ignore).join('\0')).values()].flatMap(
     (group) => group.find(({ state }) => state === 'used') ?? group.slice(0, 1),

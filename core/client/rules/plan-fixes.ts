@@ -47,7 +47,10 @@ export interface FixPlan<Violation> extends TextFix<Violation> {
 
 type Request = FixRequest<RuleViolation>;
 
-/** `conflict-marker-size` can make the markers longer. A line of equals signs alone also underlines a heading. */
+/**
+ * Matches `<<<<<<< HEAD` and `>>>>>>> main`, which `conflict-marker-size` can make longer. `=======` isn't matched,
+ * because it also underlines headings.
+ */
 const CONFLICT_MARKER = /^(?:<{7,} |>{7,} |<{7}$)/m;
 
 const isAscii = (text: string): boolean => !/[^\0-\x7F]/.test(text);
@@ -63,6 +66,7 @@ function passesExamples(rule: Rule): boolean {
 const listRules = ({ root, rules }: FixProject, file: string): Rule[] =>
   getRulesForPath(rules.set, toRelativePath(root, file));
 
+/** Returns why the rules forbid the fix: one has a mistake, fails its own examples, or protects the file. */
 async function findRuleObstacle(request: Request): Promise<string | undefined> {
   const { file, violations, projects, git } = request;
   const fixingRules = [...new Set(violations.map(({ rule }) => rule))];
@@ -79,6 +83,7 @@ async function findRuleObstacle(request: Request): Promise<string | undefined> {
   return `The rule ${protectingRule.id} forbids editing it.`;
 }
 
+/** Returns why the file isn't safe to edit, such as a merge conflict or binary content. */
 function findFileObstacle(
   { file, content, git: { attributes, isUnmerged } }: Request,
   text: string,
@@ -98,10 +103,16 @@ function findFileObstacle(
 }
 
 const MAX_HEADER_LENGTH = 2048;
-/** Covers the declarations of XML, HTML, CSS, Python, Ruby, Vim, Emacs and SQL dumps. */
+/**
+ * Matches the declaration of a non-Unicode encoding, such as `coding: latin-1` or `charset="windows-1252"`. It covers
+ * XML, HTML, CSS, Python, Ruby, Vim, Emacs and SQL dumps.
+ */
 const LEGACY_DECLARATION =
   /(?:coding|charset|\bfenc|\bset names)[ \t:="']{1,9}((?:iso|latin|win|cp\d|(?:us-)?ascii|shift|sjis|euc|gb|big5|koi|mac|tis)[\w-]*)/i;
 
+/**
+ * Finds the `charset` that `.editorconfig` gives a file, searching upward from `folder` until one says `root = true`.
+ */
 function findEditorConfigCharset(file: string, folder: string): string | undefined {
   const configFile = path.join(folder, '.editorconfig');
   const config = fs.existsSync(configFile) ? readSmallFile(resolveExistingPart(configFile)) : '';
@@ -129,7 +140,10 @@ function findDeclaredEncoding(file: string, text: string): string | undefined {
   return encoding?.toLowerCase() === 'unset' ? undefined : encoding;
 }
 
-/** ASCII text would be saved as UTF-8, whatever encoding its readers expect. */
+/**
+ * Objects if a fix adds the first non-ASCII text to a file that declares another encoding. The result would be saved as
+ * UTF-8, whatever its readers expect.
+ */
 function findEncodingObstacle(
   { file, content, git }: Request,
   { originalText, fixedText }: TextFix,
@@ -142,6 +156,7 @@ function findEncodingObstacle(
   return `The fix isn't ASCII, and the file's declared encoding is ${toSingleLine(encoding, 40)}.`;
 }
 
+/** Objects if the fixed text has a fixable violation again, so that each run would change the file. */
 function findRepeatedFix({ file, projects, isSelected }: Request, fix: TextFix<RuleViolation>): string | undefined {
   const fixedLines = new Set(fix.fixedViolations.map(({ line }) => line));
   const repeatedViolation = projects

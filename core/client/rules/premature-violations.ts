@@ -1,4 +1,7 @@
-/** A past commit can't be blamed for leaving out a file that didn't exist yet. */
+/**
+ * Finds the violations in a history replay that don't count, because the commit is older than the file that the rule
+ * requires it to change. For example, a commit can't update a changelog that didn't exist yet.
+ */
 
 import { onHubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
@@ -51,16 +54,17 @@ export async function findPrematureViolations(
   const violations = new Set<FileViolation>();
   const skippedCommits: SkippedCommits[] = [];
   const prefix = folder === '' ? '' : `${folder}/`;
-  const flags = commits.flatMap((commit, age) => commit.violations.map((violation) => ({ violation, age })));
+  // A commit's age is its index, so older commits have a higher one.
+  const agedViolations = commits.flatMap((commit, age) => commit.violations.map((violation) => ({ violation, age })));
 
-  for (const [check, checkFlags] of groupBy(flags, ({ violation }) => violation.check)) {
+  for (const [check, checkViolations] of groupBy(agedViolations, ({ violation }) => violation.check)) {
     if (check.subject !== 'change' || check.isRequiredFile === undefined) continue;
     const { isRequiredFile } = check;
     const isRequired = (file: string): boolean => file.startsWith(prefix) && isRequiredFile(file.slice(prefix.length));
 
     const firstChangeAge = commits.findLastIndex(({ commit }) => commit.files.some(isRequired));
     const parent = commits[firstChangeAge]?.commit.parents[0];
-    const older = checkFlags.filter(({ age }) => age > firstChangeAge).map(({ violation }) => violation);
+    const older = checkViolations.filter(({ age }) => age > firstChangeAge).map(({ violation }) => violation);
     if (parent === undefined || older[0] === undefined) continue;
     // If a partial clone lacks the older history, the violations stand.
     if (await hasEverHadFile(repository, parent, isRequired).catch(onHubError(() => true))) continue;

@@ -60,11 +60,13 @@ export async function listSelection(root: string, options: SelectionOptions): Pr
     baselines: [],
     files: paths.map((file): ChangedFile => ({ path: file, status: 'added', hasContent: true, previousVersions: [] })),
   });
+
   if (repository === undefined || (await isFolderIgnored(repository, folder))) {
     if (options.base === undefined && options.staged !== true && options.commit === undefined)
       return { topFolder: root, repository: undefined, ...selectWholeFiles(listFilesWithoutGit(root)) };
     throw new HubError('config', "Git doesn't track this project, so --base and --staged have nothing to compare.");
   }
+
   const listing =
     options.all === true
       ? selectWholeFiles(await listRepositoryFiles(repository, folder, 'all'))

@@ -38,7 +38,10 @@ const COMMITS_PER_LOG = 500;
 /** Most of the time is spent waiting for Git. */
 const CONCURRENT_COMMITS = 4;
 
-/** A merge is one change, together with the commits that it brings in, as the pull request job would have seen it. */
+/**
+ * Checks one commit. A merge is checked as one change, together with the commits that it brings in, as the pull request
+ * job would have seen it.
+ */
 async function replayCommit(root: string, repository: string, rules: CheckedRules, commit: LoggedCommit) {
   const baselines = commit.parents.slice(0, 1);
   const readCommits = async (): Promise<readonly LoggedCommit[]> =>

@@ -71,11 +71,13 @@ async function selectFiles(root: string, { home, paths = [], ...options }: Scope
     return { outerProjects, listedFolder: root, selection: { ...selection, topFolder, files: rebasedFiles } };
   }
 
+  // The folder is listed by itself if no outer project has rules, or if Git ignores it.
   const isStandalone =
     !hasPathOutsideRoot &&
     (outerProjects.length === 0 ||
       (await isFolderIgnored(repository ?? root, toRelativePath(repository ?? root, root))));
-  // An untracked file anywhere in an outer project can meet its `requireChange`.
+  // Otherwise, list the whole workspace, because an untracked file anywhere in an outer project can meet its
+  // `requireChange`.
   const listedFolder = isStandalone ? root : (findWorkspaceRoot(root, home) ?? root);
   return {
     outerProjects: isStandalone ? [] : outerProjects,
@@ -84,7 +86,9 @@ async function selectFiles(root: string, { home, paths = [], ...options }: Scope
   };
 }
 
-/** Lists the folders of the projects whose rules aren't checked out. Each ends with a slash, or is empty for the root. */
+/**
+ * Lists the folders of the projects whose rules aren't checked out. Each ends with a slash, or is empty for the root.
+ */
 async function listOmittedProjects(repository: string): Promise<string[]> {
   const files = await listOmittedFiles(repository, [`:(glob)**/${RULES_DIR}/**`, `:(glob)**/${RULES_CONFIG_FILE}`]);
   return files.map((file) => file.slice(0, file.lastIndexOf(RULES_DIR)));
@@ -102,6 +106,7 @@ async function loadOmittedRules(root: string, checkedOutRules: ProjectRules): Pr
   const pathspecs = listRulePaths(checkedOutRules).map((file) => `:(literal)${path.posix.join(folder, file)}`);
   const [omittedFile] = await listOmittedFiles(repository, pathspecs);
   if (omittedFile === undefined) return undefined;
+
   const sparseCheckoutError = createSparseError(omittedFile, "its rules can't be checked");
   if (hasRuleFiles(root)) throw sparseCheckoutError;
   return loadCommittedRules({ repository, commit: 'HEAD', folder }).catch(async (error: unknown) => {
@@ -117,6 +122,7 @@ async function findChangedProjects(selection: FileSelection, targetPaths: readon
     .flatMap((file) => [file, ...file.previousVersions].map((version) => version.path))
     .filter(isSelected);
 
+  // The project folder of each deleted or moved rule file: "pay/.context/rules/a.md" -> "pay/".
   const emptiedFolders = files
     .filter(({ status }) => status !== 'edited')
     .flatMap(({ previousVersions }) => previousVersions)

@@ -27,13 +27,15 @@ function assertReadable({ hello: { access, identity } }: HubSession, project: st
   throw new HubError('forbidden', `Your token can't read the conventions of ${project}.`, { advice });
 }
 
+/** Replays the marks in order. A hidden version can be shown again, but a retraction is final. */
 function findWithheldVersions(marks: readonly SequencedMark[]): ProjectRuleLog['withheldVersions'] {
   const withheldVersions = new Map<string, 'retracted' | 'hidden'>();
   for (const { kind, ids } of marks) {
-    for (const id of ids.filter((candidate) => withheldVersions.get(candidate) !== 'retracted')) {
+    for (const id of ids) {
+      if (withheldVersions.get(id) === 'retracted') continue;
       if (kind === 'shown') withheldVersions.delete(id);
-      else if (kind === 'redacted' || kind === 'hidden')
-        withheldVersions.set(id, kind === 'hidden' ? kind : 'retracted');
+      else if (kind === 'hidden') withheldVersions.set(id, 'hidden');
+      else if (kind === 'redacted') withheldVersions.set(id, 'retracted');
     }
   }
   return withheldVersions;

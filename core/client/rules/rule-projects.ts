@@ -23,7 +23,10 @@ export function listEnclosingProjects(folder: string, home: string): string[] {
   return isOutermost ? [root] : [root, ...listEnclosingProjects(path.dirname(root), home)];
 }
 
-/** Returns the projects with rules that contain any of the files, which are relative to `topFolder`. Omits `topFolder` itself. */
+/**
+ * Returns the projects with rules that contain any of the files, which are relative to `topFolder`. Omits `topFolder`
+ * itself.
+ */
 export function findProjectsOfFiles(topFolder: string, files: Iterable<string>): string[] {
   const folders = collectParentFolders(files);
   folders.delete('.');
@@ -56,5 +59,6 @@ export function findWorkspaceRoot(folder: string, home: string): string | undefi
   const repository = findRepositoryRoot(folder);
   const containsHome = repository !== undefined && isInsideFolder(toRelativePath(repository, home));
   const outermostProject = listEnclosingProjects(folder, home).at(-1);
-  return (containsHome && outermostProject !== repository ? outermostProject : repository) ?? outermostProject;
+  if (repository === undefined) return outermostProject;
+  return containsHome ? outermostProject : repository;
 }

@@ -23,7 +23,10 @@ function listConditions({ rules }: Pick<RuleSet, 'rules'>): LineCondition[] {
 const listFileConditions = (ruleSet: RuleSet, path: string): LineCondition[] =>
   path.startsWith('../') ? [] : listConditions({ rules: getRulesForPath(ruleSet, path) });
 
-/** To a rule, a file that moves into its files is new, and one that moves out of them is deleted. */
+/**
+ * Splits a move into a deletion and an addition if other line conditions apply at the new path. To a rule, a file that
+ * moves into its scope is new, and one that moves out of it is deleted.
+ */
 function splitMove(ruleSet: RuleSet, file: ChangedFile): ChangedFile[] {
   const [previousVersion] = file.previousVersions;
   if (file.status !== 'renamed' || previousVersion === undefined) return [file];

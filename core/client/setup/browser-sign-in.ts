@@ -58,13 +58,18 @@ const formatPage = ([heading, text]: readonly [string, string]): string =>
   `<body style="font: 1.1rem system-ui; margin: 20vh 2rem; text-align: center"><p style="opacity: 0.7">ctx Hub</p>` +
   `<h1 style="font-size: 1.75rem">${heading}</h1><p>${text}</p>`;
 
-/** @param state identifies this sign-in. Any program or web page can send other requests to the port. */
+/**
+ * Starts the local server that receives the provider's redirect.
+ * @param state identifies this sign-in. Any program or web page can send other requests to the port.
+ */
 async function listenForRedirect(registeredUri: string, state: string): Promise<RedirectListener> {
   const uri = new URL(registeredUri);
   let onRedirect: (url: URL) => void = () => undefined;
   const redirectPromise = new Promise<URL>((resolve) => (onRedirect = resolve));
   const acceptRedirect = (text: string): boolean => {
-    const parameters = new URLSearchParams(/\?([^#"'<>]*)/.exec(text.replaceAll(/\s/g, ''))?.[1] ?? '');
+    // A pasted address may be wrapped over several lines, or have quotes or angle brackets around it.
+    const query = /\?([^#"'<>]*)/.exec(text.replaceAll(/\s/g, ''))?.[1] ?? '';
+    const parameters = new URLSearchParams(query);
     // The address of the sign-in page has the same state, and is likely to be on the clipboard.
     if (parameters.get('state') !== state || !(parameters.has('code') || parameters.has('error'))) return false;
     onRedirect(new URL(`?${parameters.toString()}`, uri));
@@ -100,7 +105,10 @@ export interface BrowserRequest extends Pick<RedirectListener, 'acceptPasted'> {
 interface SignInOptions {
   readonly env: Env;
   readonly signal?: AbortSignal | undefined;
-  /** Opens the page, and lets the user paste the address that it leads to. A rejection ends the sign-in. It may be called twice. */
+  /**
+   * Opens the page, and lets the user paste the address that it leads to. A rejection ends the sign-in. It may be
+   * called twice.
+   */
   readonly showBrowser: (request: BrowserRequest) => Promise<void>;
 }
 
@@ -129,8 +137,9 @@ export function getScopeParameters(provider: openid.Configuration, settings: Pro
 }
 
 /**
- * Okta and Entra renew the ID token only if the request names `openid`, and a request may not exceed the granted scopes.
- * Entra doesn't list `offline_access` as granted.
+ * Returns the scope to request when renewing: the granted scopes, which a request may not exceed, plus `openid` and
+ * `offline_access`. Okta and Entra renew the ID token only if the request names `openid`, and Entra doesn't list
+ * `offline_access` as granted.
  */
 function getRenewalScope(requestedScope: string, grantedScope = requestedScope): string {
   const essentialScopes = requestedScope.split(' ').filter((scope) => ['openid', 'offline_access'].includes(scope));
@@ -141,7 +150,11 @@ interface ProviderTokens extends Pick<SignInState, 'refresh_token' | 'scope' | '
   readonly id_token: string | undefined;
 }
 
-/** @param retryMethod set if this repeats a sign-in whose code was used up by the other method */
+/**
+ * Runs the sign-in in the browser, and exchanges its code for tokens.
+ * @param retryMethod how to send the client secret. Set if this repeats a sign-in whose code was used up by trying the
+ * other method.
+ */
 async function requestProviderTokens(
   settings: ProviderSettings,
   { address, nonce }: { readonly address: string; readonly nonce: string },
@@ -197,7 +210,10 @@ async function requestProviderTokens(
   }
 }
 
-/** A certificate authority vouches for many hubs, so there the hub's addresses must be the known ones too. */
+/**
+ * Whether a known hub is the one at this address. A pinned key is proof enough. A certificate authority vouches for
+ * many hubs, so there the addresses must be the known ones too.
+ */
 const isSameHub = (knownHub: KnownHub, { trust, addresses }: PublicAddress): boolean =>
   knownHub.trust === trust &&
   (trust !== CERTIFICATE_AUTHORITY || addresses.every((address) => knownHub.addresses.includes(address)));
@@ -218,6 +234,7 @@ export async function signInWithBrowser(
   const machine = { id: newToken.id, name: getMachineName(), token_digest: newToken.digest };
   const enrollment = { machine, address: formatPublicAddress(hub), challenge: provider.challenge };
   const nonce = deriveNonce({ ...enrollment, token_digest: machine.token_digest }, sha256Hex);
+
   const { id_token, ...renewal } = await requestProviderTokens(
     provider,
     { address: enrollment.address, nonce },
@@ -230,6 +247,7 @@ export async function signInWithBrowser(
     responseSchema: signedInSchema,
     retryMs: SIGN_IN_RETRY_MS,
   });
+
   const isRenewed = previousToken !== undefined && parseToken(previousToken)?.id === response.machine_id;
   const { issuer, client_id, client_secret } = provider;
   const joinedHub: JoinedHub = {
@@ -241,6 +259,7 @@ export async function signInWithBrowser(
     token: isRenewed ? previousToken : newToken.text(),
     sign_in: { issuer, client_id, client_secret, ...renewal, ...scheduleRenewal(response) },
   };
+
   await withRenewalLock(env, LOCK_TIMEOUT_MS, () =>
     updateKnownHubs(env, (hubs) => [...hubs.filter((knownHub) => !isSameHub(knownHub, hub)), joinedHub]),
   );

@@ -59,9 +59,12 @@ async function listRetractedRecords(paths: ProjectPaths, former: FormerProject, 
     const { sha256: hash = '' } = former.versions.get(formerId)?.findLast(({ redacted }) => redacted === true) ?? {};
     records.set(id, { ...createWithheldRecord(id), type, sha256: hash });
   };
+
+  // Most IDs stay the same in the new project. Derived IDs depend on its name, so those are found through the files.
   for (const [id, type] of former.retractedTypes) {
     if (!isDerivedId(id) && !isRevisionId(id) && !isAdoptionEntry({ id })) addRecord(getRuleEntryId(id) ?? id, type);
   }
+
   for (const { entry, id } of await readLocalEntries(paths, former.name)) {
     const isRetractedText = (content: string): boolean =>
       former.retractedTypes.has(deriveVersionId({ id, type: entry.type, content }, id)) ||

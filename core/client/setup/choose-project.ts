@@ -87,6 +87,7 @@ const describeSecondProject = (name: string, formerName: string): string =>
   `and read limits stay with ${formerName}. Followers get no more updates until they follow ${name}. ` +
   `To go back: ctx connection register --project ${formerName}`;
 
+/** Uses the name that the user gave, and decides whether to record it and what to warn about. */
 async function chooseRequestedName(
   name: string,
   { paths, connectedName, findUse }: ChoiceRequest,
@@ -118,6 +119,7 @@ async function chooseRequestedName(
   };
 }
 
+/** Uses the name in the project file, unless the file may have been copied from another project. */
 async function confirmRecordedName(
   record: ProjectRecord,
   { paths, findUse }: ChoiceRequest,
@@ -134,6 +136,7 @@ async function confirmRecordedName(
     if ((await findUse(name)) !== 'others') return undefined;
     return `${PROJECT_FILE} records ${name}, but other users share under that name, possibly from another repository.`;
   };
+
   const doubt = describeMismatch(record, location, folderName) ?? (await findDoubt());
   if (doubt === undefined) return { name };
   const newName = [folderName, getOriginName(location)].find(
@@ -142,15 +145,18 @@ async function confirmRecordedName(
   throw new ProjectChoiceError(doubt, name, newName ?? (await suggestProjectName(paths.root, name)));
 }
 
+/** Names a project that has no project file after its folder, unless the hub mirrors it under another name. */
 async function chooseFolderName(request: ChoiceRequest, location: ProjectLocation): Promise<ProjectChoice> {
   const { paths, findUse } = request;
   const name = getDefaultProjectName(paths.root);
   const mirroredNames = await request.listMirroredNames();
   const knownName = [getOriginName(location), name].find((candidate = '') => mirroredNames.includes(candidate));
   if (knownName !== undefined) return { name: knownName };
+
   // A fork has the same first commit, so only the user can tell.
   if (mirroredNames[0] !== undefined)
     throw new ProjectChoiceError(`The hub mirrors this repository as ${mirroredNames[0]}.`, mirroredNames[0], name);
+
   // Only the first clone writes the file. In any other, an untracked copy would block the pull that brings it.
   if ((await findUse(name)) !== 'unused') return { name };
   const originName = getOriginName(location) ?? name;
@@ -162,23 +168,36 @@ async function chooseFolderName(request: ChoiceRequest, location: ProjectLocatio
   return { name, formerName: originName, notice };
 }
 
-/** @throws ProjectChoiceError if the project file may belong to another project */
+/**
+ * Chooses the first of these names:
+ *
+ * 1. the one that the user gave
+ * 2. the one under which the folder is connected
+ * 3. that of its main checkout, if it is a worktree
+ * 4. that of the folder that it was moved from
+ * 5. the one in the project file
+ * 6. the folder's own name
+ *
+ * @throws ProjectChoiceError if the project file may belong to another project
+ */
 export async function chooseProject(request: ChoiceRequest): Promise<ProjectChoice> {
   const { paths, env, requestedName, connectedName } = request;
   if (requestedName !== undefined) return chooseRequestedName(requestedName, request);
   if (connectedName !== undefined) return { name: connectedName };
+
   const mainProject = findMainProject(paths, env);
   const mainConnection = mainProject && (await readConnection(mainProject, env).catch(() => undefined));
   if (mainConnection !== undefined) return { name: mainConnection.project };
+
   const previousFolder = await findPreviousFolder(paths, env).catch(onHubError(() => undefined));
   const wasMoved = previousFolder !== undefined && !fs.existsSync(previousFolder.realRoot);
   const movedConnection = wasMoved ? await readFolderConnection(previousFolder) : undefined;
   if (movedConnection !== undefined) return { name: movedConnection.project };
+
   const record = await readProjectFile(paths);
   const location = await readProjectLocation(paths, record);
-  return record === undefined
-    ? chooseFolderName(request, location)
-    : confirmRecordedName(record, request, location, previousFolder?.realRoot);
+  if (record === undefined) return chooseFolderName(request, location);
+  return confirmRecordedName(record, request, location, previousFolder?.realRoot);
 }
 
 /**

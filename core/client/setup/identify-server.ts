@@ -81,6 +81,8 @@ function describeDoubt(proof: Awaited<ReturnType<typeof requestProof>>, address:
 }
 
 /**
+ * Finds the hubs that a server proves to be, or only claims to be. It first tries each known key in a TLS handshake,
+ * and then asks the server to sign a challenge.
  * @param statedTrust how to verify the server, if an invitation or a public address says so
  * @throws HubError `unreachable`, or `wrong_hub` if the server has neither a known key nor a valid certificate
  */
@@ -91,8 +93,9 @@ export async function identifyServer(
   signal: AbortSignal | undefined,
 ): Promise<IdentifiedServer> {
   let trust = statedTrust;
-  for (const key of new Set(hubs.flatMap(listKeys)))
-    trust ??= (await presentsKey(address, key, signal)) ? key : undefined;
+  for (const key of new Set(hubs.flatMap(listKeys))) {
+    if (trust === undefined && (await presentsKey(address, key, signal))) trust = key;
+  }
   trust ??= CERTIFICATE_AUTHORITY;
   const isPinned = trust !== CERTIFICATE_AUTHORITY;
 
@@ -106,6 +109,7 @@ export async function identifyServer(
     }, 'wrong_hub'),
   );
 
+  // The signature counts only if it also covers this address.
   const signer = proof?.addresses.includes(address) === true ? proof.signer : undefined;
   const provenKey = isPinned ? trust : signer;
   const isProven = (hub: UsedHub): boolean =>

@@ -131,6 +131,7 @@ export async function joinWithToken(
 
   const { hub: hub_id, identity } = await withSession(sessionPromise, ({ hello }) => Promise.resolve(hello));
   const client = 'client' in identity ? identity.client : '';
+  // A hub that is joined with a token has no invitation ID.
   const joinedHub = { invitation: '', addresses: [...addresses], trust, token, hub_id, client };
   if (identity.kind === 'client') {
     const [hub_addr = '', ...peers] = addresses;

@@ -24,7 +24,7 @@ import { openSession } from '../transport/hub-session';
 import { type IdentifiedServer, identifyServer } from './identify-server';
 import { listUsedHubs, mergeHubs, type UsedHub } from './used-hubs';
 
-/** An old address is usually dead, and the user is waiting. */
+/** Short, because an old address is usually dead, and the user is waiting. */
 const OLD_ADDRESS_TIMEOUT_MS = 1_500;
 
 export interface MoveOptions {
@@ -71,7 +71,7 @@ export const describeLeftBehind = (dir: string): string =>
   `${dir} was not moved, because the hub doesn't accept its token. If it belongs there, connect it again.`;
 
 /** A server, and the tokens that it may be given. */
-interface Place {
+interface Endpoint {
   readonly address: string;
   readonly trust: Trust;
   readonly tokens: readonly string[];
@@ -83,7 +83,7 @@ const listTokens = ({ joins, projects }: UsedHub): readonly string[] => [
   ...new Set([...joins.toReversed(), ...projects.map(({ connection }) => connection)].map(({ token }) => token)),
 ];
 
-/** The read-only project in `~/.ctx` has no name. */
+/** Lists the hub's projects, except the read-only one in `~/.ctx`, which has no name. */
 const listNamedProjects = ({ projects }: UsedHub): readonly ConnectedProject[] =>
   projects.filter(({ connection }) => connection.project !== '');
 
@@ -98,8 +98,11 @@ function createRejectionError(address: string, cause?: HubError): HubError {
   return new HubError('unauthenticated', problem, { cause, step: 'auth', advice });
 }
 
-/** Tries each token, because a hub that was restored from a backup doesn't know the newest ones. */
-async function fetchHello(hubId: string, { address, trust, tokens }: Place, timeoutMs: number, signal: AbortSignal) {
+/**
+ * Opens a session to read the server's `hello`. Tries each token, because a hub that was restored from a backup doesn't
+ * know the newest ones.
+ */
+async function fetchHello(hubId: string, { address, trust, tokens }: Endpoint, timeoutMs: number, signal: AbortSignal) {
   let rejection: HubError | undefined;
   for (const token of tokens) {
     const session = await openSession({ address, token, trust, hubId, timeoutMs, signal }).catch(
@@ -118,6 +121,7 @@ async function fetchHello(hubId: string, { address, trust, tokens }: Place, time
   throw createRejectionError(address, rejection);
 }
 
+/** Whether two responses come from the same process, or from nodes of the same cluster. */
 const isSameDeployment = (a: Hello, b: Hello): boolean =>
   a.instance === b.instance ||
   (a.cluster.length > 1 && b.cluster.length > 1 && a.cluster.some((address) => b.cluster.includes(address)));
@@ -130,12 +134,12 @@ const listDataDirs = ({ projects }: UsedHub, env: Env): readonly string[] => {
 
 /** Asks the addresses that this machine has used so far, and its own hubs, who is there now. */
 async function probeOldAddresses(hub: UsedHub, { env, signal }: MoveOptions) {
-  const places = new Map<string, Place>();
+  const endpoints = new Map<string, Endpoint>();
   // A route's addresses are its own server's claims, so they get only the tokens that were stored with them.
   for (const { addresses, trust, token } of hub.routes)
     for (const address of addresses) {
       const key = `${address}/${trust}`;
-      places.set(key, { address, trust, tokens: [...new Set([token, ...(places.get(key)?.tokens ?? [])])] });
+      endpoints.set(key, { address, trust, tokens: [...new Set([token, ...(endpoints.get(key)?.tokens ?? [])])] });
     }
 
   for (const dataDir of listDataDirs(hub, env)) {
@@ -143,12 +147,12 @@ async function probeOldAddresses(hub: UsedHub, { env, signal }: MoveOptions) {
     if (localHub?.kind !== 'running' || !hub.names.includes(localHub.file.trust)) continue;
     const address = localAddress(localHub.file);
     const { trust } = localHub.file;
-    places.set(`${address}/${trust}`, { address, trust, tokens: listTokens(hub), dataDir });
+    endpoints.set(`${address}/${trust}`, { address, trust, tokens: listTokens(hub), dataDir });
   }
 
-  const probes = [...places.values()].map((place) =>
-    fetchHello(hub.hubId, place, OLD_ADDRESS_TIMEOUT_MS, signal).then(
-      (hello) => [{ address: place.address, trust: place.trust, dataDir: place.dataDir, hello }],
+  const probes = [...endpoints.values()].map((endpoint) =>
+    fetchHello(hub.hubId, endpoint, OLD_ADDRESS_TIMEOUT_MS, signal).then(
+      (hello) => [{ address: endpoint.address, trust: endpoint.trust, dataDir: endpoint.dataDir, hello }],
       onHubError(() => []),
     ),
   );
@@ -165,7 +169,10 @@ function moveJoins({ joins }: UsedHub, { addresses, trust }: PublicAddress, env:
   });
 }
 
-/** Saving the redirected connection lets running editors and older versions of ctx follow too. */
+/**
+ * Saves a project's redirected connection, so that running editors and older versions of ctx follow too, and then syncs
+ * it at the new address.
+ */
 async function moveProject(
   folder: HubFolder,
   hello: Hello | undefined,
@@ -191,7 +198,11 @@ async function moveProject(
 const hasUnfinishedMove = async ({ hubId, names }: UsedHub, env: Env): Promise<boolean> =>
   (await readHubMoves(env)).some((move) => isMoveOf(move, hubId, names) && move.instance === undefined);
 
-/** @param keepsWorkingRoutes whether to change nothing if every project already reaches this hub, there or locally */
+/**
+ * Moves one hub: checks that the new address accepts this machine, looks for old copies that still run, saves the move,
+ * and then updates the worktree links, the list of joined hubs and each project.
+ * @param keepsWorkingRoutes whether to change nothing if every project already reaches this hub, there or locally
+ */
 async function moveTo(
   hub: UsedHub,
   target: PublicAddress,
@@ -201,15 +212,16 @@ async function moveTo(
   const { env, signal } = options;
   const [address = ''] = target.addresses;
   // An expired sign-in shows that the hub knows this machine, and can be renewed only at the new address.
-  const place = { address, trust: target.trust, tokens: listTokens(hub) };
+  const endpoint = { address, trust: target.trust, tokens: listTokens(hub) };
   const isAtTarget = hub.routes.every((route) => route.trust === target.trust && route.addresses.includes(address));
-  const hello = await fetchHello(hub.hubId, place, REQUEST_TIMEOUT_MS, signal).catch(
+  const hello = await fetchHello(hub.hubId, endpoint, REQUEST_TIMEOUT_MS, signal).catch(
     onHubError((error) => {
       // There is nothing to move, and a plain address isn't enough to sign in with.
       if (isAtTarget && !keepsWorkingRoutes) throw error;
       return undefined;
     }, 'sign_in_expired'),
   );
+
   const responders = hello === undefined ? [] : await probeOldAddresses(hub, options);
   const current = responders.filter((responder) => hello !== undefined && isSameDeployment(responder.hello, hello));
   const latestJoin = hub.joins.at(-1);
@@ -222,6 +234,7 @@ async function moveTo(
     leftBehind: [],
     oldCopies: responders.filter((responder) => !current.includes(responder)),
   };
+
   // An owner who accepts an invitation keeps using loopback, which survives a change of network.
   const keptRoutes = current.filter(
     (responder) => responder.dataDir !== undefined || target.addresses.includes(responder.address),
@@ -247,9 +260,9 @@ async function moveTo(
   // A removed worktree's queued entries are found through its link, which names the hub by its trust value too.
   for (const { link, backup, folder } of hub.projects) {
     if (link === undefined || link.trust === target.trust) continue;
-    for (const place of [backup, folder]) {
-      if (place === undefined || !fs.existsSync(place.worktreeLink.file)) continue;
-      await place.worktreeLink.replace([{ ...link, trust: target.trust }], false);
+    for (const copy of [backup, folder]) {
+      if (copy === undefined || !fs.existsSync(copy.worktreeLink.file)) continue;
+      await copy.worktreeLink.replace([{ ...link, trust: target.trust }], { isLockHeld: false });
     }
   }
 
@@ -267,6 +280,7 @@ async function identifyFirst({ addresses, trust, hub_id: joinedId }: MoveTarget,
   const isFirstUse = joinedId !== undefined && hubs.length === 1 && hubs.flatMap(listNamedProjects).length === 0;
   // Without a pinned key, the other addresses of a hub that was just joined may be a stranger's.
   const candidates = joinedId !== undefined && trust === CERTIFICATE_AUTHORITY ? addresses.slice(0, 1) : addresses;
+
   let failure: unknown;
   for (const address of hubs.length === 0 || isFirstUse ? [] : candidates) {
     const server = await identifyServer(address, trust, hubs, signal).catch(
@@ -281,8 +295,9 @@ async function identifyFirst({ addresses, trust, hub_id: joinedId }: MoveTarget,
 }
 
 /**
- * The user vouches for the server, not for every record with its ID. A stranger's record must not be merged with the
- * hub's, because its key or address would then count as proof.
+ * Lists the unproven records whose tokens the server rejects. The user vouches for the server, and not for every record
+ * with its ID. A stranger's record must not be merged with the hub's, because its key or address would then count as
+ * proof.
  */
 async function listRejectedHubs(hubs: readonly UsedHub[], { address, trust }: IdentifiedServer, signal: AbortSignal) {
   const results = hubs.map((hub) =>

@@ -24,12 +24,14 @@ export async function migrateMovedProject(previousFolder: HubFolder, env: Env): 
   const { project, dir, backupDir } = previousFolder;
   const connection = await readFolderConnection(previousFolder);
   if (connection === undefined) throw await createNotConnectedError(project, env);
+
   const currentFolder = ensureHubFolder(project, env);
   await new Outbox(currentFolder).importFrom(previousFolder);
   // Copy the quarantined files and archived ledgers, which ctx keeps only for the user's reference.
   const shouldCopy = (file: string): boolean =>
     file === dir || /^(?:set-aside|shared-.+\.jsonl$)/.test(path.relative(dir, file));
   await fsp.cp(dir, currentFolder.dir, { recursive: true, force: false, filter: shouldCopy });
+
   // Write the connection last, so that an interrupted migration can be rerun.
   await writeConnection(project, env, connection);
   for (const previousDir of [dir, backupDir]) await fsp.rm(previousDir, { recursive: true, force: true });

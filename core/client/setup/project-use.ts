@@ -16,7 +16,10 @@ import { readSyncPages } from '../transport/sync-pages';
 type ProjectUse = 'unused' | 'ours' | 'others';
 export type FindProjectUse = (project: string) => Promise<ProjectUse>;
 
-/** Judges by the project's entries, for a machine that has joined the hub. It can't list clients. */
+/**
+ * Tells who uses a name from the project's entries. This is for a machine that has joined the hub, which can't list
+ * clients.
+ */
 export async function findUseByEntries(
   session: HubSession,
   paths: ProjectPaths,
@@ -28,6 +31,7 @@ export async function findUseByEntries(
     ...(await readLocalEntries(paths, project).catch(() => [])).map(({ id }) => id),
     ...loadLocalRules(paths.root).rules.map(({ name }) => toRuleEntryId(name, sha256Hex)),
   ]);
+
   let use: ProjectUse = 'unused';
   for await (const { entries } of readSyncPages(session, { origins: [project] })) {
     for (const { id, client: author } of entries.filter(({ mark }) => !isMark(mark))) {
@@ -38,7 +42,7 @@ export async function findUseByEntries(
   return use;
 }
 
-/** Judges by the project's clients, for the admin token. It can't read entries. */
+/** Tells who uses a name from the project's clients. This is for the admin token, which can't read entries. */
 export function findUseByClients(clients: readonly ClientInfo[], project: string, client: string): ProjectUse {
   const names = clients.filter((clientInfo) => clientInfo.project === project).map((clientInfo) => clientInfo.client);
   if (names.length === 0) return 'unused';

@@ -1,4 +1,7 @@
-/** Lets a user who has joined or started a hub read its entries from any folder, through a read-only project in `~/.ctx`. */
+/**
+ * Lets a user who has joined or started a hub read its entries from any folder, through a read-only project in
+ * `~/.ctx`.
+ */
 
 import fs from 'node:fs';
 import { HubError, onHubError } from '../../base/errors';
@@ -20,6 +23,7 @@ const getReadOnlyRoot = (env: Env): string => ctxHome(env, 'anywhere');
 
 export const isReadOnlyProject = ({ root }: ProjectPaths, env: Env): boolean => root === getReadOnlyRoot(env);
 
+/** Builds a connection to the hub that was joined last, or else to the hub on this machine. */
 async function findReaderConnection(env: Env, readSaved: () => Promise<Connection | undefined>) {
   // Ignore errors here, because commands that need these files report any problems with them.
   const hub = (await readJoinedHubs(env).catch(() => [])).at(-1);
@@ -45,7 +49,10 @@ export async function ensureReadOnlyProject(env: Env): Promise<ProjectPaths | un
   return paths;
 }
 
-/** An unusable connection counts too, because its error is reported when the entries are loaded. */
+/**
+ * Whether a project has a connection. An unusable one counts too, because its error is reported when the entries are
+ * loaded.
+ */
 const isConnected = (paths: ProjectPaths, env: Env): Promise<boolean> =>
   readConnection(paths, env).then(
     (connection) => connection !== undefined,
@@ -86,7 +93,9 @@ export async function requireHubProject(cwd: string, env: Env): Promise<ProjectP
   throw new HubError('config', `No .context folder in ${cwd} or its parents. ${hasStoppedHub ? startAdvice : advice}`);
 }
 
-/** Like {@link requireHubProject}, but for commands that read entries, which a repository's decision records are too. */
+/**
+ * Like {@link requireHubProject}, but for commands that read entries, which a repository's decision records are too.
+ */
 export async function requireReadableProject(
   cwd: string,
   env: Env,

@@ -111,7 +111,8 @@ async function verifyToken({ address, token, trust }: IssuedToken, signal: Abort
 }
 
 /**
- * Returns the folder's own connection. An unreadable connection is treated as missing, because it's about to be replaced.
+ * Returns the folder's own connection. An unreadable connection is treated as missing, because it's about to be
+ * replaced.
  */
 export const readPreviousConnection = (paths: ProjectPaths, env: Env): Promise<Connection | undefined> =>
   readOwnConnection(paths, env).catch(onHubError(() => undefined, 'config'));
@@ -238,8 +239,9 @@ async function saveRegistration(
   }
 
   const otherUsers = filterOtherUsers(sharingUsers ?? [], connection);
-  // A project without readable entries looks new, but its first user may be about to commit the file.
-  // A mirror tells clones the name itself, and an untracked file would block a pull that brings one.
+  // Record the name only if the user chose it, or nobody else uses it: a project without readable entries looks new,
+  // but its first user may be about to commit the file. A mirrored project needs no file, because the hub tells clones
+  // the name, and an untracked file would block a pull that brings one.
   const isNamedByMirror = hello.mirrored === true && !(await isProjectFileCommitted(paths));
   const mayRecord = !isNamedByMirror && (requestedName !== undefined || otherUsers.length === 0);
   const wasRecorded =

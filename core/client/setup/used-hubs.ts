@@ -33,6 +33,7 @@ export const mergeHubs = (first: UsedHub, second: UsedHub): UsedHub => ({
 export async function listUsedHubs(env: Env): Promise<readonly UsedHub[]> {
   const moves = await readHubMoves(env);
   let hubs: readonly UsedHub[] = [];
+  // Adds a route, and merges it with the hubs that have the same ID and one of the same keys or addresses.
   const add = (hubId: string, route: Route, users: Pick<UsedHub, 'joins' | 'projects'>): void => {
     // The other addresses are only the hub's own claims, so they can't vouch for it.
     const ownNames = listHubNames({ trust: route.trust, addresses: route.addresses.slice(0, 1) });

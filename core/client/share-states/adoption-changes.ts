@@ -88,6 +88,7 @@ interface Difference {
   readonly newestVersion: StoredEntry | undefined;
 }
 
+/** Lists the sources whose adoption entry on the hub differs from what the local rule files say. */
 function listDifferences({ contents }: LocalAdoption, log: ProjectLog, isRepository: boolean): Difference[] {
   const chains = groupBy(log.adoptions, (version) => getAdoptionKey(version) ?? '');
   const withheldIds = [...log.withheldVersions.keys()];
@@ -119,6 +120,7 @@ function createVersion({ key, content, newestVersion }: Difference, head: Checko
   };
 }
 
+/** Returns the adoption entries to send. An adoption entry tells a rule source how this project follows it. */
 export async function planAdoption(reporter: AdoptionReporter, log: ProjectLog): Promise<AdoptionPlan> {
   const { root, isRepository, isMerged } = reporter;
   const speaksForProject = isRepository ? isMerged : !log.hasRepositoryToken;

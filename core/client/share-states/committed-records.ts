@@ -24,7 +24,10 @@ const listPaths = (contents: readonly string[]): string[] => [
 
 type ListBlobs = () => Promise<readonly { path: string; blob: string }[]>;
 
-/** Each method takes the texts that are known of one record. Use one instance per command. */
+/**
+ * Reads decision records from Git. Each method takes `contents`, the local and shared texts of one record, which give
+ * its paths and titles. Use one instance per command.
+ */
 export class CommittedRecords {
   private readonly trees = new Map<string, Promise<readonly DecisionRecord[]>>();
 
@@ -52,7 +55,7 @@ export class CommittedRecords {
   /** @returns no text if the branch lacks the record, or undefined if Git fails */
   async readTip(contents: readonly string[], ref: string): Promise<string[] | undefined> {
     const texts: string[] = [];
-    // A neighbor may be the only one to say that the record is superseded.
+    // Read the whole folder, because only a neighboring record may say that this one is superseded.
     for (const folder of new Set(listPaths(contents).map((file) => path.posix.dirname(file)))) {
       const records = await this.read(ref, folder, () => listTreeEntries(this.root, ref, [folder])).catch(
         onHubError(() => undefined),
@@ -87,6 +90,10 @@ export class CommittedRecords {
   }
 }
 
+/**
+ * Picks out the record that `contents` describe, and returns its text in shared form. It is matched by path, or if no
+ * path matches, by title and summary, because it may have been renumbered.
+ */
 function selectTexts(records: readonly DecisionRecord[], contents: readonly string[]): string[] {
   const known = parseRecordContents(contents);
   const inPlace = records.filter((record) =>

@@ -1,4 +1,7 @@
-/** Compares a project's drafts with its default branch, which decides what counts. */
+/**
+ * Compares a project's drafts with its default branch. A draft is a version that was shared from an unmerged branch. It
+ * starts to count, which means that readers get it as the entry's text, once the default branch has it.
+ */
 
 import { onHubError } from '../../base/errors';
 import { CachedVersions } from '../../machine/cache-db/version-source';
@@ -20,7 +23,7 @@ import { listVersionIds, VersionHistory } from './version-base';
 type VersionedItem = Pick<ItemFacts, 'id' | 'type' | 'versions'>;
 type TipReader = (type: EntryType) => Promise<ReadonlyMap<string, TextForms> | undefined>;
 
-/** Counts how often a text was introduced. */
+/** Counts the separate runs of a text in a history. For example, A occurs in two runs in [A, A, B, A]. */
 const countRuns = (texts: readonly string[], text: string): number =>
   texts.filter((other, index) => other === text && texts[index - 1] !== text).length;
 
@@ -93,13 +96,15 @@ export class MergedTexts {
     if (![...distinctTexts].some((text) => removeFormatting(text) === lastText)) return false;
     if (countRuns(finalTexts, lastText) === 1) return true;
 
-    // After several reversals, an outdated clone has both texts too. It lacks only the last turn.
-    const line = await this.history.listCommits(item, item.versions, ['--first-parent', this.ref]);
-    const lineTexts = line.map((commit) => removeFormatting(commit.content));
+    // The text has changed back and forth several times, so an outdated clone has both texts too. The revert was merged
+    // if the branch has returned to this text more often than the shared versions have.
+    const mainline = await this.history.listCommits(item, item.versions, ['--first-parent', this.ref]);
+    const lineTexts = mainline.map((commit) => removeFormatting(commit.content));
     if (countRuns(lineTexts, plainText) > countRuns(finalTexts, plainText)) return true;
 
-    // Some reversals were squashed or never committed, so only the time tells.
-    const introduction = line[lineTexts.findIndex((text) => text !== lineTexts[0]) - 1];
+    // Some of those changes were squashed or never committed. Check whether the commit that introduced the branch's
+    // current text is newer than the last version that counts.
+    const introduction = mainline[lineTexts.findIndex((text) => text !== lineTexts[0]) - 1];
     const [sharedAt = ''] = finalVersions.slice(-1).map((version) => texts.get(version)?.received_at);
     return introduction !== undefined && (await readCommitTime(this.root, introduction.commit)) > Date.parse(sharedAt);
   }

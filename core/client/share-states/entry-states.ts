@@ -47,6 +47,7 @@ export interface StateQuery {
   readonly types: readonly EntryType[];
 }
 
+/** Provides the Git and file lookups that `StateResolver` needs for entries. `rule-states.ts` has the one for rules. */
 function createComparer(query: StateQuery, history: VersionHistory): ItemComparer {
   const { folder, project, versions, entries, settledIds = [] } = query;
   const readIds = lazy(() => readBranchIds(folder, [project]));
@@ -63,7 +64,8 @@ function createComparer(query: StateQuery, history: VersionHistory): ItemCompare
     const branchIds = await readIds();
     const ids = listVersionIds(item, item.versions);
     if (ids.some((id) => branchIds?.has(id) === true)) return true;
-    // A shallow clone has no such list, and it comes from patches, which may show only part of a derived ID's heading.
+    // The list of IDs may be incomplete, so fall back to the entry's commits. A shallow clone has no list, and the list
+    // is built from patches, which may show only part of the heading that a derived ID comes from.
     const mayBeUnlisted = branchIds === undefined || ids.some(isDerivedId);
     return mayBeUnlisted && (await history.listCommits(item, item.versions)).length > 0;
   };
@@ -130,6 +132,7 @@ function createComparer(query: StateQuery, history: VersionHistory): ItemCompare
  */
 const MIN_RENAME_SIMILARITY = 0.5;
 
+/** Lists the shared entries that none of the project's files has. */
 function listMissingItems(
   { versions, types, settledIds = [] }: StateQuery,
   fileItems: readonly ItemFacts[],
@@ -217,14 +220,16 @@ export async function readEntryStates(query: StateQuery): Promise<readonly Proje
     const content = contents.at(-1);
     const title = content === undefined ? item.title : getTitle(content);
 
-    // This branch may have had any of the versions.
+    // An entry without an ID comment may have been renamed. Compare with the title of every version, because this
+    // branch may have had any of them.
     const isSuccessor = (candidate: ItemFacts): boolean =>
       candidate.type === item.type &&
       contents.some((text = '') => computeSimilarity(candidate.title, getTitle(text)) >= MIN_RENAME_SIMILARITY);
     const mayBeRenamed =
       neverSharedItems.size > 0 && isDerivedId(versions[0]?.id ?? '') && !isRemoval(content) && !isRecord(content);
 
-    // Readers already know that an obsolete entry doesn't apply. A draft deletion only waits for its merge.
+    // A missing entry that is already obsolete needs no state, because readers know that it doesn't apply. If only a
+    // draft makes it obsolete, the version that readers see must be obsolete too, unless the draft is a deletion.
     const counted = resolver.texts.dropLastDrafts(versions).at(-1);
     const shownContent = counted && !isRemoval(content) ? resolver.texts.getContent(counted) : content;
     const isObsolete = [content, shownContent].every(

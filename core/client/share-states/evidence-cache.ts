@@ -32,12 +32,14 @@ export class EvidenceCache {
     this.file = new SignedFile(path.join(folder.dir, fileName), folder.signer);
   }
 
+  /** Returns the cached evidence for an entry, or calls `gather` if its inputs have changed. */
   async get(id: string, inputValues: readonly unknown[], gather: () => Promise<Evidence>): Promise<Evidence> {
     this.record ??= this.read();
     const { results } = await this.record;
     const inputs = sha256Hex(JSON.stringify([EVIDENCE_VERSION, inputValues]));
     const cachedResult = results[id];
     if (cachedResult?.inputs === inputs) return cachedResult.evidence;
+
     const evidence = await gather();
     results[id] = { inputs, evidence };
     this.hasChanged = true;
@@ -47,7 +49,8 @@ export class EvidenceCache {
   /** Ignores errors, because a read-only checkout must stay readable. */
   async save(): Promise<void> {
     const record = await this.record;
-    if (record !== undefined && this.hasChanged) await this.file.replace([record], false).catch(() => undefined);
+    if (record !== undefined && this.hasChanged)
+      await this.file.replace([record], { isLockHeld: false }).catch(() => undefined);
   }
 
   private async read(): Promise<CacheRecord> {
@@ -56,7 +59,7 @@ export class EvidenceCache {
       this.file.read().catch(onHubError(() => undefined)),
     ]);
     const [record] = (lines?.values ?? []) as readonly CacheRecord[];
-    // Without a prototype, no ID is special.
+    // Use an object without a prototype, so that an ID such as "constructor" is an ordinary key.
     const results = Object.create(null) as CacheRecord['results'];
     return { refs, results: Object.assign(results, record?.refs === refs ? record.results : {}) };
   }

@@ -1,4 +1,7 @@
-/** Decides which text below an entry in its file was meant as part of it, so that sharing it alone would lose that. */
+/**
+ * Finds text below an entry that its author probably meant as part of it, such as sections whose headings are at the
+ * entry's own level. That text is the entry's "tail". Sharing the entry alone would leave it out.
+ */
 
 import { createLineCounter } from '../../base/blocks';
 import { type EntryTail, findEntryTails } from '../../model/context-files/loose-sections';
@@ -66,6 +69,7 @@ export function findUnsharedTail(
   return isMeantAsEntry ? { ...tail, splitOff: undefined } : tail;
 }
 
+/** Returns the ID of the entry whose tail includes this one, if there is any. */
 function findOwnerId({ entry, source }: EntryInFile, project: string, versions: VersionIndex): string | undefined {
   const owner = getFileTails(source).owners.get(entry);
   if (owner === undefined) return undefined;

@@ -47,6 +47,14 @@ export interface ItemHistory {
   readonly isKnownClient: (client: string) => Promise<boolean>;
 }
 
+/**
+ * Where the newest version is:
+ *
+ * - `default branch`: it was merged.
+ * - `elsewhere`: it is on another branch, or in a stash or worktree.
+ * - `nowhere`: this clone doesn't have it.
+ * - undefined: Git leaves doubt.
+ */
 type Location = Evidence['location'];
 
 export class MergeLocator {
@@ -72,8 +80,10 @@ export class MergeLocator {
     if ((await this.history.isTruncated?.(item, incomingRefs)) === true) return undefined;
 
     const otherTexts = await this.history.listTexts(item, await this.listOtherRefs());
-    if (otherTexts === undefined || !(await this.isFromBranch(item, otherTexts.length > 0))) return undefined;
-    return otherTexts.length > 0 ? 'elsewhere' : this.locateUnseen(item);
+    if (otherTexts === undefined) return undefined;
+    const isInRepository = otherTexts.length > 0;
+    if (!(await this.isFromBranch(item, { isInRepository }))) return undefined;
+    return isInRepository ? 'elsewhere' : this.locateUnseen(item);
   }
 
   /** Locates the newest version of an item whose file has other text. */
@@ -93,7 +103,7 @@ export class MergeLocator {
     if (incomingTexts?.some(isNewest) === true) return 'default branch';
 
     // Text that was never shared may be a later edit of the newest version, as after a squash merge.
-    if (!isOlder(tip.text) || !(await this.isFromBranch(item, true))) return undefined;
+    if (!isOlder(tip.text) || !(await this.isFromBranch(item, { isInRepository: true }))) return undefined;
     // If this branch has had the newest version, it has reverted that version, which isn't waiting for a merge.
     const ownTexts = await this.history.listTexts(item, []);
     if (ownTexts === undefined || ownTexts.some(isNewest)) return undefined;
@@ -141,8 +151,9 @@ export class MergeLocator {
   }
 
   /**
-   * Whether the file has the default branch's text, and that is what a review has made of the newest version. After a
-   * squash or rebase, no merged commit has that version's text.
+   * Whether the file has the default branch's text, and that text is the newest version as it was reworded in review.
+   * After a squash or rebase, no merged commit has the version's own text, so this is inferred from the branch that the
+   * version came from, or from commit times if that branch is gone.
    */
   async isReviewed(item: ItemFacts & { readonly content: string }): Promise<boolean> {
     const { history } = this;
@@ -153,7 +164,8 @@ export class MergeLocator {
 
     const isFileText = this.createFileMatcher(item);
     const tip = await history.readTipText(item, branch.ref);
-    if (typeof tip !== 'object' || !isFileText(tip.text) || !(await this.isFromBranch(item, true))) return false;
+    if (typeof tip !== 'object' || !isFileText(tip.text) || !(await this.isFromBranch(item, { isInRepository: true })))
+      return false;
 
     const merged = await history.listCommits(item, [branch.ref]);
     if (merged.some(({ content }) => isNewest(content))) return false;
@@ -162,7 +174,7 @@ export class MergeLocator {
 
     const otherCommits = await history.listCommits(item, await this.listOtherRefs());
     const source = otherCommits.findLast(({ content }) => isNewest(content));
-    // Without the branch, only the time shows that the default branch didn't have the item before it was shared.
+    // No branch has the newest version anymore. It was reviewed if the item was first merged after it was shared.
     if (source === undefined) {
       const shared = this.texts.get(newest);
       const repository = shared && getProvenance(shared).repository;
@@ -176,6 +188,7 @@ export class MergeLocator {
       return firstMergedAtMs > Date.parse(shared?.received_at ?? '');
     }
 
+    // If the source branch had the file's text before the newest version, the file is simply outdated.
     const earlier = await history.listCommits(item, [source.commit]);
     if (earlier.some(({ content }) => isFileText(content))) return false;
     const isAddedOnBranch =
@@ -187,7 +200,9 @@ export class MergeLocator {
     return later.some(({ content }) => isFileText(content));
   }
 
-  /** A version that wasn't found on any other branch may be in a commit that was too old to read. */
+  /**
+   * Locates a version that no branch seems to have. If the history was cut short, an older commit may still have it.
+   */
   private async locateUnseen(item: ItemFacts): Promise<Location> {
     return (await this.history.isTruncated?.(item, await this.listOtherRefs())) === true ? 'elsewhere' : 'nowhere';
   }
@@ -208,7 +223,10 @@ export class MergeLocator {
     return branch === undefined ? 0 : readLastFetchTime(this.root, branch);
   });
 
-  /** A shallow clone lacks history, and some teams don't commit `.context` at all. */
+  /**
+   * Finds the default branch, if its history can be relied on. A shallow clone lacks history, and some teams don't
+   * commit `.context` at all.
+   */
   private readonly findBranch = lazy(async (): Promise<DefaultBranch | undefined> => {
     if (findRepositoryRoot(this.root) === undefined) return undefined;
     const branch = await findDefaultBranch(this.root, this.folder.askGit);
@@ -223,7 +241,10 @@ export class MergeLocator {
     return hasProject ? branch : undefined;
   });
 
-  /** A stash keeps untracked files in its third parent. */
+  /**
+   * Lists the `git log` arguments for all commits outside this branch, including stashes. `^3` is a stash's third
+   * parent, which has its untracked files.
+   */
   private readonly listOtherRefs = lazy(async (): Promise<readonly string[]> => {
     const stashes = (await this.folder.askGit(listStashCommits, this.root)).flatMap((commit) => [
       commit,
@@ -239,6 +260,7 @@ export class MergeLocator {
     return (text) => this.history.removeFormatting(text) === plainText;
   }
 
+  /** Creates tests for whether a text is that of the newest version or of an older one, apart from formatting. */
   private createMatchers({ versions }: ItemFacts) {
     const normalize = (text: string): string => this.history.removeFormatting(removeStaleWarning(text));
     const contents = versions.map((version) => this.texts.getContent(version));
@@ -255,7 +277,10 @@ export class MergeLocator {
    * Whether the newest version was shared from a file in this repository, and not by the job that runs after a merge.
    * @param isInRepository whether Git has any version of the item
    */
-  private async isFromBranch({ versions }: ItemFacts, isInRepository: boolean): Promise<boolean> {
+  private async isFromBranch(
+    { versions }: ItemFacts,
+    { isInRepository }: { readonly isInRepository: boolean },
+  ): Promise<boolean> {
     const [first, newest] = [versions[0], versions.at(-1)].map((version) => version && this.texts.get(version));
     if (newest?.client === undefined || newest.client === repositoryClientName(newest.origin ?? '')) return false;
 

@@ -55,8 +55,9 @@ async function isWithheldRuleText(
     return true;
   if (!withheldVersions.has(ruleId)) return false;
 
-  // The first version's ID reveals nothing. The hub stores nothing under an ID that is taken, but it does report whether
-  // the text is the same. A placeholder stands for text that can't be compared, so it blocks any text.
+  // The first version's ID isn't derived from its text, so ask the hub by publishing under that ID. The hub stores
+  // nothing under a taken ID, and answers `id_conflict` only if the text differs. If it has only a placeholder, the
+  // text can't be compared, so any text is blocked.
   const placeholder = createPlaceholder(ruleId, 'convention');
   for (const probe of [placeholder, { ...placeholder, content }]) {
     const [result] = await session.publish([probe]);
@@ -86,6 +87,7 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
   const editedRules = items.filter((item) => item.hasUnsharedEdit && !unmergedRules.includes(item));
   const editedRuleIds = new Set(isRepository ? [] : editedRules.map(({ id }) => id));
 
+  // Whether this checkout may replace the hub's newest version of a rule.
   const mayOverride = (ruleId: string, newestVersion: StoredEntry | undefined): boolean => {
     if (isRepository) return !isOutdated;
     if (newestVersion === undefined || editedRuleIds.has(ruleId)) return true;

@@ -44,6 +44,7 @@ function wasSharedWithOtherText(
 
   const ownLines = new Set(entry.content.split('\n'));
   const legacyLines = removeReferenceTitles(entry.legacyContent).split('\n');
+  // Lines with only dashes and spaces are separators, and don't count.
   return legacyLines.some((line) => !/^[-\s]*$/.test(line) && !ownLines.has(line));
 }
 

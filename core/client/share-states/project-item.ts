@@ -70,7 +70,10 @@ export const isQueuedFromElsewhere = ({ newerVersion }: ProjectItem): boolean =>
 export const isLeftToMirror = ({ isMirrored, state }: Pick<ProjectItem, 'isMirrored' | 'state'>): boolean =>
   isMirrored === true && (state === 'local' || state === 'edited' || state === 'retracted');
 
-/** Whether the user has to act on an item's state. A draft needs nothing, and `ctx review` lists colleagues' unmerged work. */
+/**
+ * Whether the user has to act on an item's state. A draft needs nothing, and `ctx review` lists colleagues' unmerged
+ * work.
+ */
 export function isOwnBusiness({ state, draft, newerVersion, isColleagues }: ProjectItem): boolean {
   if (state === 'unmerged') return draft === undefined && isColleagues !== true;
   if (newerVersion?.revertedTo !== undefined) return true;

@@ -49,10 +49,13 @@ export const isCorrectedAfterRetraction = (item: ProjectItem): boolean =>
 export const isNewAndCurrent = ({ type, content, versions }: ProjectItem): boolean =>
   versions.length === 0 && content !== undefined && getDeclaredStage({ type, content }) !== 'obsolete';
 
-/** Finds the unshared entry at the end of an entry's replacements. */
+/**
+ * Follows an entry's "superseded by" links through unshared entries, and returns the first one that is current. The
+ * entry's retirement must wait until that one is shared.
+ */
 function findAwaitedId(item: ProjectItem, itemsById: ReadonlyMap<string, ProjectItem>): string | undefined {
   const successors = new Set([item]);
-  // The set grows during this loop, and ends a cycle.
+  // Iterating over a set also visits what is added to it. A repeated entry isn't added, which ends a cycle.
   for (const { content = '' } of successors) {
     const { id = '' } =
       findUntitledReferences(content).find((reference) => isSupersededBy(content, [reference.id])) ?? {};
@@ -87,7 +90,7 @@ async function findNewSuccessorRecords(
 }
 
 /**
- * Adds what only the files show.
+ * Adds what only the files show to each state, such as its location and what blocks it.
  * @param states the state of each of the entries, in order, and then of missing ones
  */
 function addFileFacts(

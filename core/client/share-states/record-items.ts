@@ -37,7 +37,7 @@ export type RecordFacts = ItemFacts &
  * from Git, so they differ between clones, and change with the first commit.
  */
 export function toSharedForm(record: DecisionRecord, getId: RecordItems['getId'], shared: readonly string[]): string {
-  const getEssence = (text: string): string => {
+  const getComparableText = (text: string): string => {
     const { title, path: file, document = '' } = parseRecordContent(text) ?? {};
     return [
       title,
@@ -50,10 +50,11 @@ export function toSharedForm(record: DecisionRecord, getId: RecordItems['getId']
 
   const contents = listRecordContents(record, getId);
   const isSame = (text: string): boolean =>
-    contents.some((own) => text === own || getEssence(text) === getEssence(own));
+    contents.some((own) => text === own || getComparableText(text) === getComparableText(own));
   return shared.findLast(isSame) ?? contents[0];
 }
 
+/** Lists the project's shared decisions, each with its versions and the path and title that readers see. */
 async function listChains(folder: HubFolder, index: VersionIndex): Promise<SharedChain[]> {
   const chains = [...new Set(index.values())].filter(([first]) => first?.type === 'decision');
   const texts = await SharedTexts.load(folder, chains.flat());
@@ -131,7 +132,10 @@ export class RecordItems {
     return this.findRetractedContent(record, versions) ?? toSharedForm(record, this.getId, contents);
   }
 
-  /** Retracted text must still be recognized after its first commit has given it an author and a date. */
+  /**
+   * Returns the record's text in the form in which it was retracted, if it was. Its first commit may since have given
+   * it an author and a date, so this also tries the text without those.
+   */
   private findRetractedContent(record: DecisionRecord, versions: readonly EntryVersion[]): string | undefined {
     if (!versions.some(({ redacted }) => redacted)) return undefined;
 

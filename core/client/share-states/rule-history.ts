@@ -43,13 +43,13 @@ const toPathspecs = (folders: readonly string[]): string[] => folders.map((folde
 const listChanges = ({ root, folders }: RuleHistoryQuery, refs: readonly string[]): Promise<FileChange[]> =>
   listFileChanges(root, refs, toPathspecs(folders), MAX_COMMITS);
 
-/** For a clone that has only the files that were checked out at some time. */
+/** Like `listChanges`, but skips the file contents that a partial clone hasn't downloaded. */
 async function listPresentChanges(query: RuleHistoryQuery, refs: readonly string[]): Promise<FileChange[]> {
   const missingBlobs = await listMissingBlobs(query.root, refs, toPathspecs(query.folders));
   return (await listChanges(query, refs)).filter(([blob]) => !missingBlobs.has(blob));
 }
 
-/** Lists only the files of the last commit, which is all that a clone without old folders can do. */
+/** Lists the rule files of the last commit. This is the fallback for a partial clone that lacks older trees. */
 async function listTipFiles({ root, folders }: RuleHistoryQuery): Promise<FileChange[]> {
   const files = await listCommittedFiles(root, 'HEAD', folders);
   return files.filter(({ isRegular }) => isRegular).map(({ blob, file }) => [blob, file, 'HEAD']);

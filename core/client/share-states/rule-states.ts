@@ -1,4 +1,6 @@
-/** Determines the share state of a project's rules, by comparing its rule files with the versions that followers get. */
+/**
+ * Determines the share state of a project's rules, by comparing its rule files with the versions that followers get.
+ */
 
 import { sha256Hex } from '../../machine/files/sha256';
 import { listStashCommits } from '../../machine/git/revisions';
@@ -25,13 +27,16 @@ import { containsReformatted, isFromOwnFile, listThroughUndoneVersion } from './
 const dropRepeatedVersions = (chain: readonly EntryVersion[]): EntryVersion[] =>
   chain.filter(({ sha256 }, index) => sha256 !== chain[index - 1]?.sha256);
 
-/** The settings stay as they are, because every character of a pattern matters. */
+/** Normalizes the formatting of a rule's prose. Its settings are kept, because every character of a pattern matters. */
 function removeRuleFormatting(content: string): string {
   const text = getPreviewText('rule', content);
   return removeFormatting(text) + content.slice(text.length);
 }
 
-/** @param ruleIds the rules whose history may be needed */
+/**
+ * Provides the Git and file lookups that `StateResolver` needs for rules.
+ * @param ruleIds the rules whose history may be needed
+ */
 function createComparer(folder: HubFolder, rules: RuleVersions, ruleIds: ReadonlySet<string>): ItemComparer {
   const { root, folders, localRules, chains } = rules;
   const histories = new Map<string, ReturnType<typeof readRuleHistory>>();
@@ -55,6 +60,8 @@ function createComparer(folder: HubFolder, rules: RuleVersions, ruleIds: Readonl
       const isEdit = content !== undefined && !isOlderVersion;
       const newest = versions.at(-1);
       const branchCommits = await listCommits(id, ['HEAD']);
+
+      // Without Git history, trust a version that this folder sent, and any text that isn't an older version.
       if (branchCommits === undefined) return newest?.entry !== undefined || isEdit;
       if (containsNewestVersion(branchCommits, dropRepeatedVersions(versions))) return true;
 
@@ -71,6 +78,7 @@ function createComparer(folder: HubFolder, rules: RuleVersions, ruleIds: Readonl
       if (mayLackEdit && !containsNewestVersion(branchCommits, dropRepeatedVersions(earlierVersions))) return false;
 
       if (isOlderVersion) {
+        // Going back to an older text must not undo a teammate's version that this branch never had.
         const hasLocalText = (version: EntryVersion): boolean =>
           removeRuleFormatting(sharedTexts.getContent(version) ?? '') === removeRuleFormatting(content ?? '');
         const undoneChain = listThroughUndoneVersion(versions, hasLocalText);
@@ -102,7 +110,7 @@ function createComparer(folder: HubFolder, rules: RuleVersions, ruleIds: Readonl
   };
 }
 
-/** Only the rules that a user may be about to change are worth reading again. */
+/** Adds the rule's file and text. An unchanged rule is skipped, because that takes another read of the file. */
 function addLocation(item: ProjectItem, { root, localRules }: RuleVersions): ProjectItem {
   const file = item.state === 'shared' ? undefined : localRules.get(item.id)?.rule.file;
   return file === undefined ? item : { ...item, location: locateRule(root, file) };
@@ -130,7 +138,10 @@ function parseSharedRule(content: string): Rule | undefined {
   return ruleEntry && parseRuleFile(ruleEntry.text, { file: '', name: ruleEntry.name }).rule;
 }
 
-/** Unlike the deletion of an entry, that of a rule counts as an edit, because followers must stop applying the rule. */
+/**
+ * Returns the state of each rule. Unlike the deletion of an entry, that of a rule counts as an edit, because followers
+ * must stop applying the rule.
+ */
 export async function readRuleStates(
   folder: HubFolder,
   knownRules?: RuleVersions,
@@ -144,6 +155,7 @@ export async function readRuleStates(
   for (const item of items) states.set(item.id, await resolver.resolve(item));
   await resolver.close();
 
+  // Adjust the states of the rules that no file has.
   for (const item of [...states.values()].filter(({ content }) => content === undefined)) {
     const { id, state, versions, hasUnsharedEdit } = item;
     const [sharedText] = versions.slice(-1).map((version) => resolver.texts.getContent(version));

@@ -61,7 +61,10 @@ export class SharedTexts {
     return versions.slice(0, texts.findLastIndex((text) => !ends.has(text)) + 1);
   }
 
-  /** If the newest version only makes an earlier draft count, returns that draft's index. Later drafts stay open. */
+  /**
+   * A merged draft is promoted by sharing its text again as a regular version. If the newest version is such a
+   * promotion, this returns the index of its draft. Any drafts after that one stay open.
+   */
   findCountedDraft(versions: readonly EntryVersion[]): number | undefined {
     const newest = versions.at(-1);
     if (newest === undefined || this.getDraft(newest) !== undefined) return undefined;

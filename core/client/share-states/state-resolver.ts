@@ -101,10 +101,13 @@ export class StateResolver {
 
   /** Returns the state of an item for which {@link isUnchanged} is true. */
   resolveUnchanged(item: ItemFacts): ProjectItem {
-    return this.toItemState(item, IDENTICAL, 0);
+    return this.toItemState(item, IDENTICAL);
   }
 
-  /** A checkout isn't behind a draft that has expired or was withdrawn, unless that was merged after all. */
+  /**
+   * Returns an item's state. If the item lacks only drafts that expired or were withdrawn without being merged, it is
+   * compared again without them.
+   */
   async resolve(facts: ItemFacts): Promise<ProjectItem> {
     const { content } = facts;
     const item =
@@ -123,7 +126,7 @@ export class StateResolver {
   }
 
   private resolveWithheld(item: ItemFacts): ProjectItem {
-    return this.toItemState(item, IDENTICAL, 0, true);
+    return this.toItemState(item, IDENTICAL, { isWithheld: true });
   }
 
   private async compare(item: ItemFacts, cacheKey = item.id): Promise<ProjectItem> {
@@ -137,7 +140,7 @@ export class StateResolver {
       return this.resolveWithheld(item);
     if (this.isMirrored) {
       if (isRetractedText) return this.resolveWithheld(item);
-      return this.toItemState(item, this.compareWithMirror(item), 0);
+      return this.toItemState(item, this.compareWithMirror(item));
     }
 
     const sharedAtMs = Date.parse(this.texts.get(newest)?.received_at ?? '');
@@ -157,14 +160,14 @@ export class StateResolver {
       evidence = { match: 'none', isBasedOnNewest: true };
 
     const isUnmerged = evidence.location !== undefined && evidence.location !== 'default branch';
-    if (!isUnmerged || !mayBeOverdue) return this.toItemState(item, evidence, 0);
+    if (!isUnmerged || !mayBeOverdue) return this.toItemState(item, evidence);
 
     // Neither of these can be cached, because they change while all refs stay the same.
     if (evidence.location === 'nowhere' && (await this.locator.isInOtherWorktree(item)))
       evidence = { ...evidence, location: 'elsewhere' };
     const isRecent = Date.now() - sharedAtMs < MERGE_WAIT_MS;
     const waitedMs = isRecent ? 0 : (await this.locator.readCheckTime()) - sharedAtMs;
-    return this.toItemState(item, evidence, waitedMs);
+    return this.toItemState(item, evidence, { waitedMs });
   }
 
   /** Saves what Git has shown, for the next query. */
@@ -194,6 +197,10 @@ export class StateResolver {
     };
   }
 
+  /**
+   * Asks Git how the item's text relates to its versions: which one it matches, whether it is based on the newest, and
+   * where the newest has been committed.
+   */
   private async gatherEvidence(item: ItemFacts, mayBeOverdue: boolean): Promise<Evidence> {
     const { content, versions } = item;
     if (content === undefined) {
@@ -219,11 +226,12 @@ export class StateResolver {
       (await this.comparer.isBasedOnNewest(item, isOlderVersion)) ||
       (mayBeReviewed && (await this.locator.isReviewed({ ...item, content })));
 
-    // A stacked branch's draft is still shared after the draft below it has started to count.
+    // With stacked branches, promoting the lower draft makes it the newest version. The upper draft's text is still
+    // shared, and isn't an edit.
     const draftIndex = isBasedOnNewest ? this.texts.findCountedDraft(versions) : undefined;
     if (draftIndex !== undefined && versions.slice(draftIndex + 1).some(isMatch)) return IDENTICAL;
 
-    // The after-merge job's warning is never committed, so no pull can bring it.
+    // Ignore the "not confirmed" warning that the CI job adds. It is never committed, so no pull can bring it.
     const [newestText = ''] = versions.slice(-1).map((version) => this.texts.getContent(version));
     const mayBeMerged = (isOlderVersion || !isBasedOnNewest) && removeStaleWarning(newestText) !== content;
     const location = mayBeMerged ? await this.locator.locateEdit(item) : undefined;
@@ -233,7 +241,10 @@ export class StateResolver {
     return isReverted ? { ...evidence, revertedTo: 'earlier' } : evidence;
   }
 
-  /** Of a first version that was retracted before this folder received it, only Git has the text. */
+  /**
+   * Whether the file's text is probably a first version that was retracted before this folder received it. The ledger
+   * has no hash of such a version, so Git's history has to tell.
+   */
   private async isUnseenFirstVersion(item: ItemFacts & { readonly content: string }): Promise<boolean> {
     const [first] = item.versions;
     if (first === undefined) return false;
@@ -253,8 +264,8 @@ export class StateResolver {
   }
 
   /**
-   * An edit only has to be based on the last version that counts, so no draft can block it. If no version has ever
-   * counted, that applies only on the default branch.
+   * Whether the file's text may be shared over the newest version, because that is only a draft. An edit only has to be
+   * based on the last version that counts. If all versions are drafts, this applies only on the default branch.
    */
   private async replacesDraft(item: ItemFacts, evidence: Evidence, inputs: readonly unknown[]): Promise<boolean> {
     const { match, isBasedOnNewest, location } = evidence;
@@ -278,7 +289,10 @@ export class StateResolver {
     return (await this.cache.get(`${item.id} without drafts`, inputs, compare)).isBasedOnNewest;
   }
 
-  /** A file that is behind the version that counts needs that version, and not a later draft. */
+  /**
+   * Returns the version that an outdated file is missing. That is the newest one, unless the file also lacks the last
+   * version that counts, which matters more than the drafts after it.
+   */
   private findNewerVersion(item: ItemFacts, { match }: Evidence): EntryVersion | undefined {
     const { versions, content = '' } = item;
     const finalCount = this.texts.dropLastDrafts(versions).length;
@@ -306,7 +320,7 @@ export class StateResolver {
     return item.versions.some((version) => version.sha256 === sha256) && !wasRetracted(item.versions, sha256);
   }
 
-  private toItemState(item: ItemFacts, evidence: Evidence, waitedMs: number, isWithheld = false): ProjectItem {
+  private toItemState(item: ItemFacts, evidence: Evidence, { waitedMs = 0, isWithheld = false } = {}): ProjectItem {
     const { id, content, versions } = item;
     const newest = versions.at(-1);
     const rejection = this.rejections.findLast(

@@ -45,7 +45,7 @@ async function readOvershared(
 
 type LeftOutById = readonly (readonly [id: string, leftOut: LeftOutText])[];
 
-/** Finding such text takes a parse of the whole file, and it may stay there for months. */
+/** Caches the left-out text, because finding it takes a parse of the whole file, and it may stay there for months. */
 const leftOutPart = new IndexPart<{ readonly key: string; readonly leftOutById: LeftOutById }>('left-out');
 
 async function parseLeftOutText(files: readonly IndexedFile[], project: string, versions: VersionIndex) {
@@ -73,7 +73,8 @@ async function readLeftOutText(
   const files = index.files.filter(({ warning }) => warning !== undefined);
   const known = leftOutPart.read(folder.project, folder.env);
   if (files.length === 0) {
-    // The user may have deleted a section because it was private.
+    // Clear the cached copy, because the user may have deleted a section that was private. An empty key marks a cache
+    // that is already clear.
     if (known !== undefined && known.key !== '')
       await leftOutPart.write(folder.project, folder.env, { key: '', leftOutById: [] });
     return [];
@@ -92,7 +93,9 @@ async function readLeftOutText(
   return leftOutById;
 }
 
-/** Like `readVersions`, but it needn't read an unchanged ledger. The versions of a settled entry may lack their text. */
+/**
+ * Like `readVersions`, but it needn't read an unchanged ledger. The versions of a settled entry may lack their text.
+ */
 export async function readIndexedVersions(folder: HubFolder, project: string): Promise<VersionIndex> {
   return (await LocalIndex.load(folder.project, project, folder.env)).versions ?? readVersions(folder);
 }

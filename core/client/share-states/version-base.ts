@@ -64,7 +64,10 @@ export async function isRestoredAfter(
 /** Strips the "not confirmed" field. A CI job adds this field without committing it, so it isn't on any branch. */
 export const removeStaleWarning = (text: string): string => removeField(text, 'not confirmed');
 
-/** Whether this folder shared the version from its file. A version that it kept, repeated or promoted may be a teammate's text. */
+/**
+ * Whether this folder shared the version from its own file. A version that it only kept, repeated or promoted doesn't
+ * qualify, because that may be a teammate's text.
+ */
 export const isFromOwnFile = ({ entry }: EntryVersion): boolean =>
   entry !== undefined && entry.meta?.via !== VIA_NO_FILE && !isMergeTool(entry.meta?.tool);
 
@@ -119,7 +122,9 @@ interface Comparison {
   readonly isOlderVersion: boolean;
 }
 
-/** Lists the texts from which the newest version may have been written. A version that this branch has had is preferred. */
+/**
+ * Lists the texts from which the newest version may have been written. A version that this branch has had is preferred.
+ */
 function listBaseTexts(
   earlierVersions: readonly EntryVersion[],
   commits: readonly CommittedText[],
@@ -177,7 +182,13 @@ export class VersionHistory {
   }
 
   /**
-   * Determines which version the local text is based on.
+   * Determines which version the local text is based on. It is the newest if:
+   *
+   * 1. a commit on this branch has that version, apart from formatting;
+   * 2. the local text includes the change that the version made; or
+   * 3. this folder shared the version, and the user hasn't since switched branches or stashed the file.
+   *
+   * Withdrawals, promoted drafts, imported copies and deletions are special cases, which are handled along the way.
    * @param originalText the original text, if ctx made the edit
    */
   async findBase(localText: LocalText, chain: readonly EntryVersion[], originalText?: string): Promise<VersionBase> {
@@ -190,7 +201,7 @@ export class VersionHistory {
 
     const sharedTexts = await this.loadTexts(chain);
     if (isWithdrawal(sharedTexts.get(newestVersion))) return this.findBase(localText, chain.slice(0, -1), originalText);
-    // Making a draft count doesn't revert the drafts that a stacked branch has written on top of it.
+    // If the newest version only promotes a draft, it is enough that this branch has had that draft.
     const draftIndex = sharedTexts.findCountedDraft(chain);
     if (draftIndex !== undefined && containsNewestVersion(commits, chain.slice(0, draftIndex + 1))) return 'newest';
 
@@ -201,7 +212,7 @@ export class VersionHistory {
       if (await isCopyBasedOnNewest(this.folder.project, localText, chain, sharedTexts)) return 'newest';
     }
 
-    // No commit has the text of a deletion.
+    // A deletion's text is never committed, so check whether this branch has restored the entry since.
     const wasDeleted = !isFromOwnFile(newestVersion) && isRemoval(sharedTexts.getContent(newestVersion));
     if (wasDeleted && (await isRestoredAfter(this.folder, localText, newestVersion, 'HEAD'))) return 'newest';
     // Retiring a deleted entry repeats the newest shared text, even if this folder's files never had it.
@@ -227,7 +238,8 @@ export class VersionHistory {
     const branch = await this.readHistory(localText.type);
     if (isFromOwnFile(newestVersion))
       return branch === undefined ? 'newest' : this.findBaseAfterOwnVersion(localText, chain, comparison);
-    // Without Git, the same ID shows that the text came from the first version, unless that ID is derived from a heading.
+    // Without Git, the same ID shows that the text came from the first version, unless that ID is derived from a
+    // heading.
     const isCopyOfNewest = branch === undefined && newestVersion.id === localText.id && !isDerivedId(localText.id);
     return isCopyOfNewest && !isOlderVersion ? 'newest' : 'older';
   }
@@ -324,7 +336,7 @@ export class VersionHistory {
     return parseRecordContent(contents.at(-1) ?? '') === undefined ? [] : contents;
   }
 
-  /** The ledger has the versions that this folder sent, so most entries need no look at the cache. */
+  /** Loads the texts that other folders sent. The ledger has this folder's own, so most entries need no cache read. */
   private loadTexts(chain: readonly EntryVersion[]): Promise<SharedTexts> {
     return SharedTexts.load(
       this.folder,

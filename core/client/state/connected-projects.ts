@@ -28,6 +28,7 @@ type StoredProject = Omit<ConnectedProject, 'connection'> & { readonly connectio
 export const listBackupDirs = (env: Env): readonly string[] =>
   listDirectory(ctxHome(env, 'projects')).map((name) => ctxHome(env, 'projects', name));
 
+/** Reads the project path (`place`) from a backup's first line, without verifying it. */
 async function readStoredPlace(file: string): Promise<unknown> {
   const [record] = fs.existsSync(file) ? await readValues(file) : [];
   return ((record ?? {}) as { readonly place?: unknown }).place;
@@ -59,6 +60,7 @@ export async function listConnectedProjects(env: Env): Promise<readonly Connecte
     if (project !== undefined) projects.push(project);
   }
 
+  // A worktree without a connection of its own uses that of its main checkout.
   const findLentConnection = (link: WorktreeLink | undefined): Connection | undefined => {
     const lenders = projects.filter(({ connection }) => link && connection && isSameTarget(link, connection));
     // The main checkout may have been moved since.

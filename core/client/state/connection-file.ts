@@ -68,6 +68,7 @@ export interface Connection extends Subscription {
 }
 
 interface ConnectionRecord {
+  /** The real path of the project when the connection was saved. */
   readonly place: string;
   readonly connection: Connection;
 }
@@ -93,13 +94,16 @@ async function restoreAndReadConnection(folder: HubFolder): Promise<Connection |
   return readFolderConnection(folder);
 }
 
-/** The token isn't copied, so the worktree follows when its main checkout registers again or disconnects. */
+/**
+ * Returns the main checkout's connection for a linked worktree. The token isn't copied, so the worktree follows when
+ * its main checkout registers again or disconnects.
+ */
 async function borrowConnection(folder: HubFolder): Promise<Connection | undefined> {
   const mainFolder = fs.existsSync(folder.project.contextDir) ? findMainFolder(folder) : undefined;
   const connection = mainFolder && (await restoreAndReadConnection(mainFolder));
   if (mainFolder === undefined || connection === undefined) return undefined;
   // Reading has to work in a read-only sandbox too. A command that writes reports the same error itself.
-  await linkWorktree(folder, mainFolder, connection, true).catch(onHubError(() => undefined));
+  await linkWorktree(folder, mainFolder, connection, { isBorrowing: true }).catch(onHubError(() => undefined));
   return { ...connection, borrowed: { by: folder.realRoot, from: mainFolder.realRoot } };
 }
 
@@ -263,14 +267,14 @@ export async function writeConnection(paths: ProjectPaths, env: Env, connection:
   const { realRoot, signer } = folder;
   await createHubFolder(folder);
   const mainFolder = findMainFolder(folder);
-  if (mainFolder !== undefined) await linkWorktree(folder, mainFolder, connection, false);
+  if (mainFolder !== undefined) await linkWorktree(folder, mainFolder, connection, { isBorrowing: false });
   const move = await getMoveStamp(env, connection);
   const record: ConnectionRecord = {
     place: realRoot,
     connection: { ...connection, borrowed: undefined, token: signer.encrypt(connection.token), move },
   };
   // No lock is needed, because the last writer wins.
-  await folder.connection.replace([record], false);
+  await folder.connection.replace([record], { isLockHeld: false });
   backUpFolderFiles(folder);
 }
 

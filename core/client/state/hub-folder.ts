@@ -45,7 +45,10 @@ export function buildHubFolder(project: ProjectPaths, env: Env, key: Uint8Array,
     realRoot,
     signer,
     dir,
-    /** A command replaces this with one that remembers. A sync client keeps its folder for days. */
+    /**
+     * Runs Git queries. A command replaces this with a version that caches the answers. A sync client doesn't, because
+     * it keeps its folder for days.
+     */
     askGit: askAfresh,
     connection: createSignedFile(CONNECTION_FILE),
     /** See `worktree-link.ts`. */

@@ -1,6 +1,6 @@
 /**
- * Remembers where a hub went after `ctx join <new-address>`. A move is applied whenever a connection is read, so it also
- * reaches projects that were on an unmounted disk at the time.
+ * Remembers where a hub went after `ctx join <new-address>`. A move is applied whenever a connection is read, so it
+ * also reaches projects that were on an unmounted disk at the time.
  */
 
 import { HubError } from '../../base/errors';

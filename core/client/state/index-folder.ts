@@ -14,7 +14,7 @@ declare const CTX_VERSION: string;
 
 /** Increase this number when the layout, the parser, the statuses or the terms change within a release. */
 const FORMAT = 11;
-/** The index of a project that was deleted still has its text, so an index that isn't rewritten expires. */
+/** An index that isn't rewritten for this long is deleted, because that of a deleted project would keep its text. */
 const MAX_AGE_MS = 30 * DAY_MS;
 
 const getIndexDir = (env: Env): string => ctxHome(env, 'index');
@@ -31,14 +31,14 @@ function removeExpiredFiles(dir: string): void {
     if (Date.now() - fs.statSync(file).mtimeMs > MAX_AGE_MS) fs.rmSync(file);
 }
 
-/** sudo can keep $HOME, and root's files would be in that user's way. */
+/** Whether this user owns a folder. sudo can keep $HOME, and root's files would then be in its owner's way. */
 function isOwnFolder(dir: string): boolean {
   const { uid } = fs.statSync(dir);
   return uid === (process.getuid?.() ?? uid);
 }
 
 /**
- * Never fails.
+ * Writes a file in the index folder, and deletes expired ones. Never fails.
  * @param createsHome whether to save the file even if this user has no ctx folder yet
  */
 export async function saveInIndexFolder(

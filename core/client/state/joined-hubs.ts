@@ -46,6 +46,7 @@ const isSignInState = objectOf<SignInState>({
 });
 
 export interface KnownHub {
+  /** The ID of the invitation's token. Empty if the hub was joined with a token or by signing in. */
   readonly invitation: string;
   /**
    * The hub's ID, which is absent until the hub responds. While the ID is absent, a retry repeats the same join

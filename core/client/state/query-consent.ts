@@ -45,7 +45,9 @@ export async function saveConsent(
   await writeFileAtomic(file, `${JSON.stringify({ format: 1, allowed })}\n`, { mode: PRIVATE_FILE_MODE });
 }
 
-/** Use this for a hub on this machine, so that the user is asked if the hub ever moves to another. */
+/**
+ * Deletes the answer. Use this for a hub on this machine, so that the user is asked if the hub ever moves to another.
+ */
 export const forgetConsent = (env: Env, connection: Connection, purpose: QueryPurpose): Promise<void> =>
   fsp.rm(getConsentPath(env, connection, purpose), { force: true });
 

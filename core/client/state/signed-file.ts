@@ -39,7 +39,10 @@ export class SignedFile {
     return parseCached(`${this.signer.id} ${this.file}`, bytes, (previous) => this.verifyLines(bytes, previous));
   }
 
-  /** Sending and syncing read a file after each batch that they append, so this verifies only the new lines. */
+  /**
+   * Verifies the lines that were appended since the last read, or all of them if the file was rewritten. Sending and
+   * syncing read a file after each batch that they append.
+   */
   private verifyLines(bytes: Buffer, previous: ParsedBytes<SignedLines> | undefined): SignedLines {
     const knownBytes = previous?.bytes.subarray(0, previous.bytes.lastIndexOf('\n') + 1) ?? Buffer.alloc(0);
     const known = knownBytes.equals(bytes.subarray(0, knownBytes.length)) ? previous?.value : undefined;
@@ -58,7 +61,7 @@ export class SignedFile {
     return appendLines(this.file, this.signLines(values));
   }
 
-  replace(values: readonly object[], isLockHeld = true): Promise<void> {
+  replace(values: readonly object[], { isLockHeld = true } = {}): Promise<void> {
     const lines = this.signLines(values).map((line) => `${line}\n`);
     return writeFileAtomic(this.file, lines.join(''), {
       mode: PRIVATE_FILE_MODE,

@@ -26,6 +26,7 @@ interface Target {
 }
 
 export interface WorktreeLink extends Target {
+  /** The real path of the project in the worktree. */
   readonly place: string;
   /** The real path of the project in the main checkout. */
   readonly main: string;
@@ -34,7 +35,9 @@ export interface WorktreeLink extends Target {
 export const isSameTarget = (a: Target, b: Target): boolean =>
   a.hub_id === b.hub_id && a.trust === b.trust && a.project === b.project;
 
-/** In a bare repository, the worktree that was connected first serves as the main checkout. */
+/**
+ * Finds the worktree that serves as the main checkout in a bare repository, which is the one that was connected first.
+ */
 function findFirstConnected(folder: HubFolder): HubFolder | undefined {
   const has = (candidate: HubFolder, name: 'connection' | 'worktreeLink'): boolean =>
     fs.existsSync(candidate[name].file) || fs.existsSync(getBackupPath(candidate, candidate[name]));
@@ -88,16 +91,17 @@ export async function linkWorktree(
   folder: HubFolder,
   mainFolder: HubFolder,
   { hub_id, trust, project }: Target,
-  isBorrowing: boolean,
+  { isBorrowing }: { readonly isBorrowing: boolean },
 ): Promise<void> {
   const link: WorktreeLink = { place: folder.realRoot, main: mainFolder.realRoot, hub_id, trust, project };
   if (JSON.stringify(await readWorktreeLink(folder)) === JSON.stringify(link)) return;
   // This also restores the record and the ledger after `git clean`.
   await createHubFolder(folder);
+
   const oldLink = await readWorktreeLink(folder);
   const wasBorrowing = oldLink !== undefined && !fs.existsSync(folder.connection.file);
   if (wasBorrowing && (oldLink.hub_id !== hub_id || oldLink.project !== project)) archiveLedger(folder, oldLink);
   if (isBorrowing && !fs.existsSync(folder.ledger.file)) await seedLedger(folder, mainFolder);
-  await folder.worktreeLink.replace([link], false);
+  await folder.worktreeLink.replace([link], { isLockHeld: false });
   backUpFolderFiles(folder);
 }

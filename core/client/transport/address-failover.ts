@@ -14,14 +14,18 @@ export const listAddresses = ({ hub_addr, peers = [] }: Pick<Connection, 'hub_ad
   ...new Set([hub_addr, ...peers]),
 ];
 
-export const filterUsableAddresses = (addresses: readonly string[]): readonly string[] =>
-  addresses.flatMap((text) => {
+/** Normalizes addresses, and drops those that can't be parsed. */
+export function filterUsableAddresses(addresses: readonly string[]): readonly string[] {
+  const usableAddresses: string[] = [];
+  for (const text of addresses) {
     try {
-      return [parseHubAddress(text).text];
+      usableAddresses.push(parseHubAddress(text).text);
     } catch (error) {
-      return onHubError(() => [])(error);
+      if (!(error instanceof HubError)) throw error;
     }
-  });
+  }
+  return usableAddresses;
+}
 
 /**
  * The time within which connection attempts to all addresses are started. The time is short so that a node without a
@@ -29,9 +33,11 @@ export const filterUsableAddresses = (addresses: readonly string[]): readonly st
  */
 const ATTEMPT_WINDOW_MS = 1_000;
 
-/** How long a client that has reached a node without a leader looks for a better one before it settles for that node. */
+/**
+ * How long a client that has reached a node without a leader looks for a better one before it settles for that node.
+ */
 const LEADER_SEARCH_MS = 750;
-/** On a slow network or machine, it looks this many times as long as that node took, or it would never find another. */
+/** On a slow network or machine, the search lasts this many times as long as the first node took to respond. */
 const LEADER_SEARCH_FACTOR = 3;
 
 type Credentials = Pick<Connection, 'token' | 'trust' | 'move'> & { readonly hub_id?: string };
@@ -150,7 +156,8 @@ export async function openFirstReachable(
   };
 
   const elapsedMs = performance.now() - startMs;
-  // Time spent on silent addresses says nothing about the network, and the node needs the rest to report its state.
+  // Only the first address shows how fast the network is. The time to reach a later one includes waiting for silent
+  // addresses.
   const responseMs = session.address === addresses[0] ? elapsedMs : 0;
   const searchMs = Math.max(LEADER_SEARCH_MS, LEADER_SEARCH_FACTOR * responseMs);
   const betterSession = await openNodeWithLeader(

@@ -109,6 +109,7 @@ export async function dialHub(options: DialOptions): Promise<net.Socket> {
       throw createConnectError(address.text, 'tls', describeSocketError(error), error);
     });
   };
+
   onStep?.(net.isIP(address.host) === 0 ? 'dns' : 'tcp');
   try {
     const proxy = findProxy(address, process.env);

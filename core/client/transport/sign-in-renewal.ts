@@ -39,12 +39,18 @@ async function findMachineHub(env: Env, { hub_id, trust, client }: Machine): Pro
   );
 }
 
-/** Schedules the next renewal early, so that most of the remaining time is left to ride out an outage. */
+/**
+ * Schedules the next renewal after a quarter of the sign-in's lifetime, or a day at most, so that most of the time is
+ * left to ride out an outage.
+ */
 export function scheduleRenewal({ expires_at, time }: SignedInMachine): Pick<SignInState, 'expires_at' | 'renew_at'> {
   return { expires_at, renew_at: Date.now() + Math.min(DAY_MS, (Date.parse(expires_at) - Date.parse(time)) / 4) };
 }
 
-/** Providers rotate refresh tokens, and may end the sign-in if they see one twice. */
+/**
+ * Lets only one process renew at a time. Providers rotate refresh tokens, and may end the sign-in if they see one
+ * twice.
+ */
 export function withRenewalLock<T>(env: Env, timeoutMs: number, work: () => Promise<T>): Promise<T> {
   return withLock(`${joinedHubsPath(env)}.renewal.lock`, { resourceName: 'renewing your sign-in', timeoutMs }, work);
 }
@@ -87,17 +93,19 @@ async function refreshSignIn(
  * Renews the sign-in if that is due. A failure is saved for warnings, and for the error at the time of expiry.
  * @param hasExpired whether the hub has said that the sign-in expired
  */
-async function renewIfDue(env: Env, machine: Machine, hasExpired: boolean): Promise<void> {
+async function renewIfDue(env: Env, machine: Machine, { hasExpired = false } = {}): Promise<void> {
   const isDue = (state: SignInState | undefined): state is SignInState =>
     state?.refresh_token !== undefined && (hasExpired || state.renew_at <= Date.now());
   const stateBeforeLock = (await findMachineHub(env, machine))?.sign_in;
   if (!isDue(stateBeforeLock)) return;
+
   await withRenewalLock(env, hasExpired ? LOCK_TIMEOUT_MS : 0, async () => {
     const hub = await findMachineHub(env, machine);
     const state = hub?.sign_in;
     if (hub === undefined || !isDue(state) || (state.retry_at ?? 0) > Date.now()) return;
     // Another process has renewed it in the meantime.
     if (state.expires_at !== stateBeforeLock.expires_at) return;
+
     const saveState = (change: Partial<SignInState>): Promise<void> =>
       updateKnownHubs(env, (hubs) =>
         hubs.map((knownHub) =>
@@ -106,6 +114,7 @@ async function renewIfDue(env: Env, machine: Machine, hasExpired: boolean): Prom
             : knownHub,
         ),
       );
+
     await saveState({ retry_at: Date.now() + RETRY_DELAY_MS });
     await refreshSignIn(hub, state, saveState).catch(onHubError(({ problem }) => saveState({ problem })));
   });
@@ -139,7 +148,7 @@ export async function openWithRenewal(
   open: () => Promise<HubSession>,
 ): Promise<HubSession> {
   const renewAndReopen = async (expiredError: HubError): Promise<HubSession> => {
-    const renewal = renewIfDue(env, machine, true);
+    const renewal = renewIfDue(env, machine, { hasExpired: true });
     await (signal === undefined ? renewal : raceAbort(signal, renewal)).catch((error: unknown) => {
       throw signal?.aborted === true ? expiredError : error;
     });
@@ -154,7 +163,7 @@ export async function openWithRenewal(
 
   let lastMessage: string | undefined;
   const renewAndWarn = async (): Promise<void> => {
-    await renewIfDue(env, machine, false).catch(onHubError(() => undefined));
+    await renewIfDue(env, machine).catch(onHubError(() => undefined));
     const failure = onRenewalFailed && (await findRenewalFailure(env, machine));
     if (failure !== undefined && failure.message !== lastMessage) onRenewalFailed?.(failure);
     lastMessage = failure?.message;

@@ -48,6 +48,7 @@ function parseResponse<T>(address: string, trust: Trust, { status, body }: HttpR
       'unsupported_version',
       `The hub at ${address} is too old for sign-in. Ask an operator to upgrade it.`,
     );
+
   const { error } = errorBodySchema.safeParse(value).data ?? {};
   // The origin guard's rejections have no outcome, unlike a refused sign-in.
   const isFromGuard = error !== undefined && !body.includes('"outcome"');
@@ -105,6 +106,7 @@ export async function sendSignInRequest<T>(
         failures.push(error);
       }
     }
+
     // An error that a hub returned says more than a failed connection.
     const failure = failures.find(({ step }) => step === undefined) ?? failures[0];
     if (failure === undefined) throw new HubError('config', 'The hub has no address.');
