@@ -199,7 +199,7 @@ export class Outbox {
     if (newEntries.length === 0 || !isFull) return;
 
     const problem = `The outbox ${file} is full (${pendingCount} queued)`;
-    throw new HubError('cannot_create', `${problem}. Run "ctx share" to send the queued entries first.`);
+    throw new HubError('cannot_create', `${problem}. Run "ctx sync" to send the queued entries first.`);
   }
 
   /**
