@@ -17,10 +17,16 @@ import { ctxHome, isOpenToOthers, PRIVATE_DIR_MODE, PRIVATE_FILE_MODE } from '..
  */
 const MAX_AGE_MS = 7 * DAY_MS;
 const DIGEST_BYTES = 32;
-/** Success, and a check that found errors. After any other exit, the command's usual functions may not have run. */
+/**
+ * The exit codes after which the cache is written: success, and a check that found errors. After any other exit, the
+ * command's usual functions may not have run.
+ */
 const COMPLETED_EXIT_CODES = [0, 1];
 /** A command with one of these arguments is expected to leave nothing behind, so it creates no folder for the cache. */
 const NO_TRACE_ARGUMENTS = ['doctor', 'completion', 'uninstall', '--uninstall', '--dry-run'];
+
+/** Matches the name of a cache file, such as `check-0123456789abcdef.v8`. */
+const CACHE_FILE_NAME = /^[a-z]+-[\da-f]{16}\.v8$/;
 
 const computeDigest = (buildId: string, code: Buffer | string): Buffer =>
   createHash('sha256').update(buildId).update(code).digest();
@@ -39,7 +45,10 @@ function getCacheFolder(): string {
   }
 }
 
-/** Each command has its own cache, because it runs different functions. Its help runs almost none of them. */
+/**
+ * Names a command's cache. Each command has its own, because it runs different functions. All help pages share one,
+ * because they run almost none of those.
+ */
 const getCacheName = (argv: readonly string[]): string =>
   argv.includes('--help') || argv.includes('-h') ? 'help' : (argv[0] ?? '');
 
@@ -79,7 +88,7 @@ function writeCache(file: string, buildId: string, script: vm.Script, mayCreateF
     if (mayCreateFolder && !fs.existsSync(folder)) createCacheFolder(folder);
     // With a read-only home, every run gets here, so stop before the work of serializing the code.
     fs.accessSync(folder, fs.constants.W_OK);
-    for (const cacheName of fs.readdirSync(folder).filter((name) => /^[a-z]+-[\da-f]{16}\.v8$/.test(name))) {
+    for (const cacheName of fs.readdirSync(folder).filter((name) => CACHE_FILE_NAME.test(name))) {
       if (fs.statSync(path.join(folder, cacheName)).mtimeMs < Date.now() - MAX_AGE_MS)
         fs.rmSync(path.join(folder, cacheName));
     }

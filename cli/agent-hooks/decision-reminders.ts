@@ -14,16 +14,20 @@ import { type EntryView, isReliable } from '../../core/reading/view/entry-view';
 import { isChangedSince } from './changed-since';
 import { type HookContext, openHookCatalog } from './hook-context';
 
-/** Reads what was changed here since the turn began, committed or not. Pulled commits don't count. */
+/**
+ * Reads what was changed here since the turn began, committed or not. Changes from pulled commits are left out.
+ * @param startedAt when the turn began, or 0 if no hook recorded its start
+ */
 async function readTurnChange(root: string, startedAt: number) {
   const head = await readHeadCommit(root);
-  // Without a turn, all uncommitted changes count as the agent's.
+  // If the turn's start is unknown, all uncommitted changes are treated as the agent's.
   const movedBaselines =
     startedAt === 0 ? undefined : await findBaselinesSince(root, await findCommitAt(root, startedAt), startedAt);
   const [base = head, ...otherBases] = movedBaselines?.toReversed() ?? [];
   if (base === undefined) return undefined;
   const read = async (commit: string) => readChange(root, await buildCommitDiffArgs(root, commit));
   const [change, ...otherChanges] = await Promise.all([read(base), ...otherBases.map(read)]);
+  // A file is the agent's if it differs from every baseline commit and was modified during the turn.
   const isAgentFile = (file: string): boolean =>
     otherChanges.every((other) => other.has(file)) && isChangedSince(path.join(root, file), startedAt);
   return { base, files: new Map([...change].filter(([file]) => isAgentFile(file))) };
@@ -41,8 +45,8 @@ export async function remindOfDecisions(context: HookContext, startedAt: number)
   if (change === undefined) return '';
 
   const getKey = ({ id, first_id: firstId = id }: EntryView): string => firstId;
-  // Sending an agent back costs a turn, so only links to a file or its lines count. A folder or glob would match
-  // almost any change. ADRs that were never shared are skipped too, because their team may not use ctx at all.
+  // Sending an agent back costs a turn, so only links to a file or its lines cause a reminder. A folder or glob would
+  // match almost any change. ADRs that were never shared are skipped too, because their team may not use ctx at all.
   const links = (await findAboutLinks(codeLinks, paths.root, change.files)).filter(
     ({ kind, entry }) =>
       (kind === 'lines' || kind === 'file') &&

@@ -14,11 +14,16 @@ const TAKEOVER_MS = 60_000;
 /** The registration that responded most recently. */
 const responderSchema = z.object({ name: z.string().default(''), at: z.number().default(0) });
 
+/** Matches a hook command in a JSON string, such as `ctx agent --hook --stop`, and captures its other flags. */
+const HOOK_COMMAND = /ctx agent --hook([^"]*)/g;
+/** Matches the flag that selects a hook, such as `--stop`. The session hook has no flag. */
+const HOOK_KIND_FLAG = /--(prompt|subagent|stop)\b/;
+
 /** Whether Cursor, which also runs Claude Code's hooks, has this hook in its own file. */
 async function hasCursorHook(root: string, kind: HookKind): Promise<boolean> {
   const text = await fsp.readFile(path.join(root, '.cursor/hooks.json'), 'utf8').catch(() => '');
-  return [...text.matchAll(/ctx agent --hook([^"]*)/g)].some(
-    ([, flags = '']) => (/--(prompt|subagent|stop)\b/.exec(flags)?.[1] ?? 'session') === kind,
+  return [...text.matchAll(HOOK_COMMAND)].some(
+    ([, flags = '']) => (HOOK_KIND_FLAG.exec(flags)?.[1] ?? 'session') === kind,
   );
 }
 

@@ -54,6 +54,11 @@ function stripHookContext(prompt: string): string {
   return endTagIndex === -1 ? prompt : prompt.slice(endTagIndex + endTag.length).trimStart();
 }
 
+/** Matches the path of a transcript that VS Code's chat writes, such as `…/copilot-chat/transcripts/1.jsonl`. */
+const VS_CODE_TRANSCRIPT = /copilot-chat[\\/]transcripts[\\/]/i;
+/** Matches the path of a transcript that Codex writes, such as `…/rollout-1.jsonl`. */
+const CODEX_TRANSCRIPT = /(?:^|[\\/])rollout-[^\\/]*\.jsonl$/;
+
 /** Detects the agent, because one hook file can be read by several of them. */
 function detectFormat(
   requestedFormat: HookFormat | undefined,
@@ -62,13 +67,13 @@ function detectFormat(
   transcriptPath = '',
 ): HookFormat {
   // The input is checked first, because an agent that was started from another agent inherits its environment.
-  const isVsCode = /copilot-chat[\\/]transcripts[\\/]/i.test(transcriptPath);
+  const isVsCode = VS_CODE_TRANSCRIPT.test(transcriptPath);
   // VS Code and Copilot CLI both run every hook in `.github/hooks`.
   if (isVsCode && (requestedFormat ?? 'copilot') === 'copilot') return 'vscode';
   if (!isVsCode && requestedFormat === 'vscode' && env['COPILOT_CLI'] !== undefined) return 'copilot';
   if (requestedFormat !== undefined) return requestedFormat;
   if (event === 'BeforeAgent' || event === 'AfterAgent') return 'gemini';
-  if (/(?:^|[\\/])rollout-[^\\/]*\.jsonl$/.test(transcriptPath)) return 'codex';
+  if (CODEX_TRANSCRIPT.test(transcriptPath)) return 'codex';
   // Copilot also sets Claude Code's variables, but drops a response in Claude Code's format.
   return env['COPILOT_CLI'] === undefined ? 'claude' : 'copilot';
 }

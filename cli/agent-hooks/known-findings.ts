@@ -24,7 +24,10 @@ interface IgnoreFinding extends KnownFinding {
 
 type Finding = FileFinding | IgnoreFinding;
 
-/** Tells an edit from a later edit of the same file. An added or deleted file stays so, whatever happens to it. */
+/**
+ * Returns a text that identifies a change to a file, for use in a finding's key. For an edit, this is the file's
+ * content, so editing the file again makes a new finding. For an added or deleted file, the content is ignored.
+ */
 function identifyChange(root: string, { path: file, type }: PathChange): string {
   if (type !== 'edit') return type === 'add' ? type : `${type} ${file}`;
   const content = readWorkingTreeFile(root, file, MAX_CHECKED_FILE_BYTES);
@@ -58,12 +61,17 @@ export const listFindings = (root: string, { violations, ignores }: ProjectCheck
 export const toKnownFindings = (findings: readonly Finding[]): KnownFinding[] =>
   findings.map(({ file, key, amount }) => ({ file, key, amount }));
 
+/** Groups findings by key, in arrays from which the caller removes each finding that it has matched. */
 const toPools = (
   knownFindings: readonly KnownFinding[],
   getKey: (finding: KnownFinding) => string,
 ): Map<string, KnownFinding[]> => new Map([...groupBy(knownFindings, getKey)].map(([key, group]) => [key, [...group]]));
 
-/** Returns the findings that aren't known. Each known one accounts for one finding, because a copy is new. */
+/**
+ * Returns the findings that aren't known, or whose amount has grown. A finding is matched with a known one that has the
+ * same key, first in the same file and then in other files, in case the code was moved. Each known finding is matched
+ * only once, so a copy of an old violation is new.
+ */
 export function selectNewFindings(
   root: string,
   findings: readonly Finding[],

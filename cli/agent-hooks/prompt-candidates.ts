@@ -39,7 +39,10 @@ const MAX_CANDIDATES = 20;
 const MAX_SEARCHED_SENTENCES = 2;
 const MAX_GUIDELINE_BYTES = 256 * 1024;
 
-/** Reads the project's instruction files, which count as its own word on a subject even if they weren't imported. */
+/**
+ * Reads the guidelines in the project's instruction files, such as `AGENTS.md`. They state the project's own position
+ * on a subject, even if they were never imported as entries.
+ */
 function readGuidelines(root: string): Candidate[] {
   return GUIDELINE_FILES.flatMap((file) => {
     try {
@@ -106,7 +109,8 @@ async function findMatches(query: PromptQuery, catalog: Catalog): Promise<readon
   const candidates = [...localEntries, ...rules, ...guidelines, ...received];
   const matches = findRelevantEntries(query, candidates, corpusStats);
 
-  // In a large project, an entry on the subject of another project's match may not have been a candidate.
+  // In a large project, the first search may have missed a local entry on the same subject as a match from another
+  // project. So search the local entries for those subjects too, and rank again with what that finds.
   const [subject, ...otherSubjects] = matches
     .filter((match) => received.includes(match))
     .map(({ title }) => toSubject(title));
@@ -127,10 +131,10 @@ export async function findPromptMatches(query: PromptQuery, context: HookContext
   const catalog = await openHookCatalog(context, await resolveReaderProject(context.paths, context.io.env));
   const matches = await findMatches(query, catalog);
   const toName = ({ key }: Candidate): ShareFields & { readonly id: string } => ({ id: key });
-  const mark = await catalog.checkSources(matches.map(toName));
+  const markNewerVersion = await catalog.checkSources(matches.map(toName));
   return matches.map((match) => ({
     ...match,
-    title: formatNewerVersionTag(mark(toName(match))) + match.title,
+    title: formatNewerVersionTag(markNewerVersion(toName(match))) + match.title,
     sentence: isOneWordTitle(match.title) ? parseRecordContent(match.content)?.summary : undefined,
   }));
 }

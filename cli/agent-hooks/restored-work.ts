@@ -20,7 +20,7 @@ interface Candidate {
   readonly commit: string;
   /** Undefined for the commit that holds a stash's untracked files. */
   readonly parent: string | undefined;
-  /** Git doesn't record whether a stash that is still listed was applied. */
+  /** Whether this is a stash that is still listed. Git doesn't record whether such a stash was applied. */
   readonly isStillStashed: boolean;
 }
 
@@ -32,12 +32,13 @@ async function isApplied(root: string, { commit, parent }: Candidate, file: stri
     toLines(revision && (await readTrimmedFile(root, revision, file)));
   const [parentLines, commitLines] = await Promise.all([readLinesAt(parent), readLinesAt(commit)]);
   const currentLines = toLines(readWorkingTreeFile(root, file, MAX_CHECKED_FILE_BYTES)?.bytes.toString());
+
+  // Judge by the added lines, or by the removed ones if the commit added none.
   const addedLines = [...commitLines].filter((line) => line !== '' && !parentLines.has(line));
   const changedLines =
     addedLines.length > 0 ? addedLines : [...parentLines].filter((line) => line !== '' && !commitLines.has(line));
-  return (
-    2 * changedLines.filter((line) => currentLines.has(line) === commitLines.has(line)).length >= changedLines.length
-  );
+  const appliedLines = changedLines.filter((line) => currentLines.has(line) === commitLines.has(line));
+  return appliedLines.length >= changedLines.length / 2;
 }
 
 async function listCandidates(root: string, stashes: readonly string[], startedAt: number): Promise<Candidate[]> {
@@ -47,6 +48,7 @@ async function listCandidates(root: string, stashes: readonly string[], startedA
   for (const commit of [...pickedCommits, ...stashes]) {
     const isStillStashed = remainingStashes.includes(commit);
     candidates.push({ commit, parent: await resolveRevision(root, `${commit}^`), isStillStashed });
+    // A stash keeps its untracked files in its third parent.
     const untrackedCommit = stashes.includes(commit) ? await resolveRevision(root, `${commit}^3`) : undefined;
     if (untrackedCommit !== undefined) candidates.push({ commit: untrackedCommit, parent: undefined, isStillStashed });
   }

@@ -65,14 +65,20 @@ async function requireFolderToCheck(folder: string, { kind, sessionId }: HookInp
   return (await findCommittedProject(folder))?.root ?? requireRuleRoot(folder, userHome(env));
 }
 
-/** An agent keeps its state when it changes folders. Without a session ID, only the repository identifies it. */
+/**
+ * Returns the key under which a conversation's state is saved: the session ID, or else the repository. The working
+ * directory isn't part of it, so that an agent keeps its state when it changes folders.
+ */
 function getConversationKey({ sessionId }: HookInput, root: string): string {
   if (sessionId !== '') return sessionId;
   const repositoryRoot = findRepositoryRoot(root);
   return `${repositoryRoot === undefined ? root : findGitCommonDir(repositoryRoot)}\n`;
 }
 
-/** At the root of a monorepo that isn't a project itself, there are no entries to offer, but there is work to check. */
+/**
+ * Runs a hook in a folder that isn't a project, such as the root of a monorepo. There are no entries to offer there, so
+ * this only tracks turns and checks the rules when the agent stops.
+ */
 async function runWithoutProject(context: HookContext): Promise<string> {
   const { input, state } = context;
   if (input.kind === 'stop') return runStopHook(context);

@@ -18,7 +18,10 @@ import { listOtherWorktrees } from '../../core/machine/git/worktrees';
 import type { HookContext } from './hook-context';
 import type { AgentTurn } from './hook-state';
 
-/** Each worktree's baseline delays the prompt. In the others, the stop hook goes by the files' modification times. */
+/**
+ * How many other worktrees get a baseline when a turn starts. Each baseline delays the prompt. In the remaining
+ * worktrees, the stop hook goes by the files' modification times.
+ */
 const MAX_OTHER_WORKTREES = 4;
 
 /** Returns the real path of the checkout (the whole working tree) around a project, if there is one. */
@@ -90,9 +93,10 @@ export async function runStopHook(context: HookContext): Promise<string> {
 /** Describes what the agent did against the rules, and records that it has been told. */
 async function checkRules({ paths, io, warn }: HookContext, turn: AgentTurn): Promise<string> {
   const home = userHome(io.env);
-  // The agent may have deleted the rules, unless there were none at the start.
+  // If there were rules when the turn started, check the checkout even if it has none now: the agent may have deleted
+  // them.
   const hadNoRules = turn.startedAt !== 0 && turn.roots.length === 0;
-  const currentRoot = await (hadNoRules ? findCheckoutWithRules : findCheckout)(paths.root, home);
+  const currentRoot = hadNoRules ? await findCheckoutWithRules(paths.root, home) : await findCheckout(paths.root, home);
   const roots = new Set(turn.roots);
   if (currentRoot !== undefined) roots.add(currentRoot);
   // The agent may have removed a worktree that it has left.
@@ -117,6 +121,7 @@ async function checkRules({ paths, io, warn }: HookContext, turn: AgentTurn): Pr
   ].join('');
   if (message === '') return '';
 
+  // Replace each checked checkout's baseline with the new one, so that these findings aren't reported again.
   const baselines = new Map(
     [...turn.baselines, ...results.map(({ baseline }) => baseline)].map((baseline) => [baseline.root, baseline]),
   );

@@ -86,7 +86,13 @@ export interface TurnFindings {
 }
 
 /**
- * Checks one of the checkouts that the agent worked in. It has no recorded baseline if the agent created it.
+ * Checks one of the checkouts that the agent worked in. This runs a full check, and then removes what the agent didn't
+ * cause:
+ * 1. findings that are in the baseline, which was recorded when the turn started,
+ * 2. findings that came from a restored stash or a cherry-picked commit,
+ * 3. findings in files that weren't modified during the turn, and in the user's commits.
+ *
+ * A checkout has no recorded baseline if the agent created it.
  * @param folder the folder that the result's paths are relative to
  */
 export async function checkTurn(

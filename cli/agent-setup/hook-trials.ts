@@ -37,6 +37,7 @@ const ENV_OVERRIDES = {
   NoDefaultCurrentDirectoryInExePath: '1',
 };
 
+/** Matches a redirection of standard error at the end of a command, such as ` 2>/dev/null`. */
 const STDERR_REDIRECT = / 2>.*$/;
 
 function toShellCommand(command: string, agent: Agent, { SHELL = '/bin/sh' }: Env): readonly string[] {
@@ -68,7 +69,10 @@ export const formatTrial = ({ command }: Trial): string =>
     .map((word) => (isWindows ? word : shellQuote(word)))
     .join(' ');
 
-/** A login shell may print other lines before the response. */
+/**
+ * Runs a trial's command and judges the first line of JSON that it prints. Other lines are skipped, because a login
+ * shell may print some before the response.
+ */
 export async function runTrial(trial: Trial, cwd: string, agentEnv: Env): Promise<'ok' | 'silent' | 'wrong format'> {
   const [program = '', ...args] = trial.command;
   const isServer = args.includes('mcp');

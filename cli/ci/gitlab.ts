@@ -68,19 +68,18 @@ export function createGitLabHost({ env, signal }: Pick<ProgramIo, 'env' | 'signa
     );
   };
 
-  /** Without a pipeline, GitLab would either reject auto-merge or merge without waiting for the tests. */
+  /**
+   * Waits until a pipeline has started for the commit. Without a pipeline, GitLab would either reject auto-merge or
+   * merge without waiting for the tests.
+   */
   const waitForPipeline = async (pullNumber: number, commit: string): Promise<void> => {
     for (let attempt = 0; attempt < MAX_PIPELINE_POLLS; attempt++) {
       const mergeRequest = await api.request('GET', `/merge_requests/${pullNumber}`, mergeRequestSchema);
       const pipeline = mergeRequest.head_pipeline;
       // A merged results pipeline runs on a temporary merge commit.
       const hasPipeline = pipeline?.sha === commit || pipeline?.ref.endsWith(`/${pullNumber}/merge`) === true;
-      if (
-        mergeRequest.sha === commit &&
-        hasPipeline &&
-        !PROCESSING_STATUSES.has(mergeRequest.detailed_merge_status ?? '')
-      )
-        return;
+      const isProcessing = PROCESSING_STATUSES.has(mergeRequest.detailed_merge_status ?? '');
+      if (mergeRequest.sha === commit && hasPipeline && !isProcessing) return;
       await delay(PIPELINE_POLL_MS, undefined, { signal });
     }
     throw new HubError('timeout', 'No pipeline started for the merge request.');
@@ -149,11 +148,10 @@ export function createGitLabHost({ env, signal }: Pick<ProgramIo, 'env' | 'signa
 
     async enableAutoMerge(pullNumber, commit) {
       await waitForPipeline(pullNumber, commit);
-      // GitLab 17.11 renamed this parameter.
+      // Send both names of the parameter, because GitLab 17.11 renamed it.
       const fields = { sha: commit, auto_merge: true, merge_when_pipeline_succeeds: true };
-      return (
-        (await api.request('PUT', `/merge_requests/${pullNumber}/merge`, mergeRequestSchema, fields)).state === 'merged'
-      );
+      const result = await api.request('PUT', `/merge_requests/${pullNumber}/merge`, mergeRequestSchema, fields);
+      return result.state === 'merged';
     },
     disableAutoMerge: (pullNumber) =>
       api.call('POST', `/merge_requests/${pullNumber}/cancel_merge_when_pipeline_succeeds`),

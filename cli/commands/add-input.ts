@@ -126,13 +126,19 @@ async function readInputFile(
   return parseNewBody(type, text, documentFile);
 }
 
+/** Matches the path of a pipe, such as `/dev/stdin`, `/dev/fd/63` or `/proc/self/fd/0`. */
+const PIPE_PATH = /^\/(?:dev\/(?:stdin$|fd\/)|proc\/)/;
+
 /** @returns the path of the `--file` document, or undefined for a pipe, which has no name or folder of its own */
 export function findDocumentFile({ file }: { readonly file?: string | undefined }, io: ProgramIo): string | undefined {
-  if (file === undefined || file === '-' || /^\/(?:dev\/(?:stdin$|fd\/)|proc\/)/.test(file)) return undefined;
+  if (file === undefined || file === '-' || PIPE_PATH.test(file)) return undefined;
   return path.resolve(io.cwd, file);
 }
 
-/** Other programs read standard input for such a value. A script may leave its input open, so ctx doesn't wait for it. */
+/**
+ * Warns about an option whose value is `-`. Other programs read standard input for it, but ctx doesn't, because a
+ * script may leave its input open.
+ */
 function warnAboutDashes(type: EntryType, options: AddFlags, io: ProgramIo): void {
   const names = getTypeInfo(type)
     .fields.filter((name) => options[name] === '-')
@@ -142,7 +148,10 @@ function warnAboutDashes(type: EntryType, options: AddFlags, io: ProgramIo): voi
   for (const name of names) warn(`"${name} -" doesn't read standard input. To pipe the text in, use "--file -".`);
 }
 
-/** Reading the input to be sure would take it from a loop that runs ctx once for each of its lines. */
+/**
+ * Warns if the entry has no text although input is redirected. The input isn't read to make sure, because that would
+ * take it from a shell loop that runs ctx once for each of its lines.
+ */
 function warnAboutUnreadInput({ fields, body }: Pick<GivenInput, 'fields' | 'body'>, io: ProgramIo): void {
   const hasText = body !== undefined || Object.keys(fields).length > 0;
   if (!hasText && io.stdinIsRedirected === true)

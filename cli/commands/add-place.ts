@@ -12,8 +12,9 @@ import type { Prompter } from '../../core/machine/terminal/prompter';
 import { sanitizeLine } from '../common/output';
 import type { AddFlags } from './add-input';
 
+/** Where a new decision is written. */
 interface Place {
-  /** Undefined for `.context`. */
+  /** The folder of ADRs, or undefined for `.context`. */
   readonly folder?: string | undefined;
   /** To be called once the decision is written, so that a failure changes nothing. */
   readonly finish?: () => Promise<void> | void;
@@ -67,7 +68,8 @@ export async function choosePlace(
     return { finish: () => io.stderr(`${sanitizeLine(hint)}\n`) };
   }
 
-  const folder = /^(?:y\w*)?$/i.test(answer) ? await chooseFolder(folders, root, io, prompter) : undefined;
+  const isYes = /^(?:y\w*)?$/i.test(answer); // An empty answer means yes.
+  const folder = isYes ? await chooseFolder(folders, root, io, prompter) : undefined;
   const finish = async (): Promise<void> => {
     await checkout.saveDecisionPlace(folder);
     io.stderr(`Saved your answer as "decisions" in ${PROJECT_FILE}.\n`);

@@ -34,7 +34,7 @@ export function reportRecordChanges({ record }: AddedItem, result: ChangeResult,
 }
 
 function formatSimilarEntry(entry: EntryView, isTerminal: boolean): string {
-  // Scripts may look for the ID.
+  // Show the number only in a terminal, because scripts may look for the ID.
   const number = isTerminal ? entry.number : undefined;
   const name = formatEntryName({ label: entry.label, number }, entry.name ?? entry.id);
   const project = entry.origin ?? 'this project';

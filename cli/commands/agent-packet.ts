@@ -99,7 +99,10 @@ function packetToJson({
   };
 }
 
-/** Includes an entry that a teammate has made current again. */
+/**
+ * Whether an entry still applies for the team. That includes one that is obsolete in this checkout, but that a teammate
+ * has made current again.
+ */
 const isActiveForTeam = (entry: EntryView): boolean =>
   entry.archived !== true &&
   (getStage(entry) !== 'obsolete' ||
@@ -195,7 +198,8 @@ export async function printAgentPacket(options: PacketOptions, context: CommandC
     : selectRelevantEntries(catalog, query));
   const request = { project, ...selection, budgetBytes: budgetTokens * BYTES_PER_TOKEN };
 
-  // Only the entries that fit are compared with their sources. The notes then need room too.
+  // Build the packet once to see which entries fit, and compare only those with their sources. If a source has changed,
+  // build it again, because the note about that needs room too.
   const unchecked = buildAgentPacket(request);
   const local = request.local.map(await catalog.checkSources(unchecked.local));
   const packet = local.some(({ changed_source }) => changed_source !== undefined)

@@ -29,7 +29,7 @@ async function confirmLoss(item: ProjectItem, prompter: Prompter | undefined): P
   if (!(await prompter.confirm(`${warning} Delete it?`))) throw new HubError('usage', 'Nothing was deleted.');
 }
 
-/** Retiring applies to the newest version, which the user may not have seen. */
+/** Warns if the hub has a newer version. Retiring applies to that version, which the user may not have seen. */
 function warnAboutNewerVersion(item: ProjectItem, io: ProgramIo): void {
   const { summary } =
     getShareNote({ type: item.type, share_state: item.state, newer_version: item.newerVersion }) ?? {};
@@ -47,9 +47,11 @@ async function runDelete(reference: string, flags: DeleteFlags, context: Command
   const kind = getEntryKind(item);
   const prompter = createPrompter(flags, io);
   const print = (line: string): void => (flags.json === true ? undefined : io.stdout(`${line}\n`));
+
   const isMirrored = await checkout.isMirrored();
   if (location !== undefined && canRetire && !isMirrored) warnAboutNewerVersion(item, io);
   if (location !== undefined && !isInGit && flags.yes !== true) await confirmLoss(item, prompter);
+
   // A queued edit of a shared entry that has no file here is dropped only for a retirement.
   const isApplied = location !== undefined || isQueued || flags.share === true;
   const { files, warnings, retirement } = await checkout.delete(isApplied ? plan : { ...plan, steps: [] });
@@ -74,6 +76,7 @@ async function runDelete(reference: string, flags: DeleteFlags, context: Command
         onHubError((error): ShareOutcome => ({ kind: 'refused', id, error })),
       )
     : undefined;
+
   if (outcome?.kind === 'shared' && isDraft) print(`Withdrew the draft ${getSharedName(outcome)}.`);
   else if (outcome?.kind === 'shared')
     print(
@@ -88,10 +91,12 @@ async function runDelete(reference: string, flags: DeleteFlags, context: Command
   else if (!isQueued && plan.original === undefined && (location === undefined || flags.share === true))
     print("Other projects don't see it as current, so there is nothing to retire.");
   if (location === undefined && canRetire && !shouldRetire) context.exit.code = ERROR_CODE_INFO.bad_data.exit;
+
   if (isShared) io.stderr(`Its text stays on the hub. If it contains a secret, erase it: ctx retract ${id}\n`);
   // While readers still have the replacement, they must not get a second current entry.
   const shouldShare = !canRetire || (outcome !== undefined && outcome.kind !== 'refused');
   const superseded = await offerToRestore(checkout, replacementIds, { prompter, shouldShare }, io);
+
   if (flags.json !== true) return;
   const fields = { id, file: location?.file ?? null, deleted: location !== undefined, superseded };
   io.stdout(formatJsonOutput('deleted', { ...fields, ...(outcome && { share: shareOutcomeToJson(outcome) }) }));

@@ -69,7 +69,10 @@ async function unqueuePreviousText(checkout: Checkout, id: string, io: ProgramIo
   return true;
 }
 
-/** A section that states a status starts to count with any edit, which its author may not expect. */
+/**
+ * Reports that an edit has changed the entry's stage. Any edit makes a section that states a status take effect, which
+ * its author may not expect.
+ */
 function reportNewStage(oldItem: ProjectItem, newItem: ProjectItem, io: ProgramIo): void {
   const getStage = ({ type, content = '' }: ProjectItem) => getDeclaredStage({ type, content });
   const stage = getStage(newItem);

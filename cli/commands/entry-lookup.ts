@@ -32,6 +32,7 @@ export function createUnknownIdError(id: string): HubError {
     const search = shellCommand`ctx search ${path.posix.basename(id)} --type guide`;
     return new HubError('bad_data', sanitizeLine(`"${id}" names a folder. To find its guides: ${search}`));
   }
+  // Text that has only the letters a to f could be part of an ID.
   const isWords = /^\p{L}[\p{L} ]*$/u.test(id) && /[^a-f]/.test(id);
   const idAdvice = /^#?\d+$/.test(id)
     ? 'You may not have access to it, or this project\'s subscription may leave it out. See "ctx connection status".'
@@ -40,7 +41,10 @@ export function createUnknownIdError(id: string): HubError {
   return new HubError('bad_data', `No entry has the ID "${sanitizeLine(id)}". ${advice}`);
 }
 
-/** People also call a record by its bare number, which ctx takes for a number on the hub. */
+/**
+ * Throws a more helpful error if `12` may mean `ADR-12`. People call a record by its bare number, but ctx takes that
+ * for a number on the hub.
+ */
 async function rejectRecordNumber(catalog: Catalog, reference: string): Promise<void> {
   if (!/^\d+$/.test(reference)) return;
   const { entries } = await catalog.list({ source: 'record' });
@@ -75,7 +79,7 @@ async function enterLinkedProject(link: Partial<LinkedHub>, { io }: IoContext): 
   return { io: { ...io, cwd: root } };
 }
 
-/** A link means the hub's guide, whatever the checkout has. */
+/** Reads a linked guide from the hub, even if the checkout has a guide with the same path. */
 async function resolveGuideLink(link: ParsedGuideLink, flags: JsonFlag, context: IoContext): Promise<ResolvedGuide> {
   const { io } = await enterLinkedProject(link, context);
   const paths = await requireReadableProject(io.cwd, io.env, createNoticePrinter(io));

@@ -28,7 +28,9 @@ function formatDay({ news }: ReceivedView, now: Date): string {
   const date = new Date(news.at);
   const day = formatLocalDay(date);
   const daysAgo = Math.max(0, (Date.parse(formatLocalDay(now)) - Date.parse(day)) / DAY_MS);
-  return ['Today', 'Yesterday'][daysAgo] ?? (daysAgo < 7 ? (WEEKDAYS[date.getDay()] ?? day) : day);
+  if (daysAgo === 0) return 'Today';
+  if (daysAgo === 1) return 'Yesterday';
+  return daysAgo < 7 ? (WEEKDAYS[date.getDay()] ?? day) : day;
 }
 
 function listChangeLabels(item: ReceivedView, reader: FeedReader): string[] {
@@ -164,7 +166,10 @@ export function formatMentions(
   return output;
 }
 
-/** Slack reads `<!channel>` and `<address|text>` even inside a code span. */
+/**
+ * Quotes text for a chat. A zero-width space follows each `<`, because Slack reads `<!channel>` and `<address|text>`
+ * even inside a code span.
+ */
 const quoteForChat = (text: string): string => defuseForHost(quoteForHost(text)).replaceAll('<', '<\u200B');
 
 /** Formats a digest, in which other people's text can't become a link, a mention or markup. */
@@ -182,7 +187,7 @@ export function formatFeedDigest(
       `\`ctx show ${item.number}\``,
     ];
     const [sentence = ''] = splitSentences(extractSummary(getPreviewText(item.kind, item.content)));
-    // What a retired entry said no longer applies.
+    // For a retired entry, show the reason, because what the entry said no longer applies.
     const text = findRetirementReason(item) ?? sentence;
     const summary = text === '' ? '' : `  ${quoteForChat(text)}\n`;
     return `- ${item.label ?? getKindInfo(item.kind).name}${labels}: ${details.join(' · ')}\n${summary}`;

@@ -32,7 +32,7 @@ export async function resolveCodeLocation(
   onWarning?: (message: string) => void,
 ): Promise<CodeLocation> {
   const typed = text.trim();
-  // A name may end in what looks like a line number.
+  // Try the text as it is first, because a file's name may end in what looks like a line number.
   const spellings = [{ path: typed, lines: undefined }, splitLineSuffix(typed.replace(/:$/, '').replaceAll('\\', '/'))];
   const found = folders
     .flatMap((folder) => spellings.map(({ path: name, lines }) => ({ file: path.resolve(folder, name), lines })))

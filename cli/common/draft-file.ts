@@ -41,7 +41,7 @@ function readDraftFile(file: string): string {
 interface EditorSession<T> {
   readonly fileName: string;
   readonly text: string;
-  /** Whether the text is complete, so that saving the file without a change counts. */
+  /** Whether the text is already complete, so that saving the file without a change accepts it instead of canceling. */
   readonly acceptsUnchanged?: boolean;
   /** What to do instead, if there is no editor. */
   readonly alternative: string;
@@ -55,12 +55,17 @@ interface EditorSession<T> {
   readonly save: (text: string, file: string) => Promise<T>;
 }
 
-/** Nobody opens, reads and closes a file faster than this. */
+/**
+ * An editor that exits sooner than this probably didn't wait, because nobody opens, reads and closes a file so fast.
+ */
 const MIN_EDITING_MS = 1_500;
 
 const readModifiedTime = (file: string): number | undefined => fs.statSync(file, { throwIfNoEntry: false })?.mtimeMs;
 
-/** @returns a function that tells whether the file has been saved since, even if the file system's times are coarse */
+/**
+ * Sets a file's modification time back a little, so that a save is noticed even if the file system's times are coarse.
+ * @returns a function that tells whether the file has been saved since
+ */
 function watchForSave(file: string): () => boolean {
   const earlier = new Date(Date.now() - 5_000);
   if (fs.existsSync(file)) withFileErrors('write to', file, () => fs.utimesSync(file, earlier, earlier));

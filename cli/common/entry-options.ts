@@ -120,7 +120,10 @@ export const addSourceOptions = (command: Command): Command =>
     .option('--hub', 'Only entries from other projects')
     .option('--all', 'Include older entries and earlier versions');
 
-/** Rules are in their own files, which are slow to read, so only a query for rules includes the unshared ones. */
+/**
+ * Chooses which rules a query includes. Only a query for rules includes the unshared ones, because those are in their
+ * own files, which are slow to read.
+ */
 export const toRuleMode = ({ kind, source }: EntryQuery): RuleMode =>
   kind === 'rule' && source !== 'hub' ? 'unshared too' : 'shared';
 

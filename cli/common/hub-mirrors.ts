@@ -15,7 +15,8 @@ import type { MirrorInfo } from '../../core/model/protocol/mirror';
 const TIMEOUT_MS = 1_000;
 
 /**
- * The cache can't tell, because a mirror goes stale without any change to the log.
+ * Asks the hub for its mirrors and their state. The cache can't provide that, because a mirror goes stale without any
+ * change to the log.
  * @throws HubError if the hub doesn't respond
  */
 export async function fetchMirrors(

@@ -20,7 +20,9 @@ export const createProgressPrinter =
     else if (done === 0) stderr(`Indexing ${pluralize(total, 'guide')}. The next search will be faster.\n`);
   };
 
-/** Finding a project and reading it can run into the same problem. */
+/**
+ * Creates a function that prints each distinct warning once. Finding a project and reading it can report the same one.
+ */
 export function createOncePrinter(io: ProgramIo): (message: string) => void {
   const printed = new Set<string>();
   return (message) => {

@@ -17,29 +17,46 @@ const UNITS: readonly (readonly [pattern: RegExp, ms: number])[] = [
 
 export const WEEKDAYS = ['Sunday', 'Monday', 'Tuesday', 'Wednesday', 'Thursday', 'Friday', 'Saturday'] as const;
 
+/** Matches a period such as `12h`, `3 days ago` or `last week`, and captures the count (if any) and the unit. */
+const PERIOD = /^(?:(\d{1,5})[ .]?|(?:last|a) )([a-z]+)(?:[ .]ago)?$/;
+/** Matches a date such as `2026-01-31` or `2026/1/31 09:30`, and captures the year, month, day and time. */
+const DATE_WITH_OPTIONAL_TIME = /^(\d{4})[-/.](\d\d?)[-/.](\d\d?)(?:[ T]((?:[01]\d|2[0-3]):[0-5]\d(?::[0-5]\d)?))?$/;
+
 function parseDuration(words: string): number | undefined {
-  const [, count = '1', unit = ''] = /^(?:(\d{1,5})[ .]?|(?:last|a) )([a-z]+)(?:[ .]ago)?$/.exec(words) ?? [];
+  const [, count = '1', unit = ''] = PERIOD.exec(words) ?? [];
   const [, unitMs] = UNITS.find(([pattern]) => pattern.test(unit)) ?? [];
   return unitMs && Number(count) * unitMs;
 }
 
-function parseDayName(words: string, now: Date): number | undefined {
+/** Returns how many days ago `today`, `yesterday` or a weekday such as `mon` or `last monday` was. */
+function countDaysAgo(words: string, now: Date): number | undefined {
+  if (words === 'today') return 0;
+  if (words === 'yesterday') return 1;
+
   const name = words.replace(/^last /, '');
   const weekday = WEEKDAYS.findIndex((day) => [day, day.slice(0, 3)].some((form) => form.toLowerCase() === name));
-  const daysAgo = weekday === -1 ? ['today', 'yesterday'].indexOf(words) : (now.getDay() - weekday + 7) % 7 || 7;
-  return daysAgo === -1 ? undefined : new Date(now.getFullYear(), now.getMonth(), now.getDate() - daysAgo).getTime();
+  if (weekday === -1) return undefined;
+
+  // On a Monday, "monday" means a week ago.
+  const daysAgo = (now.getDay() - weekday + 7) % 7;
+  return daysAgo === 0 ? 7 : daysAgo;
+}
+
+function parseDayName(words: string, now: Date): number | undefined {
+  const daysAgo = countDaysAgo(words, now);
+  if (daysAgo === undefined) return undefined;
+  return new Date(now.getFullYear(), now.getMonth(), now.getDate() - daysAgo).getTime();
 }
 
 function parseDate(text: string): number | undefined {
   if (isTimestamp(text)) return Date.parse(text.toUpperCase());
-  const [, year, month = '', day = '', time = '00:00'] =
-    /^(\d{4})[-/.](\d\d?)[-/.](\d\d?)(?:[ T]((?:[01]\d|2[0-3]):[0-5]\d(?::[0-5]\d)?))?$/.exec(text) ?? [];
+  const [, year, month = '', day = '', time = '00:00'] = DATE_WITH_OPTIONAL_TIME.exec(text) ?? [];
   const date = `${year ?? ''}-${month.padStart(2, '0')}-${day.padStart(2, '0')}`;
   return year !== undefined && isCalendarDay(date) ? Date.parse(`${date}T${time}`) : undefined;
 }
 
 /**
- * Days start at local midnight.
+ * Converts a period, a day's name or a date to the time that it starts at. Days start at local midnight.
  * @throws HubError `usage`
  */
 export function parseSinceTime(text: string, now: Date): Date {

@@ -2,7 +2,7 @@
 
 import type { ProgramIo } from '../../core/base/program-io';
 
-/** A quicker command would only make the line flicker. */
+/** How long to wait before showing the line. For a quicker command, it would only flicker. */
 const QUIET_MS = 1_000;
 const CLEAR_LINE = '\r\u001B[K';
 

@@ -53,7 +53,10 @@ function isRecent(file: string, maxAgeMs: number): boolean {
 export const isBackingOff = (env: Env, connection: Connection): boolean =>
   isRecent(getBackoffPath(env, connection), BACKOFF_MS);
 
-/** A killed listener leaves its heartbeat file behind, and on Windows, even SIGTERM kills it outright. */
+/**
+ * Whether the process that keeps the cache up to date is still running. A recent heartbeat file isn't proof: a killed
+ * process leaves it behind, and on Windows, even SIGTERM kills it outright.
+ */
 function isListenerAlive(markerFile: string): boolean {
   if (!isRecent(markerFile, 2 * LIVE_MARKER_INTERVAL_MS)) return false;
   try {
@@ -69,10 +72,11 @@ function isListenerAlive(markerFile: string): boolean {
 async function isSyncedByAnotherProcess(paths: ProjectPaths, env: Env, connection: Connection): Promise<boolean> {
   if (!isListenerAlive(getLiveMarkerPath(env, connection)) || !fs.existsSync(getCachePath(env, connection)))
     return false;
-  return (
-    (await viewOutbox(ensureHubFolder(paths, env))
-      .count()
-      .catch(() => 1)) === 0
+  // An outbox that can't be read is treated as not empty.
+  const outbox = viewOutbox(ensureHubFolder(paths, env));
+  return outbox.count().then(
+    (count) => count === 0,
+    () => false,
   );
 }
 
@@ -102,7 +106,8 @@ function warnIfWaitIsInvalid(io: Io): void {
 }
 
 /**
- * Syncs, or warns about the cache's age if the hub is unreachable.
+ * Syncs, or warns about the cache's age if the hub is unreachable. The sync is skipped if another process keeps the
+ * cache up to date, if a sync has just timed out, or if the last sync is still current.
  * @returns the project to read entries from
  */
 export async function syncBeforeRead(
@@ -164,7 +169,7 @@ export function createBackgroundSync(io: Io): (paths: ProjectPaths) => Promise<C
   warnIfWaitIsInvalid(io);
   const syncsByRoot = new Map<string, (timeoutMs: number) => Promise<CacheFreshness>>();
   return async (paths) => {
-    // The sync reports an unusable connection.
+    // Return early only if there is no connection at all. An unusable one is left for the sync to report.
     if ((await readConnection(paths, io.env).catch(onHubError((error) => error))) === undefined)
       return { isCurrent: false };
     const { keepInSync } = await import('./hub-operations');

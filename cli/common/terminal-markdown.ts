@@ -17,15 +17,17 @@ import { getShownText, isWrittenAsLink, printEscape } from '../../core/reading/l
 import type { Destination } from '../../core/reading/page/links';
 import { type Color, measureWidth, paint, type RowPart, type TerminalStyle, wrapParts } from './terminal-style';
 
-/** Deeply nested text overflows instead of shrinking to one word per line. */
+/** The narrowest width to wrap at. Deeply nested text overflows instead of shrinking to one word per line. */
 const MIN_WIDTH = 20;
-/** HTML tables and lists take several levels each. */
+/**
+ * The deepest nesting to render. It is twice Markdown's limit, because HTML tables and lists take several levels each.
+ */
 const MAX_DEPTH = 2 * MAX_MARKDOWN_DEPTH;
 const COLUMN_GAP = '  ';
 
 const INLINE_COLORS: Readonly<Partial<Record<string, Color>>> = { strong: 'bold', em: 'italic' };
 
-/** `**Status**:` or `**Status:**`, at the start of a line. */
+/** Whether a field's label, such as `**Status**:` or `**Status:**`, starts a line at this offset. */
 const isFieldLabel = (source: string, offset: number): boolean =>
   (offset === 0 || source[offset - 1] === '\n') && /^\p{L}/u.test(readLabelKey(source.slice(offset, offset + 70)));
 
@@ -44,6 +46,10 @@ const ELEMENT_COLORS: Readonly<Partial<Record<string, Color>>> = {
   ...INLINE_COLORS,
 };
 
+const STRIKETHROUGH_ELEMENT = /^(?:del|s|strike)$/;
+/** Matches the names of HTML elements whose text needs a space around it, such as `p`, `li` and `td`. */
+const BLOCK_ELEMENT = /^(?:p|li|div|t[dhr]|d[dt]|h\d|summary|pre)$/;
+
 const toPart = (text: string, color?: Color): RowPart => [text.replaceAll(/[ \t]?\n[ \t]*/g, ' '), color];
 
 function toLinkParts(label: readonly RowPart[], link: Omit<Destination, 'text'>, isImage: boolean): RowPart[] {
@@ -59,8 +65,8 @@ function toElementParts(element: ElementToken, style: TextStyle, depth: number, 
   if (name === 'br') return [['\n']];
   if (href !== undefined) return toLinkParts([toPart(alt, color), ...parts], { href, title }, name === 'img');
   if (title !== undefined) return [...parts, toPart(` (${title})`, 'dim')];
-  if (/^(?:del|s|strike)$/.test(name)) return [['~~'], ...parts, ['~~']];
-  return /^(?:p|li|div|t[dhr]|d[dt]|h\d|summary|pre)$/.test(name) ? [[' '], ...parts, [' ']] : parts;
+  if (STRIKETHROUGH_ELEMENT.test(name)) return [['~~'], ...parts, ['~~']];
+  return BLOCK_ELEMENT.test(name) ? [[' '], ...parts, [' ']] : parts;
 }
 
 /** @returns undefined for a token that is shown as it is written */
@@ -78,6 +84,7 @@ function toDocumentParts(token: AnyToken, style: TextStyle, depth: number, color
   return type === 'text' ? [toPart(replaceSymbols(decodeText({ raw, text })), color)] : undefined;
 }
 
+/** Converts inline Markdown to pieces of text, each with a color. */
 function toParts(
   { text: written, tokens = [] }: InlineText,
   style: TextStyle,
@@ -86,7 +93,7 @@ function toParts(
 ): RowPart[] {
   const shownTokens = (style.isDocument ? nestElements(tokens) : tokens).filter(({ type }) => type !== 'checkbox');
   const source = shownTokens.map(({ raw }) => raw).join('');
-  // The lexer rewrites some text, and then only the source can be trusted.
+  // If the tokens don't add up to the written text, the lexer has rewritten something. Show the written text then.
   if (!style.isDocument && source !== (written ?? source)) return [toPart(written ?? '', color)];
   if (depth > MAX_DEPTH) return [toPart(style.isDocument ? getShownText(tokens) : source, color)];
 
@@ -165,7 +172,7 @@ function renderTable({ header, rows }: Tokens.Table, style: TextStyle, depth: nu
 
 function renderList({ ordered, start, items, loose }: Tokens.List, style: TextStyle, depth: number): string[] {
   const renderedItems = items.map(({ raw, task, checked, tokens }, index) => {
-    // This is a cron schedule, and not a list within a list.
+    // Show a line such as `* * * * *` as it is written. It is a cron schedule, and not a list within a list.
     if (/^ *\* +\*[ /]/.test(raw)) return raw.trim().split('\n');
     const bullet = ordered ? `${(start === '' ? 1 : start) + index}. ` : '• ';
     const checkbox = checked === true ? '[x] ' : '[ ] ';

@@ -7,13 +7,13 @@ import type { ProgramIo } from '../../core/base/program-io';
 const NARROW_TEXT = /^[ -\u024F\u2010-\u203A]*$/;
 
 /** Returns the width of escaped text in terminal columns. */
-export const measureWidth = (text: string): number =>
-  NARROW_TEXT.test(text)
-    ? text.length
-    : (text.match(/\P{M}/gu) ?? []).reduce(
-        (width, character) => width + eastAsianWidth(character.codePointAt(0) ?? 0),
-        0,
-      );
+export function measureWidth(text: string): number {
+  if (NARROW_TEXT.test(text)) return text.length;
+
+  // Combining marks take no column, and East Asian characters take two.
+  const characters = text.match(/\P{M}/gu) ?? [];
+  return characters.reduce((width, character) => width + eastAsianWidth(character.codePointAt(0) ?? 0), 0);
+}
 
 /** Shortens escaped text to a number of terminal columns. */
 export function fitToWidth(text: string, width: number): string {
@@ -86,7 +86,8 @@ export function wrapParts(parts: readonly RowPart[], style: TerminalStyle): stri
   };
 
   for (const [text, color] of parts) {
-    // Chinese and Japanese have no spaces to break at.
+    // A piece is a whitespace character, one Chinese or Japanese character, or a run of other characters. Those
+    // languages have no spaces to break at, so a line may end before any of their letters.
     for (const [piece] of text.matchAll(/[ \t\n]|[\u3000-\u9FFF]|[^ \t\n\u3000-\u9FFF]+/g)) {
       const isSpace = ' \t\n'.includes(piece);
       const isFull = /^[\u3041-\u9FFF]/.test(piece) && line.width + word.width + 3 > style.width;

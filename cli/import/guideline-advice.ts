@@ -1,4 +1,7 @@
-/** Leads from a project's written guidelines to rules. `ctx init`, `ctx import` and `ctx rules` print this advice. */
+/**
+ * Suggests turning a project's written guidelines into rules. `ctx init`, `ctx import` and `ctx rules` print this
+ * advice.
+ */
 
 import type { ProgramIo } from '../../core/base/program-io';
 import { pluralize } from '../../core/base/units';

@@ -82,10 +82,13 @@ async function resolveLinks(requestedPath: string, root: string): Promise<Pick<F
   return shouldKeepLinkName ? { file, link: requestedPath } : { file };
 }
 
+/** Matches the names that are skipped when a folder is imported: hidden ones, such as `.git`, and `node_modules`. */
+const SKIPPED_NAME = /^(?:\..*|node_modules)$/;
+
 async function expandPath(requestedPath: string, root: string): Promise<readonly FoundFile[]> {
   const stats = await fsp.stat(requestedPath).catch(rethrowFileError('read', requestedPath));
   if (!stats.isDirectory()) return [{ ...(await resolveLinks(requestedPath, root)), isNamed: true }];
-  const allFiles = await listFilesRecursively(requestedPath, /^(?:\..*|node_modules)$/);
+  const allFiles = await listFilesRecursively(requestedPath, SKIPPED_NAME);
   if (!allFiles.some(isImportable)) throw new HubError('bad_data', `${requestedPath} contains no Markdown files.`);
   const files = allFiles.filter((file) => isImportable(file) || isUnsupportedFormat(file));
   return files.map((file) => ({ file: path.join(requestedPath, file), isNamed: false }));
@@ -95,9 +98,13 @@ async function expandPath(requestedPath: string, root: string): Promise<readonly
 async function findIgnoredFiles(root: string): Promise<readonly string[]> {
   const ignoredFiles: string[] = [];
   for (const ignoredPath of await listIgnoredPaths(root)) {
-    const names = ignoredPath.endsWith('/') ? listDirectory(path.join(root, ignoredPath)) : [''];
-    for (const name of names.map((childName) => ignoredPath + childName)) {
+    const isFolder = ignoredPath.endsWith('/');
+    const names = isFolder
+      ? listDirectory(path.join(root, ignoredPath)).map((child) => ignoredPath + child)
+      : [ignoredPath];
+    for (const name of names) {
       if (isDefaultLocation(name)) ignoredFiles.push(name);
+      // Search a folder only if a Markdown file in it would be in a well-known location.
       if (!isDefaultLocation(`${name}/any.md`)) continue;
       const files = await searchFolder(path.join(root, name)).catch(() => []);
       ignoredFiles.push(...files.map((file) => `${name}/${file}`).filter(isDefaultLocation));
@@ -106,7 +113,10 @@ async function findIgnoredFiles(root: string): Promise<readonly string[]> {
   return ignoredFiles;
 }
 
-/** Finds the records as a mirror would, and says why it leaves out the files and folders around them. */
+/**
+ * Finds the decision records, in the same way as the hub's mirror of a repository. Nearby files and folders that aren't
+ * records are returned too, with the reason why they are skipped.
+ */
 async function findRecordFiles(
   root: string,
   paths: readonly string[],
@@ -119,7 +129,8 @@ async function findRecordFiles(
   });
   return [
     ...[...new Set(records.map((record) => record.path))].map((source) => ({ source })),
-    // The import reads these again, because it follows links, and has its own messages for what it can't read.
+    // A file that couldn't be read gets no skip reason, so that the import tries it again. The import follows links,
+    // and has its own error messages.
     ...skipped
       .filter((file) => !isAgentInstructions(file.path))
       .map(({ path: source, message, isError }) => ({

@@ -66,7 +66,10 @@ export function listStaleSources({ entries, removedEntries, conflicts }: ImportR
 export const findStaleSources = async (paths: ProjectPaths, signal: AbortSignal): Promise<readonly StaleSource[]> =>
   listStaleSources(await reimport(paths, signal));
 
-/** A mirror reads the records themselves, so outdated copies of them need no attention. */
+/**
+ * Keeps only the guideline files if the hub mirrors the repository. The mirror reads the decision records directly, so
+ * outdated imports of them need no attention.
+ */
 export const omitRecords = (sources: readonly StaleSource[], isMirrored: boolean): readonly StaleSource[] =>
   sources.filter(({ source }) => !isMirrored || isGuidelineFile(source));
 

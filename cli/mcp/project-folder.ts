@@ -51,7 +51,11 @@ function createRootLister({ server }: McpServer): () => Promise<readonly string[
 export type ProjectResolver = (findsGuides?: boolean) => Promise<string>;
 
 /**
- * Creates a function that finds the agent's project, falling back to the working directory.
+ * Creates a function that finds the agent's project. It tries these folders in order:
+ * 1. the value of `--project`,
+ * 2. the project that Claude Code names in `CLAUDE_PROJECT_DIR`,
+ * 3. the first project among the folders that the agent has open,
+ * 4. the working directory.
  * @param projectOption the value of `--project`
  */
 export function createProjectResolver(
@@ -60,13 +64,10 @@ export function createProjectResolver(
   projectOption: string | undefined,
 ): ProjectResolver {
   const listRoots = createRootLister(server);
-  const findFolder = async (folders: readonly string[]): Promise<string | undefined> =>
-    (
-      await findFirstProject(
-        folders.filter((dir) => path.isAbsolute(dir)),
-        env,
-      )
-    )?.root;
+  const findFolder = async (folders: readonly string[]): Promise<string | undefined> => {
+    const absoluteFolders = folders.filter((dir) => path.isAbsolute(dir));
+    return (await findFirstProject(absoluteFolders, env))?.root;
+  };
   return async (findsGuides = false) => {
     if (projectOption !== undefined) {
       const optionFolder = path.resolve(cwd, projectOption);

@@ -182,12 +182,12 @@ async function acceptRecord(checkout: Checkout, id: string, args: UpdateArgs): P
   if (record === undefined || getDeclaredStage({ content }) !== 'proposed')
     throw new HubError('usage', 'Only a proposed ADR can be accepted with this tool.');
   const { steps } = await checkout.change({ kind: 'accept', id });
-  return steps
-    .map(
-      (step, index) =>
-        `${index === 0 ? 'Accepted' : 'Superseded'}: ${escapeLine(step.location?.file ?? step.id)}.${describeSharing(step)}`,
-    )
-    .join('\n');
+  const lines = steps.map((step, index) => {
+    // The first step changes the ADR itself, and the others change the ADRs that it replaces.
+    const action = index === 0 ? 'Accepted' : 'Superseded';
+    return `${action}: ${escapeLine(step.location?.file ?? step.id)}.${describeSharing(step)}`;
+  });
+  return lines.join('\n');
 }
 
 export async function runUpdateTool(args: UpdateArgs, knowledgeBase: KnowledgeBase, io: ProgramIo): Promise<string> {

@@ -33,11 +33,17 @@ import { resolveCodeLocation } from '../common/code-location';
 import type { KnowledgeBase } from './knowledge-base';
 import type { ToolArgs } from './register-tool';
 
-/** The entries about a file all apply to it, so an agent gets more of them than of a search's matches. */
+/**
+ * The default number of results when the query is a file's path. It is higher than for a text search, because all of
+ * these entries apply to the file.
+ */
 const MAX_FILE_HITS = 8;
 
 const readAccess = ({ reader, options }: Catalog): Promise<QueryAccess | undefined> =>
   readQueryAccess(reader, options.env, 'agent-guide-search');
+
+/** Matches text in double quotes or backticks, such as `"src/app.ts"`, and captures the quote and the text. */
+const QUOTED_TEXT = /^(["`])(.*)\1$/;
 
 const NO_RESULT = { hits: [], note: '' };
 
@@ -50,7 +56,7 @@ async function searchByPath(catalog: Catalog, text: string, query: EntryQuery) {
   // A single word such as "docs" is a topic, even if a folder has that name.
   if (!/[./\\]/.test(text) || text.includes('\0')) return NO_RESULT;
   try {
-    const location = await resolveCodeLocation(text.replace(/^(["`])(.*)\1$/, '$2'), [paths.root], env);
+    const location = await resolveCodeLocation(text.replace(QUOTED_TEXT, '$2'), [paths.root], env);
     if (location.paths.root !== fs.realpathSync.native(paths.root)) return NO_RESULT;
     const { file, lines: range } = location;
     const { lines, problem } = readCodeText(path.join(paths.root, file));
@@ -94,7 +100,8 @@ export async function runSearchTool(
     hubGuides?.describeMeaning(),
   ];
   const note = notes.filter(Boolean).join(' ');
-  // An agent may stop reading at the first result, and must know that the best one may be missing.
+  // This notice goes first, because an agent may stop reading at the first result and must know that the best one may
+  // be missing.
   const gapNotice = hubGuides?.notice === undefined ? '' : `${hubGuides.notice}\n\n`;
   if (fileHits.length + results.length === 0) {
     const projectWarning =

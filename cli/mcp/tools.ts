@@ -73,12 +73,15 @@ const RECENT_INPUT = {
   type: z.enum(ENTRY_TYPES).optional().describe('only entries of this type'),
 };
 
-/** About as many entries as fit in a result. */
+/** How many recent entries are checked for a newer version. About this many entries fit in a result. */
 const MAX_CHECKED_SOURCES = 100;
 
 const OLDER_ENTRIES_NOTE = 'Older entries from other projects were not checked. Find them with search_team_knowledge.';
 
-/** Selects the news since a time, newest first. An entry in the project's own files counts from when it was written. */
+/**
+ * Selects the entries that are new since a time, newest first. An entry's time is that of its news on the hub or, for
+ * an entry in the project's own files, when it was written.
+ */
 function selectRecent(entries: readonly EntryView[], sinceMs: number): EntryView[] {
   const getTime = ({ news, source, createdAt = '' }: EntryView): number =>
     Date.parse(news?.at ?? (source === 'hub' ? '' : createdAt));
@@ -94,8 +97,8 @@ async function runRecentTool(
   const recentEntries = selectRecent(entries, Date.now() - days * DAY_MS);
   const freshnessNote = syncNote + (isPartial ? ` ${OLDER_ENTRIES_NOTE}` : '');
   if (recentEntries.length === 0) return `Nothing new in ${days} days. ${freshnessNote}`;
-  const mark = await catalog.checkSources(recentEntries.slice(0, MAX_CHECKED_SOURCES));
-  return `${formatRecentEntries(recentEntries.map(mark))}\n\n${freshnessNote}`;
+  const markNewerVersion = await catalog.checkSources(recentEntries.slice(0, MAX_CHECKED_SOURCES));
+  return `${formatRecentEntries(recentEntries.map(markNewerVersion))}\n\n${freshnessNote}`;
 }
 
 const ADD_TOOL = {
@@ -182,7 +185,7 @@ async function runAddTool(
   for (const id of args.replaces) replaces.push(requireMatch(await checkout.findReference(id)));
   const entry = { type, title, body, section, questions, about, fields, replaces };
 
-  const { folder, hint = [] } = await choosePlace(checkout, entry, args);
+  const { folder, hint } = await choosePlace(checkout, entry, args);
   if (folder === undefined) knowledgeBase.requireWritableProject(args.folder, args.share);
   const result = await (folder === undefined
     ? checkout.change({ kind: 'add', entry })
@@ -194,7 +197,7 @@ async function runAddTool(
 
   const addedEntry = requireAddedEntry(result);
   const { id, file, line, record } = addedEntry;
-  const noteTexts = [hint].flat();
+  const noteTexts = hint === undefined ? [] : [hint];
   for (const { edit } of result.steps.slice(1)) {
     if (edit?.kind === 'record') noteTexts.push(`Marked ${edit.path} as superseded.`);
   }
@@ -235,7 +238,7 @@ async function runFlagTool(
   io: ProgramIo,
 ): Promise<string> {
   const { origin, type, id, source } = await requireEntry(knowledgeBase, args);
-  // Retiring the team's ADR is more than an agent means by a flag.
+  // Flagging a local entry retires it. For the team's ADR, that is more than an agent means by a flag, so refuse.
   if (source === 'record' && origin === undefined)
     throw new HubError('usage', 'This ADR is a file in this project. Tell the user what is wrong with it.', {
       advice: 'If they want it retired, call update_team_entry.',
@@ -256,7 +259,10 @@ async function runFlagTool(
   return `Marked as ${kind} for all readers.`;
 }
 
-/** A plugin may start the server in the home directory, which must not be searched. */
+/**
+ * The text of the `draft_rules` prompt outside a repository. A plugin may start the server in the home directory, which
+ * must not be searched for guidelines.
+ */
 const NO_PROJECT_PROMPT = 'In the root folder of the repository, run "ctx rules --draft" and follow what it prints.';
 
 /** Registers the `draft_rules` prompt, which most agents offer as a slash command. */

@@ -12,12 +12,17 @@ import type { WorkspaceProjects } from '../project/projects';
 import type { ProjectRecord } from '../project/read-records';
 import { isShownInCode } from './document-links';
 
-/** Matches a series such as `ADR-`, and what has been typed of a number or a title. A slash follows another project's name. */
+/**
+ * Matches a series such as `ADR-`, and what has been typed of a number or a title. It doesn't match `shop/ADR-`, which
+ * cites another project's record.
+ */
 const TYPED_CITATION = /(?<![\p{L}\d_-]|\w\/)(\p{L}{2,12}-)[\p{L}\d-]{0,60}$/u;
-/** Any other path could end the comment. */
+/** Matches a path that is safe to insert into a comment. Other characters could end the comment. */
 const PLAIN_PATH = /^[\p{L}\d ._@/-]+$/u;
 
-/** In a language that ctx doesn't know, any text may be a comment. */
+/**
+ * Whether a position is in a comment. In a language that ctx doesn't know, any text may be one, so the answer is yes.
+ */
 function isInComment(document: vscode.TextDocument, position: vscode.Position): boolean {
   const text = document.getText();
   if (text.length > MAX_CODE_BYTES) return false;

@@ -78,10 +78,13 @@ export class CitationDecorations implements vscode.Disposable {
     if (document.version !== version) return;
 
     // An editor without citations needs an update only to clear its earlier decorations.
+    if (cited.length === 0 && !this.decoratedEditors.has(editor)) return;
     if (cited.length > 0) this.decoratedEditors.add(editor);
-    else if (!this.decoratedEditors.delete(editor)) return;
+    else this.decoratedEditors.delete(editor);
 
     const linksByLine = [...groupBy(cited, ({ citation }) => citation.line - 1)];
+    // Map each entry to the first line that cites it. The list is reversed, because a later pair overwrites an earlier
+    // one.
     const firstLines = new Map(cited.toReversed().map(({ entry, citation }) => [entry, citation.line - 1]));
     const keyLines = new Set([...firstLines.values(), editor.selection.active.line]);
     const titles = linksByLine

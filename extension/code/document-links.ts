@@ -69,7 +69,7 @@ export class DocumentLinks implements vscode.Disposable {
   get(document: vscode.TextDocument): Promise<LinkedDocument | undefined> {
     const known = this.results.get(document);
     if (known?.version === document.version) return known.result;
-    // The project reports entries that can't be read.
+    // Ignore entries that can't be read, because the project already reports them.
     const result = this.find(document).catch(onHubError(() => undefined));
     this.results.set(document, { version: document.version, result });
     return result;

@@ -1,14 +1,20 @@
-/** Carries the keys that were meant for a prompt over from the one that was still open before it. */
+/**
+ * Carries "early text" from one prompt to the next. That is what a fast typist enters after answering a prompt, but
+ * before the next one has opened.
+ */
 
 import * as vscode from 'vscode';
 
-/** Setting the text would overwrite a key that is on its way from the window, so that waits for a pause. */
+/**
+ * How long typing must pause before code changes the text. Changing it sooner would overwrite a key that is on its way
+ * from the window.
+ */
 export const TYPING_PAUSE_MS = 300;
 
 /** Closes the previous prompt, and returns what was typed into it after it was answered. */
 export type TakeEarlyText = () => Promise<string>;
 
-/** The text of an input box, which starts with the early text even before the box shows that. */
+/** The text of an input box, with the early text in front of it, even before the box displays that. */
 export class EarlyText {
   readonly arrived: Promise<void> | undefined;
   private unshownText = '';
@@ -79,7 +85,7 @@ export async function pickAndContinue<Item extends vscode.QuickPickItem>(
   next: (item: Item, takeEarlyText: TakeEarlyText) => unknown,
 ): Promise<unknown> {
   const quickPick = vscode.window.createQuickPick<Item>();
-  // A page that is still loading takes the focus.
+  // Stay open without the focus, because a page that is still loading takes it.
   Object.assign(quickPick, labels, { items, ignoreFocusOut: true });
 
   // The window reports the last keys before it reports that the list is closed.

@@ -29,7 +29,7 @@ export const FIELD_STEPS: Readonly<Record<EntryType, readonly FieldStep[]>> = {
 export const getQuestion = (type: EntryType, field: string): string =>
   FIELD_STEPS[type].find(([name]) => name === field)?.[1] ?? '';
 
-/** Stands in the Questions field, which a quick fix adds. */
+/** The placeholder for the Questions field, which a quick fix adds. */
 export const QUESTIONS_PROMPT = 'What question does this entry answer?';
 
 /** Reads the field values that a keybinding or another extension passes to the command. Ignores any other data. */

@@ -6,7 +6,9 @@
 import * as vscode from 'vscode';
 import { toMessageText } from './safe-text';
 
-/** It has no close button, so it also ends after this time. The status bar or the feed still shows the cause. */
+/**
+ * How long a notice stays at most, because it has no close button. The status bar or the feed still shows the cause.
+ */
 const MAX_VISIBLE_MS = 30_000;
 
 export interface NoticeCause {
@@ -25,7 +27,7 @@ export async function showPassingNotice(
   const links = actions.map(({ title, command }) => `[${title}](command:${command})`).join(' · ');
   const title = `${toMessageText(message)} ${links}`.trimEnd();
   await vscode.window.withProgress({ location: vscode.ProgressLocation.Notification, title }, (progress) => {
-    // A full bar doesn't move.
+    // Fill the progress bar, so that it isn't animated.
     progress.report({ increment: 100 });
     return new Promise<void>((resolve) => {
       const close = (): void => {
@@ -34,7 +36,9 @@ export async function showPassingNotice(
         resolve();
       };
       const timer = setTimeout(close, MAX_VISIBLE_MS);
-      const listener = onDidChange(() => lasts() || close());
+      const listener = onDidChange(() => {
+        if (!lasts()) close();
+      });
     });
   });
 }

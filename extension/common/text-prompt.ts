@@ -46,12 +46,15 @@ const MAX_PROMPT_LENGTH = 400;
 
 const shiftEnterEmitter = new vscode.EventEmitter<void>();
 
-/** Before VS Code had this command, a prompt took Shift+Enter for Enter, whatever was bound to it. */
+/**
+ * Whether Shift+Enter can have its own action in a prompt. Before VS Code had the command `quickInput.accept`, a prompt
+ * took Shift+Enter for Enter, whatever was bound to it.
+ */
 export const canBindShiftEnter = lazy(async () =>
   (await vscode.commands.getCommands(true)).includes('quickInput.accept'),
 );
 
-/** A prompt doesn't report keys, so a keybinding runs this. */
+/** Tells the open prompt that Shift+Enter was pressed. A keybinding runs this, because a prompt doesn't report keys. */
 export const pressShiftEnter = (): void => shiftEnterEmitter.fire();
 
 /** @returns undefined if the user canceled */

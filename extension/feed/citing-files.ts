@@ -35,6 +35,7 @@ async function listCandidates(root: string, { label = '', path: file = '', numbe
   const value = parseLabel(label)?.value;
   const { name } = toCitedName(file);
   const patterns: string[] = [];
+  // These patterns match a label such as `ADR-012`, the file's name, and a link that ends in `/e/12`.
   if (value !== undefined) patterns.push(`(${buildSeriesPattern([label])})(.*[^0-9])?0*${value}([^0-9]|$)`);
   if (name !== '') patterns.push(name.replaceAll(/[^\p{L}\p{N}_-]/gu, '.'));
   if (number !== undefined) patterns.push(`/(e|entry/[^/]+)/${number}([^0-9]|$)`);
@@ -49,7 +50,7 @@ async function search(catalog: Catalog, record: EntryView): Promise<CitingFiles>
   const candidates = findRepositoryRoot(root) === undefined ? [] : await listCandidates(root, record);
   if (candidates.length === 0) return { files: [] };
 
-  // The test keeps the other records with the same number, which make a citation ambiguous.
+  // Also load the other records with the same number, because they make a citation ambiguous.
   const links = await CodeLinks.load(catalog, { isCandidate: createMentionTest(record), followsLines: false });
   const isRecord = ({ path: file, label }: EntryView): boolean => file === record.path && label === record.label;
   const files: CitingFile[] = [];
@@ -68,7 +69,7 @@ async function search(catalog: Catalog, record: EntryView): Promise<CitingFiles>
   return { files: files.sort((a, b) => b.count - a.count), problem };
 }
 
-/** Finds none without Git. */
+/** Finds the files that cite a record. The search uses Git, so it finds none outside a repository. */
 export const findCitingFiles = (catalog: Catalog, record: EntryView): Promise<CitingFiles> =>
   search(catalog, record).catch(
     onHubError(({ message }) => ({ files: [], problem: `Can't search the code. ${message}` })),

@@ -48,7 +48,10 @@ export function findLocalAddress(
   return owner === undefined || fileId === undefined ? undefined : { source: owner.id, id: fileId };
 }
 
-/** A project never copies its own entry. A teammate's text arrives through Git, and a copy would duplicate it. */
+/**
+ * Lists the projects that an entry can be copied into. Its own project isn't one: a teammate's text arrives there
+ * through Git, and a copy would duplicate it.
+ */
 export function listCopyTargets(projects: WorkspaceProjects, source: SourceId, origin: string): readonly Project[] {
   const hubId = projects.byId(source)?.connection?.hubId;
   return projects.all.filter(
@@ -89,8 +92,9 @@ export const hasOtherText = (
   (stage === 'proposed' && findReplacedReferences(content).length > 0);
 
 /**
- * Lists the ways in which a project can change the stage of its own entry. Only a draft can be accepted without its file.
- * @param share the entry's state in the files. A file that lacks the version that counts has to be pulled first.
+ * Lists the ways in which a project can change the stage of its own entry. Only a draft can be accepted without its
+ * file.
+ * @param share the entry's state in the files. If a file lacks the team's current version, the user has to pull first.
  */
 export function listStageActions(
   { kind, stage, ...fields }: Pick<EntryView, 'kind' | 'stage' | 'draft' | 'proposed' | 'mirrored' | 'record'>,

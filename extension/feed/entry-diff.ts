@@ -22,7 +22,10 @@ interface VersionAddress extends EntryAddress {
   readonly isInFile: boolean;
 }
 
-/** A URI has no text of its own, so a retraction also empties an open diff. */
+/**
+ * Renders a version's text for one side of a diff. The text is read each time instead of being kept in the URI, so a
+ * retraction also empties an open diff.
+ */
 export async function renderVersion(projects: WorkspaceProjects, uri: vscode.Uri): Promise<string | undefined> {
   const address = parseEntryUri(uri);
   if (address === undefined) return undefined;

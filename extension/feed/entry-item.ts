@@ -43,7 +43,7 @@ export const STAGE_ICONS = {
   obsolete: 'archive',
 } as const;
 
-/** A sidebar cuts a row off on the right, which is where a right-to-left title starts. */
+/** The length at which a right-to-left title is shortened. A sidebar would cut it off on the right, where it starts. */
 const MAX_RTL_TITLE_LENGTH = 30;
 
 /** Wraps right-to-left titles in bidi isolates, so the description appears next to the title instead of inside it. */
@@ -65,13 +65,15 @@ export const createLoadMoreItem = (group: string, description = ''): vscode.Tree
     command: toStableCommand('Load more', 'ctxHub.feed.loadMore', group),
   });
 
-/** The Projects view lists an entry by its text, and the feed by its news. */
+/** Picks the time that a row shows: that of the news in the feed, and that of the current text in the Projects view. */
 function describeTime(entry: ReceivedView, isInFeed: boolean): readonly [prefix: string, timestamp: string] {
   if (!isInFeed) return ['', entry.supersedes === undefined ? entry.createdAt : entry.received_at];
   return entry.news === undefined ? ['written ', entry.createdAt] : ['', entry.news.at];
 }
 
-/** Lists the words that the manifest's menus test. */
+/**
+ * Builds a row's `contextValue` from the words that the manifest's menus test, such as `entry.unread.editable.retire`.
+ */
 export function getEntryContextValue(
   { source, entry, unread, concern }: EntryRow,
   projects: WorkspaceProjects,

@@ -70,7 +70,7 @@ export function toLink(label: string, href: string, tooltip: string): string {
   return `[${label}](<${destination}> "${title}")`;
 }
 
-/** An image is a link too, because loading it would tell its host who is reading. */
+/** Renders a link or an image. An image becomes a link too, because loading it would tell its host who is reading. */
 function renderLink(link: Tokens.Link | Tokens.Image, scope: Scope): string {
   const { type, href, title, tokens } = link;
   const text = renderInline(tokens, { ...nest(scope), isInLink: true });
@@ -90,7 +90,10 @@ function renderLink(link: Tokens.Link | Tokens.Image, scope: Scope): string {
 
 const EMPHASIS_DELIMITERS: Readonly<Partial<Record<string, string>>> = { strong: '**', em: '*', del: '~~' };
 
-/** Two code spans get a space between them. Otherwise their backticks would merge, and neither would be code. */
+/**
+ * Renders inline tokens. Adjacent code spans get a space between them. Otherwise their backticks would merge, and
+ * neither would be code.
+ */
 const renderInline = (tokens: readonly Token[] | undefined, scope: Scope): string =>
   (tokens ?? [])
     .map((token) => renderInlineToken(token, scope))
@@ -148,7 +151,7 @@ function renderCodeBlock(text: string, language = ''): string {
   return `${escapeMarkdown(language)}\n\n${block}`;
 }
 
-/** A pipe ends a cell even inside a code span. */
+/** Puts a cell's text on one line and escapes its pipes, because a pipe ends a cell even inside a code span. */
 const toTableCell = (markdown: string): string =>
   markdown.replaceAll('\n', ' ').replaceAll(/\\.|\|/g, (match) => (match === '|' ? String.raw`\|` : match));
 

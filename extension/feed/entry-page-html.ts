@@ -31,10 +31,13 @@ export interface PageLoader {
 /** Renders a fenced code block as HTML, if it can. */
 export type Highlighter = (fence: string) => PromiseLike<string | undefined>;
 
-/** Each block takes a round trip to another extension. */
+/** How many code blocks of a page are highlighted. Each one takes a round trip to another extension. */
 const MAX_HIGHLIGHTED_BLOCKS = 100;
 
-/** `core/reading/diagrams/webview-main.ts` replaces these blocks. No text can write one, because its tags lose their classes. */
+/**
+ * Starts a code block that `core/reading/diagrams/webview-main.ts` replaces with a diagram. An entry's own HTML can't
+ * imitate it, because its tags lose their classes.
+ */
 const DIAGRAM_START = '<pre><code class="language-mermaid">';
 
 export const hasDiagram = (html: string): boolean => html.includes(DIAGRAM_START);
@@ -44,7 +47,8 @@ const marked = createMarked();
 async function highlightBlock({ code, language }: CodeBlock, highlight: Highlighter): Promise<string | undefined> {
   const name = getCodeLanguage(language) ?? 'text';
   const html = name === 'text' || name === 'mermaid' ? undefined : await highlight(wrapInFence(code, name));
-  // Other extensions add their own elements, or turn the block into a diagram, which would hide its text.
+  // Keep only the `<pre>` element. Other extensions add their own elements, or turn the block into a diagram, which
+  // would hide its text.
   return /<pre\b[^]*<\/pre>/.exec(html ?? '')?.[0];
 }
 
@@ -73,7 +77,7 @@ async function buildBody({ body }: PageParts, links: PageLinks, highlight: Highl
   const printCode = (block: CodeBlock): string =>
     highlighted[blocks.indexOf(block)] ??
     `${block.language === 'mermaid' ? DIAGRAM_START : '<pre><code>'}${escapeHtml(block.code)}</code></pre>`;
-  // No text can have this tag, so none can end its element early.
+  // An entry's own HTML can't contain an `<article>` tag, so it can't end this element early.
   return { page, printCode, text: `<article class="entry-text">${printHtml(page.body, printCode)}</article>` };
 }
 

@@ -17,7 +17,10 @@ import type { EntryAddress } from './entry-uri';
 
 export type ReadingProject = Pick<Project, 'id' | 'paths' | 'origin' | 'openCatalog'>;
 
-/** A link from a chat opens in whichever window was used last, so its hub may be that of a project elsewhere. */
+/**
+ * Finds the project through which to read an entry, even if it isn't open in this window. A link from a chat opens in
+ * whichever window was used last, so its hub may be that of a project elsewhere.
+ */
 export async function findReader(projects: WorkspaceProjects, source: SourceId): Promise<ReadingProject | undefined> {
   const project = projects.byId(source);
   if (project !== undefined || !vscode.workspace.isTrusted) return project;

@@ -46,11 +46,12 @@ import { layOutEntry, type PageExtras, toHoverMarkdown } from './page-markdown';
 import { SlowLookup } from './slow-lookup';
 import { createMentionFinder, toPathLinks } from './text-links';
 
+/** How long a page waits for the files that cite its record, before it appears without them. */
 const CITING_WAIT_MS = 300;
-/** Without the guides, a link to one would open its file or the code host. */
+/** How long a page waits for the project's guides. Without them, a link to one would open its file or the code host. */
 const PAGES_WAIT_MS = 1_000;
 
-/** A list shows only the decision of a longer text. */
+/** In a list, a text that exceeds this length or the number of lines below is replaced with a summary. */
 const MAX_LISTED_LENGTH = 1_200;
 const MAX_LISTED_LINES = 24;
 
@@ -99,7 +100,7 @@ function listActions(entry: ReadEntry): (keyof typeof ACTION_TITLES)[] {
   return [...actions, ...statusActions];
 }
 
-/** Treats an unusable cache as empty. The feed logs the reason. */
+/** Loads an entry's flags and their answers. Treats an unusable cache as empty, since the feed logs the reason. */
 async function loadNotes(reader: ReadingProject, entry: EntryView | undefined): Promise<EntryNotes | undefined> {
   if (entry === undefined) return undefined;
   const catalog = reader.openCatalog();
@@ -170,7 +171,8 @@ function describeEntry(entry: ReadEntry) {
 }
 
 /**
- * A hover can't follow a page's links.
+ * Describes an entry as Markdown for a hover. References are shown as titles, because a hover can't follow a page's
+ * links.
  * @param getExcerpt selects the part of the content to show
  */
 export async function describeHover(
@@ -186,7 +188,10 @@ export async function describeHover(
   return toHoverMarkdown(layOutEntry(excerpt, links, { flagNotes }), links, event);
 }
 
-/** Prefers the entry's own project, whose checkout also has the entries that were never shared. */
+/**
+ * Loads the entries and the code that are related to an entry. Prefers to read through the entry's own project, whose
+ * checkout also has the entries that were never shared.
+ */
 async function loadRelations(
   { reader, owner, shared, local, record }: ReadEntry,
   content: string,
@@ -210,7 +215,7 @@ async function loadRelations(
   return related && { ...related, citing, forgotten, source: project.id, path: view.path };
 }
 
-/** A checkout has its own images. */
+/** Loads a record's images from the hub, unless its project is in this window, whose checkout has them. */
 async function loadImages({ reader, owner }: ReadEntry, project: string, content: string, images: HubImages) {
   const record = owner === undefined && mayHaveImage(content) ? hashRecordPage(content) : undefined;
   return record === undefined ? undefined : images.load(await readAccess(reader, 'guide-search'), { project, record });

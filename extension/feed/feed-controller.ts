@@ -32,7 +32,7 @@ import type { FeedView } from './feed-view';
 import { type ReadServices, ReadTracker } from './read-tracker';
 import { UnsharedSearch, type UnsharedServices } from './unshared-search';
 
-/** A sync can deliver thousands of entries in small batches. */
+/** The minimum interval between page loads, because a sync can deliver thousands of entries in small batches. */
 const PAGE_THROTTLE_MS = 100;
 /** Hidden projects persist between sessions. The rest of the filter doesn't. */
 const HIDDEN_PROJECTS_KEY = 'feed.hidden';

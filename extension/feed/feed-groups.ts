@@ -4,7 +4,7 @@ import { groupBy } from '../../core/base/group-by';
 import type { ArrivedEntry } from '../../core/model/entry/read-mark';
 import { createPeriodFinder, type Period, PERIODS } from './relative-time';
 
-/** A row's place in the feed. */
+/** When and from where an entry arrived, which determines the position of its row in the feed. */
 export interface Arrival extends Pick<ArrivedEntry, 'origin' | 'client' | 'sequence'> {
   readonly isNews: boolean;
   /** The time of the news, or else when the entry was written. */
@@ -46,7 +46,10 @@ export function toArrival(entry: ArrivedEntry & { readonly createdAt?: string })
 export const compareArrivals = (a: Arrival, b: Arrival): number =>
   Number(b.isNews) - Number(a.isNews) || Date.parse(b.time) - Date.parse(a.time) || b.sequence - a.sequence;
 
-/** An import isn't news, so its entries are never recent, whenever they were written. */
+/**
+ * Returns a function that finds an arrival's period, such as "Today". Imported entries aren't news, so they are always
+ * under "Earlier", whenever they were written.
+ */
 export function createArrivalPeriodFinder(now: Date): (arrival: Arrival) => Period {
   const findPeriod = createPeriodFinder(now);
   return ({ isNews, time }) => (isNews ? findPeriod(time) : 'Earlier');

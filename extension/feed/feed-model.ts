@@ -66,7 +66,7 @@ export interface ImportRow extends RowIdentity, FeedImport {
 
 export type FeedRow = EntryRow | ImportRow;
 
-/** An entry that isn't loaded. */
+/** An entry that is only counted. Its text isn't loaded, so it has no row. */
 export interface CountedEntry {
   /** Identifies the newest version, in all projects that use one hub. */
   readonly key: string;
@@ -117,7 +117,10 @@ interface FeedSource {
   readonly answers: readonly FlagAnswer[];
 }
 
-/** The feed as it was when the user started to browse it. */
+/**
+ * The feed as it was when the user started to browse it. While there is a hold, rows keep their positions and new
+ * entries wait.
+ */
 interface Hold {
   readonly arrivals: Map<string, Arrival>;
   readonly groupPlaces: Map<string, Arrival>;
@@ -458,7 +461,8 @@ export class FeedModel {
   private listConcernRows(): EntryRow[] {
     const listRows = (kind: Concern['kind']): EntryRow[] =>
       dropDuplicates([...this.sources.keys()].flatMap((id) => this.listSourceConcerns(id, kind)));
-    // What has to be dealt with stays listed after it is read, so that reason takes precedence.
+    // Show each entry for only one reason. A flag or proposal takes precedence, because it stays listed after it is
+    // read.
     const kinds = ['flag', 'proposal', 'answer', 'mention'] as const;
     const rowsByKey = new Map<string, EntryRow>();
     for (const row of kinds.flatMap(listRows)) {
@@ -488,7 +492,7 @@ export class FeedModel {
     }
   }
 
-  /** Lists an entry that several projects have received once. */
+  /** Collects the selected entries from all projects. An entry that several of them have received is listed once. */
   private listCounted(select: (id: SourceId, page: FeedPage) => readonly ArrivedEntry[]): CountedEntry[] {
     const entriesByKey = new Map<string, CountedEntry>();
     for (const [source, { page }] of this.sources) {
@@ -550,7 +554,10 @@ export class FeedModel {
     return [...this.sources.values()].some(({ reader }) => isOwnShare(entry, reader));
   }
 
-  /** What the user shares from one of the window's projects isn't news in the others. */
+  /**
+   * Returns a project's test for unread entries. What the user shares from one of the window's projects isn't unread in
+   * the others.
+   */
   private getUnreadTest(id: SourceId): (entry: ArrivedEntry) => boolean {
     const knownTest = this.unreadTests.get(id);
     if (knownTest !== undefined) return knownTest;
@@ -561,7 +568,7 @@ export class FeedModel {
     return test;
   }
 
-  /** A replacement is one piece of news, so only the successor is unread. */
+  /** Whether an entry's row is shown as unread. A replacement is one piece of news, so the replaced entry never is. */
   private isUnreadRow(id: SourceId, entry: ArrivedEntry): boolean {
     const isUnread = this.getUnreadTest(id);
     return isUnread(entry) && entry.news?.successor === undefined;

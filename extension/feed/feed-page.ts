@@ -42,7 +42,10 @@ export interface FeedPageQuery extends GroupLayout {
   readonly scanLimit: number;
   /** How many entries to load of each import that the user has expanded. See `getImportKey`. */
   readonly importLimits: ReadonlyMap<string, number>;
-  /** Later arrivals are loaded in addition to the limit, so that they can't push out the rows that the user is reading. */
+  /**
+   * The last sequence number from before the user started to browse. Later arrivals are loaded in addition to the
+   * limit, so that they can't push out the rows that the user is reading.
+   */
   readonly heldAfter?: number | undefined;
 }
 

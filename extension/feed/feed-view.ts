@@ -63,14 +63,16 @@ type FeedNode =
   | { readonly kind: 'noMatches' }
   | { readonly kind: 'connect' };
 
-/** Its arrow takes the place of an icon, as in the row for the imports. */
+/** Creates the row for other projects' tasks. It has only an arrow instead of an icon, like the row for the imports. */
 const createTasksItem = ({ count }: TasksNode): vscode.TreeItem => ({
   id: FOLDED_TASKS,
   label: `${pluralize(count, 'task')} in other projects`,
   collapsibleState: vscode.TreeItemCollapsibleState.Collapsed,
 });
 
-/** The entries hide the welcome view, which has this button. */
+/**
+ * Creates the row that offers to connect. The welcome view has this button too, but is hidden once there are entries.
+ */
 const createConnectItem = (): vscode.TreeItem => ({
   id: 'connect',
   label: 'Connect This Project…',
@@ -86,7 +88,10 @@ const createNoMatchesItem = (): vscode.TreeItem =>
     command: { command: 'ctxHub.showAllEntries', title: 'Show All Entries' },
   });
 
-/** The count is a badge, because a narrow side bar cuts off a description. */
+/**
+ * Describes a group's unread entries. The count is a badge where possible, because a narrow side bar cuts off a
+ * description.
+ */
 function describeProjectGroup({ name, unread, isCounted }: ProjectGroupNode): Partial<vscode.TreeItem> {
   const label = escapeLine(name);
   if (unread.length === 0) return { contextValue: 'group', tooltip: label };
@@ -155,7 +160,9 @@ export class FeedView implements vscode.Disposable {
         if (visible) this.changed();
         else this.setDeferring(false);
       }),
-      vscode.window.onDidChangeWindowState(({ focused }) => focused || this.setDeferring(false)),
+      vscode.window.onDidChangeWindowState(({ focused }) => {
+        if (!focused) this.setDeferring(false);
+      }),
       vscode.window.onDidChangeActiveTextEditor((editor) => editor && this.setDeferring(false)),
       new vscode.Disposable(() => {
         clearInterval(ageTimer);
@@ -321,7 +328,7 @@ export class FeedView implements vscode.Disposable {
     clearTimeout(this.deferTimer);
     const isReleasing = !isBrowsing && this.model.hasDeferred;
     this.model.setDeferring(isBrowsing);
-    // An import that was arriving has been loaded in two parts.
+    // Load the page again, because an import that was arriving has been loaded in two parts.
     if (isReleasing) this.queryEmitter.fire();
     if (isBrowsing) this.deferTimer = setTimeout(() => this.setDeferring(false), DEFER_MS);
     else this.changed();

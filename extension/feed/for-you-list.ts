@@ -6,7 +6,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ForYouRow } from './feed-view';
 
-/** Each card has to be rendered before the page appears. */
+/** How many cards are added at a time. Each one has to be rendered before the page appears. */
 export const FOR_YOU_PAGE_SIZE = 20;
 
 interface ForYouCard {

@@ -99,7 +99,7 @@ export function createGuideLoader(projects: WorkspaceProjects, uri: vscode.Uri, 
     },
 
     invalidate() {
-      // The hub's copy stays, so that Go Back works while the hub is offline.
+      // Reload only a local guide. The hub's copy is kept, so that Go Back works while the hub is offline.
       if (address?.isLocal === true) loaded = undefined;
       laterVersion.invalidate();
       images.invalidate();

@@ -18,10 +18,10 @@ import { readAccess } from '../project/query-access';
 import type { SourceId } from './entry-actions';
 import type { SelectedGuide } from './guide-uri';
 
-/** No event tells a client that a guide has changed. */
+/** How long a list of guides is used before it is loaded again. No event tells a client that a guide has changed. */
 const MAX_AGE_MS = 60_000;
 
-/** Its title may have its folder, unlike that of the guide. */
+/** A guide as the tree shows it. Its `title` may include its folder, unlike `guide.title`. */
 interface TreeGuide extends Pick<GuideName, 'path' | 'title' | 'deprecated'> {
   readonly guide: SelectedGuide;
 }
@@ -124,7 +124,10 @@ export class GuideRows {
     for (const known of this.listings.values()) known.loadedAt = 0;
   }
 
-  /** A hub may have only guides, and the view is then shown too. This sends nothing. */
+  /**
+   * Tells the manifest whether the hub may have guides, so that the view is shown even without entries. This sends
+   * nothing to the hub.
+   */
   async updateContext(): Promise<void> {
     const accesses = await Promise.all(this.projects.all.map((project) => readAccess(project, 'guide-search')));
     setContext(
@@ -162,6 +165,7 @@ export class GuideRows {
     await this.listings.get(`${source}\n${origin ?? ''}`)?.loading;
   }
 
+  /** Returns the last known listing, and loads it again in the background if it is too old. */
   private get(source: SourceId, origin?: string): Listing {
     const key = `${source}\n${origin ?? ''}`;
     const known = this.listings.get(key) ?? { listing: {}, loadedAt: 0 };

@@ -17,7 +17,7 @@ interface LoadedImage extends ListedImage {
   readonly data?: string | undefined;
 }
 
-/** Lets through as much as a page may have. */
+/** Returns a function that takes an image's size from the page's budget, and tells whether the image fits. */
 function createBudget(): (bytes: number) => boolean {
   let remainingBytes = MAX_PAGE_IMAGE_BYTES;
   return (bytes) => {
@@ -47,7 +47,7 @@ async function loadImages(access: QueryAccess, page: ImagePage, known: readonly 
 
 function createFinder(images: readonly LoadedImage[]): TextLinks['findImage'] {
   const bySource = new Map(images.map((image) => [image.src, image]));
-  // One that is shown twice counts twice.
+  // An image that is shown twice uses the budget twice.
   const fits = createBudget();
   return (src): PageImage | undefined => {
     const image = bySource.get(src);
@@ -75,8 +75,10 @@ export class HubImages {
   /** @returns what finds the images for one draw */
   async load(access: QueryAccess | undefined, page: ImagePage): Promise<TextLinks['findImage']> {
     if (access?.state !== 'on') return undefined;
-    const lookUp = async (): Promise<readonly LoadedImage[]> =>
-      (this.known = await loadImages(access, page, this.known));
+    const lookUp = async (): Promise<readonly LoadedImage[]> => {
+      this.known = await loadImages(access, page, this.known);
+      return this.known;
+    };
     return createFinder((await this.lookup.get(lookUp)) ?? []);
   }
 }

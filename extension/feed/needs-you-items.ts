@@ -118,7 +118,9 @@ function getDisplay({ entry: { draft }, state }: UnsharedRow): RowDisplay {
   };
 }
 
-/** The first word names the row's inline action. */
+/**
+ * Builds a row's `contextValue`, such as `unshared.editable.keepable`. The first word selects the row's inline action.
+ */
 function getContextValue(row: UnsharedRow): string {
   const { state, isRecord, location } = row;
   const { kind, draft } = row.entry;

@@ -26,7 +26,10 @@ function listPageUris(tabs: readonly vscode.Tab[]): vscode.Uri[] {
   return uris;
 }
 
-/** Version 0.6.0 showed pages in the Markdown preview, which can't load the tabs that it has left. */
+/**
+ * Reopens the tabs that version 0.6.0 left behind. It showed pages in the Markdown preview, which can no longer load
+ * them.
+ */
 export async function reopenPreviewTabs(): Promise<void> {
   const { tabGroups } = vscode.window;
   for (const tab of tabGroups.all.flatMap(({ tabs }) => tabs)) {
@@ -40,7 +43,10 @@ export async function reopenPreviewTabs(): Promise<void> {
 }
 
 export class OpenPages implements vscode.Disposable {
-  /** A new search starts before the one that it closes has ended. */
+  /**
+   * How many searches are previewing pages. There can be two, because a new search starts before the one that it closes
+   * has ended.
+   */
   private previewCount = 0;
   private readonly choiceEmitter = new vscode.EventEmitter<void>();
   /** Fires when another tab may be active, but not for a search's previews. */
@@ -76,7 +82,10 @@ export class OpenPages implements vscode.Disposable {
     }
   }
 
-  /** Marks the newest version of a page's entry as read. A page that is already showing causes no event, so call this. */
+  /**
+   * Marks the newest version of a page's entry as read. Call this when the user opens a page that is already showing,
+   * because that causes no event.
+   */
   async markRead(uri: vscode.Uri): Promise<void> {
     try {
       const address = parseEntryUri(uri);

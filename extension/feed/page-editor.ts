@@ -21,12 +21,13 @@ import { forgetPlace, getPlace, onDidChangePlace, type RequestedPlace } from './
 
 const REFRESH_MS = 300;
 
-/** No text can write this tag. */
+/** Starts the element that tells the page's script where to scroll to. An entry's own HTML can't contain this tag. */
 const PLACE_START = '<data id="place"';
 
 /**
- * Every redraw and every return to its tab loads the page again. So it goes back to where the reader was, or else to its
- * place, until the reader moves. A new page has no size at first.
+ * The script that scrolls a page. Every redraw and every return to its tab loads the page again, so the script goes
+ * back to where the reader was, or else to the requested heading or passage. It repeats that on every resize until the
+ * reader moves, because a new page has no size at first.
  */
 const REVEAL_PLACE = `
 const { anchor, request } = document.getElementById('place').dataset;
@@ -48,7 +49,10 @@ new ResizeObserver(() => {
   else if (request !== '') target.scrollIntoView();
 }).observe(document.body);`;
 
-/** VS Code restores a page's position only roughly, and a guide can be very long. So every guide keeps its own. */
+/**
+ * Gives a guide the scrolling script even if no position was requested. VS Code restores a page's position only
+ * roughly, and a guide can be very long.
+ */
 const NO_PLACE: RequestedPlace = { request: '' };
 
 function renderPlace({ heading, request }: RequestedPlace, { parts }: PageContent): string {

@@ -6,10 +6,12 @@ import { withFileErrors } from '../../core/machine/files/file-errors';
 import { readChecked } from '../../core/machine/files/regular-file';
 import type { PageImage } from '../../core/reading/page/links';
 
-/** For all images on a page together. One that is shown twice counts twice. */
+/** The size limit for all images on a page together. An image that is shown twice counts twice. */
 export const MAX_PAGE_IMAGE_BYTES = 16 * 1024 ** 2;
 
-/** A browser runs no script in an SVG image, and loads nothing for it. */
+/**
+ * The supported image types. SVG is safe here, because a browser runs no script in an image and loads nothing for it.
+ */
 const MEDIA_TYPES: Readonly<Partial<Record<string, string>>> = {
   '.png': 'png',
   '.jpg': 'jpeg',

@@ -1,4 +1,7 @@
-/** The links on a page that open an entry, a guide or a local file, or run a command. The page's text can't have one. */
+/**
+ * The links on a page that open an entry, a guide or a local file, or run a command. An entry's own text can't contain
+ * such a link.
+ */
 
 import fs from 'node:fs';
 import * as vscode from 'vscode';

@@ -110,7 +110,10 @@ function describeClockSkew({ timestamp = '', received_at: receivedAt = '' }: Sho
   return `The author's clock was ${Math.round(aheadMs / 60_000)} minutes ahead of the hub's.`;
 }
 
-/** A record and its successor often have the same title, so the number tells them apart. */
+/**
+ * Converts a related entry to a link's target. The title gets the label, because a record and its successor often have
+ * the same title.
+ */
 const toLinked = (related: RelatedEntry): LinkedEntry => ({
   ...related,
   origin: related.project,
@@ -127,10 +130,15 @@ function findSuccessor(entry: ShownEntry, { resolve }: EntryLinks): LinkedEntry 
   return reference && resolve(reference);
 }
 
-/** Matches what ctx writes after a retirement or its successor. */
+/** Matches what ctx writes after "Retired" or after a successor's ID, such as ` on 2026-01-31: too slow`. */
 const RETIREMENT_ENDING = /^(?: on \d{4}-\d\d-\d\d)?(?:(?::|, because) .+)?$/;
 
-/** Finds a status that says no more than the banner, or the lack of one. */
+/**
+ * Returns the entry's status if the page can leave it out, or else undefined. That is the case for:
+ * - a plain "Accepted", which goes without saying,
+ * - a plain "Proposed" or a finished task's state, which the banner shows,
+ * - a retirement or replacement as ctx writes it, if the banner shows the whole reason.
+ */
 function findRedundantStatus(entry: ShownEntry, links: EntryLinks, reason: string | undefined): string | undefined {
   const stage = getStage(entry);
   const status = getField(entry.content, 'status') ?? '';
@@ -219,7 +227,7 @@ function renderBanner(
   return paragraphs.filter((text) => text !== undefined && text !== '').join('\n\n');
 }
 
-/** @param namesEditor false if the history does */
+/** @param namesEditor whether to name the last editor, which isn't needed if the page has a history */
 function renderByline(entry: ShownEntry, namesEditor: boolean, { omitsProject = false }: PageExtras): string {
   const { origin, client, timestamp, sequence, number = sequence, author = client, imported, edited } = entry;
   const record = parseRecordContent(entry.content);
@@ -251,7 +259,7 @@ function describeLead(entry: ShownEntry, links: EntryLinks): RecordLead {
   return { status, tone: held === undefined ? 'current' : 'uncertain', sentence };
 }
 
-/** The byline says it all for a single version. */
+/** Lists the latest versions, newest first. A single version gets no list, because the byline already describes it. */
 function renderHistory({ type }: ShownEntry, { history }: PageExtras): string {
   if (history === undefined || history.versions.length < 2) return '';
   const { versions, getHref } = history;

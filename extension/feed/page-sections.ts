@@ -46,7 +46,8 @@ function renderChain(chain: readonly ChainLink[], links: EntryLinks): string {
   const renderStep = (step: ChainLink, index: number): string[] => {
     const { project: origin, stage, date, successors, isSelf } = step;
     const title = formatLabeledTitle(step);
-    // After a split or before a merge, the order doesn't tell.
+    // A step needs no list of successors if its only one is the next step. After a split or before a merge, the order
+    // doesn't show what replaced it.
     const isInLine = successors.length <= 1 && successors[0]?.id === chain[index + 1]?.id;
     const names = successors.map(({ label, title: name }) => label ?? toPlainTitle(name, 40)).join(', ');
 

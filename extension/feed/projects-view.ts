@@ -39,7 +39,7 @@ import { TreeChanges } from './tree-changes';
 const RELOAD_THROTTLE_MS = 1_000;
 /** Finding the entries that need review scans Git's history, which is slow. */
 const REVIEW_THROTTLE_MS = 30_000;
-/** Selecting a row loads all rows above it. */
+/** How far down a row can be selected automatically. Selecting a row loads all rows above it. */
 const MAX_PAGES_TO_SELECT = 10;
 const STAGE_NAMES = { proposed: 'Proposals', draft: 'Drafts', obsolete: 'Retired' };
 
@@ -129,7 +129,7 @@ function omitRecords(categories: readonly CategoryNode[], { all }: ProjectRecord
 async function listStaleEntries(project: Project): Promise<ReviewNode[]> {
   if (!vscode.workspace.isTrusted) return [];
   const { id: source, origin } = project;
-  // The feed has rows for the share states.
+  // The feed already has rows for the share states.
   const findings = await reviewProject(project.openCatalog(), new Date(), false);
   return findings.map(({ entry: { id, type, title }, why }) => ({
     kind: 'review',
@@ -143,7 +143,7 @@ export class ProjectsView implements vscode.Disposable {
   private readonly changeEmitter = new vscode.EventEmitter<ProjectsNode[] | undefined>();
   /** The children of the expanded nodes, by their parent's ID. */
   private readonly loadedChildren = new Map<string, readonly ProjectsNode[]>();
-  /** An expanded project's categories, which hold until the cache moves on. */
+  /** An expanded project's categories, which are valid until the cache's position changes. */
   private readonly contents = new Map<string, { readonly position: string; readonly nodes: CategoryNode[] }>();
   private staleNodes: readonly ReviewNode[] = [];
   private readonly reviewThrottle = throttle(REVIEW_THROTTLE_MS, () => void this.findStale());
@@ -407,7 +407,7 @@ export class ProjectsView implements vscode.Disposable {
     return nodes;
   }
 
-  /** A collapsed node isn't kept up to date, so VS Code has to ask for its children again. */
+  /** Forgets what was loaded below a collapsed node. That isn't kept up to date, so VS Code has to ask for it again. */
   private unload(node: ParentNode): void {
     for (const cached of [this.loadedChildren, this.contents, this.pageCounts])
       for (const id of cached.keys()) if (`${id} `.startsWith(`${node.id} `)) cached.delete(id);

@@ -80,12 +80,12 @@ export class ReadTracker {
       this.watcher?.stop();
       this.watcher = { file: state.markFile, stop: watchFiles([state.markFile], () => this.reload()) };
     }
-    // This state is older than the change that is waiting to be written.
+    // Don't show this state while a change is waiting to be written, because the state is older than that change.
     if (this.pendingWriteCount === 0) this.show(state);
     this.hasLoaded = true;
   }
 
-  /** Version 0.3 kept a mark for each workspace. */
+  /** Moves the read mark that version 0.3 kept for each workspace into the shared file. */
   private async migrateMark(): Promise<void> {
     const { workspaceState } = this.services;
     const { id, paths, connection } = this.project;

@@ -24,12 +24,15 @@ export interface MenuManifest {
 
 const INLINE_GROUP = 'inline@';
 
+/** Matches a condition such as `view == ctxHub.feed` or `viewItem =~ /unread/`, and captures its three parts. */
+const CONDITION = /^(view|viewItem) (==|=~) (\S+)$/;
+
 /** @throws if the manifest has a form of condition that isn't supported here, which a test would show */
 function meetsCondition(condition: string, contextValue: string): boolean {
   const negated = /^!\((.+)\)$/.exec(condition)?.[1];
   if (negated !== undefined) return !meetsCondition(negated, contextValue);
 
-  const [, key, operator, operand] = /^(view|viewItem) (==|=~) (\S+)$/.exec(condition) ?? [];
+  const [, key, operator, operand] = CONDITION.exec(condition) ?? [];
   if (operand === undefined) throw new Error(`Unsupported condition in a row's menu: ${condition}`);
   const value = key === 'view' ? 'ctxHub.feed' : contextValue;
   return operator === '==' ? value === operand : new RegExp(operand.slice(1, -1)).test(value);

@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 
 export class SlowLookup<T> {
-  /** Counts the changes, and those that the last lookup has seen. */
+  /** The result is out of date while `changeCount` is ahead of `seenCount`, which is its value at the last lookup. */
   private changeCount = 1;
   private seenCount = 0;
   private isRunning = false;

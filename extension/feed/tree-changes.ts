@@ -39,7 +39,8 @@ export class TreeChanges<Node extends object> {
   /** @returns the nodes to refresh, or `undefined` for the whole tree */
   findChanged(parent?: Node): Node[] | undefined {
     const shown = this.shownChildren.get(parent);
-    if (shown === undefined) return parent && [];
+    // The view hasn't asked for these children, so nothing below a parent needs a refresh. The root always does.
+    if (shown === undefined) return parent === undefined ? undefined : [];
 
     const current = this.describeChildren(parent);
     const listKeys = (nodes: typeof shown): unknown[] => nodes.map(({ key }) => key);

@@ -25,7 +25,10 @@ const getKey = ({ source, entry }: UnsharedRow): string => `${source} ${entry.id
 
 const getKeptKey = (project: Project, id: string): string => `kept:${project.id}:${id}`;
 
-/** A shared entry needs the user again after its next edit. One that was never shared has no hash, and stays kept. */
+/**
+ * Returns the value that records the user's choice not to share an entry: the hash of its text. So a shared entry is
+ * listed again after its next edit. One that was never shared has no hash, and stays off the list.
+ */
 const getKeptValue = ({ shares }: Project, id: string): string => shares.states[id]?.sha256 ?? '';
 
 export class UnsharedSearch {
@@ -114,7 +117,10 @@ export class UnsharedSearch {
     return this.services.workspaceState.get(getKeptKey(project, id)) === getKeptValue(project, id);
   }
 
-  /** A share writes its file before it queues the entry, so an entry counts as unshared only if two searches find it. */
+  /**
+   * Leaves out the unshared entries that only this search has found. Sharing writes the file before it queues the
+   * entry, so a row would otherwise flash up during every share.
+   */
   private holdBackNewRows(rows: readonly UnsharedRow[]): readonly UnsharedRow[] {
     const previousKeys = this.foundKeys;
     this.foundKeys = new Set(rows.map(getKey));

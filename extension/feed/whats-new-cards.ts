@@ -47,7 +47,7 @@ const REASONS: Readonly<Record<Concern['kind'], string>> = {
   proposal: 'Proposal',
 };
 
-/** The page marks an entry itself, so that it can offer Undo. */
+/** The Mark as Read button. The page handles it instead of running the row's command, so that it can offer Undo. */
 const MARK_BUTTON =
   '<button type="button" class="quiet mark" data-action="markEntryRead" aria-keyshortcuts="m">Mark as Read</button>';
 const MENU_BUTTON =
@@ -73,7 +73,7 @@ function renderAnswer(concern: Concern | undefined): string | undefined {
   return `<div class="note answer"><p><strong>${sentence}</strong> · ${formatDay(answer.at)}${text}</p></div>`;
 }
 
-/** One entry that can't be rendered must not take the others with it. */
+/** Renders a card for an entry that couldn't be rendered, so that the other cards still appear. */
 function renderFailure(row: EntryRow, error: unknown): string {
   const href = escapeHtml(buildActionHref('open', row));
   const message = `Couldn't show the entry. ${textToHtml(getErrorMessage(error))}`;

@@ -49,7 +49,7 @@ function renderButton(label: string, action: WhatsNewAction, className: string, 
   return `<button type="button" class="${className}" data-action="${action}"${target}>${label}</button>`;
 }
 
-/** Its height never changes, so that nothing below it moves. */
+/** Renders the bar at the top. Its height never changes, so that nothing below it moves. */
 function renderBar(
   { project, sections, newCount, otherCount }: WhatsNewView,
   { forYou, notice, canUndo }: WhatsNewNotes,
@@ -72,7 +72,7 @@ function renderBar(
   const html = [
     `<h1 tabindex="-1">What's New${project === undefined ? '' : ` in ${textToHtml(project)}`}</h1>`,
     `<span class="summary muted" role="status" title="${summary}">${summary}</span>`,
-    // It isn't where the other buttons are, so that a double click can't select it.
+    // Undo is away from the other buttons, so that a double click on one of them can't select it.
     canUndo === true ? renderButton('Undo', 'undo', 'quiet') : '',
     '<span class="space"></span>',
     newCount > 0 ? renderButton(`Show ${formatCount(newCount)} New`, 'showNew', 'secondary') : '',

@@ -59,7 +59,7 @@ function dealPage(sizes: ReadonlyMap<string, number>): ReadonlyMap<string, numbe
   return counts;
 }
 
-/** Call one method at a time. */
+/** The page's list of entries. Wait for each method to finish before calling another. */
 export class WhatsNewList {
   readonly lastSequences: ReadonlyMap<SourceId, number>;
   private readonly entriesByProject: ReadonlyMap<string, readonly CountedEntry[]>;

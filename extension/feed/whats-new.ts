@@ -27,14 +27,14 @@ const WEBVIEW_OPTIONS: vscode.WebviewOptions = {
   localResourceRoots: [],
 };
 
-/** These may wait for the user, so the page keeps updating in the meantime. */
+/** The actions that may wait for the user. They run outside the queue, so the page keeps updating in the meantime. */
 type CardAction = 'open' | 'run' | 'showMenu';
 
 interface PageMessage {
   readonly action: WhatsNewAction | CardAction | 'ready' | 'drawn';
   readonly command?: string;
   readonly project?: string;
-  /** That of the block that has the button. */
+  /** The key of the block that has the button. */
   readonly key?: string;
 }
 
@@ -106,7 +106,10 @@ class WhatsNewPage {
     panel.webview.html = toHtmlDocument('<main class="whats-new"></main>', WHATS_NEW_SCRIPT, WHATS_NEW_STYLE);
   }
 
-  /** Keeps the reader's place if the page already has what they ask for. */
+  /**
+   * Shows the unread entries. If the page already has those, it stays as it is, so that the reader keeps their
+   * position.
+   */
   show(project: string | undefined): Promise<void> {
     return this.run(async () => {
       const { list } = this;
@@ -159,7 +162,7 @@ class WhatsNewPage {
       this.runCardAction(action, target).catch((error: unknown) => showError(getErrorMessage(error)));
       return;
     }
-    // The user has marked what they saw, even if an earlier click is about to show more.
+    // Use the list that the user saw when they clicked, even if an earlier click is about to replace it.
     const { list } = this;
     if (list !== undefined) void this.run(() => this.perform(action, list, target), true);
   }
@@ -237,7 +240,7 @@ class WhatsNewPage {
   private async markWithUndo(markAsRead: () => Promise<unknown>, clear?: () => () => Promise<void>): Promise<void> {
     const restoreMarks = await this.services.feed.makeUndoable(markAsRead);
     const putBack = clear?.();
-    // The second click of a double click marks nothing.
+    // The second click of a double click marks nothing, and must not replace the first one's undo.
     if (restoreMarks !== undefined) this.undo = () => restoreMarks().then(putBack);
   }
 

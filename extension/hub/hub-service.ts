@@ -250,7 +250,10 @@ export class HubService {
     });
   }
 
-  /** Undefined after the hub has moved away, so that no project uses or starts the old copy. */
+  /**
+   * Returns the local hub's ID. It is undefined after the hub has moved away, so that no project uses or starts the old
+   * copy.
+   */
   async localId(): Promise<string | undefined> {
     return (await this.findDeparted()) === undefined ? readHubText(this.dataDir, 'hub.id') : undefined;
   }

@@ -40,6 +40,7 @@ function withoutHeadings(symbols: Symbols): vscode.DocumentSymbol[] {
 
 /** Diagnostic codes that every new entry triggers until it is filled in. */
 const INCOMPLETE_CODES: readonly unknown[] = ['missing-field', 'placeholder'];
+/** Matches the first line of an entry: a heading such as `## Title`, or a task such as `- [ ] Title`. */
 const ENTRY_START = /^(?:#{1,3} |- \[)/;
 
 type ShowDiagnostics = (uri: vscode.Uri, diagnostics: vscode.Diagnostic[]) => void;
@@ -156,7 +157,8 @@ export class LanguageService implements vscode.Disposable {
         middleware: {
           handleDiagnostics: (uri, diagnostics, next) =>
             this.deferredDiagnostics.show(uri, linkToRulePages(diagnostics), next),
-          // VS Code would show the lenses for an earlier text on its lines, and so above another entry.
+          // Ask again if the document changed in the meantime. VS Code would show the outdated lenses on their old
+          // lines, and so above another entry.
           provideCodeLenses: async (document, token, next) => {
             for (;;) {
               const { version } = document;

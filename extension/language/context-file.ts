@@ -16,6 +16,10 @@ export interface ContextFileKind {
 }
 
 const TYPES_BY_PLURAL = new Map(ENTRY_TYPES.map((type) => [getTypeInfo(type).plural.toLowerCase(), type]));
+/**
+ * Matches an entry file's path in `.context`, such as `DECISIONS.md` or `hub/decisions.md`. Captures the `hub` folder,
+ * if the file is in it, and the plural of the entry type.
+ */
 const ENTRY_FILE = new RegExp(`^(?:(hub)/)?(?:(?:.*/)?)(${[...TYPES_BY_PLURAL.keys()].join('|')})[\\w.-]*\\.md$`, 'i');
 
 /** @param file an absolute path with either kind of slash */

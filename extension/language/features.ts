@@ -238,6 +238,9 @@ export function getReviewActions(
   return actions;
 }
 
+/** Matches the start of a line on which an entry or a field could begin, such as `## Ne`, `- ` or `**Con`. */
+const ENTRY_OR_FIELD_START = /^(?:#{0,2}|[-*]{0,2})\s?\w*$/;
+
 const PRIORITIES = ['high', 'medium', 'low'];
 
 /** Suggests a new entry (at the start of a line), the current entry's missing fields, or a task priority. */
@@ -267,7 +270,7 @@ export function getCompletions(
     return PRIORITIES.map((priority) => createItem(`#priority:${priority}`, `#priority:${priority}`, tagStart));
   }
 
-  if (!/^(?:#{0,2}|[-*]{0,2})\s?\w*$/.test(line)) return [];
+  if (!ENTRY_OR_FIELD_START.test(line)) return [];
   const offset = textDocument.offsetAt(position);
   const currentEntry = entries.find(({ span }) => span.start < offset && offset <= span.end + 2);
   const missingFields = currentEntry === undefined ? [] : findIncompleteFields(currentEntry);

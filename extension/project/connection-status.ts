@@ -46,7 +46,10 @@ export type ProjectStatus =
 export const isLocalHubStopped = (status: ProjectStatus): boolean =>
   status.kind === 'connected' && status.isHubShutDown === true && ['connecting', 'waiting'].includes(status.sync.phase);
 
-/** The client keeps trying, because it works again as soon as the user signs in, here or in a terminal. */
+/**
+ * Whether the project is offline because the sign-in has expired. The client keeps trying, because it works again as
+ * soon as the user signs in, here or in a terminal.
+ */
 export const isSignInExpired = (status: ProjectStatus): boolean =>
   status.kind === 'connected' &&
   ['connecting', 'waiting'].includes(status.sync.phase) &&

@@ -200,7 +200,7 @@ export class OpenProject {
     return this.enqueue(() => this.disconnect());
   }
 
-  /** A fetch or a teammate's new version may show that a draft was merged. */
+  /** Turns drafts into regular entries once they are merged, which a fetch or a teammate's new version may show. */
   private promoteMergedDrafts(): void {
     // A job that hasn't started yet will see this change too.
     if (this.draftQueue.size > 1 || this.status.kind !== 'connected' || this.status.sync.phase !== 'live') return;
@@ -305,7 +305,7 @@ export class OpenProject {
       this.reported = await this.openCatalog()
         .listReported(this.origin)
         .catch(onHubError(() => []));
-      // This event has the feed reload, even without marks. The project's own shares raise no `received` event.
+      // Emit this even without marks, to make the feed reload. The project's own shares raise no `received` event.
       this.emit({ kind: 'marked', marks: [] });
     };
     this.reportQueue.run(reload).catch((error: unknown) => this.logInfo(getErrorMessage(error)));

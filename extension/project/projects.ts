@@ -33,7 +33,7 @@ export class WorkspaceProjects implements vscode.Disposable {
     ({ focused }) => focused && this.updateHubReader(),
   );
   private readonly readerQueue = new SerialQueue();
-  /** Until the folders have loaded, none of them looks connected. */
+  /** How many updates are still loading their projects. Until they have loaded, none of them looks connected. */
   private loadingCount = 0;
   private isClosed = false;
   /** Reads a hub that the user has joined while no project in the window is connected. It has no files, and can't write. */
@@ -160,7 +160,10 @@ export class WorkspaceProjects implements vscode.Disposable {
     });
   }
 
-  /** A project whose connection file was ignored needs the welcome view, which explains that. */
+  /**
+   * Whether no project has a connection, so that the feed should read a joined hub directly. A project whose connection
+   * file was ignored rules this out, because it needs the welcome view, which explains the problem.
+   */
   private get needsHubReader(): boolean {
     const isUnconnected = ({ status }: Project): boolean =>
       status.kind === 'noContext' || status.kind === 'notConnected';

@@ -36,7 +36,7 @@ const ACTIONS_BY_STAGE = {
   obsolete: ['restore'],
 } as const;
 
-/** These edit the file, so they follow its status. */
+/** Lists the actions that change a record's status. They edit its file, so they depend on the status in that file. */
 function listStatusActions(record: DecisionRecord): readonly RecordAction[] {
   const { path, key } = record;
   // ctx writes only Markdown, and doesn't edit a log.
@@ -47,7 +47,10 @@ function listStatusActions(record: DecisionRecord): readonly RecordAction[] {
   return ACTIONS_BY_STAGE[getRecordStage(record)];
 }
 
-/** The team may have another status than the file: a retirement is still a draft, or the file is yet to be pulled. */
+/**
+ * Whether an action fits the stage that the team sees: an obsolete entry can only be restored, and no other can be.
+ * That stage may differ from the file's, if a retirement is still a draft or the file is yet to be pulled.
+ */
 const isPossible = (action: RecordAction, { stage }: EntryView): boolean =>
   (action === 'restore') === (stage === 'obsolete');
 
@@ -94,7 +97,8 @@ export async function readProjectRecords(catalog: Catalog): Promise<ProjectRecor
     all.push({ entry, path, folder, actions, unmergedSuccessor });
   }
 
-  // A record keeps its place after it has moved to a subfolder such as `archived`.
+  // Sort by label instead of path, so that a record keeps its position after it has moved to a subfolder such as
+  // `archived`.
   all.sort(
     (a, b) =>
       compareNaturally(a.folder, b.folder) || compareNaturally(a.entry.label ?? a.path, b.entry.label ?? b.path),

@@ -14,6 +14,9 @@ import { NO_RECORDS, readProjectRecords } from './read-records';
 
 const RELOAD_THROTTLE_MS = 500;
 
+/** Matches a path that is outside the project or in a folder without records, such as `../a.md` or `.git/HEAD`. */
+const UNWATCHED_PATH = /(?:^|\/)(?:\.\.|\.git|\.context|node_modules)\//;
+
 interface WatcherServices {
   readonly openCatalog: () => Catalog;
   readonly onChange: () => void;
@@ -44,7 +47,7 @@ export class RecordWatcher implements vscode.Disposable {
     );
   }
 
-  /** Never fails. */
+  /** Reads the records again. A failure is logged, so the promise never rejects. */
   reload(): Promise<void> {
     // A job that hasn't started yet will see this change too.
     if (this.queue.size <= 1)
@@ -54,7 +57,10 @@ export class RecordWatcher implements vscode.Disposable {
     return this.lastReload;
   }
 
-  /** For a change that can't add a project's first record, such as a new version on the hub. */
+  /**
+   * Reloads only if the project has records. Use this after a change that can't add the first one, such as a new
+   * version on the hub.
+   */
   reloadIfAny(): void {
     if (this.records.all.length > 0) this.reloadThrottle.changed();
   }
@@ -66,9 +72,12 @@ export class RecordWatcher implements vscode.Disposable {
 
   private mayAffectRecords(file: string): boolean {
     if (isRecordSetting(file)) return true;
-    if (/(?:^|\/)(?:\.\.|\.git|\.context|node_modules)\//.test(file)) return false;
+    if (UNWATCHED_PATH.test(file)) return false;
     if (this.folders.some((folder) => file.startsWith(folder) || folder.startsWith(`${file}/`))) return true;
-    return path.extname(file) === '' ? /^docs?$/.test(file) || findHome(file) !== undefined : isRecordCandidate(file);
+    if (path.extname(file) !== '') return isRecordCandidate(file);
+
+    // A path without an extension is probably a folder, which may have been moved here with records in it.
+    return /^docs?$/.test(file) || findHome(file) !== undefined;
   }
 
   private async read(): Promise<void> {

@@ -11,7 +11,10 @@ import type { HubService } from '../hub/hub-service';
 import type { Project } from './project';
 import type { WorkspaceProjects } from './projects';
 
-/** The file may also hold only settings, such as the folder for new decisions. */
+/**
+ * Whether the project file names the project, or can't be read. The file may also have only settings, such as the
+ * folder for new decisions.
+ */
 const hasProjectName = ({ paths }: Project): Promise<boolean> => readProjectFile(paths).then(Boolean, () => true);
 
 async function hasRecordsToMirror({ records, paths: { root } }: Project): Promise<boolean> {
@@ -31,7 +34,7 @@ async function findSetupStep({ all }: WorkspaceProjects, hub: HubService) {
 export function watchSetupStep(projects: WorkspaceProjects, hub: HubService): vscode.Disposable {
   const update = coalesce(async () => {
     if (projects.all.some(({ connection }) => connection !== undefined)) return;
-    // Connecting reports what is wrong with the files.
+    // Ignore errors here, because connecting reports what is wrong with the files.
     setContext('ctxHub.setupStep', await findSetupStep(projects, hub).catch(() => 'start'));
   });
   return vscode.Disposable.from(

@@ -80,7 +80,10 @@ export class StatusBar implements vscode.Disposable {
     vscode.Disposable.from(this.subscriptions, this.statusItem).dispose();
   }
 
-  /** The counts are the window's, so they stay while the user edits a folder that doesn't use ctx. */
+  /**
+   * Finds the project whose status is shown. While the user edits a folder that doesn't use ctx, that is a connected
+   * project, so that the window's counts stay visible.
+   */
   private findShownProject(): Project | undefined {
     const { current, readers } = this.projects;
     if (current !== undefined && current.status.kind !== 'noContext') return current;

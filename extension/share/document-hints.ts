@@ -10,7 +10,7 @@ import type { EntryType } from '../../core/model/entry/entry';
 import { getQuestion } from '../common/field-prompts';
 import type { EntryDocuments } from './entry-documents';
 
-/** The reason starts below the title and a blank line. */
+/** The zero-based line on which the reason starts, below the title and a blank line. */
 const REASON_LINE = 2;
 
 function listHints(type: EntryType, document: vscode.TextDocument): vscode.DecorationOptions[] {

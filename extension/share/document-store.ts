@@ -26,7 +26,7 @@ const purposeSchema = z.object({
   /** The project's folder. */
   root: z.string(),
   type: z.enum(ENTRY_TYPES),
-  /** The text that isn't worth keeping, because the user hasn't written any of it. */
+  /** The text that the document started with. It isn't worth keeping, because the user hasn't written any of it. */
   untouchedText: z.string(),
   /** The entry that the document edits, and its Markdown at the time. */
   original: z.object({ id: z.string(), text: z.string() }).optional(),

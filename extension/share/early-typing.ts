@@ -1,6 +1,6 @@
 /**
- * Asks for a title, and holds the keyboard until the next prompt or a document appears. Those keys would otherwise be
- * lost, or overwrite the code that is selected.
+ * Asks for a title, and keeps the input box open until the next prompt or a document appears. Keys that are typed in
+ * between would otherwise be lost, or overwrite the code that is selected.
  */
 
 import * as vscode from 'vscode';
@@ -13,7 +13,7 @@ export class EarlyTyping {
   private readonly inputBox = vscode.window.createInputBox();
   private closed: Promise<unknown> | undefined;
   private typedText: Promise<string> | undefined;
-  /** All that the box has, until a title is accepted. */
+  /** Everything that is typed into the box until a title is accepted. */
   private readonly firstText: EarlyText;
   /** The accepted title, as far as the box shows it. */
   private title: string | undefined;
@@ -69,6 +69,7 @@ export class EarlyTyping {
       quickPick.show();
     });
 
+    // Keep what was typed into the list, unless it only served to filter the items.
     const isFilter =
       this.inputBox.value === (this.title ?? '') && items.some(({ label }) => label.includes(quickPick.value));
     if (!isFilter) this.inputBox.value += quickPick.value;
@@ -127,11 +128,12 @@ export class EarlyTyping {
     if (this.readLaterText() !== '') this.saved.reason.value = this.readLaterText();
   }
 
+  /** Returns what was typed after the title was accepted, or all of the text if no title was accepted. */
   private readLaterText(): string {
     const { title } = this;
     if (title === undefined) return this.firstText.read();
     const { value } = this.inputBox;
-    // The cursor may have been inside the title.
+    // Find the inserted text by comparing with the title, because the cursor may have been inside the title.
     let start = 0;
     while (start < title.length && value[start] === title[start]) start++;
     const end = start + Math.max(0, value.length - title.length);

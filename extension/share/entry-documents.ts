@@ -55,7 +55,9 @@ export class EntryDocuments implements vscode.Disposable {
     );
   }
 
-  /** A test that is quick enough for every keystroke in any file. */
+  /**
+   * Whether a file is in the folder of entries' documents. This is quick enough to run on every keystroke in any file.
+   */
   isInStore(uri: vscode.Uri): boolean {
     return uri.fsPath.startsWith(this.store.folder);
   }
@@ -78,7 +80,8 @@ export class EntryDocuments implements vscode.Disposable {
   /** Finds the document in which the user is already editing an entry. */
   async findEdit(root: string, id: string): Promise<EntryDocument | undefined> {
     const edits = (await this.store.list()).filter((saved) => saved.root === root && saved.original?.id === id);
-    // An unused one may have outlasted its window, and would show an outdated text. Or another window has it open.
+    // Skip an untouched document that has no tab here. It is either left from a closed window, and would show an
+    // outdated text, or open in another window.
     return edits.find((edit) => hasOwnText(edit, edit.text) || listTabs(edit.file).length > 0);
   }
 

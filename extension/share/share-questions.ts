@@ -38,7 +38,7 @@ export function confirmStep(project: Project, question: Question, step: Step, is
   }
 }
 
-/** The title may be the secret, so the entry goes by its place. */
+/** Names an entry by its file and line, because its title may contain the secret. */
 function nameWithoutTitle({ id, location }: Step, isOneOfMany: boolean): string {
   if (!isOneOfMany) return 'This entry';
   return location === undefined ? `Entry ${id}` : `The entry at ${path.basename(location.file)}:${location.line}`;
@@ -93,7 +93,7 @@ export async function offerToJoin(project: Project, checkout: Checkout, plan: Pl
   return { ...joinedPlan, steps: joinedPlan.steps.filter(isWhole) };
 }
 
-/** Any other answer than joining leaves the entry unshared. */
+/** Asks whether to join an entry with the sections that follow it. Any other answer leaves the entry unshared. */
 async function confirmJoin({ title }: Step, sections: LeftOutSections): Promise<boolean> {
   const { titles, file, line } = sections;
   const isOneSection = titles.length === 1;

@@ -249,7 +249,7 @@ export function describeShared(outcome: SharedOutcome, title: string): string {
   return `Shared as ${getSharedName(outcome)}: ${title}${describeReach(outcome)}`;
 }
 
-/** Says who got an entry, unless the entry counts for everyone. */
+/** Says how a share was limited: as a draft, or to this machine. Returns an empty string if it reached everyone. */
 function describeReach({ draft, isPrivate }: SharedOutcome): string {
   if (draft !== undefined) return `, ${formatDraftNote(draft)}`;
   return isPrivate === true ? ' (only on this machine)' : '';

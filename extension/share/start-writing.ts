@@ -6,10 +6,13 @@ import { HubError } from '../../core/base/errors';
 import { TYPING_PAUSE_MS } from '../common/early-text';
 import type { EarlyTyping } from './early-typing';
 
-/** VS Code rejects an edit if the user has typed since it was computed. */
+/** How often to try an edit. VS Code rejects one if the user has typed since it was computed. */
 const MAX_ATTEMPTS = 10;
 
-/** In a slow window, every edit would be rejected for as long as the user types. */
+/**
+ * Waits until the document stops changing. In a slow window, every edit would be rejected for as long as the user
+ * types.
+ */
 async function waitForTypingPause(document: vscode.TextDocument): Promise<void> {
   for (let version = 0; version !== document.version;) {
     version = document.version;
@@ -40,7 +43,7 @@ export async function takeEarlyText(
 
 /**
  * Opens a file with the cursor at an offset.
- * @param typing the prompt that has held the keyboard until now
+ * @param typing the prompt that has received the user's keys until now
  */
 export async function startWriting(file: string, offset: number, typing?: EarlyTyping): Promise<void> {
   const document = await vscode.workspace.openTextDocument(file);

@@ -36,7 +36,10 @@ export const removeUnfilledFields = (text: string, { type, fields }: ContextEntr
 
 type TypedContent = Pick<ContextEntry, 'type' | 'content'>;
 
-/** Looks only at the template's fields. An imported record stays as it was written. */
+/**
+ * Lists the template's fields that still contain a placeholder. An imported record, which has a `source` field, has
+ * none, because it stays as it was written.
+ */
 function listPlaceholderFields({ type, content }: TypedContent): string[] {
   const { fields } = parseContent(type, content);
   const names = fields['source'] === undefined ? FIELD_STEPS[type].map(([name]) => name) : [];

@@ -47,7 +47,7 @@ export function matchPickedEntries(
 function toUnsharedEntry(item: ProjectItem): UnsharedEntry {
   const kind = getEntryKind(item);
   const { type, state, content = '' } = item;
-  // Its own text is unchanged, but a section was typed below it.
+  // A shared entry is listed only if a section was typed below it, so show it as edited.
   const shownState = state === 'shared' ? 'edited' : state;
   return {
     ...item,

@@ -31,7 +31,10 @@ import { printDryRun } from './try';
 
 type OptionValues = readonly string[];
 
-/** The other options are named after a kind of check or one of its fields. */
+/**
+ * The options that define checks. Only two are declared, because all of them are looked up by the name of a kind of
+ * check or of one of its fields.
+ */
 interface CheckOptions {
   readonly forbid?: OptionValues;
   readonly require?: OptionValues;
@@ -50,10 +53,13 @@ const FIELDS_BY_KIND: Readonly<Record<string, readonly string[]>> = {
 
 const splitWords = (values: OptionValues): string[] => values.flatMap((value) => value.split(/[\s,]+/)).filter(Boolean);
 const unwrapSingleValue = (values: OptionValues): SettingValue => (values.length === 1 ? values.join() : values);
+/** Converts an option's name to its flag: `multilineForbid` -> `--multiline-forbid`. */
 const toFlag = (name: string): string => `--${name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 
 /**
- * Converts options to checks. Each option is named after its setting.
+ * Converts options to checks. Each option is named after its setting. For example, `--forbid TODO --unless ticket`
+ * becomes `{ kind: 'forbid', value: { pattern: 'TODO', unless: 'ticket' } }`, and `--forbid TODO` alone becomes `{
+ * kind: 'forbid', value: 'TODO' }`.
  * @throws HubError `usage` if an option has no check to apply to
  */
 function toCheckDefinitions(options: CheckOptions): CheckDefinition[] {
@@ -122,7 +128,8 @@ function toDefinition(title: string, options: AddRuleOptions): RuleDefinition {
   const globs = (options.globs ?? []).flatMap(splitGlobList);
   const scope = globs.length === 0 ? 'always' : 'globs';
   const checks = toCheckDefinitions(options);
-  if (checks.length === 0 && (options.pass ?? options.fail ?? options.severity) !== undefined)
+  const hasCheckSetting = [options.pass, options.fail, options.severity].some((option) => option !== undefined);
+  if (checks.length === 0 && hasCheckSetting)
     throw new HubError('usage', '--severity, --pass and --fail need a check, such as --forbid or --require.');
   return { title: title.trim(), body: body.trim(), scope, globs, checks, severity, examples: { pass, fail } };
 }
@@ -193,7 +200,8 @@ export async function addRule(
   const rebasePath = createPathRebaser(root, io.cwd);
   const lines = [
     wasAdded ? `Added rule ${name} to ${rebasePath(rule.file)}` : `Rule ${name} is already in ${rebasePath(rule.file)}`,
-    // A shell can change a pattern. For example, cmd.exe removes an unquoted `^`.
+    // Show the checks as they were saved, because a shell can change a pattern. For example, cmd.exe removes an
+    // unquoted `^`.
     ...rule.checks.map(({ description }) => `  ${description}`),
   ];
   if (currentCheck !== undefined) lines.push(...formatMatches(currentCheck, rebasePath));

@@ -80,7 +80,7 @@ function formatStatuses(source: SourceAdoption, query: AdoptionQuery): string[] 
   }
 
   const rows = (source.statuses ?? []).toSorted(compareByState).map(({ state, exceptions, ...status }) => {
-    // The exceptions of a rule that is off already state that it is.
+    // A rule that is off needs no label, because the text of its exceptions already says so.
     const label = state === 'off' ? [] : [ADOPTION_LABELS[state]];
     return [rule === undefined ? status.rule : status.project, ...label, ...exceptions.map(formatException)] as const;
   });
@@ -90,7 +90,7 @@ function formatStatuses(source: SourceAdoption, query: AdoptionQuery): string[] 
 export function formatAdoption(sources: readonly SourceAdoption[], query: AdoptionQuery): string[] {
   if (sources.length === 0) return [NO_SOURCES];
   const note = sources.some(({ kind }) => kind === 'git') ? ['', GIT_SOURCE_NOTE] : [];
-  if ((query.source ?? query.project) === undefined) {
+  if (query.source === undefined && query.project === undefined) {
     return [...sources.map(formatSummary), ...note, '', 'For details, run "ctx rules adoption <source>".'];
   }
   const sections = sources.map((source) => (source.statuses ? formatStatuses(source, query) : formatSource(source)));

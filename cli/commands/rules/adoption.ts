@@ -28,6 +28,9 @@ function findSources(sources: readonly SourceAdoption[], text: string): SourceAd
     : sources.filter(({ source }) => source.toLowerCase().endsWith(`/${names[0] ?? ''}`));
 }
 
+/** Matches a rule's entry ID, such as `rule:no-console`, and captures the rule's name. */
+const RULE_ENTRY_ID = /^rule:([^:]*).*/;
+
 /** @throws HubError `bad_data` if nothing matches, whether it doesn't exist or the user can't read it */
 function resolveTarget(sources: readonly SourceAdoption[], target: string): AdoptionQuery[] {
   const namedSources = findSources(sources, target);
@@ -38,7 +41,7 @@ function resolveTarget(sources: readonly SourceAdoption[], target: string): Adop
     .slice(slashIndex + 1)
     .normalize('NFC')
     .toLowerCase()
-    .replace(/^rule:([^:]*).*/, '$1');
+    .replace(RULE_ENTRY_ID, '$1');
   const candidates = slashIndex === -1 ? sources : findSources(sources, target.slice(0, slashIndex));
   const sourcesWithRule = candidates.filter(({ rules }) => rules.some((candidate) => candidate.rule === ruleName));
   if (sourcesWithRule.length > 0) return sourcesWithRule.map(({ source }) => ({ source, rule: ruleName }));

@@ -49,6 +49,7 @@ const MAX_ANNOTATION_BODY_LENGTH = 1000;
 const PRE_COMMIT_ADVICE = `A pre-commit hook can't see the message, so skip the hook with "git commit --no-verify".`;
 const UNSTAGE_ADVICE = 'To leave a file out of the commit, run "git reset -- <file>".';
 const WHOLE_FILES_NOTE = 'A check of whole files skips any rules about changes and commits.';
+/** The ANSI codes of the text styles. */
 const COLORS = { error: 31, warning: 33, notice: 36, dim: 2 };
 
 function describeIgnore({
@@ -139,10 +140,11 @@ export function listExceptionAdvice(
       ]
     : [`To make an exception, add the line ${ignore} to the commit message.`];
 
-  // A banned file, such as `.env`, is usually staged by mistake, and skipping the hook would commit it.
+  // A banned file, such as `.env`, is usually staged by mistake. So suggest unstaging it, because skipping the hook
+  // would commit it.
   if (isStaged && changeViolations.some(({ changes }) => changes?.[0]?.type === 'add'))
     return [UNSTAGE_ADVICE, ...advice];
-  // Skipping the hook would also let the other violations through.
+  // Suggest skipping the hook only if there are no other violations, which that would let through as well.
   return isStaged && !hasTextViolations ? [...advice, PRE_COMMIT_ADVICE] : advice;
 }
 
@@ -150,6 +152,7 @@ export function listExceptionAdvice(
 function formatExcerpt({ lineText, column, endColumn }: RuleViolation): [text: string, carets: string] {
   const escape = (text: string): string => escapeInvisible(text.toWellFormed()).replaceAll('\t', '  ');
 
+  // In a long line, shorten the text before the match, so that the match stays visible.
   const textBefore = lineText.slice(0, column - 1).trimStart();
   const leadingText =
     textBefore.length > MAX_EXCERPT_LENGTH / 2 && lineText.length > MAX_EXCERPT_LENGTH
@@ -216,7 +219,9 @@ function formatSummary(report: CheckReport, base?: string): string {
 function formatLocation(diagnostic: Diagnostic | CommitDiagnostic, rebasePath: CheckReportStyle['rebasePath']): string {
   if ('commit' in diagnostic) return `commit ${describeCommit(diagnostic.commit)}`;
   const { file, line, violation } = diagnostic;
-  return `${rebasePath(file)}:${line}${violation && violation.detail === undefined ? `:${violation.column}` : ''}`;
+  // A violation with a `detail` is about the whole file, so it has no column.
+  const column = violation && violation.detail === undefined ? `:${violation.column}` : '';
+  return `${rebasePath(file)}:${line}${column}`;
 }
 
 function formatDiagnostic(
@@ -258,6 +263,8 @@ export function formatCheckText(report: CheckReport, style: CheckReportStyle): s
 /** Formats a report as annotations. See "Workflow commands for GitHub Actions" in GitHub's documentation. */
 export function formatCheckAnnotations(report: CheckReport, style: Omit<CheckReportStyle, 'useColor'>): string {
   const { rebasePath } = style;
+  // Percent-encode what would end the command, and break up `##[`, `##vso[` and `##teamcity[`, which CI systems treat
+  // as commands anywhere in a line.
   const escapeData = (text: string): string =>
     escapeInvisible(text)
       .replaceAll(/[%\n]/g, encodeURIComponent)

@@ -228,7 +228,8 @@ export async function listRules(texts: readonly string[], options: JsonFlag, con
     const projectSections = await describeOtherProjects(root, otherRules, io.cwd);
     sections.push(...projectSections, ...suggestIndex(root, projectRules));
   }
-  // The advice needs a search of the whole project, and has served its purpose once a guideline has become a check.
+  // Suggest turning guidelines into rules only until the project has a check, because finding the guidelines takes a
+  // search of the whole project.
   const needsAdvice = (paths.length === 0 || isEmpty) && !projectRules.localRules.some(hasChecks);
   if (needsAdvice) sections.push(...(await listGuidelineAdvice(root, projectRules)));
   io.stdout(sections.map(toSafeLines).join('\n'));

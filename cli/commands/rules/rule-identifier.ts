@@ -38,6 +38,7 @@ export async function toRuleReference(text: string, context: IoContext): Promise
   const { config, set } = loadProjectRules(paths.root);
   if (set.rules.some((rule) => refersToRule(text, rule))) return text;
 
+  // The reference is `<origin>/<id>` or only `<id>`. Find the rule that has this entry ID and comes from that project.
   const [id = '', origin] = (await resolveRuleNumber(text, context)).toLowerCase().split('/').reverse();
   const ruleId = getRuleEntryId(id) ?? toRuleEntryId(id.replace(RULE_ID_PREFIX, ''), sha256Hex);
   const project = await readProjectName(paths, env, () => undefined);

@@ -57,7 +57,10 @@ async function runRules(args: readonly string[], options: RulesOptions, context:
   return (await import('./list-rules')).listRules(paths, options, context);
 }
 
-/** A subcommand would ignore these options, and write files although the user only wanted to look. */
+/**
+ * Rejects options such as `--try` in front of a subcommand. The subcommand would ignore them, and write files although
+ * the user only wanted to look.
+ */
 function rejectModeOptions(rulesCommand: Command, subcommand: Command): void {
   const option = [...MODES, 'base', 'commits'].find((name) => rulesCommand.getOptionValue(name) !== undefined);
   if (option !== undefined)

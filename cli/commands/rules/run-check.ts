@@ -66,7 +66,8 @@ export async function resolveCheckedPaths(
 const MAX_FIX_HINTS = 3;
 
 /**
- * A followed rule's fix writes another project's text into this project's code, so the user has to name that rule.
+ * Whether `--fix` applies this rule's fix. Without `--rule`, only the project's own rules are fixed. A followed rule's
+ * fix writes another project's text into this project's code, so the user has to name that rule.
  * @param ruleNames the values of `--rule`
  */
 const appliesFixOf = (rule: Rule, ruleNames: readonly string[] | undefined): boolean =>
@@ -207,7 +208,10 @@ export async function runCheck(
   io.stdout(formatReport(report, root, options, io, fixedViolations));
 }
 
-/** A repository with decision records is a project already, and only lacks rules. */
+/**
+ * Throws the error for a folder without rules. A repository with decision records gets its own message, because it is a
+ * project already and only lacks rules.
+ */
 async function rejectMissingRules(error: HubError, { io }: CommandContext): Promise<never> {
   const { findReadableProject } = await import('../../../core/client/records/find-project');
   if ((await findReadableProject(io.cwd, io.env)) === undefined) throw error;

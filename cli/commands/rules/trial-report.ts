@@ -41,7 +41,10 @@ function sampleEvenly<T>(items: readonly T[], limit: number): T[] {
   return items.filter((_, index) => getRange(index) > getRange(index - 1));
 }
 
-/** Samples all folders, because the first matches in path order are often all alike. */
+/**
+ * Picks the matches to show: one from each of several folders, and then evenly spaced others up to the limit. The first
+ * matches in path order would often be all alike.
+ */
 function sampleMatches(matches: readonly FileViolation[]): FileViolation[] {
   const folderGroups = sampleEvenly(
     [...groupBy(matches, ({ file }) => path.posix.dirname(file)).values()],

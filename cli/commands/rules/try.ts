@@ -41,7 +41,10 @@ interface TrialRequest extends TrialOptions {
 
 const PROGRESS_LOG_INTERVAL_MS = 10_000;
 
-/** Exceptions for some paths apply. A rule that is off everywhere is still tried, to see whether to turn it on. */
+/**
+ * Tries rules and prints the result. Exceptions for specific paths are applied. An exception for the whole project is
+ * not, so that the user can see whether to turn the rule back on.
+ */
 async function printTrial(projectRules: ProjectRules, request: TrialRequest, context: CommandContext): Promise<void> {
   const { io } = context;
   const { root } = request;
@@ -121,7 +124,8 @@ async function tryNamedRules(names: readonly string[], options: TrialOptions, co
 
     const ruleErrors = projectRules.problems.filter(({ severity }) => severity === 'error');
     errors.push(...ruleErrors.map((problem) => formatRuleProblem(problem, rebasePath)));
-    // Another project's rule of the same name must not stand in for one that has an error.
+    // Stop if a named rule has an error here. Otherwise, another project's rule of the same name would be tried
+    // instead.
     if (ruleErrors.some(({ file }) => names.includes(getRuleNameFromPath(path.posix.basename(file)) ?? ''))) break;
   }
 

@@ -13,7 +13,10 @@ interface Notice {
   readonly violation?: Violation;
 }
 
-/** The weakenings come first, so that a long list of hidden violations can't push one out of a comment. */
+/**
+ * Lists a notice for each weakened rule, and then one for each violation that this hides. In that order, a long list of
+ * hidden violations can't push a weakened rule out of a pull request's comment.
+ */
 export function listWeakeningNotices(weakenedRules: readonly WeakenedRule[]): Notice[] {
   const hiddenViolations = weakenedRules.flatMap((weakenedRule) => weakenedRule.hiddenViolations);
   return [

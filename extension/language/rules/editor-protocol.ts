@@ -37,7 +37,7 @@ export interface OperationResponse {
   readonly error?: { readonly code: ErrorCode; readonly message: string };
 }
 
-/** JSON turns `undefined` in a list into `null`. */
+/** Turns `null` back into `undefined` in a list that was sent as JSON, which does the opposite. */
 export const restoreUndefined = (values: readonly unknown[]): unknown[] => values.map((value) => value ?? undefined);
 
 /** From the server, with the `root` of a project whose rule files have changed. */

@@ -50,14 +50,20 @@ export class ConnectedEditor {
     return this.capabilities.workspace?.workspaceEdit?.snippetEditSupport === true;
   }
 
-  /** A workspace folder may contain the project, or be one of the project's subfolders. */
+  /**
+   * Whether the user trusts a project. A trusted workspace folder may contain the project, or be one of the project's
+   * subfolders. In editors other than VS Code, every project is trusted.
+   */
   trusts(root: string): boolean {
     return (
       this.trust?.trustedFolders.some((folder) => isWithinFolder(folder, root) || isWithinFolder(root, folder)) ?? true
     );
   }
 
-  /** Works only in the extension, because the protocol has no request for text input. */
+  /**
+   * Asks the user to type a reason. This works only in the extension, because the protocol has no request for text
+   * input.
+   */
   async askReason(prompt: ReasonPrompt): Promise<string | undefined> {
     return (await this.connection.sendRequest<string | null>(ASK_REASON_REQUEST, prompt)) ?? undefined;
   }

@@ -8,11 +8,12 @@ import { findIgnoreComments } from '../../../core/rules/ignore-comments';
 import { type CommentSyntax, findCommentSyntax } from './comment-syntax';
 import { getLineText } from './positions';
 
-/** A line that works only as the first line of its file. */
+/** Matches a line that works only as the first line of its file, such as `#!/bin/sh`, `<?xml` or `# syntax=`. */
 const PROLOG = /^\uFEFF?(?:#!|<\?|#\s*syntax=)/;
 
 /** Makes a reason safe to put in a comment: it can't end the comment early, or continue it on the next line. */
 function toCommentText(reason: string, [open]: CommentSyntax): string {
+  // Put a space inside anything that could close a comment, such as `-->`, `#}` or `%>`.
   const line = reason.replaceAll(/\s+/g, ' ').replaceAll(/\*(?=\/)|[#-](?=\})|[%?-](?=>)/g, '$& ');
   const text = (open === '<!--' ? line.replaceAll(/-(?=-)/g, '- ') : line).trim();
   return text.endsWith('\\') ? `${text}.` : text;
@@ -24,7 +25,10 @@ function formatComment(syntax: CommentSyntax, rule: Rule, reason: string): strin
   return close === undefined ? comment : `${comment} ${close}`;
 }
 
-/** Adds to the comment that is above the line. A second comment would move the first one out of range. */
+/**
+ * Adds the rule and the reason to an ignore comment that is alone on this line, if there is one. An ignore comment must
+ * be directly above its code, so a second comment would push the first one out of range.
+ */
 function extendComment(document: TextDocument, line: number, rule: Rule, reason: string): TextEdit | undefined {
   const text = line < 0 ? '' : getLineText(document, line);
   const comments = findIgnoreComments([text]);
@@ -34,6 +38,7 @@ function extendComment(document: TextDocument, line: number, rule: Rule, reason:
   if (followsCode) return undefined;
 
   const addedRuleName = comments.some((comment) => refersToRule(comment.rule, rule)) ? '' : `, ${rule.id}`;
+  // Replace from the end of the comment's rule names to the end of its reason, or of its colon if it has no reason.
   const end =
     firstComment.reason === ''
       ? firstComment.end + (/^[ \t]*: ?/.exec(text.slice(firstComment.end))?.[0].length ?? 0)
@@ -43,6 +48,8 @@ function extendComment(document: TextDocument, line: number, rule: Rule, reason:
 }
 
 /**
+ * Builds the edit that inserts an ignore comment above a line. A comment for the whole file goes at the top, or at the
+ * end if the file has front matter.
  * @param line the zero-based line of the match, or undefined for a `require` pattern, which applies to the whole file
  * @param reason empty if the user will type it in the file. The comment has no effect until then.
  * @returns undefined if a comment can't go there

@@ -58,7 +58,9 @@ interface CheckTarget {
 /** A file's previous versions, or undefined if the file isn't checked. */
 type Baseline = FileBaseline | undefined;
 
-/** Without Git, the violations that the saved file already has count as old. */
+/**
+ * Uses the saved file as the baseline when Git can't be used, so the violations that it already has are treated as old.
+ */
 function readSavedVersion({ project, file }: CheckTarget): Baseline {
   try {
     if (isInSkippedFolder(file)) return undefined;
@@ -85,6 +87,7 @@ function runCheck({ project, file, check }: CheckTarget, text: string, baseline:
     );
     if (movedFrom.length === 0) return { project, file, ...textCheck };
 
+    // After a move, the violations of a rule that didn't apply to the previous path are new.
     const previousPathsInProject = movedFrom.filter((path) => !path.startsWith('../'));
     const previousRules = new Set(previousPathsInProject.flatMap((path) => getRulesForPath(project.rules.set, path)));
     const violations = textCheck.violations.map((violation) =>
@@ -173,7 +176,8 @@ export class OpenFile {
     const { set, isRuleFile } = project.rules;
     // `ctx check` doesn't follow symbolic links, so a linked file is checked under its real path.
     const file = toRelativePath(project.realRoot, resolveExistingPart(this.path));
-    if (/^(?:\.\.\/|[a-z]:\/)/i.test(file) || isRuleFile(file)) return undefined;
+    const isOutsideProject = /^(?:\.\.\/|[a-z]:\/)/i.test(file); // Such as `../a.ts` or `D:/a.ts`.
+    if (isOutsideProject || isRuleFile(file)) return undefined;
     // A new rule file isn't on disk until it is saved.
     if (locateRuleFile(project, this.path) !== undefined) return undefined;
     const rules = getRulesForPath(set, file);

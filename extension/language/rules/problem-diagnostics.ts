@@ -13,13 +13,18 @@ const QUOTED_LENGTH = 60;
 const MAX_SETTING_LINES = 250;
 const MAX_SETTING_LINE_LENGTH = 2000;
 
+/** Splits a line of YAML into single-quoted strings, double-quoted strings, and the text between them. */
+const YAML_TOKEN = /'(?:[^']|'')*'?|"(?:[^"\\]|\\.?)*"?|[^'"]+/gy;
+/** Matches a line that ends a setting's value: the next top-level key, such as `globs:`, or `---`. */
+const SETTING_END = /^(?:---|\w+:)/;
+
 /** Lists the YAML values in a line, each as it is written and as it is read. */
 function listValues(line: string): { readonly written: string; readonly value: string }[] {
   const unquote = (written: string): string =>
     written.startsWith("'")
       ? written.slice(1, -1).replaceAll("''", "'")
       : written.slice(1, -1).replaceAll('\\\\', '\\');
-  const tokens = line.match(/'(?:[^']|'')*'?|"(?:[^"\\]|\\.?)*"?|[^'"]+/gy) ?? [];
+  const tokens = line.match(YAML_TOKEN) ?? [];
   const quotedTokens = tokens.filter((token) => /^['"]/.test(token));
   const unquotedText = line.replace(/^\s*(?:- |\w+:)/, '').trim();
   return [
@@ -28,14 +33,18 @@ function listValues(line: string): { readonly written: string; readonly value: s
   ].filter(({ written }) => written !== '');
 }
 
-/** A problem has the line of its setting. If the message quotes one of the setting's values, finds that value. */
+/**
+ * Finds the range to underline for a problem. That is the value that the message quotes, if one of the setting's lines
+ * has it, or else the setting's first line.
+ */
 function locateProblem(document: TextDocument, { line: lineNumber, message, exampleList: kind }: RuleProblem): Range {
   const firstLine = Math.min(lineNumber, document.lineCount) - 1;
-  // The same text can be both a pass example and a fail example.
+  // For a problem with an example, search only from its `pass:` or `fail:` key on, because both lists can have the same
+  // text.
   let isInList = kind === undefined;
   for (let line = firstLine; line < Math.min(document.lineCount, firstLine + MAX_SETTING_LINES); line++) {
     const text = getLineText(document, line).slice(0, MAX_SETTING_LINE_LENGTH);
-    if (line > firstLine && /^(?:---|\w+:)/.test(text)) break;
+    if (line > firstLine && SETTING_END.test(text)) break;
     const keyIndex = kind === undefined ? -1 : text.toLowerCase().indexOf(`${kind}:`);
     isInList ||= keyIndex !== -1;
     const start = Math.max(0, keyIndex);

@@ -62,7 +62,10 @@ const createCommandFix = (
 
 const MAX_QUOTE_LENGTH = 60;
 
-/** The title shows the new text, because a followed rule's fix comes from another project. */
+/**
+ * Creates the quick fix that applies a rule's fix. Its title shows the new text, because a followed rule's fix comes
+ * from another project.
+ */
 function toReplacementFix({ edits }: TextFix, rule: Rule, document: TextDocument): Fix {
   const textEdits = edits.map(({ start, end, text }) =>
     TextEdit.replace({ start: document.positionAt(start), end: document.positionAt(end) }, text),
@@ -141,7 +144,8 @@ export async function getViolationFixes(
     const { root } = findings.project;
     const fixes = [
       await createReplacementFix(violation, context),
-      // The first fix is one keystroke away, so it must not be a way around the rule.
+      // This comes before ignoring and turning off. The first fix is one keystroke away, so it must not be a way around
+      // the rule.
       createCommandFix(`Open Rule ${rule.id}`, RULE_COMMANDS.open, { root, file: rule.file, line: rule.line }),
       createIgnoreFix(projectViolation, detail === undefined ? line : undefined, context) ??
         createTurnOffFix(projectViolation, [toExactGlob(findings.file)], context),

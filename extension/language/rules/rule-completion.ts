@@ -100,6 +100,15 @@ const SETTING_VALUES = new Map<string, readonly Suggestion[]>([
   ],
 ]);
 
+/** Matches a line that is waiting for a value, such as `severity: ` or `  skip: [tests, `, and captures the key. */
+const KEY_BEFORE_VALUE = /^[\s-]*(\w+): +(?:\[[\w, ]*)?$/;
+/** Matches indentation, with or without a list item's dash. */
+const INDENT_ONLY = /^\s*(?:- +)?$/;
+/** Matches a key at any depth, such as `  - pattern:`, and captures its indentation and its name. */
+const INDENTED_KEY = /^([\s-]*)(\w+):/;
+/** Matches a snippet's tab stop, such as `${1:error}`, and captures its default text. */
+const TAB_STOP = /\$\{\d:([^${}]*)\}/g;
+
 const getKey = (line: string): string | undefined => /^(\w+):/.exec(line)?.[1]?.toLowerCase();
 
 /** @param before the current line up to the word that is being typed */
@@ -113,14 +122,14 @@ function listSuggestions(lines: readonly string[], line: number, before: string)
     return SETTINGS.filter(([label]) => !presentKeys.includes(label.toLowerCase()));
   }
 
-  const typedKey = /^[\s-]*(\w+): +(?:\[[\w, ]*)?$/.exec(before)?.[1];
+  const typedKey = KEY_BEFORE_VALUE.exec(before)?.[1];
   if (typedKey !== undefined) return SETTING_VALUES.get(typedKey.toLowerCase()) ?? [];
-  if (!/^\s*(?:- +)?$/.test(before)) return [];
+  if (!INDENT_ONLY.test(before)) return [];
 
   // The parent is the nearest setting above that is indented less.
   const parent = lines
     .slice(start, line)
-    .map((text) => /^([\s-]*)(\w+):/.exec(text))
+    .map((text) => INDENTED_KEY.exec(text))
     .findLast((match) => match !== null && (match[1] ?? '').length < before.length)?.[2]
     ?.toLowerCase();
   return NESTED_SETTINGS.get(parent ?? '') ?? SETTING_VALUES.get(parent ?? '') ?? [];
@@ -136,6 +145,6 @@ export function getRuleCompletions(document: TextDocument, position: Position, h
     documentation,
     kind: label === snippet ? CompletionItemKind.Value : CompletionItemKind.Property,
     insertTextFormat: hasSnippets ? InsertTextFormat.Snippet : InsertTextFormat.PlainText,
-    textEdit: { range, newText: hasSnippets ? snippet : snippet.replaceAll(/\$\{\d:([^${}]*)\}/g, '$1') },
+    textEdit: { range, newText: hasSnippets ? snippet : snippet.replaceAll(TAB_STOP, '$1') },
   }));
 }

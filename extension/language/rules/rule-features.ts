@@ -93,7 +93,10 @@ export class RuleFeatures {
     this.projects.keepOnly((root) => files.some((file) => isWithinFolder(root, file.path)));
   }
 
-  /** Saving can change what a rule matches, which files Git ignores, and whether Git sees a file as moved. */
+  /**
+   * Refreshes what a save can change: what a rule matches, which files Git ignores, and whether Git sees a file as
+   * moved.
+   */
   onSaved(uri: string): void {
     const file = this.files.get(uri);
     if (/\/\.git(?:ignore|attributes)$/.test(uri)) this.refreshAll();
@@ -124,7 +127,7 @@ export class RuleFeatures {
 
   async getCodeActions(params: CodeActionParams): Promise<CodeAction[]> {
     const file = this.files.get(params.textDocument.uri);
-    // Editors ask whenever the cursor moves.
+    // Editors ask whenever the cursor moves, so check the file only if one of our diagnostics is at the cursor.
     if (file === undefined || !params.context.diagnostics.some(({ source }) => source === DIAGNOSTIC_SOURCE)) return [];
     const findOpenConfig = (root: string): TextDocument | undefined => this.findOpenConfig(root);
     const context = {
@@ -142,7 +145,10 @@ export class RuleFeatures {
     return document && getRuleCompletions(document, position, this.server.getEditor().hasCompletionSnippets);
   }
 
-  /** The lens gets its title later, because the editor can cancel that step while the user is still typing. */
+  /**
+   * Returns the lens that counts a rule's matches. It gets its title in `resolveCodeLens`, because the editor can
+   * cancel that step while the user is still typing.
+   */
   getCodeLenses(uri: string): CodeLens[] {
     return this.findSearchableRule(uri) === undefined ? [] : [{ range: Range.create(0, 0, 0, 0), data: uri }];
   }
@@ -267,7 +273,10 @@ export class RuleFeatures {
     return file && location && { ...location, document: file.document };
   }
 
-  /** Searching runs Git to list the project's files, so it needs trust. */
+  /**
+   * Finds the rule in a document, if its matches can be searched for. The project must be trusted, because searching
+   * runs Git to list its files.
+   */
   private findSearchableRule(uri: string) {
     const ruleFile = this.findRuleFile(uri);
     if (ruleFile === undefined || !this.server.getEditor().trusts(ruleFile.project.root)) return undefined;

@@ -17,7 +17,7 @@ import type { WatchedProject } from './watched-projects';
 /** How long the search runs before the server handles other messages. */
 const TIME_SLICE_MS = 4;
 const BUSY_POLL_MS = 10;
-/** Git's attributes for a batch are parsed in one step, which has to be short. */
+/** How many files are read at a time. Git's attributes for a batch are parsed in one step, which has to be short. */
 const FILES_PER_BATCH = 1_000;
 const MAX_LINE_LENGTH = 200;
 /** How much of a long line is kept before the match. */
@@ -60,7 +60,10 @@ function toMatch(file: string, { line, column, endColumn, lineText, detail }: Ru
   return { file, line, column, endColumn, text: detail ?? Buffer.from(excerpt).toString() };
 }
 
-/** Returns a function to call between steps. It resolves to false once the search is canceled. */
+/**
+ * Returns a function to await between the steps of a search. After each time slice, it lets the server handle other
+ * messages. It resolves to false once the search is canceled.
+ */
 function createPacer({ isBusy, token }: SearchOptions): () => Promise<boolean> {
   let sliceEnd = 0;
   return async () => {

@@ -17,6 +17,7 @@ export interface ExceptionScope {
   readonly paths: readonly string[];
 }
 
+/** Returns a glob that matches only this file: `src/[id].ts` -> `/src/\[id\].ts`. */
 export const toExactGlob = (file: string): string => `/${file.replaceAll(/[*?[\]{},!]/g, '\\$&')}`;
 
 /**

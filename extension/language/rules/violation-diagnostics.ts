@@ -43,7 +43,7 @@ export function mergeViolations(results: readonly ProjectFindings[]): ProjectVio
   return [...groups.values()].flatMap((group) => group.slice(0, 1));
 }
 
-/** A comment is unused only if no project has a use for it. */
+/** Lists the ignore comments that have no effect. With nested projects, a comment is fine if any of them uses it. */
 function listIgnoreProblems(results: readonly ProjectFindings[]): RuleIgnore[] {
   const ignores = results.flatMap((findings) => findings.ignores);
   const groups = groupBy(ignores, ({ line, reference }) => `${line} ${reference}`);
@@ -65,6 +65,7 @@ const toDiagnosticText = (markdown: string, maxLength: number): string =>
 /** Returns the first paragraph of prose. Diagnostics are plain text, so the link leads to the rest. */
 function summarizeReason({ body, title }: Rule): string {
   const prose = getTextBeforeFence(body);
+  // Skip headings, HTML and tables.
   const paragraph = prose.split(/\n[ \t]*\n/).find((text) => /^[^#<|]/.test(text.trim()));
   const reason = toDiagnosticText((paragraph ?? '').slice(0, 4 * MAX_REASON_LENGTH), MAX_REASON_LENGTH);
   return reason === toDiagnosticText(title, MAX_REASON_LENGTH) ? '' : reason;
