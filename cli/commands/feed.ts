@@ -47,7 +47,7 @@ interface FeedOptions extends JsonFlag, FilterOptions {
 const PIPED_ROWS = 200;
 /** The number of entries to show when nothing is unread. */
 const LATEST_ROWS = 5;
-/** Longer than for a search, because a partial feed would look complete. */
+/** How long to wait for the sync. It is longer than for a search, because a partial feed would look complete. */
 const SYNC_TIMEOUT_MS = 3_000;
 
 const toImportJson = ({ origin, client, received_at, count }: UserFeed['imports'][number]): object => ({
@@ -62,11 +62,14 @@ function toAnswerJson({ entry, flag, answer, note, client, at }: UserFeed['answe
   return { id, type, origin, sequence, title: toReleasedText(entry).title, flag, answer, note, client, at };
 }
 
-/** The entries of a small import have rows of their own. */
+/** Lists the imports that are shown as one line. The entries of a small import have rows of their own instead. */
 const listSummarizedImports = ({ imports }: UserFeed): UserFeed['imports'] =>
   imports.filter((entries) => !isSmallImport(entries));
 
-/** Mentions have a section of their own, near the prompt, where a long feed can't bury them. */
+/**
+ * Lists the entries that don't mention the user. Mentions have their own section near the prompt, where a long feed
+ * can't bury them.
+ */
 const listOtherEntries = ({ entries, mentions }: UserFeed): readonly ReceivedView[] =>
   entries.filter((entry) => !mentions.some(({ sequence }) => sequence === entry.sequence));
 
@@ -76,10 +79,10 @@ const isEmpty = (page: UserFeed): boolean =>
 function formatHeading(page: UserFeed, { since, project, kind }: EntryQuery, now: Date): string {
   const { lookedAt } = page;
   if (since !== undefined) return `${isEmpty(page) ? 'Nothing new since' : 'Since'} ${formatLocalDay(since)}`;
-  const isFiltered = (project ?? kind) !== undefined;
+  const isFiltered = project !== undefined || kind !== undefined;
   const lookedText =
     lookedAt === undefined || isFiltered ? undefined : `you last looked, ${formatTimeAgo(lookedAt, now)}`;
-  // An import isn't news.
+  // Imports aren't news, so they are left out of this count.
   if (page.entries.length + page.answers.length === 0)
     return lookedText === undefined ? 'Nothing unread' : `Nothing new since ${lookedText}`;
   return lookedText === undefined ? 'Unread' : `Since ${lookedText}`;
@@ -122,14 +125,15 @@ async function printFeed(
     io.stderr(`There are more. ${canContinue ? 'Run this command again, or raise' : 'Raise'} --limit to see them.\n`);
 }
 
-/** A filtered or partial feed marks only the entries that it has shown. */
+/** Marks what the user has seen as read. That is everything, unless the feed was filtered or cut short. */
 async function markShownItems(
   page: UserFeed,
   { since, project, kind }: EntryQuery,
   reader: ProjectPaths,
   io: ProgramIo,
 ): Promise<void> {
-  const isComplete = !page.hasMore && (since ?? project ?? kind) === undefined;
+  const isFiltered = since !== undefined || project !== undefined || kind !== undefined;
+  const isComplete = !page.hasMore && !isFiltered;
   if (isComplete) return markReadUpTo(reader, io.env, page.lastSequence);
   await markAsRead(reader, io.env, [...page.entries, ...page.mentions, ...page.backlogEntries]);
   await markAnswersRead(reader, io.env, page.answers);
@@ -142,7 +146,8 @@ async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: Command
   const missingConnection = await describeMissingConnection(reader, env);
   if (missingConnection !== undefined) throw new HubError('config', missingConnection);
 
-  // After an upgrade, the first mark must be placed before this sync, so that everything it brings is unread.
+  // Loading creates the read mark if there is none, as after an upgrade. That must happen before the sync, so that
+  // everything it brings is unread.
   await loadReadMark(reader, env);
   await syncBeforeRead(paths, io, SYNC_TIMEOUT_MS);
 

@@ -31,7 +31,7 @@ const FOLLOWERS_NOTICE =
 
 async function runRetract(idArgument: string, flags: JsonFlag, io: ProgramIo): Promise<void> {
   const checkout = await openCurrentCheckout({ io }, true);
-  // The hub may have an entry that this machine can't read.
+  // If the ID isn't known here, pass it on as it is: the hub may have an entry that this machine can't read.
   const id = (await findOwnId(checkout, idArgument, 'retract')) ?? parseIdentifier(idArgument).id;
   const ruleId = getRuleEntryId(id);
   // A broken file must not keep anyone from retracting a secret.
@@ -126,20 +126,25 @@ async function runRetract(idArgument: string, flags: JsonFlag, io: ProgramIo): P
   printResult(flags, io, 'retracted', fields, lines.join('\n'));
 }
 
-/** The reason is often typed in place of the kind, so the message shows the complete command. */
+/**
+ * Creates the error for an invalid flag. People often type the reason in its place, so the error shows a whole command.
+ */
 function createFlagKindError(id: string, text: string): HubError {
   const problem = `The flag must be outdated, wrong or none${text === '' ? '' : `, not "${sanitizeLine(text)}"`}.`;
   const words = ['ctx', 'flag', id, 'wrong', text.includes(' ') ? text : 'The reason'];
   return new HubError('usage', `${problem} For example: ${sanitizeLine(words.map(shellQuote).join(' '))}`);
 }
 
-/** A user can read from any folder, so it isn't obvious that flagging needs a project. */
+/**
+ * Rethrows an error with an explanation. A user can read from any folder, so it isn't obvious that flagging needs a
+ * project.
+ */
 function explainNeedForProject(cause: HubError): never {
   const reason = 'A flag is sent in the name of a project, and any that you have connected will do.';
   throw new HubError(cause.code, `${cause.message}\n${reason}`, { cause });
 }
 
-/** A flag isn't queued, so the message keeps its text in a command that sends it again. */
+/** Rethrows an error. If trying again could help, adds the command to run, because a flag isn't queued. */
 function explainUnsentFlag(cause: HubError, words: readonly string[]): never {
   if (!cause.codeInfo.retry) throw cause;
   const command = sanitizeLine(

@@ -25,7 +25,7 @@ function listRepeatedIds(type: EntryType, text: string): readonly string[] {
     .filter((id) => id !== undefined);
 }
 
-/** If both sides add an entry in different places, merging their lines keeps both copies. */
+/** Whether a line merge has duplicated an entry, which happens if both sides add it in different places. */
 function repeatsEntry(type: EntryType, mergedText: string, sideFiles: readonly string[]): boolean {
   const repeatedIds = listRepeatedIds(type, mergedText);
   if (repeatedIds.length === 0) return false;

@@ -25,7 +25,10 @@ import { resolveEntryOrLink } from './entry-lookup';
 const MAX_LINES = 20;
 const MAX_LINE_LENGTH = 1_000;
 
-/** The lines are indented and never cut to the terminal's width, because the change may be at the end of one. */
+/**
+ * Formats added or removed lines. They are never cut to the terminal's width, because the change may be at a line's
+ * end.
+ */
 function formatLines(lines: readonly string[], sign: string): string {
   const shownLines = lines.slice(0, MAX_LINES).map((line) => `    ${sign} ${toSingleLine(line, MAX_LINE_LENGTH)}\n`);
   const omittedCount = lines.length - shownLines.length;

@@ -309,7 +309,7 @@ async function findOtherFiles(
     : (await findImportedFiles(paths, history)).filter(({ source }) => sources.has(source));
 }
 
-/** A dry run writes nothing, so it also works before `ctx init`. */
+/** Finds the project to import into. A dry run writes nothing, so it also works before `ctx init`. */
 const findTargetProject = ({ dryRun, share }: ImportFlags, io: ProgramIo): ProjectPaths =>
   dryRun === true
     ? (findProject(io.cwd, userHome(io.env)) ?? projectPaths(chooseProjectRoot(io.cwd)))

@@ -32,8 +32,9 @@ async function askWhichHub(
 }
 
 /**
- * A committed project name means that someone has connected this repository to a hub.
- * @returns the invitation
+ * Asks for an invitation if the team probably has a hub. A committed project name shows that, because someone has then
+ * connected this repository.
+ * @returns undefined if the user has none, or wasn't asked
  */
 async function askForInvitation(flags: InputFlags, io: ProgramIo): Promise<string | undefined> {
   const hasOwnHub = fs.existsSync(path.join(defaultDataDir(io.env), 'hub.id'));
@@ -60,6 +61,8 @@ async function startOwnHub(run: Program, io: ProgramIo): Promise<number> {
 }
 
 /**
+ * Connects a project. It first tries to register with the only hub that is known. If there are several, it asks which
+ * one to use. If there is none, it joins the team's hub or starts a private one, and registers again.
  * @param io with the project's root as its working directory
  * @returns the exit code
  */

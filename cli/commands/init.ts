@@ -71,7 +71,7 @@ async function connect(
 ): Promise<number | undefined> {
   await requireCheckedOut(paths.contextDir);
   await createHubDir(paths);
-  // Such a token can't register again, so connecting would move the project to a new local hub.
+  // A repository token can't register again, so connecting would move the project to a new local hub.
   if (await usesRepositoryToken(paths, io.env)) {
     io.stderr(
       'This project is already connected with a repository token. To connect as yourself, run "ctx connection unregister" first.\n',
@@ -105,7 +105,8 @@ async function runInit(folder: string | undefined, flags: InitFlags, { io, exit,
   const exitCode =
     flags.share === true ? await connect(paths, () => connectToHub(run, projectIo, flags, project), io) : undefined;
 
-  // In a mirrored project, every clone runs this. Empty files would make `git pull` fail once a teammate commits theirs.
+  // A mirrored project gets no empty entry files. Every clone runs this command, and those files would make `git pull`
+  // fail once a teammate commits theirs.
   const hasMirror = flags.share === true && (await isMirrored(paths, io.env));
   if (hasMirror && fs.existsSync(path.join(paths.contextDir, '.gitattributes'))) installMergeDriver(paths);
   const createdFiles = hasMirror ? [] : [...(await createContextFiles(paths))];

@@ -32,7 +32,10 @@ async function readPastedAddresses(
   }
 }
 
-/** A sign-in may need the browser twice, but standard input can be read only once: until `signal` is aborted. */
+/**
+ * Returns a function that sends the user to the browser. A sign-in may call it twice, but standard input can be read
+ * only once, so both calls share one reader, which runs until `signal` is aborted.
+ */
 function createBrowserPrompt(
   flags: BrowserFlags,
   io: ProgramIo,

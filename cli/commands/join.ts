@@ -58,14 +58,17 @@ async function followAddress(text: string, flags: JoinFlags, io: ProgramIo): Pro
   throw new HubError('usage', `This machine has not joined a hub that is now at ${text}.`, { advice });
 }
 
-/** For an invitation or a public address, which may just as well belong to a hub that is new to this machine. */
+/**
+ * Moves the projects if the target is a hub that this machine knows. An invitation or a public address may just as well
+ * belong to a new hub, so a refusal is only a warning.
+ */
 async function followIfKnown(target: MoveTarget, flags: JoinFlags, io: ProgramIo) {
   const { move, refusal } = await moveProjects(target, flags, io);
   if (refusal !== undefined) createNoticePrinter(io)(refusal.message);
   return move;
 }
 
-/** The machine has joined either way, so a failure is only a warning. */
+/** Like {@link followIfKnown}, after joining. The machine has joined either way, so a failure is only a warning. */
 const followJoinedHub = (target: MoveTarget, flags: JoinFlags, io: ProgramIo): Promise<MoveResult | undefined> =>
   followIfKnown(target, flags, io).catch(
     onHubError(({ message }): undefined => {
@@ -76,8 +79,10 @@ const followJoinedHub = (target: MoveTarget, flags: JoinFlags, io: ProgramIo): P
 export async function runJoin(words: readonly string[], flags: JoinFlags, io: ProgramIo): Promise<void> {
   const text = (await readInvitationText(words, flags, io)).trim();
   rejectBrowserLink(text);
-  // An invitation has a slash between the addresses and the code.
-  if (!/\/./s.test(text.replace(/^[a-z]+:\/\//i, ''))) return followAddress(extractJoinText(text), flags, io);
+  // An invitation has a slash between the addresses and the code, as in `hub.example.org:9900/…`.
+  const textWithoutScheme = text.replace(/^[a-z]+:\/\//i, '');
+  const isPlainAddress = !/\/./s.test(textWithoutScheme);
+  if (isPlainAddress) return followAddress(extractJoinText(text), flags, io);
 
   const accessString = parseAccessString(text);
   const publicAddress = accessString === undefined ? parsePublicAddress(text) : undefined;
@@ -88,7 +93,7 @@ export async function runJoin(words: readonly string[], flags: JoinFlags, io: Pr
     hub = await joinWithInvitation(parseInvitation(text), io);
     move = await followJoinedHub(hub, flags, io);
   } else {
-    // Signing in replaces a token that the hub has rejected.
+    // Ignore a token that the hub rejects, because signing in below replaces it.
     move = await followIfKnown(publicAddress, flags, io).catch(onHubError(() => undefined, 'unauthenticated'));
     const { hasSignIn, joinWithBrowser } = await import('./join-with-browser');
     const isDone =

@@ -195,7 +195,7 @@ function addShareDetails(text: string, entry: EntryView, reference: string): str
   return `${formatFieldLines({ note })}\n${sections.filter((section) => section !== '').join('\n\n')}\n`;
 }
 
-/** Agents read this too, so other people's words are in a fence. */
+/** Formats an entry's flags and answers. Agents read this too, so other people's words are in a code fence. */
 function formatNotes({ notes, omitted }: EntryNotes): string {
   if (notes.length === 0) return '';
   const omittedText = omitted === 0 ? '' : ` ${describeOmittedNotes(omitted)}`;
@@ -302,6 +302,6 @@ export function addTo(program: Command, context: CommandContext): void {
     .option('--link', 'Print a link to send to a teammate')
     .option('--json', 'Print the result as JSON')
     .action((id: string, options: JsonFlag & { readonly link?: boolean }) =>
-      (options.link === true ? runShowLink : runShow)(id, options, context),
+      options.link === true ? runShowLink(id, options, context) : runShow(id, options, context),
     );
 }

@@ -43,7 +43,8 @@ async function createOwnerError(checkout: Checkout, entry: EntryView, command: O
   // These commands were released with this exit code.
   const code = /^(?:retract|share|task)/.test(command) ? 'bad_data' : 'usage';
   const verb = /^(?:review|retire|task)/.test(command) ? 'edit' : command.replace(/ .*/, '');
-  const problem = `This ${kind === 'rule' || /^(?:edit|delete)$/.test(command) ? kind : 'entry'} belongs to ${sanitizeLine(origin)}, so you can't ${verb} it`;
+  const noun = kind === 'rule' || command === 'edit' || command === 'delete' ? kind : 'entry';
+  const problem = `This ${noun} belongs to ${sanitizeLine(origin)}, so you can't ${verb} it`;
 
   const ruleId = getRuleEntryId(id);
   const name = sanitizeLine(String(number ?? shellQuote(`${origin}/${ruleId ?? id}`)));
@@ -74,7 +75,8 @@ export async function findOwnId(
 ): Promise<string | undefined> {
   const identity = await checkout.identify(reference);
   if (identity?.owner === 'another project') throw await createOwnerError(checkout, identity.entry, command);
-  // The other commands show what they have found, and can be undone.
+  // Only `delete` refuses a loose match, such as the start of an ID. The other commands show what they have found, and
+  // can be undone.
   if (identity?.isLoose !== true || command !== 'delete') return identity?.id;
   const { id, title } = await checkout.findItemToEdit(identity.id);
   const problem = `"${sanitizeLine(reference)}" is only the start of the ID of "${sanitizeTitle(title)}".`;

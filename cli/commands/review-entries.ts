@@ -166,7 +166,7 @@ export async function formatDiffAsMarkdown(base: string, context: CommandContext
   return sections.filter((section) => section !== '').join('\n');
 }
 
-/** A pipe gets the full IDs, which scripts may look for. */
+/** Lists short IDs for a terminal. For a pipe, the list is empty, so that scripts get the full IDs. */
 async function listTerminalIds(
   rows: readonly { readonly entry: EntryView }[],
   catalog: Catalog,

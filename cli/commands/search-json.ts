@@ -15,7 +15,10 @@ type Answer = SearchAnswer<EntryView>;
 
 const isKeywordMatch = ({ via }: Hit<EntryView>): boolean => via === undefined;
 
-/** Returns the keyword matches whose places other results took. A program that reads only `entries` still needs them. */
+/**
+ * Returns the keyword matches that other results have pushed off the list. A program that reads only `entries` still
+ * needs them.
+ */
 async function findDisplacedHits({ entries, hasMore }: Answer, searchKeywords: () => Promise<Answer>) {
   const displacedCount = entries.length - entries.filter(isKeywordMatch).length;
   if (!hasMore || displacedCount === 0) return [];

@@ -31,10 +31,10 @@ import {
 const INDENT = '    ';
 /** Longer lines are hard to read. */
 const MAX_WIDTH = 120;
-/** The command, the notices and the next prompt need lines too. */
+/** The rows of the screen that are left for the command, the notices and the next prompt. */
 const RESERVED_ROWS = 5;
 const MIN_HEADING_WIDTH = 30;
-/** A blank line, the title, the place and a line of text. */
+/** The rows that the shortest result takes: a blank line, the title, its location and a line of text. */
 const MIN_RESULT_ROWS = 4;
 
 type Result = MixedHit<EntryView>;
@@ -68,11 +68,11 @@ function listBody(hit: Hit<EntryView>, position: number): readonly PassageLine[]
   return labelIfRelated(hit, listEntryLines(findExcerpts(hit, position), position));
 }
 
-/** The place is never cut off, because people click and copy it. */
+/** Formats a result's ID or path, and its details. The line is never cut off, because people click and copy it. */
 const formatPlace = (place: string, details: readonly string[], style: TerminalStyle): string =>
   `${paint(place, 'yellow', style)}${paint(details.map((text) => ` · ${text}`).join(''), 'dim', style)}\n`;
 
-/** The labels come before the title, so that a title can't push them out of view. */
+/** Formats an entry as a result. The labels come before the title, so that a title can't push them out of view. */
 function formatTerminalEntry(hit: Hit<EntryView>, id: string, position: number, style: TerminalStyle): string {
   const { entry } = hit;
   const { kind, origin, title, date } = entry;
@@ -99,7 +99,7 @@ function formatTerminalGuide(hit: Hit<GuideView>, position: number, style: Termi
   const label = hit.entry.facts?.deprecated ? `[${DEPRECATED_LABEL}] ` : '';
 
   const room = Math.max(MIN_HEADING_WIDTH, style.width - measureWidth(`${label} · ${title}`));
-  // The innermost heading says the most, so the outer ones give way.
+  // Drop the outer headings until the rest fits, because the innermost one says the most.
   const paths = headings.map((_, index) => headings.slice(index).join(' › '));
   const heading = paths.find((path) => measureWidth(path) <= room) ?? fitToWidth(paths.at(-1) ?? '', room);
   const titleParts: RowPart[] =
@@ -119,7 +119,11 @@ const countRows = (text: string, { width }: TerminalStyle): number =>
     .slice(0, -1)
     .reduce((count, line) => count + Math.max(1, Math.ceil(measureWidth(line) / width)), 0);
 
-/** @param screenRows the results that would push the best one off the screen are left out */
+/**
+ * Formats as many results as fit on the screen. A result that takes too much of the remaining room is formatted as if
+ * it ranked lower, which makes it shorter.
+ * @param screenRows the results that would push the best one off the screen are left out
+ */
 function formatForTerminal(
   results: readonly Result[],
   ids: readonly string[],

@@ -69,7 +69,10 @@ function renderVersion(
   ];
 }
 
-/** A note's text is indented, so that it can't imitate the line that says who wrote another. */
+/**
+ * Renders an entry's flags and answers. A note's text is indented, so that it can't imitate the line that says who
+ * wrote another.
+ */
 function renderNotes({ notes, omitted }: EntryNotes, style: TerminalStyle): string[] {
   if (notes.length === 0) return [];
 
@@ -157,7 +160,8 @@ async function renderLinks(
   const describeRecord = await createRecordDescriber(targets, catalog);
   const destinations = new Map<string, string>();
   for (const [text, target] of targets) {
-    // A site's link may look nothing like its file.
+    // Show the link as it is written if it doesn't contain the file's name. A site's link may look nothing like its
+    // file.
     const name =
       (target.guide ?? target.record) && !text.includes(path.posix.basename(target.path)) ? text : target.path;
     const destination =
@@ -196,7 +200,9 @@ export async function showGuideInTerminal(guide: GuideView, details: GuideDetail
   await printPaged(`${lines.join('\n')}\n`, io);
 }
 
-/** The newest text comes last, next to the prompt, because a long entry scrolls the rest out of view. */
+/**
+ * Prints an entry. The newest text comes last, next to the prompt, because a long entry scrolls the rest out of view.
+ */
 export async function showInTerminal(
   entry: EntryView,
   olderVersion: EntryView | undefined,

@@ -37,7 +37,8 @@ async function findTaskId(checkout: Checkout, text: string, verb: string, state:
     return (await listTasks()).find((task) => task.id === id)?.id;
   };
 
-  // Looking up an identifier may sync, which words don't need. A number may also be a word in another task's title.
+  // Try words from the title first, because looking up an identifier may sync. But try a number as an identifier first,
+  // because it may also be a word in another task's title.
   const isNumber = /^#?\d+$/.test(text.trim());
   const numberedId = isNumber ? await findByIdentifier().catch(onHubError(() => undefined)) : undefined;
   try {

@@ -176,7 +176,10 @@ const HOOK_MANAGER_FILE =
 const CTX_HOOK_COMMAND =
   /^(?:(?!(?<!\S)#).)*?\bctx(?:-check\b|(?:-hub(?:@\S+)?|\.cmd|\.js)?["']? +(?:check|feed|review|rules|share|status|sync)\b)/m;
 
-/** Git hooks are the user's own scripts, so they stay. But they block commits once ctx is gone. */
+/**
+ * Warns about Git hooks that run ctx. They are the user's own scripts, so they stay, but they will block commits once
+ * ctx is gone.
+ */
 async function planGitHooks({ root }: ProjectPaths): Promise<PlanItem[]> {
   const repository = findRepositoryRoot(root);
   if (repository === undefined) return [];

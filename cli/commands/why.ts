@@ -27,7 +27,10 @@ import { getTerminalStyle, formatRow } from '../common/terminal-style';
 import type { CommandContext } from './command-context';
 import { SUMMARIES } from './summaries';
 
-/** Lists the citations that lead nowhere. An RFC is usually the IETF's, and a path may be any document. */
+/**
+ * Lists the ADR numbers that a file cites but no entry has. Other citations are ignored, because an RFC is usually the
+ * IETF's, and a path may be any document.
+ */
 function formatUnknownCitations({ file, lines }: CodeFile, links: readonly FileLink[]): string {
   const knownTexts = new Set(links.map(({ citation }) => citation?.text));
   const unknown = findCitations(isCode(file) ? lines : []).filter(
@@ -37,7 +40,10 @@ function formatUnknownCitations({ file, lines }: CodeFile, links: readonly FileL
   return names.slice(0, 3).join(', ') + (names.length > 3 ? ` and ${names.length - 3} more` : '');
 }
 
-/** Records with the same label get their paths, because a path is what resolves an ambiguous citation. */
+/**
+ * Returns a name for each entry. Records with the same label get their paths, because a path is what resolves an
+ * ambiguous citation.
+ */
 async function listNames(catalog: Catalog, entries: readonly EntryView[]): Promise<string[]> {
   const shortIds = await catalog.listShortIds(entries);
   const byLabel = groupBy(entries, ({ label }) => label);
@@ -53,7 +59,7 @@ async function runWhy(typedPath: string, flags: JsonFlag, { io }: CommandContext
   const { lines, problem } = readCodeText(path.join(paths.root, file));
   const name = sanitizeLine(file);
   if (problem !== undefined) createNoticePrinter(io)(`${file} ${problem}, so it wasn't searched for citations.`);
-  const lineCount = lines.length - Number(lines.at(-1) === '');
+  const lineCount = lines.at(-1) === '' ? lines.length - 1 : lines.length;
   if (range !== undefined && problem === undefined && range.start > lineCount)
     throw new HubError('usage', `${name} has ${pluralize(lineCount, 'line')}, so there is no line ${range.start}.`);
 

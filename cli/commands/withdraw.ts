@@ -39,10 +39,9 @@ async function withdrawDraft(reference: string, flags: WithdrawFlags, { io }: Co
 
 async function dropRejected(reference: string, flags: WithdrawFlags, { io }: CommandContext): Promise<void> {
   const checkout = await openCurrentCheckout({ io });
-  // A rejected edit has an ID that only the rejected list knows.
-  const count =
-    (await checkout.dropRejected(reference)) ||
-    (await checkout.dropRejected(await requireOwnId(checkout, reference, 'withdraw', io)));
+  // Try the reference as it is first, because a rejected edit has an ID that only the rejected list knows.
+  let count = await checkout.dropRejected(reference);
+  if (count === 0) count = await checkout.dropRejected(await requireOwnId(checkout, reference, 'withdraw', io));
   if (count === 0)
     throw new HubError('bad_data', 'This entry has no rejected text.', {
       advice: 'To list rejected entries, run "ctx status".',
@@ -74,6 +73,6 @@ export function addTo(program: Command, context: CommandContext): void {
     .addOption(new Option('--rejected', 'Drop the text that the hub rejected instead').conflicts('branch'))
     .option('--json', 'Print the result as JSON')
     .action((id: string, flags: WithdrawFlags) =>
-      (flags.rejected === true ? dropRejected : withdrawDraft)(id, flags, context),
+      flags.rejected === true ? dropRejected(id, flags, context) : withdrawDraft(id, flags, context),
     );
 }

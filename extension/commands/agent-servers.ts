@@ -14,7 +14,10 @@ import { CursorServers } from './editor-forks';
 
 const getServerEnv = () => ({ ...getEditorProxyVariables(), ...getEditorGitVariables(), ELECTRON_RUN_AS_NODE: '1' });
 
-/** Nearly every repository has a guide, and finding out would mean reading them all whenever a window opens. */
+/**
+ * Whether an agent could find anything in a project. Any repository qualifies: nearly all have a guide, and making sure
+ * would mean reading them whenever a window opens.
+ */
 const isSearchable = ({ hasContent, paths }: Project): boolean =>
   hasContent || findRepository(paths.root, userHome(process.env)) !== undefined;
 
@@ -29,7 +32,10 @@ export class AgentServers implements vscode.McpServerDefinitionProvider<vscode.M
     private readonly log: vscode.LogOutputChannel,
   ) {}
 
-  /** Never throws, because the rest of the extension must also work in an editor that lacks the API. */
+  /**
+   * Registers the servers. This never throws, because the rest of the extension must also work in an editor that lacks
+   * the API.
+   */
   register(): vscode.Disposable {
     this.projects.onDidChange(() => {
       const roots = this.servedProjects.map(({ id }) => id).join('\n');

@@ -73,7 +73,10 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     };
   const inConnectedProject = (run: ProjectCommand): CommandHandler => withProject(requireConnected, run);
 
-  /** A notification can pass the ID of the project that it is about. The command creates `.context` if it needs to. */
+  /**
+   * Runs a command in the project whose ID a notification has passed, or else asks which project to use. The project
+   * may not have a `.context` folder yet.
+   */
   const inNamedProject =
     (run: ProjectCommand): CommandHandler =>
     (id) => {

@@ -53,7 +53,7 @@ async function pickVersion({ changes, newest }: EntryHistory, title: string): Pr
   const options = {
     title: `History: ${toPlainTitle(title, 60)}`,
     placeHolder: 'Select a version to see what it changed',
-    // A page that is still loading takes the focus.
+    // Stay open without the focus, because a page that is still loading takes it.
     ignoreFocusOut: true,
   };
   return (await vscode.window.showQuickPick(items, options))?.id;

@@ -72,7 +72,7 @@ async function register(
 /** @param customName overrides the default project name */
 async function connect(app: App, project: Project, registerAs: Register, customName?: string): Promise<void> {
   const { paths } = project;
-  // A failed attempt leaves the folder for the connection behind.
+  // A project is new if `.context` has at most the folder for the connection, which a failed attempt leaves behind.
   const isNew = listDirectory(paths.contextDir).every((name) => name === path.basename(paths.hubDir));
   if (isNew) await requireCheckedOut(paths.contextDir).then(() => createHubDir(paths));
 
@@ -214,7 +214,7 @@ async function connectToDepartedHub(app: App, project: Project, hub: DepartedHub
   await connectWithAdminToken(app, project, registration).catch(explainDepartedHub(hub));
 }
 
-/** A committed project name means that someone has connected this repository to a hub. */
+/** Asks whether to join the team's hub. The team probably has one if the project's name is committed. */
 async function offerTeamHub(app: App, project: Project): Promise<void> {
   const detail = `Your team probably has a hub, because ${PROJECT_FILE} is committed. Ask a teammate for an invitation. Without one, only this machine sees what you share.`;
   const choice = await vscode.window.showInformationMessage(
@@ -234,8 +234,8 @@ export interface ConnectOptions {
 }
 
 /**
- * Connects a project to a hub that the user has joined, or to the local hub. Always asks first if the hub may have
- * other readers.
+ * Connects a project to a hub that the user has joined, or to the local hub. It connects without a question only to a
+ * private local hub that exists already, or whose setup was just explained. Otherwise, the user chooses a hub.
  * @returns whether the project is connected
  */
 export async function ensureConnected(
@@ -339,8 +339,9 @@ async function needsSignIn({ status, paths }: Project): Promise<boolean> {
 export async function signInAgain(app: App, projectId: unknown): Promise<void> {
   const { projects } = app;
   const preferredProject = typeof projectId === 'string' ? projects.byId(projectId) : projects.current;
-  const candidates = [preferredProject ?? [], projects.all].flat();
-  const project = candidates[(await Promise.all(candidates.map(needsSignIn))).indexOf(true)];
+  const candidates = preferredProject === undefined ? projects.all : [preferredProject, ...projects.all];
+  const signInNeeds = await Promise.all(candidates.map(needsSignIn));
+  const project = candidates.find((_, index) => signInNeeds[index]);
   if (project === undefined) {
     showSuccess('You are already signed in');
     return;
@@ -367,6 +368,7 @@ export async function connectToRemoteHub(app: App, project: Project): Promise<vo
   });
   if (input === undefined) return;
 
+  // The address is empty if the user has entered an invitation instead.
   const address = isInvitation(input) ? '' : parseHubAddress(input).text;
   const joinedHub = joinedHubs.find(({ addresses }) => addresses.includes(address));
   const { connection } = project;

@@ -112,7 +112,10 @@ async function keepAsEdit(
   await app.documents.store.update({ file, root, type, untouchedText: text, original });
 }
 
-/** The entry is already written, so it is shared even if its document is locked, as by a virus scanner on Windows. */
+/**
+ * Closes and deletes a document whose entry has been written. A failure is only a warning, so that the entry is shared
+ * even if its document is locked, as by a virus scanner on Windows.
+ */
 async function closeDocument(app: App, written: WrittenDocument, document: EntryDocument, text: string): Promise<void> {
   try {
     await app.documents.remove(document);
@@ -123,7 +126,10 @@ async function closeDocument(app: App, written: WrittenDocument, document: Entry
   }
 }
 
-/** The shortcut can be pressed again before the document has closed, which would add the entry twice. */
+/**
+ * The documents that are being written. The shortcut can be pressed again before a document has closed, which would add
+ * its entry twice.
+ */
 const filesInProgress = new Set<string>();
 
 /**
@@ -189,7 +195,7 @@ export async function keepDocument(app: App, args: readonly unknown[]): Promise<
   const written = await writeDocument(app, args, 'Not saved yet.');
   if (written === undefined) return;
   const { project, entry } = written;
-  // Readers lack an edit that is only kept, so that stays under For you.
+  // Only a new entry leaves "For you". An unshared edit stays there, because its readers still have the old text.
   if (entry.isAddition === true) await app.feed.keepUnshared(project, entry.id);
   showSuccess(`Saved in .context, not shared: ${toPlainTitle(entry.title, 60)}`);
 }

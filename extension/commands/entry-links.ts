@@ -54,7 +54,10 @@ export async function copyGuideLink(app: App, address: GuideAddress): Promise<vo
   else void showInfo(`Link copied. ${toMessageText(notice, 400)}`);
 }
 
-/** A row keeps the focus, and a page that has the link keeps its tab, so that Go Back can return to it. */
+/**
+ * Opens a guide from a row, which keeps the focus, or from a page, which keeps its tab so that Go Back can return to
+ * it.
+ */
 export async function openGuide(guide: SelectedGuide, isFromRow: boolean): Promise<void> {
   if (!isFromRow) await vscode.commands.executeCommand('workbench.action.keepEditor');
   await showGuide(guide, isFromRow);
@@ -82,7 +85,7 @@ async function openGuideLink(app: App, link: ParsedGuideLink): Promise<void> {
 }
 
 export async function openSentLink(app: App, uri: vscode.Uri): Promise<void> {
-  // VS Code has decoded the path and the query.
+  // Encode the path and the query again, because VS Code has decoded them.
   const path = uri.path.split('/').map(encodeLinkPart).join('/');
   const query = uri.query.replace(/(?<==).*/, encodeLinkPart);
   const guideLink = parseGuideLink(`${uri.scheme}://${uri.authority}${path}?${query}`);
@@ -105,7 +108,7 @@ export async function openSentLink(app: App, uri: vscode.Uri): Promise<void> {
 
   const catalog = (await findReader(app.projects, paths.root))?.openCatalog();
   const version = await catalog?.getVersion(link.sequence).catch(onHubError(() => undefined));
-  if (version !== undefined && version.id !== (link.id ?? version.id))
+  if (version !== undefined && link.id !== undefined && version.id !== link.id)
     return showWarning(describeRenumberedLink(link.sequence));
   const entry = catalog && version && (await findHistory(catalog, version))?.entry;
 

@@ -73,7 +73,10 @@ export async function markGroupRead({ feed }: App, node: unknown): Promise<void>
   await feed.markGroupRead(unread);
 }
 
-/** Passes the entry's newest version, with the text that counts. */
+/**
+ * Calls `action` with the entry's newest version, but with the text that currently applies, which may be an earlier
+ * one.
+ */
 export async function withStoredEntry(
   app: App,
   { source, entry }: SelectedEntry,

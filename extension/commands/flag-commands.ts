@@ -60,7 +60,10 @@ async function sendNote(project: Project, request: NoteRequest): Promise<void> {
   showSuccess(success);
 }
 
-/** A flag names the project that it comes from, so a window that only reads the hub has to connect one first. */
+/**
+ * Finds the project to send a flag from. A flag names its project, so a window that only reads the hub has to connect
+ * one first.
+ */
 async function findFlaggingProject(app: App, source: string): Promise<Project | undefined> {
   const { projects } = app;
   const reader = projects.byId(source);

@@ -34,7 +34,7 @@ export async function toggleGuideSearch(project: Project): Promise<void> {
   const detail = 'You and your AI agents will still find the guides in your checkout.';
   if (!(await toggleConsent(access, "Stop searching other projects' guides?", detail))) return;
   const wasOn = access.state === 'on';
-  // As on the command line, a no also applies to agents, but a yes doesn't.
+  // As on the command line, turning this off also applies to agents, but turning it on doesn't.
   if (wasOn) await allowQueries(process.env, access.connection, 'agent-guide-search', false);
   showSuccess(`Search now ${wasOn ? 'leaves out' : 'includes'} other projects' guides`);
 }

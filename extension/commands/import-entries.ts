@@ -126,15 +126,16 @@ export async function offerImported(app: App, project: Project, result: ImportRe
   void showInfo(`${summary}. Connect to a hub to share them.`, ...actions);
 }
 
-/** Lists the projects that have had the offer. Released versions store them under this name. */
+/** The storage key for the projects that have had the offer to import. Released versions already use this name. */
 const OFFERED_PROJECTS_KEY = 'agentsAsked';
+const MAX_REMEMBERED_OFFERS = 200;
 
 /** Offers, once per project, to import its existing guidelines. */
 export async function offerFirstImport(app: App, project: Project): Promise<void> {
   const { globalState } = app.context;
   const offeredIds = globalState.get<readonly string[]>(OFFERED_PROJECTS_KEY, []);
   if (offeredIds.includes(project.id)) return;
-  await globalState.update(OFFERED_PROJECTS_KEY, [...offeredIds.slice(-200), project.id]);
+  await globalState.update(OFFERED_PROJECTS_KEY, [...offeredIds.slice(-MAX_REMEMBERED_OFFERS), project.id]);
   try {
     const count = (await findImportable(app, project)).length;
     if (count === 0) return;

@@ -128,7 +128,9 @@ function showRemoteCommand(url: string, folder: string): Promise<void> {
   });
 }
 
-/** The button stays visible while the hub starts, so it can be clicked again. */
+/**
+ * The projects whose mirror is being set up. The button stays visible while the hub starts, so it can be clicked again.
+ */
 const projectsInSetup = new Set<Project>();
 
 export async function mirrorRepository(app: App, project: Project): Promise<void> {

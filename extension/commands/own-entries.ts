@@ -37,11 +37,14 @@ async function editInDocument({ documents }: App, project: Project, id: string):
   const text = toEntryDocument(type, location.text);
   const original = { id, text: location.text };
   const { file } = await documents.create({ root: project.id, type, untouchedText: text, original }, text);
-  // The text may end with a status, which the first key would change.
+  // Put the cursor at the end of the title. The text may end with a status, which the first key would change.
   await startWriting(file, text.indexOf('\n'));
 }
 
-/** An ADR already is a document, and a task or a convention is a line in a list, so those are edited in their file. */
+/**
+ * Opens an entry for editing. A decision or learning gets a document of its own. An ADR already is a document, and a
+ * task or a convention is a line in a list, so those are edited in their file.
+ */
 export async function editEntry(app: App, { source, entry }: SelectedEntry): Promise<void> {
   const { owner, local, record } = (await readEntry(app.projects, { ...entry, source })) ?? {};
   if (owner === undefined || local === undefined || !fs.existsSync(local.file)) return void showInfo(GONE_MESSAGE);
@@ -51,7 +54,8 @@ export async function editEntry(app: App, { source, entry }: SelectedEntry): Pro
 
   const document = await vscode.workspace.openTextDocument(local.file);
   const { range, text } = document.lineAt(Math.min(local.line, document.lineCount) - 1);
-  // A key that is typed in front of a heading would make its entry a part of the one above.
+  // Put the cursor after the title. A key that is typed in front of a heading would make its entry a part of the one
+  // above.
   const { title } = local;
   const column = text.includes(title) ? text.indexOf(title) + title.length : text.length;
   await startWriting(local.file, document.offsetAt(range.start) + column);

@@ -15,7 +15,7 @@ import { getHitKey, type ProjectHit, type WindowSearch } from './window-search';
 /** A query goes to the hub only once the user pauses. */
 const PAUSE_MS = 150;
 
-/** Nobody would see the offer at the end of a long list. */
+/** The row at which the offer to search guides appears. Nobody would see it at the end of a long list. */
 const GUIDE_OFFER_POSITION = 5;
 
 interface HubResults {

@@ -6,7 +6,7 @@ import { DISMISS_ACTION, showWarning } from '../common/vscode-helpers';
 import type { CatalogListeners } from '../project/project';
 import type { HitItem } from './search-items';
 
-/** Each change of the title is a request to the window. */
+/** Progress is shown after every this many guides, because each change of the title is a request to the window. */
 const PROGRESS_STEP = 25;
 
 export class SearchStatus implements CatalogListeners {

@@ -12,7 +12,7 @@ import { Preview } from './search-preview';
 import { SearchStatus } from './search-status';
 import { dropDuplicates, type ProjectHit, WindowSearch } from './window-search';
 
-/** It is kept only in memory, because a query may quote a secret. */
+/** The previous search's text. It is kept only in memory, because a query may quote a secret. */
 let lastQuery = '';
 
 /**
@@ -80,6 +80,7 @@ async function pickResult(app: App, query: string): Promise<vscode.Uri | undefin
       /** The query that produced the current results. This value lags behind the input box while the user is typing. */
       let resultsQuery = '';
       let isAcceptPending = false;
+      // If the user presses Enter before the results match the input, accept once they do.
       const accept = (): void => {
         isAcceptPending = resultsQuery !== quickPick.value;
         if (isAcceptPending) return;
@@ -123,7 +124,7 @@ async function pickResult(app: App, query: string): Promise<vscode.Uri | undefin
     });
 
     hubRequests.abort();
-    // An action asks its own questions.
+    // Close the search unless a page was chosen, because an action asks its own questions.
     if (chosenItem?.page === undefined) quickPick.hide();
     await preview.close(chosenItem?.page);
     await chosenItem?.action?.();

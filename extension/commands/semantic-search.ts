@@ -13,7 +13,7 @@ import { readAccess } from '../project/query-access';
 import type { App } from './app';
 import { toggleConsent } from './query-consent';
 
-/** Keyword results are already on the screen, so this can be longer than in the CLI. */
+/** How long to wait for the hub. Keyword results are already on the screen, so this can be longer than in the CLI. */
 const TIMEOUT_MS = 2_000;
 
 /** Returns the responses for the projects whose hub may see the query. */

@@ -96,7 +96,7 @@ export async function replaceEntry(app: App, { source, entry }: SelectedEntry): 
     return startDecision(app, owner, { predecessor: record.entry }, new SavedEntry(app.context.workspaceState, id));
   // The replacement of an entry in `.context` goes there too. Its status is shown, so that the user can only propose it.
   const status = type === 'decision' ? 'Accepted' : '';
-  // Without the same files, the code would lose the line above it.
+  // Keep the files that the old entry is about, so that their code still shows a lens.
   const values = { about: getField(local.content, 'about') ?? '', status };
   return startDocument(app, owner, type, { values, replaces: { id, title } });
 }
@@ -128,7 +128,8 @@ export async function shareDecision(app: App, project: Project, options: Connect
     let onUnattended = (): void => undefined;
     const unattended = new Promise<true>((resolve) => (onUnattended = () => resolve(true)));
     const setup = ensureConnected(app, project, { ...options, onUnattended });
-    // The user may type while the hub starts, but a question would close the title box.
+    // Ask for the title as soon as connecting needs no question, so that the user can type while the hub starts.
+    // Otherwise, wait until it is done, because a question would close the title box.
     if (!(await Promise.race([unattended, setup]))) return;
     await Promise.all([setup, shareFromPrompts(app, project, 'decision', { code: readSelectedCode(project), setup })]);
   } finally {
@@ -247,7 +248,7 @@ export async function shareExisting(app: App, argument: unknown): Promise<unknow
   return shareWithPredecessors(app.sharing, project, getLocalId(entry, project.origin));
 }
 
-/** A cursor on the blank lines below an entry still counts as being in it, and so does one in a section that was typed there. */
+/** Finds the entry at an offset. That includes the blank lines below an entry, and a section that was typed there. */
 export function findEntryAt(type: EntryType, document: vscode.TextDocument, offset: number): ContextEntry | undefined {
   const text = document.getText();
   const { document: context, outline } = parseText(type, text);

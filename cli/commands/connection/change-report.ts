@@ -138,7 +138,10 @@ function withAnswers(item: ProjectItem, wording: Wording): ListedEntry {
   return { ...item, details: [...details, ...answers, ...warnings] };
 }
 
-/** The after-merge job warns readers about deleted code, without committing the warning. */
+/**
+ * Whether the hub's newer version only adds a warning about deleted code. The after-merge job shares such a warning
+ * without committing it.
+ */
 const lacksOnlyWarning = (item: ProjectItem): boolean =>
   removeStaleWarning(item.newerVersion?.content ?? '') === getComparedText(item);
 

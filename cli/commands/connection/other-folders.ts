@@ -27,6 +27,7 @@ export async function findWaitingFolders(paths: ProjectPaths, env: Env): Promise
   const ownFolder = findHubFolder(paths, env);
   const ownConnection = await readConnection(paths, env);
   const countedProjects = new Set(ownConnection && [getProjectKey(ownConnection)]);
+  // Sort the main checkouts before their linked worktrees.
   const projects = (await listConnectedProjects(env)).toSorted(
     (a, b) => Number(a.link !== undefined) - Number(b.link !== undefined),
   );

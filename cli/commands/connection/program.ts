@@ -47,7 +47,8 @@ async function runSync(flags: JsonFlag, context: CommandContext): Promise<void> 
   const paths = await requireHubProject(io.cwd, io.env);
   const readerPaths = await resolveReaderProject(paths, io.env);
 
-  // Reading works in a project that isn't connected, and may advise this command. It still fails, because it can't send.
+  // A project that isn't connected can still read a hub, so receive for it. The command fails afterward, because it
+  // can't send.
   if (readerPaths !== paths && (await trySync(readerPaths.root, io)).failure === undefined)
     io.stderr("Received the hub's entries, but nothing can be sent from here.\n");
   await requireConnection(paths, io.env);

@@ -91,13 +91,22 @@ interface ShareContext {
   readonly io: ProgramIo;
 }
 
-/** CI jobs start with an empty cache and must download the project's history. */
+/**
+ * How long to wait for a sync. It is long because CI jobs start with an empty cache and must download the project's
+ * history.
+ */
 const FULL_SYNC_TIMEOUT_MS = 60_000;
 
-/** No type of entry looks like a label or a path, but the start of an ID such as `abc123` may. */
+/**
+ * Whether an argument names an ADR, such as `ADR-7` or a path, instead of a type of entry. Hexadecimal text is ruled
+ * out, because the start of an ID such as `abc123` can look like a label.
+ */
 const isRecordName = (text: string): boolean => !/^[\da-f]+$/.test(text) && parseRecordReferences(text).length > 0;
 
-/** @returns the exit code, like every function that it calls to share something */
+/**
+ * Runs the form of `ctx share` that the arguments select.
+ * @returns the exit code, like every function that it calls to share something
+ */
 export async function runShare(
   type: string | undefined,
   content: string | undefined,
@@ -106,15 +115,19 @@ export async function runShare(
 ): Promise<number> {
   if (type !== undefined && content === undefined && flags.id === undefined && isRecordName(type))
     return runShare(undefined, undefined, { ...flags, id: type }, commandContext);
+
   const { io } = commandContext;
   checkFlags(type, flags);
   const { id, from: sourceFile, changed, rules, merged } = flags;
   const checkout = await openCurrentCheckout({ io }, true, rememberAnswers());
   const context = { checkout, folder: ensureHubFolder(checkout.paths, io.env), flags, io };
-  if ((type ?? id ?? sourceFile ?? changed ?? rules ?? merged ?? flags.type) === undefined) return shareQueued(context);
+
+  const modes = [type, id, sourceFile, changed, rules, merged, flags.type];
+  if (modes.every((mode) => mode === undefined)) return shareQueued(context);
   await requireConnection(checkout.paths, io.env);
   if (rules === true) return shareEdits(context, ['rule']);
-  if ((changed ?? flags.type) !== undefined) return shareEdits(context, flags.type && parseKinds(flags.type));
+  if (changed !== undefined || flags.type !== undefined)
+    return shareEdits(context, flags.type && parseKinds(flags.type));
   if (merged === true) return shareMergedBranch(context);
   if (sourceFile !== undefined) return shareFile(sourceFile, context);
   return id === undefined ? shareText(type ?? '', content, context) : shareById(id, context);
@@ -145,16 +158,16 @@ function checkFlags(
     );
   if (replace === true && id === undefined)
     throw new HubError('usage', '--replace overwrites one entry, so it requires --id: ctx share --id <id> --replace');
-  if (dryRun === true && (kinds ?? from ?? changed ?? rules ?? merged) === undefined)
+  if (dryRun === true && [kinds, from, changed, rules, merged].every((mode) => mode === undefined))
     throw new HubError('usage', '--dry-run requires --type, --from, --changed, --rules or --merged.');
-  if (allowSecret === true && (type ?? id ?? from ?? changed) === undefined)
+  if (allowSecret === true && [type, id, from, changed].every((mode) => mode === undefined))
     throw new HubError('usage', '--allow-secret requires <type> <content>, --id, --from or --changed.');
 }
 
 const parseKinds = (lists: readonly string[]): EntryKind[] =>
   lists.flatMap((list) => list.trim().split(/[\s,]+/)).map(parseKind);
 
-/** A rule that was never committed may be a draft that its author forgot about. */
+/** Warns about a rule that was never committed, which may be a draft that its author forgot about. */
 async function warnAboutUncommittedRules(items: readonly ProjectItem[], { checkout, io }: ShareContext): Promise<void> {
   const ruleIds = items.map(({ id }) => id).filter(isRuleEntryId);
   if (ruleIds.length === 0) return;
@@ -363,7 +376,10 @@ async function shareById(reference: string, context: ShareContext): Promise<numb
   return sendAndPrintOutcomes(plan, context);
 }
 
-/** The command has already asked whether to share a retracted entry again. */
+/**
+ * Answers the questions that come up while sending. Sharing a retracted entry again is allowed, because the command has
+ * already asked about that.
+ */
 const createAnswers = ({ allowSecret }: ShareFlags): SendOptions => ({
   ask: (question) => question === 'reshare' || undefined,
   allowsSecret: allowSecret,

@@ -24,7 +24,10 @@ import { findWaitingFolders, formatWaitingFolders } from './other-folders';
 
 const MAX_COUNTED_ENTRIES = 1_000;
 
-/** Git sources aren't fetched, because that can be slow or ask for a password. */
+/**
+ * Finds the followed sources that have updates. Git sources are only listed, because fetching them can be slow or ask
+ * for a password.
+ */
 async function checkSources(paths: ProjectPaths, isOnline: boolean, { env, signal }: ProgramIo) {
   const sources = hasRuleFiles(paths.root) ? loadRulesConfig(paths.root, []).sources : [];
   // A source either names a project on the hub or is a Git repository.

@@ -71,7 +71,9 @@ const omitLeftToMirror = (states: ProjectStates): ProjectStates => ({
   items: states.items.filter((item) => !isLeftToMirror(item) || item.leftOutSections !== undefined),
 });
 
-/** A sync reads the whole ledger, so it is skipped if neither the hub nor the project's files have changed since the last. */
+/**
+ * Syncs, unless neither the hub nor the project's files have changed since the last sync, which reads the whole ledger.
+ */
 async function receiveUnlessCurrent(
   folder: HubFolder,
   connection: Connection,

@@ -41,7 +41,7 @@ export async function summarizeUnshared(
   const readStates = async (): Promise<ProjectStates | undefined> => {
     const folder = ensureHubFolder(paths, io.env);
     const { project, mirrored } = await requireConnection(paths, io.env);
-    // What is merged reaches readers by itself.
+    // In a mirrored project, there is nothing to report, because whatever is merged reaches readers by itself.
     if (mirrored === true) return undefined;
     // Parsing the entry files is most of the cost, and only a shared entry can have an unshared edit.
     if (!includesNew && (await readVersionIds(folder)).size === 0) return undefined;
