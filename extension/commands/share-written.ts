@@ -22,7 +22,10 @@ export interface WrittenEntry {
   readonly isAddition?: boolean;
 }
 
-/** Nothing on the screen shows the entry, so every result needs a message. `Sharing` reports rejections and outages. */
+/**
+ * Shows a message for the outcome, because nothing else on the screen shows the entry. `Sharing` reports rejections and
+ * outages.
+ */
 function reportOutcome(selected: SelectedEntry, outcome: ShareOutcome | undefined): void {
   const open = createAction('Open', 'ctxHub.feed.openEntry', selected);
   const title = toPlainTitle(selected.entry.title, 60);

@@ -12,7 +12,10 @@ import type { Project } from '../project/project';
 import type { App } from './app';
 import { importWith, offerImported } from './import-entries';
 
-/** A checkout or a formatter changes many files at once, and each check starts a process. */
+/**
+ * How long to wait for more changes. A checkout or a formatter changes many files at once, and each check starts a
+ * process.
+ */
 const DEBOUNCE_MS = 1_000;
 const DIAGNOSTIC_CODE = 'stale-import';
 

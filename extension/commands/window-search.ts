@@ -21,7 +21,7 @@ export const getHitKey = ({ project, hit }: ProjectHit): string =>
     ? (hit.entry.file ?? `${project.connection?.hubId ?? ''} ${hit.entry.id}`)
     : entryKey({ id: hit.entry.first_id ?? hit.entry.id, origin: hit.entry.origin ?? project.origin });
 
-/** Projects often receive the same entries. */
+/** Drops repeated hits, and those in `knownHits`. Several projects often receive the same entries. */
 export function dropDuplicates(hits: readonly ProjectHit[], knownHits: readonly ProjectHit[]): readonly ProjectHit[] {
   const seenKeys = new Set(knownHits.map(getHitKey));
   return hits.filter((result) => {
@@ -41,7 +41,7 @@ export class WindowSearch {
     private readonly listeners: CatalogListeners,
   ) {}
 
-  /** Indexes the guides, unless the window has entries. */
+  /** Whether there is nothing to search. If the window has no entries, finding out indexes the guides. */
   async isEmpty(): Promise<boolean> {
     if (this.projects.some(({ hasContent }) => hasContent)) return false;
     for (const project of this.projects)
@@ -68,7 +68,10 @@ export class WindowSearch {
     );
   }
 
-  /** A catalog prefers its own checkout's files to the hub's versions, but doesn't know the window's other folders. */
+  /**
+   * Whether a hit is the hub's copy of a guide that another folder in this window has. A catalog prefers its own
+   * checkout's files to the hub's versions, but doesn't know the window's other folders.
+   */
   private isCopyOfOpenGuide({ project, hit }: ProjectHit): boolean {
     if (!isGuideHit(hit)) return false;
     const clones = this.projects.filter((other) => other !== project && other.origin === hit.entry.origin);

@@ -38,7 +38,10 @@ export class ActiveFile implements vscode.Disposable {
     this.subscriptions.dispose();
   }
 
-  /** Stays on the previous file while the user reads a rule's page or an entry, so that the list doesn't vanish on a click. */
+  /**
+   * Returns the active file. While the user reads a rule's page or an entry, that is still the previous file, so that
+   * the list doesn't vanish on a click.
+   */
   private chooseFile(): string | undefined {
     const uri = vscode.window.activeTextEditor?.document.uri;
     if (uri?.scheme !== 'file')

@@ -17,7 +17,10 @@ interface PagePrompt {
   readonly data?: Promise<unknown>;
 }
 
-/** A command confirms by clicking the button, so that it uses the user's choices and does nothing while disabled. */
+/**
+ * The script that every prompt starts with. A command confirms by clicking the button, so that it uses the user's
+ * choices and does nothing while the button is disabled.
+ */
 const SCRIPT = `
 const editor = acquireVsCodeApi();
 const button = document.getElementById('confirm');

@@ -102,7 +102,10 @@ function computeFingerprint(root: string, { sources }: RulesConfig, name: string
   return JSON.stringify([source && describeSourceSettings(source), stats?.ino, stats?.size, stats?.mtimeMs]);
 }
 
-/** Avoids the names of followed rules too, because a local rule would replace them. */
+/**
+ * Derives an unused name from a rule's title. It avoids the names of followed rules too, because a local rule would
+ * replace them.
+ */
 function chooseRuleName(root: string, { set }: ProjectRules, { title }: RuleDefinition): string {
   const files = listDirectory(path.join(root, RULES_DIR)).map((file) => path.parse(file).name.toLowerCase());
   const takenNames = [...set.rules.map(({ name }) => name), ...files];
@@ -349,7 +352,10 @@ export class RuleOperations {
     return { ...unshared, entries: unshared.entries.filter((entry) => !isReplaced(entry)) };
   }
 
-  /** Runs whenever an entry or a Git ref changes, so it reuses the compiled rules. */
+  /**
+   * Reads the share state of the project's rules. This runs whenever an entry or a Git ref changes, so it reuses the
+   * compiled rules.
+   */
   async readShares(root: string): Promise<SavedShares> {
     return toSavedShares(await readStatesOfRules(this.getHubFolder(root), this.context.projects.getFresh(root).local));
   }
