@@ -106,12 +106,15 @@ async function startLocalHubIfUsed({ hub, projects, log }: App): Promise<void> {
   }
 }
 
-/** An update of the extension removes the folder that a project's merge driver may refer to. */
+/** Repairs each project's Git merge driver, which may refer to a folder that an update of the extension has removed. */
 function repairMergeDrivers({ all }: WorkspaceProjects): void {
   if (vscode.workspace.isTrusted) for (const { paths } of all) repairMergeDriver(paths.root);
 }
 
-/** Connections to a hub don't use the HTTP modules that VS Code patches, so they need its proxy settings. */
+/**
+ * Applies VS Code's proxy settings to hub connections, now and on each change. Those connections don't use the HTTP
+ * modules that VS Code patches.
+ */
 function watchProxySettings(): vscode.Disposable {
   const apply = (): void => {
     const settings = vscode.workspace.getConfiguration('http');

@@ -210,7 +210,7 @@ connection.onDefinition(({ textDocument, position }) =>
   getCitationDefinitions(documents.get(textDocument.uri), position),
 );
 connection.onExecuteCommand((params) => rules.execute(params));
-// The rules of known projects are watched. This notification announces a new project.
+// The rules of known projects are already watched, so this notification only matters for a new project.
 connection.onDidChangeWatchedFiles(() => rules.recheckAll());
 connection.onNotification(TRUST_NOTIFICATION, (trust: WorkspaceTrust) => {
   editor.trust = trust;

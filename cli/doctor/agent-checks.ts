@@ -78,7 +78,10 @@ const claudeSettingsSchema = z.object({
   disabledMcpjsonServers: z.array(z.string()).optional(),
 });
 
-/** Claude Code saves a declined server in the local settings, where it overrides the project's approval. */
+/**
+ * Warns if Claude Code's settings turn off the hooks or the ctx server. Claude Code saves a declined server in the
+ * local settings, where it overrides the project's approval.
+ */
 function checkClaudeSettings(root: string): CheckResult | undefined {
   for (const name of ['.claude/settings.local.json', '.claude/settings.json']) {
     const settings = claudeSettingsSchema.safeParse(tryParseJson(readAgentFile(root, name))).data;

@@ -92,6 +92,7 @@ async function runChecks(
 }
 
 const STATUS_LABELS = { ok: 'ok  ', warning: 'WARN', failed: 'FAIL', skipped: '-   ' } as const;
+/** Starts a continuation line of a message. It is indented past the status and name columns. */
 const INDENT = `\n${' '.repeat(21)}`;
 
 interface DoctorContext {
@@ -125,7 +126,8 @@ async function runDoctor(flags: DoctorFlags, { io, version, exit }: DoctorContex
     ok: failure === undefined,
     first: firstProblem?.name ?? null,
     next: firstProblem?.next ?? null,
-    // Nearly every repository has a guide, so only a problem with one adds to the list that programs know.
+    // A passing "guides" check is left out of `checks`. Nearly every repository has a guide, so it would change the
+    // list that programs already rely on.
     checks: results.filter(({ name, status }) => name !== 'guides' || status !== 'ok'),
     guides: results.find(({ name }) => name === 'guides') ?? null,
   };

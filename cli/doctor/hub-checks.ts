@@ -78,7 +78,9 @@ export async function findHubToCheck(
     : undefined;
 }
 
-/** The alert only counts the stale mirrors, and may come after other alerts. */
+/**
+ * Builds a warning that names each stale mirror. The hub's own alert only counts them, and may come after other alerts.
+ */
 function warnAboutMirrors({ mirrors = [], troubles = [] }: StatusInfo): CheckResult | undefined {
   const staleMirrors = mirrors.filter(({ stale }) => stale);
   if (staleMirrors.length === 0) return undefined;
@@ -144,7 +146,9 @@ interface ReachedHub {
   readonly addressErrors: readonly HubError[];
 }
 
-/** Tries all addresses concurrently, so that their timeouts overlap. */
+/**
+ * Connects to the first of the hub's addresses that works. All are tried concurrently, so that their timeouts overlap.
+ */
 async function reachHub(connection: Connection, { env, signal }: ProgramIo): Promise<ReachedHub | HubError> {
   const { token, trust, hub_id: hubId, move } = connection;
   const addressErrors: HubError[] = [];

@@ -17,7 +17,10 @@ import {
   warningResult,
 } from './check-result';
 
-/** Both this machine and the hub reject ID tokens if their clocks are much further off. */
+/**
+ * The largest accepted difference from the provider's clock. Both this machine and the hub reject ID tokens if their
+ * clocks are much further off.
+ */
 const MAX_CLOCK_OFFSET_MS = 30_000;
 /** A placeholder for the port chosen at sign-in. */
 const SAMPLE_PORT = '49152';
@@ -44,7 +47,9 @@ function checkClocks(providerDate: string | null, hubOffsetMs: number): CheckRes
   return failedResult(`${clockOwner} clock is ${offsetText} the provider's`, 'Sync the clock with NTP.', 'config');
 }
 
-/** Redeems a made-up code. A provider rejects an unknown client before it looks at the code. */
+/**
+ * Checks the client ID by redeeming a made-up code. A provider rejects an unknown client before it looks at the code.
+ */
 async function checkClientId(provider: openid.Configuration, settings: ProviderSettings, redirect_uri: string) {
   const { client_id } = settings;
   const parameters = { code: 'ctx-doctor', code_verifier: openid.randomPKCECodeVerifier(), redirect_uri };
@@ -62,7 +67,7 @@ async function checkClientId(provider: openid.Configuration, settings: ProviderS
   return skippedResult(`the provider neither accepts nor rejects the client without a sign-in (${reason})`);
 }
 
-/** A provider sends errors to the redirect address only if that address is registered. */
+/** Checks that the redirect address is registered. A provider sends errors to that address only if it is. */
 function checkRedirect({ status, headers }: Response, settings: ProviderSettings, redirectUri: string): CheckResult {
   const location = headers.get('location') ?? '';
   const registeredUri = settings.redirect_uri;
@@ -85,7 +90,10 @@ function checkRedirect({ status, headers }: Response, settings: ProviderSettings
   return failedResult(`the provider rejects ${registeredUri} (HTTP ${status})`, advice, 'config');
 }
 
-/** Gitea keeps issuing ID tokens to a disabled user, but a deactivated user's tokens have no `email_verified`. */
+/**
+ * Warns if the provider is Gitea and the hub doesn't require `email_verified`. Gitea keeps issuing ID tokens to a
+ * disabled user, but a deactivated user's tokens lack that claim.
+ */
 function checkDisabledUsers(provider: openid.Configuration, { claims }: ProviderSettings): CheckResults {
   const isGitea = provider.serverMetadata().token_endpoint?.endsWith('/login/oauth/access_token') === true;
   if (!isGitea || claims.includes('email_verified')) return {};

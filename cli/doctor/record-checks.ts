@@ -40,7 +40,7 @@ export async function checkRecords(paths: ProjectPaths, env: Env): Promise<Check
 
   const shownDuplicates = duplicates.slice(0, MAX_DUPLICATES);
   if (duplicates.length > MAX_DUPLICATES) shownDuplicates.push(`and ${duplicates.length - MAX_DUPLICATES} more`);
-  // Other commands name only the first few skipped files, and refer to this list for the rest.
+  // List every skipped file, because other commands name only the first few and refer to this list for the rest.
   const details = [...shownDuplicates, ...errors, ...doubts];
   if (records.length + details.length === 0) return {};
 

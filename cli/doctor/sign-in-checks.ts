@@ -30,7 +30,10 @@ async function checkRenewal(hub: PublicAddress, { env }: ProgramIo): Promise<Che
   return { 'sso renewal': warningResult(`${expiryText}. ${sanitizeLine(problem)}`, advice) };
 }
 
-/** Tries all addresses concurrently, so that their timeouts overlap. */
+/**
+ * Fetches the sign-in settings from the address that responds first. All are tried concurrently, so that their timeouts
+ * overlap.
+ */
 function fetchFromAnyAddress({ addresses, trust }: PublicAddress, signal: AbortSignal) {
   const attemptController = new AbortController();
   const attemptSignal = AbortSignal.any([signal, attemptController.signal]);

@@ -14,7 +14,7 @@ import { throttle } from '../common/throttle';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
 
-/** Each check runs Git several times. */
+/** The shortest time between two checks, because each check runs Git several times. */
 const THROTTLE_MS = 2_000;
 
 async function listDiagnostics(project: Project): Promise<[vscode.Uri, vscode.Diagnostic[]][]> {
@@ -51,12 +51,12 @@ export function watchDecisionLogs(projects: WorkspaceProjects, log: vscode.LogOu
     }
   };
 
-  // A job that hasn't started yet will see this change too.
+  // Don't queue another update if one is already waiting, because that one will see this change too.
   const updates = throttle(THROTTLE_MS, () => void (queue.size <= 1 && queue.run(update)));
   return vscode.Disposable.from(
     projects.onDidChange(() => updates.changed()),
     vscode.workspace.onDidSaveTextDocument(() => updates.changed()),
-    // The user may have fetched in a terminal.
+    // Check again when the window gets the focus, because the user may have fetched in a terminal.
     vscode.window.onDidChangeWindowState(({ focused }) => focused && updates.changed()),
     { dispose: () => updates.close() },
     collection,

@@ -19,11 +19,14 @@ type NewRecord = Change<'add record'>['entry'];
 interface Place {
   /** Undefined for `.context`. */
   readonly folder?: string | undefined;
-  /** Whether this answers the question that is asked once. Save it last, so that a failure changes nothing. */
+  /** Whether the user just chose where new decisions go. Save that choice last, so that a failure changes nothing. */
   readonly isNewChoice?: boolean;
 }
 
-/** Connecting a clone of a mirrored project creates `.context` only for the connection. */
+/**
+ * Checks whether the project keeps entries in `.context`. The folder alone doesn't show that, because connecting a
+ * clone of a mirrored project creates it only for the connection.
+ */
 const usesContext = async (checkout: Checkout): Promise<boolean> =>
   fs.existsSync(checkout.paths.files.decision) || (await checkout.listEntries()).length > 0;
 
@@ -65,7 +68,7 @@ export async function addRecord(
   folder: string,
   entry: NewRecord,
 ): Promise<AddedItem> {
-  // A replacement changes its predecessor's status.
+  // Save open files first, because a replacement changes its predecessor's status.
   if (entry.replaces !== undefined) await saveEntryFiles(project);
   checkout.reload();
   const added = requireAddedEntry(await checkout.change({ kind: 'add record', folder, entry, isUnfinished: true }));
@@ -95,7 +98,7 @@ function trackDraft(document: vscode.TextDocument): void {
   setContext('ctxHub.isDrafting', true);
 }
 
-/** Puts the cursor where the first sentence goes. */
+/** Opens a new record, and puts the cursor where the first sentence goes. */
 export async function openNewRecord(file: string, typing: EarlyTyping): Promise<void> {
   const document = await vscode.workspace.openTextDocument(file);
   // Inserting the snippet moves the focus, so no key can reach the file before that.

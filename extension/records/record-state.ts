@@ -1,4 +1,4 @@
-/** Says how far a record has come on its way to other projects. This module has no side effects. */
+/** Describes whether a record is unshared, a draft, shared or merged. This module has no side effects. */
 
 import { HELD_LABELS } from '../../core/model/entry/held-files';
 import type { ShareState } from '../../core/model/entry/share-state';
@@ -33,7 +33,7 @@ export function describeRecordState(record: ProjectRecord, shared: LifecycleFiel
   if (entry.source === 'record') return { text: 'Not shared', action };
 
   const unsent = entry.share_state && UNSENT_TEXTS[entry.share_state];
-  // A replacement explains an edit of the status, but not a share that has failed.
+  // A replacement is the reason for an edited status, so it is shown instead. It must not hide a share that has failed.
   const isExplained = unsent === undefined || entry.share_state === 'edited';
   if (successor !== undefined && shared.stage !== 'draft' && isExplained) {
     const name = successor.label ?? toPlainTitle(successor.title, MAX_NAME_LENGTH);

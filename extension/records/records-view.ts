@@ -37,7 +37,10 @@ export const toRecordRow = ({ id, origin }: Project, { entry, actions }: Project
 
 const getRowId = ({ source, entry }: OpenEntry): string => `${source} ${entry.first_id ?? entry.id}`;
 
-/** Most titles fill the side bar, so the icon and the color show the stage too. */
+/**
+ * Creates a record's row. The icon and the color show the stage too, because most titles push the description out of
+ * view.
+ */
 function createRecordItem(row: RecordRow): vscode.TreeItem {
   const { entry, actions } = row;
   const { stage, flag, held, doubt } = entry;

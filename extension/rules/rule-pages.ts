@@ -106,7 +106,7 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
       show(html);
     };
 
-    // In a large project, files can be saved faster than it can be searched.
+    // Run one search at a time, because in a large project, files can be saved faster than it can be searched.
     const searches = coalesce(async () => {
       if (shownRule === undefined || !panel.visible) return;
       const { root, reference, rule } = shownRule;

@@ -34,7 +34,10 @@ export function createOpenCommand(file: string, line: number): vscode.Command {
   return { command: 'vscode.open', title: 'Open', arguments: [vscode.Uri.file(file), options] };
 }
 
-/** Adds all of the rule's text as plain text, because a followed rule could contain images and links. */
+/**
+ * Builds a rule's tooltip. All of the rule's text is added as plain text, because a followed rule could contain images
+ * and links.
+ */
 function buildTooltip(rule: RuleDetails, notes: readonly string[]): vscode.MarkdownString {
   const tooltip = new vscode.MarkdownString();
   const addLine = (text: string): void =>
@@ -48,11 +51,11 @@ function buildTooltip(rule: RuleDetails, notes: readonly string[]): vscode.Markd
   return tooltip;
 }
 
-/** The icon repeats the description, which a narrow sidebar cuts off. */
+/** Chooses a rule's icon. It repeats what the description says, because a narrow sidebar cuts that off. */
 function chooseIcon({ off, severity }: RuleDetails, isWithheld: boolean, violationCount: number): vscode.ThemeIcon {
   if (isWithheld) return new vscode.ThemeIcon('report', new vscode.ThemeColor('problemsWarningIcon.foreground'));
   if (off !== undefined) return new vscode.ThemeIcon('circle-slash', new vscode.ThemeColor('disabledForeground'));
-  // A triangle would look like the feed's mark for an outdated entry.
+  // Violations get a colored dot, because a triangle would look like the feed's mark for an outdated entry.
   const color = new vscode.ThemeColor(
     severity === 'error' ? 'problemsErrorIcon.foreground' : 'problemsWarningIcon.foreground',
   );

@@ -11,7 +11,10 @@ import type { RuleDetails } from './rule-info';
 import { createGroupRow, createRuleRow, type RuleRow } from './rule-rows';
 import type { WorkspaceRules } from './workspace-rules';
 
-/** Redrawing hundreds of rows would hold up the underline that changed the count. */
+/**
+ * How long to wait before updating the counts. Redrawing hundreds of rows at once would hold up the underline that
+ * changed them.
+ */
 const COUNT_DELAY_MS = 400;
 const SEVERITY_ORDER = ['error', 'warning', undefined];
 const getSeverityRank = ({ off, severity }: RuleDetails): number =>
@@ -84,7 +87,7 @@ export class ThisFile implements vscode.Disposable {
     const toRow = (rule: RuleDetails): RuleRow => {
       const isWithheld = this.workspaceRules.byRoot(rule.root)?.isWithheld(rule) === true;
       const origin = rule.source ?? (spansProjects ? path.basename(rule.root) : undefined);
-      // The rule has another row in its project's group.
+      // This row needs its own ID, because the rule has another row in its project's group.
       return { ...createRuleRow(rule, isWithheld, origin, countViolations(rule)), id: `file:${rule.root}:${rule.id}` };
     };
     const rows = rules.toSorted(compare).map(toRow);
@@ -95,7 +98,7 @@ export class ThisFile implements vscode.Disposable {
     if (rows.length === 0) prefix = 'no rules for ';
     else if (length > 0) prefix = `${pluralize(length, 'violation')} in `;
     return {
-      // VS Code would keep an empty group closed when it gets rows.
+      // An empty group gets another ID, because VS Code would keep it closed when it gets rows.
       ...createGroupRow(rows.length === 0 ? 'file:empty' : 'file', 'This file', rows),
       description: prefix + name,
       iconPath: new vscode.ThemeIcon('file-code'),

@@ -38,6 +38,7 @@ import { defuseLogCommands } from '../../common/log-commands';
 import { sanitizeLine } from '../../common/output';
 import { type CommandContext, requireCurrentProject } from '../command-context';
 
+/** Matches the names of the variables whose values are masked in the log, such as `GITHUB_TOKEN` and `CTX_JOIN`. */
 const SECRET_VARIABLE_PATTERN =
   /^(?:(?:GITHUB|GITEA|FORGEJO|GITLAB|CI_JOB|CTX_COMMENT|CTX_UPDATE|CTX_SOURCE|CTX_ID|ACTIONS_ID_TOKEN_REQUEST)_TOKEN|CTX_JOIN|CTX_SHARE(?:_\w+)?)$/;
 /** A shorter value can't be a token, and masking it would garble the log. */
@@ -128,7 +129,7 @@ async function exchangeJobToken(
     retryMs: SIGN_IN_RETRY_MS,
     signal,
   });
-  // The node that responded already knows the token. The others may take a moment.
+  // Put the node that responded first, because it already knows the token. The others may take a moment.
   const addresses = [...new Set([address, ...hub.addresses])];
   return { addresses, trust: hub.trust, token: token.text() };
 }
@@ -165,14 +166,17 @@ export async function joinHubForJob(job: CiJob, purpose: JobPurpose, tokenVariab
     job.warn('The job signs in with its ID token, so its hub token is unused. Delete that secret.');
   if (address !== undefined) await joinWithToken(await signInWithIdToken(job, address, purpose), job.io);
   else if (token !== undefined) await joinWithToken(parseHubToken(token, purpose), job.io);
-  return (address ?? token) !== undefined;
+  return address !== undefined || token !== undefined;
 }
 
 export function createMissingSecretError({ host }: CiJob, variable: string, secretDescription: string): HubError {
   return new HubError('config', `This job needs ${secretDescription}.`, { advice: host.formatSecretAdvice(variable) });
 }
 
-/** The hosts tie schedules and protected secrets to their own default branch, so a job can't share from another one. */
+/**
+ * Throws if the project names another branch than the code host's default. The hosts tie schedules and protected
+ * secrets to their own default branch, so a job can't share from another one.
+ */
 export async function requireSharingBranch(root: string, hostBranch: string): Promise<void> {
   const branch = (await readSavedBranchSetting(root)) ?? hostBranch;
   if (branch === hostBranch) return;

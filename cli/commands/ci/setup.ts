@@ -77,7 +77,10 @@ async function detectHostKind(repositoryRoot: string): Promise<HostKind> {
   throw new HubError('usage', "Can't tell where this repository is hosted. Add --host github, gitea or gitlab.");
 }
 
-/** The current branch is often one made for this setup. It is the default only before the first commit. */
+/**
+ * Finds the default branch's name. The current branch is often one made for this setup, so it is used only before the
+ * first commit.
+ */
 async function findDefaultBranchName(cwd: string): Promise<string | undefined> {
   const defaultBranch = await findHostDefaultBranch(cwd);
   if (defaultBranch !== undefined || (await readHeadCommit(cwd)) !== undefined) return defaultBranch?.name;

@@ -74,7 +74,8 @@ async function proposeUpdate(options: UpdateJobOptions, job: CiJob): Promise<voi
   const unrelatedFiles = await listUnrelatedChanges(job);
   const branch = `ctx/update-rules${projectSuffix}`;
   const [baseTip, branchTip] = await checkout.readRemoteBranches([baseBranch, branch]);
-  // A rerun of an old job would otherwise propose an update that is already merged.
+  // Move to the branch's latest commit. Otherwise, a rerun of an old job would propose an update that is already
+  // merged.
   if (baseTip !== (await checkout.git(['rev-parse', 'HEAD']))) {
     await checkout.git(['checkout', '--quiet', '--detach', await checkout.fetchBranch(baseBranch, 'tip')]);
   }

@@ -60,6 +60,7 @@ async function reportEditedBranch(
   await syncStickyComment(job.host, openPullRequest.number, PAUSED_MARKER, message);
 }
 
+/** Closes the pull request of an unneeded update, and deletes the branch if ctx made its last commit. */
 async function withdrawUpdate(
   { host, checkout }: CiJob,
   { branch, tip }: UpdateRequest,
@@ -77,7 +78,7 @@ async function withdrawUpdate(
 /** @returns whether the description changed */
 async function syncDescription({ host }: CiJob, openPullRequest: PullRequest, body: string): Promise<boolean> {
   if (isSameHostText(openPullRequest.body, body)) return false;
-  // Someone opened this pull request by hand, or rewrote its description.
+  // Without the marker, someone opened this pull request by hand or rewrote its description, so use a comment instead.
   if (!hasUpdateMarker(openPullRequest.body))
     return syncStickyComment(host, openPullRequest.number, DETAILS_MARKER, body);
   // Keep the title, which someone may have changed to match the repository's conventions.
