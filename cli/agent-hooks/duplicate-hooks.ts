@@ -14,7 +14,7 @@ const TAKEOVER_MS = 60_000;
 /** The registration that responded most recently. */
 const responderSchema = z.object({ name: z.string().default(''), at: z.number().default(0) });
 
-/** Matches a hook command in a JSON string, such as `ctx agent --hook --stop`, and captures its other flags. */
+/** Matches a hook command in a JSON string, and captures its other flags, such as `--stop`. */
 const HOOK_COMMAND = /ctx agent --hook([^"]*)/g;
 /** Matches the flag that selects a hook, such as `--stop`. The session hook has no flag. */
 const HOOK_KIND_FLAG = /--(prompt|subagent|stop)\b/;
