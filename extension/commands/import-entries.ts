@@ -1,12 +1,8 @@
 /** The command that imports existing ADRs and agent guidelines by running `ctx import`. */
 
-import type * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
-import { groupBy } from '../../core/base/group-by';
 import { pluralize } from '../../core/base/units';
-import type { StaleSource } from '../../core/integrations/import/stale-source';
-import { isRecord, suggestImports } from '../../core/integrations/import/suggested-imports';
-import type { EntryType } from '../../core/model/entry/entry';
+import { suggestImports } from '../../core/integrations/import/suggested-imports';
 import { queueNotification } from '../common/notification-queue';
 import { pickMany } from '../common/pick-many';
 import { createAction, DISMISS_ACTION, showInfo, showSuccess } from '../common/vscode-helpers';
@@ -16,29 +12,15 @@ import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';
 import { createConnectActions } from '../share/sharing';
 import { type App, ensureContextFolder } from './app';
+import { createFolderItems, formatCounts, type ImportResult, listChangedEntries } from './import-items';
 import { showShareChecklist } from './share-checklist';
 
 /** The import timeout, which is long enough to import thousands of decision records. */
 const IMPORT_TIMEOUT_MS = 120_000;
 
-interface ImportResult {
-  readonly entries: readonly {
-    readonly id: string;
-    readonly source: string;
-    readonly type: EntryType;
-    readonly added: boolean;
-    readonly updated: boolean;
-  }[];
-  readonly notes: readonly { readonly source: string; readonly text: string; readonly warnings: boolean }[];
-  readonly changes: readonly StaleSource[];
-}
-
 /** Runs `ctx import`. Invalid files are reported in the result and don't prevent valid files from being imported. */
 export const importWith = ({ hub }: App, { paths }: Project, ...args: readonly string[]): Promise<ImportResult> =>
   hub.runJsonCommand(paths.root, ['import', ...args], IMPORT_TIMEOUT_MS, true);
-
-const listChangedEntries = ({ entries }: ImportResult): ImportResult['entries'] =>
-  entries.filter(({ added, updated }) => added || updated);
 
 const checkMirrored = async (project: Project): Promise<boolean> =>
   project.connection !== undefined && (await openEditorCheckout(project.paths)).isMirrored();
@@ -47,43 +29,11 @@ const checkMirrored = async (project: Project): Promise<boolean> =>
 const findImportable = async (app: App, project: Project): Promise<ImportResult['entries']> =>
   suggestImports(listChangedEntries(await importWith(app, project, '--dry-run')), true);
 
-/** For example, "2 decisions, 5 conventions". */
-const formatCounts = (entries: ImportResult['entries']): string =>
-  [...groupBy(entries, ({ type }) => type)].map(([type, { length }]) => pluralize(length, type)).join(', ');
-
 async function showFirstImported(project: Project, result: ImportResult): Promise<void> {
   const [firstEntry] = listChangedEntries(result);
   if (firstEntry === undefined) return;
   const entry = (await project.openCatalog().listFiles()).find(({ id }) => id === firstEntry.id);
   if (entry !== undefined) await showLocalEntry(entry);
-}
-
-/** Builds one quick pick item per folder, with counts of new entries and any import warnings. */
-function createFolderItems(
-  result: ImportResult,
-  isMirrored: boolean,
-): readonly (vscode.QuickPickItem & { readonly files: readonly string[] })[] {
-  const changedEntries = listChangedEntries(result);
-  const suggested = new Set(suggestImports(changedEntries, isMirrored));
-  const getFolder = (source: string): string => source.slice(0, source.lastIndexOf('/') + 1) || source;
-
-  return [...new Set(changedEntries.map(({ source }) => getFolder(source)))].map((folder) => {
-    const folderEntries = changedEntries.filter(({ source }) => getFolder(source) === folder);
-    const files = [...new Set(folderEntries.map(({ source }) => source))];
-    const warnings = result.notes.filter((note) => note.warnings && files.includes(note.source));
-    const detail = warnings.map(({ source, text }) => `${source}: ${text}`).join(' · ');
-    const label = files.length === 1 ? (files[0] ?? folder) : folder;
-    const notes = [formatCounts(folderEntries)];
-    if (isMirrored && folderEntries.every(isRecord)) notes.push('already mirrored');
-
-    return {
-      label,
-      description: notes.join(' · '),
-      files,
-      picked: folderEntries.some((entry) => suggested.has(entry)),
-      ...(detail === '' ? {} : { detail }),
-    };
-  });
 }
 
 /** Shows a quick pick of everything that `ctx import` found, imports the selected items and offers to share them. */

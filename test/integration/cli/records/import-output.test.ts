@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { createFolderItems } from '../../../../extension/commands/import-items';
 import { removeTempDirs } from '../../../support/processes';
 import { type CliProject, newProject, succeeded } from '../../../support/projects';
 
@@ -57,6 +58,13 @@ describe('the output of ctx import', () => {
       'Testing: Run the unit tests before each commit, and the slow ones before a release.',
       'Times are in UTC:\n\n- also in logs',
     ]);
+  });
+
+  it("gives the editor's list the warnings about each folder", async () => {
+    put('docs/adr/0001-regions.md', record('1. Use two regions', ...NYGARD).replace('2024-03-04', '03/04/2024'));
+    const { stdout } = succeeded(await project.ctx(['import', 'docs/adr', '--dry-run', '--json']));
+    const [item] = createFolderItems(JSON.parse(stdout), false);
+    assert.match(item?.detail ?? '', /^docs\/adr\/0001-regions\.md: "03\/04\/2024" could be/);
   });
 
   it('replaces links that would break with repository paths', async () => {

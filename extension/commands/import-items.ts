@@ -1,0 +1,55 @@
+/** Turns the JSON output of `ctx import` into the items that the user picks from. */
+
+import type * as vscode from 'vscode';
+import { groupBy } from '../../core/base/group-by';
+import { pluralize } from '../../core/base/units';
+import type { StaleSource } from '../../core/integrations/import/stale-source';
+import { isRecord, suggestImports } from '../../core/integrations/import/suggested-imports';
+import type { EntryType } from '../../core/model/entry/entry';
+
+export interface ImportResult {
+  readonly entries: readonly {
+    readonly id: string;
+    readonly source: string;
+    readonly type: EntryType;
+    readonly added: boolean;
+    readonly updated: boolean;
+  }[];
+  readonly notes: readonly { readonly source: string; readonly text: string; readonly unsure: boolean }[];
+  readonly changes: readonly StaleSource[];
+}
+
+export const listChangedEntries = ({ entries }: ImportResult): ImportResult['entries'] =>
+  entries.filter(({ added, updated }) => added || updated);
+
+/** For example, "2 decisions, 5 conventions". */
+export const formatCounts = (entries: ImportResult['entries']): string =>
+  [...groupBy(entries, ({ type }) => type)].map(([type, { length }]) => pluralize(length, type)).join(', ');
+
+/** Builds one quick pick item per folder, with counts of new entries and any import warnings. */
+export function createFolderItems(
+  result: ImportResult,
+  isMirrored: boolean,
+): readonly (vscode.QuickPickItem & { readonly files: readonly string[] })[] {
+  const changedEntries = listChangedEntries(result);
+  const suggested = new Set(suggestImports(changedEntries, isMirrored));
+  const getFolder = (source: string): string => source.slice(0, source.lastIndexOf('/') + 1) || source;
+
+  return [...new Set(changedEntries.map(({ source }) => getFolder(source)))].map((folder) => {
+    const folderEntries = changedEntries.filter(({ source }) => getFolder(source) === folder);
+    const files = [...new Set(folderEntries.map(({ source }) => source))];
+    const warnings = result.notes.filter((note) => note.unsure && files.includes(note.source));
+    const detail = warnings.map(({ source, text }) => `${source}: ${text}`).join(' · ');
+    const label = files.length === 1 ? (files[0] ?? folder) : folder;
+    const notes = [formatCounts(folderEntries)];
+    if (isMirrored && folderEntries.every(isRecord)) notes.push('already mirrored');
+
+    return {
+      label,
+      description: notes.join(' · '),
+      files,
+      picked: folderEntries.some((entry) => suggested.has(entry)),
+      ...(detail === '' ? {} : { detail }),
+    };
+  });
+}
