@@ -461,8 +461,9 @@ async function sendAndPrintTotals(
 }
 
 function printSkipped(skipped: Pick<ProjectStates, 'items' | 'conflicts'>, io: ProgramIo): void {
-  // These rows go to standard error, so that stream decides whether a person or a pipe gets them.
-  const lines = formatChangeLines(skipped, io.stderrIsTty ? WORDING : RELEASED_WORDING).slice(1);
+  // These rows go to standard error, which is often a CI job's log. It must not get a retracted entry's title.
+  const wording = io.stderrIsTty ? WORDING : { ...RELEASED_WORDING, showsRetractedTitles: false };
+  const lines = formatChangeLines(skipped, wording).slice(1);
   if (lines.length > 0) io.stderr(`${lines.join('\n')}\n`);
 }
 

@@ -23,6 +23,8 @@ describe('a retracted entry (needs Git)', () => {
   const idOf = (number: number): string => logOf(hub).find(({ sequence }) => sequence === number)?.id ?? '';
   const operator = async (...words: string[]): Promise<string> =>
     succeeded(await shop.ctx(['hub', ...words, '--data-dir', hub.dataDir, '--json'])).stdout;
+  /** A row names an entry by its number or, in a clone that doesn't know that, by the start of its ID. */
+  const nameRow = (number: number): string => `(?:#${number}|${idOf(number).slice(0, 13)})`;
   /** Runs a CI job in a fresh clone. */
   const job = async (home = tempDir('ctx-job')): Promise<Finished & { readonly clone: CliProject }> => {
     const fresh = clone(shop, { home });
@@ -63,16 +65,17 @@ describe('a retracted entry (needs Git)', () => {
     for (const jobHome of [home, home, undefined]) {
       const { stdout, stderr } = await job(jobHome);
       assert.match(stdout, /^Nothing to share/m);
-      assert.match(stderr, /^Retracted[^]* The door code is 1234$[^]* The alarm code is 99$/m);
+      assert.match(stderr, new RegExp(`^Retracted[^]* ${nameRow(door)}$[^]* ${nameRow(alarm)}$`, 'm'));
+      assert.doesNotMatch(stderr, /code is/);
     }
 
     edit(shop, 'CONVENTIONS.md', 'is 1234', 'is on paper');
     const { stdout, stderr } = succeeded(await shop.ctx(['publish', '--changed']));
     assert.match(stdout, /^No changes to share/);
-    assert.match(stderr, /^Retracted.* ctx share --id \S+\n.* The door code is on paper$/m);
+    assert.match(stderr, new RegExp(`^Retracted.* ctx share --id \\S+\n.* ${nameRow(door)}$`, 'm'));
     succeeded(await shop.ctx(['publish', '--id', String(door)]));
     commit(shop);
-    assert.doesNotMatch((await job()).stderr, /door/);
+    assert.doesNotMatch((await job()).stderr, new RegExp(`${nameRow(door)}$`, 'm'));
     edit(shop, 'CONVENTIONS.md', 'on paper', 'with Ada');
     commit(shop);
     for (const jobHome of [home, undefined]) {
@@ -106,7 +109,7 @@ describe('a retracted entry (needs Git)', () => {
     await operator('hide', `shop/${idOf(number)}`);
     commit(shop);
     const hidden = await job();
-    assert.match(hidden.stderr, /^Retracted.*\n[^]* Prices are secret$/m);
+    assert.match(hidden.stderr, new RegExp(`^Retracted.*\n[^]* ${nameRow(number)}$`, 'm'));
     await operator('show', `shop/${idOf(number)}`);
     edit(hidden.clone, 'CONVENTIONS.md', 'are secret', 'are public');
     assert.match(succeeded(await hidden.clone.ctx(['publish', '--merged'])).stdout, /^Shared 1 entry$/m);
