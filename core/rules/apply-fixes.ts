@@ -39,7 +39,7 @@ export function applyFixes<T extends FixableViolation>(
   const edits: TextFix['edits'][number][] = [];
   const fixedViolations: T[] = [];
   let line = 0;
-  // A check's columns don't count the byte order mark.
+  // Each match is one line. A byte order mark is captured separately, because a check's columns don't include it.
   for (const { 1: mark = '', 2: lineText = '', index } of originalText.matchAll(/(^\uFEFF)?([^\n\r]*)\r?\n?/g)) {
     const lineViolations = violationsByLine.get(++line);
     if (lineViolations === undefined) continue;
@@ -57,8 +57,12 @@ export function applyFixes<T extends FixableViolation>(
   }
   if (violations.some((violation) => violation.line > line)) return undefined;
 
-  const fixedText =
-    edits.map(({ start, text }, index) => originalText.slice(edits[index - 1]?.end ?? 0, start) + text).join('') +
-    originalText.slice(edits.at(-1)?.end ?? 0);
+  let fixedText = '';
+  let copiedUpTo = 0;
+  for (const { start, end, text } of edits) {
+    fixedText += originalText.slice(copiedUpTo, start) + text;
+    copiedUpTo = end;
+  }
+  fixedText += originalText.slice(copiedUpTo);
   return { originalText, fixedText, edits, fixedViolations };
 }

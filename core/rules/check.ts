@@ -72,6 +72,7 @@ export interface TextCheck {
 }
 
 type Finding = (RuleViolation | RuleIgnore) & { readonly isIgnored?: boolean };
+/** The findings in one version of a file, before they are compared with another version. */
 type Scan = FileFindings<Finding> & { readonly skipped: SkipCounts };
 
 const isIgnore = (finding: RuleViolation | RuleIgnore): finding is RuleIgnore => 'reference' in finding;
@@ -154,6 +155,7 @@ function applyIgnores(violations: readonly Finding[], lines: readonly string[]):
   const markedViolations = violations.map((finding): Finding => {
     if (isIgnore(finding)) return finding;
     const { detail, line, rule } = finding;
+    // A comment anywhere in the file can allow a violation that concerns the whole file.
     const nearbyComments =
       detail !== undefined
         ? effectiveComments
@@ -173,6 +175,7 @@ function applyIgnores(violations: readonly Finding[], lines: readonly string[]):
   return [...markedViolations, ...ignoreFindings];
 }
 
+/** Runs the rules on one version of a file, and applies its ignore comments. */
 function scanText(
   rules: readonly Rule[],
   path: string,
@@ -236,7 +239,10 @@ function findGrownViolations(currentScan: Scan, previousScan: Scan, getKey: (fin
   );
 }
 
-/** @param scanPrevious only called if the current version has findings */
+/**
+ * Builds the result of a check. A finding is marked as new if it was added relative to every previous version.
+ * @param scanPrevious only called if the current version has findings
+ */
 function compareScans(rules: readonly Rule[], currentScan: Scan, scanPrevious: () => readonly Scan[]): TextCheck {
   const previousScans = currentScan.findings.length === 0 ? [] : scanPrevious();
   const getFindingKey = createFindingKeys();
@@ -265,7 +271,10 @@ function compareScans(rules: readonly Rule[], currentScan: Scan, scanPrevious: (
   return { violations, ignores, skipped: currentScan.skipped };
 }
 
-/** An existing file that gains a generator's notice is still checked. Otherwise, any change could exempt itself. */
+/**
+ * Whether the file is generated, according to Git's attribute or to a notice in every version. An existing file that
+ * gains a generator's notice is still checked. Otherwise, any change could exempt itself.
+ */
 function isGeneratedCode({
   text,
   previous: previousTexts = [],

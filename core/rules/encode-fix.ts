@@ -31,7 +31,10 @@ const UNICODE_ENCODERS = new Map<string, Encoder>([
 
 const characterTables = new Map<string, ReadonlyMap<string, string>>();
 
-/** Node.js can only decode legacy encodings, so this inverts the decoder. Each value has one character per byte. */
+/**
+ * Maps each non-ASCII character of a legacy encoding to its bytes, as a string with one character per byte. Node.js can
+ * only decode these encodings, so the table is built by decoding every sequence of one or two bytes.
+ */
 function getCharacterTable(encoding: string): ReadonlyMap<string, string> {
   const cachedTable = characterTables.get(encoding);
   if (cachedTable !== undefined) return cachedTable;
@@ -63,7 +66,10 @@ function createLegacyEncoder(encoding: string, { originalText }: TextFix): Encod
   return (text) => Buffer.from(text.replaceAll(/[^\0-\x7F]/g, encodeCharacter), 'latin1');
 }
 
-/** Legacy encodings agree on ASCII. So all other bytes are copied in order, and no edit may start or end among them. */
+/**
+ * Creates an encoder for a file whose encoding is unknown. Legacy encodings agree on ASCII, so it writes ASCII as it is
+ * and copies all other bytes from the original, in order. Returns undefined if an edit may split a character.
+ */
 function createCopyingEncoder(bytes: Buffer, { originalText, edits }: TextFix): Encoder | undefined {
   const maySplitCharacter = (offset: number): boolean =>
     offset > 0 && POSSIBLE_BYTE_PAIR.test(originalText.slice(offset - 1, offset + 1));
@@ -78,6 +84,7 @@ function createCopyingEncoder(bytes: Buffer, { originalText, edits }: TextFix): 
 }
 
 /**
+ * Encodes the fixed text in the file's own encoding, and verifies the result by decoding it again.
  * @param bytes the content that the fix's original text was decoded from
  * @param declaredEncoding the file's `working-tree-encoding` attribute
  * @throws HubError `bad_data` unless the original text gives exactly these bytes, and the result reads as the fixed text

@@ -103,15 +103,23 @@ export function compareLocations(
 export const acceptsCommitIgnore = ({ subject, kind }: Check): boolean =>
   subject !== 'file' || kind === MAX_LINES_KIND.name;
 
-/** The author isn't enough: anyone can choose it, and it stays when someone amends the commit. */
+/**
+ * Whether a commit is ctx's own update of followed rules. Its files are checked as well as its author, because anyone
+ * can choose the author, and it stays when someone amends the commit.
+ */
 const isUpdateCommit = ({ authorEmail, files }: BranchCommit, { isUpdateFile }: ChangeEvidence): boolean =>
   authorEmail === UPDATE_AUTHOR.email && files.every((file) => isUpdateFile?.(file) === true);
 
-/** Git's trailer syntax puts a colon after the marker. A subject is never a trailer. */
+/**
+ * Turns the Git trailer `ctx-ignore: name` into `ctx-ignore name`. The first line is the subject, so it is left alone.
+ */
 const normalizeTrailer = (line: string, index: number): string =>
   index === 0 ? line : line.replace(/^ctx-ignore[ \t]*:/i, 'ctx-ignore ');
 
-/** A marker in the middle of a line is prose about ignores. Squashing commits may indent their lines or add bullets. */
+/**
+ * Reads the ignores in a commit message. Each must start its line, apart from the indentation or bullet that squashing
+ * adds. A marker in the middle of a line is only prose about ignores.
+ */
 const readIgnores = (commit: BranchCommit): MessageIgnore[] =>
   findIgnoreComments(
     commit.message
@@ -152,7 +160,10 @@ function createIgnoreLookup(ignores: readonly MessageIgnore[]): IgnoreLookup {
 const appliesToFile = (ruleSet: RuleSet, rule: Rule, file: string): boolean =>
   rule.matchesPath(file.normalize('NFC')) && findRuleException(ruleSet, rule, file) === undefined;
 
-/** A merge or an empty commit has no files, so only a rule without globs applies to it. */
+/**
+ * Whether a rule applies to any of a commit's files. A merge or an empty commit has no files, so only a rule without
+ * globs applies to it.
+ */
 const appliesToCommit = (ruleSet: RuleSet, rule: Rule, { files }: BranchCommit): boolean =>
   files.length === 0
     ? rule.scope === 'always' && findRuleException(ruleSet, rule) === undefined
@@ -167,7 +178,10 @@ function findUpdatedFiles(evidence: ChangeEvidence): Set<string> {
   return files;
 }
 
-/** Anyone can commit under a bot's name, so each use of an exemption is shown to reviewers. */
+/**
+ * Reports the changes that are allowed only because of their author. Anyone can commit under a bot's name, so each use
+ * of an exemption is shown to reviewers.
+ */
 function createExemptionNotice(
   rule: Rule,
   check: ChangeCheck,
@@ -183,6 +197,7 @@ function createExemptionNotice(
   return [{ ...createFileViolation(rule, check, detail), file: firstChange.path, changes, reason }];
 }
 
+/** Runs the checks about changed files, and drops the violations that an exempt author or a commit message excuses. */
 function checkFiles(
   ruleSet: RuleSet,
   evidence: ChangeEvidence,

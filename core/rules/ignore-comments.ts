@@ -20,6 +20,9 @@ export interface IgnoreComment {
 
 export const IGNORE_MARKER = /ctx-ignore/i;
 
+/**
+ * Matches `ctx-ignore no-any, platform/no-eval: reason`. It captures up to 20 rule names, and the text after the colon.
+ */
 const IGNORE_COMMENT =
   /^ctx-ignore[ \t]+([\p{L}\p{N}][\p{L}\p{M}\p{N}._/-]*(?:, ?[\p{L}\p{N}][\p{L}\p{M}\p{N}._/-]*){0,19})(?:[ \t]*:(.*))?/isu;
 const COMMENT_END = /\*\/|-->|--\}\}|#\}|%>/;
@@ -34,6 +37,7 @@ export function findIgnoreComments(lines: readonly string[]): IgnoreComment[] {
 
     const [reasonText = ''] = textAfterNames.split(COMMENT_END, 1);
     const reason = reasonText.trim();
+    // `REM` starts a comment in a batch file, so it isn't code.
     const textAroundComment =
       lineText.slice(0, start).replace(/\brem\b/i, '') + textAfterNames.slice(reasonText.length);
     const isBesideCode = /[\p{L}\p{N}]/u.test(textAroundComment);

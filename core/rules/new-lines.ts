@@ -47,6 +47,8 @@ export function findAddedFindings<T extends { readonly line: number }>(
     let unmatchedFindings: readonly T[] = previousByKey.get(key) ?? [];
     if (addedFindings.length <= unmatchedFindings.length) return [];
 
+    // Pair each current finding with a previous one that has the same lines around it, starting with the most lines.
+    // The current findings that are left without a partner are the added ones.
     for (const [linesAbove = 0, linesBelow = 0] of CONTEXT_WINDOWS) {
       if (unmatchedFindings.length === 0) break;
       const toContextKey = (getId: (index: number) => number, { line }: T): string =>
@@ -58,9 +60,10 @@ export function findAddedFindings<T extends { readonly line: number }>(
           ([context, findings]) => [context, [...findings]],
         ),
       );
-      addedFindings = addedFindings.filter(
-        (finding) => candidatesByContext.get(toContextKey(getCurrentId, finding))?.pop() === undefined,
-      );
+      addedFindings = addedFindings.filter((finding) => {
+        const partner = candidatesByContext.get(toContextKey(getCurrentId, finding))?.pop();
+        return partner === undefined;
+      });
       unmatchedFindings = [...candidatesByContext.values()].flat();
     }
     return addedFindings;

@@ -56,7 +56,10 @@ function readExampleFiles(text: string): ExampleFile[] {
   return files;
 }
 
-/** An example that shows no lines is only about paths, so each of its files meets the condition. */
+/**
+ * Returns the line that meets the condition in each of an example's files. An example that shows no lines is only about
+ * paths, so each of its files meets the condition.
+ */
 function findExampleLines(condition: LineCondition, files: readonly ExampleFile[]): Map<string, string> {
   if (files.every(({ diffLines }) => diffLines.length === 0)) return new Map(files.map(({ path }) => [path, '']));
   const balances = files.map(({ path, diffLines }) => {
@@ -83,7 +86,8 @@ function violatesCheck(rule: Rule, check: Check, example: string): boolean {
     check.lineConditions?.map((condition) => [condition, findExampleLines(condition, exampleFiles)]),
   );
   // A path without a type stands for any change that the rule is about.
-  return CHANGE_TYPES.filter((type) => type !== 'delete' || check.canBeMetLater !== true).some((defaultType) => {
+  const defaultTypes = CHANGE_TYPES.filter((type) => type !== 'delete' || check.canBeMetLater !== true);
+  return defaultTypes.some((defaultType) => {
     const allChanges = exampleFiles.map(({ path, type = defaultType }) => ({ path, type }));
     const branch = new Map(allChanges.map(({ path, type }) => [path, type]));
     const files = allChanges.filter(({ path }) => rule.matchesPath(path));

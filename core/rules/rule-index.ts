@@ -35,6 +35,7 @@ function formatLocations(rules: readonly Rule[]): string {
   return `${pluralize(rules.length, 'rule')} in ${formatShortList(files.length > MAX_LISTED_ITEMS ? folders : files)}`;
 }
 
+/** Lists the titles of the rules for every change. If some aren't listed, the last item says where to read them. */
 function formatAlwaysItems(rules: readonly Rule[], maxItems: number): string[] {
   const quotableRules = rules.filter((rule) => !isLoadedByAgents(rule));
   const quotedRules = new Set(quotableRules.slice(0, rules.length <= maxItems ? maxItems : maxItems - 1));
@@ -48,6 +49,7 @@ function formatAlwaysItems(rules: readonly Rule[], maxItems: number): string[] {
   return items;
 }
 
+/** Lists where the rules for each set of globs are. The sets that don't fit share the last item. */
 function formatGlobItems(groups: readonly (readonly [string, readonly Rule[]])[], maxItems: number): string[] {
   const shortGroups = groups.filter(([globs]) => globs.length <= MAX_GLOBS_LENGTH);
   const listedGroups = new Set(shortGroups.slice(0, groups.length <= maxItems ? maxItems : maxItems - 1));
@@ -115,6 +117,7 @@ export function buildRuleIndex(ruleSet: RuleSet, maxLines: number, instructions:
     ...formatExceptionNote(ruleSet),
   ];
 
+  // Measure the smallest index, with one item in each section. If even that doesn't fit, write a single sentence.
   const spareLineCount = maxLines - formatAgentBlock(instructions, renderIndex(1, 1)).length;
   if (spareLineCount < 0) {
     const summary = `Before you create or edit a file, run \`ctx rules ./<path>\` or read the ${formatLocations(activeRules)}.`;

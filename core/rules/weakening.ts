@@ -87,6 +87,7 @@ function listSamplePaths(globs: readonly string[]): string[] {
   });
 }
 
+/** Whether the new rule has a new exclusion, or misses a real or made-up path that the old rule covers. */
 function isNarrower(oldRule: Rule, newRule: Rule, paths: readonly string[]): boolean {
   if (oldRule.scope === newRule.scope && isJsonEqual(oldRule.globs, newRule.globs)) return false;
   const isExclusion = (glob: string): boolean => glob.startsWith('!');
@@ -123,17 +124,22 @@ function compareSettings(oldRule: Rule, newRule: Rule, paths: readonly string[])
 }
 
 /** Whether an old exception already allowed all that a new one does. */
-const includesException = (
+function includesException(
   oldException: RuleException,
   newException: RuleException,
   path: string | undefined,
-): boolean =>
-  (oldException.until === undefined ||
-    (newException.until !== undefined && newException.until <= oldException.until)) &&
-  (oldException.paths.length === 0 ||
-    (path !== undefined &&
-      oldException.paths.includes(path) &&
-      oldException.paths.every((glob) => !glob.startsWith('!') || newException.paths.includes(glob))));
+): boolean {
+  const lastsAsLong =
+    oldException.until === undefined || (newException.until !== undefined && newException.until <= oldException.until);
+  if (!lastsAsLong) return false;
+
+  const coversWholeProject = oldException.paths.length === 0;
+  if (coversWholeProject) return true;
+  if (path === undefined || !oldException.paths.includes(path)) return false;
+
+  const oldExclusions = oldException.paths.filter((glob) => glob.startsWith('!'));
+  return oldExclusions.every((glob) => newException.paths.includes(glob));
+}
 
 function listNewExceptions(
   id: string,
@@ -149,6 +155,7 @@ function listNewExceptions(
           includesException(oldException, exception, path) ||
           isJsonEqual([oldException.paths, oldException.until], [paths, until]),
       );
+    // `undefined` stands for the whole project.
     if ((includedPaths.length === 0 ? [undefined] : includedPaths).every(wasAlreadyExcepted)) return [];
     const scopeText = `${paths.length === 0 ? '' : ` in ${toExcerpt(paths.join(', '))}`}${until === undefined ? '' : ` until ${until}`}`;
     const message = `Turns off ${id}${scopeText}: ${toExcerpt(reason)}`;

@@ -201,6 +201,9 @@ function formatLocalSection(selectedEntries: readonly PacketEntry[]): string {
   return section;
 }
 
+/**
+ * Fits other projects' entries into the space: first entries in full, then titles, for which up to half is set aside.
+ */
 function buildSharedSection(
   scoredEntries: readonly ScoredEntry[],
   availableBytes: number,
@@ -231,6 +234,13 @@ function buildSharedSection(
   return { fullEntries, titles, text };
 }
 
+/**
+ * Divides the budget in four steps:
+ * 1. Measure the local entries that match the task, which come before everything else.
+ * 2. From the rest, reserve as much as the shared entries need, up to the layout's fraction.
+ * 3. Fill the unreserved space with local entries.
+ * 4. Fill all that is left with shared entries.
+ */
 export function buildAgentPacket(request: PacketRequest): Packet {
   const {
     project,

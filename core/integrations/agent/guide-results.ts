@@ -33,7 +33,10 @@ function takeLines(text: string, maxBytes: number): string {
   return text.slice(0, read === text.length || lineEnd <= 0 ? read : lineEnd);
 }
 
-/** A guide that doesn't fit is shown from the requested line on, so that an agent can read it in parts. */
+/**
+ * Formats a guide or one of its sections. If it doesn't fit, it is shown from the requested line on, with a note that
+ * says where to continue.
+ */
 export function formatFullGuide(guide: RequestedGuide, maxBytes = Infinity): string {
   const { id, origin, title, document, lineMap, facts } = guide;
   const line = guide.line && toDocumentLine(lineMap, guide.line);
@@ -56,6 +59,7 @@ export function formatFullGuide(guide: RequestedGuide, maxBytes = Infinity): str
   const start = section === undefined ? Math.min(Math.max(line ?? 1, 1), lines.length) - 1 : 0;
   const room = maxBytes - measure('');
   const part = takeLines(lines.slice(start).join('\n'), room);
+  // A part that is mostly backticks also lengthens both fences, so it gets only a third of the room.
   const text = measure(part) <= maxBytes ? part : takeLines(part, Math.floor(room / 3));
 
   const next = start + text.split('\n').length;

@@ -42,7 +42,10 @@ export function offerSection(id: string, document: string, line: number): string
   return section && toReference(id, section.anchor);
 }
 
-/** Like {@link offerSection}. An abridged guide can't tell the anchor of a repeated heading, so its line is added. */
+/**
+ * Like {@link offerSection}, for a guide. If a heading occurs twice, an abridged guide doesn't show which anchor is
+ * meant, so the ID also gets the line number.
+ */
 export function offerGuideSection({ id, document, abridged }: GuideView, passage: GuidePassage): string | undefined {
   if (abridged === undefined) return offerSection(id, document, passage.documentLine);
   const { title } = findSectionAt(document, passage.documentLine) ?? {};
@@ -78,7 +81,10 @@ export interface PagePart {
   readonly note: string;
 }
 
-/** @param maxBytes the room for the page and its outline together */
+/**
+ * Finds the section that an agent asked for, and builds an outline of the page to show with it.
+ * @param maxBytes the room for the page and its outline together
+ */
 export function findPagePart(
   title: string,
   document: string,

@@ -1,4 +1,11 @@
-/** Finds entries that clearly match a user's prompt and lists them briefly for the agent. */
+/**
+ * Finds entries that clearly match a user's prompt and lists them briefly for the agent.
+ *
+ * Each term of the prompt has a weight, which is higher for rarer terms. An entry is compared with each "passage": the
+ * whole prompt, and each of its sentences. It matches clearly in one of two ways:
+ * - by its "headline", which is its title and search questions (`matchesHeadline`)
+ * - by any of its words, if the entry is short (`matchesShortEntry`)
+ */
 
 import { type EntryType, getTitle, utf8Length } from '../../model/entry/entry';
 import { wrapInFence, toTitleLine } from '../../model/entry/untrusted-text';
@@ -114,10 +121,10 @@ const sumWeights = (termMatches: readonly TermMatch[]): number => sum(termMatche
 const countHeadlineTerms = (termMatches: readonly TermMatch[]): number =>
   termMatches.filter(({ factor }) => factor === 1).length;
 
-/** Such a title only names a topic, as in "Wizards". */
+/** Whether a title has only one search term, and so only names a topic, as in "Wizards". */
 export const isOneWordTitle = (title: string): boolean => toSubject(title).terms.length === 1;
 
-/** A one-word title can't have two of the terms, so its text must have two others. */
+/** Whether two of the terms are in the headline. A one-word title can't have two, so it needs two more in the body. */
 function hasEnoughTerms(termMatches: readonly TermMatch[], content: string): boolean {
   const headlineCount = countHeadlineTerms(termMatches);
   if (headlineCount !== 1) return headlineCount >= MIN_HEADLINE_TERMS;
@@ -223,7 +230,7 @@ function findCounterpart<E extends PromptCandidate>(
   return scoredMatches.filter(({ score }) => score > 0).sort((a, b) => b.score - a.score)[0]?.match;
 }
 
-/** Matches the content of a code span that is a path or a command of a build tool. */
+/** Matches a build command or a path, such as `make test`, `src/api/` or `setup.sh`. */
 const REPOSITORY_DETAIL =
   /^(?:make|just|task|tox|(?:npm|pnpm|yarn) run) |(?:^|\s)[\w.-]+\/(?:[\w.*/-]*[./][\w*]*)?$|^[\w.-]+\.(?:md|sh|ya?ml)$/;
 
@@ -262,7 +269,8 @@ export function findRelevantEntries<E extends PromptCandidate>(
       (counterpart === undefined && !isRepositorySpecific(otherMatch.entry));
     if (counterpart !== undefined) selectedMatches.add(counterpart);
     if (isOffered) selectedMatches.add(otherMatch);
-    if ((isOffered || counterpart !== undefined) && ++offeredCount === MAX_MATCHES) break;
+    if (isOffered || counterpart !== undefined) offeredCount++;
+    if (offeredCount === MAX_MATCHES) break;
   }
 
   return [...selectedMatches]

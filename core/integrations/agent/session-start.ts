@@ -55,7 +55,7 @@ interface SessionStart extends LocalDecisions {
 
 const getLabelNumber = ({ label = '' }: Pick<EntryView, 'label'>): number => parseLabel(label)?.value ?? 0;
 
-/** Of the records of one day, the one with the highest number is the newest. */
+/** Returns the newest few decisions. Of the records of one day, the one with the highest number is the newest. */
 export const selectNewestDecisions = <E extends DatedEntry & Pick<EntryView, 'label'>>(
   decisions: readonly E[],
 ): readonly E[] =>
@@ -120,10 +120,15 @@ function formatNews(session: SessionStart): string {
 export const formatSessionStart = (session: SessionStart): string =>
   `${SESSION_GUIDANCE}\n${formatDecisions(session)}${formatRuleUpdates(session)}${formatNews(session)}`;
 
-/** A subagent has one narrow task, so it gets no news and isn't asked to record entries. */
+/**
+ * Builds the text for a subagent. A subagent has one narrow task, so it gets no news and isn't asked to record entries.
+ */
 export const formatSubagentStart = (session: LocalDecisions): string =>
   `${SUBAGENT_GUIDANCE}\n${formatDecisions(session)}`;
 
-/** Copilot puts the result of {@link formatSubagentStart} in front of a subagent's task, and submits both as a prompt. */
+/**
+ * Removes ctx's own text from the start of a prompt. Copilot puts the result of {@link formatSubagentStart} in front of
+ * a subagent's task, and submits both as a prompt.
+ */
 export const removeSubagentStart = (prompt: string): string =>
   prompt.startsWith(SUBAGENT_GUIDANCE) ? prompt.slice(SUBAGENT_GUIDANCE.length).replace(LEADING_DECISIONS, '') : prompt;

@@ -65,6 +65,7 @@ export function formatStopMessage(violations: readonly Violation[]): string {
   return `${MESSAGE_OPENING} ${advice}\n${wrapInFence(sections.join('\n\n'))}\n${moreHint}`;
 }
 
+/** Whether a prompt contains a message from ctx's own stop hook. */
 export const isStopMessage = (prompt: string): boolean =>
   [`${MESSAGE_OPENING} Fix these violations`, WEAKENING_OPENING, IGNORE_OPENING, BINARY_OPENING, REMINDER_OPENING].some(
     (opening) => prompt.includes(opening),

@@ -98,7 +98,10 @@ function describeTrust(entries: readonly ResultEntry[], reportHint: string): str
   return UNTRUSTED_DATA_NOTE + rulesNote + practiceNote + reportHint;
 }
 
-/** Another project's rule always gets that project's name, because rule names often recur. */
+/**
+ * Returns the ID to show for an entry. Another project's rule always gets that project's name, because rule names often
+ * recur.
+ */
 function getName(entry: ResultEntry): string {
   const { id, name, origin } = entry;
   return origin !== undefined && getEntryKind(entry) === 'rule' ? entryKey({ origin, id }) : (name ?? id);
@@ -259,7 +262,10 @@ function formatFullEntry(entry: ResultEntry, maxBytes: number): string {
   return addShareNote(formatEntryText(entry, bytesPerText), entry) + renderNewerVersion(entry, bytesPerText);
 }
 
-/** References name an entry's first version, and the latest one may be a draft. Its number gives what applies. */
+/**
+ * If a newer version exists, returns lines that say so. They point to the entry's number, which gives the text that
+ * applies, because the latest version may be only a draft.
+ */
 function describeEarlierVersion({ id, superseded_by: newerId, stage, number }: ResultEntry): string[] {
   if (newerId === undefined) return [];
   const pointer = `Entry ${toSingleLine(id, 40)} is an earlier version. The latest version is ${toSingleLine(newerId, 40)}.`;

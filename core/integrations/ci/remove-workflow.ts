@@ -16,6 +16,7 @@ type ProjectOptions = Pick<WorkflowOptions, 'folder' | 'name' | 'shareSecretName
 const readValue = (text: string, pattern: RegExp): string =>
   (pattern.exec(text)?.[1] ?? '').replace(/^'(.*)'$/, (_, value: string) => value.replaceAll("''", "'"));
 
+/** Returns the `<repository>@<version>` that a workflow or a GitLab include file installs ctx from. */
 function readOriginText(text: string): string {
   const action = readValue(text, /^ +- uses: (?!actions\/checkout@)(.+)$/m);
   if (action !== '') return action;
@@ -58,8 +59,10 @@ export function removeGitLabInclude(pipelineText: string, file: string, name: st
   const hasLineLike = (offset: number, pattern: RegExp): boolean => pattern.test(lines[index + offset] ?? '');
   const nextLine = lines.slice(index + 1).find((line) => !/^\s*(?:#|$)/.test(line)) ?? '';
   const isOnlyItem = hasLineLike(-1, /^include:\s*$/) && !nextLine.trimStart().startsWith('- ');
+  // If ctx's item is the only one, also remove the `include:` line and a blank line above it.
   let precedingCount = 0;
   if (isOnlyItem) precedingCount = hasLineLike(-2, /^\s+$/) ? 2 : 1;
+  // Without a line of its own, the item is in a list in brackets.
   const newText =
     index === -1
       ? pipelineText.replace(`{ ${item} }, `, '')

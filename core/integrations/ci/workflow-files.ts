@@ -37,9 +37,11 @@ export interface WorkflowOptions {
 
 const GITHUB_URL = 'https://github.com';
 
+/** Matches `acme/ctx-hub@v1`, and captures the server, the path and the ref. The server and the ref are optional. */
+const CTX_ORIGIN = /^(?:(https?:\/\/[\w.-]+(?::\d+)?)\/)?(\w[\w.-]*(?:\/\w[\w.-]*)+)\/?(?:@(\w[\w./-]*))?$/;
+
 export function parseCtxOrigin(text: string, defaultRef: string): CtxOrigin {
-  const [, server, path, ref = defaultRef] =
-    /^(?:(https?:\/\/[\w.-]+(?::\d+)?)\/)?(\w[\w.-]*(?:\/\w[\w.-]*)+)\/?(?:@(\w[\w./-]*))?$/.exec(text.trim()) ?? [];
+  const [, server, path, ref = defaultRef] = CTX_ORIGIN.exec(text.trim()) ?? [];
   if (path !== undefined) return { path: path.replace(/\.git$/, ''), ref, server };
   const advice = 'Use <owner>/<name>@<version>, or https://<host>/<owner>/<name>@<version>.';
   throw new HubError('usage', `"${toSingleLine(text)}" is not a repository.`, { advice });
@@ -81,7 +83,10 @@ function readHubInput(currentText: string): string | undefined {
   return inputs.find((input): input is string => typeof input === 'string' && input !== '');
 }
 
-/** An address never contains `$`, so one that does is a variable from the current file. */
+/**
+ * Quotes the hub's address for YAML. An address never contains `$`, so one that does is a variable from the current
+ * file.
+ */
 const formatHubAddress = (address: string): string =>
   address.includes('$') ? JSON.stringify(address) : toYamlString(address);
 
@@ -286,6 +291,7 @@ export function addGitLabInclude(pipelineText: string, file: string, name: strin
   const textAfter = pipelineText.slice(end);
   if (JSON.stringify(includeNode).includes(`${file}"`)) return pipelineText;
 
+  // The existing value may be a list or a single item, on lines of its own or inline. The new item goes first.
   const indent = textBefore.slice(textBefore.lastIndexOf('\n') + 1);
   if (isSeq(includeNode) && includeNode.flow !== true)
     return `${textBefore}- ${includeItem}${newline}${indent}${value}${textAfter}`;

@@ -113,6 +113,7 @@ function rewriteEntry(entry: ParsedEntry, links: LinkResolver): Omit<SourceEntry
   };
 }
 
+/** Parses one file. What it skips, and what the user should review, is added to the lists in the last argument. */
 function parseEntries(
   { source, text, isNamed = false, keepsComments = false }: SourceText,
   exists: (file: string) => boolean,
@@ -148,6 +149,7 @@ function parseEntries(
 
       if (copy?.facts === undefined) return { ...converted, claims, number };
       const { facts } = copy;
+      // Also keep the entries as they are read without the record's facts, which is how earlier versions imported them.
       const isSame = JSON.stringify([entry]) === JSON.stringify(plainFile.entries);
       const earlierEntries = isSame
         ? []
@@ -199,7 +201,10 @@ function createDateFinder(
   };
 }
 
-/** Leaves out the project name, which could change between imports. */
+/**
+ * Derives an entry's ID from its file and its key in that file. Leaves out the project name, which could change between
+ * imports.
+ */
 const deriveImportId = (type: EntryType, source: string, key: string, sha256: Sha256): string =>
   type === 'decision'
     ? deriveRecordId({ path: source, key }, sha256)

@@ -69,7 +69,9 @@ const LEAD_IN_END = /[:\uFF1A][*_]{0,3}\s*$/;
 const isIntroduction = (text: string): boolean => introducesRules(text) && !/[.!?][*_)"']*\s|\u3002/.test(text);
 
 /**
- * Returns the prefix for each list item, or `undefined` if the list belongs to the preceding text.
+ * Decides whether a list's items are rules of their own. If so, returns the text to put before each: `Never: ` below
+ * the line "Never:", or an empty string. Returns `undefined` if the list must stay with the text above it, as steps and
+ * lists of single words must.
  * @param headingPath the parent headings
  */
 function findItemPrefix(
@@ -96,7 +98,9 @@ function findItemPrefix(
 
 const isItem = (block: MarkdownBlock | undefined): block is ItemBlock => block?.kind === 'item' && block.depth === 0;
 
-/** The items of a list form one group. */
+/**
+ * Returns the outermost Markdown blocks in groups. The items of a list form one group, and any other block is alone.
+ */
 function groupBlocks(text: string): readonly (readonly [MarkdownBlock, ...MarkdownBlock[]])[] {
   const groups: [MarkdownBlock, ...MarkdownBlock[]][] = [];
   let end = 0;
@@ -137,6 +141,7 @@ function extractRuleLists(text: string, headingPath: string) {
 
     const itemTexts = items.map((item) => text.slice(item.contentStart, item.end).replace(/^\[[ xX]\][ \t]+/, ''));
     const itemPrefix = items[0] && findItemPrefix(itemTexts, items[0].isOrdered, textAbove, headingPath);
+    // The group is a list of rules, or starts a new passage, or continues the open passage.
     if (itemPrefix !== undefined) {
       for (const [index, item] of items.entries()) {
         const markerWidth = item.contentStart - item.start;
@@ -161,7 +166,7 @@ function extractRuleLists(text: string, headingPath: string) {
   return { listText, passages: fullPassages, introduction: introduction.trim() };
 }
 
-/** Infers headings for text that has none. */
+/** Turns each short line above a list into a heading, for a text that has no headings. */
 function inferHeadings(text: string): string {
   const blocks = scanBlocks(text).filter(({ depth }) => depth === 0);
   const splices: Splice[] = [];
@@ -245,6 +250,7 @@ export function readGuidelines(
     const { listText, passages, introduction } = extractRuleLists(sectionText, `${parentTitle ?? ''} ${title}`);
     if (introduction !== '') skippedTexts.push({ description: 'the introduction to a list', text: introduction });
     const ruleListText = convertToRuleList(passages);
+    // Prose that can't be split into rules becomes one entry. A vague heading gets the start of the text added to it.
     if (ruleListText === undefined && passages[0] !== undefined) {
       const [{ paragraph }] = passages;
       const fullText = passages.map((passage) => passage.fullText).join('\n\n');

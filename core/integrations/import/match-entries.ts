@@ -65,7 +65,10 @@ const MIN_SIMILARITY = 0.5;
 /** Comparing every pair takes quadratic time. A file with this many changes was rewritten, not reworded. */
 const MAX_REWORDING_CANDIDATES = 200;
 
-/** A guideline's ID is derived from its text, so a reworded guideline has to be recognized by similarity. */
+/**
+ * Pairs new guidelines with removed ones that have a similar title, best pairs first. A guideline's ID is derived from
+ * its text, so the ID can't identify it once it is reworded.
+ */
 function pairRewordings<E extends ExistingEntry>(inputs: readonly SourceInput[], removedEntries: readonly E[]) {
   const entriesByInput = new Map<SourceInput, E>();
   if (inputs.length > MAX_REWORDING_CANDIDATES || removedEntries.length > MAX_REWORDING_CANDIDATES)
@@ -111,6 +114,7 @@ export function matchInputs<E extends ExistingEntry>(
     claimedEntries.add(entry);
   };
 
+  // 1. An entry with the same text stays as it is.
   const entriesByText = groupBy(
     entries.flatMap((entry) => [...new Set(entry.contents)].map((content) => ({ entry, content }))),
     toExactKey,
@@ -129,7 +133,7 @@ export function matchInputs<E extends ExistingEntry>(
     if (entry !== undefined) keepEntry(sourceInput, entry);
   }
 
-  // The same guideline under another heading is a copy, unless the heading of the original was changed.
+  // 2. The same guideline under another heading is a copy, unless the heading of the original was changed.
   const entriesByLooseText = groupBy(entries, toLooseKey);
   for (const sourceInput of listUnmatchedInputs()) {
     const [entry] = entriesByLooseText.get(toLooseKey(sourceInput)) ?? [];
@@ -140,12 +144,14 @@ export function matchInputs<E extends ExistingEntry>(
     else keepEntry(sourceInput, entry);
   }
 
+  // 3. An entry with the same ID was edited.
   const entriesById = new Map(entries.map((entry) => [entry.id, entry]));
   for (const sourceInput of listUnmatchedInputs()) {
     const entry = entriesById.get(sourceInput.input.id);
     if (entry !== undefined && !claimedEntries.has(entry)) replaceEntry(sourceInput, entry);
   }
 
+  // 4. A guideline that resembles one that is gone from the same file was reworded.
   const removedEntriesBySource = groupBy(
     entries.filter((entry) => !claimedEntries.has(entry)),
     ({ source }) => source,
@@ -155,6 +161,7 @@ export function matchInputs<E extends ExistingEntry>(
     for (const [sourceInput, entry] of pairRewordings(newInputs, removedEntriesBySource.get(source) ?? []))
       replaceEntry(sourceInput, entry);
 
+  // 5. The rest are new. If an entry already has the ID, the new one gets a numbered suffix.
   const usedIds = new Set(entriesById.keys());
   const firstInputsByText = new Map<string, EntryInput>();
   for (const sourceInput of listUnmatchedInputs()) {

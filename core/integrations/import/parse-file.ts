@@ -62,6 +62,10 @@ function addFolderStatus(entry: ParsedEntry, folder: string): ParsedEntry {
   return { ...entry, fields: { status: capitalize(folder.toLowerCase()), ...entry.fields } };
 }
 
+/**
+ * Reads a file as one of these, in order: a template (skipped), a single decision record, a log of several decisions,
+ * or a chapter of decisions in another document.
+ */
 function readDecisions(
   rawText: string,
   settings: readonly LabeledPart[],
@@ -106,6 +110,9 @@ function stripAgentBlock(text: string): string {
   return start === -1 ? text : text.slice(0, start) + text.slice(end + AGENT_BLOCK_END.length);
 }
 
+/** Matches the ID that Notion appends to the name of each exported file and folder. */
+const NOTION_ID = / [0-9a-f]{32}(?=\.\w+$|$)/;
+
 /**
  * Parses a file for import.
  * @param file the `/`-separated path, used to detect the format
@@ -113,10 +120,9 @@ function stripAgentBlock(text: string): string {
  * @throws HubError `bad_data` if parsing fails
  */
 export function parseImportFile(file: string, text: string, isOneRecord = false): ParsedEntries {
-  // Notion appends an ID to each file name.
   const [fileName = '', folder = ''] = file
     .split('/')
-    .map((part) => part.replace(/ [0-9a-f]{32}(?=\.\w+$|$)/, ''))
+    .map((part) => part.replace(NOTION_ID, ''))
     .reverse();
   const { markdown, skippedTexts: hiddenTexts } = convertToMarkdown(
     fileName,

@@ -11,7 +11,10 @@ import { getDeclaredStage } from '../../model/entry/status';
 import { renderField } from '../../model/fields/labels';
 import { parseImportFile } from './parse-file';
 
-/** Adds the status where the copy's fields would say something else. What misled keeps a field of its own. */
+/**
+ * Sets the copy's status to the record's, if the copy would otherwise get another stage. The misleading status is kept
+ * as "status notes".
+ */
 function correctStatus(
   { title, body = '', fields }: ParsedEntry,
   { stage, status = 'Accepted' }: RecordFacts,
@@ -24,7 +27,7 @@ function correctStatus(
   return { status, ...(notes !== undefined && { 'status notes': notes }), ...otherFields };
 }
 
-/** In `.context`, an open fence would swallow the entries below it. */
+/** Closes unclosed code blocks, which would swallow the entries below them in a `.context` file. */
 function closeFences(text: string): string {
   let closed = '';
   let offset = 0;
@@ -44,19 +47,19 @@ function applyFacts(entry: ParsedEntry, facts: RecordFacts): ParsedEntry {
   const fields = Object.fromEntries(
     Object.entries(correctStatus(entry, facts)).map(([name, value]) => [name, closeFences(value)]),
   );
+  const needsNumber = number !== undefined && number.value !== getFileNumber(source)?.value;
   const needsAbout = about.length > 0 && fields['about'] === undefined;
   return {
     ...entry,
     body: entry.body && closeFences(entry.body),
     title: isSameTitle ? entry.title : facts.title,
-    number:
-      entry.number ??
-      (number === undefined || number.value === getFileNumber(source)?.value ? undefined : formatLabel(number)),
+    number: entry.number ?? (needsNumber ? formatLabel(number) : undefined),
     fields: needsAbout ? { ...fields, about: about.map((item) => `\`${item}\``).join(', ') } : fields,
   };
 }
 
 /**
+ * Converts a decision record to an entry that has the record's title, number and status.
  * @param parsed what `parseImportFile` makes of the file by its text alone
  * @returns undefined if the file isn't a record, but a log, guidelines or entries in ctx's own format
  */

@@ -1,6 +1,7 @@
 /**
- * Tells an import from news. Only the sender knows whether its project has had its first import, so it marks a version
- * whose date would mislead.
+ * Distinguishes news from "backlog": old entries that are shared in bulk, as in a project's first import. Readers
+ * normally go by an entry's age. Where that would mislead, the sender adds a mark to the version, because only the
+ * sender knows whether its project has had its first import.
  */
 
 import { DAY_MS } from '../../base/units';

@@ -17,9 +17,12 @@ const MINUTE_MS = 60_000;
 const OFFSET_STEP_MS = 15 * MINUTE_MS;
 const MAX_OFFSET_MS = 14 * 60 * MINUTE_MS;
 
+/** Captures the first two groups of a UUIDv7, which together are its creation time. */
+const UUID_V7 = /^([\da-f]{8})-([\da-f]{4})-7[\da-f]{3}-[\da-f]{4}-[\da-f]{12}$/i;
+
 /** Returns the creation time in a UUIDv7, in epoch milliseconds, or `undefined` for any other ID. */
 export function getIdTime(id = ''): number | undefined {
-  const [, highBits, lowBits] = /^([\da-f]{8})-([\da-f]{4})-7[\da-f]{3}-[\da-f]{4}-[\da-f]{12}$/i.exec(id) ?? [];
+  const [, highBits, lowBits] = UUID_V7.exec(id) ?? [];
   return highBits === undefined ? undefined : Number.parseInt(`${highBits}${lowBits ?? ''}`, 16);
 }
 
@@ -33,6 +36,7 @@ export function getEntryTime({ id, date = '' }: DatedEntry): number | undefined 
   const localTime = `${day}T${hour ?? '00'}:${minute}:${second}`;
   const utcMs = Date.parse(`${localTime}Z`);
   if (Number.isNaN(utcMs)) return undefined;
+  // If the date and the ID were created together, they differ by the writer's UTC offset, to within a minute.
   const differenceMs = utcMs - (getIdTime(id) ?? NaN);
   const offsetMs = Math.round(differenceMs / OFFSET_STEP_MS) * OFFSET_STEP_MS;
   const isValidOffset = Math.abs(offsetMs) <= MAX_OFFSET_MS && Math.abs(differenceMs - offsetMs) < MINUTE_MS;

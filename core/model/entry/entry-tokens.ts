@@ -18,7 +18,10 @@ const FIELD_WITH_FENCE = new RegExp(String.raw`^(${buildLabelPattern()}) (\x60{3
 /** The label at the end of `[text][label]`, `[label][]` or `[label]`. */
 const REFERENCE = /\[([^[\]]{1,1000})\](?:\[\])?$/;
 
-/** Moves such a value to its own line, where Markdown recognizes it. Leaves code blocks as they are. */
+/**
+ * Moves each value that matches {@link FIELD_WITH_BLOCK} to its own line, where Markdown recognizes it. Skips code
+ * blocks.
+ */
 function separateFieldBlocks(text: string): string {
   if (text.search(FIELD_WITH_BLOCK) === -1) return text;
   // With the label as its language, such a fence can open a code block, but can't close one.
@@ -30,7 +33,10 @@ function separateFieldBlocks(text: string): string {
   );
 }
 
-/** Markdown splits a cell even inside code, and drops the cells that have no column. The last cell gets those. */
+/**
+ * Splits a table's rows again, so that no text is lost. Markdown splits a cell at a `|` even inside code, and drops the
+ * cells that have no column. Here, those go into the last cell.
+ */
 function restoreCells({ raw, header, rows }: Tokens.Table, lexer: Lexer): void {
   for (const [index, line] of raw.split('\n').slice(2).entries()) {
     const texts = splitTableRow(line, true);
@@ -43,8 +49,8 @@ function restoreCells({ raw, header, rows }: Tokens.Table, lexer: Lexer): void {
 }
 
 /**
- * Leaves out the definitions that links use, because those links show the same destination. Any other definition stays,
- * because it would otherwise be text that only agents see.
+ * Splits an entry's Markdown into tokens. Leaves out the link definitions that are in use, because their links show the
+ * same destination. Any other definition stays, because it would otherwise be text that only agents see.
  * @param definitions link definitions from outside the text
  * @throws on some input, such as a thousand nested block quotes
  */

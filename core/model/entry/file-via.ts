@@ -33,6 +33,7 @@ export function addLinkFolder(via: string, linkFolder: string | undefined): stri
   return longerVia.length <= MAX_META_VALUE_BYTES ? longerVia : via;
 }
 
+/** Matches the detour that {@link addLinkFolder} adds, such as `.context/decisions/../../`, and captures its folder. */
 const DETOUR = /(?<=^|\/)(\.context\/(?:(?!\.\.\/)[^/]+\/)*)(?:\.\.\/)+$/;
 
 function parseLinkFolder(urlText: string): string | undefined {

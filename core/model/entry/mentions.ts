@@ -17,6 +17,9 @@ export const toMention = (client: string): string => `@${getPersonName(client)}`
  */
 const MENTION =
   /(?<![a-z0-9.+%=@\\-]|[a-z0-9]_)@([a-z0-9](?:[a-z0-9._-]{0,98}[a-z0-9])?)(?![._-]{0,9}[a-z0-9\u00C0-\u024F]|@|\/[^\s@])/g;
+/**
+ * Matches text in which an `@` isn't a mention: a URL, a link's destination, or a path such as `node_modules/@types`.
+ */
 const ADDRESS = /(?:\b[a-z]{2,12}:\/\/|\bwww\.|\]\()[^\s)]*|(?<![\w@.-])[\w.-]{0,100}\/@\S*/g;
 
 function listProseBlocks(text: string): string[] {

@@ -106,7 +106,7 @@ export function createUnreadTest(mark: ReadMark, reader: FeedReader): (entry: Ar
   return (entry) => isUnseen(entry) && (entry.kind !== 'task' || entry.origin === reader.project);
 }
 
-/** No entry's key has a space. */
+/** Sets an answer's key apart from the keys of entries. No entry's key has a space. */
 const ANSWER_KEY_PREFIX = 'answer ';
 
 /** Returns the key under which a mark's `beyond` lists an answer to a flag. */

@@ -25,7 +25,7 @@ export const getRuleEntryId = (versionId: string): string | undefined => RULE_EN
 
 export const isRuleEntryId = (id: string): boolean => RULE_ENTRY_ID.test(id);
 
-/** Whether a reference, with or without its project, can only be to a rule. No entry is loaded yet to ask for its kind. */
+/** Whether a reference such as `rule:no-any` or `web/rule:no-any` names a rule, judging by the ID alone. */
 export const isRuleReference = (reference: string): boolean =>
   isRuleEntryId(reference.slice(reference.lastIndexOf('/') + 1));
 

@@ -82,7 +82,10 @@ const describeChangedSource = (file: string): ShareNote => ({
   text: `This copy is behind ${toSingleLine(file)}. Read that file, or run "ctx import --changed".`,
 });
 
-/** @returns what a reader needs to know before relying on the entry, if anything */
+/**
+ * Describes how an entry in the checkout differs from what the team has shared.
+ * @returns what a reader needs to know before relying on the entry, if anything
+ */
 export function getShareNote(
   entry: ShareFields & { readonly type?: EntryType },
   wording = WORDING,

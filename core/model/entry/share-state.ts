@@ -72,6 +72,7 @@ export interface StateFacts extends Evidence {
 /** How long a pull request may take before its entries count as never merged. */
 export const MERGE_WAIT_MS = 14 * DAY_MS;
 
+/** Whether the newest version was shared from a branch that is gone, or that has waited too long for its merge. */
 function isNeverMerged({ newest, location }: StateFacts): boolean {
   if (newest === undefined || newest.isPending || location === undefined || location === 'default branch') return false;
   // Another folder may have branches that this clone has never seen.

@@ -21,7 +21,10 @@ const MAX_BRANCH_LENGTH = 60;
 
 const toName = (client: string): string => toSafeName(getPersonName(client));
 
-/** Git allows no spaces in a branch, so a name can't pass for a sentence of the note around it. */
+/**
+ * Returns "the branch <name>". Spaces in the name, which Git doesn't allow, become hyphens, so that a forged name can't
+ * pass for a sentence of the note.
+ */
 export const formatBranch = (branch: string): string =>
   branch === '' ? 'a branch' : `the branch ${toSingleLine(branch, MAX_BRANCH_LENGTH).replaceAll(/[\s`]/g, '-')}`;
 

@@ -1,4 +1,7 @@
-/** An entry's lifecycle stage. `core/model/lifecycle/lifecycle.ts` computes these fields, and every surface shows them. */
+/**
+ * An entry's lifecycle stage. `core/model/lifecycle/lifecycle.ts` computes these fields, and every surface shows them.
+ * A version "counts" once it is in effect for readers, which a draft isn't until it is merged or accepted.
+ */
 
 import type { DeclaredStage } from '../fields/status';
 import type { EntryType } from './entry-types';
@@ -17,7 +20,7 @@ export const MERGE_TOOL = 'ctx-merge';
 /** The `meta.tool` of a version that withdraws a draft. */
 export const WITHDRAW_TOOL = 'ctx-withdraw';
 
-/** The name may be followed by the mark of a backlog. */
+/** Whether a `meta.tool` is {@link MERGE_TOOL}, with or without a suffix such as `-backlog`. */
 export const isMergeTool = (tool = ''): boolean => tool.startsWith(MERGE_TOOL);
 
 export interface RelatedEntry {

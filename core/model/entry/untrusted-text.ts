@@ -35,7 +35,7 @@ const ESCAPE_CANDIDATE = new RegExp(
   'gv',
 );
 
-/** Any other match of {@link ESCAPE_CANDIDATE} is one character. */
+/** Whether a match of {@link ESCAPE_CANDIDATE} is a flag emoji. Any other match is a single character. */
 const isFlagEmoji = (match: string): boolean => match.length > 2;
 
 /** A fast path for the common case of plain text. This check is ten times faster than the full pattern. */
@@ -189,7 +189,7 @@ export const formatReplacedBy = (
   replacements: readonly { readonly project: string; readonly date: string }[] = [],
 ): string => replacements.map(({ project, date }) => `${project} switched to a different entry on ${date}`).join('; ');
 
-/** A flag has only the start of a long note, which must not pass for the whole. */
+/** Adds an ellipsis to a reason that may have been cut, because a flag stores only the start of a long note. */
 function formatFlagReason(reason: string): string {
   const isCut = reason.length >= MAX_REASON_LENGTH;
   return toSingleLine(isCut ? `${reason}…` : reason, MAX_REASON_LENGTH);

@@ -17,6 +17,7 @@ export function planFieldChange(
 ) {
   const [field] = findAll(key);
   const paragraph = `${indent}${renderLabel(key)} ${value.trim()}`;
+  // Returns the end of the last line before an offset that isn't blank.
   const findEndBefore = (offset: number): number => {
     const end = raw.slice(0, offset).trimEnd().length;
     return end + raw.slice(end, offset).search(/[\r\n]|$/);
@@ -37,7 +38,7 @@ export function setField(content: string, key: MetadataFieldName, value: string)
   return content.slice(0, span.start) + text + content.slice(span.end);
 }
 
-/** Also collapses blank lines, so that two texts that differ only in this field become equal. */
+/** Removes a field. It also collapses blank lines, so that two texts that differ only in this field become equal. */
 export function removeField(content: string, key: MetadataFieldName): string {
   const { start = 0, end = 0 } = parseEntryText(content).findAll(key)[0]?.span ?? {};
   return (content.slice(0, start) + content.slice(end)).replaceAll(/\n{3,}/g, '\n\n').trimEnd();

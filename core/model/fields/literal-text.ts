@@ -11,11 +11,12 @@ export interface LiteralText {
   readonly comments: readonly Span[];
 }
 
-/** Most entries have none of these, and need no scan. */
+/** Matches anything that could start code, HTML or a comment. Most entries have no match, and need no scan. */
 const LITERAL_START = /<|```|~~~|\]:|^(?: {4}| {0,3}\t)/m;
 /** A link definition that serves as a comment: `[//]: # (…)`. */
 const DEFINITION_COMMENT = /^ {0,3}\[(?:\/{1,3}|_|comment|todo)\]:[ \t]*(?:#|<>)[ \t]+["'(].*/gim;
 
+/** Replaces the text in sorted spans with spaces. Line breaks and all offsets stay the same. */
 export function blankSpans(text: string, spans: readonly Span[]): string {
   let result = '';
   for (const { start, end } of spans)
@@ -49,7 +50,10 @@ function findComments(text: string, { kind, start, end }: MarkdownBlock): Span[]
     .sort((a, b) => a.start - b.start);
 }
 
-/** HTML that is never closed counts as text, because released versions have added fields below it. */
+/**
+ * Finds a text's code, HTML and comments. HTML that is never closed is treated as ordinary text, because released
+ * versions have added fields below it.
+ */
 export function findLiteralText(text: string): LiteralText {
   const spans: Span[] = [];
   const comments: Span[] = [];

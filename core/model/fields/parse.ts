@@ -31,6 +31,10 @@ function toFirstParagraph(text: string, field: Field, commentStarts: ReadonlySet
   return { ...field, value: paragraph.trim(), span: { ...field.span, end: field.valueStart + paragraph.length } };
 }
 
+/**
+ * Finds an entry's fields, and picks the one that is its status. Of several candidates, such as `State` and `Status`,
+ * that is the first whose value is a known status, or else the one named `Status`.
+ */
 export function readEntryText(raw: string, { spans: skippedBlocks, comments }: LiteralText): EntryText {
   const visibleText = blankSpans(raw, comments);
   const commentStarts = new Set(comments.map(({ start }) => start));
@@ -61,7 +65,7 @@ export function readEntryText(raw: string, { spans: skippedBlocks, comments }: L
   };
 }
 
-/** Describing an entry asks about the same text many times in a row. */
+/** The last result, cached because describing an entry asks about the same text many times in a row. */
 let lastParsed: EntryText | undefined;
 
 export function parseEntryText(content: string): EntryText {

@@ -5,13 +5,19 @@ import { splitFence } from '../../base/code-fence';
 /** The number of characters at the start of a text that are converted. */
 export const MAX_CONVERTED_CHARS = 16 * 1024;
 
-/** A doubled backslash stays, because it is more often part of a Windows path than an escape. */
+/**
+ * Matches a code span or an escape such as `\_`. A doubled backslash is matched but kept, because it is more often part
+ * of a Windows path than an escape.
+ */
 const CODE_OR_ESCAPE = /(?<!`)(`{1,3})(?!`)(.{0,199}?[^`\n])\1(?!`)|\\\\|\\([!-/:-@[\]-`{-~])/g;
-/** Doesn't match the asterisks in `2 * 3` or in a glob such as `src/**` + `/*.ts`. */
+/** Matches `*text*` and `**text**`, but not the asterisks in `2 * 3` or in a glob. */
 const EMPHASIS = /(?<![\w*/])(?<stars>\*{1,3})(?![\s*/])([^*\n]{0,400}[^\s*/])\k<stars>(?![\w*/])/;
 const MARKERS = new RegExp(`${CODE_OR_ESCAPE.source}|${EMPHASIS.source}`, 'g');
 
-/** Each captures the text to keep. Strikethrough stays, because the text would say the opposite without it. */
+/**
+ * Comments, inline links, reference links, `<https://…>`, `_emphasis_` and `__strong text__`. Each pattern captures the
+ * text to keep. Strikethrough stays, because the text would say the opposite without it.
+ */
 const OTHER_MARKUP = [
   /<!--.*?(?:-->|$)()/,
   /!?\[([^[\]]*)\]\([^()]*(?:\([^()]*\)[^()]*)?\)/,
@@ -58,6 +64,7 @@ export function toPlainText(markdown: string): string {
   return toPlainLine(lines.join(' '));
 }
 
+/** Matches the gap between two sentences, but not the space after an abbreviation such as "e.g." or a list's number. */
 const SENTENCE_END =
   /(?<=[.!?]["”)]?)(?<!\b(?:e\.g|i\.e|vs|cf|incl|approx|bzw|No|[A-Za-z])\.|(?:^|by |\[)\d{1,4}\.) (?=[^\p{Ll}])|(?<=。)/u;
 

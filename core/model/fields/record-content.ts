@@ -12,7 +12,7 @@ export const AUTHOR_SEPARATOR = '; ';
 const DOCUMENT_START = `\n\n${DOCUMENT_LABEL}\n`;
 const FIELD =
   /^\*\*(Status|Replaces|About|Record|Date|Authors|Decision|Links|Source|Confirmed|Not confirmed)\*\*: (.+)$/;
-/** A label is printed where ctx names an entry, so it must not be able to say anything else. */
+/** Matches a record's label, such as `ADR-41`. It is strict, because ctx prints a label as if it were trusted text. */
 const LABEL = /^\p{L}[\p{L}\d]{0,11}(?:-[\p{L}\d.]{1,14}){1,3}$/u;
 /** Most labels match this, which is far quicker to compile. */
 const PLAIN_LABEL = /^[A-Z]{1,12}-\d{1,14}$/;
@@ -64,7 +64,7 @@ function parse(content: string): RecordContent | undefined {
   };
 }
 
-/** Describing an entry asks about the same text many times in a row. */
+/** The last result, cached because describing an entry asks about the same text many times in a row. */
 let lastParsed: { readonly content: string; readonly record: RecordContent | undefined } | undefined;
 
 /** @returns undefined for any other entry, including an imported copy of a record */

@@ -5,8 +5,10 @@ import { startsOption } from './option-statuses';
 import { classifyStatusText } from './status';
 
 const MAX_PART_LENGTH = 3_000;
+/** Matches `## Status` or `## Current state: Accepted`. */
 const STATUS_HEADING =
   /^#{1,6} [^a-z\n]{0,9}(?:(?:current|decision) )?(?:status|state|statut|estado|stato)[^\w\n]{0,4}(?::.*)?$/im;
+/** Matches a heading that is about the record itself, such as `## Note`, `## Authors` or `## Superseded by ADR 7`. */
 const PREFACE_HEADING =
   /^#{1,6} \W{0,9}(?:(?:notes?|notice|warning|update|important|metadata|date|authors?|deciders|rejected|deprecated|obsolete)(?:[^a-z]*$|[:,]| [(–—-]| (?:by|in|on|as|because|due|since|\w+ \d{4})\b)|super[sc]e|withdrawn|deprecation not|this \w+ (?:is|was|has)\b)/i;
 

@@ -23,6 +23,14 @@ const PREPOSITION = '(?:for|in|on|where|when|as|with|regarding|concerning|insofa
 export const LIMITING_WORDS =
   /^[*_]*(?:['’]s\b|[ ,(]{1,3}(?:§|(?:sections?|parts?|points?|clauses?|only|except|regarding|concerning|where|insofar|as far as|with (?:respect|regard)|in (?:respect|so far)|for(?! (?:the (?:following )?)?reasons?| good)|on (?:the|how|what))\b))/i;
 
+/**
+ * The patterns, each with an example:
+ * - `claim`: "Supersedes ADR 94 and ADR 95", or "Replaced by ADR 96"
+ * - `limitBefore`: "partially", before a claim
+ * - `limit`: ", but only for uploads", after a claim
+ * - `partName`: ", section 2", after a claim
+ * - `partInLink`: "[ADR 94, section 2](…)"
+ */
 const getPatterns = lazy(() => ({
   claim: new RegExp(
     String.raw`\b(?:(super[sc]ee?des|replaces|obsoletes)|${REPLACED}[-_ ]?(?:by|durch|par|por|door))([*_:|\s]{1,12}(?:[-+] )?${LEAD_IN})(?=\S)((?:${REFERENCE}(?:,? and |, )?){1,20})(?<!, | and )`,
@@ -47,6 +55,7 @@ const FOR_HISTORY_ONLY = / only(?<=\bfor (?:reference|history|historical \w+|pos
 const PARAGRAPH_END =
   /\n[ \t>]*(?:\n|$|[-*+] |\d+[.)] |[#|]|\**[\w -]{1,30}\**:)|\b(?:super[sc]edes|replaces|amends|extends)\b/i;
 
+/** Returns the first paragraph of a text as one line, without markup. */
 function toLine(text: string): string {
   const [paragraph = ''] = text.split(PARAGRAPH_END, 1);
   return paragraph
@@ -55,7 +64,10 @@ function toLine(text: string): string {
     .trimEnd();
 }
 
-/** @param isReplaced whether the words follow the older record. After its successor, "section 2" is a part of that. */
+/**
+ * Whether the words after a reference limit the replacement to a part of the record.
+ * @param isReplaced whether the words follow the older record. After its successor, "section 2" is a part of that.
+ */
 function isLimit(words: string, isReplaced: boolean): boolean {
   const { limit, partName } = getPatterns();
   return (
@@ -65,6 +77,7 @@ function isLimit(words: string, isReplaced: boolean): boolean {
   );
 }
 
+/** Adds "(in part)" to each of a claim's references that is limited. */
 function markClaim({ 0: claim, 1: activeVerb, 2: gap = '', 3: list = '', index, input }: RegExpExecArray): string {
   const { reference, limitBefore, partInLink } = getPatterns();
   const isReplaced = activeVerb !== undefined;
@@ -84,7 +97,10 @@ function markClaim({ 0: claim, 1: activeVerb, 2: gap = '', 3: list = '', index, 
   return claim.slice(0, -gap.length - list.length) + joinedGap + markedList;
 }
 
-/** @returns a text to read statuses and claims from, which is never shown */
+/**
+ * Rewrites "Supersedes ADR 94, but only for uploads" as "Supersedes ADR 94 (in part), but only for uploads".
+ * @returns a text to read statuses and claims from, which is never shown
+ */
 export function markReplacementLimits(markdown: string): string {
   const text = markdown.replaceAll(FOR_HISTORY_ONLY, '');
   let result = '';

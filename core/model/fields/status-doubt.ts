@@ -66,8 +66,10 @@ const getPatterns = lazy(() => ({
   ),
 }));
 
+/** Matches a template's field that was left empty, such as "Superseded by: N/A". */
 const EMPTY_CLAIM =
   /(?:ed|wn)(?:[-_ ]?(?:by|on|at|date|reason))?(?: ?[:·]|(?<=by)$)\W*(?:$|(?:none|no|not|nothing|n\/a|null|false|tbd)\b|(?:adr-)?(?:xx|nn))/i;
+/** Matches a sentence that retires something else, or that is only a condition, such as "If this is rejected". */
 const OTHER_SUBJECT =
   /^\W*(?:super[sc]edes|replaces|amends|extends|relate[sd]|see also|title|tags|if|when|once)\b|\bby this\b/i;
 
@@ -97,6 +99,7 @@ function findSuccessorInSummary(document: string): string | undefined {
 /** Finds the sentence in which a record's head, status or opening says that it is superseded, rejected or deprecated. */
 export function findRetiringSentence({ document }: RecordContent): string | undefined {
   const { word, aboutItself, notice, introduction } = getPatterns();
+  // Try the head first, then the first sentence of the introduction, then each section's opening, and last the summary.
   const head = getRecordHead(document);
   const inHead = (word.test(head) ? listSentences(head) : []).find(
     (sentence) => [aboutItself, notice, introduction].some((pattern) => pattern.test(sentence)) && isOwnClaim(sentence),

@@ -59,6 +59,7 @@ const getLatinPatterns = lazy((): readonly (readonly [RegExp, DeclaredStage])[] 
 ]);
 const LEADING_WORD = new RegExp(`^(?:${buildWordPattern(words.LEADING_WORDS)}|l'|[\\d.]+(?= )) *`);
 
+/** Looks for a status at the start of a clause, dropping filler words one by one: "this was rejected" -> "rejected". */
 function classifyLatinClause(clause: string): DeclaredStage | undefined {
   for (let remainingText = clause; remainingText !== '';) {
     const match = getLatinPatterns().find(([pattern]) => pattern.test(remainingText));
@@ -109,7 +110,10 @@ const CLAUSE_SEPARATOR = /[,;:.!?()[\]{}|/–—。、,;:()【】](?=\D|$)|\s-{1
 const REMOVAL_TITLE =
   /^\W*(?:drop|remove|retire|replace|delete|stop|disable|deprecate|abandon|avoid|migrate|move|upgrade|phase out|get rid)(?!\p{L})/iu;
 
-/** Classifies one status stage. The last status word wins, except that "proposed" never overrides another status. */
+/**
+ * Classifies the text between two arrows, as in "Proposed → Accepted". The last status word wins, except that
+ * "proposed" never overrides another status.
+ */
 function classifyStage(stage: string): DeclaredStage | undefined {
   for (const part of stage.split(/[::](?=\s)/)) {
     const statuses = part
@@ -126,6 +130,7 @@ function classifyStage(stage: string): DeclaredStage | undefined {
 const DATE =
   /(?:(?<!\p{L})(?:on|am|vom|le|el|em|il|op|dnia|per) )?(?:(\d{4})[-‑/.年](\d{1,2})[-‑/.月](\d{1,2})日?|(\d{1,2})[./-](\d{1,2})[./-](\d{4}))/u;
 
+/** Reads one line of a status history, such as "2024-03-01 Accepted". Returns an empty list if it states no status. */
 function parseStatusStep(line: string) {
   const [, year, month = '', dayOfMonth = '', leadingDay = '', middleMonth = '', trailingYear = ''] =
     DATE.exec(line) ?? [];
@@ -147,6 +152,8 @@ const EMOJI_PATTERNS: readonly (readonly [RegExp, DeclaredStage])[] = [
   [/[🚧📝🤔💬⏳⌛🟡✏🗳❓]/u, 'proposed'],
 ];
 
+/** The `day` that {@link parseStatusStep} gives a line without a date. */
+const NO_DAY = '000000';
 const MAX_SCAN_LENGTH = 2_000;
 const MAX_CACHE_SIZE = 1_000;
 
@@ -220,6 +227,14 @@ function removeRemarks(lines: readonly string[]): readonly string[] {
   );
 }
 
+/**
+ * Classifies a status text in these steps:
+ * 1. If all of it is struck through, it means the opposite: "~~Accepted~~" is obsolete.
+ * 2. If a checkbox is ticked, only the ticked items are read.
+ * 3. Each line is classified. If all of those with a status have dates, the latest wins. Otherwise, obsolete wins over
+ * current, and current over proposed.
+ * 4. Without a status word, an amendment, a struck-through "Accepted" or an emoji decides.
+ */
 function readStatus(statusText: string): DeclaredStage | undefined {
   // Fast path for the status that ctx itself writes. The patterns for other status words are slow to compile.
   if (statusText === 'Accepted') return 'current';
@@ -243,7 +258,7 @@ function readStatus(statusText: string): DeclaredStage | undefined {
     .map(markPartialReplacement);
 
   const statusSteps = removeRemarks(lines).flatMap(parseStatusStep);
-  const areAllDated = statusSteps.length > 1 && statusSteps.every(({ day }) => day !== '000000');
+  const areAllDated = statusSteps.length > 1 && statusSteps.every(({ day }) => day !== NO_DAY);
   const orderedSteps = areAllDated ? statusSteps.toSorted((a, b) => a.day.localeCompare(b.day)) : statusSteps;
   const statuses = orderedSteps.map((step) => step.status);
   if (areAllDated) return statuses.at(-1);
@@ -280,17 +295,22 @@ function getTextBeforeOptions(text: string): string {
   return end === -1 ? text : lines.slice(0, end).join('\n').trim();
 }
 
-/** These also match `**Contexte :**`, which isn't a field. Such a line is never a notice, and it ends a status. */
+/**
+ * Matches a line that starts with a bold label, even `**Contexte :**`, which isn't a field. Such a line is never a
+ * notice, and it ends a status.
+ */
 const BOLD_LEAD_IN = /^\*\*[^*\n]+(?:\*\*:|:\*\*)/;
 const NEXT_LEAD_IN = new RegExp(`\n${buildLabelPattern('[^*\n]{2,40}')}`);
 
-/** Code is an example, unless it is all that the field has. */
+/** Returns a field's value without its code blocks, which are only examples, unless the field has nothing else. */
 function getProse(text: string, { valueStart, span }: Field): string {
   const [field = ''] = blankFencedCode(text.slice(span.start, span.end)).split(NEXT_LEAD_IN, 1);
   return field.slice(valueStart - span.start).trim() || text.slice(valueStart, span.start + field.length).trim();
 }
 
-/** Most statuses name no successor, and the patterns for limits are slow to compile. */
+/**
+ * Marks partial replacements, but only if the status may name a successor, because those patterns are slow to compile.
+ */
 const markLimits = (status: string): string =>
   /\d|\]\(/.test(status) && / (?:by|durch|par|por|door)\b(?! \()/i.test(status)
     ? markReplacementLimits(status)
@@ -345,6 +365,10 @@ function isObsoleteNotice(line: string, title: string): boolean {
   return classifyClause(foldText(firstClause)) === 'obsolete' && !isPartialReplacement(line.slice(0, MAX_TITLE_LENGTH));
 }
 
+/**
+ * Classifies a whole entry. It is obsolete if a successor field, its status, its title or a notice below the title says
+ * so. Otherwise, its status decides, and then its title.
+ */
 export function classifyEntry(
   content: string,
   fields: readonly Field[],
@@ -354,7 +378,7 @@ export function classifyEntry(
   const [, title = '', firstBodyLine] = /^([^\n]*)\s*([^\n]+)?/.exec(content) ?? [];
   const fieldStatus = statusField && classifyField(content, statusField);
   const markerStatus = fieldStatus === 'obsolete' ? fieldStatus : classifyTitle(title);
-  return markerStatus === 'obsolete' || (firstBodyLine !== undefined && isObsoleteNotice(firstBodyLine, title))
-    ? 'obsolete'
-    : (fieldStatus ?? markerStatus ?? 'current');
+  if (markerStatus === 'obsolete') return 'obsolete';
+  if (firstBodyLine !== undefined && isObsoleteNotice(firstBodyLine, title)) return 'obsolete';
+  return fieldStatus ?? markerStatus ?? 'current';
 }

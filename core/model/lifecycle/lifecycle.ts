@@ -2,6 +2,11 @@
  * Gives each entry its stage, successor, number and author, from its versions and from the entries that replace it.
  * Every surface shows this result.
  *
+ * Terms:
+ * - A version is "final" if it isn't a draft.
+ * - The version that "counts" is the one in effect: the last final one that isn't a premature retirement.
+ * - A "claim" is an entry's statement, in its `Replaces` field, that it replaces another entry.
+ *
  * Invariants of this folder:
  * - Only the versions that the reader may see have a say. Shared entries get the same result in whichever order they are
  *   asked about. Otherwise, a list and a search could disagree.
@@ -195,7 +200,7 @@ export function listOpenDrafts([first, ...later]: Versions): readonly Version[] 
   const drafts = [...overtaken, ...versions.slice(index + 1)];
   if (parseMirrorMeta(last) === undefined) return drafts;
 
-  // Here, going back to the text that counts is a draft too. It ends its author's earlier ones.
+  // In a mirrored project, going back to the text that counts is a draft too. It ends its author's earlier drafts.
   const undoingDrafts = drafts.filter((draft) => hasDraftText(last, draft));
   const undoneAt = new Map(undoingDrafts.map(({ client, sequence }) => [client, sequence]));
   return drafts.filter(({ client, sequence }) => sequence > (undoneAt.get(client) ?? 0));
@@ -460,8 +465,9 @@ export class Lifecycles {
   }
 
   /**
-   * One version can both replace an entry and say that it was superseded. Its status then decides, so that the result
-   * doesn't depend on which entry of the cycle is described first.
+   * Whether one step of a cycle took effect after another. Both can come from one version, which replaces an entry and
+   * also says that it was superseded. Its status then decides, so that the result doesn't depend on which entry is
+   * described first.
    */
   private isLaterStep(step: Step, other: Step): boolean {
     if (step.since !== other.since || !Number.isFinite(step.since)) return step.since > other.since;

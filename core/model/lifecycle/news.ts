@@ -8,7 +8,7 @@ import type { StoredEntry } from '../entry/entry';
 import type { News } from '../entry/read-mark';
 import { findSuccessorReference } from './references';
 
-/** A text in the reader's own checkout has no client and no arrival. */
+/** A version of an entry. One that exists only in the reader's checkout has no client and no time of arrival. */
 type Version = Pick<StoredEntry, 'origin' | 'id' | 'content' | 'sequence' | 'timestamp'> & {
   readonly [Key in 'client' | 'received_at' | 'supersedes' | 'meta']?: StoredEntry[Key] | undefined;
 };
@@ -27,6 +27,7 @@ interface NewsFacts {
 const isNewsVersion = (version: Version | undefined): version is Version =>
   version?.received_at !== undefined && !isBacklog(version);
 
+/** Finds the entry's own version that is news: a pending change, or else the version that brought the current text. */
 function findOwnNews({ versions, shown, pending }: NewsFacts): Version | undefined {
   if (isNewsVersion(pending)) return pending;
 
@@ -48,7 +49,10 @@ function toNews({ sequence, received_at: at = '', client = '' }: Version, ids: r
   return { sequence, at, client, ids };
 }
 
-/** @returns undefined if nothing has happened to the entry since it was imported */
+/**
+ * Finds the last thing that has happened to an entry: one of its own versions, or a later claim to replace it.
+ * @returns undefined if nothing has happened to the entry since it was imported
+ */
 export function findNews(facts: NewsFacts): News | undefined {
   const { versions, shown, claim } = facts;
   const own = findOwnNews(facts);

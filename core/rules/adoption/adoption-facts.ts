@@ -7,6 +7,9 @@ import { refersToRule, type Rule } from '../formats/model';
 import type { Adoption } from './adoption-entry';
 
 const SHORT_COMMIT_LENGTH = 12;
+/**
+ * Matches `https://host/path` or `git@host:path`. The groups are the URL's host, the other form's host, and the path.
+ */
 const REMOTE_ADDRESS = /^(?:[a-z]+:\/\/(?:[^/]*@)?([^/@]+?)(?::\d+)?\/|(?:[^@/:]*@)?([^/\\:]{2,}):)\/?(.*)$/i;
 
 /** Gives the HTTPS and SSH addresses of a repository the same name, and drops any user name. */

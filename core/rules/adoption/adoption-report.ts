@@ -78,6 +78,7 @@ const toComparableText = ({ content }: StoredEntry): string | undefined =>
     .map((line) => line.trimEnd())
     .join('\n');
 
+/** Reads a project's current rules, and notes for each version whether a follower that pinned it is up to date. */
 function readHubSource(project: string, versions: readonly StoredEntry[]): Omit<Source, 'followers'> {
   const chains = groupRuleVersions(versions);
   const rules = new Map<string, SourceRule>();
@@ -144,10 +145,15 @@ interface Comparison {
   readonly exceptions: readonly ReportedException[];
 }
 
+/**
+ * Compares one follower's report with the source. It takes each pinned rule's state, then marks the rules that an
+ * update would add or remove, and finally marks the rules that an exception turns off for the whole project.
+ */
 function compareAdoption({ kind, rules, pins }: Source, adoption: Adoption, today: string): Comparison {
   const states = new Map<string, AdoptionState>();
   let outdatedCount = 0;
   for (const pinnedId of adoption.rules) {
+    // If the version is unknown, look up its rule instead: `rule:api-key:<hash>` becomes `rule:api-key:`.
     const pin = pins.get(pinnedId) ?? pins.get(`${pinnedId.split(':', 2).join(':')}:`);
     if (pin !== undefined) states.set(pin.rule, pin.state);
     else if (kind === 'hub') outdatedCount++;

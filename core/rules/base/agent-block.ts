@@ -31,6 +31,9 @@ export interface AgentBlock {
   readonly index: readonly string[];
 }
 
+/** Matches a line such as `<<<<<<< HEAD`. */
+const CONFLICT_MARKER = /^(?:<{7}|={7}|>{7}|\|{7})(?: |$)/;
+
 /**
  * Finds the ctx block in an instruction file.
  * @returns undefined if the text has no block
@@ -50,7 +53,7 @@ export function findAgentBlock(text: string): AgentBlock | undefined {
   if (lines.at(-1) === '') lines.pop();
   const indexStart = lines.includes(RULE_INDEX_MARKER) ? lines.indexOf(RULE_INDEX_MARKER) : lines.length;
   // Drop conflict markers, because a merge conflict in the index can start above the index marker.
-  const instructions = lines.slice(0, indexStart).filter((line) => !/^(?:<{7}|={7}|>{7}|\|{7})(?: |$)/.test(line));
+  const instructions = lines.slice(0, indexStart).filter((line) => !CONFLICT_MARKER.test(line));
   while (instructions.at(-1) === '') instructions.pop();
   return { start, end: end + AGENT_BLOCK_END.length, instructions, index: lines.slice(indexStart) };
 }

@@ -23,7 +23,7 @@ const BINARY_SIGNATURE =
   /^(?:%PDF-|%!PS-Adobe-|!<arch>\n|P[4-7]\s|SQLite format 3|\x89PNG|GIF8[79]a|\xFF\xD8\xFF|RIFF|PK\x03\x04|\x1F\x8B|\x7FELF|\0asm|[^]{257}ustar)/;
 const TEXT_FIRST_LINE = /^(?:\xEF\xBB\xBF)?[\t -~]{4,}\r?\n/;
 const CONTROL_CHARACTERS = /[\x01-\x08\x0E-\x1A\x1C-\x1F]/g;
-/** One in ten random bytes is a control character. */
+/** The share of control characters that text may have. For comparison, it is one in ten for random bytes. */
 const MAX_CONTROL_FRACTION = 0.02;
 const MAX_STRAY_NUL_RUNS = 3;
 

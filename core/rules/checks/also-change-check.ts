@@ -66,7 +66,10 @@ function describeChanges(changes: readonly PathChange[], types: readonly PathCha
   return `${describeChangedFiles(changes)} ${action}`;
 }
 
-/** @param describe formats patterns or authors */
+/**
+ * Lists the conditions that narrow the check, in words, such as "If a file is added".
+ * @param describe formats patterns or authors
+ */
 function listNotes(
   types: readonly PathChange['type'][],
   conditions: readonly LineCondition[],
@@ -88,6 +91,7 @@ function listNotes(
   return notes.filter((note) => note !== false);
 }
 
+/** Turns a note into plain text that can stand in the middle of a sentence. */
 const toPlainNote = (note: SummaryText): string =>
   note
     .map((part) => (typeof part === 'string' ? part : part.code))
@@ -144,6 +148,7 @@ function createCheck(fields: Fields, compiler: CheckCompiler): ChangeCheck {
       if (firstChange === undefined) return [];
 
       const changes = [firstChange, ...otherChanges] as const;
+      // A change that only removes code may delete that code's own tests instead of editing them.
       const addsLines = changes.some(({ path }) => describeTrigger(additionConditions, path, change) !== undefined);
       const removals = conditions.length === 0 ? selectRemovals(changes) : changes;
       if (requiredFiles.isMetBy(change, addsLines ? [] : removals)) return [];
@@ -161,12 +166,13 @@ function isAtLeastAsStrict(newValue: SettingValue, oldValue: SettingValue): bool
   const lineFields = Object.values(LINE_FIELDS);
   const hasLineCondition = (value: SettingValue): boolean =>
     lineFields.some((field) => listFieldValues(value, field).length > 0);
-  return (
-    hasAtLeastAsStrictGlobs(listFieldValues(newValue, 'files'), listFieldValues(oldValue, 'files')) &&
-    keepsAll('on') &&
-    addsNone('exceptAuthors') &&
-    (!hasLineCondition(newValue) || (hasLineCondition(oldValue) && lineFields.every(keepsAll) && addsNone('skip')))
-  );
+
+  if (!hasAtLeastAsStrictGlobs(listFieldValues(newValue, 'files'), listFieldValues(oldValue, 'files'))) return false;
+  if (!keepsAll('on') || !addsNone('exceptAuthors')) return false;
+
+  // Without a line condition, any change triggers the check, which is the strictest form.
+  if (!hasLineCondition(newValue)) return true;
+  return hasLineCondition(oldValue) && lineFields.every(keepsAll) && addsNone('skip');
 }
 
 export const ALSO_CHANGE_KIND: CheckKind = {

@@ -87,6 +87,7 @@ function countMatchingLines(
 }
 
 /**
+ * Counts how many copies of each matching line a file has gained or lost.
  * @param current undefined for a deleted file
  * @param previousVersions none for a new file, and two during a merge, where a line must differ from both to count
  */
@@ -109,6 +110,7 @@ export function compareMatchingLines(
     const count = currentCounts?.get(key)?.count ?? 0;
     const gains =
       previousCounts.length === 0 ? [count] : previousCounts.map((counts) => count - (counts.get(key)?.count ?? 0));
+    // In a merge, take the difference that is closest to zero, or zero if one is a gain and the other a loss.
     const gain = Math.max(0, Math.min(...gains)) + Math.min(0, Math.max(...gains));
     const keepsName = isName && count > 0 && previousCounts.some((counts) => counts.has(key));
     // Copy the strings, because a slice would keep the whole file's text in memory.

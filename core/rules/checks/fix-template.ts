@@ -12,15 +12,23 @@ export interface FixTemplate {
   readonly expand: (match: RegexMatch) => string | undefined;
 }
 
+/** Matches `$$`, `$1` or `${name}`. */
 const GROUP_REFERENCE = /\$(?:\$|(\d)|\{(\w+)\})/g;
 
-/** Finds a reference in the syntax of another tool. It would be written as it is, and the matched code would be lost. */
+/** Matches other tools' references to a match, such as `$<name>`, `$+{name}`, `\g<name>`, `$(1)` and `$'`. */
+const FOREIGN_REFERENCE = /\$<\w+>|\$\+\{\w+\}|\\[gk][<{]\w+[>}]|\$[({] ?\d|(?<!['`])\$['`]/;
+
+/**
+ * Returns advice if a fix refers to a group in another tool's syntax, such as `\1` or `$&`. Such a reference would be
+ * written to the file literally, and the matched code would be lost.
+ */
 function describeForeignReference(
   source: string,
   groupCount: number,
   groupNames: readonly string[],
 ): string | undefined {
   const text = source.replaceAll('$$', '');
+  // Each valid reference becomes a line break, which a fix can't otherwise contain.
   const literalText = text.replaceAll(GROUP_REFERENCE, '\n');
 
   // In quotes, \0 is a NUL character.
@@ -42,10 +50,7 @@ function describeForeignReference(
     ? groupNames.map((name) => `{${name}}`).find((field) => literalText.includes(field))
     : undefined;
 
-  const reference =
-    variable?.[0] ??
-    placeholder ??
-    /\$<\w+>|\$\+\{\w+\}|\\[gk][<{]\w+[>}]|\$[({] ?\d|(?<!['`])\$['`]/.exec(literalText)?.[0];
+  const reference = variable?.[0] ?? placeholder ?? FOREIGN_REFERENCE.exec(literalText)?.[0];
   return (
     reference && `ctx doesn't understand ${reference}. For a group, write $1 or \${name}. For a dollar sign, write $$.`
   );

@@ -37,7 +37,10 @@ export function readChangeTypes(setting: RuleSetting): ChangeType[] {
   return CHANGE_TYPES.filter((type) => words.some((word) => CHANGE_TYPE_SPELLINGS[type].test(word)));
 }
 
-/** A file that the branch itself added can still be edited or deleted, and undoing a change is always allowed. */
+/**
+ * Selects the changes of the given types that are also the branch's net effect on their file. A file that the branch
+ * itself added can still be edited or deleted, and undoing a change is always allowed.
+ */
 export const selectChanges = ({ files, branch }: CheckedChange, types: readonly ChangeType[]): PathChange[] =>
   files.filter(({ path, type }) => types.includes(type) && branch.get(path) === type);
 

@@ -57,6 +57,10 @@ function listEdits(
   return edits;
 }
 
+/**
+ * Returns one match for each line that has the pattern. If `skip` or `unless` allows a match, it is returned with that
+ * reason in `skipped`, so that it can be counted. Other matches get the edits of the fix, if there is one.
+ */
 function findForbiddenMatches(
   file: ScannedFile,
   settings: PatternSettings,
@@ -79,6 +83,7 @@ function findForbiddenMatches(
 
     const excerpt = { text: file.getLines()[line - 1] ?? '', offset: file.regions.getLineStart(line) };
     const match = findUnskippedMatch(pattern, excerpt, skippedSpanLists, firstMatch.start);
+    // A result that isn't a match is the reason why all of the line's matches were skipped.
     if (typeof match !== 'object') return { ...firstMatch, skipped: match };
     const { start, end } = match;
     if (isAllowed(line)) return { line, start, end, skipped: 'unless' };

@@ -5,10 +5,12 @@ import { toSummaryItem } from '../patterns/pattern-summary';
 import type { CheckKind, FileCheck } from './check-kind';
 import { readSettingText, type RuleSetting } from './rule-settings';
 
-/** Accepts `1000`, `1,000` and `1_000`. */
+/** Matches `1000`, `1,000` and `1_000`. */
+const POSITIVE_NUMBER = /^[1-9](?:\d{0,8}|\d{0,2}(?:[,_]\d{3}){1,2})$/;
+
 function readLimit(setting: RuleSetting): number {
   const text = readSettingText(setting);
-  if (/^[1-9](?:\d{0,8}|\d{0,2}(?:[,_]\d{3}){1,2})$/.test(text)) return Number(text.replaceAll(/[,_]/g, ''));
+  if (POSITIVE_NUMBER.test(text)) return Number(text.replaceAll(/[,_]/g, ''));
   throw new HubError('bad_data', 'Expected a whole number greater than 0, such as 500.');
 }
 

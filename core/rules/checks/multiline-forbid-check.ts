@@ -63,7 +63,10 @@ function toLineMatch(text: string, firstLine: number, { start, end }: Pick<LineM
   };
 }
 
-/** `unless` looks no further than the next match, because the lines from there on may be what allows that one. */
+/**
+ * Marks the matches that `unless` allows. For each one, it searches no further than the next match, because an `unless`
+ * text below that point may belong to the next match.
+ */
 function applyUnless(
   file: ScannedFile,
   matches: readonly LineMatch[],
@@ -82,7 +85,10 @@ function applyUnless(
   );
 }
 
-/** Searches one window for each line, so no search can scan the rest of the file and the time stays linear. */
+/**
+ * Finds the matches that start in each line, by searching a window: that line and the few below it. No search can scan
+ * the rest of the file, so the time stays linear.
+ */
 function findMatches(file: ScannedFile, settings: PatternSettings, lineCount: number): LineMatch[] {
   const { pattern, unlessPatterns, skip } = settings;
   const startLines = listStartLines(file, pattern, lineCount);
@@ -115,7 +121,7 @@ function findMatches(file: ScannedFile, settings: PatternSettings, lineCount: nu
 
 function createCheck(settings: PatternSettings): FileCheck {
   rejectFix(settings);
-  // They would match at the edge of every window.
+  // Anchors for the start and end of the text would match at the edge of every window.
   if (settings.pattern.hasTextAnchors)
     throw new HubError(
       'bad_data',

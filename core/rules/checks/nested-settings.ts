@@ -12,10 +12,11 @@ const toSetting = (key: string, line: number, value: unknown): RuleSetting => ({
   lines: [JSON.stringify(value ?? '')],
 });
 
+/** Returns the first line of the value that isn't blank or a comment. */
 const getInlineValue = ({ lines }: RuleSetting): string =>
   lines.find((line) => !isBlankOrComment(line))?.trimStart() ?? '';
 
-/** Returns undefined if the value isn't a list. */
+/** Splits `[a, b]`, or lines that start with a dash, into items. Returns undefined if the value isn't a list. */
 export function splitSettingItems(setting: RuleSetting): RuleSetting[] | undefined {
   const { key, line, lines } = setting;
   if (getInlineValue(setting).startsWith('[')) {
@@ -47,7 +48,8 @@ export function splitSettingItems(setting: RuleSetting): RuleSetting[] | undefin
 }
 
 /**
- * Returns undefined if the value isn't a mapping.
+ * Splits `{ a: 1, b: 2 }`, or indented `name: value` lines, into fields. Returns undefined if the value isn't a
+ * mapping.
  * @throws HubError `bad_data` for a malformed mapping
  */
 export function splitSettingFields(setting: RuleSetting): RuleSetting[] | undefined {
@@ -60,7 +62,10 @@ export function splitSettingFields(setting: RuleSetting): RuleSetting[] | undefi
     throw new HubError('bad_data', "Expected { pattern: '…' }, with each value in single quotes.");
   }
   // A quoted string can look like a quoted name with a value, as in `'fix: x'`.
-  if (/^["']/.test(getInlineValue(setting)) && !/^(["'])[\w-]+\1 *:/.test(getInlineValue(setting))) return undefined;
+  const startsWithQuote = /^["']/.test(getInlineValue(setting));
+  const startsWithQuotedName = /^(["'])[\w-]+\1 *:/.test(getInlineValue(setting));
+  if (startsWithQuote && !startsWithQuotedName) return undefined;
+
   if (!isItem && !isBlankOrComment(lines[0] ?? '')) return undefined;
   const { settings, strayLines } = isItem
     ? splitSettingLines(lines, line)

@@ -15,6 +15,7 @@ export type PatternSearch = (
 /** The first match in each line, by pattern. */
 type LineMatches = ReadonlyMap<Pattern, readonly LineMatch[]>;
 
+/** Up to this many patterns, the text is first scanned for the plain text that each pattern requires. */
 const MAX_LITERAL_SCANS = 40;
 
 /**
@@ -32,7 +33,9 @@ function createMatchCollector(): { matches: LineMatches; add: (pattern: Pattern,
   let matchCount = 0;
   const addMatch = (pattern: Pattern, match: LineMatch): void => {
     assertMatchCount(++matchCount);
-    if (matches.get(pattern)?.push(match) === undefined) matches.set(pattern, [match]);
+    const patternMatches = matches.get(pattern);
+    if (patternMatches === undefined) matches.set(pattern, [match]);
+    else patternMatches.push(match);
   };
   return { matches, add: addMatch };
 }
@@ -43,6 +46,7 @@ export function listMatchingLineIndexes(literalsRegex: RegExp, text: string): nu
   let lineIndex = 0;
   let lineStart = 0;
   for (literalsRegex.lastIndex = 0; literalsRegex.test(text); literalsRegex.lastIndex = lineStart) {
+    // Advance to the line after the match, where the next search starts.
     do {
       lineStart = text.indexOf('\n', lineStart) + 1 || text.length;
       lineIndex++;

@@ -31,7 +31,10 @@ export interface PatternSettings {
 
 const isField = (key: string): boolean => PATTERN_FIELDS.some((field) => field === key);
 
-/** `TODO: x` is a mapping in YAML, but its author means a pattern. */
+/**
+ * Returns an item's fields if it is meant as a mapping. YAML also reads `TODO: x` as a mapping, but its author means a
+ * pattern, so a single field must have a known name.
+ */
 function findMappingFields(item: RuleSetting): readonly RuleSetting[] | undefined {
   const fields = splitSettingFields(item) ?? [];
   const isKnownField = ({ key }: RuleSetting): boolean =>
@@ -170,5 +173,6 @@ export function hasUnskippedMatch(file: ScannedFile, pattern: Pattern, skip: rea
   );
 }
 
+/** Whether the file matches the check's `when` setting, or the check has none. */
 export const meetsCondition = (file: ScannedFile, { whenPatterns, skip }: PatternSettings): boolean =>
   whenPatterns.length === 0 || whenPatterns.some((pattern) => hasUnskippedMatch(file, pattern, skip));

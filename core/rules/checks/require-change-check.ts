@@ -25,12 +25,10 @@ const SOURCE_FOLDER = /^(?:src|lib|app)$/;
 
 /** Reduces a name to what a module and its test have in common: `CartItem.java` and `test_cart_item.py` are the same. */
 function toModuleName(fileName: string): string {
-  const words =
-    fileName
-      .replace(/(?<=.)\.\w+$/, '')
-      .replaceAll(/(?<=[\p{Ll}\p{N}])(?=\p{Lu})|(?<=\p{Lu})(?=\p{Lu}\p{Ll})/gu, ' ')
-      .toLowerCase()
-      .match(/[\p{L}\p{N}]+/gu) ?? [];
+  const stem = fileName.replace(/(?<=.)\.\w+$/, '');
+  // Split camel case: `HTTPCartItem` -> `HTTP Cart Item`.
+  const spacedStem = stem.replaceAll(/(?<=[\p{Ll}\p{N}])(?=\p{Lu})|(?<=\p{Lu})(?=\p{Lu}\p{Ll})/gu, ' ');
+  const words = spacedStem.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
   return words.filter((word) => !TEST_WORDS.test(word)).join(' ') || (words[0] ?? fileName);
 }
 

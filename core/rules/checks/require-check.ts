@@ -13,6 +13,7 @@ import {
   rejectFix,
 } from './pattern-settings';
 
+/** Returns one finding if the file lacks the pattern, or none if it has the pattern or doesn't match `when`. */
 function findMissingPattern(file: ScannedFile, settings: PatternSettings): WholeFileFinding[] {
   const { pattern, unlessPatterns, skip } = settings;
   const fileSkipReason = file.regions.skipsFile(skip);

@@ -28,6 +28,7 @@ export interface RuleFrontMatter {
   readonly bodyStart: number | undefined;
 }
 
+/** Matches `name: value`, and captures both. The name may be in quotes. */
 const SETTING_LINE = /^["']?([\p{L}_][\p{L}\p{M}\p{N}_-]*)["']?[ \t]*:(.*)$/su;
 /** The maximum nesting depth. The YAML parser is recursive, and no setting needs deep nesting. */
 const MAX_NESTING = 200;
@@ -49,6 +50,9 @@ export function withSettingLine<T>({ line }: RuleSetting, step: () => T): T {
 
 export const getSettingErrorLine = (error: HubError): number | undefined => errorLines.get(error);
 
+/** Matches a line that continues a value: it is blank or indented, or starts with `#`, `]`, `}`, a quote or a dash. */
+const CONTINUATION_LINE = /^(?:[\s#\]}"'-]|$)/;
+
 /**
  * Splits lines into the settings that are indented like the first one.
  * @param firstLine the number of that line
@@ -67,7 +71,7 @@ export function splitSettingLines(
     const [, key, value = ''] = SETTING_LINE.exec(text) ?? [];
     const currentSetting = settings.at(-1);
     if (key !== undefined) settings.push({ key, line, lines: [value.trim()] });
-    else if (currentSetting !== undefined && /^(?:[\s#\]}"'-]|$)/.test(text)) currentSetting.lines.push(text);
+    else if (currentSetting !== undefined && CONTINUATION_LINE.test(text)) currentSetting.lines.push(text);
     else if (!isBlankOrComment(text)) strayLines.push(line);
   }
   return { settings, strayLines };
@@ -94,8 +98,10 @@ function readBlock(
     const hasTitleBelow = lines.slice(end).some((line) => line.startsWith('# '));
     const isText = (line: string): boolean => (hasTitleBelow ? !isBlankOrComment(line) : line.trim() !== '');
     if (!blockLines.some((line) => SETTING_LINE.test(line.trim())) && blockLines.some(isText)) return undefined;
-  } else if (end === undefined || !startsWithSetting || strayLines.length > 0) return undefined;
-  else if (!settings.some(({ key }) => ruleKeys.includes(key))) return undefined;
+  } else {
+    if (end === undefined || !startsWithSetting || strayLines.length > 0) return undefined;
+    if (!settings.some(({ key }) => ruleKeys.includes(key))) return undefined;
+  }
   return { settings, strayLines, bodyStart: end + 1 };
 }
 
@@ -190,10 +196,13 @@ export function readSettingProse(setting: RuleSetting): string {
   return restoreHashes(readSettingText({ ...setting, lines: visibleLines }));
 }
 
-/** `[A-Z]` is a list in YAML, but its author means a character class. */
+/** Matches a character class such as `[A-Z]`, which YAML would read as a list. */
 const CHARACTER_RANGES = /^\[\^?(?:(?:\\x[\da-f]{2}|[^\s,'"\\-])-(?:\\x[\da-f]{2}|[^\s,'"\\-])_?)+\]$/iu;
 /** The quotes of word processors, Markdown and Python, which would become part of the pattern. */
 const WRONG_QUOTES = /^(?:[`‘’“”„].+[`‘’“”]|r'.+'|r".+")$/s;
+
+/** Matches the start of a list of quoted strings, such as `['a', `. */
+const QUOTED_LIST_START = /^\[\s*(?:'[^']*'|"[^"]*")\s*(?:,|\]?$)/;
 
 /**
  * Reads one pattern or a list of patterns.
@@ -203,16 +212,26 @@ export function readSettingPatterns(setting: RuleSetting): string[] {
   const lines = getContentLines(setting);
   const parsedValue = readSettingYaml(setting);
   const items = getListItems(setting);
+
   let patterns: string[];
-  if (lines.length > 0 && items?.every((item) => !/^[|>]/.test(item)) === true)
+  if (lines.length > 0 && items?.every((item) => !/^[|>]/.test(item)) === true) {
+    // A list with one dash and one pattern on each line.
     patterns = items.map(readUnquotedPattern);
-  else if (CHARACTER_RANGES.test(lines.join())) patterns = lines;
-  else if (isStringList(parsedValue))
+  } else if (CHARACTER_RANGES.test(lines.join())) {
+    patterns = lines;
+  } else if (isStringList(parsedValue)) {
+    // Any other list that is valid YAML.
     patterns = /['"|>]/.test(lines.join()) ? parsedValue : parsedValue.map(rejectWrongQuotes);
-  else if (typeof parsedValue === 'string' && /^["'|>]/.test(lines[0] ?? '')) patterns = [parsedValue];
-  else if (lines.length === 1 && !/^\[\s*(?:'[^']*'|"[^"]*")\s*(?:,|\]?$)/.test(lines.join())) {
+  } else if (typeof parsedValue === 'string' && /^["'|>]/.test(lines[0] ?? '')) {
+    // One pattern, in quotes or in a YAML block.
+    patterns = [parsedValue];
+  } else if (lines.length === 1 && !QUOTED_LIST_START.test(lines.join())) {
+    // One pattern, which may not be valid YAML.
     patterns = lines.map(readUnquotedPattern);
-  } else throw new HubError('bad_data', 'Expected a pattern or a list of patterns, each in single quotes.');
+  } else {
+    throw new HubError('bad_data', 'Expected a pattern or a list of patterns, each in single quotes.');
+  }
+
   if (patterns.length > MAX_RULE_PATTERNS)
     throw new HubError('bad_data', `The limit is ${MAX_RULE_PATTERNS} patterns.`);
   // In double quotes, YAML turns `\b` into a backspace, but the author means a word boundary.

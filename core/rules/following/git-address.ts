@@ -18,13 +18,16 @@ const MAX_ADDRESS_LENGTH = 1000;
 const isLocalPath = (address: string): boolean =>
   /^(?:[a-z]:[\\/])?[^:\p{Cc}]+$/iu.test(address) && !/^(?:-|[\\/]{2})/.test(address);
 
+/** Matches a URL that has a colon and a password between its user name and the `@`. */
+const URL_WITH_PASSWORD = /^[a-z+]+:\/\/[^/:]*:[^/@]*@/i;
+
 /**
  * Classifies an address as remote or local.
  * @throws HubError `config` if the address is neither a path nor an HTTPS or SSH address without a password
  */
 export function classifyGitAddress(address: string): 'remote' | 'path' {
   if (address.length > MAX_ADDRESS_LENGTH) throw new HubError('config', 'The Git address is too long.');
-  if (/^[a-z+]+:\/\/[^/:]*:[^/@]*@/i.test(address) || findSecret(address) !== undefined) {
+  if (URL_WITH_PASSWORD.test(address) || findSecret(address) !== undefined) {
     const advice = 'Remove it, because the address is committed, and use a Git credential helper or an SSH key.';
     throw new HubError('config', 'The Git address contains a password or token.', { advice });
   }

@@ -28,6 +28,7 @@ export interface HubRule {
   readonly flag: Flag | undefined;
 }
 
+/** Whether a version was published with the project's repository token, instead of from someone's working copy. */
 export const isReviewedVersion = ({ client, origin }: Pick<StoredEntry, 'client' | 'origin'>): boolean =>
   client === repositoryClientName(origin);
 

@@ -107,7 +107,10 @@ function listChanges(
   return changes;
 }
 
-/** @throws HubError `bad_data` if a new source has no rules to follow or is missing a rule listed in `only` */
+/**
+ * Works out what updating a source would change, and which rules would be pinned afterward. It writes nothing.
+ * @throws HubError `bad_data` if a new source has no rules to follow or is missing a rule listed in `only`
+ */
 export function planSourceUpdate(
   source: SourceSettings,
   pinnedSource: PinnedSource | undefined,

@@ -110,10 +110,13 @@ function toValidName(node: unknown, text: string): string {
   throw new ConfigError(node, `"${toSingleLine(text, 40)}" is not a valid name. Use letters, digits and hyphens.`);
 }
 
+/** Matches `/a`, `~/a`, `C:/a`, and any path with a control character. */
+const ABSOLUTE_OR_INVALID_PATH = /^(?:\/|~|[a-z]:)|\p{Cc}/iu;
+
 function readFolder(node: unknown): string {
   const text = (readText(node) ?? '').replaceAll('\\', '/');
   const segments = text.split('/').filter((segment) => segment !== '' && segment !== '.');
-  if (/^(?:\/|~|[a-z]:)|\p{Cc}/iu.test(text) || segments.includes('..')) {
+  if (ABSOLUTE_OR_INVALID_PATH.test(text) || segments.includes('..')) {
     throw new ConfigError(node, 'The folder path must be relative and stay inside the project.');
   }
   return segments.join('/') || '.';
@@ -231,6 +234,7 @@ export function parseRulesConfig(text: string): { readonly config: RulesConfig; 
   });
 
   const reportError = (error: ConfigError): void => void reportProblem(getLine(error.node), error.message);
+  // Returns a list with the value, or reports the error and returns an empty list.
   const tryRead = <T>(readValue: () => T): T[] => {
     try {
       return [readValue()];

@@ -51,6 +51,7 @@ function ensureList(document: Document, key: string): YAMLSeq {
   return list;
 }
 
+/** Joins all comments in and around a node, or returns null if it has none. */
 function collectComments(item: unknown): string | null {
   const comments: string[] = [];
   if (!isNode(item)) return null;

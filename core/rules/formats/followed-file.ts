@@ -54,7 +54,10 @@ export const getFollowedFile = (sourceName: string): string => `${FOLLOWED_RULES
 export const describeSourceSettings = ({ git, project, ref, folder, only }: Omit<RuleSource, 'line'>): string =>
   escapeLine(JSON.stringify({ git, project, ref, folder, only: only.length === 0 ? undefined : only.toSorted() }));
 
-/** Trailing spaces are removed, because editors would strip them anyway. */
+/**
+ * Returns a rule as it is pinned: with invisible characters escaped, and without the trailing spaces that editors
+ * strip.
+ */
 function toPinnedDefinition(rule: Rule): RuleDefinition {
   const lines = escapeInvisible(rule.body).split('\n');
   const body = lines
@@ -85,6 +88,7 @@ function formatBlock({ info, text }: Block): string {
   return `${fence}${info}\n${text}\n${fence}`;
 }
 
+/** Returns the `ctx-…` and `rule-settings` code blocks, each with the number of its first line of text. */
 function parseBlocks(text: string): (Block & { readonly line: number })[] {
   const blocks: (Block & { readonly line: number })[] = [];
   let openBlock: { fence: string; info: string; start: number } | undefined;
@@ -117,8 +121,9 @@ function getSectionTitle({ scope, globs }: Rule): string {
 }
 
 /**
- * Keeps the spelling of the checks that ctx 0.3.0 skips. That version compares them as plain data, so it would otherwise
- * see a change in every update, and pin the rule again without its severity.
+ * Formats all of a rule's settings. Checks that ctx 0.3.0 skips are kept as their author wrote them, because that
+ * version compares them as plain data. It would otherwise see a change in every update, and pin the rule again without
+ * its severity.
  */
 function formatSettingsBlock(rule: Rule, definition: RuleDefinition): string {
   const standardText = formatRuleSettings(definition, rule).join('\n');
@@ -131,6 +136,7 @@ function formatSettingsBlock(rule: Rule, definition: RuleDefinition): string {
   return hasSameMeaning === true ? writtenText : standardText;
 }
 
+/** Returns a rule's `ctx-rule` block, followed by a {@link SETTINGS_BLOCK} if the rule needs one. */
 function toRuleBlocks({ rule, entryId }: PinnedRule): Block[] {
   const definition = toPinnedDefinition(rule);
   const legacyChecks = selectLegacyChecks(definition.checks);

@@ -130,7 +130,10 @@ function readOtherSetting(setting: RuleSetting): CheckDefinition {
   return { kind: setting.key, value: toValue(readSettingYaml(setting) ?? readSettingText(setting)) };
 }
 
-/** A follower that runs 0.3.0 would reject the rule if a setting's name weren't ASCII. */
+/**
+ * Reads the unknown settings that have ASCII names. A follower that runs 0.3.0 would reject the rule if a setting's
+ * name weren't ASCII.
+ */
 const readOtherSettings = (settings: readonly RuleSetting[]): CheckDefinition[] =>
   settings.filter(({ key }) => /^[\w-]+$/.test(key)).map(readOtherSetting);
 
@@ -146,14 +149,15 @@ const isOnDemandByDefault = (file: string): boolean => /\.mdc$|\.instructions\.m
  */
 const getOwningFolder = (file: string): string | undefined => /^(.+?)\/\.(?:cursor|claude)\/rules\//s.exec(file)?.[1];
 
+/** Determines which files a rule applies to, from its globs, `alwaysApply` and the folder that the rule file is in. */
 function resolveScope(
   { file, source, hasFolderScope = source === undefined }: RuleLocation,
   writtenGlobs: readonly string[],
   excludedGlobs: readonly string[],
   alwaysApply: boolean | undefined,
 ): { readonly scope: RuleScope; readonly globs: readonly string[] } {
-  if (writtenGlobs.length === 0 && !(alwaysApply ?? !isOnDemandByDefault(file)))
-    return { scope: 'on-demand', globs: [] };
+  const appliesWithoutGlobs = alwaysApply ?? !isOnDemandByDefault(file);
+  if (writtenGlobs.length === 0 && !appliesWithoutGlobs) return { scope: 'on-demand', globs: [] };
 
   const matchesAll =
     writtenGlobs.some((glob) => MATCH_ALL_GLOBS.includes(glob)) && !writtenGlobs.some((glob) => glob.startsWith('!'));
@@ -182,18 +186,23 @@ function splitTitle(text: string, description: string): { readonly title: string
   return { title, body: remainingLines.length === 0 && title.length <= MAX_RULE_TITLE_LENGTH ? '' : text };
 }
 
-/** Only extensions that aren't also the names of common dotfiles, such as `.env`. */
+/** Matches an extension without a `*`, such as `.ts`. It leaves out the names of common dotfiles, such as `.env`. */
 const BARE_EXTENSION =
   /^!?\.(?:[cm]?[jt]sx?|py|go|rs|rb|java|kt|swift|php|cs|c|h|cpp|sql|sh|md|json|ya?ml|toml|html|s?css|vue|tf)$/;
+
+/** Matches `^src`, `.*\.ts` and `a.ts$`. */
+const REGEX_SYNTAX = /^!?\^|\.[*+]\\\.|\.\w+\$$/;
+
+/** Matches `(ts|js)`, `{ts|js}` and `[ts,js]`. */
+const WRONG_ALTERNATIVES = /[({][\w.]+\|[\w.|]+[)}]|\[\w\w+, ?\w[\w, ]*\]/;
 
 function findGlobMistake(glob: string): string | undefined {
   if (mayBeTwoGlobs(glob))
     return 'is read as one glob. Separate globs with commas, or write "\\ " for a space in a name.';
   if (BARE_EXTENSION.test(glob)) return `matches only a file with that exact name. Write "${glob.replace('.', '*.')}".`;
-  if (/^!?\^|\.[*+]\\\.|\.\w+\$$/.test(glob)) return 'looks like a regular expression. Write a glob, such as "*.ts".';
+  if (REGEX_SYNTAX.test(glob)) return 'looks like a regular expression. Write a glob, such as "*.ts".';
   if (/\w\\\*/.test(glob)) return 'matches only a name with a "*" in it. Use forward slashes in paths.';
-  if (/[({][\w.]+\|[\w.|]+[)}]|\[\w\w+, ?\w[\w, ]*\]/.test(glob))
-    return "doesn't list alternatives. Write them as {a,b}.";
+  if (WRONG_ALTERNATIVES.test(glob)) return "doesn't list alternatives. Write them as {a,b}.";
   return undefined;
 }
 
@@ -293,7 +302,7 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
   const matchesPath =
     scope === 'on-demand' ? () => false : tryStep(globSettings[0], () => compiler.compileGlobs(globs).matches);
 
-  // A pattern has its message inside, but the other checks aren't mappings.
+  // A top-level `message` is for checks that can't have their own. A pattern's message goes inside its mapping.
   const [ruleMessage] = hasPatternSetting(settings) ? [] : findSettings('message').map(readCheckMessage);
   const readChecks = (kind: CheckKind, setting: RuleSetting): readonly Check[] => {
     patternWarnings.length = 0;

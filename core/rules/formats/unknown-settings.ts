@@ -102,6 +102,7 @@ function findNestedCheck({ key, line, lines }: RuleSetting): SettingProblem | un
   return { line: line + index, severity: 'warning', message };
 }
 
+/** Whether a setting is meant to turn the rule off, such as `enabled: false` or `disabled: true`. */
 const turnsRuleOff = ({ key, lines }: RuleSetting): boolean =>
   /^(?:(?:enabled?|active):(?:false|no|off)|disabled?:(?:true|yes|on))\b/i.test(`${key}:${lines[0]}`);
 
@@ -150,6 +151,9 @@ export function findUnknownSettings(settings: readonly RuleSetting[], isCtxRule:
   return [...nestedProblems, ...unknownProblems].filter((problem) => problem !== undefined);
 }
 
+/** Matches `globs: *.ts`, `forbid:` or `globs = "…"`, but not a sentence such as `paths: keep them short`. */
+const SETTING_IN_TEXT = /^(\w+)(?::(?: *$| +(?:["'[{*]|\S+ *$))| ?= ?["'[])/;
+
 /**
  * Finds a setting in a rule's text, such as in front matter that follows the title. Code blocks don't count, unless the
  * text starts with one.
@@ -163,7 +167,7 @@ export function findMisplacedSetting(lines: readonly string[], bodyStart: number
   const checkedText = body.slice(0, proseStart) + blankFencedCode(body).slice(proseStart);
 
   for (const [index, text] of checkedText.split('\n').entries()) {
-    const key = /^(\w+)(?::(?: *$| +(?:["'[{*]|\S+ *$))| ?= ?["'[])/.exec(text)?.[1] ?? '';
+    const key = SETTING_IN_TEXT.exec(text)?.[1] ?? '';
     if (!keys.includes(key)) continue;
     const message = `"${key}" has no effect here. Put settings between two "---" lines at the top of the file.`;
     return { line: bodyStart + index + 1, severity: 'warning', message };

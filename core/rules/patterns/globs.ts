@@ -96,8 +96,12 @@ function expandFirstBraces(glob: string): string[] | undefined {
   for (let index = 0; index < glob.length; index++) {
     const char = glob[index];
     if (char === '\\') index++;
-    else if (char === '{' && depth++ === 0) openIndex = index;
-    else if (char === '}' && depth > 0 && --depth === 0) {
+    else if (char === '{') {
+      if (depth === 0) openIndex = index;
+      depth++;
+    } else if (char === '}' && depth > 0) {
+      depth--;
+      if (depth > 0) continue;
       const alternatives = splitGlobList(glob.slice(openIndex + 1, index));
       return alternatives.map((alternative) => glob.slice(0, openIndex) + alternative + glob.slice(index + 1));
     }
@@ -157,11 +161,12 @@ function toRegexSource(glob: string): string {
   return mayNameFolder ? `(?:${source})(?:/.*)?` : `(?:${source})`;
 }
 
+/** Matches a glob such as `*.ts` that selects an extension in any folder, and captures `.ts`. */
+const EXTENSION_GLOB = /^(?:\*\*\/)?\*(\.[\w.-]*\w)$/;
+
 function compileAlternatives(globs: readonly string[]): PathMatcher {
   // Most globs only name file extensions, and a check matches every file against every rule.
-  const extensions = globs
-    .map((glob) => /^(?:\*\*\/)?\*(\.[\w.-]*\w)$/.exec(glob)?.[1])
-    .filter((extension) => extension !== undefined);
+  const extensions = globs.map((glob) => EXTENSION_GLOB.exec(glob)?.[1]).filter((extension) => extension !== undefined);
   if (extensions.length === globs.length) return (path) => extensions.some((extension) => path.endsWith(extension));
 
   const { RE2JS, RE2JSException } = loadRe2();

@@ -16,9 +16,12 @@ export const joinTexts = (texts: readonly SummaryText[], separator: string): Sum
 
 const IGNORE_CASE_PREFIX = /^\(\?i\)/;
 
+/** Matches a pattern that has only plain characters, escaped punctuation, `\b` and `\s+`, such as `\bconsole\.log`. */
+const LITERAL_PATTERN = /^(?:[^\\^$.*+?()[\]{}|]|\\[^\w]|\\b|\\s\+)*$/;
+
 /** Returns the text that a pattern finds, or undefined if the pattern has wildcards. */
 function toLiteral(source: string): string | undefined {
-  if (!/^(?:[^\\^$.*+?()[\]{}|]|\\[^\w]|\\b|\\s\+)*$/.test(source)) return undefined;
+  if (!LITERAL_PATTERN.test(source)) return undefined;
   const unescapeSequence = (_escape: string, text: string): string => {
     if (text === 'b') return '';
     return text === 's+' ? ' ' : text;
@@ -79,6 +82,10 @@ const FIX_REFERENCE = /\$(?:\$|\d|\{\w+\})/g;
 const listReferences = (fix: string): string[] => (fix.match(FIX_REFERENCE) ?? []).filter((text) => text !== '$$');
 const unescapeDollars = (fix: string): string => fix.replaceAll('$$', '$');
 
+/**
+ * Describes a fix as simply as possible. For the pattern `(\s)var\b` and the fix `$1let`, it says that the fix replaces
+ * `var` with `let`. If the fix uses groups in any other way, it explains what each reference stands for.
+ */
 export function describeFix(fix: string, pattern: string): SummaryText {
   const references = listReferences(fix);
   const firstReference = references[0];

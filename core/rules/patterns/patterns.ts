@@ -115,6 +115,7 @@ function removeDelimiters(writtenSource: string): string {
 const suggestMultiline = (settingName: string): string =>
   /^(?:forbid|unless)$/i.test(settingName) ? '. Use multilineForbid' : '';
 
+/** Returns a warning for a pattern that is valid, but probably doesn't match what its author expects. */
 function findWarning(
   source: string,
   tokens: readonly string[],
@@ -138,6 +139,9 @@ function findWarning(
     ? `${messagePrefix} can't span lines, because ${settingName} matches one line at a time${suggestMultiline(settingName)}.`
     : undefined;
 }
+
+/** Matches a wildcard, a counted repetition or a negated class, such as `.`, `{3}`, `[^a]` or `\S`. */
+const NON_SIMPLE_TOKEN = /^(?:\.|\{\d|\[\^|\\[DPSW])/;
 
 /**
  * Compiles a pattern.
@@ -182,7 +186,7 @@ export function compilePattern(writtenSource: string, settingName: string, scope
     warning: findWarning(source, tokens, settingName, scope),
     requiredLiterals: compileRequiredLiterals(tokens),
     hasTextAnchors: hasTextAnchors(tokens),
-    isSimple: !tokens.some((token) => /^(?:\.|\{\d|\[\^|\\[DPSW])/.test(token)),
+    isSimple: !tokens.some((token) => NON_SIMPLE_TOKEN.test(token)),
   };
 }
 

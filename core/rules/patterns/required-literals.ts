@@ -11,6 +11,7 @@ const MAX_LITERALS = 16;
 
 /** The escapes that continue in the following tokens, such as `\x41`, and quoted text. */
 const UNSUPPORTED_TOKEN = /^\\(?:[\dxpP]$|Q)/;
+/** Matches a token that stands for one fixed character, such as `a` or `\.`. */
 const LITERAL = /^(?:[^.^$[\\\n]|\\[^\dA-Za-z])$/;
 const QUANTIFIER = /^(?:[*+?]|\{\d.*)$/;
 const OPTIONAL_QUANTIFIER = /^(?:[*?]|\{0)/;
@@ -28,6 +29,10 @@ interface PatternItem {
 const getShortestLength = (literals: Literals): number =>
   literals.length === 0 ? 0 : Math.min(...literals.map(({ length }) => length));
 
+/**
+ * Picks the most selective text in a sequence: a run of plain characters, or the literals of a group. For `a.+bcd`,
+ * that is `bcd`.
+ */
 function selectLongestLiterals(items: readonly PatternItem[]): Literals {
   const candidates: Literals[] = [];
   let literalRun = '';
@@ -50,7 +55,7 @@ function consumeGroupPrefix(tokens: string[]): boolean {
   return tokens.splice(0, end + 1).at(-1) !== ')';
 }
 
-/** Consumes the tokens up to the end of the current group. */
+/** Consumes the tokens up to the end of the current group, and returns the literals of all its `|` branches. */
 function readAlternatives(tokens: string[]): Literals {
   const branches: Literals[] = [];
   let items: PatternItem[] = [];

@@ -144,6 +144,7 @@ export function findUnskippedMatch(
     position = span.end - offset;
   }
 
+  // There are too many skipped matches to step over one by one, so blank out the skipped spans and search once more.
   const maskedText = spanLists.reduce(
     (partlyMaskedText, spans) => maskSpans({ text: partlyMaskedText, offset }, spans),
     text,

@@ -38,6 +38,7 @@ export interface Language {
 
 const SLASH_COMMENT = lineComment(/\/\//);
 const HASH_COMMENT = lineComment(/#/);
+/** A `#` that starts a word, as in a shell script. The one in `a#b` doesn't start a comment. */
 const WORD_HASH_COMMENT = lineComment(/#(?<![^\s;&|(]#)/);
 const MARKUP_COMMENT = blockComment(/<!--/, /-->/);
 const C_COMMENTS = [SLASH_COMMENT, STAR_COMMENT];
@@ -48,7 +49,10 @@ const TEMPLATE_TAG = /\{\{[^]{0,300}?\}\}|\{%[^]{0,300}?%\}|<%[^]{0,300}?%>|<\?[
 const DOUBLE_QUOTED_STRING = string(/"/, /"/, ESCAPE, LINE_END);
 const SINGLE_QUOTED_STRING = string(/'/, /'/, ESCAPE, LINE_END);
 const QUOTED_STRINGS = [DOUBLE_QUOTED_STRING, SINGLE_QUOTED_STRING];
-/** Matched whole, because a lone quote starts a lifetime in Rust and separates digits in C++. */
+/**
+ * A literal such as `'a'`. It is matched whole, because a lone quote starts a lifetime in Rust and separates digits in
+ * C++.
+ */
 const CHARACTER_LITERAL: SyntaxToken = {
   pattern: /(?:\bb)?'(?:[^'\\\n]|\\[^\n][\w{}]{0,10}|[\ud800-\udbff].)'/,
   kind: 'string',
@@ -375,7 +379,10 @@ const HTML: SyntaxToken[] = [
   enter(/<style\b/, 'code', close(/<\/style>/), ...CSS),
 ];
 
-/** Code is to prose what a string is to code: quoted text that the file's own conventions don't apply to. */
+/**
+ * In Markdown, code blocks and code spans are treated as strings, because they quote text that isn't the file's own
+ * prose.
+ */
 const MARKDOWN: SyntaxToken[] = [
   MARKUP_COMMENT,
   ignore(/\\./),

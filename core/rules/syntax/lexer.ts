@@ -21,6 +21,7 @@ interface Scanner {
   readonly regex: RegExp;
 }
 
+/** A comment, string or other mode that is still open. `tag` is the text that its closing delimiter has to repeat. */
 interface Frame {
   readonly scanner: Scanner;
   readonly start: number;
@@ -88,10 +89,17 @@ interface Reading {
   readonly isComplete: boolean;
 }
 
-/** The apostrophe in a word such as "don't" is prose, in a kind of literal that the lexer doesn't know. */
+/**
+ * Whether a quote is the apostrophe of a word such as "don't". It is then prose, in a kind of literal that the lexer
+ * doesn't know.
+ */
 const isApostrophe = (text: string, offset: number): boolean =>
   /^[a-z]{2}'[a-z]/i.test(text.slice(Math.max(0, offset - 2), offset + 2));
 
+/**
+ * Reads a text with one grammar. It repeatedly finds the current mode's next token, which may leave modes, enter modes,
+ * or do neither. Whatever is still open at the end was misread, so it is turned back into code.
+ */
 function scan(grammar: Grammar, text: string): Reading {
   const topFrame: Frame = { scanner: getScanner(grammar), start: 0, tag: '' };
   const stack: Frame[] = [];

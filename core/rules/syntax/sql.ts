@@ -29,7 +29,7 @@ const STANDARD_QUOTES = [
 ];
 const BACKSLASH_QUOTES = [string(/'/, /'/, ESCAPE), enter(/"/, 'code', ESCAPE, close(/"/))];
 const BRACKETED_NAME = ignore(/\[(?<![\w)\]]\[)\w[^\n[\]]{0,128}\]/);
-/** Leaves out PostgreSQL's `#>` and SQL Server's `#temp`, so that the strings beside them still count. */
+/** A `#` comment. PostgreSQL's `#>` and SQL Server's `#temp` aren't one, so the strings beside them are still found. */
 const HASH_COMMENT = lineComment(/#(?:(?=\s)|(?<=(?:^|[,;])[ \t]{0,99}#))/);
 
 /** The text between dollar quotes is usually a function's body, so it is read as code. Nothing in it outlasts it. */

@@ -36,7 +36,10 @@ function maskLiterals(path: string, text: string): string {
   return parts.join('') + text.slice(offset);
 }
 
-/** A comma ends a field, a variant or a match arm, but not an item or a statement. */
+/**
+ * Matches the start of a Rust item or statement, such as `pub fn`. Unlike a field or a match arm, it doesn't end at a
+ * comma.
+ */
 const ITEM_START =
   /^\s*(?:#\[[^\]]*\]\s*)*(?:pub(?:\([^)]*\))? )?(?:async|const|enum|extern|fn|impl|let|mod|static|struct|trait|type|unsafe|use)\b/;
 /** What can follow a closing brace inside a statement or a match arm. */
@@ -79,7 +82,9 @@ function isTestAttribute(attribute: string): boolean {
     else if (token !== ')') calls.at(-1)?.args.push(token === 'test' || token === 'doctest');
     else {
       const { name, args = [] } = calls.pop() ?? {};
-      calls.at(-1)?.args.push(name !== 'not' && args.includes(true) && !(name === 'any' && args.includes(false)));
+      const hasOtherAlternative = name === 'any' && args.includes(false);
+      const requiresTestBuild = name !== 'not' && args.includes(true) && !hasOtherAlternative;
+      calls.at(-1)?.args.push(requiresTestBuild);
     }
   }
   return calls[0]?.args[0] === true;
