@@ -77,7 +77,7 @@ interface Leaf {
 /** The maximum nesting depth. More deeply nested blocks are treated as text, so that the scan runs in linear time. */
 const MAX_NESTING = 20;
 
-/** A fast path: most lines start with a letter or non-ASCII character and can't open a block. */
+/** Whether a character is a letter or isn't ASCII. Most lines start with one, and so can't open a block. */
 const isLetter = (charCode: number): boolean =>
   charCode >= 0x80 || ((charCode | 0x20) >= 0x61 && (charCode | 0x20) <= 0x7a);
 
@@ -107,6 +107,9 @@ class BlockScanner {
     return this.leaf?.block.kind === 'paragraph';
   }
 
+  /**
+   * Consumes the `>` and the indentation of each open container that the line continues, and sets {@link matchedCount}.
+   */
   private matchContainers(): void {
     const { cursor } = this;
     this.matchedCount = 0;
@@ -182,6 +185,7 @@ class BlockScanner {
     }
   }
 
+  /** Opens a heading, fenced code, HTML or a horizontal rule. Returns false if the line starts none of them. */
   private openLeaf(lineText: string): boolean {
     const { contentOffset } = this.cursor;
     const [headingPrefix = '', hashes] = ATX_HEADING.exec(lineText) ?? [];

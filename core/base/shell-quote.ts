@@ -3,7 +3,9 @@
  * doesn't depend on this machine's platform, because a hub's advice and invitations are pasted on other machines.
  */
 
-/** PowerShell reads `a,b` as a list and `@a` as a variable, and zsh expands `=a`. */
+/**
+ * Matches a word that needs no quotes. PowerShell reads `a,b` as a list and `@a` as a variable, and zsh expands `=a`.
+ */
 const PLAIN_WORD = /^(?![@=])[\p{L}\p{N}_./+:=@-]+$/u;
 const WINDOWS_PATH = /^(?:[A-Za-z]:\\|\\\\)/;
 /** PowerShell treats typographic quotes like plain ones. */

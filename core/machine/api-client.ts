@@ -43,7 +43,10 @@ export interface ApiOptions {
   readonly pageSizeParameter?: string;
 }
 
-/** Only its text may tell GitHub's secondary rate limit, once called abuse detection, from a lack of permissions. */
+/**
+ * Whether a response reports a rate limit. GitHub also uses 403 for that, and sometimes only the text distinguishes it
+ * from a lack of permissions.
+ */
 function isRateLimited({ status, headers, text }: ApiResponse): boolean {
   if (status !== 403) return status === 429;
   return (
@@ -144,7 +147,7 @@ export class ApiClient {
     throw new HubError('bad_data', `Unexpected response for ${path}: ${toSingleLine(this.hideToken(text))}`);
   }
 
-  /** Some servers quote a token that they reject. */
+  /** Removes the token from a response's text. Some servers quote a token that they reject. */
   private hideToken(text: string): string {
     return this.options.token === '' ? text : text.replaceAll(this.options.token, '***');
   }

@@ -61,7 +61,10 @@ async function connectTcp({ host, port }: HubAddress, signal: AbortSignal, onLoo
   return socket;
 }
 
-/** Doesn't use `http.request`, because VS Code patches that function. */
+/**
+ * Asks the proxy to connect to an address, with an HTTP `CONNECT` request. Doesn't use `http.request`, because VS Code
+ * patches that function.
+ */
 function requestTunnel(socket: net.Socket, proxy: ProxySetting, { text }: HubAddress): Promise<void> {
   const { authorization } = proxy.login ?? {};
   const loginHeader = authorization === undefined ? '' : `Proxy-Authorization: ${authorization}\r\n`;
@@ -82,7 +85,10 @@ function requestTunnel(socket: net.Socket, proxy: ProxySetting, { text }: HubAdd
   });
 }
 
-/** @param response the text of the response's headers */
+/**
+ * Says that the proxy rejected a request, and what to do about it.
+ * @param response the text of the response's headers
+ */
 export function describeRejection({ variable, login }: ProxySetting, status: string, response: string): string {
   const describe = (hint: string): string => `rejected the request with HTTP ${status}: ${hint}`;
   // Tinyproxy answers a wrong password with 401.

@@ -12,7 +12,10 @@ export interface ProxySetting {
   readonly login: UrlWithLogin | undefined;
 }
 
-/** Undefined outside VS Code, and if its proxy support is off. */
+/**
+ * VS Code's proxy settings, under the names of the variables. Undefined outside VS Code, or if its proxy support is
+ * off.
+ */
 let editorVariables: Readonly<Record<string, string>> | undefined;
 
 /**
@@ -41,7 +44,9 @@ export function setEditorProxy(settings: Partial<Record<'proxy' | 'noProxy' | 'p
 /** Returns the editor's proxy settings as the variables to pass to a `ctx` that it starts. */
 export const getEditorProxyVariables = (): Readonly<Record<string, string>> => editorVariables ?? {};
 
-/** An empty variable counts as unset. */
+/**
+ * Reads a setting from VS Code, or else from the variable in uppercase or lowercase. An empty value counts as unset.
+ */
 const readProxyVariable = (env: Env, name: string): string =>
   [editorVariables?.[name], env[name], env[name.toLowerCase()]].find((value) => (value ?? '').trim() !== '') ?? '';
 

@@ -59,7 +59,10 @@ export const UNKNOWN_CA_ADVICE =
 /** The codes with which OpenSSL rejects a certificate whose issuer it doesn't know. */
 const UNKNOWN_CA_CODE = /^UNABLE_TO_(?:VERIFY_LEAF|GET_ISSUER)|SELF_SIGNED_CERT/;
 
-/** Also looks at the direct route of a `NoRouteError`, because a proxy often rejects a company's own hosts. */
+/**
+ * Whether an error, or one of its causes, is about an unknown certificate authority. Also looks at the direct route of
+ * a `NoRouteError`, because a proxy often rejects a company's own hosts.
+ */
 export function hasUnknownCa(error: unknown): boolean {
   const { directError, cause = directError, code } = Object(error) as Record<string, unknown>;
   return UNKNOWN_CA_CODE.test(String(code)) || (cause instanceof Error && hasUnknownCa(cause));

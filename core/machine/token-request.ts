@@ -30,7 +30,10 @@ export class SpentGrantError extends Error {
   }
 }
 
-/** The header is the standard's default, but providers disagree on how a secret is encoded in it. */
+/**
+ * Prefers the body if the provider supports it. The header is the standard's default, but providers disagree on how a
+ * secret is encoded there.
+ */
 function guessMethod({ token_endpoint_auth_methods_supported: methods }: ServerMetadata): SecretMethod {
   return Array.isArray(methods) && methods.includes('client_secret_post')
     ? 'client_secret_post'
@@ -50,7 +53,10 @@ export async function configureClient(server: ServerMetadata, client: TokenClien
   return configuration;
 }
 
-/** Providers disagree on the error for a secret in the wrong place. An error in a callback's query has no status. */
+/**
+ * Whether an error may mean that the secret was sent in the wrong place. Providers disagree on the error for a secret
+ * in the wrong place. An error in a callback's query has no status.
+ */
 function mayBeWrongMethod(error: unknown): boolean {
   const { error: code, status } = Object(error) as Record<string, unknown>;
   if (status === undefined || code === 'invalid_grant') return false;

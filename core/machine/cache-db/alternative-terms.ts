@@ -13,6 +13,7 @@ export interface AlternativeTerms {
 }
 
 /**
+ * Finds the indexed terms that are shorter or longer forms of a word, and other spellings unless the word `isKnown`.
  * Call `lookUpTerms` first, which creates the table of terms.
  * @returns `undefined` if the index has no such terms
  */

@@ -65,6 +65,7 @@ export interface SyncProgress {
 
 export type MirrorLabels = Pick<SyncProgress, 'archived' | 'held'>;
 
+/** Whether the cache has only the entries that it copied from the previous subscription, and hasn't synced yet. */
 export const isSeeded = (progress: SyncProgress | undefined): boolean =>
   progress?.seeded !== undefined && progress.cursor === undefined;
 
@@ -76,6 +77,7 @@ export const isSyncTimeFresh = (progress: SyncProgress | undefined): boolean =>
 export const formatMirrorLabels = ({ archived = [], held = {} }: MirrorLabels = {}): string =>
   [...archived, ...Object.entries(held)].join();
 
+/** Whether the progress already has these labels, so that saving them would change nothing. */
 export const hasMirrorLabels = (progress: SyncProgress, changes: MirrorLabels): boolean =>
   formatMirrorLabels(progress) === formatMirrorLabels({ ...progress, ...changes });
 
@@ -125,8 +127,8 @@ const createProgress = (overrides: Partial<SyncProgress>): SyncProgress => ({
  */
 function linkVersions(sql: Sqlite, origin: string, versions: readonly StoredEntry[]): void {
   const ids = new Set(versions.flatMap(({ id, supersedes = id }) => [id, supersedes]));
-  // The unary plus stops SQLite from using the index on `origin`. With that index, the query would scan all of the
-  // project's entries.
+  // A "head" is the newest version of a stored chain. The unary plus stops SQLite from using the index on `origin`,
+  // with which the query would scan all of the project's entries.
   const headsQuery = `select coalesce(newest, id) head from entries where +origin = ?1 and id = ?2
     union select coalesce(newest, id) from entries where origin = ?1 and supersedes = ?2`;
   const headIds = new Set([...ids].flatMap((id) => sql.all(headsQuery, origin, id).map(({ head }) => String(head))));
@@ -147,8 +149,8 @@ function linkVersions(sql: Sqlite, origin: string, versions: readonly StoredEntr
 }
 
 /**
- * This statement targets a single row, because SQLite flushes the full-text index before any statement that may change
- * several rows.
+ * Adds to the number and the total length of the cached entries. This statement targets a single row, because SQLite
+ * flushes the full-text index before any statement that may change several rows.
  */
 const UPDATE_TOTALS = 'update totals set entries = entries + ?, length = length + ? where rowid = 1';
 
@@ -265,8 +267,8 @@ function relinkVersions(sql: Sqlite, origin: string): void {
 }
 
 /**
- * The hub doesn't send an erased note, so a new cache has to learn from the erasure what it did. Even a flag that
- * doesn't count now may do so again, when its entry is restored.
+ * Repeats the effect of erased flags and answers, without their text. The hub no longer sends them, so a new cache
+ * learns what they did from the erasure. Even an inactive flag matters, because restoring its entry reopens it.
  */
 function restateErasedNotes(sql: Sqlite, erasure: SequencedMark): void {
   const { origin, type, notes = [], sequences = [] } = erasure;
@@ -281,7 +283,7 @@ function restateErasedNotes(sql: Sqlite, erasure: SequencedMark): void {
   }
 }
 
-/** After a mark that removes entries, call {@link relinkVersions}. */
+/** Applies a mark to its entries' flags, or removes the entries. After a removal, call {@link relinkVersions}. */
 function applyMark(sql: Sqlite, sequencedMark: SequencedMark): void {
   const { kind, origin, ids, notes, restates } = sequencedMark;
   if (notes !== undefined) return restateErasedNotes(sql, sequencedMark);
@@ -390,7 +392,7 @@ export class EntryCache {
     });
   }
 
-  /** Every session calls this, so it writes only if a label has changed. */
+  /** Stores the archived projects and held files. Every session calls this, so it writes only if they have changed. */
   async saveMirrorLabels(changes: MirrorLabels): Promise<void> {
     const savedProgress = await this.progress();
     if (savedProgress === undefined || hasMirrorLabels(savedProgress, changes)) return;

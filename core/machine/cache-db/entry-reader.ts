@@ -70,7 +70,10 @@ export interface FlagAnswer extends NoteAnswer {
 
 const NO_IDS: ReadonlySet<unknown> = new Set();
 
-/** Valid for one transaction. It loads only what the entries that it describes need. */
+/**
+ * Describes entries with their stage, flag and history. Use an instance for one transaction only. It loads just what
+ * the requested entries need.
+ */
 export class EntryReader {
   /** The shared versions, as readers in other projects get them. */
   readonly shared: CachedVersions;
@@ -227,8 +230,8 @@ export class EntryReader {
   }
 
   /**
-   * A note has the readers of the version that it marks. So, like a flag, it never moves to a version of another type,
-   * which a draft may have too. The subscription may not cover the first version.
+   * Loads an entry's flags and answers. Only those on versions of the entry's current type are included, because a
+   * version of another type may have other readers.
    */
   private loadThread(versions: Versions): NoteThread<Version> {
     const [{ origin }] = versions;
@@ -238,7 +241,9 @@ export class EntryReader {
     return new NoteThread(versions, readableNotes, createPrematurityTest(this.shared));
   }
 
-  /** A note on a version before the one that counts is outdated. */
+  /**
+   * Finds why a mirror couldn't publish the entry's file. Ignores reports on versions before the one that readers get.
+   */
   private findHeldState({ versions, shown }: Lifecycle): HeldState | undefined {
     const held = this.getHeldFiles();
     const noted = versions.find((version) => version.sequence >= shown.sequence && entryKey(version) in held);

@@ -13,7 +13,7 @@ import { CachedVersions } from './version-source';
 /** A flag without its reason, and where in the log it was set. */
 type PastFlag = Pick<Flag, 'kind' | 'client'> & { readonly sequence: number };
 
-/** Earlier releases stored only the type and sequence. */
+/** Where in the log a version's flag was last set or cleared. Earlier releases stored only the type and sequence. */
 interface MarkPosition extends Pick<SequencedMark, 'type' | 'sequence'>, Partial<Pick<SequencedMark, 'client' | 'at'>> {
   /** The flag that this mark cleared. Earlier releases, which share the cache, find answers with it. */
   readonly cleared?: PastFlag | undefined;
@@ -98,6 +98,7 @@ function selectMarks(sql: Sqlite, versions: readonly StoredEntry[], flags: Entry
   return marks;
 }
 
+/** Returns a test for whether a version retires its entry in favor of one that is still a draft or a proposal. */
 export function createPrematurityTest({ lifecycles }: CachedVersions): (version: Version) => boolean {
   return (version) => findSuccessorReference(version.content) !== undefined && lifecycles.isPremature(version);
 }

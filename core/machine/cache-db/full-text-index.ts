@@ -8,7 +8,9 @@ import { SIMPLE_WORD, splitTokens, toTokenTerms } from '../../reading/search/ter
 import { memoizeByWord, splitWords, stemWord, toBasicTerms } from '../../reading/search/words';
 import type { Sqlite } from '../database/sqlite';
 
-/** The columns of the index. */
+/**
+ * The columns of the index: the title and search questions, the body, and the terms for the entry's project and type.
+ */
 export type IndexText = readonly [telling: string, rest: string, labels: string];
 
 // Unicode private use characters never occur in search terms, so they can safely prefix other kinds of terms.
@@ -48,7 +50,10 @@ const getExtraGermanTerms = memoizeByWord((word) => {
   return joinTerms(terms);
 });
 
-/** Older versions compute an entry's basic terms to erase it, so words with character references get extra terms. */
+/**
+ * Returns the terms of words that appear only once character references such as `&auml;` are decoded. They can't be
+ * basic terms, because older versions recompute those to erase an entry.
+ */
 function extractDecodedTerms(source: string, text: string): string {
   const writtenWords = new Set(splitWords(source));
   const decodedWords = splitWords(text).filter((word) => !writtenWords.has(word));

@@ -1,4 +1,7 @@
-/** Counts and lists the imported entries in the local cache, without reading their text. */
+/**
+ * Counts and lists the imported entries in the local cache, without reading their text. An "import", or "backlog", is
+ * the old entries that one project shared in bulk on one day. A feed shows it as a single row.
+ */
 
 import { getAt } from '../../base/get-at';
 import { groupBy } from '../../base/group-by';
@@ -32,6 +35,7 @@ interface ImportedVersion {
   readonly written: string;
 }
 
+/** Whether a scope is so small that reading its rows is quicker than using an index. */
 const isShort = ({ afterSequence, upToSequence }: ImportScope): boolean =>
   upToSequence - afterSequence <= MAX_UNINDEXED_RANGE;
 
@@ -53,7 +57,7 @@ function fromImports(sql: Sqlite, scope: ImportScope) {
 
 const IS_DRAFT = `json_extract(line, '$.meta.draft') is not null`;
 
-/** Matches a `version` after which the entry has only had drafts and repeats. */
+/** Matches a `version` that is still in effect: it isn't a draft, and only drafts and repeats have followed it. */
 const STILL_COUNTS = `not exists (select 1 from entries
     where sequence in (select head.sequence union all
       select sequence from entries indexed by replaced where origin = version.origin and newest = version.newest)
@@ -65,7 +69,10 @@ const toImportedVersion = ({ sequence, written }: SqlRow): ImportedVersion => ({
   written: String(written),
 });
 
-/** Counts the imported versions that have no newer one. Only an import that the scope divides is counted again. */
+/**
+ * Counts the imported versions that have no newer one, by import. Uses the stored count for an import that is wholly
+ * inside the scope, and counts the others again.
+ */
 function selectCounts(sql: Sqlite, scope: ImportScope): readonly SqlRow[] {
   const { afterSequence, upToSequence, types, receivedSince = '' } = scope;
   const { clauses, values } = fromImports(sql, scope);
@@ -138,7 +145,7 @@ export function selectImported(sql: Sqlite, imports: readonly Backlog[], order: 
   let first = [...revised.values()].sort(compare).slice(0, limit);
   for (const backlog of imports.toSorted((a, b) => compare(getBound(a), getBound(b)))) {
     const last = first[limit - 1];
-    // No entry of this import or a later one can come before that.
+    // Imports are ordered by their best possible entry. If this one's can't make the list, no later import's can.
     if (last !== undefined && compare(getBound(backlog), last) > 0) break;
     const { clauses, values } = fromImports(sql, backlog.scope);
     const query = `select sequence, written ${clauses} and newest is null and ${IMPORT_KEY} = ? order by ${columns} limit ?`;

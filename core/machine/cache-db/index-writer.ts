@@ -108,7 +108,10 @@ export function updateIndex(sql: Sqlite): boolean {
   return batch.length === 0 && updateStatuses(sql, totalCount);
 }
 
-/** A cache on a full or read-only disk is opened read-only, and remains searchable by the terms that it has. */
+/**
+ * Like {@link updateIndex}, but treats a read-only cache as complete. A cache on a full or read-only disk is opened
+ * read-only, and remains searchable by the terms that it has.
+ */
 export function updateIndexUnlessReadOnly(sql: Sqlite): boolean {
   try {
     return updateIndex(sql);

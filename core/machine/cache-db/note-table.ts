@@ -60,6 +60,9 @@ export function deleteVersionNotes(sql: Sqlite, origin: string, versionIds: read
   if (hasTable(sql)) sql.run(statement, origin, JSON.stringify(versionIds));
 }
 
+/**
+ * Removes the text of erased notes, keeps what each of them did, and records the erasure for the user's other caches.
+ */
 function applyErasure(sql: Sqlite, { origin, type, at, notes = [], sequences = [] }: SequencedMark): void {
   for (const [index, { id, was }] of notes.entries()) {
     const sequence = sequences[index];

@@ -83,6 +83,7 @@ function selectSources(sql: Sqlite, origin: string): ReadonlyMap<string, readonl
     `\\n${STATUS_MARKER}${NOT_A_RECORD_STATUS}`,
   );
   const sources = rows.map(({ sequence, source }) => {
+    // The source is part of a JSON string, so read up to the closing quote or the next `\n`.
     const [line = ''] = /^(?:[^"\\]|\\[^n])*/.exec(String(source)) ?? [];
     const path = tryParseJson(`"${line}"`);
     return { sequence: Number(sequence), path: typeof path === 'string' ? path.trim() : '' };
@@ -90,7 +91,10 @@ function selectSources(sql: Sqlite, origin: string): ReadonlyMap<string, readonl
   return groupBy(sources, ({ path }) => path);
 }
 
-/** A file that holds several decisions stands for none of them. */
+/**
+ * Selects the decision that was imported from a file. Returns undefined if several were, because a link to the file
+ * then means none in particular.
+ */
 function selectRecord(sql: Sqlite, file: string, rows: readonly { sequence: number }[] = []): StoredEntry | undefined {
   const [record, other] = rows
     .slice(0, 2)
@@ -103,7 +107,7 @@ function selectRecord(sql: Sqlite, file: string, rows: readonly { sequence: numb
 const listPageLinks = ({ page }: LinkingText): (readonly [href: string, literal: LinkedPath | undefined])[] =>
   page === undefined ? [] : [...findDocumentLinks(page)];
 
-/** A quick test that saves looking up the project's guides for most entries. */
+/** Whether a text may link to another page. This quick test saves looking up the project's guides for most entries. */
 export const mayLinkToPage = (text: LinkingText): boolean =>
   [...text.paths.values()].some(({ path }) => isPage(path) && path !== text.page?.path) ||
   listPageLinks(text).some(([href]) => !IMAGE_LINK.test(href));

@@ -18,7 +18,10 @@ export interface ProjectTotals {
   readonly archived?: true | undefined;
 }
 
-/** Lists the most recently active project first. Older versions and deleted rules don't count. */
+/**
+ * Counts each project's entries and rules, most recently active project first. Leaves out older versions and deleted
+ * rules.
+ */
 export function selectProjectTotals(sql: Sqlite): ProjectTotals[] {
   const isRule = `+sequence in (${RULE_SEQUENCES})`;
   const totalsQuery = `select origin name, max(sequence) last,
@@ -40,7 +43,7 @@ export function selectProjectTotals(sql: Sqlite): ProjectTotals[] {
 /** Counts each project's entries and rules of any stage. */
 export function selectEntryCounts(sql: Sqlite): ReadonlyMap<string, number> {
   const olderQuery = 'select count(*) from entries indexed by replaced where origin = name and newest is not null';
-  // Each of these has an earlier version, so most entries needn't be read.
+  // Subtract the entries that were mistaken for records. Each has an earlier version, so this small index finds them.
   const omittedQuery = `select count(*) from entries indexed by changes
     where origin = name and supersedes is not null and newest is null and ${WAS_NEVER_RECORD}`;
   const countedSequence = updateStoredCounts(sql);

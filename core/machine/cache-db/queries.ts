@@ -205,6 +205,7 @@ export function selectEntriesByReference(sql: Sqlite, view: CacheView, reference
   const selectById = (condition: string, ...values: SqlValue[]): CachedEntry[] =>
     selectWhere(`sequence in (select sequence from entries indexed by by_id where ${condition})`, ...values);
 
+  // A negative start makes `substr` count from the end of the ID.
   if (id.startsWith('*')) return selectById('substr(id, ?) = ?', 1 - id.length, id.slice(1));
   const numberMatches = /^\d{1,15}$/.test(id) ? selectWhere('sequence = ?', Number(id)) : [];
   if (numberMatches.length > 0) return numberMatches;
@@ -430,7 +431,7 @@ function addBestMatches(
   const { archivedProjects = new Set() } = view;
 
   for (let round = 0; round < MAX_ROUNDS;) {
-    // Later rounds only fill the places that one project may not take.
+    // Later rounds fill only the part of the results that is reserved for projects other than the dominant one.
     const count = round === 0 ? maxCandidates : Math.ceil((1 - MAX_PROJECT_SHARE) * maxCandidates);
     const selectTopRows = (): readonly SqlRow[] =>
       sql.all(TOP_RANKED_QUERY, ranking.sequencesJson, JSON.stringify(excludedProjects), count);
@@ -490,7 +491,10 @@ function selectUnlabeledMatches(
   return sql.all(query, sequencesJson, ...patterns, maxCandidates).map(({ sequence }) => Number(sequence));
 }
 
-/** SQLite limits both. The patterns only narrow the candidates, so the start of a long phrase is enough. */
+/**
+ * Limits on the number and length of LIKE patterns, which SQLite restricts. The patterns only narrow the candidates, so
+ * the start of a long phrase is enough.
+ */
 const MAX_LIKE_PATTERNS = 50;
 const MAX_LIKE_LENGTH = 200;
 
@@ -595,7 +599,11 @@ function selectTitledEntries(
     .map(({ sequence }) => Number(sequence));
 }
 
-/** Selects the candidates to score for a query, along with each term's document frequency. */
+/**
+ * Selects the candidates to score for a query, along with each term's document frequency. It starts with the index's
+ * best matches, and then adds what that ranking can miss: matches outside field labels, records named by number, exact
+ * titles, other spellings, and quoted phrases.
+ */
 export function selectSearchCandidates(
   sql: Sqlite,
   searchQuery: Query,

@@ -11,8 +11,9 @@ import { fromIndex } from './partial-indexes';
 export const MAX_UNINDEXED_RANGE = 100;
 
 /**
- * This isn't a migration, so older versions of ctx can still use the file. The triggers discard the counts whichever
- * version changes a counted entry. Inserting has no trigger, because that would make SQLite flush the full-text index.
+ * The tables of counts. They aren't created by a migration, so older versions of ctx can still use the file. The
+ * triggers discard the counts when any version of ctx changes a counted entry. Inserting has no trigger, because that
+ * would make SQLite flush the full-text index.
  */
 const SCHEMA = `
   create table project_counts (origin text, versions integer);
@@ -32,7 +33,10 @@ export const buildImportCountQuery = (clauses: string): string => `
       min(${RECEIVED_TIME}) first_received, json_group_array(distinct type) types
     ${clauses} and newest is null group by 1) cross join entries on sequence = last`;
 
-/** Returns the sequence number up to which versions were counted, if only a few have followed, and none was imported. */
+/**
+ * Returns the sequence number up to which versions were counted, or undefined if the counts are stale. They stay valid
+ * while only a few versions have been added since, and none of those is part of an import.
+ */
 function selectCountedSequence(sql: Sqlite): number | undefined {
   const [state] = sql.all('select sequence, totals.entries - counts_state.entries added from counts_state, totals');
   if (state === undefined || Number(state['added']) > MAX_UNINDEXED_RANGE) return undefined;

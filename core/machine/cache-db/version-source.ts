@@ -42,7 +42,7 @@ const toVersion = ({ entry, declaredStage }: CachedEntry): Version => ({
   declaredStage,
 });
 
-/** Valid for one transaction. */
+/** Loads entries' versions on demand and remembers them, so use an instance for one transaction only. */
 export class CachedVersions implements VersionSource {
   readonly lifecycles: Lifecycles;
   private readonly mirroredByOrigin = new Map<string, boolean>();
@@ -162,7 +162,10 @@ export class CachedVersions implements VersionSource {
     return [...rows.values()];
   }
 
-  /** Reads the column, because a stored line may still name a later version that was removed too. */
+  /**
+   * If the reader lacks an entry's first version, returns the ID that the oldest remaining one supersedes. It reads the
+   * `supersedes` column, because the stored line may still name a version that was removed too.
+   */
   private listMissingFirstId([{ supersedes, sequence }]: Versions): string[] {
     if (supersedes === undefined || this.sql === undefined) return [];
     return this.sql

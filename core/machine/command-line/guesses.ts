@@ -7,6 +7,7 @@ const FILLED_PLACEHOLDER = /<(?:id|rule|source|user)>/g;
 /** A word that can be pasted into a shell as it is. */
 const PLAIN_WORD = /^\w[\w./:@-]{0,79}$/;
 
+/** Returns a row's advice, with the user's words filled in, if its pattern matches the command line and the error. */
 function applyGuess([pattern, advice, error]: Guess, args: readonly string[], message: string): string | undefined {
   const patternWords = pattern.split(' ');
   const optionPattern = patternWords.at(-1)?.startsWith('-') === true ? patternWords.pop() : undefined;
@@ -22,8 +23,9 @@ function applyGuess([pattern, advice, error]: Guess, args: readonly string[], me
 
   // `ctx rules` takes an unknown command for a path, and rejects that command's options first.
   const isUnknownCommand = UNKNOWN_COMMAND.test(message) || (words[0] === 'rules' && rejectedOption !== '');
-  const isExpectedError =
-    optionPattern?.split('|').includes(rejectedOption) ?? error?.test(message) ?? isUnknownCommand;
+  let isExpectedError = isUnknownCommand;
+  if (optionPattern !== undefined) isExpectedError = optionPattern.split('|').includes(rejectedOption);
+  else if (error !== undefined) isExpectedError = error.test(message);
   if (!isExpectedError) return undefined;
 
   const getWord = (index: number, fallback: string): string =>

@@ -42,7 +42,10 @@ class HelpfulCommand extends Command {
     return super.addOption(option);
   }
 
-  /** Scripts may rely on the last value winning, so this isn't an error. A value may be a secret, so none is shown. */
+  /**
+   * Warns if an option gets two different values. It isn't an error, because scripts may rely on the last one winning.
+   * The warning shows no value, because one may be a secret.
+   */
   private warnIfRepeated(option: Option): void {
     const values = new Set<unknown>();
     const warning = `ctx: warning: ${option.long ?? option.flags} takes one value, so only the last one is used.\n`;

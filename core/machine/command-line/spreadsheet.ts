@@ -37,12 +37,13 @@ const MAX_TITLE_ROWS = 20;
 export function decodeSpreadsheet(bytes: Uint8Array): string {
   const [firstByte, secondByte] = bytes;
   // Without a byte order mark, UTF-16 is recognized by the zero byte in an ASCII character.
-  if ((firstByte === 0xff && secondByte === 0xfe) || secondByte === 0) return new TextDecoder('utf-16le').decode(bytes);
-  return new TextDecoder((firstByte === 0xfe && secondByte === 0xff) || firstByte === 0 ? 'utf-16be' : 'utf-8').decode(
-    bytes,
-  );
+  const isLittleEndian = (firstByte === 0xff && secondByte === 0xfe) || secondByte === 0;
+  const isBigEndian = (firstByte === 0xfe && secondByte === 0xff) || firstByte === 0;
+  if (isLittleEndian) return new TextDecoder('utf-16le').decode(bytes);
+  return new TextDecoder(isBigEndian ? 'utf-16be' : 'utf-8').decode(bytes);
 }
 
+/** Reduces a header to lowercase letters and digits: `Entry ID (required)` -> `entryid`. */
 const normalizeHeader = (cell: string): string => cell.toLowerCase().replaceAll(/\(.{0,40}\)|[^\p{L}\p{N}]/gu, '');
 
 /** Matches a comment, or the code fence around a table that was copied from a chat. `#12` is an entry's number. */
@@ -80,7 +81,10 @@ function parseRows(text: string, delimiter: string, maxRows?: number): readonly 
 const createUnclosedQuoteError = (line: number): HubError =>
   new HubError('bad_data', `line ${line} has a quote that isn't closed. Close it or remove it.`);
 
-/** Finds the header row, and returns it with the number of columns that it identifies. */
+/**
+ * Finds the header row, or returns undefined if data comes first. Its `score` is 2 if it names both the key column and
+ * a value column, and 1 if it names only one of them.
+ */
 function findHeader(rows: readonly SheetRow[], layout: SheetLayout) {
   const { keyHeaders, valueHeader, isKey, isValue = () => false } = layout;
   let isBelowKey = false;
@@ -101,7 +105,10 @@ function findHeader(rows: readonly SheetRow[], layout: SheetLayout) {
   return undefined;
 }
 
-/** Uses the delimiter that reveals a header. Otherwise uses the first one in the data, since keys never contain one. */
+/**
+ * Finds the delimiter and the header. Prefers the delimiter that reveals a header, and otherwise takes the first one in
+ * the data, since keys never contain one.
+ */
 function detectFormat(text: string, layout: SheetLayout) {
   const lines = text.split('\n').filter((line) => !isComment(line.trim()));
   const unquotedText = lines.map((line) => line.replaceAll(/"[^"]*"/g, 'x')).join('\n');
@@ -146,25 +153,23 @@ function readRecords(text: string, layout: SheetLayout): readonly SheetRecord[] 
     .map(({ line, cells }) => ({ line, cells: cells.length > 1 ? cells : cells.join().split(/ ?[;,] ?/) }));
   const columnCount = rows.reduce((maxCount, { cells }) => Math.max(maxCount, cells.length), headers.length);
   const columnHeaders = Array.from({ length: columnCount }, (_, column) => headers[column] ?? '');
+  // Returns the leftmost column in which any cell matches, or `columnCount` if none does.
   const findColumn = (isMatch: (cell: string) => boolean): number =>
     rows.reduce(
       (minColumn, { cells }) => (cells.some(isMatch) ? Math.min(minColumn, cells.findIndex(isMatch)) : minColumn),
       columnCount,
     );
 
+  const findFirstUsedColumn = (): number => findColumn((cell) => cell !== '');
   const keyColumn =
-    header === undefined
-      ? findKeyColumn(
-          rows,
-          findColumn((cell) => cell !== ''),
-          layout,
-        )
-      : columnHeaders.indexOf(keyHeader);
+    header === undefined ? findKeyColumn(rows, findFirstUsedColumn(), layout) : columnHeaders.indexOf(keyHeader);
   const createHeaderError = (problem: string): HubError =>
     new HubError('bad_data', `line ${headerLine} is a header ${problem}. Name the columns ${layout.expectedColumns}.`);
   if (header !== undefined && keyHeader === '') throw createHeaderError('that lacks a required column');
   if (header !== undefined && columnHeaders.lastIndexOf(keyHeader) !== keyColumn)
     throw createHeaderError(`with "${keyHeader}" twice`);
+
+  // Unless the header names both kinds of column, look for the values by their content.
   const contentColumn = header?.score === 2 || layout.isValue === undefined ? columnCount : findColumn(layout.isValue);
   const valueColumns = new Set(
     contentColumn < columnCount && contentColumn !== keyColumn

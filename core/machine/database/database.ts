@@ -138,6 +138,10 @@ export class Database {
     await this.enqueue(() => this.withLock(() => this.deleteFiles()));
   }
 
+  /**
+   * Runs `work` after this process's earlier transactions on the file. A long burst pauses, so that others get the
+   * lock.
+   */
   private async enqueue<T>(work: () => Promise<T>): Promise<T> {
     const { file } = this.options;
     const fileQueue = queuesByFile.get(file) ?? { queue: new SerialQueue(), burstStartMs: nowMs() };
@@ -183,8 +187,10 @@ export class Database {
       sql = openSqlite(file, isReadOnly, driver);
       return work(sql);
     } catch (error) {
-      if ((isCorruptionError(error) && !isReadOnly) || !(isSqliteError(error) || getErrno(error) !== undefined))
-        throw error;
+      // `runTransaction` recovers from corruption by replacing the file.
+      if (isCorruptionError(error) && !isReadOnly) throw error;
+      const isStorageError = isSqliteError(error) || getErrno(error) !== undefined;
+      if (!isStorageError) throw error;
       throw toDatabaseError(error as Error, isReadOnly ? 'read' : 'use', file);
     } finally {
       sql?.close();

@@ -14,6 +14,7 @@ import { openRegularFile, readRegularFile } from './regular-file';
 
 const TAIL_BYTES = 64 * 1024;
 
+/** Returns the file's length up to and including its last newline, reading backward in chunks. */
 async function findCompleteLength(handle: FileHandle, size: number): Promise<number> {
   for (let end = size; end > 0; end -= TAIL_BYTES) {
     const start = Math.max(0, end - TAIL_BYTES);

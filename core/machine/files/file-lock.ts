@@ -90,6 +90,7 @@ function createExclusive(file: string, nonce: string, shouldFlush = false): bool
   return createOnce(file, JSON.stringify(holder), shouldFlush);
 }
 
+/** Parses a lock file. An unreadable one gives a holder with the PID 0 and no machine. */
 function parseHolder(text: string, modifiedMs: number): Holder {
   const {
     nonce,
@@ -187,6 +188,10 @@ async function isStillHolder({ nonce, pid, modifiedMs }: Holder): Promise<boolea
   return isHolder;
 }
 
+/**
+ * Whether a lock's holder is gone. On this machine, its PID and start time decide. If those can't be checked, it is
+ * dead once its heartbeat has stopped for a minute, unless a slower lookup finds that it still runs.
+ */
 async function isDead(holder: Holder, readFileClock: FileClock): Promise<boolean> {
   if (holder.machine === machineId()) {
     if (!isProcessAlive(holder.pid)) return true;
@@ -329,10 +334,8 @@ export async function acquireLock(file: string, options: LockOptions = {}): Prom
       // Use the same timestamp for the takeover check and the timeout check, so that a process never times out without
       // first attempting an allowed takeover.
       const now = nowMs();
-      if (
-        (now >= deadAtMs || (await isDead(holder, readFileClock))) &&
-        (await removeDeadLock(file, holder, readFileClock))
-      ) {
+      const isHolderDead = now >= deadAtMs || (await isDead(holder, readFileClock));
+      if (isHolderDead && (await removeDeadLock(file, holder, readFileClock))) {
         await removeLeftovers(file, await readFileClock());
         continue;
       }

@@ -108,7 +108,10 @@ export function createNotRespondingError(dataDir: string, { pid, address }: HubF
   return new HubError('unreachable', `${problem}. Check its log.`);
 }
 
-/** Suggests the background for a hub that has run there, because a foreground start would discard its saved options. */
+/**
+ * Formats the command that starts a hub. It has `--daemon` if the hub has run in the background before, because a start
+ * in the foreground would discard its saved options.
+ */
 export function formatStartCommand(dataDir: string): string {
   const mode = fs.existsSync(join(dataDir, 'hub.log')) ? ['--daemon'] : [];
   return shellCommand`ctx hub start ${mode} --data-dir ${dataDir}`;

@@ -25,7 +25,10 @@ export type SavedStart = Readonly<Pick<z.infer<typeof fileSchema>, 'options' | '
 
 export const savedStartPath = (dataDir: string): string => path.join(dataDir, 'hub.start.json');
 
-/** Leaves out the device number, which can change at a reboot. */
+/**
+ * Returns a value that differs between a directory and any copy of it. It leaves out the device number, which can
+ * change at a reboot.
+ */
 function identifyDirectory(dataDir: string): string {
   const { ino, birthtimeNs, ctimeNs } = fs.statSync(dataDir, { bigint: true });
   // A file system without creation times may report the change time instead.
@@ -90,10 +93,11 @@ const selectsStorage = (flag: string): boolean => /^--(?:engine.*|secrets|cluste
 
 export const flagToEnvName = (flag: string): string => `CTX_HUB_${flag.slice(2).toUpperCase().replaceAll('-', '_')}`;
 
+/** Matches the value of an environment variable that is empty or turned off. */
+const UNSET_OR_OFF = /^(?:|0|false|no|off)$/i;
+
 /** Returns the unsaved flags that the hub must not start without, and that the environment doesn't set. */
 export const findMissingFlags = ({ not_saved }: SavedStart, env: Env): readonly string[] =>
   not_saved.filter(
-    (flag) =>
-      (isProtection(flag) || selectsStorage(flag)) &&
-      /^(?:|0|false|no|off)$/i.test(env[flagToEnvName(flag)]?.trim() ?? ''),
+    (flag) => (isProtection(flag) || selectsStorage(flag)) && UNSET_OR_OFF.test(env[flagToEnvName(flag)]?.trim() ?? ''),
   );

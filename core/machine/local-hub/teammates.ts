@@ -43,9 +43,10 @@ function listOutsideClients({ records }: Members): Members['records'] {
   const isOutside = (client: string): boolean =>
     client.includes('@') && !toUserAndMachine(client).endsWith(`@${thisMachine}`);
   // A mirror's client is the hub itself.
-  return records.filter(
-    ({ client, person, revoked_at, mirror }) => (person ?? revoked_at ?? mirror) === undefined && isOutside(client),
-  );
+  return records.filter(({ client, person, revoked_at, mirror }) => {
+    const isMirror = mirror !== undefined;
+    return person === undefined && revoked_at === undefined && !isMirror && isOutside(client);
+  });
 }
 
 /** Whether anyone has joined the hub, or still can with an invitation. */

@@ -19,6 +19,7 @@ interface EntryIdentifier {
 /** Parses `12`, `#12`, `shop/019c`, `(shop/019c)`, `shop #12`, `web/no-console` and `rule:no-console`. */
 export function parseIdentifier(text: string): EntryIdentifier {
   const bareText = text.trim().replace(/^\((.*)\)$/, '$1');
+  // Drop a number's leading zeros, and turn `shop #12` into `shop/12`.
   const [id = '', project] = bareText
     .replace(/#\s*0*(?=[1-9]\d*$)/, '#')
     .replace(/(?<=[^/]) ?#/, '/')
@@ -45,7 +46,10 @@ export interface FoundEntry {
 export const getRequestedVersion = (identifier: string, { entry, version = entry }: FoundEntry): EntryView =>
   parseIdentifier(identifier).id === String(entry.number) ? entry : version;
 
-/** A name without a project means the project's own rule, then one that it follows, then any other. */
+/**
+ * Finds the rule with an ID. Without a project, it prefers the project's own rule, then one that the project follows,
+ * then any other. Returns the hub's copy of that rule if there is one.
+ */
 function matchRule(
   ruleId: string,
   project: string | undefined,
@@ -80,7 +84,7 @@ const MIN_SUFFIX_LENGTH = 6;
 
 type Identifiable = Pick<EntryView, 'id' | 'name' | 'origin' | 'sequence' | 'shared_as'>;
 
-/** How much of an identifier a text is, from the most to the least certain. */
+/** The ways in which a text can identify an entry, from the most to the least certain. */
 type Likeness = 'number' | 'id' | 'prefix' | 'suffix';
 
 /**

@@ -31,7 +31,11 @@ function createAmbiguityError(text: string, candidates: readonly EntryView[], pr
   return new HubError('usage', escapeLine(`${problem} Use one of these: ${list.join(', ')}`));
 }
 
-/** @throws HubError `usage` if several records match, and none is nearer to the user's folder than the others */
+/**
+ * Tries each way to read the text as a label or a path. The project's own records win over others, and among those, the
+ * ones nearest to the user's folder.
+ * @throws HubError `usage` if several records match, and none is nearer to the user's folder than the others
+ */
 export async function findRecord(source: EntrySource, text: string): Promise<EntryView | undefined> {
   const { project = '', toProjectPath = (file: string) => file } = source.checkout ?? {};
   const references = parseRecordReferences(text);

@@ -10,6 +10,7 @@ const NOT_RUN_CODES: readonly unknown[] = isWindows ? [1, 9009] : [126, 127];
 
 const ignore = (): void => undefined;
 
+/** Returns the pager's command, or an empty string if the text should be printed directly. */
 function findPager({ env, stdinIsTty, stdoutIsTty, stdoutRows = 0 }: ProgramIo, lineCount: number): string {
   const rows = Number(env['LINES']) || stdoutRows;
   // The prompt takes a row too. A terminal without a size or a keyboard belongs to a program, which can't quit a pager.
@@ -24,7 +25,8 @@ export async function printPaged(text: string, io: ProgramIo): Promise<void> {
     return;
   }
 
-  // `less` needs R to show colors. Otherwise cmd.exe would prefer a `less.bat` in the repository to the real pager.
+  // `less` needs -R to show colors, and `lv` needs -c. The last variable keeps cmd.exe from running a `less.bat` in the
+  // repository instead of the real pager.
   const env = {
     LV: '-c',
     ...omitRunAsNode(io.env),

@@ -14,6 +14,7 @@ export interface InputFlags extends JsonFlag {
 /** The keyboard of this process's terminal, wherever standard input comes from. */
 const KEYBOARD_DEVICE = isWindows ? String.raw`\\.\CONIN$` : '/dev/tty';
 
+/** Whether a person may be watching: prompts aren't turned off, this isn't CI, and standard error is a terminal. */
 function isWatched({ input }: InputFlags, { env, stderrIsTty }: ProgramIo): boolean {
   const isCi = !/^(?:|0|false)$/i.test(env['CI'] ?? '');
   // The system would suspend a background job that reads from the terminal.

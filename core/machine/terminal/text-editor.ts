@@ -26,6 +26,7 @@ export interface Editor {
   readonly isInTerminal: boolean;
 }
 
+/** Turns an editor setting into a command that waits for the user: `code` -> `code --wait`. */
 function parseEditor(setting: string): Editor & { readonly needsTerminal: boolean } {
   const isPath = path.isAbsolute(setting) && fs.existsSync(setting);
   // Git for Windows writes a path in single quotes, which cmd.exe doesn't understand.

@@ -22,6 +22,7 @@ export function buildVersionChains<V extends Version>(versions: Iterable<V>): Re
   for (const version of versions) {
     positions.set(version, positions.size);
     const { id, supersedes = id } = version;
+    // Join the predecessor's chain, or else one that a successor has already started, or else start a new one.
     const [chain = [], laterChain = chain] = [chains.get(supersedes), chains.get(id)].filter(
       (knownChain) => knownChain !== undefined,
     );

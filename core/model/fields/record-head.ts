@@ -63,7 +63,7 @@ export const getRecordSummary = (document: string): string =>
     .split(/^#{1,6} \W{0,9}(?:summary|abstract|tl;?dr)\W{0,9}$/im, 2)[1]
     ?.split(/^#{1,6} /m, 1)[0] ?? '';
 
-/** Whether a line lists the statuses that a template offers, with none of them chosen. */
+/** Whether a line lists the statuses that a template offers, with none chosen: "Proposed | Accepted | Deprecated". */
 export function isStatusMenu(line: string): boolean {
   const menu = line.replace(/^[^:]{0,40}:\**/, '');
   const choices = menu.split(/[|/,·]| or /);

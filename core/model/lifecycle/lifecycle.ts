@@ -370,6 +370,7 @@ export class Lifecycles {
     return !hasEverCounted(successor);
   }
 
+  /** Finds the version that is in effect. Returns undefined if the entry has only drafts. */
   private readonly findCounted = memoize((versions): Version | undefined => {
     const finalVersions = listFinal(versions);
     return finalVersions.findLast((version) => !this.isPremature(version)) ?? finalVersions.at(-1);

@@ -28,6 +28,7 @@ export interface NoteAnswer {
 type NotedVersion = Pick<StoredEntry, 'id' | 'type' | 'content' | 'sequence'> &
   Pick<Version, 'meta' | 'client' | 'received_at'>;
 
+/** Whether a note is a "clearing": a mark that removes the entry's flag, with or without a text that answers it. */
 const isClearing = ({ kind }: StoredNote): boolean => kind === 'unflagged';
 
 const isSamePerson = (a: string, b: string): boolean => getPersonName(a) === getPersonName(b);
@@ -118,7 +119,10 @@ export class NoteThread<V extends NotedVersion> {
     );
   }
 
-  /** After a version has answered a flag, a clearing counts only if it adds a note, and isn't about a later flag. */
+  /**
+   * Finds the clearing that answered a flag. If a version has already answered it, a later clearing is returned only if
+   * it has a text, and no other note comes between them.
+   */
   private findClearing(flag: StoredNote, version: V | undefined): StoredNote | undefined {
     const clearing = this.notes.find((note) => isClearing(note) && note.sequence > flag.sequence);
     if (clearing === undefined || version === undefined || clearing.sequence < version.sequence) return clearing;

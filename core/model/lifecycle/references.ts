@@ -21,6 +21,7 @@ export interface EntryReference {
   readonly title?: string | undefined;
 }
 
+/** Matches `(0198a2)` or `(shop/0198a2)`, and captures the project and the ID. */
 const REFERENCE = String.raw`\((?:([a-z0-9][\w.-]*)/)?([\w.:-]+)\)`;
 const ANY_REFERENCE = new RegExp(REFERENCE, 'g');
 /** A reference without a title before it. */
@@ -92,7 +93,10 @@ function removeCopiedTitle(textBefore: string, title: string): string {
   return textBefore.endsWith(copy) ? textBefore.slice(0, -copy.length) : textBefore;
 }
 
-/** Version 0.6.0 shares the title after a reference. Any other quotation stays, because agents may get it. */
+/**
+ * Returns the offset after the quoted title that version 0.6.0 shares behind a reference, if it is there. Any other
+ * quotation isn't skipped, because agents may get it.
+ */
 function skipSharedTitle(value: string, offset: number, title: string): number {
   const quoted = quoteTitle(title);
   const sharedTitle = [` ${quoted}`, ` <!-- ${quoted} -->`].find((form) => value.startsWith(form, offset));
@@ -132,7 +136,10 @@ export function splitAtReferences<T extends { readonly title: string }>(
   return parts.filter((part) => part !== '');
 }
 
-/** An entry can have an earlier status line below the current one. In a record, such a line is only prose. */
+/**
+ * Returns a pattern for the text before a successor's reference. An entry can have an earlier status line below the
+ * current one. In a record, such a line is only prose.
+ */
 const getStatusPrefix = (content: string): string =>
   parseRecordContent(content) === undefined ? SUPERSEDED_BY : `^${buildLabelPattern('Status')} ${SUPERSEDED_BY}`;
 

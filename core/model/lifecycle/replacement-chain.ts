@@ -15,7 +15,10 @@ export interface ChainLink extends RelatedEntry {
   readonly successors: readonly RelatedEntry[];
 }
 
-/** Lists everything that can be reached from the start, each after all that it leads to. A chain may be too deep to recurse. */
+/**
+ * Lists everything that can be reached from the start, depth first, each item after all those that it leads to. It uses
+ * its own stack, because a chain may be too long for recursion.
+ */
 function listInPostOrder(start: Lifecycle, listNext: (lifecycle: Lifecycle) => Lifecycle[]): Lifecycle[] {
   const seen = new Set([start]);
   const stack = [{ lifecycle: start, pending: listNext(start) }];

@@ -39,7 +39,10 @@ export function buildRetiredFields(today: string, reason = '', replacement?: Ent
   return { status: `${verdict} on ${today}${reasonSuffix}`, 'not confirmed': '' };
 }
 
-/** Reads a changed text back, because a marker in its title or a second field can override the status that was set. */
+/**
+ * Throws unless an edited text has one of the expected stages. A marker in its title or a second field can override the
+ * status that was just set.
+ */
 export function assertStatus(id: string, content: string, ...expected: readonly DeclaredStage[]): void {
   if (expected.includes(parseEntryText(content).getStage())) return;
   const claim = expected.includes('obsolete') ? 'still applies' : "doesn't apply";

@@ -80,7 +80,10 @@ function classifyEdit(version: Version, base: Version): Change {
   return baseStatus === 'obsolete' ? 'restored' : 'accepted';
 }
 
-/** Lists the version that each one was written on. Another branch's draft never counted, so nothing changed its text. */
+/**
+ * Returns the version that each version was based on: the previous draft from the same branch, or else the last version
+ * that isn't a draft, or else simply the one before it.
+ */
 export function listBaseVersions(versions: readonly Version[]): (Version | undefined)[] {
   let lastFinal: Version | undefined;
   const laterDrafts = new Map<string | undefined, Version>();

@@ -9,7 +9,7 @@ export const ID_PARAM = 'id';
 /** A link names its section in the query, which survives a sign-in, unlike a fragment. */
 export const SECTION_PARAM = 'section';
 
-/** A chat program would end a link at a parenthesis or a quote. */
+/** Percent-encodes text, including the parentheses and quotes at which a chat program would end a link. */
 export const encodeLinkPart = (text: string): string =>
   encodeURIComponent(text.toWellFormed()).replaceAll(/[()'!*]/g, (mark) => `%${mark.charCodeAt(0).toString(16)}`);
 
@@ -59,7 +59,10 @@ export interface ParsedEntryLink extends Partial<LinkedHub> {
 export const describeRenumberedLink = (sequence: number): string =>
   `This link is for another entry than #${sequence}. The hub has probably been restored, and has renumbered its entries.`;
 
-/** A chat program may encode the query, and a sentence may end right after it. */
+/**
+ * Reads the ID and the section from a pasted link. A chat program may encode the query, and a sentence may end right
+ * after it.
+ */
 function parseLinkQuery(text: string): Pick<ParsedEntryLink, 'id' | 'heading'> {
   const decodedText = text.replaceAll(/%3A/gi, ':').replaceAll(/%3D/gi, '=');
   const [, id] = /\/\d{1,15}\?(?:latest(?:&amp;|&))?id=([\w.:-]{0,199}[\w-])/.exec(decodedText) ?? [];

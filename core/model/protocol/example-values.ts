@@ -2,6 +2,7 @@
 
 import { isPronounceable, isTechnicalTerm } from './technical-name';
 
+/** Matches values such as `$TOKEN`, `{{key}}`, `****`, `your-key`, `example` and `changeme`. */
 const PLACEHOLDER =
   /^(?:[$%]\w*%?(?:@.*)?|(?:\/*\$[a-z_]+(?=\/|$))+|[$%]?[{[(].*|#\{.*|[*.x…•]+|(?:your|my|some)[_-].*|(?:.*[_.-])?(?:example|placeholder|changeme|redacted)(?:[_.-].*)?|.*example(?:key)?|pass(?:word|wd)?\d*|(?:change|replace)[_-]?(?:me|it|this)!?)$/i;
 
@@ -18,7 +19,10 @@ const isWord = (word: string): boolean =>
   (/^(?:[A-Za-z][a-z]{2,13}|[A-Z]{3,14})$/.test(word) && isPronounceable(word));
 const splitWords = (name: string): string[] => name.split(/[-_./]+|(?<=[a-z])(?=[A-Z])/).filter((word) => word !== '');
 
-/** Such as `DB_PASSWORD`, `config.apiKey` and `k8s-s3-key`. Plain words such as `acme_prod_pass` may be a password. */
+/**
+ * Whether a value is the name of a secret, such as `DB_PASSWORD`, `config.apiKey` or `k8s-s3-key`. Plain lowercase
+ * words such as `acme_prod_pass` aren't, because they may be a password.
+ */
 function isSecretName(text: string): boolean {
   const words = splitWords(text);
   return /^[^a-z]+$|[.\d]/.test(text) && SECRET_NAME_END.test(words.join('_')) && words.every(isWord);
@@ -78,13 +82,16 @@ export function isKeyName(text: string): boolean {
   );
 }
 
-/** Many APIs start an ID with the type of its object. */
+/** Matches an ID that starts with the type of its object, as in many APIs: `cus_…`, `evt_…`. */
 const TYPED_ID =
   /^(?:acct|call|ch|chatcmpl|cus|customer|doc|event|evt|file|inv|invoice|job|msg|ord|order|org|pi|pm|price|req|request|run|sub|task|tenant|trace|txn|user|usr)[_-][A-Za-z\d]{8,32}\.?$/;
 
 export const isTypedId = (text: string): boolean => TYPED_ID.test(text);
 
-/** The data may span lines only if a bracket or quote ends it, because the next line could be a secret. */
+/**
+ * Matches an image in a `data:` URL, and captures the URL's start and the data. The data may span lines only if a
+ * bracket or quote ends it, because the next line could be a secret.
+ */
 const IMAGE_DATA =
   /(data:image\/[\w.+-]{1,30}(?:;[\w=.-]{1,60}){0,3};base64,)((?:[A-Za-z\d+/]{48,120}\r?\n[ \t>]{0,24})+[A-Za-z\d+/=]{0,120}(?=[)"'])|(?:iVBOR|R0lGOD|\/9j\/|[A-Za-z\d+/%]{48})[A-Za-z\d+/%]*)/g;
 

@@ -8,7 +8,7 @@ const STANDARD_ID =
   /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|(?<![a-z\d])(?:01[\da-hjkmnp-tv-z]{24}|[\da-f]{40})(?![a-z\d])/gi;
 const PLAIN_WORD =
   /^(?:[A-Z]?[a-z]{2,}(?:[A-Z][a-z]{2,}){0,4}|[A-Z]{1,12}|[a-z]|[a-z]{3,12}\d{1,4}[a-z]{2,12})?\d{0,14}$/;
-/** Some services issue keys in the form `sdk-<uuid>`. */
+/** Matches a word that marks the ID beside it as a key, because some services issue keys such as `sdk-<uuid>`. */
 const KEY_WORD = /^(?:[prs]k|api|sdk|mob|pat|auth|sess(?:ion)?)$|key|token|secret|pass|pwd|cred/i;
 /** A name may have this many characters that aren't words, in abbreviations such as `eu1a`. */
 const MAX_ABBREVIATED_LENGTH = 8;
@@ -36,7 +36,7 @@ export function isReadableName(text: string): boolean {
   return !hasKey && !hasMixedCase && areWords(words);
 }
 
-/** Kubernetes leaves vowels and some digits out of its suffixes. */
+/** Matches the end of a pod's name, such as `-6d9f7c8b54-x2k4q`. Kubernetes leaves out vowels and some digits. */
 const POD_SUFFIX = /-[bcdfghj-np-tv-xz24-9]{8,10}-[bcdfghj-np-tv-xz24-9]{5}\.?$/;
 const HASH_SUFFIX = /-[\da-f]{6,10}(?:-[\da-z]{4,6})?\.?$/;
 /** As listed in `/dev/disk/by-id`: the bus, the model and the serial number. */

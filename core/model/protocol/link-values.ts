@@ -8,7 +8,10 @@ import { isReadableName } from './generated-names';
 /** Only this much of a link is examined before a value, so that the scan stays linear. */
 const MAX_LINK_LENGTH = 400;
 const LINK_END = /[\s"'`<>|]|(?<!\\)[)\]]/;
-/** The name of the next parameter ends up in a value, because `&` can also be part of a password. */
+/**
+ * Matches the `&name` of the next parameter at the end of a value. The scanner doesn't split at `&`, which can be part
+ * of a password.
+ */
 const NEXT_PARAMETER = /(?:[?&][a-z_]{1,30}|&#x26|&#38)$/i;
 const PARAMETER_NAME = /[?&;#]([\w.-]{1,40})=$/;
 const PERCENT_ESCAPE = /%(?:25)?([\da-f]{2})/gi;
@@ -22,6 +25,7 @@ interface LinkPart {
   readonly isImage: boolean;
 }
 
+/** Describes where a value is in a link. Returns undefined if it is neither in a link nor a parameter's value. */
 function readLinkPart(text: string, offset: number, fullText: string): LinkPart | undefined {
   const precedingText = fullText.slice(Math.max(0, offset - MAX_LINK_LENGTH), offset);
   const parameter = PARAMETER_NAME.exec(precedingText)?.[1] ?? '';
@@ -51,7 +55,7 @@ const SERVICE_PARAMETERS = [
   { address: /^start\.1password\.com\/open\/i$/, parameter: /^[aiv]$/ },
 ];
 
-/** The value of such a parameter may be a password of plain words. */
+/** Matches the names of parameters whose value may be a secret even if it consists of plain words. */
 const SECRET_PARAMETER = /^(?:p|pw|pin|otp|code|ticket)$|pass|pwd|secret|token|credential|auth|sig|key/i;
 /** What an address or a search consists of. Other symbols suggest a password. */
 const ADDRESS_CHARACTERS = /^[\w\s./:?&=#@,+~*"[\]{}()-]+$/;
@@ -66,7 +70,10 @@ function isReadablePart({ parameter, value }: LinkPart, hasSecret: (text: string
   return ADDRESS_CHARACTERS.test(decoded) && isReadableName(decoded) && !hasSecret(decoded);
 }
 
-/** @param hasSecret scans a decoded value, which may be a link with a secret of its own */
+/**
+ * Whether a value is a readable path or search, part of an image's address, or a parameter that is known to be public.
+ * @param hasSecret scans a decoded value, which may be a link with a secret of its own
+ */
 export function isHarmlessLinkPart(
   text: string,
   offset: number,

@@ -220,7 +220,10 @@ export function findStringEnd(bytes: Uint8Array, start: number): number {
   return -1;
 }
 
-/** Returns the index of the batch number's first digit, or -1 if the line doesn't end with a digest. */
+/**
+ * Reads `,"digest":"<batch>.<hash>"}` backward from the end of a line. Returns the index of the batch number's first
+ * digit, or -1 if the line doesn't end like that.
+ */
 function findDigest(bytes: Uint8Array, start: number, end: number): number {
   const hashStart = end - LINE_CLOSE.length - HASH_LENGTH;
   if (hashStart <= start || !hasBytesAt(bytes, end - LINE_CLOSE.length, LINE_CLOSE)) return -1;

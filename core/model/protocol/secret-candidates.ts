@@ -52,8 +52,8 @@ function countTransitions(text: string, start: number, end: number): number {
 }
 
 /**
- * Finds the next word of at least {@link MIN_LENGTH} characters. It looks at the eighth character first, and goes back
- * from there: no long word can start before a separator that is so close, so most of a text is never read.
+ * Finds the next word of at least {@link MIN_LENGTH} characters. It jumps to the last character that such a word would
+ * need, and reads backward. If it meets a separator, it starts again after that, so most of a text is never read.
  * @param from the start of the text, or the offset after a separator
  */
 function findLongWordStart(text: string, from: number): number | undefined {

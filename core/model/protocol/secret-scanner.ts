@@ -95,7 +95,7 @@ const SECRET_LABEL = new RegExp(
   `(?<!public[ _-]?|:\\d{12}:)(?:secret|token|credentials?|auth|authorization|key|sig)${ASSIGNMENT}|\\b(?:bearer|basic|token) $`,
   'i',
 );
-/** `key` alone also labels the entries of any map. */
+/** Matches `key:` or `key =` on its own, which may also label an entry of any map. */
 const PLAIN_KEY_LABEL = new RegExp(`(?<![\\w-])key${ASSIGNMENT}`, 'i');
 /** Matches the kinds of key that only look something up. */
 const LOOKUP_KEY_LABEL = new RegExp(
@@ -103,19 +103,25 @@ const LOOKUP_KEY_LABEL = new RegExp(
   'i',
 );
 const REQUEST_ID_END = String.raw`(?:${ASSIGNMENT}|\s["']?$)`;
-/** Matches the tokens and keys that tell one request from another. Only a UUID counts, because few of the names are sure. */
+/**
+ * Matches a label such as `idempotency_token:`, whose value only tells one request from another. Names aren't reliable,
+ * so the value must also be a UUID.
+ */
 const REQUEST_ID_LABEL = new RegExp(
   `(?:client[ _-]?request|idempoten(?:cy|ce|t)|dedup(?:e|lication)?|correlation)[ _-]?(?:token|key)${REQUEST_ID_END}`,
   'i',
 );
-/** Credentials have these names too, so they count only if nothing before them suggests one. */
+/**
+ * Labels such as `lock_token:`, which credentials have too. They mean a request's ID only if nothing before them
+ * suggests a credential.
+ */
 const AMBIGUOUS_REQUEST_ID_LABELS = [
   new RegExp(`(?<![\\w-])(?:request|creation|change|lock)[_-]?token${ASSIGNMENT}`, 'i'),
   // Only as AWS spells it. Vault's `client_token` is a credential, and used to be a UUID.
   new RegExp(`(?:(?<![\\w-])[Cc]lientToken|[Aa]mzn-[Cc]lient-[Tt]oken|\\baws .* --client-token)${REQUEST_ID_END}`),
 ];
 const CREDENTIAL_CONTEXT = /vault|auth|secret|passw|credential/i;
-/** A sentence's period or the next parameter's name may follow. */
+/** Matches a UUID, which may be followed by a sentence's period or by the next parameter's name. */
 const UUID_VALUE = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}(?:\.|&[a-z_.]{1,30})?$/i;
 /** Matches the name of a field that identifies something: `"id"`, `request_id`, `secretName`. */
 const ID_LABEL = new RegExp(
@@ -124,7 +130,7 @@ const ID_LABEL = new RegExp(
 /** Matches the parameters that identify a transaction or a party in a trace of SIP messages. */
 const SIP_ID_LABEL = /(?:SIP\/2\.0\/|<sips?:).*;(?:branch|tag)=$/;
 const ID_MENTION = /\b(?:ids?|identifiers?|ulids?|ksuids?|nanoids?)\b(?!.*\bkey\b)/i;
-/** These IDs grant access. */
+/** Matches the names of IDs that grant access, such as `session_id`. */
 const SECRET_ID = /(?:sess(?:ion)?|secret|token)[ _-]?id/i;
 /** Matches the text before an image's address, or before SVG in a data URL. A query's values are still checked. */
 const IMAGE_START = /(?:!\[[^\]]*\]\(|<img [^<>]*src=["'])(?:https?:)?$|data:image\/svg\+xml[\w;=-]*,$/;
@@ -202,7 +208,12 @@ function isNameOrFilter({ text, offset }: Candidate, precedingText: string, full
 }
 
 /**
- * Returns the kind of secret if a value looks like one.
+ * Returns the kind of secret if a value in no known format looks like one. The less the text before it suggests a
+ * secret, the more random it has to look. The cases are, in order:
+ * 1. after a label such as `password:`
+ * 2. after a label such as `token:`
+ * 3. later in a line that mentions a secret
+ * 4. anywhere else, if it has the shape of a token
  * @param fullText the text that contains the value
  */
 function classifyCandidate(candidate: Candidate, fullText: string): string | undefined {
@@ -310,7 +321,7 @@ function* findSecretValues(text: string): Generator<Finding> {
   }
 }
 
-/** The most certain kinds come first. A later check may find the same secret again. */
+/** Yields the findings of every check, the most certain kinds first. A later check may find the same secret again. */
 function* runChecks(text: string): Generator<Finding> {
   yield* findCtxTokens(text);
   yield* findPrivateKeys(text);
@@ -329,7 +340,10 @@ const toFoundSecret = (kind: string, line: number): FoundSecret => ({
   isCtxToken: kind === CTX_TOKEN_KIND || kind === INVITATION_KIND,
 });
 
-/** Mustache and Handlebars escape these characters in generated pages, which makes the word before them look random. */
+/**
+ * Decodes the entities for `'`, `=` and a backtick. Mustache and Handlebars write them into generated pages, where they
+ * make the word before them look random.
+ */
 const decodePunctuation = (text: string): string =>
   text.replaceAll(/&#x(27|3D|60);/gi, (_entity, code: string) => String.fromCharCode(Number.parseInt(code, 16)));
 
@@ -379,7 +393,7 @@ export function findSecrets(text: string): FoundSecret[] {
   return [...secrets, ...others].sort((a, b) => a.line - b.line);
 }
 
-/** A message has to end somewhere, and nobody checks more lines than this. */
+/** The most line numbers that one message lists. */
 const MAX_LISTED_LINES = 500;
 
 /** For example, "line 3" or "lines 3, 7 and 12". */

@@ -102,7 +102,9 @@ const COMMON_NAME_WORDS = toSet(`
 
 export const isTechnicalTerm = (word: string): boolean => JARGON.has(word.toLowerCase());
 
-/** Examines the text between two separators. */
+/**
+ * Examines the text between two separators. Each known term adds to the score, and anything else adds bits of entropy.
+ */
 function examinePart(part: string, index: number): readonly Evidence[] {
   if (MIXED_JARGON.test(part)) return [{ score: JARGON_SCORE }];
   if (REGULAR_NUMBER.test(part)) return [{ bits: DIGIT_BITS }];
@@ -121,6 +123,7 @@ function examinePart(part: string, index: number): readonly Evidence[] {
   });
 }
 
+/** Whether a text has enough known terms, and too little entropy in the rest, to be a secret. */
 export function isTechnicalName(text: string): boolean {
   if (text.length > MAX_NAME_LENGTH) return false;
   const parts = text.split(SEPARATORS).filter((part) => part !== '');

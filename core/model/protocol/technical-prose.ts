@@ -26,7 +26,9 @@ const WORD = /[A-Z]?[a-z]{1,14}(?![a-z])|[A-Z]{2,6}(?![a-z])/y;
 const VERSION = /[vV]\d{1,2}(?!\d)|@\d{1,2}(?:\.(?:\d{1,2}|x)){1,2}/y;
 const NUMBER = /\d{1,3}(?!\d)/y;
 const SEPARATOR = /[-_./+*]+|^@|\?$/y;
+/** Matches a camel-case name of three or more parts, such as `uploadToolV2` or `createS3Bucket`. */
 const VERSIONED_NAME = /^[A-Za-z][a-z]{2,}(?:[A-Z][a-z]{2,}|V\d|S3|K8s){2,}\.?$/;
+/** Matches a name from code, such as `getToken`, `userById` or `@Inject`. */
 const CODE_NAME =
   /^[@*]*(?:\w+\.)?(?:get|set|is|has|can|to|on|use|find|load|read|add|new|sign|log|check|parse|create|verify)[A-Z]|[a-z]{3}By[A-Z]|^@[A-Z]/;
 
@@ -40,6 +42,7 @@ interface Piece {
   readonly text: string;
 }
 
+/** Reads the standard, product, word, version or separator at an offset. Returns undefined for anything else. */
 function readPiece(text: string, offset: number): Piece | undefined {
   const [standard = '', word = ''] = [STANDARD, WORD].map((pattern) => matchAt(pattern, text, offset));
   if (standard !== '' && standard.length >= word.length && !/[a-z]/.test(text.charAt(offset + standard.length)))

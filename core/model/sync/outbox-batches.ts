@@ -95,6 +95,7 @@ export function classifyResults(batch: readonly PublishedEntry[], results: reado
 export const formatDropAdvice = (id: string): string =>
   shellCommand`To drop the rejected text: ctx withdraw --rejected ${id}`;
 
+/** Decides what happens to a batch that the hub rejected as a whole. */
 export function classifyFailure(batch: readonly PublishedEntry[], error: HubError): BatchOutcome {
   // If these stayed queued, a later change of role would publish them long after their author had given up.
   if (error.code === 'forbidden') {

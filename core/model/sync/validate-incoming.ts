@@ -90,9 +90,15 @@ export function classifyIncoming(entries: readonly StoredEntry[], filter: Incomi
     if (isMark(entry.mark)) {
       const { id, sequence, client, content: reason, received_at: receivedAt } = entry;
       marks.push({ ...entry.mark, id, sequence, client, reason, at: receivedAt });
-    } else if (!isValidEntry(entry)) skippedCount += isRetracted(entry) ? 0 : 1;
-    else if (entry.origin === filter.origin) (isAdoptionEntry(entry) ? adoptions : localEntries).push(entry);
-    else if (isSubscribed(entry, filter)) (isAdoptionEntry(entry) ? adoptions : receivedEntries).push(entry);
+    } else if (!isValidEntry(entry)) {
+      if (!isRetracted(entry)) skippedCount++;
+    } else if (entry.origin === filter.origin) {
+      if (isAdoptionEntry(entry)) adoptions.push(entry);
+      else localEntries.push(entry);
+    } else if (isSubscribed(entry, filter)) {
+      if (isAdoptionEntry(entry)) adoptions.push(entry);
+      else receivedEntries.push(entry);
+    }
   }
   return { receivedEntries, localEntries, adoptions, marks, skippedCount };
 }

@@ -73,7 +73,7 @@ class VersionGraph {
     const baseSequence = this.findBaseSequence(entry, baseIds);
     // A deletion from a branch skips the draft stage only because its sender thought that the entry had never counted.
     const isDeletion = entry.meta?.draft === undefined && isRemoval(entry.content);
-    // This includes the entry itself.
+    // `baseIds` includes the entry itself, so this is also true if the entry isn't a draft.
     const hasCountedBase = [...baseIds].some((id) => this.countedIds.has(id));
 
     let newest: HubVersion | undefined;
@@ -92,6 +92,7 @@ class VersionGraph {
     return newest;
   }
 
+  /** Returns the highest sequence number among the versions that a queued entry is based on, or 0. */
   private findBaseSequence(entry: PublishedEntry, baseIds: ReadonlySet<string>): number {
     let baseSequence = this.hubVersionsById.get(entry.supersedes ?? '')?.sequence ?? 0;
     for (const { id } of this.getChain(entry.id)) {
@@ -103,7 +104,7 @@ class VersionGraph {
     return baseSequence;
   }
 
-  /** Whether a version only makes a draft count that the queued entry is based on. */
+  /** Whether a version only merges or accepts a draft that the queued entry is based on, without changing its text. */
   private promotesBase(version: HubVersion, entry: PublishedEntry, baseIds: ReadonlySet<string>): boolean {
     if (version.meta?.draft !== undefined) return false;
     // Another branch's draft may have come between the two.

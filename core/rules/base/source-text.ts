@@ -59,7 +59,10 @@ function decodeWideText(bytes: Uint8Array, encoding: WideEncoding): string {
   return text.replace(/^\uFEFF/, '');
 }
 
-/** Recognizes UTF-16 and UTF-32. Without a byte order mark, at least a quarter of the text must be ASCII. */
+/**
+ * Recognizes UTF-16 and UTF-32. Without a byte order mark, it decodes the start of the file in each encoding, and picks
+ * the one that gives the most ASCII. At least a quarter of that text must be ASCII.
+ */
 function detectWideEncoding(bytes: Uint8Array): WideEncoding | undefined {
   const sample = readSample(bytes);
   const bomEncoding = WIDE_ENCODINGS.find(({ byteOrderMark }) => sample.startsWith(byteOrderMark));

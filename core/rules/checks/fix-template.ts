@@ -56,7 +56,10 @@ function describeForeignReference(
   );
 }
 
-/** @throws HubError `bad_data` */
+/**
+ * Reads and validates a `fix`, such as `logger.info($1)`, against the groups of its pattern.
+ * @throws HubError `bad_data`
+ */
 export function readFixTemplate(setting: RuleSetting, pattern: Regex): FixTemplate {
   const createFixError = (reason: string): HubError =>
     new HubError('bad_data', `Invalid fix. ${reason}`, { subcode: 'invalid_value' });

@@ -74,6 +74,7 @@ export function splitSpacedGlobs(text: string): string[] {
     const isInBrackets =
       previousPart.lastIndexOf('[') > previousPart.lastIndexOf(']') ||
       previousPart.lastIndexOf('{') > previousPart.lastIndexOf('}');
+    // A glob ends with `**`, a slash or a brace, or with an extension after a wildcard.
     const endsGlob =
       /(?:\*\*|\/|\})$/.test(previousPart) || (previousPart.includes('*') && /\.\w+$/.test(previousPart));
     const startsGlob = separator.includes('\n') || /^(?:!|\*\*\/)/.test(nextPart);

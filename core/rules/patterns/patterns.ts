@@ -115,6 +115,15 @@ function removeDelimiters(writtenSource: string): string {
 const suggestMultiline = (settingName: string): string =>
   /^(?:forbid|unless)$/i.test(settingName) ? '. Use multilineForbid' : '';
 
+/** Matches `\\bword` or `a\\.b`, whose author probably meant a single backslash. */
+const DOUBLED_BACKSLASH = /^(?:\(\?i\))?\\\\b\w|\w\\\\\.\w/;
+
+/** Matches `\bé` or `é\b`. */
+const BOUNDARY_BESIDE_NON_ASCII = /\\b(?!\p{ASCII})\p{L}|(?!\p{ASCII})\p{L}\\b/u;
+
+/** Matches the usual ways to cross a line break: `(?s)`, `[\s\S]` and `\x0a`. */
+const MULTILINE_SYNTAX = /(?<!\\)\(\?[imU]*s[imU-]*[:)]|\[\\s\\S\]|\[\\S\\s\]|(?<![\\^])\\x0a/i;
+
 /** Returns a warning for a pattern that is valid, but probably doesn't match what its author expects. */
 function findWarning(
   source: string,
@@ -130,11 +139,11 @@ function findWarning(
     return `${messagePrefix} contains \\r, which never matches, because ctx reads every line ending as \\n.`;
   if (tokens.some((token, index) => token === '$' && /^(?:\w$|\{|\\w)/.test(tokens[index + 1] ?? '')))
     return `${messagePrefix} has text after $, which means the end of a line. For a dollar sign, write \\$.`;
-  if (/^(?:\(\?i\))?\\\\b\w|\w\\\\\.\w/.test(source))
+  if (DOUBLED_BACKSLASH.test(source))
     return `${messagePrefix} matches a backslash. Backslashes are doubled only in double quotes. If you mean one, write \\x5c.`;
-  if (/\\b(?!\p{ASCII})\p{L}|(?!\p{ASCII})\p{L}\\b/u.test(source))
+  if (BOUNDARY_BESIDE_NON_ASCII.test(source))
     return `${messagePrefix} has \\b next to a letter outside ASCII, where it finds no word boundary. Use (?:^|\\PL) or (?:\\PL|$).`;
-  const spansLines = /(?<!\\)\(\?[imU]*s[imU-]*[:)]|\[\\s\\S\]|\[\\S\\s\]|(?<![\\^])\\x0a/i.test(source);
+  const spansLines = MULTILINE_SYNTAX.test(source);
   return scope === 'line' && spansLines
     ? `${messagePrefix} can't span lines, because ${settingName} matches one line at a time${suggestMultiline(settingName)}.`
     : undefined;

@@ -225,6 +225,7 @@ const RUBY = [
   HASH_COMMENT,
   blockComment(/^=begin\b/, /^=end\b/),
   enter(/^__END__$/, 'code', close(/(?![^])/)),
+  // These only look like delimiters: the variable `$'`, the character `?"`, the method in `def /` and the symbol `:/`.
   ignore(/\$['"`/]|\?(?<![^\s(]\?)['"#](?![\w'"])|\bdef [`/%]|:[/%`]/),
   string(/"/, /"/, ESCAPE, RUBY_INTERPOLATION),
   string(/`/, /`/, ESCAPE, RUBY_INTERPOLATION),
