@@ -25,10 +25,10 @@ export function formatAddition(type: EntryType, addition: AddedItem, cwd: string
   return `Already in ${location}: ${title} (${addition.id})\n`;
 }
 
-/** Reports what else changed if the new entry is a decision record, or replaces one. */
+/** Reports what else changed. Outside a terminal, it does so only if the new entry is an ADR, or replaces one. */
 export function reportRecordChanges({ record }: AddedItem, result: ChangeResult, io: ProgramIo): void {
   const recordEdits = result.steps.filter((step) => step.edit?.kind === 'record');
-  const steps = record === undefined ? recordEdits : result.steps;
+  const steps = record === undefined && !io.stderrIsTty ? recordEdits : result.steps;
   reportSuperseded({ steps }, io);
   for (const note of record?.notes ?? []) io.stderr(`${sanitizeLine(note)}\n`);
 }

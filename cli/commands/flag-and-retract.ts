@@ -46,7 +46,7 @@ async function runRetract(idArgument: string, flags: JsonFlag, io: ProgramIo): P
 
   const [firstLocation] = listLocations([id, ...versions.map((version) => version.id)]);
   if (firstLocation !== undefined && io.stdinIsTty && io.stderrIsTty && flags.json !== true) {
-    const question = `The entry is still in your file: ${sanitizeLine(firstLocation)}. Retract it from all readers? [y/N] `;
+    const question = `The entry is still in your file: ${sanitizeLine(firstLocation)}. Retracting can't be undone. Retract it from all readers? [y/N] `;
     if (!(await promptConfirm(question, io.signal, '--json'))) {
       io.stdout('Nothing was retracted.\n');
       return;

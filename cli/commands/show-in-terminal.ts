@@ -237,7 +237,7 @@ export async function showInTerminal(
     blocks.push(renderVersion(newerVersion.content, header, [], style));
   }
   if (entry.draft && entry.proposed) {
-    blocks.push(renderVersion(entry.proposed.content, "Proposed text, which isn't current yet", [], style));
+    blocks.push(renderVersion(entry.proposed.content, "Draft text, which isn't current yet", [], style));
   }
   blocks.push(renderNotes(entryNotes, style), linkLines);
 

@@ -190,7 +190,7 @@ function describeRetraction({
     copyLocations.length > 0 &&
       `These entries contain a copy of its title or text: ${copyLocations.join(', ')}. Remove the copied text, then retract and share each of them again.`,
     repeats.length > 0 &&
-      `Readers still get some of its lines in ${repeatNames.join(', ')}${repeats.length > repeatNames.length ? ' and elsewhere' : ''}. An operator can redact those.`,
+      `Readers still get some of its lines in ${repeatNames.join(', ')}${repeats.length > repeatNames.length ? ' and elsewhere' : ''}. Read those first, because the lines may be harmless. An operator can redact them, which can't be undone.`,
     others.length > 0 &&
       `Other users shared ${pluralize(others.length, 'version')} of this entry. Ask those users or an operator to finish removing it.`,
   ];

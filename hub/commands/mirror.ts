@@ -76,12 +76,12 @@ async function addMirror(run: MirrorRun, source: PreviewRequest): Promise<readon
   if (flags.guides === true) await suggestSemanticSearch(run.dataDir, io);
 
   const isReread = source.reread === true;
+  // Adding or dropping guides changes one setting, so don't announce that the mirror is replaced.
+  const changesOnlyGuides = source.continues === true && (source.addGuides ?? source.dropGuides) !== undefined;
+  const shownPreview = changesOnlyGuides ? { ...preview, replaces: undefined } : preview;
+  const previewText = formatPreview(shownPreview, isReread, chooseWording(io));
   if (flags.dryRun === true) {
-    run.printResult(
-      'hub_mirror_preview',
-      toPreviewJson(preview),
-      formatPreview(preview, isReread, chooseWording(run.io)),
-    );
+    run.printResult('hub_mirror_preview', toPreviewJson(preview), previewText);
     return [];
   }
 
@@ -94,7 +94,7 @@ async function addMirror(run: MirrorRun, source: PreviewRequest): Promise<readon
   if (missing !== undefined)
     return giveUp(new HubError('bad_data', escapeLine(`${missing.file}: ${missing.message} Nothing was changed.`)));
 
-  printPreview(run, formatPreview(preview, isReread, chooseWording(run.io)));
+  printPreview(run, previewText);
   const mirrorVerb = preview.replaces === 'mirror' ? 'change' : 'add';
   const [question, verb] = isReread ? ['Publish this?', 'reread'] : ['Mirror it?', mirrorVerb];
   if (!(await confirm(run, question, `${verb} the mirror`)))

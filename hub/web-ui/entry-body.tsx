@@ -115,7 +115,7 @@ export function EntryBody({ entry }: { readonly entry: EntryDetail }): JSX.Eleme
       {entry.proposed_text === undefined ? null : (
         <div class="fields">
           <section>
-            <h2>Proposed text</h2>
+            <h2>Draft text</h2>
             <MarkdownText text={entry.proposed_text} source={source} />
           </section>
         </div>

@@ -94,7 +94,11 @@ export function describeRepeats(repeats: readonly Repeat[] = [], verb: 'redact' 
   });
   const more =
     repeats.length > lines.length ? `  and ${repeats.length - lines.length} more (--json lists up to 100)\n` : '';
-  return `Readers still get some of its lines here. If those must go too, an operator can run:\n${lines.join('')}${more}`;
+  const warning = verb === 'redact' ? "Redacting can't be undone. " : '';
+  const heading =
+    "Readers still get some of its lines in the places below. The lines may be harmless, such as a template's, so " +
+    `read each place first with "ctx show".\n${warning}If one must go too, an operator can run:`;
+  return `${heading}\n${lines.join('')}${more}`;
 }
 
 /**

@@ -9,16 +9,22 @@ import { normalizeProjectName } from '../../machine/lookup/typed-names';
 import { isProjectName, toProjectName } from '../../model/entry/entry';
 import { getDefaultProjectName } from './project-directory';
 
-/** Suggests a project name prefixed with the repository's owner, such as `acme-api`. */
-export async function suggestProjectName(root: string, takenName: string): Promise<string> {
+/** Returns the name of the repository's owner, or of whatever else the project is in. */
+async function readOwnerName(root: string): Promise<string> {
   const prefix = await readFolderPrefix(root).catch(() => '');
   const mainRoot = findNamingRoot(root);
   // In a monorepo, use the repository's name as the prefix.
-  if (prefix !== '')
-    return toProjectName(`${getDefaultProjectName(path.join(mainRoot, path.relative(prefix, '')))}-${takenName}`);
+  if (prefix !== '') return getDefaultProjectName(path.join(mainRoot, path.relative(prefix, '')));
   const remoteUrl = (await readMainRemoteUrl(root)) ?? '';
-  const owner = remoteUrl.match(/[^/:\\]+/g)?.at(-2);
-  return toProjectName(`${owner ?? getDefaultProjectName(path.dirname(mainRoot))}-${takenName}`);
+  const segments = path.posix.normalize(remoteUrl.replaceAll('\\', '/')).match(/[^/:]+/g);
+  return segments?.at(-2) ?? getDefaultProjectName(path.dirname(mainRoot));
+}
+
+/** Suggests another project name, prefixed with the repository's owner, such as `acme-api`. */
+export async function suggestProjectName(root: string, takenName: string): Promise<string> {
+  const name = toProjectName(`${await readOwnerName(root)}-${takenName}`);
+  // Nothing is left of an owner such as `..` in a valid name.
+  return name === takenName ? toProjectName(`new-${takenName}`) : name;
 }
 
 /**

@@ -121,7 +121,10 @@ export const GUESSES: readonly Guess[] = [
   ['review retire --all|--project', ONE_AT_A_TIME],
   ['retire --reason|-m|--message', TO_GIVE_REASON],
   ['review retire --reason|-m|--message', TO_GIVE_REASON],
-  ['retract --reason|-m|--yes|-y|--force|-f', 'It needs only the ID, and asks nothing: ctx retract <id>'],
+  [
+    'retract --reason|-m|--yes|-y|--force|-f',
+    'It needs only the ID: ctx retract <id>. In a terminal, it may ask you to confirm, unless you pass --json.',
+  ],
   ['rules off --reason|-m|--message|--because', 'Put the reason after the rule: ctx rules off <rule> "<reason>"'],
   ['rules update|follow --to|--version|--pin|--revert', NO_RULE_REVERT],
   ['rules update --dry-run', 'To see whether there are updates: ctx rules update --check'],

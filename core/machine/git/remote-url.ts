@@ -107,6 +107,9 @@ const WEB_PREFIX = /^(?:(?:git|gitlab|gitea|forgejo|gerrit|r|tfs)\/)?(?:a\/)?$/;
 const isWebPathOf = (webPath: string, location: string): boolean =>
   webPath.endsWith(location) && WEB_PREFIX.test(webPath.slice(0, webPath.length - location.length));
 
+/** Git keeps the `..` of `git clone ../shop.git` in the absolute path that it records. */
+const resolveDots = (location: string): string => (location === '' ? '' : path.posix.normalize(location));
+
 /**
  * Whether a remote leads to a recorded repository. Only SSH has aliases.
  * @param recorded a result of {@link normalizeRemoteUrl}. It lacks the scheme, so only an obvious alias counts.
@@ -115,7 +118,7 @@ const isWebPathOf = (webPath: string, location: string): boolean =>
 export function isSameRepository(recorded: string, url: string): boolean {
   const [recordedRemote, remote] = [recorded, url].map(parseRemoteUrl);
   if (recordedRemote === undefined || remote === undefined)
-    return normalizeRemoteUrl(recorded) === normalizeRemoteUrl(url);
+    return resolveDots(normalizeRemoteUrl(recorded)) === resolveDots(normalizeRemoteUrl(url));
 
   const first = toCanonicalLocation(recordedRemote);
   const second = toCanonicalLocation(remote);

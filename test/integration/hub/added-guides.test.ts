@@ -65,10 +65,11 @@ story('pages that a host adds to a mirror', function () {
     const preview = await change('--add-guides', 'docs/contracts', '--dry-run');
     assert.match(preview, /Publishes 2 guides[^]*Added with --add-guides: docs\/contracts$/m);
     assert.match(preview, /Guides that readers gain:\n +docs\/contracts\/basket\.md\n +Added/);
-    assert.doesNotMatch(preview, /No repository is mirrored|readers lose/);
+    assert.doesNotMatch(preview, /No repository is mirrored|readers lose|Replaces the/);
     assert.equal(await listServed(), 'start');
 
     const report = await change('--add-guides', '.\\shop\\docs\\contracts\\', '--add-guides', 'docs/adr');
+    assert.doesNotMatch(report, /Replaces the/);
     assert.match(report, /Guides held back:\s+docs\/contracts\/key\.md/);
     assert.match(report, /--add-guides: "docs\/adr" matches no file that can be a guide/);
     assert.equal(await listServed(), 'contracts/basket start');

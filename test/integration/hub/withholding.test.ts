@@ -267,6 +267,7 @@ describe('withheld text', function () {
     });
     await shop.share('draft', `${LINE}\n\n${OTHER_LINE}`);
     const output = await run('redact', `${shop.project}/draft`);
+    assert.match(output, /read each place first[^]*Redacting can't be undone[^]*Entry #/);
     assert.match(output, /Entry #(\d+) \(1 line\): ctx hub redact \1\n/);
     assert.ok(output.includes(`ctx hub redact ${shop.project}/${PAGE}\n`), output);
     await shop.merge({ [PAGE]: formatGuide('Our accounts', LINE), 'docs/adr/0002-b.md': formatAdr('B', LINE) });

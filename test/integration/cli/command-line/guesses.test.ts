@@ -33,6 +33,7 @@ describe('guessed commands', () => {
       ['rules unfolow web', 'ctx rules unfollow'],
       ['flag 2 --resolve', 'ctx review confirm 2'],
       ['-C ../web status', 'current folder'],
+      ['retract 9 --yes', 'ctx retract 9. In a terminal, it may ask you to confirm'],
       ['feed --all', 'ctx feed --since'],
       ['search git branch --contains', 'ctx search -- '],
       ['search rm -rf', 'ctx search -- '],

@@ -100,7 +100,7 @@ describe('on a terminal (needs a pseudoterminal)', () => {
     succeeded(await project.ctx(['add', 'convention', 'Ports start at 7000', '--id', 'ports', '--share']));
     const retract = async (answer: string): Promise<string> => {
       const running = startOnTerminal(['retract', 'ports'], { cwd: project.dir, env: project.env });
-      await running.says(/CONVENTIONS\.md:\d+.*\[y\/N\] /, DEADLINE_MS);
+      await running.says(/CONVENTIONS\.md:\d+.*can't be undone.*\[y\/N\] /, DEADLINE_MS);
       running.type(`${answer}\r`);
       const { code, stdout } = await running.finished;
       assert.equal(code, 0, stdout);
@@ -110,6 +110,16 @@ describe('on a terminal (needs a pseudoterminal)', () => {
     assert.match(await retract('n'), /Nothing was retracted/);
     assert.match(await retract('y'), /Retracted entry/);
     await hub.stop();
+  });
+
+  it('says which entry a new one has replaced', async () => {
+    const project = await newProject('alpha');
+    succeeded(await project.ctx(['add', 'convention', 'Use tabs', '--id', 'tabs']));
+    const args = ['add', 'convention', 'Use spaces', '--replaces', 'tabs', '--no-input'];
+    const { stdout } = await startOnTerminal(args, { cwd: project.dir, env: project.env }).finished;
+    assert.deepEqual(stdout.match(/Marked as replaced.*/g), [
+      'Marked as replaced in .context/CONVENTIONS.md: Use tabs',
+    ]);
   });
 
   describe('progress for long operations', () => {

@@ -100,11 +100,8 @@ story('reading drafts, edits and replacements', () => {
 
   it('gives the text that counts first, and keeps the newest text in released JSON fields', async () => {
     await publish('bob', 'rail-2', EDITED_RAIL, { supersedes: 'rail', meta: { draft: 'green' } });
-    const texts = [
-      await web.print('show', '1'),
-      await web.look('show', '3'),
-      ...(await askAgents('get_team_entries', { ids: ['1'] })),
-    ];
+    assert.match(await web.look('show', '3'), /ada[^]*Draft edit by bob[^]*cheapest[^]*Draft text[^]*greenest/);
+    const texts = [await web.print('show', '1'), ...(await askAgents('get_team_entries', { ids: ['1'] }))];
     for (const text of texts) assert.match(text, /ada[^]*Draft edit by bob[^]*cheapest[^]*Proposed text[^]*greenest/);
     for (const text of [
       await web.print('search', 'cheapest'),

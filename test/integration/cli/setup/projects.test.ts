@@ -147,6 +147,18 @@ describe('projects (needs Git)', () => {
     assert.equal(await register(project), '2048');
   });
 
+  it('never suggests the recorded name for a new project', async () => {
+    for (const [origin, newName] of [
+      ['/srv/forks/bob/../till.git', 'forks-till'],
+      ['../till.git', 'new-till'],
+    ]) {
+      const project = createRepository('till', nora, origin);
+      fs.writeFileSync(project.file('project.yml'), 'name: till\norigin: /srv/till\n');
+      const { stderr } = await project.ctx(['init', '--share']);
+      assert.deepEqual(stderr.match(/(?<=--project )\S+/g), ['till', newName]);
+    }
+  });
+
   it('names a project whose file has only other settings, and keeps those', async () => {
     const settings = ['guides: false\n', 'excludeGuides:\n  - docs/api\n', 'records: docs/adr\n'];
     for (const [index, setting] of settings.entries()) {

@@ -65,6 +65,17 @@ describe('isSameRepository', () => {
         assert.equal(isSameRepository(normalizeRemoteUrl(a.url), b.url), a.group === b.group, `${a.url} ${b.url}`);
   });
 
+  it('compares local paths without their dot segments', () => {
+    for (const [recorded, url, expected] of [
+      ['/srv/ada/../shop', '/srv/bob/../shop.git', true],
+      ['/srv/shop', 'file:///srv/./shop.git', true],
+      ['C:/git/ada/../shop', 'C:\\git\\shop.git', true],
+      ['/srv/ada/../shop', '/srv/ada/shop.git', false],
+      ['', '.', false],
+    ] as const)
+      assert.equal(isSameRepository(recorded, url), expected, `${recorded} ${url}`);
+  });
+
   it("takes any likely host for an alias only in this clone's SSH remote", () => {
     for (const [recorded, url, expected] of [
       ['github.com/acme/shop', 'personal:acme/shop', true],
