@@ -1,6 +1,7 @@
 /**
- * Gives an entry the stage that its document states in any of an ADR's forms. Readers of entries know only the status
- * field, so the statement moves there when the entry is written. Stored entries are never read in a new way.
+ * Moves a document's status into the entry's status field. A document may state it in any of an ADR's forms, such as a
+ * "## Status" section or a table row, but readers of entries know only the field. This happens when the entry is
+ * written, so that stored entries are never read in a new way.
  */
 
 import { nestBody } from '../../model/context-files/nest-body';
@@ -28,7 +29,7 @@ interface StatusPlace extends Span {
   readonly value: string;
 }
 
-/** Both readers expect a title above the body. */
+/** A stand-in title. The parsers of entries and of ADRs both expect one above the body. */
 const HEAD = '# Title\n\n';
 /** Front matter, a label and a section may each state the status. More statements are a history. */
 const MAX_MOVED_STATEMENTS = 3;
@@ -57,7 +58,7 @@ const readStage = (title: string, body: string): DeclaredStage =>
 
 const toBody = (text: string): string => normalizeContent(text.slice(HEAD.length));
 
-/** A document that got its title from elsewhere still has its own heading, and states its status below that. */
+/** Outlines a text that starts with `HEAD`. If the body has a `#` heading of its own, that counts as the title. */
 function outlineEntry(text: string): Outline {
   const ownOutline = outlineRecord(text.replace(HEAD, '\n'.repeat(HEAD.length)));
   const { level, start } = ownOutline.title?.heading ?? {};
@@ -69,7 +70,7 @@ const listStatements = (outline: Outline): Statement[] =>
     .filter(({ value }) => classifyStatusText(value) !== undefined)
     .toSorted((a, b) => a.start - b.start);
 
-/** A section's heading goes too, if nothing else is below it. */
+/** Finds the paragraph of a statement in a status section. It includes the heading, if nothing else is below that. */
 function locateInSection({ text, sections }: Outline, statement: Statement): StatusPlace {
   const index = sections.findLastIndex(({ heading }) => heading.start < statement.start);
   const { heading } = sections[index] ?? {};
@@ -83,7 +84,10 @@ function locateInSection({ text, sections }: Outline, statement: Statement): Sta
   return { start: isAlone ? heading.start : statement.line.start, end, value };
 }
 
-/** @returns undefined if the text would break without it, as a table does without its header */
+/**
+ * Finds the text to cut out for a statement.
+ * @returns undefined if the rest would break without it, as a table does without its header
+ */
 function locate(outline: Outline, statement: Statement): StatusPlace | undefined {
   const { form, line, start, end, value } = statement;
   if (form === 'section') return locateInSection(outline, statement);
@@ -109,7 +113,7 @@ function listPlaces(text: string): StatusPlace[] | undefined {
     places.push(place);
   }
 
-  // Front matter leaves its status at the end.
+  // `unwrapFrontMatter` has put the status from the front matter into a field at the end.
   const field = findStatusField(text);
   if (field?.span.end === text.length && field.span.start >= (places.at(-1)?.end ?? 0))
     places.push({ ...field.span, value: field.value });
@@ -202,7 +206,7 @@ export function removeStatements(body: string): string {
   return places.length === 0 ? body : toBody(removePlaces(text, places));
 }
 
-/** Reads a status that is stated in another place than the field. One below any other heading may be an option's. */
+/** Reads a status that is stated outside the field, in one of an ADR's usual places. Others may be an option's. */
 function readBesideField(type: EntryType, body: string): StatedStatus | undefined {
   const text = HEAD + body;
   const field = findStatusField(text);
@@ -211,7 +215,7 @@ function readBesideField(type: EntryType, body: string): StatedStatus | undefine
   return readStatedStatus(type, field === undefined ? text : removePlaces(text, [field.span]));
 }
 
-/** Like {@link settleStatus}, for an edit. The field counts, unless only another statement was changed or there is none. */
+/** Like {@link settleStatus}, for an edit. The field wins, unless it is missing or only another statement changed. */
 export function settleEditedStatus(entry: EntryBody, oldBody: string): string {
   const { type, title, body } = entry;
   const text = HEAD + body;

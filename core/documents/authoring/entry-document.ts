@@ -38,7 +38,7 @@ type EditedParts = Pick<Opening, 'title' | 'body'> & Partial<Opening>;
 /** Starts the instructions in a template. */
 const HELP_COMMENT_START = '<!-- ctx:help';
 const HELP_COMMENT = new RegExp(`^${HELP_COMMENT_START}[^<>]*-->(?:\\r?\\n){0,2}`, 'm');
-/** The empty heading of a new document, with a whole document pasted into it or below it. */
+/** Matches the empty `# ` of a new document, if a whole document was pasted after it. */
 const UNUSED_HEADING = /^#\s+(?=#{1,2} |---\r?\n)/;
 
 const renderDocument = (title: string, body: string): string => `# ${title}\n\n${body === '' ? '' : `${body}\n`}`;
@@ -70,7 +70,7 @@ export function renderTemplate(entry: NewText, instructions: string): string {
   return body === '' ? `${text}\n` : text;
 }
 
-/** A file's last code block may end with the file, but in `.context` it would swallow the next entry. */
+/** Closes a code block that runs to the end of a file. In `.context`, it would swallow the next entry. */
 function closeLastFence(text: string, file: string): string {
   // An author who is still in the editor can put the fence where it belongs.
   const block = file === '' ? undefined : findFencedCode(text).at(-1);
@@ -78,7 +78,7 @@ function closeLastFence(text: string, file: string): string {
   return `${text}\n${splitFence(text.slice(block.start).trimStart())?.fence ?? ''}`;
 }
 
-/** A task or convention may be only one line, so that line is its title whatever its file is called. */
+/** Splits off the title of a task or convention. It may be only one line, so the text wins over the file's name. */
 function splitItemTitle(text: UnwrappedText, file: string): TitledText {
   const { title, body } = splitTitle(text, '');
   return title === '' ? splitTitle(text, file) : { title, body };
@@ -118,7 +118,7 @@ export function parseNewBody(type: EntryType, text: string, file = ''): Omit<Par
 }
 
 /**
- * A task or convention stays a list item.
+ * Returns the document in which an entry is edited. A task or convention stays a list item.
  * @param entryText the entry as it is in its file
  */
 export function toEntryDocument(type: EntryType, entryText: string): string {
@@ -162,12 +162,14 @@ export function fromEntryDocument(type: EntryType, entryText: string, documentTe
   const text = normalizeContent(removeColorCodes(documentText));
   if (normalizeContent(documentText) === normalizeContent(toEntryDocument(type, entryText))) return toLf(entryText);
   if (!hasHeadingEntries(type)) return text;
+
   const entry = splitEntry(toLf(entryText));
   const document = splitEditedDocument(type, text);
   if (!hasTitle(document, entry))
     throw new HubError('invalid', `A ${type} needs a title. Start the text with "# " and the title.`);
   if (document.id !== undefined && entry.id !== undefined && document.id !== entry.id)
     throw new HubError('invalid', `The ID can't change. Remove ${renderIdComment(document.id)}.`);
+
   const datedLevel = hasDatedHeading(document, entry) ? document.heading?.level : undefined;
   const prefix = datedLevel === undefined ? entry.prefix : `${'#'.repeat(datedLevel)} `;
   // `replaceEntry` knows the ID of an entry that has no comment, and checks this one.

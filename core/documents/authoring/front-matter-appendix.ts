@@ -19,7 +19,7 @@ export interface UnwrappedText {
   readonly appendix: string;
 }
 
-/** The reader of ADRs accepts more names and repairs invalid YAML. That of guides also knows JSON. */
+/** Splits off front matter. It tries the parser for ADRs, which repairs YAML, and then the one that knows JSON. */
 function readSettings(text: string): ReturnType<typeof splitSettings> {
   const record = splitSettings(text);
   if (record.text !== text) return record;

@@ -46,7 +46,10 @@ function moveDestination(destination: string, isImage: boolean, findNewPath: Fin
   return encodePath(newPath).replaceAll('(', '%28').replaceAll(')', '%29') + anchor;
 }
 
-/** @param match of a link, a definition or a tag. Each has its destination in the third group, or else in the second. */
+/**
+ * Returns a matched link, definition or tag with its new destination.
+ * @param match has the destination in its third group, or else in its second
+ */
 function moveMatch(match: RegExpExecArray, findNewPath: FindNewPath): string {
   const { 0: link, index } = match;
   const group = match[3] === undefined ? 2 : 3;

@@ -1,4 +1,7 @@
-/** Decides whether a page is a guide. It is, unless there is a reason to leave it out. */
+/**
+ * Decides whether a page is a guide. It is, unless there is a reason to leave it out, which is called an "omission".
+ * Settings come first, then the rules about paths and text, and for a mirror a few more about publishing.
+ */
 
 import { getName, getParent } from '../records/paths';
 import type { PageMarks } from './page-marks';
@@ -36,19 +39,19 @@ const GUARDED_REASONS: ReadonlySet<Reason> = new Set([
   'template',
 ]);
 
-/** An archive of pages says that it has pages, or how old they are. */
+/** Matches the start of `docs archive` or `2019 archive`, which hold old pages. `email archive` is only a topic. */
 const PAGE_ARCHIVE =
   /^(?:\d+|old|legacy|docs?|documentation|pages?|content|wiki|site|notes|adrs?|rfcs?|blog|news|posts?|meetings?) /;
 
 const SITE_ROOT = /^(?:source|src|content|pages|site|website)$/i;
 
-/** A team keeps its plans and its page templates at the top of a repository, a manual or a site. */
+/** Whether a folder is inside a topic, as `billing/plans` is. A team's own plans and templates are at the top. */
 function isBelowTopic(folder: string): boolean {
   const parentName = getName(getParent(folder));
   return parentName !== '' && !isManualName(parentName) && !SITE_ROOT.test(parentName);
 }
 
-/** An app may serve its manual from the folder of its static files, as in `public/docs`. */
+/** Whether a page is in a manual that an app serves from the folder of its static files, as in `public/docs`. */
 function isServedManual(page: string, folder: string): boolean {
   const [name = '', ...rest] = page.slice(folder.length + 1).split('/');
   return rest.length > 0 && isManualName(name);
@@ -70,6 +73,7 @@ function isOnlyTopic({ leftOut, place }: Omission, page: string, tree: PageTree,
   return /^templates?$/.test(words) && isBelowTopic(place) && tree.isInManual(place);
 }
 
+/** Finds a built-in reason to leave a page out that no glob under `guides` overrides. */
 function findDefaultOmission(
   page: string,
   tree: PageTree,
@@ -78,6 +82,7 @@ function findDefaultOmission(
 ): Omission | undefined {
   const globs = added.filter(({ matches }) => matches(page)).map(({ text }) => text.toLowerCase());
   const isNamed = ({ place }: Omission): boolean => globs.some((glob) => glob.includes(getName(place).toLowerCase()));
+
   // An operator agreed to publish what these rules allowed, so a mirror needs a glob for a page that they leave out.
   const omissions = listPathOmissions(page, tree).filter(
     (found) => publishing !== undefined || !isOnlyTopic(found, page, tree, marks),
@@ -96,7 +101,7 @@ function findDefaultOmission(
   return sensitive.find((found) => !isNamed(found));
 }
 
-/** No glob in the repository overrides these. */
+/** Finds a mirror's reason to leave a page out. No glob in the repository overrides these. */
 function findPublishingReason(page: string, publishing: Publishing, marks: PageMarks | undefined): Reason | undefined {
   if (publishing.formerPaths?.has(page) === false) return 'new_kind';
   const recordReason = publishing.findRecordReason(page);
@@ -113,9 +118,11 @@ export function classifyPage(page: string, tree: PageTree, settings: PageSetting
   if (!isEnabled) return { leftOut: 'off', place: '.' };
   const exclusion = excluded.find(({ matches }) => matches(page));
   if (exclusion !== undefined) return { leftOut: 'excluded', place: exclusion.text };
+
   const wasChosen = publishing?.formerPaths?.has(page) === true;
   const omission = wasChosen ? undefined : findDefaultOmission(page, tree, settings, marks);
   if (omission !== undefined) return omission;
+
   const reason = publishing && findPublishingReason(page, publishing, marks);
   if (reason !== undefined) return { leftOut: reason, place: reason === 'unpublished' ? page : folder };
   return { priority: isTopPage(page) || added.some(({ matches }) => matches(page)) ? 0 : 1 };

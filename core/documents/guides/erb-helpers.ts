@@ -1,4 +1,7 @@
-/** Prints the sentences that Middleman's known helpers get as strings. Other Ruby code stays unpublished. */
+/**
+ * Turns the ERB tags of a Middleman site into Markdown, without running Ruby. `<%= warning_text "Back up first" %>`
+ * becomes a warning with that text. Only the strings that known helpers get are printed. Other code stays unpublished.
+ */
 
 import { lazy } from '../../base/lazy';
 import { splitPage } from '../../model/context-files/read-front-matter';
@@ -21,14 +24,16 @@ const STRING = `${QUOTED_STRING.source}|${PERCENT_STRING.source}`;
 /** These methods leave a string's words as they are. */
 const PLAIN_METHOD = String.raw`\.(?:html_safe|strip|squish)\b`;
 const JOINING_TOKEN = new RegExp(String.raw`^(?:[+\\]|${PLAIN_METHOD})$`);
-/** A quote that is never closed takes the rest, which keeps the time linear. */
+/** Matches one token of Ruby. A quote that is never closed takes the rest of the code, which keeps the time linear. */
 const TOKEN = new RegExp(String.raw`${STRING}|["'][^]*|#.*|\w{1,40}:(?!:)|:\w+ ?=>|${PLAIN_METHOD}|[\w:.]+|\S`, 'g');
 const WHOLE_STRING = new RegExp(`^(?:${STRING})$`);
+/** Matches a call with `<<~TEXT`, and captures the code before it, its name, the rest of that line, and the text. */
 const HEREDOC = /^([^<]{0,200})<<[-~]?["']?([A-Z_]{1,30})\b["']?(.*)\n([^]*)\n[ \t]*\2\b/;
 
-/** What Ruby computes inside a string is code, so an ellipsis stands for it. */
+/** Replaces each `#{code}` in a string with an ellipsis. */
 const removeInterpolations = (text: string): string => text.replaceAll(/#\{(?:[^{}]|\{[^{}]*\})*\}/g, '…');
 
+/** Removes a string's quotes, and resolves its escapes. */
 function readString(token: string): string {
   const text = token.slice(/^%[qQ]?.|^./.exec(token)?.[0].length, -1);
   if (/^(?:'|%q)/.test(token)) return text.replaceAll(/\\(['\\])/g, '$1');
@@ -52,7 +57,7 @@ function toArgument(tokens: readonly string[]): Argument {
   return { name, text: text.replaceAll(/\s+/g, ' ').trim() };
 }
 
-/** The fields of a hash count as arguments too. */
+/** Splits a call's code into its arguments, up to any `if`, `unless` or `do`. The fields of a hash count too. */
 function parseArguments(code: string): Argument[] {
   const [, start, , rest, text] = HEREDOC.exec(code) ?? [];
   const inlined = text === undefined ? code : `${start}${JSON.stringify(text)}${rest}`;
@@ -73,11 +78,12 @@ const ALERTS: readonly (readonly [name: RegExp, alert: string])[] = [
   [/^(?:tip|hint)$/, 'Tip'],
   [/^(?:inset|note|notice|info|information|callout|notification)$/, 'Note'],
 ];
+/** Matches what surrounds the kind in a helper's name: `govuk_warning_text` and `partials/_warning` give `warning`. */
 const AFFIX = /^.*\/_?|^govuk_|[-_](?:text|box|banner|callout|message)$/g;
 const PARTIAL_HELPER = /^(?:partial|render|GovukPublishingComponents\.render)$/;
 const TEXT_NAME = /^(?:text|content|message|body|title|description)$/;
 
-/** A callout needs lines of its own. */
+/** Writes a callout as a quote if its tag starts a line, and otherwise as a label within the sentence. */
 function writeAlert(alert: string, text: string, before: string): string {
   const lineStart = before.lastIndexOf('\n') + 1;
   const indent = before.slice(lineStart);
@@ -126,12 +132,13 @@ const OPENS_BLOCK = /^(?:if|unless|case|while|until|for|begin)\b|\bdo(?: ?\|[^|]
 /** Creates a function that gets each tag's code in turn, and tells whether `if false` or `=begin` has turned it off. */
 function createOffTest(): (code: string) => boolean {
   let isInComment = false;
+  /** How many blocks are open from the `if false` on, or 0 outside of one. */
   let depth = 0;
   return (code) => {
     const statement = code.replaceAll(/^-|-$/g, '').trim();
     if (/\n=(?:begin|end)\b/.test(code)) isInComment = !/\n=end\b/.test(code);
     else if (isInComment) return true;
-    else if (depth === 0) depth = Number(/^(?:if false|unless true)$/.test(statement));
+    else if (depth === 0) depth = /^(?:if false|unless true)$/.test(statement) ? 1 : 0;
     else if (/^end\b/.test(statement) || (depth === 1 && /^els(?:e|if)\b/.test(statement))) depth--;
     else if (OPENS_BLOCK.test(statement) && !/^#|\bend$/.test(statement)) depth++;
     return isInComment || depth > 0;
@@ -154,7 +161,7 @@ export function createHelperPrinter(page: string): TagPrinter {
       return printCall(helper, parseArguments(call.slice(helper.length)), before);
     }
 
-    // A guide starts with both fields anyway, so only a sentence needs them, and one copy keeps the size linear.
+    // A guide starts with its title and description anyway, so they are printed only inside a sentence, and only once.
     if (/\n#* *$/.test(before.slice(-9)) || printedFields.has(field)) return '';
     printedFields.add(field);
     return getFields().get(field) ?? '';

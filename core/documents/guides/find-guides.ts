@@ -81,7 +81,7 @@ export async function listPages(tree: FileTree, records: readonly string[]): Pro
   };
 }
 
-/** Goes by the paths alone, and ignores the limits. */
+/** Lists the pages that may be guides, by their paths alone. It ignores the limits. */
 export function findCandidates({ paths, tree, settings }: Pages): FoundGuides {
   const byPriority: readonly [string[], string[]] = [[], []];
   const leftOut = new Map<string, Omission>();
@@ -112,7 +112,7 @@ function describeLimit(excess: readonly string[], limit: string): string {
   return `Left out ${pluralize(excess.length, 'guide')}${place}, because the limit is ${limit}. ${advice}`;
 }
 
-/** A file that can't be read stays a guide here, and fails when it is parsed. */
+/** Skips the files that can't be read. They stay guides here, and fail when they are parsed. */
 function* listReadable(files: ReadonlyMap<string, () => Uint8Array>): Generator<readonly [string, Uint8Array]> {
   for (const [path, read] of files) {
     try {
@@ -123,17 +123,19 @@ function* listReadable(files: ReadonlyMap<string, () => Uint8Array>): Generator<
   }
 }
 
-/** Reads only the candidates within the limits. */
+/** Takes the candidates that fit the limits, reads them, and leaves out those whose text gives a reason to. */
 export async function findGuides(pages: Pages, reader: PageReader): Promise<FoundGuides> {
   const candidates = findCandidates(pages);
   const getSize = await reader.readSizes(candidates.paths.slice(0, MAX_GUIDES));
   const { paths: fitting, limit } = fitToLimits(candidates.paths, getSize);
   const marks = readPageMarks(listReadable(await reader.read(fitting, MAX_GUIDE_BYTES)));
+
   const leftOut = new Map(candidates.leftOut);
   for (const path of fitting) {
     const result = classifyPage(path, pages.tree, pages.settings, marks.get(path));
     if ('leftOut' in result) leftOut.set(path, result);
   }
+
   const excess = candidates.paths.slice(fitting.length);
   for (const path of excess) leftOut.set(path, { leftOut: 'limit', place: path.split('/', 1)[0] ?? '' });
   return {

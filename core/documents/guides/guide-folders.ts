@@ -8,7 +8,7 @@ interface Page {
   readonly path: string;
 }
 
-/** Site generators require these folders, so their names tell a reader nothing. */
+/** Matches the folders that site generators require, whose names tell a reader nothing. */
 const SITE_FOLDER = /^_?(?:docs?|documentation|source|src|content|pages|site|website|en)\/$/i;
 
 /** Groups pages by their subfolder of `folder`. The folder's own pages have the key ''. */

@@ -23,7 +23,7 @@ export function toFolderPage({ project, path }: GuideReadRequest): string {
 }
 
 /**
- * Returns what `ctx show` takes.
+ * Names a place in a guide as `ctx show` takes it: `shop/docs/jobs.md:41` or `shop/docs/jobs.md#Retries`.
  * @param id see `GuideView`
  */
 export function toPlaceId(id: string, { line, heading }: PagePlace): string {
@@ -55,6 +55,10 @@ export function formatGuideLink(
 
 export interface ParsedGuideLink extends Partial<LinkedHub>, GuideReadRequest, PagePlace {}
 
+/**
+ * Matches `https://hub.example/g/shop/docs/jobs.md?line=41` and the editor's form of it. It captures the hub's ID or
+ * its web address, and then the project, the path, the query and the fragment.
+ */
 const GUIDE_LINK =
   /(?::\/\/ctx-hub\.ctx-hub\/guide\/([\w-]{1,100})|(https:\/\/[^\s/@]{1,300})\/g)\/([\w.-]{1,100})\/([^\s?#<>"|)]{0,2000}\w)(\?[^\s#<>"|)]{0,2000}[\w-])?(?:#([\w%-]{1,400}))?/;
 

@@ -49,6 +49,7 @@ function buildFolder<G extends TitledPage>(guides: readonly G[], path: string, n
   const own = children.get('') ?? [];
   const subfolders = [...children].filter(([child]) => child !== '').sort(([a], [b]) => compareNaturally(a, b));
   const onlyChild = subfolders[0]?.[0] ?? '';
+  // A folder that has nothing but one subfolder is merged with it, as in `docs/api`.
   if (name !== '' && own.length === 0 && subfolders.length === 1)
     return buildFolder(guides, path + onlyChild, `${name}/${onlyChild.slice(0, -1)}`);
 

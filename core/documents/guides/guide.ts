@@ -97,7 +97,7 @@ export const describeLaterVersion = ({ changed = '' }: Pick<Guide, 'changed'>): 
 
 export const isGuideView = (result: { readonly type: string }): result is GuideView => result.type === 'guide';
 
-/** A table of contents has every topic's words and no answer, so it can be shown, but is never a search result. */
+/** Whether a page is named like a table of contents and is mostly links. It has no answers, so search skips it. */
 export function isTableOfContents({ path, document }: Pick<Guide, 'path' | 'document'>): boolean {
   if (!/(?:^|\/)_?(?:summary|toc|table[-_ ]of[-_ ]contents|contents|sidebar|nav(?:bar)?)\.[^/]+$/i.test(path))
     return false;

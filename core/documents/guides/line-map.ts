@@ -2,12 +2,13 @@
 
 import { groupBy } from '../../base/group-by';
 
-/** From each of these lines of the document on, the file's line number is greater by `shift`. Lines count from 1. */
+/** Pairs such as `[10, 4]`: from the document's line 10 on, the file's line number is 4 higher. Lines count from 1. */
 export type LineMap = readonly (readonly [line: number, shift: number])[];
 
-/** Converters change a line's markup and may join it with the next, but rarely change its first words. */
+/** Lines are compared by this many letters. Converters change markup and join lines, but keep the first words. */
 const KEY_LENGTH = 24;
 
+/** Removes spaces and ASCII punctuation. */
 export const toLetters = (text: string): string => text.replaceAll(/[\0-/:-@[-`{-\xA0]+/g, '');
 
 function groupLines(lines: readonly string[]): ReadonlyMap<string, readonly number[]> {
@@ -30,7 +31,7 @@ function pairLines(lines: readonly string[], sourceLines: readonly string[]): Re
   return pairs;
 }
 
-/** A line without a partner follows the line above it. Both texts have LF line ends. */
+/** Maps lines by their partners in the source. A line without one follows the line above. Both texts use LF. */
 export function buildLineMap(document: string, source: string): LineMap {
   const lines = document.split('\n');
   const sourceLines = source.split('\n');

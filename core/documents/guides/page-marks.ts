@@ -31,8 +31,9 @@ const SIGNATURE = /\b(?:auto[- ]?generated|automatically generated|generated (?:
 const INCIDENT_TITLE = /\b(?:incident|post-? ?mortem|outage)\b/i;
 const INCIDENT_SECTIONS = [/timeline/i, /root cause|what went wrong|contributing factors|impact|detection/i];
 
+/** Matches `# Title`, AsciiDoc's `= Title`, and an underlined title. */
 const HEADINGS = /^[#=]+ .*|^.+(?=\n[-=~^]{3,}$)/gm;
-/** Badges and a logo may come first. */
+/** How far into a page its title is looked for. Badges and a logo may come first. */
 const MAX_TITLE_OFFSET = 8 * 1024;
 const MAX_TITLE_LENGTH = 300;
 
@@ -51,7 +52,7 @@ function isIncidentReport(title: string | undefined, body: string): boolean {
   return INCIDENT_SECTIONS.every((section) => headings.some((heading) => section.test(heading)));
 }
 
-/** The parsers only add marks. To YAML, `draft:true` isn't a field, but its author means a draft. */
+/** Whether any reading finds a draft's mark. To YAML, `draft:true` isn't a field, but its author means a draft. */
 function isUnpublished(page: string, text: string): boolean {
   const parsed = splitPage(text);
   return (
@@ -63,7 +64,7 @@ function isUnpublished(page: string, text: string): boolean {
 
 function readMarks(page: string, bytes: Uint8Array): PageMarks {
   const text = toLf(new TextDecoder(detectBomEncoding(bytes)).decode(bytes));
-  // The other marks are estimates, and a better reading of them could publish a page that was left out.
+  // This uses the simple reader on purpose. A better one could publish a page that has been left out so far.
   const { fields, body } = splitPageByLines(text);
   const edges = [text.slice(0, SIGNATURE_LENGTH), body.slice(0, SIGNATURE_LENGTH), body.slice(-SIGNATURE_LENGTH)];
   const isGenerated = edges.some((edge) => SIGNATURE.test(edge));
@@ -83,6 +84,7 @@ function readMarks(page: string, bytes: Uint8Array): PageMarks {
 export function readPageMarks(files: Iterable<readonly [string, Uint8Array]>): ReadonlyMap<string, PageMarks> {
   const pages = Array.from(files, ([page, bytes]) => [page, readMarks(page, bytes)] as const);
   const marksByPage = new Map(pages);
+  // A page keeps its `folderReason` only if enough of its siblings have one too.
   for (const siblings of groupBy(pages, ([page]) => getParent(page)).values()) {
     const marked = siblings.filter(([, { folderReason }]) => folderReason !== undefined);
     if (marked.length >= MIN_FOLDER_PAGES && 2 * marked.length > siblings.length) continue;

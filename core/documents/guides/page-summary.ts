@@ -22,7 +22,7 @@ export interface OmissionCount {
 const MAX_PLACES = 20;
 const MAX_REASONS = 6;
 const MAX_PLACE_LENGTH = 60;
-/** A site keeps its pages in a folder such as `content`, whose subfolders say more. Few pages need no such detail. */
+/** A folder with this share of the pages, such as a site's `content`, is listed by its subfolders if it is large. */
 const MAIN_FOLDER_SHARE = 0.8;
 const MIN_SPLIT_PAGES = 20;
 const MAX_SPLIT_DEPTH = 4;
@@ -49,7 +49,7 @@ export function countByFolder(paths: readonly string[], depth = 1): readonly Fol
   return counts.sort(byCount);
 }
 
-/** Records are searched too, so they don't count as left out. */
+/** Counts the pages that were left out, by reason. Records are searched too, so they don't count. */
 export function countOmissions(omissions: Iterable<Omission>): readonly OmissionCount[] {
   const leftOut = [...omissions].filter((omission) => omission.leftOut !== 'record');
   const counts = [...groupBy(leftOut, (omission) => omission.leftOut)].map(([reason, pages]) => {
@@ -88,7 +88,7 @@ export function formatOmissions(omissions: readonly OmissionCount[], maxReasons 
   return parts.join(', ');
 }
 
-/** Nearly every repository has some of these, and nobody expects an answer from them. */
+/** Whether nearly every repository leaves out such pages, so that nobody expects an answer from them. */
 const isExpected = ({ reason, places }: OmissionCount): boolean =>
   ['off', 'changelog', 'notice', 'agents'].includes(reason) ||
   (reason === 'hidden' && places.every((place) => /^\.(?:git\w+|claude|changeset)$/.test(place)));

@@ -14,7 +14,7 @@ const EMPTY_LINK = /\[\](?:\([^()]*\)|\[[^[\]]+\])/g;
 /** An ID or other attributes, as in `{#setup}`, `{: .no_toc}` and `{ #setup .wide lang="en" }`. */
 const ATTRIBUTES =
   /\{(?=[:#]| #| ?\.):?(?: ?(?:[#.][^\s{}]+|[\w-]+=(?:"[^"{}]*"|[^\s"{}]+))(?=[ }]))+ ?\}(?= ?(?:$|\{))/g;
-/** Other words in double braces may be what the page is about. */
+/** Matches ERB, and a site's variables such as `{{ site.name }}`. Other words in braces may be the page's subject. */
 const TEMPLATE_CODE =
   /<%[^%]*%>|\{\{-? ?(?:[<%]|(?:site|page|config|\$frontmatter|\.Site|\.Page|\.Params)\.)[^{}]*\}\}/g;
 const ONLY_VARIABLE = /^\{\{[^{}]*\}\}$/;

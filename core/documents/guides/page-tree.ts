@@ -7,7 +7,7 @@ import { hasDate, isIndexName, removeExtension, toWords } from './page-names';
 
 const MANUAL_FOLDER =
   /^(?:(?:\w+ |tech|dev)?(?:docs?|documentation|guides?|handbook|(?:run|play)books?|manual)(?: \w+)?|wiki|how ?tos?|guidelines|contribut(?:e|ing)|architecture)$/;
-/** A folder of code has at most a README and a few other pages with names in capitals. */
+/** How many ordinary pages make a folder a manual. Code has only a README and pages with names in capitals. */
 const MIN_MANUAL_PAGES = 2;
 
 const LANGUAGES =
@@ -16,7 +16,7 @@ const LANGUAGE = `(?:${LANGUAGES})(?:[-_ ](?:[a-z]{2}|han[st]))?`;
 const LANGUAGE_FOLDER = new RegExp(`^${LANGUAGE}$`, 'i');
 const LANGUAGE_SUFFIX = new RegExp(`[._-]${LANGUAGE}(?=\\.\\w+$)`, 'i');
 const TRANSLATIONS_FOLDER = /^(?:i18n|l10n|locales?|translat(?:ions?|ed \w+))$/;
-/** An outdated translation may consist mostly of pages whose originals are gone. This many matches are no accident. */
+/** With this many pages that match an original, a folder is a translation, even if most other originals are gone. */
 const MIN_TRANSLATED_PAGES = 10;
 const ENGLISH = /(?<=^|\/)en(?:[-_]\w\w)?\/|\.en(?=\.\w+$)/i;
 
@@ -79,7 +79,7 @@ export class PageTree {
     return names.filter(isRelease).length > 1 && isMostly(names, isRelease);
   });
 
-  /** A name such as `it` or `de` counts as a language only beside an original, so a team may write in any one language. */
+  /** Whether a folder such as `de` is a translation. It needs originals, so a team may write in any one language. */
   readonly isTranslationFolder = this.memoize((folder) => {
     if (!LANGUAGE_FOLDER.test(getName(folder))) return false;
     const parent = getParent(folder);
@@ -106,7 +106,10 @@ export class PageTree {
     (suffix) => [...this.originals].filter((page) => LANGUAGE_SUFFIX.exec(page)?.[0] === suffix).length,
   );
 
-  /** @param place a translated page or folder */
+  /**
+   * Whether a translation is sure to be one by its path alone, because it is large or clearly named.
+   * @param place a translated page or folder
+   */
   isTranslatedWidely(place: string): boolean {
     if (TRANSLATIONS_FOLDER.test(toWords(getName(getParent(place))))) return true;
     const suffix = LANGUAGE_SUFFIX.exec(place)?.[0];
@@ -140,7 +143,7 @@ export class PageTree {
     return 2 * this.countRepeats(folder, other) > this.countPages(folder);
   }
 
-  /** Every page asks about each of its folders. */
+  /** Caches a function's results, because every page asks about each of its folders. */
   private memoize<T>(compute: (folder: string) => T): (folder: string) => T {
     const results = new Map<string, T>();
     return (folder) => {

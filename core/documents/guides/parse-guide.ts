@@ -24,10 +24,10 @@ import { sparePercentSigns } from './percent-signs';
 import { readFacts } from './read-facts';
 import { removeErb, removeSiteComments } from './site-code';
 
-/** Badges and a logo may come first. */
+/** How far into a page its title is looked for. Badges and a logo may come first. */
 const MAX_TITLE_OFFSET = 8 * 1024;
 
-/** The steps in which versions of ctx differ. A mirror also needs the former readings, to recognize text that it withholds. */
+/** The steps in which versions of ctx differ. A mirror needs the former readings to recognize withheld text. */
 export interface Reading {
   /** Returns a page as Markdown with its front matter, without comments and template code. */
   readonly toMarkdown: (path: string, text: string) => string;
@@ -55,7 +55,10 @@ export function toFallbackTitle(path: string): string {
   );
 }
 
-/** A first heading such as "Installation" in the middle of a page names only its section. */
+/**
+ * Takes the title from the front matter, an `<h1>`, the first heading or the file's name, in that order. A first
+ * heading such as "Installation" in the middle of a page names only its section.
+ */
 function splitTitle(
   path: string,
   { fields, body }: PageParts,
@@ -78,7 +81,7 @@ function splitTitle(
 /** Front matter is plain text, even if it looks like markup. */
 const escapeMarkdown = (text: string): string => text.replaceAll(/[<[]|^[#>|`~=+*-]/g, '\\$&');
 
-/** A site shows the description as the page's first sentence. */
+/** Puts the description above the text, as a site does, and the tags below it. */
 function addFields(title: string, document: string, fields: PageParts['fields']): string {
   const description = fields.get('description') ?? '';
   const tags = fields.get('tags') ?? '';
@@ -115,7 +118,7 @@ export function parseGuide(path: string, bytes: Uint8Array, reading = CURRENT_RE
 
   const parts = reading.splitPage(omitImageData(markdown));
   const { title, body } = splitTitle(path, parts, reading);
-  // Docusaurus reads every Markdown file as MDX.
+  // Remove the `import` lines at the top. Docusaurus allows them in every Markdown file.
   const page = body.replace(/^(?:\s*import .*['"];?$)+/my, '');
   if (/^<Redirect [^<>]*>;?$/.test(page.trim())) return undefined;
 

@@ -1,4 +1,8 @@
-/** The reasons that a path gives to leave a page out. */
+/**
+ * The reasons that a path gives to leave a page out. The patterns match a name's words, so `Release_Notes.md` is
+ * tested as `release notes`. A "manual" is a folder of documentation (see `PageTree.isManual`). In one, many names that
+ * would rule out a folder among code are only topics, as in `docs/examples`.
+ */
 
 import { isAgentInstructions, isRuleFile } from '../records/formats/source-locations';
 import { getName, getParent, listParents } from '../records/paths';
@@ -39,7 +43,7 @@ const FOLDERS: Rules = [
 
 const TESTS = anyOf('(?:(?:\\w+ )?(?:tests?|e2e)|test ?suites?|spec)');
 
-/** In a manual, these are topics. */
+/** These leave a folder out only outside a manual. */
 const FOLDERS_AMONG_CODE: Rules = [
   ['sample', anyOf('(?:\\w+ )?(?:examples?|samples?)|(?:sample|example) \\w+|demos?|skeleton|stubs|mocks')],
   // A code host gives the name `x-main` to a downloaded repository.
@@ -96,7 +100,7 @@ const STANDARD_NAMES: Rules = [
   ['plan', anyOf('backlog|progress|tasks')],
 ];
 
-/** A team may not want everyone to read these, and an organization's later repositories get no preview. */
+/** Only a mirror leaves these out. A team may not want everyone to read them, and not every mirror is previewed. */
 const UNPUBLISHED_FOLDERS: Rules = [
   ['legal', anyOf('legal(?: \\w+)?|(?:(?:employment|customer|vendor|signed) )?(?:agreements|contracts)|ndas?')],
   [
@@ -124,7 +128,7 @@ export const hasIncidentPath = (page: string): boolean => INCIDENT.test(toWords(
 export const isTopPage = (page: string): boolean =>
   !page.includes('/') || /^\.github\/(?:readme|contributing|security)\.md$/i.test(page);
 
-/** A test suite's own pages say how to run it. Those further down belong to test data. */
+/** Whether a page in a folder of tests says how to run them. Pages further down belong to test data. */
 function isAboutTests(page: string, folder: string, tree: PageTree): boolean {
   const [first = '', ...rest] = page.slice(folder.length + 1).split('/');
   if (rest.length > 0 && /^docs?$/i.test(first) && tree.isManual(`${folder}/${first}`)) return true;

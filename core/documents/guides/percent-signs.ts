@@ -1,4 +1,7 @@
-/** Tells the percent signs of prose from those of Obsidian's `%% … %%` and MyST's `% …` comments. Runs in linear time. */
+/**
+ * Tells the percent signs of prose from those of Obsidian's `%% … %%` and MyST's `% …` comments. Otherwise, the text
+ * between `%%time` and a later `100%%` would be removed as a comment. Runs in linear time.
+ */
 
 import { scanBlocks } from '../../base/blocks';
 import { blankLooseFence } from '../../base/code-fence';
@@ -8,6 +11,7 @@ import { isInside } from '../../model/context-files/outline';
 /** Stands for a percent sign while comments are removed. A page can't have this character. */
 const MASK = '\0';
 
+/** One `%%` in the text. */
 interface Marker {
   readonly index: number;
   readonly canOpen: boolean;
@@ -53,6 +57,7 @@ function opensComment(text: string, marker: Marker, next: Marker | undefined, la
   return !CELL_MAGIC.test(comment) || !comment.includes('\n') || (next.canOpen && next.endsLine);
 }
 
+/** Returns the offsets of both signs of each `%%` that neither opens nor closes a comment. */
 function findProseMarkers(text: string): number[] {
   if (!text.includes('%%')) return [];
 
@@ -62,6 +67,7 @@ function findProseMarkers(text: string): number[] {
   const outsideCode = markers.filter(({ isInCode }) => !isInCode);
 
   const offsets: number[] = [];
+  /** The index in `outsideCode` of the next marker. */
   let position = 0;
   let partnerCount = markers.filter(isPartner).length;
   let isOpen = false;
@@ -77,12 +83,12 @@ function findProseMarkers(text: string): number[] {
   return offsets;
 }
 
-/** MyST's comments, targets and directives, formulas, link definitions, table rows and template tags look like a paragraph. */
+/** Matches the lines that only look like a paragraph: MyST's markup, formulas, definitions, rows and template tags. */
 const BLOCK_LINE = /^(?:%|\(.*\)=$|:::|:[\w-]+:|\||\+\+\+|\$\$$|\[[^[\]]+\]: |\{[%{].*\}$)/;
 /** As in `% of requests`, or a table's header such as `% used | Action`. */
 const PERCENT_PROSE = /% (?:of |.*\n[ |]*:?-+:? *\|)/y;
 
-/** A comment starts a block, or continues one that has only comments so far. */
+/** Returns the offsets of the `% ` lines that are prose. A comment starts a block, or follows a `BLOCK_LINE`. */
 function findProseLines(text: string): number[] {
   if (!/^% /m.test(text)) return [];
   const comments = new Set<number>();

@@ -23,7 +23,7 @@ const NAMES = {
 
 const NOT_SET = /^(?:false|no?|off|0|none|n\/a|tbd|-)$/i;
 
-/** A list of reviews has several days, of which the latest counts. `05/02/2026` could be two days, so it is neither. */
+/** Returns the latest day in a list of dates. It skips an ambiguous one, such as `05/02/2026`. */
 function toDay(text = ''): string | undefined {
   const days: string[] = [];
   for (const item of text.split(/, (?=\d{4}-)/)) {

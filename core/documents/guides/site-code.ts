@@ -65,6 +65,6 @@ export function removeErb(text: string, print: TagPrinter): string {
     const isNested = previous !== undefined && !previous.startsWith('%') && !previous.includes('%>');
     return print(tag.slice(0, end), previous ?? `\n${first}`, isNested) + tag.slice(end + '%>'.length);
   });
-  // That heading repeated the title from the front matter.
+  // A heading that is now empty had only a tag, which repeated the title from the front matter.
   return (first + parts.join('')).replace(/^# *$/m, '');
 }

@@ -1,4 +1,13 @@
-/** Groups the documents that may be decision records by folder, from their paths alone. */
+/**
+ * Groups the documents that may be decision records by folder, from their paths alone. For example:
+ *
+ *     docs/adr/                     the "home": the folder that is judged as a whole
+ *       0001-use-utc.md             a record
+ *       payments/0002-retry.md      a record in a "topic" subfolder
+ *       superseded/0003-soap.md     a record in a status folder, which isn't a topic
+ *       0004-queue/README.md        the "main file" of a record that has a folder of its own
+ *       0004-queue/benchmark.md     an attachment
+ */
 
 import { groupBy } from '../../base/group-by';
 import { isImportable, SAMPLE_FOLDER } from './formats/source-locations';
@@ -36,6 +45,7 @@ export interface Candidate {
 /** A folder such as `docs`, or the project's root, also has other documents. */
 export const isGeneralFolder = (folder: string): boolean => /^(?:docs?|)$/.test(getName(folder));
 
+/** Matches the usual names of the main file in a record's own folder. */
 const MAIN_NAME = /^(?:readme|index|adr|decision(?: record)?|rf[cd]|proposal)$/;
 /** Matches a path, from the records' home, that leads through a folder of notes or other attachments. */
 export const ATTACHMENTS =
@@ -46,7 +56,9 @@ function findMainFile(folder: string, files: readonly string[]): string | undefi
   const name = getName(folder);
   if (!isSerialName(name) || findHome(folder)?.path === folder || getFolderStatus(name) !== undefined) return undefined;
   const serialFiles = files.filter((file) => isSerialName(getName(file)));
-  if (serialFiles.length > 0 && /^(?:\d\d?\D|(?:19|20)\d\d(?:.\w\d)?$|\d\d?$)/.test(name)) return undefined;
+  const mayBeTopicOrYear = /^(?:\d\d?\D|(?:19|20)\d\d(?:.\w\d)?$|\d\d?$)/.test(name);
+  if (serialFiles.length > 0 && mayBeTopicOrYear) return undefined;
+
   return (
     files.find((file) => toNameWords(getName(file)) === toNameWords(name)) ??
     files.find((file) => MAIN_NAME.test(toNameWords(getName(file)))) ??
@@ -58,6 +70,7 @@ function findMainFile(folder: string, files: readonly string[]): string | undefi
 export const listAncestors = (file: string): readonly string[] =>
   file === '' ? [''] : [file, ...listParents(file), ''];
 
+/** Returns a key that is the same for files and folders with the same parent and number: `docs/adr/12`. */
 const toNumberKey = (file: string): string => `${getParent(file)}/${getNameNumber(getName(file))?.value ?? file}`;
 const skipStatusFolder = (folder: string): string =>
   getFolderStatus(getName(folder)) === undefined ? folder : getParent(folder);
@@ -77,6 +90,7 @@ class CandidateFinder {
       if (!namedPaths.has(folder)) this.mainFiles.set(folder, findMainFile(folder, files));
   }
 
+  /** Returns the candidates among the files that are directly in a folder. */
   list(folder: string, files: readonly string[]): readonly Candidate[] {
     const mainFile = this.mainFiles.get(folder);
     const parent = mainFile === undefined ? folder : getParent(folder);
@@ -89,13 +103,15 @@ class CandidateFinder {
 
     const toCandidate = (path: string): Candidate | undefined => {
       const name = getName(path === mainFile && !isSerialName(getName(path)) ? folder : path);
+      const hasLogName = isLogName(name);
       const mayBeLog =
-        isAmongRecords && isSeries ? isLogName(name) && !isSerialName(name) : isLogName(name) || isTopicLogName(name);
+        isAmongRecords && isSeries ? hasLogName && !isSerialName(name) : hasLogName || isTopicLogName(name);
       const alone = { path, name, home: path, mayBeLog, isNested: false, isAttachment: false };
       if (this.namedPaths.has(path.normalize('NFC'))) return { ...alone, kind: 'named' };
       if (!isOwn) return undefined;
 
       const isChapter = mainFile !== undefined && path !== mainFile;
+      // Outside a folder of records, only the file's own name can make it a candidate.
       if (!isAmongRecords) {
         if (mayBeLog) return { ...alone, kind: 'log' };
         const hasRecordName = isSerialName(name) || (isSeries && /^adr[-_ ]/i.test(name));
@@ -113,6 +129,7 @@ class CandidateFinder {
     return files.map(toCandidate).filter((candidate) => candidate !== undefined);
   }
 
+  /** Finds a folder's home. A folder that settings name wins over one whose name only suggests records. */
   private findHome(folder: string): { readonly path: string; readonly kind: FolderKind | 'named' } | undefined {
     const path = listAncestors(folder).find((ancestor) => this.namedPaths.has(ancestor.normalize('NFC')));
     // Naming the root doesn't name every folder in the project.
@@ -121,7 +138,7 @@ class CandidateFinder {
     return isNamed ? { path, kind: 'named' } : findHome(folder);
   }
 
-  /** A folder such as `reviews` is a topic if its files have numbers of their own. */
+  /** Whether a file is a note in a folder such as `reviews`. One with a number that no record has is a record. */
   private isNote(name: string, folder: string, home: string): boolean {
     return (
       ATTACHMENTS.test(folder.slice(home.length)) &&
@@ -129,6 +146,7 @@ class CandidateFinder {
     );
   }
 
+  /** Whether a folder belongs to a single record, as `0004-queue/data` does. */
   private holdsAttachments(folder: string, home: string): boolean {
     const belongsToRecord = (ancestor: string): boolean =>
       this.mainFiles.get(ancestor) !== undefined ||

@@ -1,4 +1,4 @@
-/** Writes the content in which a decision record travels. `parseRecordContent` reads it. */
+/** Writes a decision record as the text of an entry, which is how it is shared. `parseRecordContent` reads it back. */
 
 import { AUTHOR_SEPARATOR, DOCUMENT_LABEL } from '../../model/fields/record-content';
 import { formatReference, formatSupersededStatus } from '../../model/lifecycle/references';
@@ -15,10 +15,10 @@ const formatPaths = (paths: readonly string[]): string =>
     .map((path) => `\`${path}\``)
     .join(', ');
 
-/** Keeps a title from being a field, or from opening a code block that hides the fields. */
+/** Puts a backslash before a title that would be read as a field (`**Note**: …`) or as the start of a code block. */
 const escapeTitle = (title: string): string => title.replace(/^(?=\*\*[^*]+(?:\*\*\s*[::]|[::]\s*\*\*)|```|~~~)/, '\\');
 
-/** Keeps an author's status from naming an entry by its ID, or from passing for a deletion. */
+/** Rewrites the forms that have a special meaning in a status: an entry's ID in parentheses, and "Retired, because". */
 const escapeStatus = (status: string): string =>
   status.replaceAll(/\(([\w.:/-]+)\)/g, '[$1]').replace(/^Retired, because/, 'Retired: because');
 

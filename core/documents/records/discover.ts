@@ -1,4 +1,9 @@
-/** Judges whether a folder holds decision records, and which of its files they are. */
+/**
+ * Judges whether a folder holds decision records, and which of its files they are.
+ *
+ * `judgeFolder` weighs the folder's name against a sample of its files: the less the name says, the more the files
+ * must look like records. In an accepted folder, `createFileJudge` then rules out templates, notes and indexes.
+ */
 
 import { type Candidate, isGeneralFolder } from './candidates';
 import { getNameNumber } from './number';
@@ -11,19 +16,22 @@ export interface ReadCandidate extends Candidate {
 
 type Test = (file: ReadCandidate) => boolean;
 
+/** Whether a file has a number or a date in its name, or a number in its text. */
 const isSerial: Test = ({ name, facts }) => isSerialName(name) || facts.records[0]?.number !== undefined;
 const isNumbered: Test = (file) => isSerial(file) && !isDatedName(file.name);
 const hasStatus: Test = ({ facts }) => facts.sections.includes('status');
 const hasSections: Test = ({ facts }) => facts.sections.length > 0;
 const isDecision: Test = ({ facts: { sections } }) => sections.includes('decision') && sections.length > 1;
 const isProposal: Test = ({ facts: { sections } }) => sections.includes('proposal') && sections.length > 1;
+/** Whether its number has a label such as `ADR-12` or `DR-12`. */
 const isCalledRecord: Test = ({ facts }) => /^(?:\w?adr|\w?dr|decision)$/.test(facts.records[0]?.number?.series ?? '');
+/** Whether its number has a label such as `RFC-12` or `KEP-12`. */
 const isCalledProposal: Test = ({ facts }) => /^(?:rf[cd]|\w{1,2}[ei]p)$/.test(facts.records[0]?.number?.series ?? '');
 
-/** Decisions about people and money must not reach a hub by accident. */
+/** Matches folder names about people and money, whose decisions must not reach a hub by accident. */
 const PRIVATE_WORD =
   /(?:^| )(?:hr|hiring|recruit\w+|personnel|people|staff\w*|salar\w+|compensation|promotions?|legal|board|private|confidential|personal|sales|grants?)(?: |$)/;
-/** These count at any depth. Other words, such as `sales`, often name a module. */
+/** Matches the names that are private anywhere in a path. Higher up, a word such as `sales` often names a module. */
 const PRIVATE_FOLDER = /(?:^|\/)(?:hr|private|confidential)\//i;
 /** A website's translations and old versions, and an agent's memories, repeat the records. */
 const COPY_FOLDER = /\/(?:i18n|translations|versioned_docs|_site|_build|memories|backups?|worktrees)\//i;
@@ -32,6 +40,7 @@ const NOTES_WORD =
 
 const isInNotes = (folder: string): boolean => NOTES_WORD.test(toNameWords(folder));
 
+/** A `doubtful` folder is left out, but reported, so that the team can name it in its settings. */
 type Verdict = 'records' | 'doubtful' | 'other';
 
 function toVerdict(isSure: boolean, isLikely: boolean): Verdict {
@@ -40,6 +49,7 @@ function toVerdict(isSure: boolean, isLikely: boolean): Verdict {
 }
 
 function judgeFiles({ kind, home, name }: Candidate, files: readonly ReadCandidate[]): Verdict {
+  /** Whether at least half of the files pass one of the tests. */
   const most = (...tests: readonly Test[]): boolean =>
     files.length > 0 && 2 * files.filter((file) => tests.some((test) => test(file))).length >= files.length;
   switch (kind) {
@@ -61,19 +71,19 @@ function judgeFiles({ kind, home, name }: Candidate, files: readonly ReadCandida
       const isLog = most(({ facts }) => facts.isLog);
       // The log of one task or meeting is a working note.
       const isNotes = isInNotes(getParent(getParent(home)));
-      return toVerdict(
-        !isNotes &&
-          ((most(isDecision) && (isLog || isLogName(name))) ||
-            (isLog && /decision|entscheid|arc42/i.test(name) && isLogName(name))),
-        isLog,
-      );
+      const hasDecisions = most(isDecision) && (isLog || isLogName(name));
+      const isNamedAsLog = isLog && /decision|entscheid|arc42/i.test(name) && isLogName(name);
+      return toVerdict(!isNotes && (hasDecisions || isNamedAsLog), isLog);
     }
     case 'designs':
     case 'other': {
-      const isAdr: Test = (file) =>
-        (isCalledRecord(file) &&
-          (hasSections(file) || files.length > 2 || kind === 'designs' || /^adr/i.test(file.name))) ||
-        ((isDecision(file) || file.facts.sections.includes('drivers')) && file.facts.sections.length > 2);
+      const isAdr: Test = (file) => {
+        const supportsLabel = hasSections(file) || files.length > 2 || kind === 'designs' || /^adr/i.test(file.name);
+        if (isCalledRecord(file) && supportsLabel) return true;
+
+        const { sections } = file.facts;
+        return (isDecision(file) || sections.includes('drivers')) && sections.length > 2;
+      };
       const isRfc: Test = (file) =>
         isCalledProposal(file) ? hasStatus(file) : kind === 'designs' && isNumbered(file) && isProposal(file);
       // A repository of proposals may keep them at its root, which has no name to go by.
@@ -89,6 +99,7 @@ function judgeFiles({ kind, home, name }: Candidate, files: readonly ReadCandida
 }
 
 /**
+ * Judges a folder by its files. One that looks private, or like a copy, is at best doubtful unless settings name it.
  * @param first any of the folder's candidates
  * @param files a sample of its documents
  */
@@ -137,9 +148,9 @@ export function createFileJudge(files: readonly ReadCandidate[]): (file: ReadCan
     if (facts.isLog || path === home || isDecision(file)) return true;
     if (file.isListed === true) return isSerial(file) || !facts.isIndex;
 
-    const isShared = kind === 'named' && isGeneralFolder(home);
-    if (isSerial(file)) return !(isShared && isNested) || hasSections(file);
-    if (facts.isIndex || file.mayBeLog || isShared) return false;
+    const isMixedFolder = kind === 'named' && isGeneralFolder(home);
+    if (isSerial(file)) return !(isMixedFolder && isNested) || hasSections(file);
+    if (facts.isIndex || file.mayBeLog || isMixedFolder) return false;
     if (isSeries) return hasStatus(file) && facts.sections.length > 1 && !isNote(file);
     return INDEX_NAME.test(toNameWords(name)) ? facts.sections.length > 1 : hasSections(file) || !isNested;
   };
@@ -150,6 +161,7 @@ export function createFileJudge(files: readonly ReadCandidate[]): (file: ReadCan
     if (file.isListed !== true && isNote(file) && !isDecision(file) && numbers.has(toKey(file)))
       return 'It is a note about a record.';
 
+    // `0001-queue.de.md` is a translation of `0001-queue.md`.
     const original = file.path.replace(/[._](?:[a-z]{2}(?:[-_][a-z]{2,4})?)(?=\.\w+$)/i, '');
     if (original !== file.path && paths.has(original)) return `It is a translation of ${original}.`;
     if (file.isListed === true) return isRecord(file) ? undefined : 'It is an index.';

@@ -14,10 +14,11 @@ import type { FileTree } from './record';
 /** A file's facts, and what they depend on apart from its text. It can be stored as JSON. */
 export interface CachedFile extends Pick<Candidate, 'name' | 'mayBeLog'> {
   readonly facts: FileFacts;
+  /** The paths whose existence the parser asked about, with the answers. */
   readonly lookups: readonly (readonly [path: string, exists: boolean])[];
 }
 
-/** A `Map` will do. Its owner must drop a file that has changed, and everything after an upgrade of ctx. */
+/** Facts from earlier runs, for example in a `Map`. Its owner must drop changed files, and all after an upgrade. */
 export interface FactsCache {
   get(path: string): CachedFile | undefined;
   set(path: string, file: CachedFile): unknown;
@@ -61,7 +62,7 @@ export class FileReader {
     }
   }
 
-  /** Returns those that were loaded. */
+  /** Returns the candidates that `load` could read, with their facts. */
   get(candidates: readonly Candidate[]): readonly ReadCandidate[] {
     const loaded: ReadCandidate[] = [];
     for (const candidate of candidates) {
@@ -94,6 +95,7 @@ export class FileReader {
     return !/^(?:$|\/|\.\.?(?:\/|$))/.test(path) && (this.tree.exists?.(path) ?? this.getPaths().has(path));
   }
 
+  /** Takes a file's facts from the cache if they are still valid, and returns whether it did. */
   private restore({ path, name, mayBeLog }: Candidate): boolean {
     const cached = this.cache?.get(path);
     const isValid =

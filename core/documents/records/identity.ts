@@ -1,4 +1,7 @@
-/** A record's identity: the ID that its place gives it, and the entry that it already has. */
+/**
+ * Gives a record its ID, which is derived from its path, and finds the entry that it already has on a hub or as an
+ * imported copy. That entry must be found even after the file was renamed or retitled, or it would be duplicated.
+ */
 
 import { groupBy } from '../../base/group-by';
 import { deriveId } from '../../model/context-files/model';
@@ -27,11 +30,11 @@ export interface KnownEntry {
   readonly draft?: { readonly summary: string } | undefined;
 }
 
-/** Lists the ID that a record's place gives it, and then those of its former places. */
+/** Lists the ID that is derived from a record's path, and then those from its former paths. */
 export const listRecordIds = ({ path, key, formerPaths = [] }: RecordName, sha256: Sha256): string[] =>
   [path, ...formerPaths].map((file) => deriveRecordId({ path: file, key }, sha256));
 
-/** A record and an entry match if they have a key in common. */
+/** One way to recognize a record. A record and an entry match if their lists have a key in common. */
 interface Evidence {
   readonly ofRecord: (record: RecordName) => readonly string[];
   readonly ofEntry: (entry: KnownEntry) => readonly string[];
@@ -47,7 +50,14 @@ const inFile = (path: string | undefined, keys: readonly string[]): string[] =>
 /** Returns `use-postgres` for `doc/adr/0026-use-postgres.md`. */
 const getSlug = (path = ''): string | undefined => /\d[-_ ](\p{L}[^/]*)\.\w+$/u.exec(path.slice(-300))?.[1];
 
-/** Strongest first. */
+/**
+ * Lists the ways to recognize a record, strongest first:
+ * 1. the same path and ID;
+ * 2. the same path and title, and then the path alone;
+ * 3. the same two for a former path;
+ * 4. the ID alone, if the entry has no file anymore;
+ * 5. for an entry whose file is gone, the same title, or for a draft the same file name or summary.
+ */
 function listEvidence(allRecords: readonly RecordName[], sha256: Sha256): readonly Evidence[] {
   const recordsByPath = groupBy(allRecords, ({ path }) => path);
   const byPaths = (getPaths: (record: RecordName) => readonly string[]): Evidence[] => [

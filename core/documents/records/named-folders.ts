@@ -17,6 +17,7 @@ export interface NamedFolder {
 }
 
 const MAX_SETTING_BYTES = 256 * 1024;
+/** Matches the folder setting of Log4brains (`adrFolder: docs/adr`) or Backstage (`backstage.io/adr-location: …`). */
 const FOLDER_LINE = /^[ \t-]*["']?(?:adrFolder|backstage\.io\/adr-location)["']?:[ \t]*["']?([^"'#\r\n]*)/gm;
 
 function resolveFolder(base: string, name: string): string {
@@ -24,6 +25,7 @@ function resolveFolder(base: string, name: string): string {
   return folder === '.' ? '' : folder.normalize('NFC');
 }
 
+/** Returns the folders that a `project.yml`, an `.adr-dir`, or a Log4brains or Backstage file names. */
 function parseSetting(setting: string, bytes: Uint8Array): readonly NamedFolder[] {
   const toFolders = (base: string, names: readonly string[]): readonly NamedFolder[] =>
     names.map((name) => ({ path: resolveFolder(base, name), setting }));

@@ -16,11 +16,12 @@ export interface RecordNumber {
 }
 
 const MAX_DIGITS = 5;
-/** These words stand for a record of any series. */
+/** Whether a series is a general word, such as `adr`, which people use for a record of any series. */
 export const isGeneralSeries = (series: string): boolean => /^(?:adr|dr|decision|record|)$/.test(series);
-/** Templates have no number, or one such as 0 or 999. */
+/** Whether a number is a real record's. Templates have none, or one such as 0 or 999. */
 export const isOwnNumber = (number: RecordNumber | undefined): boolean =>
   !/^(?:0|9{3,})$/.test(String(number?.value ?? 0));
+/** Matches `adr 12` or `RFC-7` anywhere in a query, or a query that is only a number. */
 const NUMBER_IN_QUERY = /(?<![\p{L}\p{N}])([a-z]{2,8})[-_ #]{0,2}(\d{1,5})(?![\p{L}\p{N}]|\.\d)|^\s*(\d{1,5})\s*$/giu;
 /** Each number adds terms to the search. */
 const MAX_QUERY_NUMBERS = 3;
@@ -42,6 +43,7 @@ export const listPaddings = ({ value }: RecordNumber): readonly string[] => [
   ...new Set(Array.from({ length: MAX_DIGITS }, (_, index) => String(value).padStart(index + 1, '0'))),
 ];
 
+/** Matches `ADR-12`, `Decision no. 12`, `#12` or `12`, but not a date or a version. Captures the word and digits. */
 export const NUMBER = String.raw`(?:(\p{L}{1,10})(?:[-_][A-Z]{1,8})?[-_ #]{0,2}(?:(?:no|nr)\.? ?)?|#)?(\d{1,5})(?![\p{L}\p{N}]|[-./:]\d)`;
 const LEADING_NUMBER = new RegExp(String.raw`^[\W_]{0,4}?${NUMBER}`, 'u');
 
@@ -54,6 +56,7 @@ export function readLeadingNumber(text: string): RecordNumber | undefined {
 }
 
 export const RECORD_WORD = /^(?:adr|rfc|dr|[tkp]ep|decision|record|entscheidung|d[ée]cisi[oó]n)s?$/i;
+/** `ADRs` becomes `adr`. */
 export const toSeries = (word: string): string => word.toLowerCase().replace(/(?<=..)s$/, '');
 
 /** A record in a log has its number in its heading or in a field. */
@@ -66,6 +69,7 @@ export const getLogNumber = ({
 }): RecordNumber | undefined => readLeadingNumber(key) ?? readLeadingNumber(fields['id'] ?? fields['number'] ?? '');
 
 const KNOWN_SERIES = /^(?:[a-z]?adr|[a-z]?dr|ad|rf[cd]|[a-z]{1,2}ep|decision|record|proposal)$/;
+/** Whether a word names a series, such as `adr`, `rfc` or `kep`. Words such as `step` and `keep` only look like one. */
 const isKnownSeries = (word: string): boolean => KNOWN_SERIES.test(word) && !/^(?:st|de|ke|pr|gr)ep$/.test(word);
 
 /** @param words what precedes the digits, such as `ADR-PAY-` or `PAY-ADR-` */
@@ -77,6 +81,7 @@ function toNumber(words: string, digits: string): RecordNumber {
   return { series, ...(area !== '' && { area }), ...(seriesIndex > 0 && { seriesIndex }), value: Number(digits) };
 }
 
+/** Matches up to three words before a number, such as `ADR-PAY-`. */
 const WORDS = String.raw`(?:[a-z]{1,12}[-_ ]){0,2}[a-z]{1,12}[-_ #.:]{0,3}`;
 const LABEL = new RegExp(String.raw`^\[?(${WORDS})(\d{1,6})\]?$`, 'i');
 
@@ -90,6 +95,7 @@ export function parseLabel(text: string): RecordNumber | undefined {
   return digits === undefined ? undefined : toNumber(words, digits);
 }
 
+/** Prints a number as `ADR-12` or `SHOP-ADR-PAY-2`. A general word such as "decision" is printed as `ADR`. */
 export function formatLabel({ series, area, seriesIndex = 0, value }: RecordNumber): string {
   const name = /^(?:decision|record|entscheidung|)$|[^a-z]/.test(series) ? 'adr' : series;
   return [...(area?.split('-') ?? []).toSpliced(seriesIndex, 0, name), value].join('-').toUpperCase();
@@ -110,11 +116,14 @@ export function getNameNumber(name: string): RecordNumber | undefined {
   if (digits === undefined) return undefined;
   const number = toNumber(words, digits);
   const isPadded = /^0\d/.test(digits);
-  if (isKnownSeries(number.series) && (number.area === undefined || digits.length > 2 || !/[a-z]/.test(words)))
-    return number;
+  const looksLikeLabel = number.area === undefined || digits.length > 2 || !/[a-z]/.test(words);
+  if (isKnownSeries(number.series) && looksLikeLabel) return number;
   if (words === '') return isPadded || letter === undefined ? number : undefined;
+
+  // An unknown series needs another sign: padding (`infra-007-dns.md`), no title (`ops-7.md`) or capitals.
   const isWholeName = /^[a-z]{2,5}[-_]\d+(?:\.\w+)?$/i.test(name);
-  return (isPadded && number.area === undefined) || isWholeName || /^[A-Z]{2,5}[-_]$/.test(words) ? number : undefined;
+  const isCapitalized = /^[A-Z]{2,5}[-_]$/.test(words);
+  return (isPadded && number.area === undefined) || isWholeName || isCapitalized ? number : undefined;
 }
 
 /** Returns the series that a path's folders name, as `docs/rfcs` does. */
@@ -133,6 +142,7 @@ export function getFileNumber(source: string): RecordNumber | undefined {
   return number && { ...number, series: number.series || (getFolderSeries(source) ?? '') };
 }
 
+/** Matches the start of `ADR-12: Use a queue`. It captures the words, the digits, and any separator after them. */
 const NUMBER_IN_TITLE = new RegExp(
   String.raw`^[[(#]?(${WORDS})?\[?(?!${DATE})(\d{1,6})(?:(?<=0\d\d)[a-z])?(?![\p{L}\p{N}%]|[.,/:]\d)([\]) ]{0,3}(?:[.:：)\]|·]|[–—-]{1,3}(?= )|[–—]|$))?[ _:–—-]{0,4}`,
   'iu',
@@ -166,7 +176,10 @@ export function splitTitleNumber(title: string, nameNumber?: RecordNumber): { nu
   return isSure && looksLikeLabel ? numbered : unnumbered;
 }
 
-/** Chooses between a record's numbers. A copied record may still have the number of its original in its title. */
+/**
+ * Chooses between the number in a record's file name and the one in its title or ID field. If they differ, the name
+ * usually wins, because a copied record may still have the number of its original in its title.
+ */
 export function chooseNumber(name: string, title: string, idField = ''): RecordNumber | undefined {
   const inName = getNameNumber(name);
   const { number: inTitle, rest } = splitTitleNumber(title, inName);
@@ -174,7 +187,9 @@ export function chooseNumber(name: string, title: string, idField = ''): RecordN
   if (inName === undefined || stated === undefined) return inName ?? stated;
   if (stated.value === inName.value) return inName.series === '' || stated.area !== undefined ? stated : inName;
   // A short number without padding may be a word, as in `3-tier-layout.md`.
-  return /^[1-9]\d?\D/.test(name) || rest.includes(`${/^[1-9]\d*/.exec(name)?.[0] ?? name} `) ? stated : inName;
+  const hasShortNumber = /^[1-9]\d?\D/.test(name);
+  const isNumberInTitleText = rest.includes(`${/^[1-9]\d*/.exec(name)?.[0] ?? name} `);
+  return hasShortNumber || isNumberInTitleText ? stated : inName;
 }
 
 /** Reads the number of the record that an entry came from. */

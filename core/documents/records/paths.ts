@@ -23,7 +23,7 @@ export function listParents(file: string): string[] {
 export const isInFolder = (file: string, folder: string): boolean =>
   folder === '' || folder === '.' || `${file}/`.startsWith(`${folder}/`);
 
-/** Leaves out the ID that Notion appends to each name. */
+/** Returns the last part of a path, without the ID that Notion appends to each name. */
 export const getName = (file: string): string =>
   file.slice(file.lastIndexOf('/') + 1).replace(/ [0-9a-f]{32}(?=\.\w+$|$)/, '');
 
@@ -31,6 +31,7 @@ export const getName = (file: string): string =>
 export const toNameWords = (name: string): string =>
   normalizeFieldName((isImportable(name) ? name.replace(/\.\w+$/, '') : name).replaceAll(/(?<=[a-z])(?=[A-Z])/g, ' '));
 
+/** Whether a name starts with a date, as in `2024-03-04-queue.md`, `240304-queue.md` or `adr-04.03.2024.md`. */
 export const isDatedName = (name: string): boolean =>
   /^(?:[a-z]{2,8}[-_ ])?(?:(?:19|20)\d\d[-_.]?[01]\d|\d{6}[-_]|\d\d[-_.]\d\d[-_.]20\d\d)/i.test(name);
 
@@ -45,6 +46,7 @@ const DECISIONS =
   'decisions?|\\w{0,20}entscheidungen|decisiones|decisoes|decisioni|beslissingen|besluiten|decyzje|(?:意思)?決定|决策';
 const TECHNICAL =
   'arch|ar(?:ch|qu)ite\\w{3,9}|design|tech(?:ni\\w{3,4})?|engineering|dev(?:elopment)?|project|product|software|system|key|any|docs?|de|di|d';
+/** Matches a name such as "architecture decision records" or "design decisions", in several languages. */
 const DECISIONS_NAME = `(?:(?:${TECHNICAL}) ?){0,3}(?:${DECISIONS})(?: ?(?:records?|logs?|register|history|${TECHNICAL})){0,2}`;
 
 /**
@@ -66,6 +68,7 @@ const FOLDER_KINDS: readonly (readonly [FolderKind, RegExp])[] = [
 ];
 
 function classifyFolder(name: string): FolderKind | undefined {
+  // A status at the end is ignored, so `decisions-archive` is classified like `decisions`.
   const words = toNameWords(name.slice(0, 100)).replace(/ (\w+)$/, (end, word: string) =>
     STATUS_FOLDER.test(word) ? '' : end,
   );
@@ -76,15 +79,15 @@ const STATUS_FOLDER =
   /^(?:super[sc]eded|replaced|deprecated|rejected|declined|obsolete|withdrawn|retired|abandoned|archived?|proposed|drafts?|pending|in review|deferred|accepted|approved|adopted|active|implemented|completed|done|final)$/;
 
 /**
- * Some teams record a status by moving the file to a folder such as `_superseded`.
- * @returns its word
+ * Returns the status that a folder's name states, such as `superseded` for `_superseded`. Some teams record a status
+ * by moving the file to such a folder.
  */
 export const getFolderStatus = (name: string): string | undefined =>
   STATUS_FOLDER.exec(
     toNameWords(name).replace(/^(?:adrs?|rfcs?|proposals|decisions) | (?:adrs|rfcs|proposals|decisions)$/, ''),
   )?.[0];
 
-/** Alone, `legacy` is more often a topic. */
+/** Matches `old` or `legacy decisions`. It doesn't match `legacy` alone, which is more often a topic. */
 const HISTORIC_FOLDER =
   /^(?:historic(?:al)?|old)$|^(?:historic(?:al)?|old|legacy|past|former|previous) (?:\w+ )?(?:adrs?|rfcs?|proposals|decisions|records)$/;
 
@@ -112,7 +115,7 @@ export const isLogName = (name: string): boolean =>
 export const isTopicLogName = (name: string): boolean =>
   /[-_ ]decision(?:s|s?[-_ ]?(?:log|records))\.\w+$/i.test(name) && !isSerialName(name);
 
-/** An agent's skill or command for writing records is often called `adr`. */
+/** Matches the folders of an agent's skills and commands, where one for writing records is often called `adr`. */
 const AGENT_FOLDER =
   /(?:^|\/)(?:\.[\w-]+\/(?:commands|agents|prompts|skills)|skills\/(?:[^/]+[-_])?(?:adrs?|decisions?))\//;
 

@@ -14,28 +14,37 @@ const ENTITIES: Readonly<Record<string, string>> = {
   ndash: '–',
 };
 
+const DOUBLE_TICK_CODE = /``([^`]{1,300})``/g;
+/** Matches `![alt](logo.png)` and `[^1]`. */
+const IMAGE_OR_FOOTNOTE = /!\[[^[\]]{0,300}\]\([^()]{0,500}\)|(?<!`)\[\^\w{1,20}\]/g;
+/** Matches `[label](target)` and `[label][reference]`, and captures the label. */
+const LINK =
+  /(?<!\\)\[((?:[^[\]]|\[[^[\]]{0,99}\]){1,300})\](?:\((?:[^()]|\([^()]{0,99}\)){0,500}\)|\[[^[\]]{0,99}\])/g;
+/** Matches a formatting tag such as `<em>`, and the asterisks of bold text, but not those in a glob. */
+const TAG_OR_BOLD_MARK =
+  /<\/?(?:a|b|i|u|p|em|strong|span|font|div|img|sup|mark|code)(?: [^<>]{0,300})?>|(?<!\/)\*{2,3}(?!\/)/g;
+/** Matches `*text*`, `_text_` and `__text__`, but not `snake_case_name` or `__init__.py`. */
+const EMPHASIS = /(?<![\p{L}\p{N}_*/])(\*|__?)(?! )([^*_]{0,300}[^*_ ])\1(?![\p{L}\p{N}_]|\.\w)/gu;
+
+const removeFormatting = (prose: string): string =>
+  prose
+    .replaceAll(TAG_OR_BOLD_MARK, '')
+    .replaceAll(/<br ?\/?>/gi, ' ')
+    .replaceAll(EMPHASIS, '$2')
+    .replaceAll(/&(amp|lt|gt|quot|nbsp|[mn]dash);/g, (entity, name: string) => ENTITIES[name] ?? entity);
+
 /** Removes links, emphasis, tags and escapes, and joins the lines. Code spans stay. */
-export const toPlainText = (markdown: string): string =>
-  markdown
+export function toPlainText(markdown: string): string {
+  const line = markdown
     .replaceAll(/\s+/g, ' ')
-    .replaceAll(/``([^`]{1,300})``/g, '`$1`')
-    .replaceAll(/!\[[^[\]]{0,300}\]\([^()]{0,500}\)|(?<!`)\[\^\w{1,20}\]/g, '')
-    .replaceAll(
-      /(?<!\\)\[((?:[^[\]]|\[[^[\]]{0,99}\]){1,300})\](?:\((?:[^()]|\([^()]{0,99}\)){0,500}\)|\[[^[\]]{0,99}\])/g,
-      '$1',
-    )
-    .split(CODE_OR_ESCAPE)
-    .map((part, index) =>
-      index % 2 === 1
-        ? part.replace(/^\\/, '')
-        : part
-            .replaceAll(
-              /<\/?(?:a|b|i|u|p|em|strong|span|font|div|img|sup|mark|code)(?: [^<>]{0,300})?>|(?<!\/)\*{2,3}(?!\/)/g,
-              '',
-            )
-            .replaceAll(/<br ?\/?>/gi, ' ')
-            .replaceAll(/(?<![\p{L}\p{N}_*/])(\*|__?)(?! )([^*_]{0,300}[^*_ ])\1(?![\p{L}\p{N}_]|\.\w)/gu, '$2')
-            .replaceAll(/&(amp|lt|gt|quot|nbsp|[mn]dash);/g, (entity, name: string) => ENTITIES[name] ?? entity),
-    )
+    .replaceAll(DOUBLE_TICK_CODE, '`$1`')
+    .replaceAll(IMAGE_OR_FOOTNOTE, '')
+    .replaceAll(LINK, '$1');
+
+  // Splitting puts the code spans and escapes at the odd indexes.
+  const parts = line.split(CODE_OR_ESCAPE);
+  return parts
+    .map((part, index) => (index % 2 === 1 ? part.replace(/^\\/, '') : removeFormatting(part)))
     .join('')
     .trim();
+}

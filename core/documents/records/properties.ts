@@ -9,11 +9,12 @@ const MAX_SCANNED_LENGTH = 10_000;
 const MAX_AUTHORS = 12;
 const MAX_PATHS = 200;
 
-/** In order of preference. */
+/** The names of the fields that list a record's people. Authors are preferred to deciders. */
 const AUTHOR_FIELDS = [
   /^(?:authors?|(?:written|authored|proposed|created) by|autor(?:en|es|in|e|i)?|auteurs?|作者|作成者|авторы?)(?: s)?$/,
   /^(?:deciders?|decision (?:makers?|owners?)|decided by|owners?|entscheider|decideurs?|decisores|決定者|决策者)(?: s)?$/,
 ];
+/** Matches filler such as "list everyone involved", and text with markup or without letters. */
 const NOT_A_NAME = /^(?:list|your|names?|authors?|everyone|all|others|et al)\b|[{}[\]<>:=]|^\P{L}*$/iu;
 
 const findValues = (parts: readonly LabeledPart[], name: RegExp): readonly string[] =>
@@ -21,33 +22,38 @@ const findValues = (parts: readonly LabeledPart[], name: RegExp): readonly strin
     .filter((part) => name.test(normalizeFieldName(part.name)))
     .map(({ text }) => text.slice(0, MAX_SCANNED_LENGTH).trim());
 
+/** Matches an object from front matter, such as `{"name":"Ada"}`, and captures the name. */
+const PERSON_OBJECT = /\{[^{}]{0,200}"name":"([^"]{1,99})"[^{}]{0,200}\}/g;
+/** Matches what stands between names: punctuation, a word such as "and", or the space in `@ada @bob`. */
+const NAME_SEPARATOR = /[,;、·|]| (?:and|und|et|[&/+]) |(?<=@[\w-]{1,40}) (?=@)/;
+
+/** `- Ada (platform) - reviewer` becomes `Ada`, perhaps with spaces around it. */
+function removeRemarks(line: string): string {
+  const text = toPlainText(line.replace(/^\s*[-*+] /, '')).replaceAll(/\([^()]*\)|<[^<>]*>|[`"]/g, '');
+  return text.split(/ [–—-] /, 1)[0] ?? '';
+}
+
+/** Removes email addresses, a handle after a name, and the `@` of a handle that stands alone. */
+function cleanName(name: string): string {
+  const words = name.split(' ').filter((word) => word !== '' && !/.@/.test(word));
+  return words
+    .join(' ')
+    .replace(/ @\S+$|(?<=\w\w)\.$|\\$/, '')
+    .replace(/^@/, '')
+    .trim();
+}
+
+const looksLikeName = (name: string): boolean =>
+  name.length <= 50 && name.split(' ').length <= 5 && !NOT_A_NAME.test(name) && !isPlaceholder(name);
+
+/** Reads the names in the first paragraph or list of a field's value. */
 function parseNames(value: string): readonly string[] {
-  const [paragraph = ''] = value
-    .replaceAll(/\{[^{}]{0,200}"name":"([^"]{1,99})"[^{}]{0,200}\}/g, '$1')
-    .split(/\n\n(?![-*+] )/, 1);
-  return (isPlaceholder(paragraph) ? [] : paragraph.split(/\n|<br ?\/?>/))
-    .map(
-      (line) =>
-        toPlainText(line.replace(/^\s*[-*+] /, ''))
-          .replaceAll(/\([^()]*\)|<[^<>]*>|[`"]/g, '')
-          .split(/ [–—-] /, 1)[0] ?? '',
-    )
-    .flatMap((line) => line.split(/[,;、·|]| (?:and|und|et|[&/+]) |(?<=@[\w-]{1,40}) (?=@)/))
-    .map((name) =>
-      name
-        .split(' ')
-        .filter((word) => word !== '' && !/.@/.test(word))
-        .join(' '),
-    )
-    .map((name) =>
-      name
-        .replace(/ @\S+$|(?<=\w\w)\.$|\\$/, '')
-        .replace(/^@/, '')
-        .trim(),
-    )
-    .filter(
-      (name) => name.length <= 50 && name.split(' ').length <= 5 && !NOT_A_NAME.test(name) && !isPlaceholder(name),
-    );
+  const [paragraph = ''] = value.replaceAll(PERSON_OBJECT, '$1').split(/\n\n(?![-*+] )/, 1);
+  if (isPlaceholder(paragraph)) return [];
+
+  const lines = paragraph.split(/\n|<br ?\/?>/).map(removeRemarks);
+  const names = lines.flatMap((line) => line.split(NAME_SEPARATOR));
+  return names.map(cleanName).filter(looksLikeName);
 }
 
 /** Returns names and handles, but never email addresses. */
@@ -86,6 +92,7 @@ export function readAbout(
   resolveLink: (target: string) => string | undefined,
   exists: (file: string) => boolean,
 ): readonly string[] {
+  // Drop what is excluded: the rest of a line after "except", and all lines from a heading such as "Out of scope".
   const lines = findValues(parts, SCOPE_FIELD).flatMap((value) => {
     const all = value.split('\n');
     const end = all.findIndex((line) => EXCLUSION.test(line) && /^#|:\W{0,4}$/.test(line));

@@ -1,4 +1,4 @@
-/** Reads one file's document, and the facts beside it. */
+/** Reads one file into its records: their text as Markdown, and facts such as the title, status and date. */
 
 import { blankLooseFence } from '../../base/code-fence';
 import { HubError } from '../../base/errors';
@@ -44,7 +44,7 @@ export interface RecordFacts
   readonly date: FoundDate | undefined;
   /** What its other dates say about an ambiguous one. */
   readonly dateOrder?: DateOrder;
-  /** These three are the parts of `DecisionRecord.formerReadings` that the file alone tells. */
+  /** This and the next two are how earlier releases read the file. See `DecisionRecord.formerReadings`. */
   readonly withComments?: Partial<DecisionRecord>;
   readonly formerStatus?: StatusFacts;
   readonly statusWithoutLimits?: StatusFacts;
@@ -64,7 +64,7 @@ export interface FileFacts {
 type Exists = (file: string) => boolean;
 type Location = Pick<Candidate, 'path' | 'name' | 'mayBeLog'>;
 
-/** Front matter that isn't valid YAML is still text with labels. */
+/** Splits off the front matter. If it isn't valid YAML, its lines are read as labeled text instead. */
 export function splitSettings(text: string): ReturnType<typeof readFrontMatter> {
   try {
     return readFrontMatter(text);
@@ -82,6 +82,7 @@ function removeTitleLine(markdown: string): string {
   return rest.length === body.trimStart().length ? markdown : markdown.slice(0, markdown.length - body.length) + rest;
 }
 
+/** Removes blank lines at the start and whitespace at the end, but keeps the first line's indentation. */
 const trimLines = (text: string): string => text.slice(text.lastIndexOf('\n', text.search(/\S/)) + 1).trimEnd();
 
 /** Adds the labels in quotes and in a section such as "Metadata". */
@@ -93,6 +94,10 @@ function listProperties({ parts, body }: RecordParts): readonly LabeledPart[] {
   return [...parts, ...findLabeledParts(lines.map((line) => line.replace(/^> ?/, '')).join('\n\n')).parts];
 }
 
+/**
+ * Reads the status after clarifying its wording and adding any notice from the top of the document. If that changes
+ * the text, the uncorrected reading is returned too, as `formerStatus`.
+ */
 function readCorrectedStatus(
   read: (correct: (text: string) => string) => StatusFacts,
   statusText: string,
@@ -104,6 +109,7 @@ function readCorrectedStatus(
   return correct(statusText) === statusText ? formerStatus : { ...read(correct), formerStatus };
 }
 
+/** @param logEntry set if `markdown` is one decision's part of a log, and not a whole file */
 function readRecord({ path, name }: Location, markdown: string, exists: Exists, logEntry?: ParsedEntry) {
   const { settings, text: body } = splitSettings(normalizeText(markdown));
   // Rust's RFCs have an anchor such as `[summary]: #summary` below each heading.
@@ -150,6 +156,7 @@ function readRecord({ path, name }: Location, markdown: string, exists: Exists, 
   return { facts, record, statusText, sections: listSections(record, classifyStatusText(statusText) !== undefined) };
 }
 
+/** Returns the decisions in a log, or nothing if the file turns out not to be one. */
 function splitLog(name: string, markdown: string): readonly ParsedEntry[] {
   const { text } = splitSettings(normalizeText(markdown));
   const { entries } = readContextEntries('decision', text, false);
@@ -199,18 +206,20 @@ function applyLimits(facts: RecordFacts, marked: RecordFacts): RecordFacts {
   };
 }
 
+/** Converts a file to Markdown and reads it. If a replacement in it is only partial, it is read again with marks. */
 function readText(location: Location, text: string, exists: Exists): FileFacts {
   const isMdx = /\.mdx$/i.test(location.path);
   const markdown = removeDocumentComments(isMdx ? text : convertToMarkdown(location.path, text).markdown, isMdx);
   const file = readMarkdown(location, markdown, exists);
   if (!file.isLog && isOnlyPointer(text)) return { ...file, records: [] };
+
   const markedText = markReplacementLimits(markdown);
   const marked = markedText === markdown ? [] : readMarkdown(location, markedText, exists).records;
   if (marked.length !== file.records.length) return file;
   return { ...file, records: file.records.map((facts, index) => applyLimits(facts, marked[index] ?? facts)) };
 }
 
-/** In front matter that isn't valid YAML, a comment can also end up in a fact. */
+/** The facts that a comment in the front matter could get into, when 0.8.0 still kept those comments. */
 const COMMENTED_FACTS = ['title', 'status', 'authors', 'about', 'links', 'summary', 'document'] as const;
 
 function addCommentedFacts(facts: RecordFacts, commented: RecordFacts): RecordFacts {

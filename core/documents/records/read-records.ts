@@ -1,4 +1,9 @@
-/** Finds and reads a project's decision records, for mirrors, clones and import. All I/O goes through the tree. */
+/**
+ * Finds and reads a project's decision records, for mirrors, clones and import. All I/O goes through the tree.
+ *
+ * `readRecords` lists candidates by path, judges their folders and then their files, links the records that replace
+ * each other, and asks Git for the dates and authors that the records don't state.
+ */
 
 import { groupBy } from '../../base/group-by';
 import { compareStrings } from '../../model/context-files/fields';
@@ -43,6 +48,7 @@ function takeSample(candidates: readonly Candidate[]): readonly Candidate[] {
   return files.filter((file, index) => !isSampled(file) || Math.min(index, files.length - 1 - index) < SAMPLE_SIZE / 2);
 }
 
+/** Judges each folder, and loads the files of the accepted ones. A folder is returned as the list of its candidates. */
 async function selectFolders(candidates: readonly Candidate[], reader: FileReader) {
   const folders = [...groupBy(candidates, ({ home }) => home).values()].map((files) => ({
     files,
@@ -68,6 +74,7 @@ async function selectFolders(candidates: readonly Candidate[], reader: FileReade
   return { accepted, doubted };
 }
 
+/** Returns the records of an accepted folder, and adds its other files to `skipped`, each with the reason. */
 function selectFiles(
   candidates: readonly Candidate[],
   reader: FileReader,
@@ -84,6 +91,7 @@ function selectFiles(
         isError: false,
       });
   }
+
   const files = reader.get(candidates);
   const findObjection = createFileJudge(files);
   return files.filter((file) => {
@@ -105,6 +113,7 @@ type StyledFacts = RecordFacts & { readonly folderDateOrder: DateOrder };
 /** Fills in what a record's neighbors reveal: the name of the series, and whether dates start with the month. */
 function applyFolderStyle(files: readonly ReadCandidate[]): readonly StyledFacts[] {
   const records = files.flatMap(({ facts }) => facts.records);
+  // The usual series is one that at least a third of the records name.
   const [usualSeries] =
     [...groupBy(records, ({ number }) => number?.series ?? '')].find(
       ([series, group]) => series !== '' && 3 * group.length >= records.length,
@@ -115,6 +124,7 @@ function applyFolderStyle(files: readonly ReadCandidate[]): readonly StyledFacts
     getFolderSeries(`${files[0]?.home ?? ''}/`) ??
     (count('proposal') > count('decision') ? 'rfc' : 'adr');
 
+  // Numbers such as 2023 and 2024 are years if the folder has no others.
   const isByYear = records.every(
     ({ number }) => number === undefined || (number.series === '' && /^20[0-4]\d$/.test(String(number.value))),
   );
@@ -130,7 +140,10 @@ function applyFolderStyle(files: readonly ReadCandidate[]): readonly StyledFacts
   });
 }
 
-/** This step is separate from `readStatus`, because skipping it gives one of `DecisionRecord.formerReadings`. */
+/**
+ * Marks a record in a folder such as `old` as archived, unless it states a known status. This isn't part of
+ * `readStatus`, because `addFormerReadings` needs the facts without it.
+ */
 function archiveIfHistoric(facts: StyledFacts): StyledFacts {
   const { source, status = '' } = facts;
   const isArchived = listStatusFolders(source).some(isHistoricFolder) && classifyStatusText(status) === undefined;
@@ -196,10 +209,11 @@ function undoLimits(facts: StyledFacts): StyledFacts {
   return former === undefined ? facts : { ...facts, ...former, status: former.status };
 }
 
-/** Turns the facts of 0.9.0 into those of 0.8.0, which put a label's series first, and guessed that a date starts with the day. */
+/** Turns the facts of 0.9.0 into those of 0.8.0, which put a label's series first, and read dates as day first. */
 function undoCorrections(facts: StyledFacts): StyledFacts {
   const { number, date, formerStatus, folderDateOrder = 'day' } = facts;
-  if ((number?.seriesIndex ?? date?.alternativeDay ?? formerStatus) === undefined) return facts;
+  if (number?.seriesIndex === undefined && date?.alternativeDay === undefined && formerStatus === undefined)
+    return facts;
   return {
     ...facts,
     ...(formerStatus && { ...formerStatus, status: formerStatus.status }),
@@ -211,7 +225,8 @@ function undoCorrections(facts: StyledFacts): StyledFacts {
 const CORRECTED_FACTS = ['label', 'date', 'status', 'replaces', 'replacedBy'] as const;
 
 /**
- * One record's status can change what others replace, so the former facts are linked as a whole.
+ * Adds to each record what earlier releases read differently. One record's status can change what others replace, so
+ * each release's facts are linked as a whole before they are compared.
  * @param facts as 0.11.0 read them
  * @param hasChanged whether the records may differ from that reading
  */

@@ -19,13 +19,16 @@ export interface RecordReference {
   readonly remark?: string;
 }
 
+/** Matches `[[0012-queue]]` and `[[0012-queue|Use a queue]]`. */
 const WIKI_LINK = /^\[\[([^[\]|#\n]{1,300})[^[\]\n]{0,300}\]\]/;
-/** The words before a link may say what it is: `ADR [12](…)`, `ADR-12 ([Use a queue](…))`. */
+/** Matches a Markdown link, with any words before it that say what it is, as in `ADR [12](0012-queue.md)`. */
 const LINK =
   /^(?:(?:adr|rfc|decision|record)s?[-_ #]{0,2}(?:\d{1,5}[ :–—-]{1,3})?)?\[((?:[^[\]]|\[[^[\]]{0,99}\]){1,400})\](?:\( ?<?((?:[^()<>"\n]|\([^()\n]{0,99}\)){0,400}?)>?(?: "[^"\n]{0,200}")? ?\)|\[([^[\]\n]{0,200})\])?/i;
 const HTML_ANCHOR = /^<a href=["']([^"'<>]{1,400})["'][^<>]{0,200}>([^<>]{0,400})<\/a>/i;
+/** Matches a URL, a path such as `adr/0012-queue.md`, or a name without an extension, such as `0012-queue`. */
 const FILE =
   /^[`<]?(https?:\/\/[^\s`<>]{0,400}[^\s`<>.,;)]|[\p{L}\p{N}_./-]{1,400}\.(?:mdx?|markdown|adoc|rst)\b|(?:adr-)?\d{3,8}(?:-\p{L}[\p{L}\p{N}]*)(?:-[\p{L}\p{N}]+){0,40})[`>]?/iu;
+/** Matches a number such as `ADR-12`, which may be in quotes or backticks. */
 const PLAIN_NUMBER = new RegExp(String.raw`^([\x60"']?)${NUMBER}\1`, 'u');
 /** Matches what may follow a number that has no word such as "ADR" before it. "3 servers" isn't one. */
 const AFTER_BARE_NUMBER = /^(?:[ \t*_]*(?:$|[\n.,;:()&|–—-])| (?:and|und|on|in part|part\w*ly)\b)/;
@@ -58,6 +61,7 @@ function readLink(text: string, links: LinkResolver): RecordReference | undefine
   return { text: link, target, exists: file !== undefined && links.exists(file), number, title: label };
 }
 
+/** Reads the reference that a text starts with. It tries a link, then a file name or URL, and then a number. */
 function readReference(text: string, links: LinkResolver, isExplicit: boolean): RecordReference | undefined {
   const link = readLink(text, links);
   if (link !== undefined) return link;

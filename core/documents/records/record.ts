@@ -74,7 +74,7 @@ export interface SkippedFile extends RecordNote {
   readonly isExplanation?: boolean;
 }
 
-/** The paths that discovery has a claim on. */
+/** The files that were considered as records, by what became of them. */
 export interface RecordFiles {
   /** Those of the records, including any that can't be read. */
   readonly taken: readonly string[];

@@ -42,6 +42,7 @@ const listScopes = (source: string): readonly string[] => [
   `collection ${getCollection(source)}`,
 ];
 
+/** Whether a folder is named like an archive or after a status, such as `old` or `superseded`. */
 const isSetAside = (folder: string): boolean => isHistoricFolder(folder) || getFolderStatus(folder) !== undefined;
 
 /** Returns the collection that a record was in before it moved to a folder such as `historic-adrs`. */
@@ -53,6 +54,10 @@ function getFormerCollection(file: string): string {
 const toNumberKey = ({ series, value }: RecordNumber): string =>
   `number ${isGeneralSeries(series) ? '' : series} ${value}`;
 
+/**
+ * Stores each record under its path, and under its file name, slug, title and number within each of its scopes. A key
+ * looks like `folder docs/adr\ntitle use a queue`. A lookup tries the scopes from the nearest one outward.
+ */
 export class ReferenceIndex<R extends IndexedRecord> {
   private readonly recordsByKey = new Map<string, R[]>();
 
@@ -88,13 +93,17 @@ export class ReferenceIndex<R extends IndexedRecord> {
   private findInScopes(reference: RecordReference, source: string, scopes: readonly string[]): readonly R[] {
     const { target, exists } = reference;
     if (target === undefined) return this.findByLabel(reference, scopes, true);
-    if (/^[a-z][a-z\d+.-]*:/i.test(target)) return this.findByUrl(target);
+    const isUrl = /^[a-z][a-z\d+.-]*:/i.test(target);
+    if (isUrl) return this.findByUrl(target);
+
+    // If the file is a log with several records, the link's text has to say which one is meant.
     const inFile = this.get(`path ${toStem(target)}`);
     if (inFile.length > 1) {
       const labeled = this.findByLabel(reference, [`file ${toStem(target)}`], false);
       return labeled.length > 0 ? labeled : inFile;
     }
     if (inFile.length > 0 || exists === true || target.startsWith('../')) return inFile;
+
     return this.findMoved(
       reference,
       target.includes('/') ? target : path.posix.join(getFolder(source), target),
@@ -117,6 +126,10 @@ export class ReferenceIndex<R extends IndexedRecord> {
     return scopes.map((scope) => this.get(`${scope}\n${key}`)).find((records) => records.length > 0) ?? [];
   }
 
+  /**
+   * Finds records by a reference's number, or else by its title.
+   * @param mayWiden whether a number of another series is looked up in the whole project
+   */
   private findByLabel({ number, title = '' }: RecordReference, scopes: readonly string[], mayWiden: boolean) {
     if (number === undefined) return title === '' ? [] : this.findNearest(`title ${toTitleKey(title)}`, scopes);
     // An ADR may replace "RFC 3" in another folder.
@@ -124,7 +137,7 @@ export class ReferenceIndex<R extends IndexedRecord> {
     return this.findNearest(toNumberKey(number), isOtherSeries ? [...scopes, 'project'] : scopes);
   }
 
-  /** A URL may lead to another repository, so it must end with the whole path of a record that has a name of its own. */
+  /** Finds the record whose whole path a URL ends with. A name alone could be a record of another repository. */
   private findByUrl(url: string): readonly R[] {
     const stem = toStem(url.replace(/[?#].*/, ''));
     const records = getSlug(stem) === '' ? [] : this.get(`project\nname ${path.posix.basename(stem)}`);
@@ -144,10 +157,12 @@ export class ReferenceIndex<R extends IndexedRecord> {
     const isElsewhere =
       isDecisionsName(getCollection(target)) && !getCollection(source).endsWith(getCollection(target));
     if (isElsewhere) return [];
+
     const keys = [`name ${getName(target)}`, slug && `slug ${slug}`, title && `title ${toTitleKey(title)}`];
     const found = keys.map((key) => this.findNearest(key ?? '', scopes)).find((records) => records.length > 0);
     if (found !== undefined || number === undefined) return found ?? [];
-    // The number may belong to another record by now.
+
+    // Only the number is left. It may belong to another record by now, so the names must also share a word.
     const numbered = this.findNearest(toNumberKey({ ...number, series: '' }), scopes);
     const words = new Set(slug.split(' ').filter((word) => word.length > 3));
     const isSimilar = (record: R): boolean =>

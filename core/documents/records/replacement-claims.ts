@@ -1,4 +1,9 @@
-/** Finds what a decision record says about the records that it replaces, or that replace it. */
+/**
+ * Finds what a decision record says about the records that it replaces, or that replace it.
+ *
+ * A claim has four parts, as in "This ADR was | superseded | in part by | ADR 12": the start of a sentence, a `VERB`,
+ * a `GAP`, and a list of references. `findClaims` looks for the verbs, and `readClaims` checks what surrounds each.
+ */
 
 import { blankFencedCode } from '../../base/code-fence';
 import { groupBy } from '../../base/group-by';
@@ -21,7 +26,7 @@ export interface ReplacementClaim {
   readonly place: 'status' | 'metadata' | 'prose';
   /** The field that has the claim, or `undefined` for the text above the fields. */
   readonly field: string | undefined;
-  /** The claim as the imported text has it, up to its last reference. It lacks the field's name, and is empty if it must stay. */
+  /** The claim from its verb to its last reference, without the field's name. Empty if the text must be left as is. */
   readonly text: string;
   readonly references: readonly RecordReference[];
 }
@@ -32,6 +37,7 @@ const RETIRED = 'deprecated|retired|obsolete|withdrawn|succeeded';
 const REPLACES =
   'super[sc]ee?des|replaces|obsoletes|ersetzt|remplace|reemplaza(?: a)?|sustituye(?: a)?|substitui|sostituisce|vervangt|zastępuje';
 const AMENDED = 'amended|extended|refined|clarified';
+/** Matches the verb of a claim. The four groups say which of the lists above it is from. */
 const VERB = new RegExp(
   String.raw`(?<![\p{L}\p{N}])(?:(${REPLACED})|(${RETIRED})|(${AMENDED})|(${REPLACES}))(?!\p{L})`,
   'giu',
@@ -55,17 +61,21 @@ const SENTENCE_START = new RegExp(
   String.raw`(?:^[^\p{L}]*(?:(?:note|update|warning|status)[^\p{L}]+)?|[.!;]\s+)(${SUBJECT} )?${HELPING_WORDS}(${PARTLY})?$`,
   'iu',
 );
+/** Like `SENTENCE_START`, but for a status, where a claim may also follow a comma, a date or an "and". */
 const CLAUSE_START = new RegExp(
   String.raw`(?:^[^\p{L}]*|(?:[.,;:(|→>~–—]| -|\d[-./]\d\d?[-./]\d{1,4}| and| but)[^\p{L}\p{N}]{0,9})(${SUBJECT} )?${HELPING_WORDS}(${PARTLY})?$`,
   'iu',
 );
+/** Matches the start of "section 3 of ADR 94" or "the login parts of ADR 94". */
 const PART_OF = /^(?:§|(?:section|some|most)\b|[a-z ]{0,80}\b(?:parts?|sections?|portions?) of )/i;
-/** In "the ADR 94 retry limits", the record only says whose part is meant. */
+/** Matches "the ADR 94 retry limits", which names only a part of that record. */
 const PART_NAMED_AFTER =
   /^the \p{L}+[- ]\d+ (?!(?:decision|record|and|as|because|by|entirely|from|in|on|since|that|which|with)\b)\p{Ll}/u;
+/** Matches what follows the reference in "ADR 94 - retry limits only". */
 const ONLY_A_PART = /^[*_]* [–—-] [^,;()]{1,80} only[*_]*(?: \(|[.;]|$)/;
-/** In "the decision in ADR 94 to retry", the record may have other decisions too. */
+/** Matches the start of "the decision in ADR 94 to retry". That record may have other decisions too. */
 const DECISION_IN = /^[a-z ]{1,50} in /i;
+/** Matches a value that names no record, such as "none", "n/a" or a `{placeholder}`. */
 const NOTHING = /^\W*(?:$|(?:none|nothing|no|n\/a|na|null|false|tbd|keine?|this|it)\b|\{)/i;
 /** Fields in which MADR and its relatives list related records. */
 const LINKS_FIELD = /^(?:links?|related.*|relations?(?:hips?)?|references|see also|meta ?data)$/;
@@ -79,6 +89,7 @@ const toWords = (field: string): string =>
     .replaceAll('-', ' ')
     .replace(/(?<=ed)by$/, ' by');
 
+/** Whether a field's name is the start of a claim, as `superseded-by` and `replaces` are. */
 function isClaimField(field: string): boolean {
   const [match] = toWords(field).matchAll(VERB);
   if (match === undefined || !CLAUSE_START.test(toWords(field).slice(0, match.index))) return false;
@@ -94,29 +105,40 @@ interface ClaimSource {
   readonly text: string;
 }
 
+/**
+ * Reads the claim around one match of `VERB`.
+ * @returns nothing if it isn't a claim, and two claims if some of its references are partial and others aren't
+ */
 function readClaims(
   { place, field, label, text }: ClaimSource,
   match: RegExpExecArray,
   links: LinkResolver,
 ): readonly ReplacementClaim[] {
   const { 0: verb, 2: retired, 3: amended, 4: replaces, index } = match;
+
+  // 1. The words before the verb must make this record its subject, and must not mark the claim as outdated.
   const before = text.slice(Math.max(0, index - MAX_LOOKBEHIND), index);
   const lineStart = before.slice(before.lastIndexOf('\n') + 1).replaceAll(/[*_]/g, '');
   const isLabeled = index < label.length;
   const start = (place === 'status' ? CLAUSE_START : SENTENCE_START).exec(lineStart);
-  if (start === null || /\bwas: *$|~~[^~]*$/.test(lineStart.replaceAll(/~~[^~]*~~/g, ''))) return [];
+  const isOutdated = /\bwas: *$|~~[^~]*$/.test(lineStart.replaceAll(/~~[^~]*~~/g, ''));
+  if (start === null || isOutdated) return [];
   const [, subject, partly] = start;
   // A wrapped line may start in the middle of a sentence about something else.
   const isWrapped = /[\p{L},]\n[ \t>]*$/u.test(before) && /^\p{Ll}/u.test(verb);
   if (place !== 'status' && isWrapped) return [];
 
+  // 2. The words after it must fit the verb: "deprecated" needs a preposition, and "replaces" takes none.
   // In `[Superseded by ADR 92](0092-queue.md)`, the whole claim is the link.
   const isInLink = before.endsWith('[') && /^[^[\]\n]*\]\(/.test(text.slice(index, index + MAX_LOOKAHEAD));
   const after = text.slice(index + verb.length, index + MAX_LOOKAHEAD);
   const [gap = '', inPart, word, arrow] = GAP.exec(after) ?? [];
-  const hasPreposition = (word ?? arrow) !== undefined;
-  if ((retired ?? amended) !== undefined && !hasPreposition) return [];
+  const hasPreposition = word !== undefined || arrow !== undefined;
+  const needsPreposition = retired !== undefined || amended !== undefined;
+  if (needsPreposition && !hasPreposition) return [];
   if (replaces !== undefined && hasPreposition) return [];
+
+  // 3. At least one reference must follow.
   const isExplicit = isLabeled || place === 'status';
   const listStart = isInLink ? index - 1 : index + verb.length + gap.length;
   const [, indent] = (isLabeled ? null : /(?:^|\n)([ \t]*)[-*+] [^\n]*$/.exec(before)) ?? [];
@@ -129,14 +151,17 @@ function readClaims(
   const { references, length } = readReferences(rest, links, { isExplicit, allowsTitle: expectsReference });
   if (references.length === 0 || (references[0]?.isText === true && (NOTHING.test(rest) || isPlaceholder(restOfLine))))
     return [];
+
+  // 4. Decide whether the whole record is replaced, or only a part of it.
   const [remainder = ''] = rest.slice(length).split(/\n|\.\s/, 1);
   const isLimit = (words: string): boolean =>
     isPartialReplacement(`superseded by it${words}`) || (replaces !== undefined && LIMITING_WORDS.test(words));
   const isAllPartial =
-    (partly ?? inPart ?? amended) !== undefined ||
+    [partly, inPart, amended].some((words) => words !== undefined) ||
     ((references.at(-1)?.remark ?? '') === '' && isLimit(remainder)) ||
     (references[0]?.isText !== true && DECISION_IN.test(rest) && /\p{L}/u.test(remainder)) ||
     (replaces !== undefined && (PART_OF.test(rest) || PART_NAMED_AFTER.test(rest) || ONLY_A_PART.test(remainder)));
+
   // A limit in parentheses concerns only the reference before it.
   return [...groupBy(references, ({ remark = '' }) => isAllPartial || isLimit(remark))].map(([isPartial, group]) => ({
     direction: replaces === undefined ? 'successor' : 'predecessor',

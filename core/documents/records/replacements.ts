@@ -36,7 +36,10 @@ interface LinkNotice {
   readonly text: string;
 }
 
-/** Whether a claim retires its own record. The status decides about a step that was undone, and about prose. */
+/**
+ * Whether a claim makes its own record obsolete. One in metadata always does. One in the status or in prose does only
+ * if the status agrees, because it may describe a step that was undone, or be about something else.
+ */
 const isRetiring = ({ stage }: ClaimingRecord, { direction, isPartial, place }: ReplacementClaim): boolean =>
   direction === 'successor' && !isPartial && (place === 'metadata' || stage === 'obsolete');
 
@@ -52,6 +55,7 @@ export function describePendingSuccessor<R extends ClaimingRecord>(record: Linke
     : undefined;
 }
 
+/** Has one method for each step of `linkRecords`, and collects notices about what it couldn't link. */
 class ReplacementLinker<R extends ClaimingRecord> {
   readonly notices: LinkNotice[] = [];
   hasCrossedFolders = false;
@@ -61,6 +65,7 @@ class ReplacementLinker<R extends ClaimingRecord> {
     private readonly mayCrossFolders: boolean,
   ) {}
 
+  /** Looks up the record that each of a claim's references means. */
   resolve(record: LinkedRecord<R>, claim: ReplacementClaim): ResolvedClaim<R> {
     const targets = claim.references.map((reference) => {
       const [match, otherMatch] = this.find(reference, record);
@@ -79,23 +84,27 @@ class ReplacementLinker<R extends ClaimingRecord> {
     return { ...claim, targets };
   }
 
+  /** Applies a record's "Superseded by …" claims. Its successor is the first named record that isn't a proposal. */
   addNamedSuccessors(record: LinkedRecord<R>): void {
     for (const claim of record.resolvedClaims.filter((candidate) => isRetiring(record, candidate)))
       for (const target of claim.targets) if (target !== undefined) record.candidates.add(target);
+
     for (const claim of record.resolvedClaims) {
       const stillApplies = claim.direction === 'successor' && claim.place !== 'prose' && !isRetiring(record, claim);
       for (const target of stillApplies ? claim.targets : []) if (target !== undefined) record.amenders.add(target);
     }
+
     record.successor = [...record.candidates].find((candidate) => candidate.stage !== 'proposed');
     const named = record.successor ?? [...record.candidates][0];
     named?.predecessors.add(record);
   }
 
+  /** Applies a record's "Supersedes …" claims, unless either record says that only a part is replaced. */
   addNamedPredecessors(record: LinkedRecord<R>): void {
     const claims = record.resolvedClaims.filter(
       ({ direction, isPartial }) => direction === 'predecessor' && !isPartial,
     );
-    // Front matter can't say that only a part is meant.
+    // Front matter can't say that only a part is meant, so a partial claim about the same record overrides it.
     const amendments = record.resolvedClaims.filter(({ isPartial, place }) => isPartial && place !== 'prose');
     const amended = new Set(amendments.flatMap(({ targets }) => targets));
 
@@ -121,14 +130,16 @@ class ReplacementLinker<R extends ClaimingRecord> {
     }
   }
 
-  /** Records that replace each other keep their own statuses, because none of them is sure to be the last. */
+  /** Unlinks records that replace each other in a circle. They keep their own statuses, since none is the last. */
   breakCycles(records: readonly LinkedRecord<R>[]): void {
     const startsByRecord = new Map<LinkedRecord<R>, LinkedRecord<R>>();
     for (const start of records) {
+      // Follow the successors up to a record that was seen before. If this same walk saw it, it is in a cycle.
       let record: LinkedRecord<R> | undefined = start;
       for (; record !== undefined && !startsByRecord.has(record); record = record.successor)
         startsByRecord.set(record, start);
       if (record === undefined || startsByRecord.get(record) !== start) continue;
+
       while (record.successor !== undefined) {
         const successor: LinkedRecord<R> = record.successor;
         this.notify(record, `it and ${successor.source} replace each other, so the references were kept as text`);

@@ -38,7 +38,10 @@ export function getTopic(file: string): string {
 
 const getHome = (topic: string): string => findHome(topic)?.path ?? topic.split('/', 1).join();
 
-/** Finds the topics that have their own numbering: one that starts again beside another, or a block. */
+/**
+ * Finds the topic folders that have their own numbering. Such a folder either has a block that starts at a number such
+ * as 200 or 201, or starts again near 1 and mostly repeats the numbers of other folders.
+ */
 function findSeparateTopics(topics: ReadonlyMap<string, readonly NamedRecord[]>): ReadonlySet<string> {
   const runs = [...topics].map(([topic, records]) => ({ topic, numbers: [...new Set(records.map(getSerial))] }));
   const uses = groupBy(
@@ -63,26 +66,35 @@ function findSeparateTopics(topics: ReadonlyMap<string, readonly NamedRecord[]>)
   return new Set(runs.filter(isSeparate).map(({ topic }) => topic));
 }
 
+/** Groups records by their label's prefix, then by their home, and then splits off the separately numbered topics. */
 export function listSeries<R extends NamedRecord>(records: readonly R[]): Series<R>[] {
   const getPlace = ({ path }: R): string => (isLogName(getName(path)) ? path : getTopic(path));
   const byPrefix = groupBy(records, ({ label = '' }) => label.slice(0, label.lastIndexOf('-') + 1));
-  return [...byPrefix].flatMap(([prefix, group]) =>
-    [...groupBy([...groupBy(group, getPlace)], ([topic]) => getHome(topic))].flatMap(([home, topics]) => {
+
+  const series: Series<R>[] = [];
+  for (const [prefix, group] of byPrefix) {
+    const topicsByHome = groupBy([...groupBy(group, getPlace)], ([topic]) => getHome(topic));
+    for (const [home, topics] of topicsByHome) {
       const separate = findSeparateTopics(new Map(topics));
+      /** Returns the topic if it has its own run of numbers, and undefined if it shares its home's. */
       const getRun = (topic: string): string | undefined => (topic !== home && separate.has(topic) ? topic : undefined);
-      return [...groupBy(topics, ([topic]) => getRun(topic))].map(([run, members]) => ({
-        home: run ?? home,
-        prefix,
-        records: members.flatMap(([, inTopic]) => inTopic),
-        covers: (file: string) => getHome(getTopic(file)) === home && getRun(getTopic(file)) === run,
-      }));
-    }),
-  );
+      for (const [run, members] of groupBy(topics, ([topic]) => getRun(topic))) {
+        series.push({
+          home: run ?? home,
+          prefix,
+          records: members.flatMap(([, inTopic]) => inTopic),
+          covers: (file: string) => getHome(getTopic(file)) === home && getRun(getTopic(file)) === run,
+        });
+      }
+    }
+  }
+  return series;
 }
 
 /** This many records show that a team has moved on to another series. */
 const MIN_SUCCESSORS = 3;
 
+/** Whether the team has moved on to a series: several of its records are newer than all of the other series'. */
 function isLatest(series: Series<NamedRecord>, rivals: readonly Series<NamedRecord>[]): boolean {
   const listDates = ({ records }: Series<NamedRecord>): string[] =>
     records.map(({ date }) => date).filter((date) => date !== undefined);

@@ -27,10 +27,11 @@ export interface Settings {
   readonly ignoredKeys: readonly string[];
 }
 
+/** Finds the setting that a name means, so that `default_branch` and `Default Branch` work too. */
 const toKey = (name: string): SettingKey | undefined =>
   KEYS.find((key) => key.toLowerCase() === name.replaceAll(/[-_ ]/g, '').toLowerCase());
 
-/** Windows PowerShell writes UTF-16. */
+/** Decodes UTF-8, or UTF-16 with a byte order mark, which Windows PowerShell writes. */
 function decode(bytes: Uint8Array): string {
   if (bytes[0] === 0xff) return new TextDecoder('utf-16le').decode(bytes);
   if (bytes[0] === 0xfe) return new TextDecoder('utf-16be').decode(bytes);
@@ -40,12 +41,15 @@ function decode(bytes: Uint8Array): string {
 /** Replaces what looks right on a screen, but means something else in YAML. */
 const normalize = (text: string): string =>
   text
+    // Invisible characters, unusual spaces and unusual line breaks
     .replaceAll(/[\u00AD\u200B\u200E\u200F\u2060\uFEFF]/g, '')
     .replaceAll(/[\p{Zs}\t]/gu, ' ')
     .replaceAll(/\r\n?|[\u2028\u2029]/g, '\n')
+    // `name=shop` and `name:shop`
     .replaceAll(/^( *)([a-z][\w -]{0,30})[:=\uFF1A] */gim, (start, indent: string, name: string) =>
       toKey(name) === undefined ? start : `${indent}${name.trim()}: `,
     )
+    // Curly quotes around a value
     .replaceAll(/(?<=[:-] )[“„‘]([^\n"“„‘”’]*)[”“’]/g, '"$1"');
 
 interface ParsedFile {

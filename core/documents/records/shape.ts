@@ -39,6 +39,7 @@ export function isIndexText(document: string): boolean {
 }
 
 const MAX_MENU_LENGTH = 1_000;
+/** Matches a number that wasn't filled in, as in `ADR-XXXX`, `NNNN-title.md` or `YYYY-MM-DD`. */
 const BLANK_NUMBER = /^\W{0,2}(?:[a-z]{2,4}[-_ ]?)?(?:x{3,5}|n{3,5}|0+x+|y{4}(?:-?mm-?dd)?)(?![a-z])[\W_]*/i;
 const TEMPLATE_WORD = /(?:^| )(?:template|tpl|skeleton|boilerplate|example|sample|vorlage|modele|plantilla)(?: |$)/;
 
@@ -73,6 +74,7 @@ export function isRecordTemplate(name: string, record: RecordParts, statusText: 
   // Number 0 may also be a team's first decision, but that one is filled in.
   if (isUnfilled && getNameNumber(name) !== undefined) return true;
 
+  // Any two of these signs are enough.
   const signs = [
     TEMPLATE_WORD.test(toNameWords(name)),
     BLANK_NUMBER.test(name) || BLANK_NUMBER.test(title) || name.startsWith('_'),
@@ -87,5 +89,6 @@ export function isRecordTemplate(name: string, record: RecordParts, statusText: 
   return isTemplate(name, record) || (/\d/.test(name) && /template$|^example$/.test(toNameWords(name)));
 }
 
+/** Counts the links to numbered documents, such as `[Use Go](0003-go.md)`. */
 export const countRecordLinks = (text: string): number =>
   text.match(/\]\([^()\s\d]{0,200}\d{3}[^()\s]{0,200}\.(?:mdx?|adoc|rst)\)/g)?.length ?? 0;

@@ -5,22 +5,24 @@
 
 import { getRecordHead, isStatusMenu } from '../../model/fields/record-head';
 
-/** In "Extended by ADR 92, which adds notes. Superseded by ADR 93", the paragraph has turned to the extension. */
+/** Matches "Extended by ADR 92, which adds notes. Superseded by ADR 93", whose second sentence is about ADR 92. */
 const REPLACED_EXTENSION =
   /^(\W{0,4}(?:extended|amended|refined|clarified) by [^]{1,300}?,\s(?:which|that)\s[^]{1,400}?\.)\s(?:super[sc]eded|replaced)\sby\s[^]*/i;
 const RETIRED = 'super[sc]eded|deprecated|obsolete|withdrawn|rejected';
 const MONTH = String.raw`(?:jan|feb|ma[ry]|apr|ju[nl]|aug|sep|oct|nov|dec)[a-z]{0,6}\.? \d+`;
-/** In "Rejected April 2022", the status would be taken for an adjective. */
+/** Matches the first word of "Rejected April 2022". Without a comma after it, it would be taken for an adjective. */
 const WORD_BEFORE_MONTH = new RegExp(String.raw`^(\W{0,9}(?:${RETIRED}|proposed|draft)[*_]{0,2})(?= ${MONTH})`, 'gim');
+/** Matches a heading such as "## Deprecated because we moved to Kafka". */
 const HEADING_WITH_REASON = new RegExp(
   String.raw`^#{1,6} \W{0,9}(${RETIRED})[ ,:(–—-]{1,3}(?:because|since|due to|as the|${MONTH})\b`,
   'im',
 );
-/** Any words after the successor might limit the claim, so such a sentence only raises a doubt. */
+/** Matches "This ADR is superseded by ADR 12." It must end there, because further words might limit the claim. */
 const SENTENCE_WITH_SUCCESSOR =
   /^[>*_ ]{0,9}this (?:adr|rfc|decision|record|choice|design|proposal) (?:is|was|has been) (?:now )?(?:super[sc]eded|replaced) by(?: (?:the )?(?:decision|record))?:? (\[[^[\]\n]{1,200}\]\([^()\s]{1,300}\)|(?:adr|rfc)[- ]?\d+)(?:[*_]{0,2}\.[*_ ]{0,4}$|[*_ ]{0,4}$(?!\n[> ]*[a-z(]))/im;
 const REINSTATEMENT = /\b(?:reinstated|restored|revived|re-?accepted|(?:accepted|in force) again)\b/i;
 
+/** Adds the comma in "Rejected, April 2022", and drops lists of choices and sentences that are about an extension. */
 export const clarifyStatus = (statusText: string): string =>
   statusText
     .replaceAll(WORD_BEFORE_MONTH, '$1,')

@@ -1,4 +1,9 @@
-/** Reads a record's status from the statement itself, and not from the remarks around it. */
+/**
+ * Reads a record's status from the statement itself, and not from the remarks around it.
+ *
+ * `findStatusText` finds the text that states the status. `readStatus` reduces it to a stage (current, proposed or
+ * obsolete) and a short wording, and also looks at notices in the record and at the name of its folder.
+ */
 
 import { isPlaceholder } from '../../model/context-files/fields';
 import { getDeclaredStage } from '../../model/entry/status';
@@ -62,11 +67,13 @@ const PROGRESS =
 /** Matches a label that only looks like a status, because it introduces consequences or options. */
 const STARTS_REMARKS = /^\W{0,4}(?:(?:positive|negative|neutral)\b|(?:rejected|dropped|removed|discarded)\**:\D*$)/i;
 
+/** Returns the lines up to the first that states a status, and any later steps. Remarks and options are dropped. */
 function listStatementLines(text: string): readonly string[] {
   const lines = unwrapLines(text.replaceAll(UNUSED_LABEL, ''))
     .replaceAll(ABOUT_OTHERS, '')
     .replaceAll(PROGRESS, '')
     .split('\n');
+
   const first = lines.findIndex((line) => classifyStatusText(line) !== undefined);
   const end = lines.findIndex(
     (line, index) =>
@@ -77,7 +84,7 @@ function listStatementLines(text: string): readonly string[] {
     .filter((line, index) => first === -1 || index <= first || isStep(line));
 }
 
-/** Finds the words that state the stage. */
+/** Finds the first short phrase in the lines that states the stage. Without one, it uses a standard word. */
 function describe(stage: DeclaredStage, lines: readonly string[]): RecordStatus {
   const wordings = lines.flatMap((line) =>
     splitSentences(toPlainText(line.slice(0, MAX_SCANNED_LENGTH)).replaceAll('`', '')).flatMap((sentence) => [
@@ -89,14 +96,11 @@ function describe(stage: DeclaredStage, lines: readonly string[]): RecordStatus 
     .filter((text) => text.length <= MAX_LINE_LENGTH)
     .map((text) => text.replaceAll(/^[^\p{L}\p{N}]+|(?: (?:by|and))?[^\p{L}\p{N})]{0,20}$/gu, ''))
     .find((text) => classifyStatusText(text) === stage);
+
   const isSuperseded = stage === 'obsolete' && lines.some((line) => /super[sc]eded/i.test(line));
-  return {
-    stage,
-    status: capitalize(
-      status?.replace(/^[A-Z]{4,}\b/, (word) => word.toLowerCase()) ??
-        (isSuperseded ? 'Superseded' : STAGE_WORDS[stage]),
-    ),
-  };
+  const standardWord = isSuperseded ? 'Superseded' : STAGE_WORDS[stage];
+  const withoutCapitals = status?.replace(/^[A-Z]{4,}\b/, (word) => word.toLowerCase());
+  return { stage, status: capitalize(withoutCapitals ?? standardWord) };
 }
 
 /** Lists the values of the status fields, and of headings such as "Status: Accepted". */
@@ -117,23 +121,29 @@ function listStatedStatuses({ parts }: RecordParts): string[] {
   return statuses;
 }
 
+/** Matches a heading about the options or the decision, unless it is the first line. */
+const MAIN_HEADING = /^#+ .*(?:option|alternativ|decision\b(?! record)).*\n(?<=\n.*\n)/im;
+/** Matches `## Status: Accepted` and `2024-03-04 · Status: Accepted`. */
+const INLINE_STATUS = /(?:^#+|[|·•]) \**status\**:\** ?([^|·•\n]+)/im;
+/** Matches `![Status](https://img.shields.io/badge/status-accepted-green)`. */
+const STATUS_BADGE = /(!\[[^[\]]*\]\([^()\s]*\/badge\/status-[^()]*\))/i;
+/** Matches the text after `### Status` or `**Status**`. */
+const STATUS_AFTER_LABEL = /^(?:#{3,6} status\n|\*\*status\*\*)\s{1,9}(.+)/im;
+
 /** Returns what a record's front matter, labels, tables and headings say about its status. */
 export function findStatusText(record: RecordParts, text: string): string {
   const stated = listStatedStatuses(record).join('\n\n').trim();
   if (stated !== '') return stated;
 
-  const [top = ''] = text
-    .slice(0, MAX_SCANNED_LENGTH)
-    .split(/^#+ .*(?:option|alternativ|decision\b(?! record)).*\n(?<=\n.*\n)/im, 1);
-  const [, inline] =
-    /(?:^#+|[|·•]) \**status\**:\** ?([^|·•\n]+)/im.exec(top) ??
-    /(!\[[^[\]]*\]\([^()\s]*\/badge\/status-[^()]*\))/i.exec(top) ??
-    /^(?:#{3,6} status\n|\*\*status\*\*)\s{1,9}(.+)/im.exec(top) ??
-    [];
+  const [top = ''] = text.slice(0, MAX_SCANNED_LENGTH).split(MAIN_HEADING, 1);
+  const [, inline] = INLINE_STATUS.exec(top) ?? STATUS_BADGE.exec(top) ?? STATUS_AFTER_LABEL.exec(top) ?? [];
   return removeSubsections(findMissingStatus(record) ?? inline ?? findEmbeddedStatus(top) ?? '');
 }
 
-/** @param isAtTop whether no section for the context or the decision comes before it */
+/**
+ * Returns the notice that a part gives, such as a section called "Superseded by ADR 12", in the words of a status.
+ * @param isAtTop whether no section for the context or the decision comes before it
+ */
 function readNotice({ name, text }: RecordParts['parts'][number], isAtTop: boolean): string | undefined {
   const [line = ''] = text.trimStart().split('\n', 1);
   if (classifyFieldName(name) === 'decision' && /^\W{0,4}super[sc]eded by /i.test(line)) return line;
@@ -157,6 +167,12 @@ export function listNoticeHeadings({ title = '', parts, body }: RecordParts): re
   return [...headings.filter(isNoticeHeading), ...notices.filter((notice) => notice !== undefined)];
 }
 
+/** Matches a line that starts like "This ADR is …" or "Note: superseded …". */
+const NOTICE_START =
+  /^[^\p{L}|-]{0,9}(?:\w+\W{2,6})?(?:this (?:adr|rfc|decision|record|document|proposal)|super[sc]eded)\b/iu;
+/** Matches "ADR 12 supersedes this decision." */
+const SUPERSEDES_THIS = /\d\S{0,200} (?:which )?super[sc]edes this (?:adr|decision|record|one)(?:\.|$)/i;
+
 /** Reads a marker in the title, a notice below it, or a field such as `superseded-by`. */
 function readMarkers({ title = '', parts, body }: RecordParts, hasStatus: boolean): RecordStatus | undefined {
   const fields = parts
@@ -174,17 +190,10 @@ function readMarkers({ title = '', parts, body }: RecordParts, hasStatus: boolea
     .slice(0, MAX_SCANNED_LENGTH)
     .split('\n')
     .filter((line) => line.trim() !== '');
-  const notices = [...otherLines.slice(0, 4), ...notes].filter((line) =>
-    /^[^\p{L}|-]{0,9}(?:\w+\W{2,6})?(?:this (?:adr|rfc|decision|record|document|proposal)|super[sc]eded)\b/iu.test(
-      line,
-    ),
-  );
+  const notices = [...otherLines.slice(0, 4), ...notes].filter((line) => NOTICE_START.test(line));
 
-  const isOverruled = [firstLine, ...otherLines.slice(0, 4), ...notes].some((line) =>
-    /\d\S{0,200} (?:which )?super[sc]edes this (?:adr|decision|record|one)(?:\.|$)/i.test(
-      line.slice(0, MAX_SCANNED_LENGTH),
-    ),
-  );
+  const topLines = [firstLine, ...otherLines.slice(0, 4), ...notes];
+  const isOverruled = topLines.some((line) => SUPERSEDES_THIS.test(line.slice(0, MAX_SCANNED_LENGTH)));
   if (isOverruled) return { stage: 'obsolete', status: 'Superseded' };
 
   for (const line of ['', firstLine, ...notices, ...fields]) {
@@ -211,13 +220,17 @@ function readFolderStatus(file: string): RecordStatus | undefined {
   return word === undefined ? undefined : { status, stage: classifyStatusText(status) ?? 'current' };
 }
 
-/** @param statusText see {@link findStatusText} */
+/**
+ * Combines the stated status, the markers and the folder's name. If any of them says that the record is obsolete, it
+ * is. Otherwise, the first that says anything wins. A status that none of them knows counts as current.
+ * @param statusText see {@link findStatusText}
+ */
 export function readStatus(file: string, record: RecordParts, statusText: string): RecordStatus {
   const lines = listStatementLines(statusText.slice(0, MAX_SCANNED_LENGTH));
   const stage = classifyStatusText(lines.join('\n'));
   const stated = stage && describe(stage, lines);
   const folder = readFolderStatus(file);
-  // Teams also archive the records that they have carried out.
+  // Teams also archive the records that they have carried out, so an archive folder doesn't override a stated status.
   const found = [
     stated,
     readMarkers(record, stated !== undefined),

@@ -18,16 +18,22 @@ const MAX_SCANNED_LENGTH = 8_000;
 const OTHER_TOPIC =
   /\b(?:rejected|discarded|not chosen|alternatives?|options|considered|pros|cons|drivers|criteria|non.goals|contents|consequences|status)\b|^option\b/i;
 const CHOSEN = /(?<!not )\b(?:chosen|selected|accepted|adopted)\b/i;
+/** Matches a sentence that reports a decision: "We chose Redis", "It was decided …" or "Chosen option: …". */
 const DECIDES =
   /^chosen \w+|\b(?:we|team)(?:'ve|’ve| have| has| therefore| ultimately)* (?:decided?|chose|choose|chosen|agreed?|selected|opted|settled|propose)\b(?! not| against)|\b(?:decision (?:is|was)(?: made)? to|(?:was|been|is) (?:decided|chosen|selected)|this \w+ proposes)\b/i;
 const INTENDS = /\bwe(?: will| shall|['’]ll| are going to| use| adopt)\b/i;
+/** Matches a sentence about an option that wasn't chosen: "Kafka was ruled out" or "We also considered Kafka". */
 const REJECTS =
   /^(?:rejected|alternatives?|(?:good|bad|neutral), because)\b|\b(?:was|were|is|are|we) (?:also |first )?(?:rejected|discarded|ruled out|not chosen)\b|\bwe (?:also |first |have )?(?:considered|evaluated|looked at)\b/i;
+/** Matches words that say nothing in a summary, such as MADR's "because comes out best (see below)". */
 const EMPTY_REASON = /,? because (?:it )?comes out best(?: \(see [^()]{1,60}\))?(?=\.|$)| \(see (?:below|above)\)/gi;
+/** Matches a sentence that introduces a list or an example, as "We will do the following:" does. */
 const POINTS_AHEAD = /[:：]$|\b(?:as follows|the following(?: \w+){0,3}|below)\.?$/i;
+/** Matches metadata, cross-references and a site's markup, such as "Date: …", "See …" or `:::note`. */
 const BOILERPLATE =
   /^(?:(?:status|date|authors?|deciders|tags|technical story|note)\b.{0,3}:|(?:see|related to)\b|https?:\S+$|(?:accepted|approved|proposed|implemented)(?: (?:and|on|by|in) .{0,30})?\W{0,3}$|the key ?words\b|\[!|:::|\{[{%:]|import .* from )/i;
 
+/** Chinese and Japanese have no spaces, so three of their characters count as a word. */
 const countWords = (text: string): number => text.split(' ').length + (text.match(/[\u3040-\u9FFF]/g)?.length ?? 0) / 3;
 const endSentence = (text: string): string =>
   /[.!?。…]["”)]?$/.test(text) ? text : `${text.replace(/ ?[,;:：]$/, '')}.`;
@@ -75,6 +81,10 @@ function takeWords(texts: readonly string[], maxWords: number, enoughWords = max
   });
 }
 
+/** Matches a sentence that makes no sense without what follows it, such as "The steps are" or "See the list below". */
+const UNFINISHED_STATEMENT =
+  /\b(?:following|below|here)\b|\b(?:is|are|be|to|will|that|of|as|by|with|like|looks?|because|includes?)$/i;
+
 /** Completes "We will:" with the list below it. Without a list, keeps what the sentence says by itself. */
 function completeLeadIn(leadIn: string, items: readonly string[]): string {
   const start = leadIn.replace(/,?(?: (?:as follows|like (?:this|so)|for example|as (?:\w+ )?below))? ?[:：.]?$/i, '');
@@ -88,14 +98,11 @@ function completeLeadIn(leadIn: string, items: readonly string[]): string {
     /,? (?:with|for|in|using|by|according to|based on) (?:the following|these|this)(?: \S+){0,4}$/i,
     '',
   );
-  return countWords(statement) < 4 ||
-    /\b(?:following|below|here)\b|\b(?:is|are|be|to|will|that|of|as|by|with|like|looks?|because|includes?)$/i.test(
-      statement,
-    )
-    ? ''
-    : statement;
+  const isFragment = countWords(statement) < 4 || UNFINISHED_STATEMENT.test(statement);
+  return isFragment ? '' : statement;
 }
 
+/** Lists the sentences of a section that could be part of a summary. A list is joined to the sentence before it. */
 function listSentences(section: string): readonly string[] {
   const sectionBlocks = listSectionBlocks(section);
   const sentences: string[] = [];
@@ -110,15 +117,12 @@ function listSentences(section: string): readonly string[] {
       while (kind === 'paragraph' && sectionBlocks[index + 1]?.kind === 'item')
         items.push(sectionBlocks[++index]?.text ?? '');
       const isOtherTopic = OTHER_TOPIC.test(last) && !DECIDES.test(last) && !INTENDS.test(last);
-      own[own.length - 1] = isOtherTopic
-        ? ''
-        : completeLeadIn(
-            last,
-            items.filter((item) => item !== '' && !REJECTS.test(item)),
-          );
+      const keptItems = items.filter((item) => item !== '' && !REJECTS.test(item));
+      own[own.length - 1] = isOtherTopic ? '' : completeLeadIn(last, keptItems);
     }
     sentences.push(...own);
   }
+
   return sentences
     .filter(
       (text) =>
@@ -138,6 +142,7 @@ const listWords = (text: string): readonly string[] =>
     .split(' ')
     .filter((word) => !FILLER.has(word));
 
+/** Cuts a text that is too long, at a late comma or semicolon if it has one, and otherwise at a space. */
 function shorten(text: string): string {
   if (text.length <= MAX_LENGTH) return text;
   const start = text.slice(0, MAX_LENGTH).toWellFormed();
@@ -153,6 +158,7 @@ const isDecisionHeading = (name: string): boolean =>
   (classifyFieldName(name) === 'decision' || DECISION_SECTION.test(normalizeFieldName(name))) &&
   !PROPOSAL_SECTION.test(normalizeFieldName(name));
 
+/** Returns a sentence or two that say what was decided, or '' if the record says no more than its title. */
 export function summarize(title: string, { parts, body }: RecordParts): string {
   const titleWords = new Set(listWords(title));
   const read = (isWanted: (name: string) => boolean): readonly string[] =>
@@ -169,14 +175,18 @@ export function summarize(title: string, { parts, body }: RecordParts): string {
   const decision = named.length > 0 ? named : read(isDecisionHeading);
   // The first of these that says more than the title wins.
   const sources = [
+    // The decision section, from a sentence such as "We chose …" on, and then from its start
     () => (INTENDS.test(decision[0] ?? '') ? [] : from(decision.slice(0, 8), DECIDES)),
     () => decision,
+    // The rationale, if the decision only repeats the title
     () => (decision.length > 0 ? read((name) => classifyFieldName(name) === 'rationale') : []),
+    // A summary section, and then a proposal
     () =>
       read(
         (name) => (isSummaryHeading(name) && !/intro/i.test(name)) || /^(?:description|executive summary)$/i.test(name),
       ),
     () => read((name) => PROPOSAL_SECTION.test(normalizeFieldName(name))),
+    // "We chose …" and then "We will …", in any section
     () => from([...listSentences(body), ...read((name) => !OTHER_TOPIC.test(name))], DECIDES),
     () => from([...listSentences(body), ...read((name) => !OTHER_TOPIC.test(name))], INTENDS),
     // The problem isn't the answer, but it describes a record that states none.

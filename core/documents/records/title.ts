@@ -12,9 +12,11 @@ const MAX_LENGTH = 500;
 /** Matches the ways to say "ADR" before a number or a colon. */
 const RECORD_WORDS =
   /^(?:(?:architect\w+ |design )?decision(?: record)?(?: \(ADR\))?|entscheidung|beslissing|besluit|décision|decisión|decisão|decisione|decyzja|결정|決定|决策|决定)(?: n[°ºo.]+)?(?=[-_ #]{0,3}\d| ?:| [–—-] |$)/i;
+/** Matches a prefix without a number, such as `ADR: `, `RFC-XXXX - ` or `[RFC] `. */
 const KIND_PREFIX =
   /^(?:(?:ADR|RFC|title)(?:[- ](?:X{3,4}|N{3,4}))?(?: ?[:：]| [–—-] |$|[- ](?=\d{4}-?\d\d-?\d\d))|\[(?:ADR|RFC)\]) */i;
 
+/** Removes markup, an `{#anchor}` and an emoji before the label, and turns words such as "Decision" into `ADR`. */
 const clean = (text: string): string =>
   toPlainText(text.slice(0, MAX_LENGTH))
     .replace(/ ?\{#[\w-]+\}$/, '')
@@ -22,6 +24,7 @@ const clean = (text: string): string =>
     .replace(/^[\p{Extended_Pictographic}\uFE0F ]+(?=ADR|RFC)/u, '')
     .replace(RECORD_WORDS, 'ADR');
 
+/** Removes the number, `KIND_PREFIX` and a date from the start of a title. */
 function removePrefixes(text: string, number: RecordNumber | undefined): string {
   const rest = splitTitleNumber(text, number).rest.replace(KIND_PREFIX, '');
   const dated = parseDatedText(rest);
@@ -36,6 +39,7 @@ interface RecordTitle {
 }
 
 /**
+ * Takes the title from the first heading, or else from a title field, or else from the file's name.
  * @param name see `Candidate.name`
  * @param level of the first heading. Below a title in front matter, a subheading starts a section.
  */

@@ -5,22 +5,36 @@
 
 import { protectWord, writeCodeSpan, writeImage, writeLink } from './markdown-writer';
 
+/** Matches the brackets of a macro: `[Guide]` in `link:guide.html[Guide]`. */
 const LABEL = String.raw`\[(?<label>(?:[^[\]\\]|\\.|\[[^[\]]*\]){0,1000})\]`;
+/** Matches any inline markup. `convertMatch` tells the kinds apart by their named groups. `\x60` is a backtick. */
 const INLINE = new RegExp(
   [
+    // Markup that a backslash turns off: \https://example.com
     String.raw`\\(?<escaped>https?:|link:|xref:|image:|<<|\[\[)`,
+    // Curved quotes: "`text`"
     String.raw`["']\x60(?<quoted>[^\s\x60][^\x60]*)\x60(?<quote>["'])`,
+    // Code: `text` or ``text``
     String.raw`(?<ticks>\x60{2,3})(?<wideCode>[^\x60]+)\k<ticks>|\x60(?<code>[^\s\x60](?:[^\x60]*[^\s\x60])?)\x60`,
+    // A passthrough, whose text isn't interpreted: +text+
     String.raw`(?<![\w+])(?<plus>\+{1,3})(?<passed>[^\s+](?:[^+]*[^\s+])?)\k<plus>(?![\w+])`,
+    // A macro: link:guide.html[Guide] or kbd:[Ctrl+C]
     String.raw`(?<![a-z])(?<macro>link|xref|image|mailto|footnote(?:ref)?|pass|kbd|btn|menu|icon|anchor|stem|latexmath|https?|ftp|irc):(?<target>(?:\+\+[^+\n]{1,500}\+\+|[^\s[\]]{0,500})|(?<=(?:image|xref):)[^\s[\]][^[\]\n:]{0,200})${LABEL}`,
+    // A bare URL. It is matched only so that nothing inside it is read as markup.
     String.raw`https?://[^\s<>[\]\x60]+`,
+    // A cross-reference: <<setup,Setting up>>
     String.raw`<<(?<reference>[\p{L}\p{N}_#./][^<>]{0,500})>>`,
+    // An entry in a bibliography: [[[knuth]]]
     String.raw`\[\[\[(?<citation>[\w.:-]{1,100})(?:,[^[\]]{0,100})?\]\]\]`,
+    // An anchor: [[setup]]
     String.raw`(?<anchor>\[\[[\p{L}_][\p{L}\p{N}_.:-]{0,100}(?:,[^[\]]{0,200})?\]\])`,
+    // Highlighted text, with an optional role: [.line-through]#text#
     String.raw`(?<![\p{L}\p{N}_&#])(?:\[(?<role>[\w.# -]{1,60})\])?(?<hashes>##?)(?<marked>[^\s#](?:[^#]*[^\s#])?)\k<hashes>(?![\p{L}\p{N}_#])`,
+    // Bold or italic text with a role: [.big]*text*
     String.raw`(?<![\p{L}\p{N}_])\[(?<styleRole>\.[\w. -]{1,60}|line-through)\](?<styled>\*[^*]+\*|_[^_]+_)`,
-    // Markdown reads these as emphasis or a comment: `8*1024*1024`.
+    // A word that Markdown would misread as emphasis or a comment: 8*1024*1024
     String.raw`(?<!\S)(?=[^\s\x60*[]{0,80}?(?:[\p{L}\p{N}]\*[\p{L}\p{N}]|<!--))(?<word>[^\s\x60[]+)(?!\S)`,
+    // A hard line break, which is a plus sign at the end of a line.
     String.raw`(?<lineBreak> \+$)`,
   ].join('|'),
   'gmu',
@@ -28,6 +42,7 @@ const INLINE = new RegExp(
 /** Labels and marked text can contain markup, but real text doesn't nest it deeply. */
 const MAX_DEPTH = 3;
 
+/** `+text+` and `pass:[text]` become `text`. */
 const removePassthrough = (text: string): string =>
   /^(\+{1,3})([^]+)\1$/.exec(text)?.[2] ?? /^pass:[a-z,]*\[(.*)\]$/s.exec(text)?.[1] ?? text;
 
@@ -37,6 +52,7 @@ export function getFirstAttribute(attributes: string): string {
   return quotedText ?? (/^[\w-]+=/.test(text) ? '' : text.trim());
 }
 
+/** Returns an attribute's value without its quotes: `Logo` for the name `alt` in `width=80,alt="Logo"`. */
 export const getNamedAttribute = (attributes: string, name: string): string | undefined =>
   new RegExp(`(?:^|,) ?${name} ?= ?(?:"([^"]*)"|'([^']*)'|([^,]*))`).exec(attributes)?.slice(1).join('');
 
@@ -49,10 +65,15 @@ export function convertImage(target: string, attributes: string): string {
 /** Returns the text that a reference to a place in this document shows. */
 export type FindTitle = (id: string) => string | undefined;
 
+/** Converts a cross-reference. `other.adoc#setup` becomes a link, and one within the document becomes plain text. */
 function convertReference(target: string, label: string, findTitle: FindTitle): string {
   const [file = '', fragment] = target.split('#', 2);
-  if (file === '' || (fragment === undefined && !/\.(?:adoc|asciidoc|asc|md|rst|html|pdf|txt)$/.test(file)))
-    return label === '' ? (findTitle(fragment ?? file) ?? fragment ?? file) : label;
+  const isInThisDocument =
+    file === '' || (fragment === undefined && !/\.(?:adoc|asciidoc|asc|md|rst|html|pdf|txt)$/.test(file));
+  if (isInThisDocument) {
+    const id = fragment ?? file;
+    return label === '' ? (findTitle(id) ?? id) : label;
+  }
 
   // A colon marks another module of an Antora site, whose folder isn't known here.
   if (file.includes(':')) return label === '' ? file : `${label} (${file})`;

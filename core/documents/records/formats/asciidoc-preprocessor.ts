@@ -5,19 +5,25 @@ import { classifyFieldName } from './field-names';
 import { createExpansionLimit, toSkippedText } from './markdown-writer';
 import type { SkippedText } from './parsed-entries';
 
+/** Matches a line that opens a block whose text isn't interpreted, such as `----` or `....`. */
 export const VERBATIM_DELIMITER = /^(?:-{4,}|\.{4,}|\+{4,}|```(?!`)[^`]*)$/;
+/** Matches a line that opens a table or a block that contains other blocks, such as `|===` or `====`. */
 export const COMPOUND_DELIMITER = /^(?:={4,}|\*{4,}|_{4,}|--|[|,:!]={3,})$/;
 export const getClosingDelimiter = (line: string): string => (line.startsWith('`') ? '```' : line);
+/** Matches the line of attributes above a block, such as `[source,java]` or `[[setup]]`. */
 export const BLOCK_ATTRIBUTES = /^\[(?:\[[^[\]]+\]|[\p{L}\p{N}_.#%,"'{].*|)\]$/u;
 const VERBATIM_STYLE = /^\[(?:source|listing|literal)\b/;
 
+/** Matches `:name: value`, which sets an attribute, and `:!name:` or `:name!:`, which unset it. */
 const ATTRIBUTE_ENTRY = /^:(!?)([\p{L}\p{N}_][\p{L}\p{N}_ -]{0,80})(!?):(?:[ \t](.*)|$)/u;
-/** Passthroughs are matched too, so that the references in them stay as they are. */
+/** Matches `{name}`. It also matches passthroughs such as `+{name}+`, so that the references in them are skipped. */
 const ATTRIBUTE_REFERENCE = /(?<!\w)\+[^\s+][^+]{0,200}\+(?!\w)|(\\?)\{([\p{L}\p{N}_-]{1,80})\}/gu;
+/** Matches a line such as `ifdef::env-github[]` or `include::intro.adoc[]`. */
 const DIRECTIVE = /^(ifdef|ifndef|ifeval|endif|include)::([^[]*)\[(.*)\]$/;
+/** The characters that underline a title, from the highest level to the lowest. */
 const TITLE_UNDERLINES = '=-~^+';
 
-/** The text is read as a code host shows it. */
+/** The attributes that are set from the start. They make conditionals choose the text that GitHub would show. */
 const BUILT_IN_ATTRIBUTES = {
   'env-github': '',
   env: 'github',
@@ -49,23 +55,29 @@ const BUILT_IN_ATTRIBUTES = {
   'two-semicolons': ';;',
 };
 
-/** These say something about the record, so they are kept even though the page may not show them. */
+/** Whether an attribute, such as `:status:`, describes the record. It is then kept, even if the page hides it. */
 const isProperty = (name: string): boolean =>
   /^(?:status|date|updated)$/.test(classifyFieldName(name) ?? '') ||
   /^(?:stage|authors?|(?:superseded|replaced)[-_ ]by)$/.test(name);
 
+/** Evaluates the comparison in an `ifeval` directive, such as `3 >= 2`. */
 function evaluate(expression: string): boolean {
   const [left = '', operator, right = ''] = expression
     .split(/([!=<>]=|[<>])/)
     .map((part) => part.trim().replaceAll(/^["']|["']$/g, ''));
   const order = left.localeCompare(right, 'en', { numeric: true });
-  return (
-    { '==': order === 0, '!=': order !== 0, '<': order < 0, '<=': order <= 0, '>': order > 0, '>=': order >= 0 }[
-      operator ?? ''
-    ] ?? false
-  );
+  const resultsByOperator: Readonly<Record<string, boolean>> = {
+    '==': order === 0,
+    '!=': order !== 0,
+    '<': order < 0,
+    '<=': order <= 0,
+    '>': order > 0,
+    '>=': order >= 0,
+  };
+  return resultsByOperator[operator ?? ''] ?? false;
 }
 
+/** Reads the source line by line, and sorts the lines into shown text, hidden text, settings and includes. */
 class Preprocessor {
   readonly lines: string[] = [];
   readonly attributes = new Map(Object.entries(BUILT_IN_ATTRIBUTES));
@@ -76,10 +88,11 @@ class Preprocessor {
   private readonly propertyLines = new Map<string, number>();
   /** Whether the text inside each open conditional is shown. */
   private readonly conditions: boolean[] = [];
-  /** The open comment or code block. An empty delimiter ends a paragraph. */
+  /** The open comment or code block. Its delimiter is '' if it is a paragraph, which a blank line ends. */
   private block: { readonly delimiter: string; readonly isComment: boolean; readonly start: number } | undefined;
   /** The delimiters of the open blocks that contain others. No section starts inside them. */
   private readonly containers: string[] = [];
+  /** The attribute line of the block that is being read, such as `[source,java]`. */
   private style = '';
   private isInParagraph = false;
   private sectionCount = 0;
@@ -94,6 +107,7 @@ class Preprocessor {
     throw new HubError('bad_data', message);
   }
 
+  /** Replaces each `{name}` with the attribute's value. */
   private expand(text: string): string {
     return text.replaceAll(ATTRIBUTE_REFERENCE, (match, escape: string, name: string | undefined) => {
       if (name === undefined) return match;
@@ -139,6 +153,7 @@ class Preprocessor {
     }
   }
 
+  /** Reads a shown line outside comment and code blocks. It may open such a block, or set an attribute. */
   private readText(line: string): void {
     const start = this.index;
     const nextLine = this.source[start + 1] ?? '';
@@ -156,35 +171,47 @@ class Preprocessor {
       this.isInParagraph = false;
       this.lines.push(line);
     } else {
-      if (line === this.containers.at(-1)) this.containers.pop();
-      else if (COMPOUND_DELIMITER.test(line)) this.containers.push(line);
-      const isUnderlined =
-        this.containers.length === 0 &&
-        !this.isInParagraph &&
-        /^(?![.[=]).*[\p{L}\p{N}]/u.test(line) &&
-        /^([-=~^+])\1+$/.test(nextLine) &&
-        Math.abs(line.length - nextLine.length) < 2;
-      const text = isUnderlined ? `${'='.repeat(TITLE_UNDERLINES.indexOf(nextLine.charAt(0)) + 1)} ${line}` : line;
-      if (isUnderlined) this.index++;
-      const isHeading = /^[=#]{1,6} /.test(text);
-      if (isHeading && !/^. /.test(text)) this.sectionCount++;
-      if (BLOCK_ATTRIBUTES.test(line)) this.style = line.slice(0, 200);
-      else if (/^[^.]/.test(line)) this.style = '';
-      // The author and revision lines below the title don't end the header.
-      const isInHeader = this.sectionCount === 0 && this.lines.slice(-2).some((above) => above.startsWith('= '));
-      const isBlockLine = BLOCK_ATTRIBUTES.test(line) || /^\w+::[^[]*\[.*\]$/.test(line);
-      this.isInParagraph = /[\p{L}\p{N}]/u.test(line) && !isHeading && !isInHeader && !isBlockLine;
-      this.dropShownProperty(line);
-      const imagesFolder = this.attributes.get('imagesdir') ?? '';
-      const addFolder = (macro: string): string => `${macro}${this.limit(imagesFolder)}/`;
-      const expandedText = this.expand(text);
-      this.lines.push(
-        imagesFolder === '' ? expandedText : expandedText.replaceAll(/\bimage::?(?![\s:/]|https?:)/g, addFolder),
-      );
+      this.readProse(line, nextLine);
     }
   }
 
-  /** A line such as `* Status: approved` takes the place of the hidden attribute, whatever that says. */
+  /** Reads a line that goes to the output, and keeps track of the block, section and paragraph that it is in. */
+  private readProse(line: string, nextLine: string): void {
+    if (line === this.containers.at(-1)) this.containers.pop();
+    else if (COMPOUND_DELIMITER.test(line)) this.containers.push(line);
+
+    // A title that is underlined with dashes becomes `== Title`.
+    const isUnderlined =
+      this.containers.length === 0 &&
+      !this.isInParagraph &&
+      /^(?![.[=]).*[\p{L}\p{N}]/u.test(line) &&
+      /^([-=~^+])\1+$/.test(nextLine) &&
+      Math.abs(line.length - nextLine.length) < 2;
+    const text = isUnderlined ? `${'='.repeat(TITLE_UNDERLINES.indexOf(nextLine.charAt(0)) + 1)} ${line}` : line;
+    if (isUnderlined) this.index++;
+
+    const isHeading = /^[=#]{1,6} /.test(text);
+    const isDocumentTitle = /^. /.test(text);
+    if (isHeading && !isDocumentTitle) this.sectionCount++;
+    if (BLOCK_ATTRIBUTES.test(line)) this.style = line.slice(0, 200);
+    else if (/^[^.]/.test(line)) this.style = '';
+
+    // The author and revision lines below the title don't end the header.
+    const isInHeader = this.sectionCount === 0 && this.lines.slice(-2).some((above) => above.startsWith('= '));
+    const isBlockLine = BLOCK_ATTRIBUTES.test(line) || /^\w+::[^[]*\[.*\]$/.test(line);
+    this.isInParagraph = /[\p{L}\p{N}]/u.test(line) && !isHeading && !isInHeader && !isBlockLine;
+    this.dropShownProperty(line);
+
+    // The relative path of an image starts at `imagesdir`.
+    const imagesFolder = this.attributes.get('imagesdir') ?? '';
+    const addFolder = (macro: string): string => `${macro}${this.limit(imagesFolder)}/`;
+    const expandedText = this.expand(text);
+    this.lines.push(
+      imagesFolder === '' ? expandedText : expandedText.replaceAll(/\bimage::?(?![\s:/]|https?:)/g, addFolder),
+    );
+  }
+
+  /** Removes the line that was added for a property if the text states it too, as in `* Status: approved`. */
   private dropShownProperty(line: string): void {
     const [, label = '', reference] =
       /^\W{0,9}(\p{L}[\p{L} ]{0,40})(?:\W{1,5}\{([\w-]{1,80})\}|[*_]{0,2}:[*_: ]{1,5}\p{L})/u.exec(line) ?? [];
@@ -194,6 +221,7 @@ class Preprocessor {
     if (index !== undefined) this.lines[index] = '';
   }
 
+  /** Sets or unsets an attribute. A property such as `:status: accepted` is also written out, as a labeled line. */
   private readAttribute([line, unsetBefore, rawName = '', unsetAfter, firstPart = '']: RegExpExecArray): void {
     const parts = [firstPart];
     while (parts.at(-1)?.endsWith(' \\') === true) parts.push(this.source[++this.index] ?? '');
@@ -201,12 +229,14 @@ class Preprocessor {
     const name = rawName.toLowerCase();
     if (unsetBefore === '!' || unsetAfter === '!') this.attributes.delete(name);
     else this.attributes.set(name, value);
-    if (value === '' || !(isProperty(name) || name === 'revdate')) this.settings.push(line);
-    else
-      this.propertyLines.set(
-        name,
-        this.lines.push('', `${rawName.replace('revdate', 'date').replaceAll('-', ' ')}: ${value}`, '') - 2,
-      );
+    if (value === '' || !(isProperty(name) || name === 'revdate')) {
+      this.settings.push(line);
+      return;
+    }
+
+    const label = rawName.replace('revdate', 'date').replaceAll('-', ' ');
+    this.lines.push('', `${label}: ${value}`, '');
+    this.propertyLines.set(name, this.lines.length - 2);
   }
 }
 

@@ -14,11 +14,13 @@ interface SpanningCell extends AsciiDocCell {
   readonly rowSpan: number;
 }
 
-/** Matches what may precede a cell's separator: a span or a repetition, an alignment and a style. */
+/** Matches what may precede a cell's separator: a span or a repetition, an alignment and a style, as in `2+^a|`. */
 const CELL_SPECIFIER = /(?:^|\s)(?:(\d{1,2})?(?:\.(\d{1,3}))?([*+]))?[<^>]?(?:\.[<^>])?([adehlms])?$/;
 const MAX_SPECIFIER_LENGTH = 16;
 
+/** Splits a table's text at its separators. A cell's specifier is at the end of the piece before that cell. */
 function splitCells(text: string, separator: string): readonly SpanningCell[] {
+  // NUL stands in for an escaped separator while the text is split.
   const pieces = text.replaceAll(`\\${separator}`, '\0').split(separator);
   checkTableSize(1, pieces.length);
 
@@ -51,7 +53,7 @@ function splitCells(text: string, separator: string): readonly SpanningCell[] {
   return cells;
 }
 
-/** Returns each column's style. */
+/** Returns each column's style from the `cols` attribute. `1,2*a` is a plain column and two of style `a`. */
 function readColumns(cols: string): readonly (string | undefined)[] {
   const specifiers = /^\d+$/.test(cols) ? [`${cols}*`] : cols.split(/[,;]/).map((specifier) => specifier.trim());
   const counts = specifiers.map((specifier) => Number(/^(\d+)\*/.exec(specifier)?.[1] ?? 1));
@@ -61,7 +63,7 @@ function readColumns(cols: string): readonly (string | undefined)[] {
   );
 }
 
-/** The text of a cell that spans rows or columns goes to the first of them. */
+/** Reads a table's rows. The text of a cell that spans rows or columns goes to the first of them. */
 export function readAsciiDocTable(delimiter: string, lines: readonly string[], attributes: string) {
   const hasHeader =
     /%header|opt(?:ion)?s ?= ?["']?[\w, ]{0,60}\bheader/.test(attributes) ||

@@ -26,19 +26,25 @@ import {
   writeTable,
 } from './markdown-writer';
 
+/** `== Title` */
 const HEADING = /^(={1,6}|#{1,6})[ \t]+(\S.*)$/;
+/** `.Title`, above a block */
 const BLOCK_TITLE = /^\.(\.?[^\s.].*)$/;
+/** `image::logo.png[Logo]` */
 const BLOCK_MACRO = /^(image|video|audio|toc|plantuml|mermaid)::([^[]*)\[(.*)\]$/;
+/** `NOTE: Text`, or the style `NOTE` alone */
 const ADMONITION = /^(NOTE|TIP|IMPORTANT|WARNING|CAUTION)(?::[ \t]+|$)/;
+/** `* Text`, `. Text`, `1. Text`, `a. Text`, `iv) Text` or the callout `<1> Text` */
 const LIST_ITEM = /^[ \t]*(-|\*{1,5}|•|\.{1,5}|\d{1,9}\.|[a-zA-Z]\.|[ivxIVX]{1,5}\)|<(?:\d{1,2}|\.)>)[ \t]+(\S.*)$/;
+/** `Term:: Description` */
 const TERM = /^[ \t]*(\S(?:.{0,200}?[^\s:])?)(:{2,4}|;;)(?:$|[ \t]+(\S.*)$)/;
 const VERBATIM_STYLE = /^(?:source|listing|literal|stem|latexmath|asciimath|plantuml|mermaid|ditaa|graphviz)$/;
 
 const isDelimiter = (line: string): boolean => VERBATIM_DELIMITER.test(line) || COMPOUND_DELIMITER.test(line);
 
+/** Parses a list item or a term. Its `kind` is the form of its marker, such as `1.` for `7.`, which siblings share. */
 function parseItem(line = '') {
   const [, marker, text = ''] = LIST_ITEM.exec(line) ?? [];
-  // Items are siblings if their markers have the same form.
   if (marker !== undefined)
     return {
       marker,
@@ -95,6 +101,7 @@ class BlockReader {
     return new BlockReader(lines, this.convertInline, this.depth + 1).readAll();
   }
 
+  /** Returns the index of the next line that isn't blank. */
   private findText(start = this.index): number {
     return findLine(this.lines, start, (line) => line !== '');
   }
@@ -115,7 +122,10 @@ class BlockReader {
     return writeParagraph(this.convertInline(lines.map((line) => line.trim()).join('\n')));
   }
 
-  /** @param openKinds the kinds of the lists that the block is in */
+  /**
+   * Reads the next block, with the title and attribute lines above it.
+   * @param openKinds the kinds of the lists that the block is in
+   */
   private readBlock(openKinds: readonly string[]): string {
     let attributes = '';
     let title = '';
@@ -160,6 +170,7 @@ class BlockReader {
     return ADMONITION.test(line) && line.includes(':') ? writeQuote(this.convertText(lines)) : this.convertText(lines);
   }
 
+  /** Converts a heading, a block macro, a rule or a page break. Returns undefined for any other line. */
   private convertSingleLine(line: string): string | undefined {
     const [, marker, title = ''] = HEADING.exec(line) ?? [];
     if (marker !== undefined) {
@@ -173,7 +184,9 @@ class BlockReader {
     return /^(?:<{3,}|\+)$/.test(line) ? '' : undefined;
   }
 
+  /** @param delimiter the line that opened the block, or '' if it is a paragraph with a style */
   private convertBlock(delimiter: string, lines: readonly string[], style: string, attributes: string): string {
+    // These are the language in `[source,java]`, or the author and the work in `[quote,Author,Work]`.
     const [, second = '', third = ''] = (`,${attributes}`.match(/,(?: ?"[^"]*"|[^,]*)/g) ?? []).map((text) =>
       getFirstAttribute(text.slice(1).trim()),
     );

@@ -67,7 +67,7 @@ function omitRepeatedTitle(
   return decision === '' || decision.replace(/[.:]$/, '') === title ? otherFields : { ...otherFields, decision };
 }
 
-/** Strips numbering prefixes such as `D-001` and `D-002` if every title has one. */
+/** Moves a prefix such as `D-001` from the title to the key, if it has several digits or others share its label. */
 function removeNumberPrefixes(entries: readonly ParsedEntry[]): readonly ParsedEntry[] {
   const entriesByLabel = groupBy(entries, ({ title }) => NUMBER_PREFIX.exec(title)?.[1]);
   return entries.map((entry) => {
@@ -99,6 +99,7 @@ function expandLabeledParts(record: RecordParts): RecordParts {
   return { ...record, parts };
 }
 
+/** Walks a log's sections, and collects the decisions in them and the text that belongs to no decision. */
 class DecisionLogReader {
   readonly entries: ParsedEntry[] = [];
   readonly skippedTexts: SkippedText[] = [];
@@ -196,15 +197,14 @@ class DecisionLogReader {
  */
 export function readDecisionLog(text: string, isNamedAsLog: boolean, isNumbered = false): ParsedEntries | undefined {
   const hasStandardFields = countStandardFields(splitRecord(text)) > 0;
-  const root = groupDecisionParts(
-    buildSectionTree(hasStandardFields && (!isNamedAsLog || isNumbered) ? text : addDecisionHeadings(text)),
-  );
+  const mayBeSingleRecord = hasStandardFields && (!isNamedAsLog || isNumbered);
+  const root = groupDecisionParts(buildSectionTree(mayBeSingleRecord ? text : addDecisionHeadings(text)));
   const decisionSections = findDecisionSections(root);
   if (decisionSections.length === 0 && hasStandardFields) return undefined;
-  const reader = new DecisionLogReader(
-    new Set(decisionSections.length === 0 && isNamedAsLog ? findParallelSections(root) : decisionSections),
-    isNamedAsLog,
-  );
+
+  const needsFallback = decisionSections.length === 0 && isNamedAsLog;
+  const sections = needsFallback ? findParallelSections(root) : decisionSections;
+  const reader = new DecisionLogReader(new Set(sections), isNamedAsLog);
   reader.readSection(root);
   const entries = removeNumberPrefixes(reader.entries).map((entry) => ({
     ...entry,
@@ -230,10 +230,8 @@ export function readDecisionChapter(text: string): ParsedEntries | undefined {
   const chapterLog = chapter && readDecisionLog(chapter.fullText, true);
   if (chapterLog === undefined) return undefined;
   const otherChapters = text.replace(chapter?.fullText ?? '', () => '').trim();
-  return otherChapters === ''
-    ? chapterLog
-    : {
-        ...chapterLog,
-        skippedTexts: [...chapterLog.skippedTexts, { description: 'the other chapters', text: otherChapters }],
-      };
+  if (otherChapters === '') return chapterLog;
+
+  const skippedText = { description: 'the other chapters', text: otherChapters };
+  return { ...chapterLog, skippedTexts: [...chapterLog.skippedTexts, skippedText] };
 }

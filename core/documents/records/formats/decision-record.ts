@@ -33,6 +33,7 @@ const CHOSEN_OPTION =
   /^(?:chosen option|gewählte option|option (?:retenue|choisie)|opción elegida|opção escolhida|gekozen optie):/i;
 const BECAUSE_WORD = /(?<!\p{L})(?:because|weil|parce que|porque|omdat)(?!\p{L})/iu;
 
+/** Moves the "because Y" of `Chosen option: "X", because Y` to the rationale, unless the record has one already. */
 function splitOffRationale(fields: Record<string, string>): void {
   const { decision = '', rationale } = fields;
   const [sentence = ''] = decision.split('\n', 1);
@@ -95,6 +96,7 @@ function mergeStatuses(first: string, second: string): string {
   return classifyStatusText(merged) === classifyStatusText(`${first}\n\n${second}`) ? merged : `${first}\n\n${second}`;
 }
 
+/** Turns a record's parts into fields. Parts that map to the same field are joined. */
 function buildFields(parts: readonly LabeledPart[]): Record<string, string> {
   const fields: Record<string, string> = {};
   for (const { name, text } of parts) {
@@ -149,7 +151,10 @@ export interface RecordParts {
   readonly body: string;
 }
 
-/** Whether the first heading starts a section, in which case the title is elsewhere. */
+/**
+ * Whether the first heading starts a section, such as "Context", in which case the title is elsewhere.
+ * @param settings the fields of the front matter
+ */
 function startsWithSection(headings: readonly HeadingBlock[], text: string, settings: readonly LabeledPart[]): boolean {
   const [firstHeading, ...otherHeadings] = headings;
   if (firstHeading === undefined) return false;
@@ -160,18 +165,24 @@ function startsWithSection(headings: readonly HeadingBlock[], text: string, sett
   if (isStandardFieldName(name) || isSummaryHeading(name)) return true;
   if (!hasSibling) return false;
 
+  // A heading such as "Title" or "Date" starts a section if its value is the only line below it.
   const fieldName = classifyFieldName(name);
   const textBelow = text.slice(firstHeading.end, otherHeadings[0]?.start).trim();
   if (fieldName === 'title') return /^[^\n]+$/.test(textBelow) && findLabeledParts(textBelow).parts.length === 0;
   if (fieldName === 'date' || fieldName === 'updated')
     return findDate(textBelow) !== undefined && !textBelow.includes('\n');
 
+  // If the front matter has a title, an unnumbered subheading that doesn't repeat it starts a section.
   const title = settings.find((setting) => classifyFieldName(setting.name) === 'title')?.text;
   if (title === undefined || isOnlyNumber(title) || firstHeading.level === 1 || removeTitleNumber(name) !== name)
     return false;
   return !normalizeFieldName(name).includes(normalizeFieldName(removeTitleNumber(title)));
 }
 
+/**
+ * Splits a record into its title, its named parts, and the remaining text above its first section.
+ * @param settings the fields of the front matter
+ */
 export function splitRecord(text: string, settings: readonly LabeledPart[] = []): RecordParts {
   const headings = findHeadings(text);
   const [firstHeading] = headings;
@@ -220,6 +231,7 @@ function findDecisionDate({ title = '', parts, body }: RecordParts, pathNames: r
   return { date: dates.find(({ isMonthOnly }) => isMonthOnly !== true) ?? dates[0] };
 }
 
+/** Matches the name of a section that lists a record's properties, such as "Metadata". */
 export const PROPERTY_SECTION =
   /^(?:meta ?dat(?:a|en)|properties|preamble|header|(?:document|record) (?:info(?:rmation)?|control))$/;
 /** Other names for a status. They can also mean something else, so they keep their own field. */
@@ -237,6 +249,7 @@ export function findMissingStatus({ parts, body }: RecordParts): string | undefi
   return text === undefined || text.trim() === '' ? undefined : capitalize(text.trim());
 }
 
+/** Matches a decision in one sentence: "In the context of X, facing Y, we decided for Z". */
 const Y_STATEMENT = /\bin the context of\b[\s\S]*\b(?:decided|chose|choose)\b/i;
 
 /** Whether a front matter field only controls website navigation. */
@@ -263,6 +276,10 @@ function findFallbackTitle(
   return leadingPhrase ?? convertFileNameToTitle(file);
 }
 
+/**
+ * Turns a record's parts into a decision's title, date, status and fields.
+ * @param pathNames the file's name and then its folder's, or nothing for a decision in a log
+ */
 export function convertRecordToDecision(record: RecordParts, pathNames: readonly string[]): ParsedEntry {
   const { title = '', parts, body } = record;
   const [file = ''] = pathNames;
@@ -306,9 +323,11 @@ export function convertRecordToDecision(record: RecordParts, pathNames: readonly
 export const countStandardFields = ({ parts }: RecordParts): number =>
   new Set(parts.filter(({ name }) => isStandardFieldName(name)).map(({ name }) => toFieldName(name).field)).size;
 
+/** Matches the words that may accompany "template" in a template's name, as in `0000-adr-template-short.md`. */
 const FILLER_WORD =
   /^(?:(?:adr|rfc)?(?:\d+|n{3,}|x{3,})|y{4}(?:mmdd)?|[a-z]{2}|adrs?|rfc|blank|madr|nygard|architect\w+|decisions?|records?|short|bare|minimal|full|long|simple|the|my)$/;
 const TEMPLATE_WORD = /^(?:template|vorlage|modele|plantilla|modelo|modello|sjabloon|szablon|テンフレート|模板)s?$/;
+/** Matches a title that wasn't filled in, such as "short title of solved problem". */
 const PLACEHOLDER_TITLE =
   /^(?:(?:short|adr|decision|number|nnnn?|xxxx?) )*(?:title|titel|titre|titulo|titolo|tytul|タイトル|标题)(?: of .*)?$/;
 
@@ -322,8 +341,8 @@ export function isTemplateName(fileName: string): boolean {
 }
 
 /**
- * Whether a record is a blank template. A record counts as a template if its name says so, or if it has neither a
- * number nor a title.
+ * Whether a record is a blank template. It is one if its file name says so, if all of its standard sections are
+ * placeholders, or if its title is a placeholder. In a numbered file, the title alone isn't enough.
  */
 export function isTemplate(fileName: string, { title: heading, parts }: RecordParts): boolean {
   if (isTemplateName(fileName)) return true;

@@ -85,15 +85,16 @@ export function findParallelSections({ sections }: Section): readonly Section[] 
     : sections.flatMap(findParallelSections);
 }
 
-/** Returns the sections that are decisions. The result is empty if the text contains fewer than two decisions. */
+/** Returns the sections that are decisions. A lone one is returned only if the first heading calls the file a log. */
 export function findDecisionSections(root: Section): readonly Section[] {
   const decisionSections = findDecisionCandidates(root);
   const [onlyCandidate] = decisionSections;
   const [firstSection] = root.sections;
-  if (decisionSections.length < 2)
-    return onlyCandidate !== root && onlyCandidate !== firstSection && isLogTitle(firstSection?.title ?? '')
-      ? decisionSections
-      : [];
+  if (decisionSections.length < 2) {
+    const isBelowTitle = onlyCandidate !== root && onlyCandidate !== firstSection;
+    return isBelowTitle && isLogTitle(firstSection?.title ?? '') ? decisionSections : [];
+  }
+
   // A single decision may group its parts under headings such as Summary and Details, but in that case each part
   // appears only once.
   const fieldNames = decisionSections.flatMap((decisionSection) => [...listStandardFields(decisionSection)]);

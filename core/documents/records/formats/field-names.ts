@@ -15,7 +15,7 @@ export function normalizeFieldName(name: string): string {
     .replace(/^(?:\d+ )+(?=\D)/, '');
 }
 
-/** Every command loads this module, and few need the names. */
+/** Turns names separated by `|` into a set, on first use, because every command loads this module and few need it. */
 const toNameSet = (names: string): (() => ReadonlySet<string>) =>
   lazy(() => new Set(names.split(/[|\n]+/).map(normalizeFieldName)));
 
@@ -115,11 +115,15 @@ function classifyTranslatedName(name: string): string | undefined {
   const names = splitTranslations(name);
   const fields = names.map(classifyPlainName);
   if (fields.every((field) => field === fields[0])) return fields[0];
+
+  // The languages disagree, so the name is accepted only in a form such as `背景 (Context)`: two short parts.
   const [firstName = '', secondName = ''] = names;
   const areAllShort = names.every(
     (translation) => /^\P{Script=Han}*$|^.{1,10}$/u.test(translation) && translation.split(' ').length <= 4,
   );
   if (names.length > 2 || !areAllShort || !/[(（[/／|｜]/.test(name)) return undefined;
+
+  // If the scripts differ, the Latin part decides. Otherwise, a foreign name must precede a usual English one.
   if (isLatin(firstName) !== isLatin(secondName)) return fields[isLatin(firstName) ? 0 : 1];
   const isOneWord = /^[\d. ]*(?!posit|negat|neutral)\p{L}+$/iu.test(firstName) && name.includes('(');
   const isNonEnglish = fields[0] === undefined && (isOneWord || /[^\P{L}a-zA-Z]/u.test(firstName));

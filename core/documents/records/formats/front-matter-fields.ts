@@ -50,7 +50,9 @@ function tryParseYamlSettings(frontMatterText: string): readonly LabeledPart[] |
   }
 }
 
+/** Matches `name: value` or `name = value`. The name may be quoted. */
 const SETTING = /^\s*["']?([\p{L}_][\p{L}\p{M}\p{N}_ -]{0,60})["']?[:=](.*)$/su;
+/** Matches the line break before an unindented setting, but not before a URL. */
 const SETTING_START = /\n(?=["']?[\p{L}_][\p{L}\p{M}\p{N}_ -]{0,60}["']?[:=](?!\/\/))/u;
 
 /** Reads each setting separately, as in a rule file, so that one invalid value doesn't affect the others. */
@@ -74,12 +76,17 @@ function readSettingsSeparately(frontMatterText: string): readonly LabeledPart[]
   return settings;
 }
 
+/** Keeps YAML from reading a `#` in a value as the start of a comment. `restoreHashes` undoes it. */
 function protectLine(line: string): string {
   const [prefix = ''] = /^[^:=#]*[:=]|^\s*-/.exec(line) ?? [];
   const isProse = /^(?:title|description)\b/i.test(prefix);
   return isBlankOrComment(line) ? line : prefix + protectHashes(line.slice(prefix.length), isProse);
 }
 
+/**
+ * Parses front matter as it is, then with its values quoted, and finally one setting at a time.
+ * @returns null if it is valid, but isn't a list of settings
+ */
 function readSettings(frontMatterText: string, isToml: boolean): readonly LabeledPart[] | null {
   if (isTooDeep(frontMatterText))
     throw new HubError('bad_data', 'The front matter is nested too deeply or has too many brackets. Simplify it.');

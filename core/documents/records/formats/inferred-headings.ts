@@ -15,7 +15,9 @@ const LOG_BOILERPLATE = /^log of updates/i;
 interface Line {
   readonly text: string;
   readonly heading?: { readonly level: number; readonly fieldName: string | undefined } | undefined;
+  /** The list marker that the line starts with, such as `- `, or ''. */
   readonly marker: string;
+  /** Set if the line starts with a date, and looks like a decision. */
   readonly datedText?: DatedText | undefined;
 }
 
@@ -50,7 +52,10 @@ function isDecisionLogSection(fieldName: string | undefined, sectionLines: reado
   return firstDatedLine.marker !== '' || lineAbove.trim() === '' || /^\s|^[-*+]/.test(lineAbove);
 }
 
-/** @param fieldLevel the highest level of the text's headings that name a field */
+/**
+ * Copies a section to `outputLines`. If it is a log of dated lines, each of them gets a heading.
+ * @param fieldLevel the highest level of the text's headings that name a field
+ */
 function addHeadingsToSection(sectionLines: readonly Line[], fieldLevel: number, outputLines: string[]): void {
   const heading = sectionLines[0]?.heading;
   const isDecisionLog = isDecisionLogSection(heading?.fieldName, sectionLines);
@@ -107,8 +112,8 @@ export function addDecisionHeadings(text: string): string {
 /** Converts field names that stand on their own line, such as `Status` above `Accepted`, to headings. */
 export function addFieldHeadings(text: string): string {
   // Fast path: classifying the lines looks for a date in each.
-  if ((text.match(/^\p{L}[^.:|\n]{2,40}$/gmu) ?? []).filter((line) => classifyFieldName(line) !== undefined).length < 3)
-    return text;
+  const shortLines = text.match(/^\p{L}[^.:|\n]{2,40}$/gmu) ?? [];
+  if (shortLines.filter((line) => classifyFieldName(line) !== undefined).length < 3) return text;
 
   const lines = classifyLines(text);
   const isStandaloneFieldName = ({ text: line }: Line, lineIndex: number): boolean =>

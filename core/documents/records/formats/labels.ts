@@ -21,9 +21,12 @@ interface Label extends LabeledPart {
   readonly isBold: boolean;
 }
 
+/** Matches `**Status**: accepted`, `**Status:** accepted` and `**Decision.** Use Redis`, also as list items. */
 const BOLD_LABEL =
   /^[ \t]*(?:[-*+][ \t]+)?([*_]{1,3})([^*_\s](?:[^*_\n]{0,60}[^*_\s])?)(?:\1[ \t]*[:\uFF1A]{1,2}|[ \t]*[:\uFF1A]{1,2}[ \t]*\1|(\.)\1(?= |$))(.*)$/u;
+/** Matches `Status: accepted`, but not a URL. `\uFF1A` is the full-width colon. */
 const PLAIN_LABEL = /^[ \t]*(?:[-*+][ \t]+)?(\p{L}[\p{L}\p{N} _-]{0,40})[:\uFF1A]{1,2}(?!\/\/)(.*)$/u;
+/** Matches `| Status | accepted |`. */
 const ROW_LABEL = /^\|[ \t]*(?:\*\*)?(\p{L}[\p{L}\p{N} _-]{0,40})(?:\*\*)?:?(?:\*\*)?[ \t]*\|([^|]+)\|[ \t]*$/u;
 /** Matches a label or a table row whose name may be in two languages: `- 日付 (Date): 2024-03-04`. */
 const TRANSLATED_LABEL =
@@ -47,6 +50,7 @@ function parseLabel(line: string): Label | undefined {
 const findTableStart = (lines: readonly string[]): number =>
   lines.findIndex((line, index) => index > 0 && line.includes('|') && isTableDelimiterRow(line)) - 1;
 
+/** What a line is: a label with its value, a table's delimiter row (`rule`), or other text (undefined). */
 type LineLabel = Label | 'rule' | undefined;
 
 /**
@@ -78,7 +82,7 @@ const findStatusCell = (cells: readonly string[]): number =>
       !/ (?:by|on)\W*$/i.test(cell),
   );
 
-/** Matches the columns in which a record links to others. An index links to its records in any other. */
+/** Matches columns such as "Supersedes", where a record has links. A link in another column suggests an index. */
 const RELATION = /super[sc]ede|replace|amend|extend|relate|links|author|decider/i;
 
 /** Reads a single-row table, using its header cells as labels. */
@@ -121,6 +125,7 @@ function splitParagraphs(text: string): readonly Paragraph[] {
   return paragraphs;
 }
 
+/** A labeled value that the following lines may continue. */
 interface OpenValue extends LabeledPart {
   readonly continuationLines: string[];
 }
@@ -157,6 +162,7 @@ export function findLabeledParts(text: string): {
       continue;
     }
 
+    // Find each line's label. The paragraph may end with a table of properties.
     const tableStart = isCode ? -1 : findTableStart(lines);
     const rowLabels = (tableStart < 0 ? undefined : readPropertyRows(lines.slice(tableStart))) ?? [];
     const textLines = lines.slice(0, lines.length - rowLabels.length);
@@ -166,6 +172,7 @@ export function findLabeledParts(text: string): {
     const labels = [...lineLabels, ...rowLabels];
     const isLabelList = !isCode && labels.every((label) => label !== undefined);
 
+    // A line without a label continues the open value, if there is one, and otherwise stays in the text.
     let targetLines =
       openValue !== undefined && continuesInNextParagraph(openValue) ? openValue.continuationLines : remainingLines;
     targetLines.push('');
@@ -193,20 +200,27 @@ export function findLabeledParts(text: string): {
   };
 }
 
-/** Finds the status in a table with more than two columns, unless the table compares options. */
+/**
+ * Finds the status in a table with more than two columns, unless the table compares options. It is either below a
+ * "Status" header in a table with one row, or to the right of a "Status" cell.
+ */
 function findWideTableStatus({ lines }: Paragraph): string | undefined {
   const tableStart = findTableStart(lines);
   const rows = tableStart < 0 ? [] : lines.slice(tableStart).map(readTableRow);
   const hasValueColumn = /^(?:value|wert|valeur|valor|details?)?$/.test(normalizeFieldName(rows[0]?.[1] ?? ''));
   const cells = rows.find((row) => findStatusCell(row) !== -1);
-  // A row of properties that has links stays in the text.
+
+  // The status is below its header. `readSingleRowTable` leaves such a table in the text if its row has links.
   const [header = [], , onlyRow = []] = rows.length === 3 ? rows : [];
   const columnStatus = onlyRow[header.findIndex((name) => classifyFieldName(name) === 'status')];
   const isOwnRow = !header.some((name) => /option|alternative|decision|^\W*(?:adr|record)\W*$/i.test(name));
   if (cells === undefined && isOwnRow && classifyStatusText(columnStatus ?? '') !== undefined) return columnStatus;
+
   // Below the header, a row that starts with the label holds a status, even if its word is unknown.
   if (cells === undefined)
     return hasValueColumn ? rows.slice(1).find(([name = '']) => classifyFieldName(name) === 'status')?.[1] : undefined;
+
+  // The status follows its label. A second status beside it suggests that the columns are options.
   const [status, nextCell = ''] = cells.slice(findStatusCell(cells));
   return hasValueColumn || classifyStatusText(nextCell) === undefined ? status : undefined;
 }

@@ -58,6 +58,7 @@ export function dedent(lines: readonly string[]): readonly string[] {
 
 export const joinBlocks = (blocks: readonly string[]): string => blocks.filter((block) => block !== '').join('\n\n');
 
+/** Returns a run of backticks that is longer than any in the text, so that it can enclose the text. */
 const chooseBackticks = (text: string, minLength: number): string =>
   '`'.repeat((text.match(/`+/g) ?? []).reduce((length, run) => Math.max(length, run.length + 1), minLength));
 
@@ -86,12 +87,14 @@ export const writeImage = (alt: string, target: string): string => `!${writeLink
 
 export const writeHeading = (level: number, title: string): string => `${'#'.repeat(Math.min(6, level))} ${title}`;
 
+/** Puts `> ` before each line, and `>` on each empty one. */
 export const writeQuote = (text: string): string => text.replaceAll(/^(?=(.)?)/gm, (_, first) => (first ? '> ' : '>'));
 
+/** Writes a list item, and indents its further lines to align with the first. */
 export const writeItem = (marker: string, text: string): string =>
   `${marker} ${text.replaceAll(/\n(?=.)/g, `\n${' '.repeat(marker.length + 1)}`)}`;
 
-/** A note or warning is quoted, because a bold label at the start of a line would become a field and be moved. */
+/** Writes a note or warning as a quote. Unquoted, its bold label would be read as a field, and be moved. */
 export const writeAdmonition = (label: string, text: string): string =>
   writeQuote(`**${capitalize(label)}:**${/^(?:[-*+>|#]|\d+[.)]|```)/.test(text) ? '\n\n' : ' '}${text}`);
 

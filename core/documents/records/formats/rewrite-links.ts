@@ -22,9 +22,13 @@ export interface LinkResolver {
   readonly exists: (file: string) => boolean;
 }
 
+/** Matches `[label]: target "Title"`. It captures the label, and the target with or without angle brackets. */
 export const LINK_DEFINITION = /^ {0,3}\[(?!\^)([^[\]\n]+)\]:[ \t]*(?:<([^<>\n]+)>|([^\s<>]+))(?:[ \t]+["'(].*)?$/gm;
 const LINK_TITLE = String.raw`(?:\s+(?:"[^"\n]{0,400}"|'[^'\n]{0,400}'))?`;
-/** People also write spaces in a destination, although Markdown doesn't allow them. */
+/**
+ * Matches `[label](<target>)`, `[label](target)`, `[label][reference]` and `[label]`, and the same forms of an image.
+ * It accepts spaces in a target, because people write them although Markdown doesn't allow them.
+ */
 export const LINK = new RegExp(
   String.raw`!?\[((?:[^[\]]|\[[^[\]]{0,1000}\]){0,1000})\](?:\( ?(?:<([^<>\n]{0,400})>|(${LINK_DESTINATION}|[^()<>"'\n]{0,400}))${LINK_TITLE} ?\)|\[([^[\]]*)\])?`,
   'g',
@@ -38,6 +42,7 @@ export function createCodeTest(text: string): (offset: number) => boolean {
   return (offset) => spanLists.some((spans) => isInside(offset, spans));
 }
 
+/** Matches a destination outside the repository, such as `https://…`, `mailto:…` or `//host/…`. */
 export const URL_START = /^(?:[a-z][a-z\d+.-]*:|\/\/|[^?#]*:\/\/)/i;
 
 /** Returns a destination's path, without its escapes, its query and its anchor. */
@@ -82,6 +87,7 @@ export function createLinkResolver(source: string, fileText: string, exists: (fi
     return isRecognized ? text : writeLink(label === '' ? file : label, `/${encodePath(file)}`);
   }
 
+  /** @param canNest whether to also rewrite a link or image inside a label */
   function rewriteLinks(text: string, canNest: boolean): string {
     const isCode = createCodeTest(text);
     const rewrite = (
@@ -136,7 +142,8 @@ export function createLinkResolver(source: string, fileText: string, exists: (fi
     for (const match of fileText.matchAll(HTML_LINK)) destinations.push({ index: match.index, text: match[3] ?? '' });
 
     const files = destinations.filter(({ index }) => !isCode(index)).map(({ text }) => resolve(text) ?? '');
-    return [...new Set(files)].filter((file) => !/^(?:$|\.\.?(?:\/|$))/.test(file));
+    const isOutsideOrRoot = (file: string): boolean => /^(?:$|\.\.?(?:\/|$))/.test(file);
+    return [...new Set(files)].filter((file) => !isOutsideOrRoot(file));
   }
 
   return {

@@ -4,29 +4,42 @@ import { createExpansionLimit, findLine, protectWord, writeCodeSpan, writeImage,
 
 const normalizeName = (name: string): string => name.replaceAll('`', '').replaceAll(/\s+/g, ' ').trim().toLowerCase();
 
+/** Matches a link target: `.. _name: https://example.com`, or the anonymous `__ https://example.com`. */
 const TARGET = /^(?:\.\. +_(`[^`]+`|(?:[^:\\]|\\.|:(?! |$))+):|__)(?: (.*)|$)/;
+/** Matches `.. |name| replace:: text`. */
 const SUBSTITUTION = /^\.\. +\|([^|]+)\| +([\w-]+)::(.*)/;
+/** Matches `.. text`, unless it is a footnote or a directive. */
 const COMMENT = /^\.\. +(?![ []|[\w:+.-]{1,60} ?::)/;
 export const isDefinition = (line: string): boolean => TARGET.test(line) || SUBSTITUTION.test(line);
 
+/** Matches a line that repeats one punctuation mark, such as the `=====` below a title. */
 export const SECTION_RULE = /^([!-/:-@[-`{-~])\1+$/;
 
 const NAME = String.raw`[\p{L}\p{N}]+(?:[-_.+:][\p{L}\p{N}]+){0,20}`;
+/** Matches any inline markup. `convertMatch` tells the kinds apart by their named groups. `\x60` is a backtick. */
 const INLINE = new RegExp(
   [
+    // Code: ``text``
     '``(?<literal>[^\\s`][^]*?`*)``',
+    // An escaped character: \*
     String.raw`\\(?<escaped>[^])`,
+    // A role or a link: :doc:`setup` or `Guide <https://example.com>`_
     String.raw`(?<![\p{L}\p{N}\x60])(?::(?<role>[\w:+.-]{1,40}):)?\x60(?<text>[^\s\x60][^\x60]*)\x60(?<suffix>__?|:[\w-]{1,40}:)?`,
+    // A substitution: |version|
     String.raw`(?<!\w)\|(?<substitution>[^\s|][^|]{0,100})\|(?<linkSuffix>__?)?`,
+    // A reference to a footnote: [1]_ or [#note]_
     String.raw`\[(?<footnote>[#*]?[\w.-]{0,60})\]_(?!\w)`,
+    // A bare URL. It is matched only so that nothing inside it is read as markup.
     String.raw`https?://[^\s<>\x60]+`,
+    // A link of one word: Python_
     String.raw`(?<![\p{L}\p{N}_.+:-])(?<name>${NAME})(?<nameSuffix>__?)(?![\p{L}\p{N}_])`,
-    // Markdown reads these as emphasis or a comment: `__init__.py`, `8*1024*1024`.
+    // A word that Markdown would misread as emphasis or a comment: __init__.py, 8*1024*1024
     String.raw`(?<!\S)(?=[^\s\x60*]{0,80}?(?:(?<![\p{L}\p{N}_\\])_{1,3}[\p{L}\p{N}]\w{0,80}_(?![\p{L}\p{N}])|[\p{L}\p{N}]\*{1,2}[\p{L}\p{N}]|<!--))(?<word>[^\s\x60]+)(?!\S)`,
   ].join('|'),
   'gu',
 );
 
+/** Matches the roles whose text is shown as prose. Most others are shown as code. */
 const TEXT_ROLE =
   /^(?:ref|term|abbr|emphasis|strong|su[bp](?:er)?(?:script)?|title(?:-reference)?|t|guilabel|menuselection|dfn|numref)$/;
 
@@ -37,9 +50,12 @@ function splitTarget(text: string): { readonly label: string; readonly target?: 
   return { label: text.slice(0, start).trim(), target: text.slice(start + 1, -1) };
 }
 
+/** Removes the whitespace and the escapes from a target. */
 const toUrl = (text: string): string => text.replaceAll(/\\(.)|\s/g, '$1');
+/** Whether a target names another target, as `other_` does, and so isn't a URL. */
 const isReference = (target: string): boolean => /^(?:`.*`|[^/\\]*)_$/s.test(target);
 
+/** Decodes the argument of a `unicode` directive: `U+00A9 .. copyright sign` becomes `©`. */
 const decodeUnicode = (codes: string): string =>
   (codes.split(' .. ', 1)[0] ?? '').replaceAll(/(?:0x|U\+|\\[xu]|&#x)([\da-f]{1,5});?| /gi, (_, hex?: string) =>
     hex === undefined ? '' : String.fromCodePoint(Number.parseInt(hex, 16)),
@@ -62,7 +78,8 @@ export class RstInline {
     lines: readonly string[],
     private readonly hasSiteLinks: boolean,
   ) {
-    // A target without a URL stands for whatever follows it.
+    // Collect the definitions and the section titles, and skip comments. A target without a URL stands for whatever
+    // follows it, so its name stays in `openNames` until that is known.
     let openNames: string[] = [];
     for (let index = 0; index < lines.length; index++) {
       const line = lines[index] ?? '';
@@ -82,13 +99,17 @@ export class RstInline {
       }
     }
 
+    // A link with its own URL, such as `Guide <https://example.com>`_, also defines its label as a target.
     for (const [, text = ''] of lines.join('\n').matchAll(/`([^`]+>)`_(?!_)/g)) {
       const { label, target = '' } = splitTarget(text);
       if (!this.targets.has(normalizeName(label))) this.targets.set(normalizeName(label), target);
     }
   }
 
-  /** @returns the names that still have no URL */
+  /**
+   * Stores a substitution or a link target.
+   * @returns the names that still have no URL
+   */
   private define(line: string, rest: readonly string[], openNames: string[]): string[] {
     const [, substitution, kind = '', value = ''] = SUBSTITUTION.exec(line) ?? [];
     if (substitution !== undefined) {
@@ -105,7 +126,7 @@ export class RstInline {
     return target === '' ? openNames : [];
   }
 
-  /** Automatic footnotes are numbered in the order in which they first appear. */
+  /** Returns a footnote's mark, such as `[2]`. Automatic ones (`#` and `*`) are numbered as they first appear. */
   labelFootnote(label: string, use: 'reference' | 'note'): string {
     if (!/^[#*]/.test(label)) return `[${label}]`;
     const key = label.length > 1 ? label : String(this.unnamedCounts[use]++);
@@ -114,6 +135,7 @@ export class RstInline {
     return `[${number}]`;
   }
 
+  /** Writes a link, following targets that name other targets. Returns only the label if they lead to no URL. */
   private link(label: string, firstTarget: string | undefined): string {
     let target = firstTarget ?? '';
     for (let hops = 0; hops < 5 && isReference(this.limit(target)); hops++)
@@ -147,9 +169,8 @@ export class RstInline {
 
     const title = role === 'ref' && target === undefined ? this.titlesByLabel.get(normalizeName(text)) : undefined;
     if (TEXT_ROLE.test(role)) return this.limit(title ?? label);
-    return writeCodeSpan(
-      /^(?:code|literal|math|samp|)$/.test(role) || !/\s</.test(text) ? text.replace(/^~(?=\w+\.)/, '') : label,
-    );
+    const isWholeTextCode = /^(?:code|literal|math|samp|)$/.test(role) || !/\s</.test(text);
+    return writeCodeSpan(isWholeTextCode ? text.replace(/^~(?=\w+\.)/, '') : label);
   }
 
   private substitute(name: string, canNest: boolean): string | undefined {

@@ -11,10 +11,12 @@ export interface RstTable {
   readonly end: number;
 }
 
+/** Matches `+-----+-----+`, and `+=====+=====+` below a header. */
 const GRID_BORDER = /^\+[-=][-=+]*\+$/;
+/** Matches `=====  =====`, where each run marks a column. */
 const SIMPLE_BORDER = /^=+ [ =]*$/;
 
-/** Wide characters take two columns, so a filler follows each one while the line is cut. */
+/** Adds a NUL after each character that is two columns wide, so that offsets equal columns. `cut` removes it. */
 const widen = (line: string): string =>
   line.replaceAll(/[^ -~]/gu, (character) => character.padEnd(eastAsianWidth(character.codePointAt(0) ?? 0), '\0'));
 const cut = (line: string, start: number, end?: number): string =>
@@ -26,7 +28,10 @@ function findColumnStarts(border: string, pattern: RegExp): readonly number[] {
   return starts;
 }
 
-/** @param edges the offsets at which the table's borders have a corner */
+/**
+ * Splits one line of a grid table into the pieces of its cells.
+ * @param edges the offsets at which the table's borders have a corner
+ */
 function splitGridLine(line: string, edges: readonly number[]): { column: number; text: string }[] {
   const columns: number[] = [];
   for (const [column, edge] of edges.entries()) {
@@ -46,7 +51,7 @@ function splitGridLine(line: string, edges: readonly number[]): { column: number
   });
 }
 
-/** The text of a cell that spans rows or columns goes to the first of them. */
+/** Reads a table drawn with `+`, `-` and `|`. The text of a cell that spans rows or columns goes to the first. */
 function readGridTable(lines: readonly string[], start: number): RstTable {
   const end = findLine(lines, start, (line) => !/^[+|]/.test(line));
   const tableLines = lines.slice(start, end).map(widen);
@@ -56,6 +61,7 @@ function readGridTable(lines: readonly string[], start: number): RstTable {
   const edges = [...edgeSet].sort((a, b) => a - b);
 
   const rows: string[][][] = [];
+  /** For each column, the lines of the cell that no border has closed yet. */
   let openCells: (string[] | undefined)[] = [];
   let row: string[][] | undefined;
   for (const line of tableLines) {
@@ -87,6 +93,7 @@ function readGridTable(lines: readonly string[], start: number): RstTable {
   return { rows, hasHeader: tableLines.slice(1, -1).some((line) => line.startsWith('+=')), end };
 }
 
+/** Reads a table whose columns are marked by runs of `=`. A line with an empty first cell continues the row above. */
 function readSimpleTable(lines: readonly string[], start: number): RstTable {
   const starts = findColumnStarts(lines[start] ?? '', /=+/g);
   const findBorder = (after: number): number => findLine(lines, after + 1, (line) => SIMPLE_BORDER.test(line));

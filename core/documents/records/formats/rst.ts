@@ -30,15 +30,20 @@ type Lines = readonly string[];
 type Block = readonly [markdown: string, end: number];
 
 const BULLET = /^[-*+•](?: +|$)/;
+/** `1.`, `#.`, `a)` or `(iv)` */
 const ENUMERATOR = /^(?:(?:\d{1,9}|#|[a-zA-Z]|[ivx]{2,5})[.)]|\((?:\d{1,9}|#|[a-zA-Z]|[ivx]{2,5})\))(?: +|$)/;
+/** `:Status: accepted` */
 const FIELD = /^:([^\s:`][^:`]{0,80}):(?: +|$)/;
+/** `.. note::` */
 const DIRECTIVE = /^\.\. +([\w:+.-]{1,60}?) ?::(?: +|$)/;
+/** `.. [1] Text` */
 const FOOTNOTE = /^\.\. +\[([#*]?[\w.-]{0,60})\](?: +|$)/;
 
 const CODE_DIRECTIVE = /^(?:code(?:-block)?|sourcecode|doctest|testcode|ipython|prompt)$/;
 const VERBATIM_DIRECTIVE = /^(?:parsed-literal|math|graphviz|digraph|mermaid|uml|plantuml|productionlist)$/;
 const ADMONITION = /^(?:attention|caution|danger|error|hint|important|note|tip|warning|seealso|todo)$/;
 const VERSION_NOTE = /^(?:deprecated|version-?(?:added|changed|removed))$/;
+/** These only configure Sphinx or its navigation, so they are left out of the text. */
 const SETTING_DIRECTIVE =
   /^(?:contents|toctree|sectnum|meta|index|highlight|role|default-role|ifconfig|title|tabularcolumns|(?:current)?module|target-notes)$/;
 /** These wrap their content, and their argument is only a setting. */
@@ -65,6 +70,7 @@ function readMarkedLines(lines: Lines, start: number, markerWidth: number): read
   return [[firstLine, ...body], end];
 }
 
+/** Splits a bulleted list into its items, without their bullets. */
 function splitItems(lines: Lines): readonly Lines[] {
   const items: Lines[] = [];
   for (let index = findLine(lines, 0, (line) => line !== ''); index < lines.length;) {
@@ -75,7 +81,10 @@ function splitItems(lines: Lines): readonly Lines[] {
   return items;
 }
 
-/** @param lines the text after `::`, and the dedented lines below it */
+/**
+ * Splits a directive into its argument, its `:name: value` options, and the content below them.
+ * @param lines the text after `::`, and the dedented lines below it
+ */
 function splitDirective(lines: Lines) {
   const headEnd = findLine(lines, 1, isBlank);
   const optionsStart = Math.min(
@@ -98,8 +107,8 @@ function splitDirective(lines: Lines) {
 
 export interface RstOptions {
   /**
-   * Whether a `toctree` and a `:doc:` from the site's root become links. A record's text is stored, so records go
-   * without.
+   * Whether a `toctree`, and a `:doc:` path from the site's root, become links. It is off for records, whose converted
+   * text is stored and must not change.
    */
   readonly hasSiteLinks?: boolean;
 }
@@ -109,6 +118,7 @@ class RstConverter {
   readonly settings: string[] = [];
   readonly includes: string[] = [];
   private readonly inline: RstInline;
+  /** The kinds of underline, in the order of their first use, which gives each its heading level. */
   private readonly titleStyles: string[] = [];
   private titleCount = 0;
   private depth = 0;
@@ -163,17 +173,21 @@ class RstConverter {
     );
   }
 
+  /** Reads a title with an underline and perhaps an overline, or a horizontal rule. */
   private readTitle(lines: Lines, start: number): Block | undefined {
     const [line = '', nextLine = '', thirdLine = ''] = lines.slice(start, start + 3);
     const isRule = SECTION_RULE.test(line);
     if (isRule && line.length > 3 && nextLine === '') return ['***', start + 1];
+
     const hasOverline = isRule && SECTION_RULE.test(thirdLine) && thirdLine.startsWith(line.charAt(0));
     const [title, underline] = hasOverline ? [nextLine.trim(), thirdLine] : [line, nextLine];
     const isLongEnough = underline.length >= Math.min(title.length, 4) || (underline.length === 3 && title.length <= 6);
     if (title === '' || !SECTION_RULE.test(underline) || !isLongEnough || /^(?:::|```)$/.test(underline))
       return undefined;
+
     const end = start + (hasOverline ? 3 : 2);
     if (this.depth > 1) return [`**${this.inline.convert(title)}**`, end];
+
     const style = underline.charAt(0).repeat(hasOverline ? 2 : 1);
     if (!this.titleStyles.includes(style)) this.titleStyles.push(style);
     this.titleCount++;
@@ -217,8 +231,10 @@ class RstConverter {
     return [`${label}${/^(?:[-*+>|] |\d+\. |```)/.test(value) ? '\n' : ' '}${value}`.trimEnd(), end];
   }
 
+  /** Reads a paragraph, with the code block or definition that is indented below it. */
   private readParagraph(lines: Lines, start: number): Block {
     const firstLine = lines[start] ?? '';
+    // `>>> ` starts a Python session, and `| ` starts lines whose breaks are kept.
     if (firstLine.startsWith('>>> ') || /^\|(?: |$)/.test(firstLine)) {
       const end = findLine(lines, start, isBlank);
       const blockLines = lines.slice(start, end);
@@ -256,18 +272,22 @@ class RstConverter {
     return [isProperty ? `${text.replace(/:$/, '')}: ${definition}` : joinBlocks([paragraph, definition]), indentedEnd];
   }
 
+  /** Reads what starts with `..`: a footnote, a directive, a definition or a comment. */
   private readExplicitMarkup(lines: Lines, start: number): Block {
     const line = lines[start] ?? '';
     // An empty comment only separates blocks, so the indented text after it is visible.
     if (line === '..' && isBlank(lines[start + 1])) return ['', start + 1];
     const end = findIndentedEnd(lines, start + 1);
     const readAfter = ({ length }: string): Lines => [line.slice(length), ...dedent(lines.slice(start + 1, end))];
+
     const [footnoteMarker, label = ''] = FOOTNOTE.exec(line) ?? [];
     if (footnoteMarker !== undefined)
       return [`${this.inline.labelFootnote(label, 'note')} ${this.convert(readAfter(footnoteMarker))}`, end];
+
     const [marker, name = ''] = DIRECTIVE.exec(line) ?? [];
     if (marker !== undefined && !isDefinition(line))
       return [this.convertDirective(name.toLowerCase(), readAfter(marker)), end];
+
     if (!isDefinition(line)) this.comments.push(lines.slice(start, end).join('\n'));
     return ['', end];
   }
@@ -290,6 +310,7 @@ class RstConverter {
     if (VERSION_NOTE.test(name)) return writeAdmonition(name.replace(/^version-?(.*)/, '$1 in version'), convertAll());
     if (name === 'toctree' && this.options.hasSiteLinks === true && !options.has('hidden')) return writeToctree(lines);
 
+    // The argument of `raw` and `only` names the output formats, as in `html` or `not latex`.
     const isForHtml = /(?<!not )\bhtml|^not (?!html)/.test(argument) && !/\band (?!not |html)/.test(argument);
     const isForOtherOutput = (name === 'raw' || name === 'only') && !isForHtml;
     if (SETTING_DIRECTIVE.test(name) || isForOtherOutput) {

@@ -33,7 +33,7 @@ const RULE_FILE = new RegExp(`(?:^|/)(?:${RULE_PATHS})$`, 'i');
 /** Whether a file was written for agents only, such as `.cursor/rules/tests.mdc`. */
 export const isRuleFile = (file: string): boolean => RULE_FILE.test(file);
 
-/** Returns the folder that a nested instruction file applies to. */
+/** Returns the folder that a nested instruction file applies to: `web` for `web/AGENTS.md`. */
 export const getRulesScope = (file: string): string | undefined =>
   /^([^.].*?)\/(?:\..+|(?:agents?|claude|gemini|qwen)\.md)$/i.exec(file)?.[1];
 
@@ -49,12 +49,14 @@ const DECISION_WORD =
 
 export const isDecisionsName = (name: string): boolean => DECISION_WORD.test(name);
 
+/** Matches a title that ends as "Architecture decisions" and "Decision log" do. */
 const LOG_TITLE =
   /(?:^| )(?:decisions|logs?|records|adrs?|entscheidungen|decisiones|decisoes|decisioni|beslissingen|decyzje)$|^(?:決定|决策|决定)/;
 
 /** Whether a title belongs to a decision log rather than to a single decision. */
 export function isLogTitle(title: string): boolean {
   const normalizedTitle = normalizeFieldName(title);
+  // "Record architecture decisions" is the title of a single decision.
   return LOG_TITLE.test(normalizedTitle) && !/^(?:record|use|keep|write|adopt)\b/.test(normalizedTitle);
 }
 
@@ -111,11 +113,12 @@ export function isAgentInstructions(file: string): boolean {
   return !SAMPLE_FOLDER.test(parentPath) && !VENDORED_FOLDER.test(parentPath);
 }
 
+/** Matches `CONTRIBUTING.md` anywhere, and a name such as `style-guide.md` at the root, in `docs` or in `.github`. */
 const CONTRIBUTOR_GUIDE = new RegExp(
   `^(?:(?:docs?|\\.github)/(?:[^/]+/)?)?(?:contribute|style|${GUIDE_NAMES})\\.\\w+$|(?:^|/)contributing\\.\\w+$`,
   'i',
 );
-/** In lowercase, these are often pages of a product's manual. */
+/** Matches a guide such as `TESTING.md`. It needs capitals, because `testing.md` is often a page of a manual. */
 const CAPITALIZED_GUIDE =
   /(?:^|\/)(?:(?:CODE[-_])?REVIEW(?:ING|S)?|BUGBOT|DEVELOP(?:MENT|ING)|HACKING|TESTING|RELEAS(?:E|ING))\.\w+$/;
 

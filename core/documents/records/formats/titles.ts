@@ -5,6 +5,7 @@ import { capitalize } from '../../../model/fields/labels';
 
 /** Matches the team or area in a number such as `ADR-PAY-012` or `PAY-ADR-012`. */
 const TEAM_PREFIX = /^(?:[A-Z]{1,8}[-_])?((?:\*\*|\[)?(?:ADR|RFC))(?:[-_ ][A-Z]{1,8}){0,2}(?=[-_ ]?\d)/;
+/** Matches a number in bold or in brackets: `**ADR-12**` or `[ADR-12]`. */
 const MARKED_NUMBER = /^(?:\*\*|\[)((?:ADR|RFC)[-_ #]*\d{1,5}[.:]?)(?:\*\*|\](?![([]))/i;
 
 /** `12. Title`, `ADR-0012: Title`, `[ADR-12] Title` and `0012 - Title` become `Title`. */
@@ -31,6 +32,7 @@ export function convertFileNameToTitle(name: string): string {
   return capitalize(baseName.replaceAll(/[-_]+/g, ' ').trim());
 }
 
+/** Captures leading bold text, or else the text up to the first stop or dash outside a code span. */
 const LEADING_PHRASE =
   /^(?:\*\*([^*\n]{3,160})\*\*|((?:`[^`\n]*`|`(?![^`\n]*`)|[^`\n]){3,160}?)(?:[.;:!](?=\s|$)|\s[–—-]\s|\n|$))/;
 const MAX_TITLE_LENGTH = 100;
@@ -43,7 +45,7 @@ export function extractLeadingPhrase(text: string): string | undefined {
   const truncatedLine =
     line.length > MAX_TITLE_LENGTH ? `${line.slice(0, MAX_TITLE_LENGTH).replace(/\s\S*$/, '')}…` : line;
   const leadingPhrase = (boldText ?? sentence ?? truncatedLine).replace(/[.:]$/, '').trim();
-  return !/[\p{L}\p{N}]/u.test(leadingPhrase) || startsWithFence(leadingPhrase) || /^[~|<]/.test(leadingPhrase)
-    ? undefined
-    : leadingPhrase;
+  const hasWords = /[\p{L}\p{N}]/u.test(leadingPhrase);
+  const isMarkup = startsWithFence(leadingPhrase) || /^[~|<]/.test(leadingPhrase);
+  return hasWords && !isMarkup ? leadingPhrase : undefined;
 }

@@ -3,8 +3,10 @@
 import { findFencedCode } from '../../../base/code-fence';
 import { joinBlocks, writeCodeSpan, writeItem, writeLink } from './markdown-writer';
 
+/** Matches `:caption: Guides`, and MyST's `caption: Guides`. */
 const OPTION = /^:?([\w-]+):(?: (.*))?$/;
 
+/** Writes an entry, `setup` or `Setting up <setup>`, as a link. */
 function writeEntry(entry: string): string {
   const start = entry.endsWith('>') ? entry.lastIndexOf('<') : -1;
   const target = start === -1 ? entry : entry.slice(start + 1, -1);
@@ -26,7 +28,7 @@ export function writeToctree(lines: readonly string[]): string {
 /** MyST fences a directive with backticks, tildes or colons. */
 const FENCED_TOCTREE = /^( {0,3})(`{3,9}|~{3,9}|:{3,9}) ?\{toctree\} *\n((?:(?! {0,3}[`~:]{3}).*\n)*) {0,3}\2 *$/gm;
 
-/** An example inside another code block stays as it is. */
+/** Replaces each `{toctree}` block of a MyST page with its links. One inside another code block stays as it is. */
 export function expandToctrees(markdown: string): string {
   if (!markdown.includes('{toctree}')) return markdown;
   const code = findFencedCode(markdown);

@@ -9,6 +9,7 @@ import type { Field, Outline } from './outline';
 import { findMostCommon, locateStatuses } from './status-style';
 import { findHabit, isUsual, type RecordStyle } from './style';
 
+// A "form" is a line with these private-use characters in place of its date and its status, as in `**S** (D)`.
 const DAY_SLOT = '\uE000';
 const STATUS_SLOT = '\uE001';
 const FIRST_STEP = 'Initial version';
@@ -16,6 +17,7 @@ const FIRST_STEP = 'Initial version';
 /** A line with a slot in place of its date. */
 interface DatedLine {
   readonly form: string;
+  /** The date as it was written. */
   readonly example: string;
   readonly day: string;
 }
@@ -30,7 +32,10 @@ function readDatedLine(line: string): DatedLine | undefined {
 /** Returns the text of a status statement, with its list marker in a section. */
 const readStatement = ({ form, line, value }: Field): string => (form === 'section' ? line.text.trim() : value);
 
-/** @returns undefined if the statement says more than a status and a date */
+/**
+ * Turns a statement such as `Accepted on 2024-03-04` into a form.
+ * @returns undefined if it says more than a status and a date
+ */
 function toStatusForm(statement: string): string | undefined {
   const text = (readDatedLine(statement)?.form ?? statement).replaceAll(/\p{Extended_Pictographic}\uFE0F? ?/gu, '');
   const [word = ''] = /\p{L}+/u.exec(text) ?? [];
@@ -52,7 +57,7 @@ export function formatStatusLine(
   };
   const form = findHabit(neighbors.map((neighbor) => toStatusForm(read(neighbor))));
 
-  // ctx can't change a status that follows a date, and a proposal has yet to be accepted.
+  // A status that follows a date can't be edited later. A proposal must be, so it doesn't get that form.
   const isFinal = form?.slice(0, form.indexOf(STATUS_SLOT)).includes(DAY_SLOT) === true;
   const hasSeveralWords = /\p{L}\P{L}+\p{L}/u.test(status);
   if (form === undefined || hasSeveralWords || (isFinal && classifyStatusText(status) === 'proposed')) {
@@ -75,7 +80,7 @@ export const isHistoryName = (name: string): boolean =>
 const listHistoryLines = ({ sections }: Outline): readonly string[] =>
   sections.find(({ name }) => isHistoryName(name))?.lines.map(({ text }) => text.trimEnd()) ?? [];
 
-/** Some teams add new steps at the top. */
+/** Finds the oldest dated line of a record's history. It isn't always the first, because some teams add at the top. */
 const findFirstStep = (outline: Outline): DatedLine | undefined =>
   listHistoryLines(outline)
     .map(readDatedLine)
@@ -87,6 +92,7 @@ export function fillHistoryColumn(name: string): string | undefined {
   return /^(?:info|description|changes?|comments?|notes?|summary)$/i.test(name) ? FIRST_STEP : undefined;
 }
 
+/** Writes a history table with a neighbor's header, and one row that is modeled on that neighbor's first step. */
 function formatTable(outline: Outline, { form }: DatedLine, fill: (column: string) => string | undefined): string {
   const lines = listHistoryLines(outline);
   const ruleIndex = lines.findIndex((line) => isTableRule(line));
@@ -101,6 +107,7 @@ function formatTable(outline: Outline, { form }: DatedLine, fill: (column: strin
 }
 
 /**
+ * Writes the first step of a new record's history, such as `- 2024-03-04: Initial version`.
  * @param fill returns the new record's value for a column, such as its author
  * @returns undefined unless the team keeps a dated history
  */
@@ -129,7 +136,7 @@ export function formatHistory(
   const { outline, step } = common;
   if (step.form.startsWith('|')) return formatTable(outline, step, fill).replace(DAY_SLOT, today);
 
-  // Words that several records share say nothing about one of them, unless they name a person or a status.
+  // Reuse a wording that several records share, such as "Created", unless it names a person or a status.
   const isShared =
     dated.filter((other) => other.step.form === step.form).length > 1 &&
     !/[@\d[]|\bby\b/.test(step.form) &&

@@ -30,9 +30,10 @@ export interface NewStatus {
   readonly reason?: string | undefined;
 }
 
-/** More words are a sentence, which ctx can't rewrite. */
+/** A status with more words than this is a sentence, which can't be rewritten safely. */
 const MAX_STATUS_WORDS = 4;
 
+/** Whether a status is a short, plain value, so that overwriting it loses nothing. */
 function isReplaceable(field: Field, { text }: Outline): boolean {
   const [status, remarks] = splitRemarks(decodeValue(field));
   // The value may be on the next line, or continue there.
@@ -43,7 +44,7 @@ function isReplaceable(field: Field, { text }: Outline): boolean {
   // In a line such as `2025-01-05: Accepted`, a new status would need a new date.
   if (!/\p{L}/u.test(status) || /^[[!|>{<]|~~|→|->|^see\b/i.test(status)) return false;
   const stage = classifyStatusText(status);
-  // A link is wrapped, or says what replaces only a part.
+  // Leave a link that continues on the next line, or that is in a status which isn't obsolete.
   if (status.includes('[') && !status.includes('[^') && (stage !== 'obsolete' || !status.includes(']'))) return false;
 
   const isWrapped = remarks === '' && /^\r?\n[ \t]*[\p{Ll}[(]/u.test(text.slice(field.end));
@@ -52,7 +53,10 @@ function isReplaceable(field: Field, { text }: Outline): boolean {
   return wordCount <= (stage === undefined ? 2 : MAX_STATUS_WORDS);
 }
 
-/** @param isBrief whether the text has the details, so that front matter keeps a single word for its tools */
+/**
+ * Writes a field's new value, keeping the old value's emphasis and any remarks that still apply.
+ * @param isBrief whether the text has the details, so that front matter keeps a single word for its tools
+ */
 function formatStatus(
   field: Field,
   { kind, successor, reason }: NewStatus,
@@ -68,17 +72,22 @@ function formatStatus(
   const name = field.form === 'front matter' ? successor?.plain : successor?.markdown;
 
   // A date or a reason belongs to the old status. Other remarks may still apply.
-  const isOutdated = /^(?:\P{L}|and|implemented)*$/iu.test(remarks)
+  const hasOnlyDate = /^(?:\P{L}|and|implemented)*$/iu.test(remarks);
+  const isOutdated = hasOnlyDate
     ? remarks !== '.'
     : remarks.startsWith(':') && classifyStatusText(status) === 'obsolete';
   const closing = isClosed || isOutdated ? opening : '';
   const keptRemarks = isOutdated ? '' : remarks;
   const explanation = keptRemarks.startsWith('.') ? reason?.replace(/\.$/, '') : reason;
-  return `${opening}${phrase}${name ? ` ${name}` : ''}${closing}${explanation ? `: ${explanation}` : ''}${keptRemarks}`;
+
+  const successorText = name ? ` ${name}` : '';
+  const reasonText = explanation ? `: ${explanation}` : '';
+  return `${opening}${phrase}${successorText}${closing}${reasonText}${keptRemarks}`;
 }
 
 /** Returns where a new status line goes, and what stands before and after its value. */
 function placeStatusLine({ text, title, fields }: Outline): readonly [offset: number, before: string, after: string] {
+  // A line such as `- **Date:** 2024-03-04` shows how the record writes its labels.
   const model = fields.find(
     ({ form, name, line, end }) =>
       form === 'line' && classifyFieldName(name) === 'date' && text.slice(end, line.end).trim() === '',
@@ -87,7 +96,8 @@ function placeStatusLine({ text, title, fields }: Outline): readonly [offset: nu
     ? `${text.slice(model.line.start, model.start).replace(model.name, 'Status').trim()} `
     : 'Status: ';
   if (model !== undefined && /^[-*+]\s/.test(model.line.text)) return [model.line.start, label, '\n'];
-  if (title === undefined) return [Number(text.startsWith('\uFEFF')), label, '\n\n'];
+  const start = text.startsWith('\uFEFF') ? 1 : 0;
+  if (title === undefined) return [start, label, '\n\n'];
   return [title.heading.end, `\n\n${label}`, getParagraphEnd(text, title.heading.end)];
 }
 

@@ -1,4 +1,7 @@
-/** Names a new record like the others in its folder. */
+/**
+ * Names a new record like the others in its folder. It splits their names into parts, as in `ADR-` `012` `-` `queue`
+ * `.md`, takes the most common shape as its model, and fills that with the next number or today's date.
+ */
 
 import { countFitting } from '../../../base/count-fitting';
 import { getNameNumber } from '../number';
@@ -19,16 +22,19 @@ interface NameParts {
 
 /** Keeps paths well below the Windows limit of 260 characters. */
 const MAX_SLUG_LENGTH = 60;
-/** The spelling of names drifts, so only the latest ones count. */
+/** How many of the latest names show how a name is spelled. Older ones don't count, because habits change. */
 const RECENT_COUNT = 7;
-/** Three of these show that a team has changed its scheme. */
+/** How many of the latest names decide the scheme. If three of them differ from the older ones, it has changed. */
 const SCHEME_COUNT = 5;
 const YEAR = String.raw`(?:19|20)\d\d`;
 const DAY = String.raw`${YEAR}[-_.]?[01]\d[-_.]?[0-3]\d`;
-/** Four digits that start with `00` are more likely a number. */
+/** Matches a time such as `-1430` after a day. Four digits that start with `00` are more likely a number. */
 const TIME = String.raw`(?![-_.]00\d\d\D)[-_.T]?(?:[01]\d|2[0-3])(?:[-_.]?[0-5]\d){1,2}(?!\d)`;
 const DATE = String.raw`${DAY}(?:${TIME})?|(?:${YEAR}[-_.][01]\d|\d\d[-_.]\d\d[-_.]${YEAR}|[12]\d[01]\d[0-3]\d)(?!\d)`;
-/** The prefix includes the year of a number that starts again each year, as in `2024-007`. */
+/**
+ * Matches the start of a name, and captures its prefix, its date or number, and the separator. The prefix includes the
+ * year of a number that starts again each year, as in `2024-007`.
+ */
 const SERIAL = new RegExp(
   String.raw`^(\[?(?:[a-z]{1,12}[-_. ]){0,2}[a-z]{0,8}(?:${YEAR}[-_](?=0\d\d))?)(?:(${DATE})|(\d{1,6})(?!\d))(\]?[-_. ]*)`,
   'i',
@@ -61,7 +67,7 @@ function parsePair(parts: NameParts): NameParts {
   return { ...parts, digits, date, pair: { isDateFirst, between }, separator, slug: rest.slice(start.length) };
 }
 
-/** Tells a count from the digits of a title or a ticket, as in `2024-03-11-12-factors.md`. */
+/** Whether the numbers after the dates count records. In `2024-03-11-12-factors.md`, the 12 belongs to the title. */
 function isCounted(pairs: readonly NameParts[]): boolean {
   const numbers = pairs.map(({ digits }) => Number(digits));
   const isRun = numbers.length > 2 && Math.max(...numbers) - Math.min(...numbers) < 2 * numbers.length;
@@ -164,13 +170,14 @@ export function listFreeNumbers(
   return numbers;
 }
 
-/** Finds a word that says nothing about a record's subject, such as the `adr-` or the `.en` of `adr-cron.en.md`. */
+/** Finds a start or an end that most slugs share, such as the `adr-` or the `.en` of `adr-cron.en.md`, or else ''. */
 function findAffix(slugs: readonly string[], pattern: RegExp): string {
   const affixes = slugs.map((slug) => pattern.exec(slug)?.[0] ?? '');
   const affix = findMostCommon(affixes) ?? '';
   return affixes.filter((other) => other === affix).length > Math.max(1, slugs.length / 2) ? affix : '';
 }
 
+/** Turns a title into the words of a file name, with the joiner and the letter case of the other slugs. */
 function toSlug(title: string, slugs: readonly string[]): string {
   const joiner = findMostCommon(slugs.flatMap((slug) => slug.match(/[-_ ]/g) ?? [])) ?? '-';
   const keepsCase = slugs.filter((slug) => /^\p{Lu}/u.test(slug)).length > slugs.length / 2;
@@ -204,8 +211,10 @@ export function nameRecord(
   const digits = model.digits && String(number).padStart(model.digits.length, '0');
   const date = getDate(scheme, now);
   const { isDateFirst = false, between = '' } = model.pair ?? {};
+
   const prefix = getPrefix(scheme, now);
   const start = prefix + (isDateFirst ? [date, digits] : [digits, date]).join(between);
+
   const separator = findMostCommon(siblings.map((part) => part.separator)) ?? '-';
   const slugs = siblings.map((part) => part.slug);
   const words =

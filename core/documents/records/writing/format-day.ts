@@ -1,6 +1,7 @@
 /** Writes a day as other records do. */
 
 const LOCALES = ['en', 'de', 'fr', 'es', 'pt', 'it', 'nl'];
+/** Matches `4 March 2024`, `4 de marzo de 2024` and `March 4th, 2024`, and captures the month's name. */
 const WORDED_DAY =
   /^(?:\d\d?(?:st|nd|rd|th|\.)? (?:de )?(\p{L}{3,})|(\p{L}{3,}) \d\d?(?:st|nd|rd|th)?),? (?:de )?\d{4}/u;
 const ORDINALS: Readonly<Record<string, string>> = { one: 'st', two: 'nd', few: 'rd' };
@@ -24,6 +25,7 @@ export function formatDay(day: string, examples: readonly string[]): string {
   const [year = '', month = '', dayOfMonth = ''] = day.split('-');
   const model = examples.find((example) => /\d{4}/.test(example)) ?? '';
 
+  // "March 4th, 2024"
   const [worded, afterDay, oldMonth = afterDay ?? ''] = WORDED_DAY.exec(model) ?? [];
   const monthName = worded && nameMonth(Number(month), oldMonth);
   if (worded && monthName) {
@@ -35,10 +37,12 @@ export function formatDay(day: string, examples: readonly string[]): string {
       .replace(oldMonth, monthName);
   }
 
+  // "March 2024"
   const [, onlyMonth = ''] = /^(\p{L}{3,}) \d{4}$/u.exec(model) ?? [];
   const presentMonth = onlyMonth && nameMonth(Number(month), onlyMonth);
   if (presentMonth) return `${presentMonth} ${year}`;
 
+  // "2024/03/04", "04.03.2024" or "03/04/2024". Only a number above 12 shows which position has the day.
   const [, separator] = /^\d\d?([./-])\d\d?\1\d{4}/.exec(model) ?? [];
   if (separator === undefined) return day.replaceAll('-', /^\d{4}([./])\d/.exec(model)?.[1] ?? '-');
   const hasDayAt = (index: number): boolean =>

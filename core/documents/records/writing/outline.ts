@@ -14,7 +14,7 @@ export interface Line extends Span {
   readonly text: string;
 }
 
-/** Its span is that of the value. */
+/** A named value, such as `Status: Accepted`. Its span is that of the value. */
 export interface Field extends Span {
   readonly name: string;
   readonly value: string;
@@ -45,10 +45,13 @@ export interface Outline {
 /** A longer line is prose. */
 const MAX_FIELD_LENGTH = 1_000;
 const FRONT_MATTER = /^\uFEFF?---[ \t]*\r?\n(?:[^\n]*\n)*?---[ \t]*(?=\r?\n|$)/;
+/** Matches the key of a line in front matter, such as `status: `. */
 const KEY = /^([\p{L}_][\p{L}\d_ -]{0,40}):\s?/u;
+/** Matches the label in `Status: Accepted` or `- **Status:** Accepted`, and captures its emphasis and its name. */
 const LABEL =
   /^[\s>]{0,4}(?:[-*+]\s{1,4})?([*_]{0,2})(\p{L}[\p{L}\d ()/'_-]{0,30}?)\s?(?:\1\s?[:\uFF1A]|[:\uFF1A]\s?\1|[:\uFF1A])(?!\/)\s?/u;
 
+/** Whether a section lists properties, as "Metadata" and "Status" do, instead of prose. */
 export const holdsFields = ({ name }: Section): boolean =>
   /^meta(?:data)?$/i.test(name) || classifyFieldName(name) === 'status';
 const blank = (text: string): string => text.replaceAll(/[^\r\n]/g, ' ');
@@ -64,6 +67,7 @@ export function toField(name: string, form: Field['form'], line: Line, from: num
   return { name, form, line, value, start, end: start + value.length };
 }
 
+/** Reads a line of front matter. Its value is in quotes, or else ends at a comment. */
 function readKey(line: Line): Field[] {
   const [key, name = ''] = KEY.exec(line.text) ?? [];
   if (key === undefined) return [];
@@ -77,13 +81,17 @@ const readCells = (line: Line): Field[] =>
     toField('', 'row', line, index, index + cell.length),
   );
 
+/** Reads the fields in a table's row. Their names are in the header above, or in the first of two cells. */
 function readRow(lines: readonly Line[], line: Line, index: number): Field[] {
   const toName = (cell: Field | undefined): string => cell?.value.replaceAll(/[*_:]/g, '').trim() ?? '';
   const cells = readCells(line);
   const above = lines[index - 2];
   const isKnown = (cell: Field | undefined): boolean => classifyFieldName(toName(cell)) !== undefined;
   const namesColumns = (names: readonly Field[]): boolean => names.length !== 2 || isKnown(names[1]);
+
+  // A header only has names, unless it is itself a property, as in `| Status | Accepted |`.
   if (isTableRule(lines[index + 1]?.text) && (namesColumns(cells) || !isKnown(cells[0]))) return [];
+
   const names = above && isTableRule(lines[index - 1]?.text) ? readCells(above) : undefined;
   if (names !== undefined && namesColumns(names))
     return cells.map((cell, column) => ({ ...cell, name: toName(names[column]), form: 'column' }));
@@ -128,7 +136,8 @@ export function replaceSpans(text: string, edits: readonly (Span & { readonly te
 
 export function outlineRecord(text: string): Outline {
   const [frontMatterText = ''] = FRONT_MATTER.exec(text) ?? [];
-  const bodyStart = frontMatterText.length || Number(text.startsWith('\uFEFF'));
+  const bodyStart = frontMatterText.length || (text.startsWith('\uFEFF') ? 1 : 0);
+  // Front matter, code and comments are blanked instead of removed, so that all offsets stay those of the text.
   const body = normalizeMarkerSpaces('\n'.repeat(bodyStart) + text.slice(bodyStart));
   const blocks = scanBlocks(body);
   const code = blocks.filter(({ kind }) => kind === 'code');

@@ -4,7 +4,7 @@ import { classifyFieldName, isSummaryHeading, normalizeFieldName } from '../form
 import type { Section } from './outline';
 import { getNameKey } from './style';
 
-/** Too vague for reading a record, but the best place for a text that has to go somewhere. Best first. */
+/** Other names for these sections, best first. They are too vague for reading, but good enough for placing a text. */
 const LOOSE_NAMES: Readonly<Record<string, readonly RegExp[]>> = {
   context: [
     /\b(?:[ck]onte(?:x|ks)t|background|motivation|problem|ba[kg]grun|tausta|baglam|latar belakang|boi canh)/,
@@ -40,7 +40,10 @@ export function findSection(sections: readonly Section[], wanted: string): Secti
     .sort((a, b) => a.heading.level - b.heading.level)[0];
 }
 
-/** @param sections those for prose */
+/**
+ * Finds the sections that get a new record's context and its decision.
+ * @param sections those for prose
+ */
 export function findMainSections(sections: readonly Section[]): Record<'context' | 'decision', Section | undefined> {
   const summary = sections.find(({ name }) => isSummaryHeading(name));
   const found = findSection(sections, 'context');

@@ -5,17 +5,18 @@ import type { Field, Line, Outline } from './outline';
 import { locateStatuses } from './status-style';
 import { findHabit, isUsual, type RecordStyle } from './style';
 
-/** What a value may repeat from its own record. */
+/** The parts of a record's name and status that a field's value may repeat, as `slug: 0012-queue` does. */
 interface Identity {
   readonly stem?: string | undefined;
   readonly digits: string | undefined;
   readonly status: string | undefined;
 }
 
+// A slot is a private-use character that stands for the part at the same index in `listParts`.
 const FIRST_SLOT = 0xe000;
 const SLOT = /[\uE000-\uE004]/g;
 
-/** Longest first, because each may contain the next. */
+/** Lists the stem, the slug, the padded and the plain number, and the status. Each may contain a later one. */
 function listParts({ stem, digits, status }: Identity): readonly (string | undefined)[] {
   return [stem, stem && parseName(`${stem}.md`).slug, digits, digits && String(Number(digits)), status];
 }
@@ -34,7 +35,7 @@ function toForm(value: string, identity: Identity): string {
   return form;
 }
 
-/** Who took part, and how far the work is, differ from record to record even if they haven't so far. */
+/** Matches the fields for people, links and progress. They are never copied, even if all records agree so far. */
 const FACT_NAME =
   /review|approv|consult|inform|sign|stake|people|particip|attend|super[sc]ed|replac|relat|implement|ticket|issue|date|_at$/i;
 
@@ -59,6 +60,7 @@ export function findSharedValue({ name, form }: Field, own: Identity, { neighbor
   const usual = findHabit(forms);
   if (!usual || FACT_NAME.test(name) || /^[|>]/.test(usual)) return undefined;
 
+  // A value without slots is copied as it is, if it is a whole value and all neighbors have it.
   if (usual.search(SLOT) === -1) {
     const isComplete = !/^[[{]/.test(usual) || /[\]}]$/.test(usual);
     return form === 'front matter' && isComplete && neighbors.every((neighbor) => read(neighbor) === usual)

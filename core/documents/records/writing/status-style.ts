@@ -29,12 +29,13 @@ export const findMostCommon = <T>(
 ): T | undefined => [...groupBy(values, getKey).values()].sort((a, b) => b.length - a.length)[0]?.[0];
 
 const MAX_STATEMENT_LENGTH = 1_000;
-/** As written by `adr link`. */
+/** Matches a line that relates the record to another, such as "Amends ADR 12", which `adr link` writes. */
 const RELATION = /^\W*(?:super[sc]edes|replaces|amends|(?:amended|extended|clarified|refined) by)\b/i;
 const LINK = /\[(?:\\.|[^[\]\\])*\](?:\([^()]*\))?/g;
 
 /** Splits `Accepted. Amends ADR-93` into the status itself and the remarks after it. */
 export function splitRemarks(value: string): readonly [status: string, remarks: string] {
+  // Links are masked, so that the punctuation in them doesn't end the status.
   const masked = value.slice(0, MAX_STATEMENT_LENGTH).replaceAll(LINK, (link) => 'x'.repeat(link.length));
   const index = masked.search(
     /[.;:](?: |$)|,(?! \d{4})| \(|(?<=[\p{L}\d*])(?: [*_]{2}\p{L}| {2})|<br| [-–—·|] | (?:and|but|with|for) /u,
@@ -42,7 +43,10 @@ export function splitRemarks(value: string): readonly [status: string, remarks: 
   return index <= 0 ? [value, ''] : [value.slice(0, index), value.slice(index)];
 }
 
-/** A line that only continues a sentence states nothing, whatever word it starts with. */
+/**
+ * Lists the lines of a status section that state a status. A line that only continues a sentence doesn't.
+ * @param fieldLines the offsets of the lines that were already read as status fields
+ */
 function readSectionStatements({ name, lines }: Section, fieldLines: ReadonlySet<number>): Field[] {
   if (lines.some(({ start }) => fieldLines.has(start))) return [];
 
@@ -91,6 +95,7 @@ const getWords = (phrase: string): string =>
     .toLowerCase();
 
 /**
+ * Words a status in the neighbors' language, with their synonym ("Approved" for accepted), emoji and letter case.
  * @param neighbors newest first
  * @param field the statement that gets the status. Its case is kept.
  */

@@ -21,9 +21,9 @@ export interface RecordStyle {
   readonly neighbors: readonly Neighbor[];
 }
 
-/** Fewer records show no habit. */
+/** With fewer records than this, nothing counts as a habit. */
 export const MIN_NEIGHBORS = 3;
-/** Habits drift, so only the latest records count. */
+/** How many of the latest records show a team's habits, which change over time. */
 export const RECENT_NEIGHBORS = 10;
 
 /** Returns what the spellings of a field's or section's name have in common. */
@@ -48,6 +48,7 @@ export function findHabit<T>(values: readonly T[]): T | undefined {
 export const isUsual = (neighbors: readonly Outline[], test: (neighbor: Outline) => boolean): boolean | undefined =>
   neighbors.length < MIN_NEIGHBORS ? undefined : findHabit(neighbors.map(test)) === true;
 
+/** Describes a record's layout as a set of strings: the level of its title, its labels and its main headings. */
 const listTraits = ({ title, fields, sections }: Outline): ReadonlySet<string> =>
   new Set([
     `title ${title?.heading.level ?? 0}`,

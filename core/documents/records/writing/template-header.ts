@@ -1,4 +1,7 @@
-/** Writes a new record's front matter, title and fields. It takes their form from a model, but none of its facts. */
+/**
+ * Writes a new record's front matter, title and fields. It takes their form from a "model", which is the folder's
+ * template or a typical record, but none of its facts. The "neighbors" are the folder's latest records.
+ */
 
 import { isTableRule } from '../../../base/table-row';
 import { classifyStatusText } from '../../../model/fields/status';
@@ -39,7 +42,9 @@ const NUMBER_NAME = /^(?:(?:adr|rfc)(?: id| number)?|id|number)$/;
 const POSITION_NAME = /^(?:nav order|sidebar position|weight|order)$/;
 /** These keys place a page in a website, and say nothing about the decision. */
 const SITE_KEY = /^(?:layout|(?:grand )?parent|(?:doc )?type|kind|toc|lang)$/;
+/** Matches what a template's title has in place of a number, such as `{number}`, `NNNN` or `0000`. */
 const NUMBER_PLACEHOLDER = /[{[<]{1,2} ?(?:number|num|id|n+|x+) ?[}\]>]{1,2}|\b(?:number|n{3,5}|x{2,5}|0{3,5})\b/i;
+/** Matches the start of `ADR-098: Title`, and captures the text before the digits, the digits and the text after. */
 const NUMBERED_TITLE = /^(\[?(?:\p{L}+[-_ #]{1,2}){0,3}\p{Lu}{0,4})(\d{1,6})(\]?\s?[.:)–—-]?\s+)/u;
 
 const padLike = (digits: string, model: string): string =>
@@ -73,6 +78,7 @@ export function formatTitlePrefix(
   );
 }
 
+/** Returns a field's value. For a YAML block such as `title: >`, that is the block's first line. */
 function findValue({ text, fields }: Outline, name: string): string | undefined {
   const field = fields.find((candidate) => candidate.name === name);
   const isOnNextLine = field?.form === 'front matter' && /^[|>][-+]?$/.test(field.value);
@@ -113,7 +119,10 @@ function formatList(name: string, values: readonly string[], outlines: readonly 
   return findMostCommon(forms, (form) => form === undefined);
 }
 
-/** @returns undefined if ctx doesn't know the new record's value for a field or section */
+/**
+ * Returns the new record's value for a field or section, such as its date, its author or its number.
+ * @returns undefined if ctx doesn't know one
+ */
 export function fillValue(name: string, header: RecordHeader, style: RecordStyle): string | undefined {
   const key = normalizeFieldName(name);
   const kind = classifyFieldName(name);
@@ -152,7 +161,7 @@ export function listExtraFields(
   return fields.filter(([, values]) => values.length > 0);
 }
 
-/** Writes them in the form of the status field. */
+/** Writes the "Supersedes" and "Applies to" fields in the same form as the status field. */
 export function formatExtraFields(
   status: Field,
   header: RecordHeader,
@@ -196,7 +205,10 @@ function isAbandoned({ name }: Field, style: RecordStyle): boolean {
   return isUnused && !isOnlyTitle && !isStatusName(name);
 }
 
-/** Writes a field for which ctx has no value, if the team would miss it. */
+/**
+ * Writes a field for which ctx has no value, if the team would miss it. It gets the first of these that applies: a
+ * value that the neighbors share, an empty list, their usual word for "none", the title as a summary, or a blank.
+ */
 function renderUnknownField(field: Field, header: RecordHeader, style: RecordStyle): string[] {
   const { name, form, line, start, end } = field;
   const { model, isTemplate, neighbors } = style;
@@ -233,6 +245,7 @@ function renderUnknownField(field: Field, header: RecordHeader, style: RecordSty
   return withValue(form === 'row' ? ' '.repeat(end - start) : '');
 }
 
+/** Rewrites one of the model's lines with the new record's values. The status line is followed by the extra fields. */
 function renderFieldLine(line: Line, fields: readonly Field[], header: RecordHeader, style: RecordStyle): string[] {
   const source = style.model.text.slice(line.start, line.end);
   const isHistory = fields.some(({ name }) => /^(?:revision|version)$/i.test(name));

@@ -36,9 +36,9 @@ const DEFAULT_TEMPLATE =
 
 const COMMON_SECTION =
   /^(?:status:|(?:considered options|decision drivers|alternatives(?: considered)?|metadata|summary|context and problem statement)$)/i;
-/** These only make sense with something in them. */
+/** Matches the sections that only make sense with something in them, such as "References". */
 const APPENDIX = /^(?:related\b|(?:link|lien|reference|note|see also|more information|further reading|open question)$)/;
-/** The place above the first section, for teams that state the decision without a heading. */
+/** The key for the text above the first section, for teams that state the decision without a heading. */
 const OPENING = '';
 const LEGAL_SECTION = /^(?:notice|licen[cs]e|copyright(?: waiver)?)$/i;
 
@@ -67,6 +67,8 @@ function isExpected({ name, heading }: Section, { model: { text }, isTemplate, n
   );
   if (APPENDIX.test(key) || isHistoryName(name)) return false;
   if (!isTemplate) return isHabit ?? isStandard(name);
+
+  // A template may call a section optional in its heading, or in a comment above it.
   const commentAbove =
     /^<!--.*-->\n+$/.exec(text.slice(text.lastIndexOf('\n', heading.start - 3) + 1, heading.start))?.[0] ?? '';
   return isHabit ?? !/optional/i.test(commentAbove + text.slice(heading.start, heading.end));
@@ -154,7 +156,10 @@ function sortTexts(
   return parts;
 }
 
-/** @returns undefined for a section that holds the user's text instead of facts */
+/**
+ * Writes a section that ctx can fill by itself: a history, a license, metadata, the status or a single value.
+ * @returns undefined for a section that holds the user's text instead
+ */
 function renderFacts(section: Section, record: NewRecord & RecordHeader, style: RecordStyle): string | undefined {
   const { name, lines } = section;
   if (isHistoryName(name)) {
@@ -200,6 +205,10 @@ function renderGuidance({ name }: Section, { template }: RecordStyle): string {
   return guidance && `<!-- ${guidance} -->`;
 }
 
+/**
+ * Writes the model's sections that the record needs, in the model's order. A text that the model has no section for
+ * is "unplaced". It gets a new section, at the end unless it is the decision or its consequences.
+ */
 function renderSections(record: NewRecord & RecordHeader, style: RecordStyle): string[] {
   const { model, isTemplate, template } = style;
   const sections = listReusableSections(style);
@@ -272,7 +281,7 @@ function fillModel(record: NewRecord & RecordHeader, style: RecordStyle): string
   const blocks = [
     keys && `---\n${keys}\n---`,
     findSharedLicense(style),
-    // A file name can't hold every title.
+    // A file name can't hold every title, so the record gets a heading even if the model has none.
     hasTitle ? '' : `# ${escapeInline(record.title)}`,
     renderLines(header, record, style),
     ...renderSections(record, style),
@@ -280,7 +289,7 @@ function fillModel(record: NewRecord & RecordHeader, style: RecordStyle): string
   return blocks.filter(Boolean).join('\n\n');
 }
 
-/** Sections alone get the team's title, date and status above them. */
+/** Writes a record whose author wrote all of its text. If that has only sections, it gets the team's usual head. */
 function renderDocument(record: NewRecord & RecordHeader, style: RecordStyle): string {
   const { body, fields } = record;
   const outline = outlineRecord(body);

@@ -9,6 +9,7 @@ import { locateStatuses, splitRemarks } from './status-style';
 import type { Neighbor, RecordStyle } from './style';
 import { fillValue, formatExtraFields, formatTitlePrefix, type RecordHeader } from './template-header';
 
+/** Matches a number or a placeholder for one, such as `12`, `NNNN`, `{XXX}` or `TBD`. */
 const NUMBER = String.raw`[{<[]?(?:\d{1,6}|N{1,5}|X{1,5}|n{3,5}|x{3,5}|\?{1,5}|NUMBER|TBD)[}>\]]?`;
 const SEPARATOR = String.raw`(?: ?[.:)]| [-–—]) +`;
 /** As in `404: Show a search box` or `2027 - The roadmap`. */
@@ -33,16 +34,16 @@ export function readOwnTitle({ title, fields, sections }: Outline): string | und
   const isAboveSections =
     sections.length > 0 && sections.every(({ heading }) => heading.level > (title?.heading.level ?? 0));
   const isFirstSection = sections.some(({ heading }) => heading.level === 1) && OPENING_SECTION.test(title?.name ?? '');
-  if (
-    title !== undefined &&
-    !isFirstSection &&
-    (title.heading.level === 1 || (isAboveSections && findSection(sections, 'decision')))
-  )
-    return title.name;
+  if (title !== undefined && !isFirstSection) {
+    const headsRecord = isAboveSections && findSection(sections, 'decision') !== undefined;
+    if (title.heading.level === 1 || headsRecord) return title.name;
+  }
+
   const field = fields.find(({ name, form }) => form === 'front matter' && classifyFieldName(name) === 'title');
   return field && decodeValue(field);
 }
 
+/** Puts the record's number into its title and its ID fields. A text without a title gets a heading. */
 function setNumber(outline: Outline, header: RecordHeader, style: RecordStyle): string {
   const { text, title, fields, frontMatter } = outline;
   const prefix = formatTitlePrefix((other) => other.title?.name, header.digits, style);
@@ -81,8 +82,9 @@ function addLinks(outline: Outline, header: RecordHeader): string {
     claims.some((claim) => claim.includes(markdown.replace(/^.*\]\(/, '(')) || claim.split(/[^\w-]+/).includes(plain));
   const status = locateStatuses(outline).at(-1);
   if (status === undefined) return text;
+
   const unstated = { ...header, replaces: header.replaces.filter((mention) => !isStated(mention)) };
-  // YAML allows a key only once.
+  // YAML allows a key only once, so if the front matter has one of them already, the lines go into the text.
   const hasKey = status.form === 'front matter' && fields.some(({ name }) => /^(?:supersedes|applies_to)$/.test(name));
   const field = hasKey ? { ...status, form: 'section' as const } : status;
   const start = hasKey ? (outline.title?.heading.end ?? text.indexOf('\n---') + 1) : status.line.end;
@@ -138,6 +140,7 @@ export function completeDocument(
   );
 }
 
+/** Whether a text brings its own front matter or title, so that it is a whole record and not only a body. */
 export function hasOwnHead(outline: Outline, isTitleFromText: boolean): boolean {
   if (outline.fields.some(({ form }) => form === 'front matter')) return true;
   // Every file starts with a title, so that alone doesn't make it a document.
