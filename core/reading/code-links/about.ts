@@ -15,10 +15,10 @@ export interface AboutMatch {
   readonly code?: readonly string[];
 }
 
-/** Brackets alone make no glob, because `app/[id]/page.tsx` is a real path. */
+/** Whether an item is a glob. Brackets alone don't make one, because `app/[id]/page.tsx` is a real path. */
 const isGlob = ({ path }: AboutItem): boolean => /[*?{]|^!/.test(path);
 
-/** Letter case is ignored, as most people's file systems do. */
+/** Makes paths comparable. Letter case is ignored, as it is on most people's file systems. */
 export const toPathKey = (file: string): string => file.normalize('NFC').toLowerCase();
 
 /** Matches a captured selection: its place, and the code block below that. */

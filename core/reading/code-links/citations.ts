@@ -41,7 +41,7 @@ const NEXT_NUMBER = new RegExp(String.raw`(?: ?[/+&] ?|,? and |, ?)(0\d{2,4})${N
 const PATH_OR_URL = /[\p{L}\p{N}_@~.:/\\?&=%-]+/gu;
 const NUMBERED_NAME = /^(?:[a-z]{1,8}[-_])?\d{2,}[-_]\p{L}/u;
 
-/** Code cites a record from anywhere, so only its name without the extension and its folder count, in lowercase. */
+/** Reduces a path to its lowercase name and folder: `../adr/0012-Queue.md` gives `0012-queue` in `adr`. */
 export function toCitedName(file: string): { readonly name: string; readonly folder: string | undefined } {
   const parts = file.toLowerCase().replace(RECORD_EXTENSION, '').split(/[/\\]/);
   const names = parts.filter((part) => !/^\.{0,2}$/.test(part));
@@ -55,11 +55,12 @@ function parseWord(word: string): CitationTarget | undefined {
   if (link !== undefined) return { kind: 'link', link };
   const file = word.replace(/\?.*|:\d{1,9}$/, '');
   const { name, folder } = toCitedName(file);
-  // A site that publishes the records leaves out the extension, and a bare `setup.md` could be any file.
+  // Two of these signs are enough. A site leaves out the extension, and a bare `setup.md` could be any file.
   const evidence = [NUMBERED_NAME.test(name), RECORD_EXTENSION.test(file), folder !== undefined];
   return evidence.filter(Boolean).length >= 2 ? { kind: 'path', name, folder } : undefined;
 }
 
+/** Finds paths and URLs first, then labels such as `WEB-12`, and then ADR and RFC numbers. No two of them overlap. */
 function findInLine(text: string, line: number): Citation[] {
   const citations: Citation[] = [];
   for (const { 0: match, index: column } of text.matchAll(PATH_OR_URL)) {
@@ -148,12 +149,16 @@ export function isExternalNumber(
 ): boolean {
   if (target.kind === 'link') return false;
   const end = column + text.length;
+
   const word = line.slice(line.lastIndexOf(' ', column) + 1, end);
   const [url] = /https?:\/\/[^\s()<>"|]*$/.exec(word.slice(-MAX_URL_LENGTH).toLowerCase()) ?? [];
   if (url !== undefined) return !isInProject(url, filesUrl);
+
+  // A word and a slash before the number name a project, as in `billing/ADR-93`.
   const [, prefix] = /(?:^|[\s(`[])([a-z][a-z._-]{0,60})\/$/.exec(line.slice(Math.max(0, column - 64), column)) ?? [];
-  const isProject = prefix !== undefined && prefix !== project && !/^(?:adr|rfc|decision|doc)s?$/.test(prefix);
-  return isProject || /^[^[\]]{0,200}\]\(<?https?:/.test(line.slice(end));
+  const isOtherProject = prefix !== undefined && prefix !== project && !/^(?:adr|rfc|decision|doc)s?$/.test(prefix);
+  const isLabelOfUrl = /^[^[\]]{0,200}\]\(<?https?:/.test(line.slice(end));
+  return isOtherProject || isLabelOfUrl;
 }
 
 /** Tools such as adr-tools and MADR give every repository a record with such a name. */

@@ -15,7 +15,7 @@ export interface CitationContext {
   readonly changedFiles?: { has(file: string): boolean };
 }
 
-/** A comment may wrap between a record's number and its path. */
+/** How many lines from a cited number the record's path may be, since a comment may wrap between them. */
 const PATH_DISTANCE = 2;
 
 /** Scores how much of a record's path a text has. Its name says more than its folder, and a longer path more again. */
@@ -42,6 +42,8 @@ export class CitedRecords {
   }
 
   /**
+   * Chooses among the records that fit a citation. It prefers one whose path is on the same line or nearby, then one in
+   * the file's own module, one that the change touches, one that is in use, and finally the nearest one.
    * @param file the citing file
    * @returns several records if the citation is ambiguous
    */

@@ -44,7 +44,7 @@ export const MAX_CHANGE_DECISIONS = 5;
 
 export const isContextPath = (file: string): boolean => file.split('/').includes('.context');
 const SITE_NAVIGATION = /(?:^|\/)(?:mkdocs|_?toc|sidebars|nav)\.(?:ya?ml|[jt]s|json)$/;
-/** Documents and their tables of contents cite records to discuss or list them, and don't depend on them. */
+/** Whether a file's citations count. Documents and tables of contents only discuss or list records. */
 export const isCode = (file: string): boolean =>
   !TEXT_FILE_PATTERN.test(file) && !SITE_NAVIGATION.test(file) && !isContextPath(file);
 
@@ -67,7 +67,7 @@ export const toCitationLink = (entry: EntryView, citation: Citation): FileLink =
   lines: { start: citation.line, end: citation.line },
 });
 
-/** Keeps the citations of obsolete entries. A number that fits several records may well mean one that is still current. */
+/** Keeps the citations that can only mean obsolete entries. A number may also fit a current record. */
 export const keepObsoleteCitations = <L extends FileLink>(links: readonly L[]): L[] =>
   [...groupBy(links, ({ citation }) => citation).values()]
     .filter((citedLinks) => citedLinks.every(({ entry, citation }) => citation && entry.stage === 'obsolete'))
@@ -77,7 +77,7 @@ export const keepObsoleteCitations = <L extends FileLink>(links: readonly L[]): 
 const HOST_LINK =
   /(https?:\/\/[^\s()<>]{1,200}?)\/(?:-\/)?(?:blob|tree|src(?:\/(?:branch|commit|tag))?)\/[^\s/]{1,100}\/([^\s()<>[\]"'`#?]{0,400}\w)/g;
 
-/** A teammate's edit applies before it is pulled, unless it is a draft. */
+/** Returns the text to find links in. That is a teammate's newer version, even before a pull, unless it is a draft. */
 const getLinkingText = ({ content, newer_version: newer }: EntryView): string =>
   (newer?.draft === undefined ? newer?.content : undefined) ?? content;
 

@@ -39,7 +39,11 @@ function findWithContext(find: (size: number) => number | undefined): number | u
   return undefined;
 }
 
-/** @returns undefined if the lines are gone, or if more than one place fits */
+/**
+ * Looks for the old lines in the new file, with more and more context until only one place fits. If they were edited,
+ * it looks for the lines around them instead.
+ * @returns undefined if the lines are gone, or if more than one place fits
+ */
 export function followLines(
   { start, end }: LineRange,
   oldLines: readonly string[],

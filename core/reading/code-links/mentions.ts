@@ -16,7 +16,7 @@ import { CitedRecords } from './cited-records';
 export const splitIntoParts = (text: string): string[] => text.match(/(?<!\S)\S.{0,1500}(?!\S)/g) ?? [];
 const ID_WORD = /\w[\w.:-]{6,198}\w/g;
 const URL_LABEL = /\[[^[\]]{0,200}\](?=\(<?https?:)/g;
-/** A handwritten ID may be an ordinary word. */
+/** Lists the IDs by which a text may mention an entry. One without a digit may be an ordinary word, and is left out. */
 const listIds = ({ id, first_id: firstId = id }: EntryView): string[] =>
   [id, firstId].filter((text) => /\d/.test(text));
 
@@ -79,7 +79,10 @@ export class Mentions<E extends EntryView = EntryView> {
     return false;
   }
 
-  /** @param search skips what can't mean its target */
+  /**
+   * Yields the entries that a text cites by number or path, then those that it links to or names by ID.
+   * @param search if given, skips what can't mean its target, and counts the work
+   */
   private *findMentioned({ content, path = '', origin }: MentioningEntry, search?: Search): Generator<E> {
     const document = parseRecordContent(content)?.document;
     const lines = splitIntoParts(blankFencedCode(document ?? content));
@@ -127,6 +130,7 @@ export class Mentions<E extends EntryView = EntryView> {
   }
 }
 
+/** Keeps a match only if it is the only one. */
 const keepCertain = <E>(entries: readonly E[]): readonly E[] => (entries.length === 1 ? entries : []);
 
 /** Matches a file's name without its extension. A link may escape or encode punctuation and non-ASCII letters. */

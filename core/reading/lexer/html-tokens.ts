@@ -21,7 +21,7 @@ export interface ElementToken {
 }
 
 const EMPTY_ELEMENT = /^(?:br|hr|img|source|col|wbr)$/;
-/** These need no end tag, because the start of each ends the elements that its pattern matches. */
+/** Maps a start tag to the open elements that it closes, because they need no end tag: `<li>` ends an open `<li>`. */
 const ENDED_ELEMENTS = new Map([
   ['p', /^p$/],
   ['li', /^(?:li|p)$/],
@@ -46,10 +46,10 @@ const SHOWN_ATTRIBUTES: Readonly<Record<string, RegExp>> = {
   video: /^(?:src|title)$/,
 };
 
-/** An unclosed comment runs to the end, as it does in a browser. */
+/** Matches a comment, or a start or end tag. An unclosed comment runs to the end, as it does in a browser. */
 const MARKUP = /<!--([^]*?)(?:-->|$)|<(\/?)([a-z][a-z\d]{0,29})(?=[\s/>])([^<>]*)>/gi;
 const ATTRIBUTE = /([^\s=/]+)(?:\s{0,9}=\s{0,9}(?:"([^"]*)"|'([^']*)'|(\{\{[^{}]*\}\}|\S*)))?/g;
-/** Such a block has no prose. */
+/** Matches the start of a script, a style sheet or a drawing, none of which has prose. */
 const PROGRAM = /^\s*<(?:script|style|svg)\b|^\s*<(?:div|pre) [^<>]*\bmermaid\b/i;
 
 /** @returns `undefined` if the tag has to be shown as written */
@@ -68,7 +68,7 @@ function parseAttributes(name: string, text: string): ElementToken['attributes']
   return ELEMENTS.has(name) && isPlain && !losesText ? values : undefined;
 }
 
-/** Only its class says that `<div class="warning">` is a warning. */
+/** Turns an element whose class names a kind of note, such as `<div class="warning">`, into that note. */
 function toNoteIfMarked(element: ElementToken): ElementToken | NoteToken {
   const { raw, name, attributes, tokens } = element;
   const kind = /^(?:div|aside)$/.test(name) ? findKind(attributes.get('class') ?? '') : undefined;
@@ -108,7 +108,7 @@ class ElementNester {
     this.addText(html.slice(offset).trimEnd());
   }
 
-  /** As in "Copy <source> to <target>", or `<your token>`. */
+  /** Whether a tag is only a placeholder, as in "Copy <source> to <target>" or `<your token>`. */
   private isPlaceholder(name: string, attributeText: string, isInSentence: boolean): boolean {
     if (this.closedNames.has(name) || /=|\/$/.test(attributeText)) return false;
     if (!ELEMENTS.has(name)) return true;
@@ -142,7 +142,7 @@ class ElementNester {
   }
 }
 
-/** Nests siblings in the elements around them. An element ends with its list, so it can't swallow the rest of the page. */
+/** Nests tokens in the HTML elements around them. An open element ends with its siblings, and not with the page. */
 export function nestElements(siblings: readonly Token[]): readonly Token[] {
   const html = siblings
     .filter(({ type }) => type === 'html')

@@ -29,7 +29,10 @@ function listRows(tokens: readonly Token[]): Token[] {
   return rows;
 }
 
-/** @returns undefined unless the table has only rows, with only cells, which hold no code or table of their own */
+/**
+ * Converts an HTML table to a Markdown one.
+ * @returns undefined unless it has only rows, with only cells, which hold no code or table of their own
+ */
 function toTable({ raw, tokens }: ElementToken): Tokens.Table | undefined {
   const rows = listRows(tokens).map((row) => (isElement(row, /^tr$/) ? listRows(row.tokens) : [row]));
   const isSimple = (token: AnyToken): boolean =>

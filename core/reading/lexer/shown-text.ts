@@ -15,14 +15,14 @@ export function getShownText(tokens: readonly Token[]): string {
   return texts.join('');
 }
 
-/** Markdown also finds emphasis in `2*3*4`, `/srv/*` + `/cache/*` and `__init__`, but a reader needs those marks. */
+/** Whether emphasis was meant. Markdown also finds it in `2*3*4`, in globs and in `__init__`, whose marks must stay. */
 function isWrittenAsEmphasis({ raw, text = '' }: AnyToken, before: string, after: string): boolean {
   if (raw.startsWith('_')) return !/[/.*-]/.test(before) && !/^__\S*$/.test(raw);
   const isAttached = (raw.startsWith('**') ? /[\d*/]/ : /[\w*/]/).test(before + after);
   return !isAttached && !/^\/|\/$/.test(text);
 }
 
-/** Markdown also reads `handlers[0](event)`, `[a-z](\.\d*)` and a bare e-mail address as links, but their characters must stay. */
+/** Whether a link was meant. Markdown also finds one in `handlers[0](event)` or a regex, whose characters must stay. */
 export function isWrittenAsLink({ raw, href }: Tokens.Link, before = '', isDocument = false): boolean {
   if (!/^!?\[/.test(raw)) return false;
   const isAttached = /[\w\])]/.test(before);
@@ -33,7 +33,7 @@ export function isWrittenAsLink({ raw, href }: Tokens.Link, before = '', isDocum
   return isDocument ? isAddress || !isAttached : isAddress && !isAttached;
 }
 
-/** A doubled backslash stays, because it is more often part of a Windows path than an escape. */
+/** Prints an escaped character. A doubled backslash stays, because it is more often part of a Windows path. */
 export const printEscape = ({ raw, text = '' }: AnyToken): string => (text === '\\' ? raw : text);
 
 function printToken(token: AnyToken, before: string, after: string): string {

@@ -98,10 +98,11 @@ function getLabel(tokens: readonly Token[]): string {
   return texts.join('');
 }
 
+/** Builds an empty element that a link to the anchor can lead to. */
 const buildTarget = (anchor: string | undefined): PageNode =>
   anchor === undefined ? [] : element('span', { id: toAnchorId(anchor) });
 
-/** RFC templates have a line such as `[summary]: #summary` below each heading, which says no more than an anchor does. */
+/** Whether a definition is only an anchor, like the `[summary]: #summary` below each heading in RFC templates. */
 const isSectionDefinition = ({ tag, href, title }: Tokens.Def): boolean =>
   !title && /^#[\w-]{1,60}$/.test(href) && href.toLowerCase().includes(slug(tag));
 
@@ -172,7 +173,7 @@ function buildTable({ header, rows }: Tokens.Table, scope: Scope): PageNode {
   return buildScrollingTable([head, element('tbody', {}, rows.map(buildRow))]);
 }
 
-/** A code host hides what follows the language, but agents read it. */
+/** Builds a code block. Any text after its language is shown above it, because agents read that too. */
 function buildCode({ text, lang = '' }: Tokens.Code, { codeBlocks }: Scope): PageNode {
   const block = { code: text, language: lang.toLowerCase().split(/[\s{]/, 1)[0] ?? '' };
   codeBlocks.push(block);
@@ -186,6 +187,7 @@ const buildLabeledLink = (link: Omit<Destination, 'text'>, tokens: readonly Toke
     scope,
   );
 
+/** Builds an author's HTML element. Links, images and headings become the page's own, and others lose attributes. */
 function buildElement({ name, attributes, tokens }: ElementToken, scope: Scope): PageNode {
   const { href, title, src = '', alt = '', width, name: anchor, id = anchor } = Object.fromEntries(attributes);
   const target = buildTarget(id);
@@ -193,9 +195,11 @@ function buildElement({ name, attributes, tokens }: ElementToken, scope: Scope):
   if (name === 'img') return [target, buildImage({ href: src, title, text: alt }, scope, width)];
   if (/^h\d$/.test(name)) return [target, buildHeading({ depth: Number(name[1]), tokens }, scope)];
   const children = buildTokens(tokens, scope);
+
   if (src !== '') return [target, buildLink(src, { href: src, title, text: src }, scope), ' ', children];
   if (/^(?:a|button|picture|source|col|colgroup|font|iframe|video)$/.test(name)) return [target, children];
   if (name === 'table') return [target, buildScrollingTable(children)];
+
   const kept = Object.fromEntries([...attributes].filter(([key, value]) => KEPT_ATTRIBUTES.get(key)?.test(value)));
   const own = { id: id && toAnchorId(id), title, open: attributes.has('open'), tabindex: name === 'pre' && 0 };
   // The page's own landmarks are the only ones.
@@ -293,7 +297,7 @@ function buildFrontMatter(properties: readonly FrontMatterRow[], scope: Scope): 
   return [rows.length === 0 ? [] : table, buildCollapsed('Comment', comments)];
 }
 
-/** A value expands its definitions if no other field uses one of them. */
+/** Builds a collapsed list of link definitions. In a field's value, it is open if the entry doesn't use one of them. */
 function buildDefinitions({ unusedDefinitions, source }: Scope): PageNode {
   const { form, context = '' } = source;
   if (unusedDefinitions.length === 0) return [];

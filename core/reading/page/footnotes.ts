@@ -28,7 +28,7 @@ export class Footnotes {
     return element('sup', { id }, isInLink ? `${number}` : element('a', link, `${number}`));
   }
 
-  /** A footnote that nothing refers to comes last, because agents read it too. */
+  /** Builds the list at the page's end. A footnote that nothing refers to comes last, because agents read it too. */
   buildList(build: (tokens: readonly Token[]) => PageNode): PageNode {
     // The map grows while it is read, if a footnote uses another.
     const items = Array.from(this.numbers, ([footnote, number]) => {

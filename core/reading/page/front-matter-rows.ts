@@ -3,10 +3,12 @@
 /** A comment, or any other line without a name, has an empty name. */
 export type FrontMatterRow = readonly [name: string, value: string];
 
+/** Matches `name: value` and TOML's `name = value`, unless the line is indented, a comment or a list item. */
 const PROPERTY = /^([^\s#:=-][^:=]{0,100}?) ?(?::(?=\s|$)|=)(.*)$/;
 
 const unquote = (text: string): string => text.trim().replace(/^(["'])(.*)\1$/, '$2');
 
+/** Joins a value's lines. A list, whether it is `[a, b]` or has an item on each line, becomes `a, b`. */
 function formatValue(first: string, otherLines: readonly string[]): string {
   const value = first.trim();
   const lines = otherLines.map((line) => line.trim()).filter((line) => line !== '');
@@ -17,7 +19,7 @@ function formatValue(first: string, otherLines: readonly string[]): string {
   return value === '' ? lines.join('<br>') : unquote([value.replace(/^[>|][-+]?$/, ''), ...lines].join(' '));
 }
 
-/** A value such as `src/**` isn't Markdown, but teams do write links and code there. */
+/** Escapes `*`, `_` and `~` outside links and code, so that a glob in a value isn't read as emphasis. */
 const escapeEmphasis = (value: string): string =>
   value.replaceAll(/\[[^[\]]{0,300}\]\([^()]{0,500}\)|`[^`]{1,300}`|https?:\S+|[*_~]/g, (text) =>
     text.length === 1 ? `\\${text}` : text,

@@ -8,7 +8,7 @@ import { getFolder, joinPath, findNearest, listRoots } from './page-finder';
 
 /** Sites serve these folders at their root. Docusaurus is often in `website`, beside the pages. */
 const SERVED_FOLDERS = ['', 'static', 'public', '.vuepress/public', 'assets', 'website/static'];
-/** How MDX names a file in an attribute. */
+/** Matches the `{require('./flow.png').default}` with which MDX names a file in an attribute. */
 const MDX_CALL = /^\{(?:require|useBaseUrl)\(['"]([^'"]+)['"]\)(?:\.default)?\}$/;
 /** Docusaurus, Astro and VuePress accept these for the site's root, or for its `src` folder. */
 const ROOT_ALIAS = /^(?:@site|@source|@|~)\//;
@@ -28,7 +28,7 @@ function resolveFrom(folders: readonly (readonly string[])[], path: string): str
   return paths;
 }
 
-/** Antora keeps images in a folder of the page's module, or of the one before a colon. */
+/** Lists where Antora would look: in the `images` folder of the page's module, or of the one in `module:flow.png`. */
 function listAntoraPaths(path: string, from: string): string[] {
   const [, modules, ownModule] = ANTORA_PAGE.exec(from) ?? [];
   if (modules === undefined) return [];
@@ -99,11 +99,11 @@ export class ImageFinder {
       byPath.push(...(this.getPathsByKey().get(toKey(candidate)) ?? []));
     }
 
-    // For any other link, a file of the same name might be the old copy of a screenshot that had to go.
+    // Only a wiki link is matched by name. For any other, a namesake might be the old copy of a deleted screenshot.
     return { byPath, byName: isWikiLink ? this.listByName(path) : [] };
   }
 
-  /** The most likely come first. */
+  /** Lists the paths that a link may mean, the most likely first. */
   private listCandidates(path: string, from: string): readonly string[] {
     if (ROOT_ALIAS.test(path)) return listSitePaths(path.replace(ROOT_ALIAS, ''), from, ['', 'src', 'website']);
     return path.startsWith('/') ? this.listRootPaths(path, from) : listRelativePaths(path, from);

@@ -1,4 +1,4 @@
-/** Builds a page's links and images. An author's address becomes a link only if it is HTTPS, or the product resolves it. */
+/** Builds a page's links and images. An author's address is linked only if it is HTTPS, or the product resolves it. */
 
 import { toWikiHref } from '../../model/context-files/site-links';
 import { EMBEDDED_IMAGE_NOTE, isOmittedImage } from '../../model/entry/embedded-images';
@@ -60,7 +60,7 @@ export interface Destination {
 
 /** Splits a text between words, because `findCitations` takes a very long line for data. */
 const LINE_PART = /.{1,1500}(?!\S)|[^]{1,1500}?(?=\n|$)|[^]{1,1500}/g;
-/** A link with such a text claims no more about a code host than about any other site. */
+/** Matches a link's text that is only words. It doesn't look like an address, so the host needn't be shown. */
 const ORDINARY_WORDS = /^[\p{L}\p{N} ,'’-]+$/u;
 const MAX_REPEATED_LENGTH = 500;
 
@@ -83,7 +83,7 @@ function linkCitations(line: string, { findCited }: TextLinks): PageNode {
   return [nodes, replaceSymbols(line.slice(offset))];
 }
 
-/** An import turns a link into its text and its path, as in `Use a queue (adr/2.md)`. That text may be the title. */
+/** Shows a record's title in place of its path, unless the title precedes it, as in `Use a queue (adr/2.md)`. */
 const getPathLabel = (path: string, { title }: LinkTarget, textBefore = ''): string =>
   title === undefined || textBefore.toLowerCase().endsWith(`${title.toLowerCase()} (`) ? path : title;
 
@@ -112,7 +112,7 @@ function resolveLink(href: string, url: URL | undefined, scope: LinkScope): Link
   return scope.showsDestinations ? undefined : { href: `#${toAnchorId(href.slice(1))}`, tooltip: href };
 }
 
-/** The reader can see every destination, if only in a tooltip, because agents read it. */
+/** Builds a link, or only its label if it leads nowhere. Agents read the destination, so people can see it too. */
 export function buildLink(label: PageNode, { href, title, text }: Destination, scope: LinkScope): PageNode {
   const { showsDestinations, outerHref } = scope;
   const isInLink = outerHref !== undefined;
@@ -139,16 +139,19 @@ export function buildLink(label: PageNode, { href, title, text }: Destination, s
   return showsAddress ? [anchor, address] : anchor;
 }
 
-/** One without a label that leads nowhere stays as it is written, because it may be no link at all. */
+/** Builds `[[Page]]` or `[[Page|label]]`. The first stays as written if it leads nowhere, since it may be no link. */
 export function buildWikiLink({ raw, href, text }: WikiLinkToken, scope: LinkScope): PageNode {
   if (!raw.includes('|') && resolveLink(href, undefined, scope) === undefined) return buildText(raw, scope);
   return buildLink(replaceSymbols(text), { href, title: raw, text }, scope);
 }
 
-/** `ROOT:flow.png` is an image of an Antora module, and no address. */
+/** Whether an image's source is a file, and not a URL. `ROOT:flow.png` is a file in an Antora module. */
 const isFilePath = (href: string): boolean => !/^(?:$|#|\/\/|[\w+.-]+:\/\/|(?:https?|data|cid|blob):)/i.test(href);
 
-/** Any image outside the checkout and the hub is a link, because loading it would tell its host who is reading. */
+/**
+ * Shows an image that the hub publishes, or else one from the checkout. Any other image becomes its name or a link,
+ * because loading it would tell its host who is reading.
+ */
 export function buildImage(image: Destination, scope: LinkScope, statedWidth = ''): PageNode {
   const { href, text, title, raw = '' } = image;
   const target = scope.paths?.get(href);

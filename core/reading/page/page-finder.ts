@@ -21,7 +21,7 @@ const CONTENT_FOLDER = /^(?:docs?|content|pages|source|src|site|website)$/;
 const MAX_ROOT_DEPTH = 8;
 const INDEX = 'index.md';
 
-/** Sites leave out a collection's underscore and a number that only orders pages. */
+/** Turns a file's or folder's name into its form on a site: `_guides` is `guides`, and `02_Set up` is `set-up`. */
 const toSiteName = (name: string): string =>
   name
     .normalize()
@@ -30,7 +30,10 @@ const toSiteName = (name: string): string =>
     .replace(/^\d{1,3}[-_. ]+(?=\p{L})/u, '')
     .replaceAll(/[-_ ]+/g, '-');
 
-/** @returns undefined if the path leads above its start */
+/**
+ * Resolves a path from a folder. Both the folder and the result are lists of names.
+ * @returns undefined if the path leads above the root
+ */
 export function joinPath(folder: readonly string[], path: string): string[] | undefined {
   const names = [...folder];
   for (const name of path.split('/')) {
@@ -62,7 +65,10 @@ export function listRoots(from: string): string[][] {
   return [...roots.filter(isContent), ...roots.filter((root) => !isContent(root))];
 }
 
-/** @returns undefined if several are equally near */
+/**
+ * Chooses the path that shares the most folders with a page, and of those the shallowest.
+ * @returns undefined if several are equally near
+ */
 export function findNearest(paths: readonly string[], from: string): string | undefined {
   const folder = getFolder(from);
   const byDistance = groupBy([...new Set(paths)], (path) => countSharedFolders(getFolder(path), folder));
@@ -72,18 +78,20 @@ export function findNearest(paths: readonly string[], from: string): string | un
   return other === undefined ? path : undefined;
 }
 
+/** An address (see `toKey`), and the path of the page that has it. */
 type Place = readonly [key: string, path: string];
 
-/** A site prefers a folder's `index` to its README, and a page to a folder of the same name. */
+/** Ranks pages with one address, the best lowest: an ordinary page, then a folder's `index`, and then its README. */
 const rank = (path: string): number => (/(?:^|\/)readme\./i.test(path) ? 2 : Number(isIndexPage(path)));
 
+/** Maps each address to its best page. That one is sorted last, so it overwrites the others. */
 function toLookup(places: readonly Place[]): ReadonlyMap<string, string> {
   return new Map(places.toSorted(([, a], [, b]) => rank(b) - rank(a) || (a < b ? 1 : -1)));
 }
 
 export class PageFinder {
   private readonly byPath: ReadonlyMap<string, NamedPage>;
-  /** A page may have thousands of links to a name that thousands of pages have. */
+  /** Caches `findNearest`, because a page may have thousands of links to a name that thousands of pages have. */
   private readonly nearest = new Map<string, string | undefined>();
 
   constructor(private readonly pages: readonly NamedPage[]) {

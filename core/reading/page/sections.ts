@@ -26,7 +26,10 @@ export interface Section {
 const MAX_HEADING_LENGTH = 400;
 const MAX_TARGET_LENGTH = 100;
 
-/** @param above the line above the heading, which may name it */
+/**
+ * Reads a heading's text, and the anchor that its author has set.
+ * @param above the line above the heading, which may set that anchor, as MyST's `(retries)=` does
+ */
 export function readHeading(markdown: string, above = '') {
   const tokens: AnyToken[] = lexPage(`${above}\n\n# ${markdown.slice(0, MAX_HEADING_LENGTH).replaceAll('\n', ' ')}`);
   const { tokens: words = [] } = (tokens.at(-1) ?? {}) as Partial<HeadingToken>;
@@ -73,7 +76,7 @@ export function listSections(document: string): Section[] {
 /** Returns the anchor of the first heading with a title. */
 export const toAnchor = (title: string): string => slug(title);
 
-/** Site generators differ in the punctuation that they keep. */
+/** Makes anchors comparable, because site generators differ in the punctuation that they keep. */
 const toLooseAnchor = (text: string): string => slug(text).replaceAll(/[-_]/g, '');
 
 /** Whether a heading is the one that an anchor or its own words mean. */

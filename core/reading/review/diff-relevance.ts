@@ -57,6 +57,7 @@ export function extractDiffTopic(files: Texts, lines: Texts, commitMessages: str
   const lineTermCounts = countTextsPerTerm(lines);
   const repositoryTermCounts = countTextsPerTerm(allFiles);
 
+  // A term gets 1 for being in a message, 1 for being in a file's name, and up to 1 for being in a fifth of the lines.
   const weighTerm = (term: string): number => {
     const lineWeight = Math.min(1, (5 * (lineTermCounts.get(term) ?? 0)) / Math.max(lines.length, 20));
     const rarity =

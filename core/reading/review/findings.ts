@@ -103,7 +103,7 @@ function listReasons<E extends ReviewedEntry>(entry: E, context: ReviewContext<E
   return reasons;
 }
 
-/** An entry that is only behind needs a pull, and whoever shared its newer version has reviewed it. */
+/** Lists what sharing leaves to do. An entry that is only behind needs a pull, and no review. */
 function listShareReasons(entry: ReviewedEntry): readonly Reason[] {
   if (entry.share_state === 'edited' && entry.mirrored !== true)
     return [{ priority: 1, text: 'Edited since it was shared. Run "ctx share --changed" to share the new version.' }];
@@ -113,7 +113,7 @@ function listShareReasons(entry: ReviewedEntry): readonly Reason[] {
   return needsDecision ? [{ priority: 0, text: getShareNote(entry, RELEASED_WORDING)?.text ?? '' }] : [];
 }
 
-/** An entry that another has replaced needs review until its own text says so. */
+/** Whether an entry needs no review. One that another has replaced still does, until its own text says so. */
 const isInactive = (entry: ReviewedEntry): boolean =>
   getDeclaredStage(entry) === 'obsolete' || entry.state === 'done' || entry.state === 'skipped' || isLeftBehind(entry);
 

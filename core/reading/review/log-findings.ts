@@ -24,7 +24,7 @@ export function describeLogFinding(finding: LogFinding, quote: (text: string) =>
   return `The link to ${quote(finding.target)} leads nowhere.${hint}`;
 }
 
-/** `0034a` is an appendix, `0034.1` a part, and `ja/0034-queue.md` a translation. */
+/** Matches files that may share a record's number: an appendix (`0034a`), a part (`0034.1`) or a translation. */
 const COMPANION =
   /(?:^|\/)[^\d/]*\d+(?:[a-z](?![a-z])|\.\d)[^/]*$|\/(?:de|es|fr|ja|ko|pt|ru|zh)(?:[-_][a-z]{2,4})?\/[^/]+$/i;
 
@@ -44,6 +44,7 @@ export function findDuplicateNumbers(
 ): Duplicate[] {
   const numbered = prefix === '' ? [] : records.filter(({ path }) => !COMPANION.test(path));
   return [...groupBy(numbered, ({ label = '' }) => label)].flatMap(([label, group]) => {
+    // The record that was there first keeps the number.
     const [first, ...rest] = group.toSorted(
       (a, b) => Number(isNew(a)) - Number(isNew(b)) || (a.path < b.path ? -1 : 1),
     );
@@ -66,7 +67,7 @@ export const hasPath = <R extends StagedRecord>(record: R): record is R & NamedR
 
 /**
  * Finds the proposals that several accepted records of their series have overtaken, unless they were postponed.
- * @returns how many have
+ * @returns for each such proposal, the number of later records that were accepted
  */
 export function findOvertaken<R extends StagedRecord & NamedRecord>(allSeries: readonly Series<R>[]): Map<R, number> {
   const counts = new Map<R, number>();

@@ -50,9 +50,9 @@ export class FileHistory {
     const matches = (this.missingFilesByName.get(getFileName(path)) ?? []).filter((file) =>
       refersToFile(file.path, path),
     );
-    return new Set(matches.map((file) => file.path)).size === 1
-      ? matches[0] && this.followRenames(matches[0])
-      : undefined;
+    const [newest] = matches;
+    const isAmbiguous = new Set(matches.map((file) => file.path)).size > 1;
+    return newest === undefined || isAmbiguous ? undefined : this.followRenames(newest);
   }
 
   /**
@@ -80,6 +80,7 @@ const refersToFile = (file: string, path: string): boolean =>
 const getFileName = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
 const hasPathSuffix = (path: string, suffix: string): boolean => path === suffix || path.endsWith(`/${suffix}`);
 
+/** Matches a path with an extension, such as `src/pay.ts`, but not a part of a URL, or a call such as `cart.add(`. */
 const FILE_PATH = /(?<![\w/.@~$-])(?:\.\/)?((?:[\w@.-]+\/)*[\w@-][\w@.-]*\.[A-Za-z]\w{0,5})(?![\w/-]|\.\w|\()/g;
 /** Matches sentences that describe removing a file. */
 const REMOVAL_WORDS =

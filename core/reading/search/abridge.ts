@@ -32,6 +32,7 @@ interface Part {
   readonly fenceLine: string | undefined;
 }
 
+/** Returns where to cut a text: at its last paragraph break, or else its last line break, or else its last space. */
 function findBreak(text: string): number {
   const breaks = ['\n\n', '\n', ' '].map((separator) => text.lastIndexOf(separator) + 1);
   return breaks.find((offset) => offset > MIN_PART_LENGTH) ?? text.length;
@@ -59,6 +60,7 @@ function splitParts(document: string): { readonly parts: Part[]; readonly headin
       fenceLine = landmark.openingLine;
       continue;
     }
+    // The index of the space in `## Title` is the heading's level.
     parents = parents.filter((heading) => heading.indexOf(' ') < landmark.level);
     if (landmark.start - open.start >= MIN_PART_LENGTH) cutAt(landmark.start);
     parents = [...parents, landmark.line];
@@ -75,6 +77,8 @@ function listProbes({ terms, phrases, keywords = [], words = [] }: Query, docume
   const toPattern = (text: string): string => text.replaceAll(/[^\p{L}\p{N}]/gu, '.');
   const texts = new Set([...terms.map((term) => toStemPrefix(term)), ...keywords.map(({ typed }) => typed)]);
   const probes = [...texts].slice(0, MAX_PROBES).map((text) => new RegExp(toPattern(text), 'i'));
+
+  // For a word that the page lacks, allow any two neighboring letters to be wrong.
   const typos = words
     .filter(({ mayHaveTypo, term }) => mayHaveTypo && !new RegExp(toPattern(toStemPrefix(term)), 'i').test(document))
     .slice(-MAX_CORRECTED_WORDS)
@@ -83,7 +87,7 @@ function listProbes({ terms, phrases, keywords = [], words = [] }: Query, docume
   return [...phrases, ...probes, ...typos];
 }
 
-/** Selects the best part for each probe, and then the best of the others. A probe weighs more the fewer parts it matches. */
+/** Selects the best part for each probe, and then the best of the others. A rarer probe weighs more. */
 function selectParts(parts: readonly Part[], probes: readonly RegExp[]): Part[] {
   const scores = new Map(parts.map((part) => [part, 0]));
   const texts = parts.map(({ text }) => toSearchedText(text));
@@ -111,6 +115,7 @@ function selectParts(parts: readonly Part[], probes: readonly RegExp[]): Part[] 
   return parts.filter((part) => selected.has(part));
 }
 
+/** Joins the selected parts into a document, with a map of its lines. At a gap, code blocks are closed and reopened. */
 function joinParts(
   guide: Guide,
   parts: readonly Part[],

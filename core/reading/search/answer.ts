@@ -53,7 +53,7 @@ export interface SearchRequest {
   readonly order?: 'relevance' | 'precedence' | undefined;
 }
 
-/** They include only what the reader may see. */
+/** What a search chooses from. It includes only what the reader may see. */
 export interface SearchCandidates<E> {
   /** Those that fail the filters still count toward the weight of each term. */
   readonly entries: readonly E[];
@@ -96,7 +96,7 @@ const MIN_RESULTS_FOR_PEOPLE = 3;
 export const countWantedCandidates = ({ limit = 0 }: MixedQuery): number =>
   Math.max(limit + 1, FITTED_RESULTS - SPARE_CANDIDATES);
 
-/** The hub can't tell which project a clone is if it isn't connected, and its folder has another name. */
+/** Whether the hub's guide is a copy of one in this checkout. An unconnected clone may go by another project name. */
 const isCopy = ({ origin, path, content }: GuideView, guides: readonly GuideView[]): boolean =>
   origin !== undefined &&
   guides.some((own) => own.origin === undefined && own.path === path && own.content === content);
@@ -118,6 +118,7 @@ function rankMatches<E extends Answerable>(request: SearchRequest, candidates: S
     ownProject: project,
     favorsOwnProject: favorsProject,
   };
+
   const texts = [...entries, ...guides];
   const searchKeywords = (keywordFilter: SearchFilter) =>
     searchWithNewerVersions(query, texts, keywordFilter, stats) as MixedHit<E>[];
@@ -126,6 +127,7 @@ function rankMatches<E extends Answerable>(request: SearchRequest, candidates: S
   const addReplacements = (hits: readonly Hit<E | GuideView>[]) =>
     putReplacementsFirst(addSuccessors(hits, texts, searchSuccessors, project), project) as MixedHit<E>[];
   const listAllowed = (): E[] => entries.filter((entry) => matchesFilter(entry, query.phrases, filter));
+
   const { meaning } = candidates;
   if (meaning === undefined) {
     const results = rankByHeadings(addReplacements(searchKeywords(filter)));
@@ -139,6 +141,7 @@ function rankMatches<E extends Answerable>(request: SearchRequest, candidates: S
   return answerWithSuccessor(results, listAllowed, undoMeaningDiscounts, project);
 }
 
+/** Puts the entry whose number or ID the query is at the top, if it passes the filters. */
 function putIdentifiedFirst<E extends Answerable>(
   ranked: readonly SearchResult<E>[],
   identified: E | undefined,
@@ -154,6 +157,7 @@ function putIdentifiedFirst<E extends Answerable>(
   return [{ ...hit, relevance: hit.score }, ...others];
 }
 
+/** Cuts the ranking down to the results that are shown. A short answer leaves out those far below the best one. */
 function selectResults<E extends Answerable>(
   ranked: readonly SearchResult<E>[],
   { filters: { limit }, order }: SearchRequest,
@@ -165,6 +169,7 @@ function selectResults<E extends Answerable>(
     const shown = ranked.filter((result, index) => index < MIN_RESULTS_FOR_PEOPLE || good.includes(result));
     return shown.slice(0, SHORT_ANSWER_RESULTS);
   }
+
   if (limit === undefined) return orderByPrecedence(addPreferred(good, good, SHORT_ANSWER_RESULTS));
   const entries = ranked.filter((result) => !isGuideHit(result));
   const selected = new Set([...addPreferred(entries, good, limit), ...ranked.slice(0, limit).filter(isGuideHit)]);

@@ -34,7 +34,7 @@ function readFirstLine(document: string, block: MarkdownBlock): string {
   return decodeEntities(toTitle(line));
 }
 
-/** Finds the options' names by their keys. A key without the word "option" counts only under a heading with that word. */
+/** Finds the options' names by their keys. A bare key such as `B)` counts only under a heading about options. */
 function listOptions(document: string): ReadonlyMap<string, string> {
   const named = new Map<string, string>();
   const numbered = new Map<string, string>();

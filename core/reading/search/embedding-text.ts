@@ -14,7 +14,7 @@ import {
 import { parseRecordContent, splitDocument } from '../../model/fields/record-content';
 import type { SearchableEntry } from './rank';
 
-/** More than the model reads. */
+/** Texts are cut to this length, which is more than the model reads. */
 const MAX_TEXT_LENGTH = 800;
 const MAX_SCANNED_LENGTH = 8 * 1024;
 
@@ -30,7 +30,7 @@ function toModelText(text: string): string {
   return [...new Set(lines)].filter(Boolean).join('\n').slice(0, MAX_TEXT_LENGTH);
 }
 
-/** A record's opening starts at its first section with prose, after any lines about its status and authors. */
+/** Returns an entry's text. A record's starts at its first section with prose, after its status and authors. */
 function selectText(entry: Embeddable): string {
   const record = parseRecordContent(entry.content);
   if (record === undefined) return getPreviewText(getEntryKind(entry), entry.content);
@@ -84,7 +84,9 @@ function findConclusion(body: string): string {
  */
 export function listEmbeddingTexts(entry: Embeddable): readonly string[] {
   const opening = toEmbeddingText(entry);
-  if (opening === undefined || opening.length <= READ_LENGTH) return opening === undefined ? [] : [opening];
+  if (opening === undefined) return [];
+  if (opening.length <= READ_LENGTH) return [opening];
+
   const content = selectText(entry);
   const title = getTitle(content);
   const conclusion = toModelText(`${title}\n${blankFencedCode(findConclusion(content.slice(title.length)))}`);

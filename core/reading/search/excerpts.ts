@@ -13,7 +13,7 @@ import { listPageFields, parseRecordContent, toPageMarkdown } from '../../model/
 import { nameOptions } from './chosen-option';
 import { removeLineLabel } from './field-labels';
 
-/** A reference doesn't fit in the short status, so it stays in the fields, where it becomes a link. */
+/** Returns a status for a short label. A successor doesn't fit in it, so that is shown as a link among the fields. */
 const shortenStatus = (status: string): string =>
   /^Superseded by .*\)/.test(status) ? 'Superseded' : toSingleLine(toPlainText(status), 40);
 
@@ -84,6 +84,7 @@ export function extractSummary(content: string): string {
     ({ key, span, value }) => span.start > 0 && isBookkeepingField(key) && !value.includes('\n'),
   );
   const listValues = (name: string): string[] => ownFields.filter(({ key }) => key === name).map(({ value }) => value);
+  // The first of these that doesn't just repeat the title becomes the summary.
   const texts = [
     ...CONCLUSION_FIELDS.flatMap(listValues),
     summarizeDocument(title, omitFields(raw, shortMetadata).slice(title.length)),
@@ -108,5 +109,8 @@ export function extractSummary(content: string): string {
 /** Like {@link extractSummary}, but drops a last sentence that doesn't fit. */
 export function extractSentences(content: string): string {
   const summary = extractSummary(content);
-  return (summary.endsWith('…') ? /^.{40,}[.!?](?= \p{Lu})/u.exec(summary)?.[0] : undefined) ?? summary;
+  if (!summary.endsWith('…')) return summary;
+
+  const wholeSentences = /^.{40,}[.!?](?= \p{Lu})/u.exec(summary)?.[0];
+  return wholeSentences ?? summary;
 }

@@ -13,10 +13,13 @@ const COMMON_WORDS = `aber alle auch auf aus bei beim das dass dem den der des e
 
 const GERMAN_MARKERS = new RegExp(
   [
+    // Umlauts, as one character or with a combining mark.
     String.raw`[äöüÄÖÜß]|[aouAOU]\u0308`,
+    // A common word, which may be capitalized.
     String.raw`\b(?:${COMMON_WORDS.split(/\s+/)
       .map((word) => `[${word.charAt(0)}${word.charAt(0).toUpperCase()}]${word.slice(1)}`)
       .join('|')})\b`,
+    // These are also English words, so they count only before a capitalized noun.
     String.raw`\b(?:[Dd]ie|[Ii]m) [A-Z]`,
     // Endings and letter sequences that English words rarely have.
     String.raw`ung(?:en|s[a-z]{3})|ung\b(?<=[a-z]{7})|(?:[hk]eit|lich|isch)(?:e[mnrs]?)?\b|(?:ionen|ieren|iert)\b|[aeiu](?:cht|tz)`,
@@ -45,8 +48,9 @@ const stripEnding = (term: string): string => runGermanStemmer(term.replace(/(?<
 export const toGermanStem = (term: string): string | undefined =>
   STEMMABLE_WORD.test(term) ? foldSpelling(stemWord(stripEnding(term))) : undefined;
 
-/** Shorter parts would match unrelated words. */
+/** The shortest part of a compound that is searched for. Shorter ones would match unrelated words. */
 const MIN_PART_LENGTH = 4;
+/** How many letters of a compound must come before a part that isn't its start. */
 const MIN_OTHER_PART_LENGTH = 3;
 
 /** Returns the text to look for inside compounds. */
@@ -58,7 +62,7 @@ export function toCompoundNeedle(term: string): string | undefined {
   return needle.length < MIN_PART_LENGTH ? undefined : needle;
 }
 
-/** Returns a noun's suffixes from each position where a part could start. Without a dictionary, most positions could. */
+/** Returns a noun and its suffixes, because without a dictionary a part of a compound may start almost anywhere. */
 export function toCompoundSuffixes(word: string): readonly string[] {
   const foldedWord = foldWord(word);
   if (!/^[A-ZÄÖÜ]/.test(word) || !STEMMABLE_WORD.test(foldedWord)) return [];
@@ -70,7 +74,7 @@ export function toCompoundSuffixes(word: string): readonly string[] {
   return suffixes;
 }
 
-/** What a German word can match: its stem, its parts if it is a long noun, and the terms that it has anyway. */
+/** What a German word can match: its stem, its spelling if it may be a compound (or ''), and its ordinary terms. */
 export type GermanForms = readonly [stem: string, noun: string, ...terms: string[]];
 
 export function toGermanForms(word: string): GermanForms | undefined {

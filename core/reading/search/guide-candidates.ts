@@ -129,7 +129,7 @@ export function selectGuideCandidates(corpus: GuideCorpus, query: Query, limit =
   };
 }
 
-/** Makes the guides part of a corpus, so that their scores and those of its entries are comparable. */
+/** Adds the guides to a corpus's statistics, so that their scores and those of its entries are comparable. */
 export function addGuideStats(stats: CorpusStats, guides: GuideCandidates, { terms }: Query): CorpusStats {
   const { omitted = EMPTY_CORPUS_STATS, knownTerms = [], termCounts = [] } = stats;
   const candidates = [...guides.termCounts];

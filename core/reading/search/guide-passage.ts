@@ -20,7 +20,9 @@ export interface GuidePassage extends Passage {
   readonly documentLine: number;
 }
 
+/** If a title has more than this share of the query's weight, it counts as a heading of the page's first section. */
 const MIN_TITLE_COVERAGE = 0.5;
+/** Lists of links have the right words but no answer, so their matches are discounted. */
 const SECTION_FACTORS: SectionFactors = [[/^(?:links|references|related|see also|(?:table of )?contents)$/i, 0.3]];
 
 /** @param position the result's place in its list, from 0 */
@@ -40,6 +42,7 @@ export function findGuidePassage({ entry, match, via }: Hit<GuideView>, position
       }),
   };
 
+  // A guide that only the hub's model found shows the part that the model matched.
   const similarLine = via === 'meaning' ? entry.similar?.line : undefined;
   const similarPart =
     similarLine === undefined ? undefined : readPartAt(document, toDocumentLine(lineMap, similarLine), search);

@@ -46,7 +46,11 @@ const INEXACT_LABEL_FACTOR = 1 / 3;
 /** A title can be a megabyte long, which is slow to compare, and which nobody types. */
 const MAX_TYPED_TITLE_LENGTH = 4_000;
 
-/** Returns the postings of each group of terms. The terms in a group count as one. */
+/**
+ * Returns the postings of each group of terms, as flat pairs: `[entryIndex, count, entryIndex, count, …]`. The terms in
+ * a group count as one.
+ * @param termCounts the counts that are already known for some entries, whose text is then not read
+ */
 function collectPostings(
   termGroups: readonly (readonly string[])[],
   entries: readonly Searchable[],
@@ -62,8 +66,8 @@ function collectPostings(
   const countTerms = (entryIndex: number, text: string, weight: number): void => {
     for (const term of findTerms(text)) {
       const termPostings = postingsByTerm.get(term) ?? [];
-      if (termPostings.at(-2) === entryIndex)
-        termPostings[termPostings.length - 1] = (termPostings.at(-1) ?? 0) + weight;
+      const hasPairForEntry = termPostings.at(-2) === entryIndex;
+      if (hasPairForEntry) termPostings[termPostings.length - 1] = (termPostings.at(-1) ?? 0) + weight;
       else termPostings.push(entryIndex, weight);
     }
   };
@@ -83,6 +87,7 @@ function collectPostings(
   return groupPostings;
 }
 
+/** Narrows a term's postings to the entries whose text or labels contain the word as it was typed, in any case. */
 function keepEntriesWith(word: string, postings: readonly number[], entries: readonly Searchable[]): number[] {
   const pattern = new RegExp(word, 'i');
   const kept: number[] = [];
@@ -160,6 +165,7 @@ class Search<E extends Searchable> {
     return this.hits;
   }
 
+  /** Returns one of the `NAME_SCORES` if the query is the entry's title, path or record number, and otherwise 0. */
   private scoreName(entry: E): number {
     if (isGuideView(entry)) return namesGuide(this.query, entry) && !isPlaceholderPage(entry) ? NAME_SCORES.title : 0;
     const { type, content, origin = this.filter.ownProject } = entry;
@@ -167,6 +173,7 @@ class Search<E extends Searchable> {
     const title = getTitle(content);
     if (titleKey !== '' && title.length <= MAX_TYPED_TITLE_LENGTH && toTitleKey(title) === titleKey)
       return NAME_SCORES.title;
+
     if (type !== 'decision' || !hasRecordNumber(content, numbers)) return 0;
     const own = getRecordNumber(content);
     // `ADR-98` also fits `WEB-98`, but the record that has exactly that label comes first.
@@ -178,6 +185,7 @@ class Search<E extends Searchable> {
     return factor * (origin === this.filter.ownProject ? NAME_SCORES.ownNumber : NAME_SCORES.number);
   }
 
+  /** Fills the remaining places with entries that have a longer word which starts with the query's last word. */
   private addCompletions(word: QueryWord, entryIndexes: readonly number[]): void {
     if (this.hits.length >= (this.filter.limit ?? Infinity)) return;
     const completions = findCompletions(word, this.vocabulary ?? listVocabularyFor(word, this.listVisibleTexts()));
@@ -195,6 +203,7 @@ class Search<E extends Searchable> {
     return entry !== undefined && matchesFilter(entry, this.query.phrases, this.filter) ? entry : undefined;
   }
 
+  /** Whether a word occurs in anything that the reader may see. Only other words have their spelling corrected. */
   private isKnown({ term }: QueryWord): boolean {
     if (this.corpusStats.knownTerms?.has(term) === true) return true;
     const termPostings = this.postings[this.query.terms.indexOf(term)] ?? [];
@@ -206,7 +215,7 @@ class Search<E extends Searchable> {
     return this.vocabulary;
   }
 
-  /** Spellings are shown to the reader, so they come only from entries that could be results. */
+  /** Lists the texts that corrections come from. Those are shown, so only entries that could be results count. */
   private listVisibleTexts(): readonly string[] {
     return this.entries
       .filter((entry) => matchesFilter(entry, [], this.filter))

@@ -63,9 +63,12 @@ export const listHeadingLines = (document: string): string[] =>
     .filter((landmark) => landmark.kind === 'heading')
     .map(({ line }) => line);
 
+/** `![Logo]`, before its address */
 const IMAGE_LABEL = /!\[[^[\]]*\](?=[([])/;
+/** `](setup.md)` */
 const LINK_ADDRESS = /\]\([^()]*\)/;
 const HTML_TAG = /<\/?[a-z]\w*(?:\s[\w-]+=[^<>]*)?\/?>/;
+/** A site generator's tag, such as `{#anchor}` or `{% include note %}` */
 const SITE_TAG = /\{[#:%{][^{}]*\}/;
 const ADDRESS_OR_TAG = new RegExp(
   [IMAGE_LABEL, LINK_ADDRESS, HTML_TAG, SITE_TAG].map(({ source }) => source).join('|'),
@@ -77,10 +80,12 @@ export const skimText = (markdown: string): string =>
   decodeEntities(markdown.replaceAll(ADDRESS_OR_TAG, '').replaceAll(/[*`[]/g, ''));
 
 const BADGE_START = '[![';
+/** `[Setup](#setup)` */
 const CONTENTS_LINE = /^\[[^[\]]*\]\(#[^()]*\)$/;
+/** `[Home](../index.md) > Setup` */
 const BREADCRUMBS = /^\[[^[\]]*\]\([^()]*\) [/>›] [^.\n]{0,200}$/;
 
-/** Such a paragraph may have the right words, but has no answer. */
+/** Whether a paragraph is a line of contents, a badge or breadcrumbs. It may have the right words, but no answer. */
 export const isNavigation = (paragraph: string): boolean =>
   CONTENTS_LINE.test(paragraph) || paragraph.startsWith(BADGE_START) || BREADCRUMBS.test(paragraph);
 

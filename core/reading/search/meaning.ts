@@ -142,7 +142,8 @@ function listRelated<E extends Numbered>(
 }
 
 /**
- * Ranks by keywords and similarity together.
+ * Ranks by keywords and similarity together. Most results are "movable": they are sorted by a sum of both. Exact
+ * matches, and results that the model has no vector for, are "fixed": they are then inserted at set positions.
  * @param keywordResults all keyword matches among the candidates, in order
  */
 export function rankByMeaning<E extends Numbered>(

@@ -1,4 +1,7 @@
-/** Finds the part of a page that matches a search best. Lexing is slow, so it skims the others. */
+/**
+ * Finds the part of a page that matches a search best. Lexing is slow, so the page is first split into parts, which are
+ * only skimmed. Just the best part is then lexed into exact sentences.
+ */
 
 import { createLineCounter, getLineNumberAt, type HeadingBlock, type MarkdownBlock } from '../../base/blocks';
 import { splitFence } from '../../base/code-fence';
@@ -20,7 +23,7 @@ interface Part {
   readonly blocks: Piece[];
 }
 
-/** A piece of a long code block needs that block's fence. */
+/** A block, or a piece of a long one. A later piece of a code block has that block's fence as its `openingLine`. */
 type Piece = MarkdownBlock & { readonly openingLine?: string | undefined };
 
 export interface PartSearch {
@@ -47,7 +50,7 @@ const MAX_SKIMMED_PARTS = 4;
 const MAX_OPENING_PARTS = 10;
 const MAX_PART_LENGTH = 8 * 1024;
 const MAX_HEADING_LENGTH = 400;
-/** A sentence may have words that its source lacks, but rarely both at its start and at its end. */
+/** How many letters from a sentence's start or end are looked up if its source doesn't have the whole sentence. */
 const KEY_LENGTH = 20;
 
 const isTable = (text: string): boolean => isTableRule(text.slice(0, MAX_PART_LENGTH).split('\n', 2)[1]);
@@ -63,7 +66,8 @@ function splitBlock(document: string, block: MarkdownBlock): Piece[] {
   const pieces: Piece[] = [];
   for (let { start } = block; start < block.end;) {
     const text = document.slice(start, Math.min(start + MAX_PART_LENGTH, block.end));
-    const length = (text.length === MAX_PART_LENGTH && text.lastIndexOf('\n') + 1) || text.length;
+    const lastLineEnd = text.length === MAX_PART_LENGTH ? text.lastIndexOf('\n') + 1 : 0;
+    const length = lastLineEnd === 0 ? text.length : lastLineEnd;
     pieces.push({ ...block, start, end: start + length, openingLine: pieces.length === 0 ? undefined : fence });
     start += length;
   }
@@ -98,6 +102,7 @@ function condenseTable(table: string, { findTerms }: Match): string {
   const lines = [header, rule];
   const counts = new Map<string, number>();
   const gap = `| ${GAP} |`;
+  // Each term gets about as many rows as fill a quarter of a part.
   const maxCount = Math.ceil(MAX_PART_LENGTH / 4 / (table.length / rows.length));
   for (const [index, row] of rows.entries()) {
     const terms = [...new Set(findTerms(row))];
@@ -177,6 +182,7 @@ class PartReader {
     return this.document.slice(textStart, Math.min(textEnd, textStart + MAX_HEADING_LENGTH)).replaceAll('\n', ' ');
   }
 
+  /** Returns a part's offsets in the document, including the indentation or quote marks of its first line. */
   private getRange({ blocks }: Part): readonly [start: number, end: number] {
     const start = blocks[0]?.start ?? 0;
     const lineStart = this.document.lastIndexOf('\n', start - 1) + 1;
@@ -188,6 +194,10 @@ class PartReader {
     ];
   }
 
+  /**
+   * Returns a part as Markdown that can be lexed by itself: its headings, and then its text.
+   * @param firstHeading how many of its outer headings to leave out, because they were printed already
+   */
   private printPart(part: Part, firstHeading: number): string[] {
     const [first] = part.blocks;
     let text = this.document.slice(...this.getRange(part));
@@ -210,6 +220,7 @@ class PartReader {
     return texts;
   }
 
+  /** Splits a part roughly into sentences, without lexing it. Code and tables are split into lines. */
   private skimPart(part: Part): Sentence[] {
     const headings = part.headings.map((heading) => skimText(this.getHeading(heading)).trim());
     const sentences: Sentence[] = [];
@@ -238,13 +249,13 @@ class PartReader {
   }
 }
 
-/** A part that starts inside a list would otherwise be taken for indented code. */
+/** Removes the first line's indentation from all lines. A part inside a list would otherwise be read as code. */
 function removeMargin(text: string): string {
   const margin = text.search(/\S/);
   return text.replaceAll(/^ +/gm, (indent) => indent.slice(margin));
 }
 
-/** Tokens have no positions, so each sentence up to the one in question is looked up by its letters. */
+/** Finds a sentence's line in the source. Tokens have no positions, so the sentences are looked up by their letters. */
 function countLinesAbove(source: string, sentences: readonly Sentence[], sentence: Sentence): number {
   const lines = source.split('\n').map((line) => toLetters(skimText(line)));
   const letters = lines.join('');
@@ -284,6 +295,8 @@ export function readBestPart(document: string, search: PartSearch): ReadPart | u
     // The words were only in markup.
     for (const [sentence, owner] of skimmed) if (owner === part) skimmed.delete(sentence);
   }
+
+  // No skimmed part matches, so fall back to the start of the page.
   if (reader.parts.length > 1 && search.isOpening === undefined) return undefined;
   for (const part of reader.parts.slice(0, MAX_OPENING_PARTS)) {
     const read = reader.read(part);

@@ -42,6 +42,7 @@ function addContext(sentences: readonly Sentence[]): Sentence[] {
   return [...withContext];
 }
 
+/** Joins the sentences of each source line, and adds a label wherever another section starts. */
 function toLines(shown: readonly Sentence[]): PassageLine[] {
   const margin = Math.min(...shown.map(({ indent }) => indent));
   const lines: PassageLine[] = [];
@@ -63,22 +64,20 @@ function layOut(
   chosen: readonly Sentence[] = sentences.slice(start, end),
 ): PassageLine[] {
   const lines = toLines(markGaps(addContext(chosen), sentences));
-  // A part of a script must not pass for all of it.
+  // Mark where a code block is cut, so that a part of a script can't pass for all of it.
   const splitsCode = (index: number): boolean =>
     sentences[index]?.isCode === true &&
     sentences[index].block === sentences[index - 1]?.block &&
     lines.some(({ isCode }) => isCode);
   const omission = { text: GAP, isCode: true };
-  if (splitsCode(start))
-    lines.splice(
-      lines.findIndex(({ isCode }) => isCode),
-      0,
-      omission,
-    );
+  if (splitsCode(start)) {
+    const firstCodeIndex = lines.findIndex(({ isCode }) => isCode);
+    lines.splice(firstCodeIndex, 0, omission);
+  }
   return splitsCode(end) ? [...lines, omission] : lines;
 }
 
-/** An entry's fields, such as its status, are no part of the text above them. */
+/** Whether a sentence is in a subsection below these headings. An entry's fields, such as its status, aren't. */
 const isInSubsection = ({ headings, isInField }: Sentence, parents: readonly string[]): boolean =>
   !isInField && headings.length > parents.length && parents.every((name, level) => headings[level] === name);
 
@@ -99,18 +98,27 @@ class Widening {
   /** @param matchEnd the end of the sentences that match */
   run(matchEnd: number): Range {
     const { sentences } = this;
+    // Take the match and the rest of its block.
     while (this.range.end < matchEnd) if (!this.extendTo(this.range.end + 1)) break;
-    if (this.finishBlock() && this.isDangling()) this.growDown(false);
+    if (this.finishBlock() && this.isDangling()) this.growDown({ includesSubsections: false });
+
     // The command often stands above the sentence that matches, and its own introduction above that.
     const isBelowCode = sentences[this.findBlockStart(this.range.start) - 1]?.isCode === true;
     if (isBelowCode && sentences[this.range.end]?.isCode !== true) for (let step = 0; step < 3; step++) this.growUp();
+
+    // Grow in both directions within the section, and then into its subsections.
     let hasGrown = true;
-    while (hasGrown) hasGrown = [this.growDown(false), this.growUp()].includes(true);
-    do hasGrown = this.growDown(true);
+    while (hasGrown) {
+      const hasGrownDown = this.growDown({ includesSubsections: false });
+      const hasGrownUp = this.growUp();
+      hasGrown = hasGrownDown || hasGrownUp;
+    }
+    do hasGrown = this.growDown({ includesSubsections: true });
     while (hasGrown);
+
     const { start, end } = this.range;
     if (!this.isDangling()) return this.range;
-    // The match itself must stay, so it gets one line too many instead.
+    // Drop a dangling last line. If that is part of the match, add the line that it introduces instead.
     return { start, end: end > matchEnd ? end - 1 : end + 1 };
   }
 
@@ -125,13 +133,13 @@ class Widening {
    * Adds the next paragraph, item or code block, or as much of it as fits.
    * @returns whether all of it fits
    */
-  private growDown(includesSubsections: boolean): boolean {
+  private growDown({ includesSubsections }: { readonly includesSubsections: boolean }): boolean {
     const { headings = [] } = this;
     const next = this.sentences[this.range.end];
     if (next === undefined) return false;
     if (next.headings !== headings && !(includesSubsections && isInSubsection(next, headings))) return false;
     if (!this.extendTo(this.range.end + 1) || !this.finishBlock()) return false;
-    return this.isDangling() ? this.growDown(includesSubsections) : true;
+    return this.isDangling() ? this.growDown({ includesSubsections }) : true;
   }
 
   /** Adds the paragraph, item or code block above. Of code, it adds all or nothing, unless it has started in it. */
@@ -146,6 +154,7 @@ class Widening {
     );
   }
 
+  /** Extends the range to the end of its last block, and returns whether all of that fits. */
   private finishBlock(): boolean {
     const { sentences } = this;
     const isSameBlock = (): boolean =>
@@ -164,6 +173,7 @@ class Widening {
     return this.accept({ start: this.range.start, end });
   }
 
+  /** Switches to a range if its lines fit, and returns whether they do. */
   private accept(range: Range): boolean {
     const rows = sumRows(layOut(this.sentences, range));
     if (rows <= this.maxRows) this.range = range;
@@ -182,12 +192,15 @@ function findCommand(sentences: readonly Sentence[], { start, end }: Range): Ran
   if (first === undefined || (first.headings !== headings && !isInSubsection(first, headings))) return undefined;
   const hasIntroduction = sentences[index - 1]?.headings === first.headings;
   return {
-    start: index - Number(hasIntroduction),
+    start: hasIntroduction ? index - 1 : index,
     end: sentences.findLastIndex(({ block }) => block === first.block) + 1,
   };
 }
 
-/** Prose can fill a passage before it reaches the command that the reader came for, so some of it is then left out. */
+/**
+ * Widens a match and lays it out. If prose fills the rows before they reach a command, which the reader probably came
+ * for, the prose is shortened and the command is added after a gap.
+ */
 function layOutWithCommand(
   sentences: readonly Sentence[],
   matching: Range,
@@ -199,10 +212,12 @@ function layOutWithCommand(
   const fitsRows = (shown: readonly Sentence[]): boolean => sumRows(layOut(sentences, range, shown)) <= maxRows;
   const chosen = tables.complete(sentences.slice(range.start, range.end), fitsRows);
   const lines = layOut(sentences, range, chosen);
+
   const command = chosen.some(({ isCode, header }) => isCode || header !== undefined)
     ? undefined
     : findCommand(sentences, range);
   if (command === undefined) return lines;
+
   const { headings } = getAt(sentences, command.start);
   const gap = headings === sentences[range.start]?.headings ? GAP : toLabel(headings.at(-1) ?? '');
   const commandLines = [{ text: gap, isCode: false }, ...layOut(sentences, command)];

@@ -21,8 +21,9 @@ const MAX_HEADING_LENGTH = 80;
 
 /** A word that the title has is all over the text, so the query's other words say more about where the answer is. */
 const TITLE_TERM_FACTOR = 0.5;
+/** A match in code is worth less than one in prose. */
 const CODE_FACTOR = 0.6;
-/** Outweighs all terms together. */
+/** What a quoted phrase is worth. It outweighs all terms together. */
 export const PHRASE_WEIGHT = 1_000;
 /** The first pattern that matches a passage's headings says how likely it is to hold what applies now. */
 export type SectionFactors = readonly (readonly [RegExp, number])[];
@@ -63,7 +64,7 @@ function takeSentences(sentences: readonly Sentence[], start: number, maxLength:
 export const getMatchLength = (position: number): number => MATCH_LENGTHS[position] ?? MIN_MATCH_LENGTH;
 export const getResultRows = (position: number): number => RESULT_ROWS[position] ?? MIN_ROWS;
 
-/** Markup makes a passage's source somewhat longer than its rows. */
+/** Estimates how many characters of source fill a result's rows. Markup makes that more than the rows show. */
 export const getSourceLength = (position: number): number => getResultRows(position) * SOURCE_ROW_LENGTH;
 
 /** Returns a function that says how strongly some of the query's terms point to a passage. */
@@ -147,6 +148,7 @@ const joinLines = (lines: readonly PassageLine[]): string =>
     )
     .join(' ');
 
+/** Formats sentences as one line, after their headings: `Setup › Linux: Run the installer.` */
 function formatBrief(sentences: readonly Sentence[], maxLength: number): string {
   const { headings = [], leadIns = [] } = sentences[0] ?? {};
   const heading = [...headings, ...leadIns.map(({ text }) => text.replace(/[:.]$/, ''))].map(toHeading).join(' › ');
@@ -156,7 +158,7 @@ function formatBrief(sentences: readonly Sentence[], maxLength: number): string 
   return (heading === '' ? '' : `${heading}: `) + toSingleLine(text, maxLength + sentences.length);
 }
 
-/** In a guide, the answer is often the command that follows the matching words. */
+/** Adds the code that follows the sentences, if it fits. In a guide, that command is often the answer. */
 function addCode(taken: readonly Sentence[], sentences: readonly Sentence[], maxLength: number): readonly Sentence[] {
   const last = taken.at(-1);
   if (last === undefined || last.isCode) return taken;

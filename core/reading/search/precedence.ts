@@ -8,6 +8,7 @@ import type { SearchableEntry } from './rank';
 /** Marks a search result as a rule that is in effect in this project. */
 export type RankedEntry = SearchableEntry & { readonly rule?: RuleProvenance | undefined };
 
+/** For an entry that the query names by its ID or its number on the hub. */
 const IDENTIFIED_PRECEDENCE = -1;
 const LOCAL_PRECEDENCE = 0;
 const FOLLOWED_PRECEDENCE = 1;

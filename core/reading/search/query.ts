@@ -31,7 +31,10 @@ export type TermFinder = (text: string) => readonly string[];
 export const toStemPrefix = (term: string, maxLength = 8): string =>
   term.slice(0, Math.min(maxLength, term.length - 1 || 1));
 
-/** Builds a pattern that captures each run of tokens that could contain one of the terms. */
+/**
+ * Builds a pattern that captures each run of tokens that could contain one of the terms. It finds a term's prefix, runs
+ * on to the end of the token, and then looks back to capture the whole token: `retr` finds `max_retries`.
+ */
 function buildCandidatePattern(terms: readonly string[]): RegExp {
   // Use shorter prefixes for long queries to keep the pattern small.
   const stemPrefixes = new Set(terms.map((term) => toStemPrefix(term, terms.length > 100 ? 1 : undefined)));
@@ -41,6 +44,7 @@ function buildCandidatePattern(terms: readonly string[]): RegExp {
     .map((prefix) => Array.from(prefix).join('[-_]?').replaceAll('.', '[.]'));
   // These tokens have terms that are spelled differently: C#, C++, .NET and words with non-ASCII letters.
   const respelledTokenPattern = String.raw`[a-z][#+]|\.net|[^\0-\x7F${COMMON_PUNCTUATION}]`;
+  // Anything but spaces and punctuation, apart from the `#+-._` that technical names contain.
   const tokenCharacter = String.raw`[^\0-"$-*,/:-@[-\x5E\x60{-\x7F${COMMON_PUNCTUATION}]`;
   return new RegExp(
     `(?:${[...prefixes, respelledTokenPattern].join('|')})${tokenCharacter}*(?<=(${tokenCharacter}+))`,
@@ -159,12 +163,12 @@ export interface Query {
 
 /** Matches a line break between characters that have no space between them. */
 export const OPTIONAL_BREAK = String.raw`\s*`;
-/** A pattern with many thousands of those is too large to compile. */
+/** A longer part gets no optional breaks, because a pattern with many thousands of them is too large to compile. */
 const MAX_WRAPPED_LENGTH = 500;
 
 const escapeRegex = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{}|/]/g, String.raw`\$&`);
 
-/** In a writing system without spaces, a line may end beside any character. */
+/** Escapes a word of a phrase. In a writing system without spaces, it allows a line break beside any character. */
 function toPartPattern(part: string): string {
   if (part.length > MAX_WRAPPED_LENGTH || !isUnspaced(part)) return escapeRegex(part);
   const [first = '', ...others] = Array.from(part);
@@ -234,6 +238,7 @@ const ACRONYM = /^[A-Z]{2,5}$/;
 /** Stemming takes the last letter of `TLS` or `iOS` for a plural, and leaves a term that `TL;DR` or `github.io` has too. */
 const STEMMED_ACRONYM = /^[A-Za-z][A-Z]S$/;
 
+/** Lists the words that may be completed or corrected. Technical names become '', so that they still count as last. */
 function listQueryWords(text: string): readonly QueryWord[] {
   const words = splitTokens(text)
     .flatMap((token) => (TECHNICAL_TOKEN.test(token) ? [''] : splitWords(token)))
@@ -247,7 +252,7 @@ function listQueryWords(text: string): readonly QueryWord[] {
   return [...new Map(queryWords.map((word) => [word.term, word])).values()];
 }
 
-/** Makes titles comparable, whatever their case, markup and punctuation. Names such as `C#`, `max-age` and `max_age` stay apart. */
+/** Makes titles comparable, whatever their case, markup and punctuation. `C#`, `max-age` and `max_age` stay apart. */
 export const toTitleKey = (text: string): string =>
   text
     .normalize('NFC')
@@ -268,7 +273,7 @@ function listKeywords(text: string): Keyword[] {
 
 const MIN_SYNONYMS = 6;
 
-/** Unlike a sentence, a list has hardly any common words. */
+/** Whether a query is a list of synonyms. Unlike a sentence, it has hardly any stop words. */
 function isSynonymList(text: string): boolean {
   const words = text.trim().split(/\s+/);
   return (

@@ -126,11 +126,11 @@ export interface Candidate {
   readonly isLast?: boolean | undefined;
 }
 
-/** Whether a result comes after all others, whatever its score. A placeholder's title is a perfect match, but no answer. */
+/** Whether a result comes after all others, whatever its score: an archived entry, or a page with only a title. */
 export const comesLast = (result: Searchable): boolean =>
   isGuideView(result) ? isPlaceholderPage(result) : result.archived === true;
 
-/** The number of hits per round. */
+/** Results are filled in rounds of this many hits, and each project has a quota in each round. */
 const HITS_PER_ROUND = 10;
 /** The maximum number of hits per project in each round, so that a busy project doesn't crowd out the rest. */
 const MAX_HITS_PER_PROJECT = 7;
@@ -232,6 +232,7 @@ function* iterateByRank<E extends Searchable>(
   for (;;) {
     const nextEntry = findNextEntry(queues.values(), roundHitCounts);
     const bestUnloadedCandidate = unloadedCandidates.at(-1);
+    // A discount only lowers a score, so a queued entry can be yielded once no unloaded candidate scores higher.
     if (bestUnloadedCandidate !== undefined && bestUnloadedCandidate.score > (nextEntry?.score ?? -1)) {
       unloadedCandidates.pop();
       const entry = loadEntry(bestUnloadedCandidate.entryIndex);
@@ -270,8 +271,10 @@ export function rankCandidates<E extends Searchable>(
     const group = candidates.filter(({ isLast = false }) => isLast === isLastGroup);
     // Callers merge result lists by score, so scores must not rise again.
     const maxScore = rankedEntries.at(-1)?.score ?? Infinity;
-    for (const rankedEntry of iterateByRank(group, loadEntry))
-      if (rankedEntries.push({ ...rankedEntry, score: Math.min(rankedEntry.score, maxScore) }) >= limit) break;
+    for (const rankedEntry of iterateByRank(group, loadEntry)) {
+      rankedEntries.push({ ...rankedEntry, score: Math.min(rankedEntry.score, maxScore) });
+      if (rankedEntries.length >= limit) break;
+    }
   }
   return rankedEntries;
 }
@@ -324,8 +327,8 @@ export interface CorpusStats {
 export const EMPTY_CORPUS_STATS: CorpusStats = { entries: 0, length: 0, documentFrequencies: [] };
 
 /**
- * Returns a term's inverse document frequency, where `entryCount` is the total number of entries and `documentFrequency` is the
- * number that contain the term.
+ * Returns a term's inverse document frequency, which is higher for a rarer term.
+ * @param documentFrequency how many of the `entryCount` entries contain the term
  */
 export function computeTermWeight(documentFrequency: number, entryCount: number): number {
   const corpusSize = Math.max(entryCount, MIN_CORPUS_SIZE);

@@ -21,10 +21,10 @@ export function addSuccessors<E extends Searchable>(
 ): Hit<E>[] {
   const toKey = ({ origin = project, id }: E): string => `${origin}/${id}`;
   const missingKeys = new Set<string>();
-  for (const {
-    entry: { successor },
-  } of hits)
+  for (const { entry } of hits) {
+    const { successor } = entry;
     if (successor) missingKeys.add(`${successor.project}/${successor.id}`);
+  }
   for (const { entry } of hits) missingKeys.delete(toKey(entry));
 
   const successors = entries.filter((entry) => missingKeys.has(toKey(entry)));
@@ -81,7 +81,7 @@ export function undoMeaningDiscounts({ score, keywordScore = 0 }: Hit<Searchable
   return { amongEntries: fullScore, amongGuides: fullScore };
 }
 
-/** A replacement makes the old record longer, and adds another long text, both of which favor a short guide. */
+/** An entry may score this much of the best guide and still count as first, since a replacement lengthens texts. */
 const MIN_SHARE_OF_BEST_GUIDE = 0.85;
 
 function wouldBeFirst(

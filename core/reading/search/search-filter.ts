@@ -1,4 +1,4 @@
-/** Converts a query to the filters that an index can apply. They only narrow the rows, and the query's test decides. */
+/** Converts a query to the filters that an index can apply. They only narrow the rows. The query's test decides. */
 
 import { ENTRY_TYPES } from '../../model/entry/entry';
 import { MAX_CREATION_DELAY_MS } from '../../model/entry/entry-time';

@@ -56,9 +56,10 @@ const endsWithRelation = (sentence?: Sentence): boolean => ENDS_WITH_RELATION.te
 /** Matches a name in brackets, and the records after a word such as "Supersedes", whose numbers end with a period. */
 const NAME = new RegExp(String.raw`\[[^[\]]{1,300}\]|${RELATION}[^.\n[]{1,12}\d\. .{1,300}`, 'gi');
 
+/** Puts a NUL after each stop in a name, so that no sentence ends there. `splitProse` removes it again. */
 const joinName = (name: string): string => name.replaceAll(/[.!?](?= )/g, '$&\0');
 
-/** Never splits within a record's name. Its second half would lack the words that say how the record relates. */
+/** Splits prose into sentences, but never within a link or a name such as "Supersedes 12. Use a queue". */
 function splitProse(tokens: readonly Token[]): readonly string[] {
   const joined = tokens.map((token): Token => {
     if (token.type !== 'link' || !/[.!?] /.test(token.raw)) return token;
@@ -87,7 +88,8 @@ const splitCode = (code: string): string[] =>
   code
     .replaceAll('\t', '    ')
     .split('\n')
-    .flatMap((line) => line.trimEnd() || []);
+    .map((line) => line.trimEnd())
+    .filter((line) => line !== '');
 
 /** Makes a title introduce the text that follows it. */
 export const toLabel = (title: string): string => (/[?!]$/.test(title) ? title : `${title.replace(/[.:]$/, '')}:`);
@@ -114,6 +116,7 @@ class SentenceReader {
     for (const token of toPlainBlocks(tokens)) this.readBlock(token, nesting);
   }
 
+  /** Adds a note's title that is still waiting for its text as a sentence of its own. */
   finish(): void {
     if (this.title !== '') this.addProse([], {});
   }
@@ -134,7 +137,7 @@ class SentenceReader {
     }
   }
 
-  /** Markdown numbers a list itself, so every item may be written as `1.`. */
+  /** Reads a list's items, and numbers them itself, because every item may be written as `1.`. */
   private readList({ ordered, start, items }: Tokens.List, nesting: number): void {
     this.finish();
     this.depth++;
@@ -180,14 +183,18 @@ class SentenceReader {
       this.addProse(nesting === 0 && !this.isGuide ? this.readLabel(part) : part, paragraph);
   }
 
-  /** @returns the tokens after the label, if there is one */
+  /**
+   * Starts a section if a paragraph opens with a bold label.
+   * @returns the tokens after the label, or all of them if there is none
+   */
   private readLabel(tokens: readonly Token[]): readonly Token[] {
     const [first, next, ...rest] = tokens as readonly AnyToken[];
     const [, fieldName, name = fieldName] =
       (first?.type === 'strong' ? LABEL.exec(first.raw + (next?.raw ?? '')) : null) ?? [];
     if (name === undefined) return tokens;
     // A label such as "Pros:" stays under a bold line such as "Option 2".
-    this.startSection(LABEL_LEVEL + Number(fieldName !== undefined), toReadableLine(first?.tokens ?? []));
+    const level = fieldName === undefined ? LABEL_LEVEL : LABEL_LEVEL + 1;
+    this.startSection(level, toReadableLine(first?.tokens ?? []));
     if (next === undefined) return [];
     return [next.type === 'text' ? { ...next, text: next.text?.replace(/^\s*:/, '') } : next, ...rest];
   }
@@ -199,6 +206,8 @@ class SentenceReader {
     this.title = '';
     const added = this.add([title + first, ...others].filter(hasWords), block, 'prose');
     const last = added.at(-1);
+
+    // Remember what introduces a list below: an item's first sentence, or a paragraph's last if it leads on.
     this.leadIns = this.leadIns.slice(0, depth);
     if (depth > 0) this.leadIns[depth] = added[0];
     else this.leadIns[depth] = last?.text.endsWith(':') === true || endsWithRelation(last) ? last : undefined;
@@ -246,7 +255,7 @@ class SentenceReader {
 const REFERENCE = /(?<![\w\]`])\[[^[\]]{1,300}\]\[([^[\]\n]{1,100})\]/g;
 const DEFINITION = /^ {0,3}(\[[^[\]\n]+\]): .*/gm;
 
-/** A passage shows no address, so a link needs only its label to be defined. The excerpt of a long page may lack that. */
+/** Writes stand-in definitions for a text's reference links. An excerpt may lack them, and no address is shown. */
 function defineLinks(markdown: string, context: string): string {
   const lowercase = markdown.toLowerCase();
   const defined = Array.from(context.matchAll(DEFINITION), ([, label = '']) => label.toLowerCase());

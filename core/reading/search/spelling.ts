@@ -8,13 +8,14 @@ import { toSearchedText } from './searched-text';
 import { toWordTerm } from './terms';
 import { foldWord, splitCamelCase, splitWords } from './words';
 
-/** Each word takes hundreds of lookups. */
+/** How many of a query's words are corrected at most. Each takes hundreds of lookups. */
 export const MAX_CORRECTED_WORDS = 4;
 /** In a shorter word, an extra or a wrong letter can't be told from a different word. */
 const MIN_REPLACEABLE_LENGTH = 5;
-/** More unknown words suggest an unknown topic, and a short word is often one letter away from an unrelated one. */
+/** With more unknown words than this, the topic is probably unknown, so only long words are respelled. */
 const MAX_LIKELY_TYPOS = 2;
 const MAX_SHORT_LENGTH = 5;
+/** A word of this length is rarely one letter away from an unrelated one. */
 const MIN_DISTINCTIVE_LENGTH = 7;
 const MIN_STEM_LENGTH = 3;
 /** The most letters that stemming removes from an unfinished word: `organizatio` has the stem `organ`. */
@@ -127,6 +128,8 @@ function findRespellings(word: QueryWord, vocabulary: readonly string[]): Altern
   const spellings = vocabulary.filter((spelling) => respellings.has(foldWord(spelling)));
   if (spellings.length > 0 || word.text.length < MIN_DISTINCTIVE_LENGTH)
     return toAlternative(word, 'spelling', spellings);
+
+  // For a long word, also try the singular or plural of each respelling.
   const isOtherNumber = (text: string): boolean =>
     respellings.has(`${text}s`) || respellings.has(text.replace(/s$/, ''));
   return toAlternative(
@@ -136,7 +139,7 @@ function findRespellings(word: QueryWord, vocabulary: readonly string[]): Altern
   );
 }
 
-/** `starter` is no typo for `smarter`, even if no page has it. */
+/** Respells a word unless it is proper English: `starter` is no typo for `smarter`, even if no page has it. */
 function respell(word: QueryWord, vocabulary: readonly string[]): Alternative | undefined {
   const respellings = findRespellings(word, vocabulary);
   if (respellings === undefined) return undefined;

@@ -1,4 +1,4 @@
-/** Keeps a passage from passing some rows of a table off as the answer, while it lacks those that were asked for. */
+/** Makes sure that a passage with a part of a table shows the rows that the query asks for, and marks the gaps. */
 
 import type { Match } from './rank';
 import type { Sentence } from './sentences';

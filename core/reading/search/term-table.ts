@@ -21,7 +21,7 @@ export interface TermTable {
 export type TermCounts = Iterable<readonly [term: string, count: number]>;
 
 export const COUNT_BITS = 8;
-/** A term's score has long stopped growing at this count. */
+/** Counts are capped at this, by which a term's score has long stopped growing. */
 export const MAX_COUNT = 2 ** COUNT_BITS - 1;
 
 /** Marks the forms of a German word. Unicode private use characters never occur in search terms. */
@@ -129,6 +129,7 @@ export function findPostings(
   const add = (position: number, groups: readonly number[], count: number): void => {
     for (const group of groups) {
       const values = postings[group] ?? [];
+      // Postings are flat pairs of position and count, so this adds to the last pair if it is for the same row.
       if (values.at(-2) === position) values[values.length - 1] = (values.at(-1) ?? 0) + count;
       else values.push(position, count);
     }

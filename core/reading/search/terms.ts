@@ -44,7 +44,9 @@ function stemRussian(term: string): string {
 /** Returns the terms for a single word. */
 export const toSearchTerms = memoizeByWord((word): readonly string[] => toBasicTerms(word).map(stemRussian));
 
+/** Matches `C#` and `F#`. */
 const SHARP = /(?<![a-z\d\xC0-\u024F])([cfjq])#(?![a-z])/gi;
+/** Matches `C++` and `g++`. */
 const PLUS_PLUS = /(?<![a-z\d\xC0-\u024F])([cg])\+\+/gi;
 /** Matches `.NET`, `.net` and `asp.net`, but not `example.net` or `.netrc`. */
 const DOT_NET = /(?:\.NET|(?<=^|[Aa]sp|ASP)\.[Nn]et)(?![A-Za-z])/g;

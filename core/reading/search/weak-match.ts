@@ -26,12 +26,17 @@ function findKeywords({ entry, match, corrections = [] }: Hit<Searchable>, text 
   );
 }
 
+/**
+ * Whether a result is likely to answer the query. It is if the query names it, if it has most of the query's weight, if
+ * it has several synonyms and one in its title or labels, or if one of its paragraphs has several uncommon words.
+ */
 function isStrong(hit: Hit<Searchable>): boolean {
   const { keywords, weights, content } = hit.match;
   const weigh = (words: readonly Keyword[]): number =>
     words.reduce((sum, { terms }) => sum + (weights.get(terms[0] ?? '') ?? 0), 0);
   const isTelling = (words: readonly Keyword[]): boolean =>
     words.length >= MIN_PARAGRAPH_WORDS && weigh(words) >= MIN_PARAGRAPH_WEIGHT;
+
   const found = findKeywords(hit);
   if (hit.isNamed === true || weigh(found) >= MIN_COVERAGE * weigh(keywords)) return true;
   if (hit.match.isSynonymList === true && found.length > 1 && findKeywords(hit, '').length > 0) return true;

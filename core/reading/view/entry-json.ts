@@ -53,8 +53,9 @@ export function toNewerVersionJson(version: NewerVersion | undefined): object | 
 }
 
 /**
- * Inside ctx, an entry has the text that counts. Released fields hold the newest version's text, so the text that
- * counts gets a field of its own. In a mirrored project, a draft changes no field, and has one of its own instead.
+ * Returns an entry's text as released JSON has it. An `EntryView` has the accepted text, and a draft in `proposed`. The
+ * JSON has the draft's text in its main fields, and the accepted one in `counted`. In a mirrored project, the JSON is
+ * arranged like the view.
  */
 export function toReleasedText(
   entry: StagedEntry & Pick<LifecycleFields, 'proposed' | 'mirrored'> & { readonly title: string },

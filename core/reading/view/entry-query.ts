@@ -28,6 +28,7 @@ export type Filterable = Pick<EntryView, 'type' | 'kind'> & Partial<EntryView>;
 /** @param project the reader's project, to which local entries belong */
 type Predicate<Name extends FilterName> = (entry: Filterable, value: FilterValues[Name], project: string) => boolean;
 
+/** Puts spaces around a name, so that `includes` matches only whole words. */
 const toWords = (name: string): string => ` ${name.toLowerCase().replace(/^@/, '')} `;
 
 const FILTERS: { readonly [Name in FilterName]: Predicate<Name> } = {

@@ -1,4 +1,7 @@
-/** An entry as readers get it. Every surface shows this result, and none adjusts it. */
+/**
+ * An entry as readers get it. The CLI, the editor, the web UI and agents all show this result, and none adjusts it.
+ * The text that "counts" is that of the entry's last version that isn't a draft.
+ */
 
 import { getRecordNumber, formatLabel } from '../../documents/records/number';
 import type { TaskState } from '../../model/context-files/model';
@@ -147,7 +150,7 @@ export function toFileVersion({ id, type, content, declaredStage, date = '' }: F
   return { origin, id, type, content, declaredStage, timestamp: date, sequence: Infinity, isInFile: true };
 }
 
-/** A date in a file names no time zone, so the time that its readers have keeps `--since` the same everywhere. */
+/** Returns when an entry was written. The hub's time is preferred, because a date in a file names no time zone. */
 function findCreationTime({ id, date }: FileEntry, shared: Lifecycle | undefined): string | undefined {
   const newest = shared?.versions.at(-1);
   if (newest?.received_at !== undefined) return getCreationTime({ ...newest, received_at: newest.received_at });
@@ -157,14 +160,15 @@ function findCreationTime({ id, date }: FileEntry, shared: Lifecycle | undefined
   return timeMs === undefined ? undefined : new Date(timeMs).toISOString();
 }
 
-/** In its own checkout, a file's text and status apply. The hub adds who wrote it, and whether it counts. */
+/** Describes an entry in this checkout. Its file gives the text and status, and the hub adds authors and numbers. */
 function describeFile({ file, lifecycle, shared, share }: FileFacts) {
   const { id, type, title, content, declaredStage, date, tags, section, state, line, rule, origin } = file;
   const { author, imported, edited, draft, proposed, successor: sharedSuccessor } = shared?.fields ?? {};
   const hasNewestText = share?.state === 'shared';
 
   // A shared entry can replace this one without changing its text.
-  const isReplaced = hasNewestText && sharedSuccessor !== undefined && (draft ?? proposed) === undefined;
+  const hasDraft = (draft ?? proposed) !== undefined;
+  const isReplaced = hasNewestText && sharedSuccessor !== undefined && !hasDraft;
   const isObsolete = isReplaced || (state ?? 'open') !== 'open' || declaredStage === 'obsolete';
   const activeStage = file.isDraft === true ? 'draft' : declaredStage;
   const stage: Stage = isObsolete ? 'obsolete' : activeStage;
@@ -220,7 +224,10 @@ function describeFile({ file, lifecycle, shared, share }: FileFacts) {
   };
 }
 
-/** The newest version stands for the entry, and has the text that counts. An earlier one keeps its own, and gets no notes. */
+/**
+ * Describes a version from the hub. The newest one stands for the entry, and shows the text that counts. An earlier one
+ * keeps its own text, and gets no notes.
+ */
 function describeReceived({ version, lifecycle, location, inCheckout }: VersionFacts) {
   const { fields, shown, versions, news } = lifecycle;
   const { stage, number = version.sequence, first_id: firstId = version.id, author, imported } = fields;
@@ -254,7 +261,7 @@ function describeReceived({ version, lifecycle, location, inCheckout }: VersionF
   };
 }
 
-/** A record keeps its own date after an edit. A copy, or what 0.7.0 mirrored, tells only its path and number. */
+/** Reads a record's label, path, authors and date. A copy, or what 0.7.0 mirrored, has only a label and a path. */
 export function describeRecord({ type, content }: Pick<FileEntry, 'type' | 'content'>) {
   if (type !== 'decision') return undefined;
   const record = parseRecordContent(content);

@@ -82,10 +82,11 @@ export function keepNearest<R extends NamedRecord>(records: readonly R[], file: 
   return nearest.some(isInScope) ? nearest : [...records.filter(isInScope), ...nearest];
 }
 
-/** A deleted record, or a draft from another branch, may have the number of a record that is in use. */
+/** Ranks records with one number, from deleted ones (0), through drafts and other shared ones, to the checkout's. */
 export function rankPresence(entry: EntryView): number {
   if (isInCheckout(entry)) return 3;
-  return isRemoval(entry.content) ? 0 : 1 + Number(entry.stage !== 'draft');
+  if (isRemoval(entry.content)) return 0;
+  return entry.stage === 'draft' ? 1 : 2;
 }
 
 /** Of the records that fit a reference, keeps those that are in use, and then those that it names exactly. */

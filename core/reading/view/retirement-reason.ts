@@ -17,7 +17,10 @@ const MAX_REASON_LENGTH = 240;
 /** Matches what stands between a status and its reason. */
 const SEPARATOR = /: | [–—-] |,? because (?!of )/;
 
-/** A successor's title may contain a separator, so a reason can only follow its ID or its link. */
+/**
+ * Replaces "Superseded by <successor>" with "Retired", because the successor's title may contain a separator.
+ * @returns undefined if the successor has neither an ID nor a link, so that its end is unknown
+ */
 function removeSuccessor(status: string, successorId: string | undefined): string | undefined {
   const idEnd = successorId === undefined ? -1 : status.indexOf(`${successorId})`);
   if (idEnd !== -1) return `Retired${status.slice(status.indexOf(')', idEnd) + 1)}`;
@@ -37,7 +40,7 @@ function parseReason(statusText: string, successorId?: string): string | undefin
   return /\p{L}/u.test(reason) ? toSingleLine(reason, MAX_REASON_LENGTH) : undefined;
 }
 
-/** A record's `Status` field has only the word, unless ctx has retired it without its file. */
+/** Reads the reason from the `Status` field, or else from a record's document, whose field often has only a word. */
 function readReason(content: string): string | undefined {
   const reason = parseReason(getField(content, 'status') ?? '', findSuccessorReference(content)?.id);
   const record = parseRecordContent(content);

@@ -3,6 +3,7 @@
 /** An argument without a name, such as `warning` or `"Step one"`, has an empty key. */
 export type Argument = readonly [key: string, value: string];
 
+/** Matches `key="value"`, `key='value'`, `key={code}`, `key=word`, or such a value without a key. */
 const ARGUMENT = /\s*(?:([\w:@-]{1,30})=)?(?:"([^"]*)"|'([^']*)'|\{([^{}]*)\}|([^\s"'{}]+))/gy;
 
 /** @returns undefined if the text has anything else, such as nested code */
@@ -41,7 +42,10 @@ function isPlainStyle(value: string): boolean {
   return rules.length <= MAX_STYLE_RULES && rules.every((rule) => STYLE_RULE.test(rule));
 }
 
-/** Agents read the raw text, so an argument is hidden only if it is too plain to say anything. */
+/**
+ * Whether an argument only affects the layout, as `width="80"` does, so that a page may hide it. Agents read the raw
+ * text, so anything that could carry a message stays visible to people too.
+ */
 export function isLayout([key, value]: Argument): boolean {
   if (key === 'rel') return /^(?:no(?:opener|referrer|follow) ?){1,3}$/.test(value);
   if (key === 'media') return /^\(prefers-color-scheme: ?(?:dark|light)\)$/.test(value);
@@ -54,10 +58,13 @@ export function isLayout([key, value]: Argument): boolean {
   return LAYOUT_KEY.test(key) && WORD.test(value);
 }
 
-/** Many plain arguments could spell a sentence together. */
+/** With more arguments than this, all are shown, because many plain ones could spell a sentence together. */
 export const MAX_HIDDEN_ARGUMENTS = 8;
 
-/** Reads a list such as `#id .wide target="_blank"`. @returns undefined unless all of it is layout */
+/**
+ * Reads a list such as `#id .wide target="_blank"`.
+ * @returns undefined unless all of it is layout
+ */
 export function parseAttributeList(text: string): Argument[] | undefined {
   const list = parseArguments(text)?.map(([key, value]): Argument => {
     if (key !== '' || !/^[.#]./.test(value)) return [key, value];

@@ -16,13 +16,13 @@ export function dedent(text: string): string {
   return margin === 0 ? text : text.replaceAll(/^[ \t]+/gm, (indent) => indent.slice(margin));
 }
 
-/** Builds the `marks` of {@link readBody} for a body of Markdown, in whose code a mark is only an example. */
+/** Extends a pattern of marks to match fences and code spans too, so that {@link readBody} can skip marks in code. */
 export const outsideCode = (marks: RegExp): RegExp =>
   new RegExp(String.raw`^[ \t]*(?<fence>\x60{3,}(?!.*\x60)|~{3,})(?<info>.*)|\x60[^\x60\n]+\x60|${marks.source}`, 'gm');
 
 /**
- * A body without an end takes the rest of the text.
- * @param marks a global pattern
+ * Reads from a block's start to its matching end. A body without an end takes the rest of the text.
+ * @param marks a global pattern for the tags or fences that open and close blocks
  * @param getStep returns 1 for a mark that opens a block of the same kind, and -1 for one that closes it
  */
 export function readBody(

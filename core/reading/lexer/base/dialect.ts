@@ -1,4 +1,7 @@
-/** What a dialect is, and the lexer that runs dialects in linear time. */
+/**
+ * A "dialect" is a set of rules for the syntax that a site generator adds to Markdown, such as `:::note`. This lexer
+ * tries those rules before the standard ones of `marked`, and stays linear in time.
+ */
 
 import type { Token, TokenizerExtensionFunction } from 'marked';
 import { BoundedLexer } from '../../../model/entry/bounded-lexer';
@@ -20,7 +23,7 @@ export interface Dialect {
 
 /** Finding a block's end may read the rest of the page in vain. After this many characters, blocks stay as written. */
 const MAX_LOOKAHEAD = 4_000_000;
-/** `marked` asks for the next `$` or `{` before each piece of text. */
+/** How far to look for the next `$` or `{`. It is limited, because `marked` asks before each piece of text. */
 const INLINE_LOOKAHEAD = 2_000;
 /** Most text has none of these, and then needs none of the slow patterns of `marked`. */
 const INLINE_MARK = /[\\<[`*_~&@${]|:\/\/|www\.| \n/i;
@@ -83,7 +86,7 @@ export class DialectLexer extends BoundedLexer {
     return tokens;
   }
 
-  /** A site runs its tags before it reads the Markdown, so they also end a block of HTML. */
+  /** Reads a block of HTML up to a dialect's block inside it. A site runs its tags first, so they end the HTML too. */
   private readHtmlAbove(rules: readonly Rule[], source: string): Token | undefined {
     const html = /^ {0,3}<\/?[a-z]/i.test(source) ? this.tokenizer.html(source) : undefined;
     const end = html?.pre === false ? this.findBlockStart(rules, html.raw) : undefined;

@@ -73,6 +73,7 @@ export const toCode = (raw: string, text: string, lang = ''): Tokens.Code => ({
   text: text.replace(/^\n+/, '').trimEnd(),
 });
 
+/** Matches a quoted value, and captures it unless it belongs to an attribute that isn't prose. */
 const QUOTED_VALUE = /\b(?:class|className|style|src|href|aria-label)="[^"]*"|"([^"]*)"/g;
 
 export function toTag(raw: string, block = false): TagToken {

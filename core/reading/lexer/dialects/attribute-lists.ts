@@ -8,6 +8,7 @@ import { type HeadingToken, toSetting } from '../base/tokens';
 const MAX_FREE_ANCHOR_LENGTH = 60;
 const LIST = String.raw`\\?\{:?([^{}\n\\]{1,200})\\?\}`;
 
+/** `## Retries {#again}`, or the same with an underline */
 const heading: Rule = {
   pattern: new RegExp(
     String.raw`^ {0,3}(?:(#{1,6}) |(?=\w.{0,600}\n(?:==|--)))(.{1,400}?)${LIST} {0,9}(?:\n(==+|--+) *)?(?=\n|$)`,
@@ -59,13 +60,14 @@ const ownLine: Rule = {
   },
 };
 
-/** A page has its outline instead. */
+/** A mark for a table of contents, such as `[TOC]`. It is hidden, because a page shows its own outline. */
 const contents: Rule = {
   pattern:
     /^(?:\[TOC\]|\[\[_?TOC_?\]\]|(?:(?:[*-]|1\.) (?:TOC|(?:Table of )?Contents)\n *)?\{: ?toc ?\})[ \t]*(?=\n|$)/i,
   read: ([raw]) => toSetting(raw),
 };
 
+/** `[Docs](setup.md){target="_blank"}` or `word{: .wide}` */
 const inline: Rule = {
   pattern: /^\{(:?)([^{}\n]{1,200})\}/,
   read([raw, colon, list = ''], _lexer, siblings) {

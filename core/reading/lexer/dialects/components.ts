@@ -7,14 +7,16 @@ import type { Dialect, Rule } from '../base/dialect';
 import { formatArguments, isKnownName, toNote } from '../base/note';
 import { toSpan, toTag } from '../base/tokens';
 
-/** A name in capitals is more likely a placeholder, as in `<TOKEN>`. */
+/** Matches a component's name, such as `TabItem`. One in capitals is more likely a placeholder, as in `<TOKEN>`. */
 const NAME = String.raw`(?<name>(?=[A-Z]{1,9}[a-z])[\w.]{2,30})`;
+/** Matches a tag's attributes, whose quoted values and `{code}` may contain `>`. */
 const LIST = String.raw`(?<list>(?:\s(?:[^<>"{}]|"[^"]{0,1000}"|\{(?:[^{}]|\{[^{}]{0,300}\}){0,1000}\}){0,300}?)?)`;
 const START = String.raw`<${NAME}${LIST}(?<slash>\/?)>`;
 const TAGS = outsideCode(new RegExp(String.raw`<(?<end>\/?)${NAME}(?:>|(?=\s)(?![^<>]{0,1000}\/>))`));
 
 const toHtml = (raw: string, block: boolean): Tokens.HTML => ({ type: 'html', raw, text: raw, block, pre: false });
 
+/** A component on lines of its own becomes a note, with the Markdown up to its end tag as its body. */
 const component: Rule = {
   pattern: new RegExp(`^ {0,3}${START}`),
   read(match, lexer) {

@@ -4,7 +4,9 @@ import { readBody } from '../base/body';
 import type { Dialect, Rule } from '../base/dialect';
 import { toCode } from '../base/tokens';
 
+/** Matches an option about line numbers, such as `linenos` or `hl_lines="2 3"`. */
 const LINE_OPTION = String.raw`(?:linenos|linenums|linenostart|hl_lines|mark_lines|showLineNumbers)(?:=(?:table|inline|true|false|[\d"[\] -]{1,40}(?<! )))?`;
+/** Matches `{% highlight ruby %}`, `{{< highlight go >}}` or `{{< mermaid >}}`, and captures the language. */
 const START = String.raw`\{(?:%-?|\{[<%]) {0,9}(?:highlight {1,9}"?([\w+#-]{1,20})"?(?:[ ,"]{1,3}${LINE_OPTION}){0,4}"?|(mermaid)) {0,9}(?:-?%|[>%]\})\}`;
 const END = /\{(?:%-? {0,9}end|\{[<%] {0,9}\/ ?)(?:highlight|mermaid) {0,9}(?:-?%|[>%]\})\}/g;
 const TAG_LINE = new RegExp(String.raw`^( {0,9})(?:${START}|${END.source})(?=[ \t]*$)`, 'gm');
@@ -25,7 +27,7 @@ const FENCE_OPTION = new RegExp(
   String.raw`[ :]${LINE_OPTION}(?!\S)|(?: \w{1,9}=)?\{[\d, -]{1,40}\}|:(?:no-)?line-numbers|${TOOL_OPTION}`,
   'g',
 );
-/** A lone word keeps its brackets, or it would pass for the language. */
+/** Matches `title="app.js"` or `[app.js]`. A lone word keeps its brackets, or it would pass for the language. */
 const FENCE_TITLE = /\btitle="([^"]*)"|(?<= |^(?=.{0,200}\.))\[([^[\]]+)\]$/;
 
 /** Leaves the language and the title of a fence such as `js title="app.js" {1,3}`. */

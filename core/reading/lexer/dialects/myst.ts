@@ -39,6 +39,7 @@ function readDirective(name: string, title: string, { raw, text }: Body, lexer: 
   return toNote({ raw, name, title, options, markdown }, lexer);
 }
 
+/** A fenced block such as `:::{note}` or `:::{code-block} python`. Backticks and tildes can fence it too. */
 const directive: Rule = {
   pattern: /^ {0,3}(:{3,9}|`{3,9}|~{3,9}) ?\{([a-z][\w:-]{0,30})\}(.*)/,
   read(match, lexer) {
@@ -52,23 +53,25 @@ const directive: Rule = {
   },
 };
 
+/** `(retries)=`, which gives the next block an anchor. */
 const target: Rule = {
   pattern: /^ {0,3}\(([\w/:.-]{1,100}|\w{1,30} \w{1,30})\)=[ \t]*(?=\n|$)/,
   read: ([raw, anchor]) => toSetting(raw, anchor),
 };
 
-/** Only the site knows which pages this lists. */
+/** The `{tableofcontents}` directive. It is hidden, because only the site knows which pages it lists. */
 const contents: Rule = {
   pattern: /^ {0,3}(```|:::)\{tableofcontents\}(?:\n:(?:context|depth): \w{1,10}){0,2}\n\1(?=\n|$)/,
   read: ([raw]) => toSetting(raw),
 };
 
-/** The site fills in the page's title, without which a sentence would have a gap. */
+/** `[](setup.md)`, for which the site fills in a title. The address is shown instead, so the sentence has no gap. */
 const unlabeledLink: Rule = {
   pattern: /^\[\]\((#[\w:.-]{1,100}|[\w./-]{1,200}\.md(?:#[\w:.-]{1,100})?)\)/,
   read: ([raw, href = '']) => ({ type: 'link', raw, href, text: href, tokens: [toText(href)] }),
 };
 
+/** The `{doc}` role, which links to another page. */
 const pageLink: Rule = {
   pattern: new RegExp(`^${DOC_ROLE}`),
   read([raw, label, labeledHref, bareHref]) {
@@ -78,6 +81,7 @@ const pageLink: Rule = {
   },
 };
 
+/** Any other role, such as {term}`queue`. It becomes a link if it has an address, and otherwise text or code. */
 const role: Rule = {
   pattern: /^\{([a-z][a-z:+-]{1,30})\}`([^`]{1,500})`/,
   read([raw, name = '', text = '']) {

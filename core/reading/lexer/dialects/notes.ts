@@ -35,6 +35,7 @@ const fenced: Rule = {
     const [start, fence = '', name = 'div', rest = ''] = match;
     // Three slashes also start a comment in some languages.
     if (fence.startsWith('/') && !isKnownName(name)) return undefined;
+    // The whole note may be on one line: `:::tip Text :::`.
     const [, text] = /^(.*)(?<!:):{3,9}$/.exec(rest.trim()) ?? [];
     if (text !== undefined) return toNote({ raw: start, name, markdown: text.trim() }, lexer);
     const [title, options] = splitOptions(rest.replace(/^ \|/, '').trim());
@@ -43,7 +44,7 @@ const fenced: Rule = {
   },
 };
 
-/** A passage may start inside a note. */
+/** A closing `:::` without its start, as in a passage that begins inside a note. It is hidden. */
 const strayFence: Rule = { pattern: /^ {0,3}:{3,9}[ \t]*(?=\n|$)/, read: ([raw]) => toSetting(raw) };
 
 /** A quote that starts with `[!NOTE]`. */

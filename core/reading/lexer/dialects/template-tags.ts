@@ -6,12 +6,14 @@ import type { Dialect, Rule } from '../base/dialect';
 import { isKnownName, toNote } from '../base/note';
 import { toSetting, toTag } from '../base/tokens';
 
+/** Matches `{% name list %}`, `{{< name list >}}` and `{{% name list %}}`, and their end tags. */
 const TAG = String.raw`\{(?:%-?|(?<hugo>\{[<%])) {0,9}(?<end>\/ ?|end)?(?<name>[\w/-]{1,30})(?<list>(?:\s[^{}]{0,1000}?)?)\/?(?:-?%|[>%]\})\}`;
 const TAGS = outsideCode(new RegExp(TAG));
 
-/** Liquid leaves the text between these alone. */
+/** `{% raw %}` and `{% endraw %}`, which only tell Liquid to leave a text alone. They are hidden. */
 const rawTag: Rule = { pattern: /^\{%-? ?(?:end)?raw ?-?%\}/, read: ([raw]) => toSetting(raw) };
 
+/** A tag at the start of a line. If it only lays out the page, it becomes a note. Otherwise, it is shown as written. */
 const block: Rule = {
   pattern: new RegExp(`^ {0,3}${TAG}`),
   read(match, lexer) {
@@ -46,7 +48,7 @@ const block: Rule = {
 
 const inline: Rule = { pattern: new RegExp(`^${TAG}`), read: ([raw]) => toTag(raw) };
 
-/** Markdown allows no spaces in an address, but a site has replaced `{{ site.repository }}` before it reads the link. */
+/** A link such as `[Code]({{ site.repository }}/src)`. Markdown rejects its spaces, but a site replaces them first. */
 const link: Rule = {
   pattern: /^(!?)\[([^[\]]{0,300})\]\(([^\s(){}]{0,200}\{\{[^{}\n]{1,200}\}\}[^\s()]{0,300})\)/,
   read([raw, mark, text = '', href], lexer) {
@@ -54,7 +56,7 @@ const link: Rule = {
   },
 };
 
-/** mdBook replaces such a tag with another file's text. */
+/** `{{#include setup.md}}`, which mdBook replaces with another file's text. */
 const include: Rule = { pattern: /^\{\{ ?#\w[^{}\n]{1,300}\}\}/, read: ([raw]) => toTag(raw) };
 
 export const templateTags: Dialect = { blocks: [block], inlines: [rawTag, inline, link, include] };
