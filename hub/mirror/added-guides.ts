@@ -20,7 +20,7 @@ const toKey = (path: string): string => path.replace(/^\//, '').toLowerCase();
 const includesPath = (paths: readonly string[], path: string): boolean =>
   paths.some((other) => toKey(other) === toKey(path));
 
-/** A name without a slash matches at any depth, so `./contracts` has to keep one. */
+/** Parses a path for `--add-guides`. `./contracts` becomes `/contracts`, because a bare name matches at any depth. */
 function parseAddedPath(text: string, folder: string): string {
   const path = parseProjectPath(text, folder, '--add-guides');
   if (path === '') throw new HubError('usage', '--add-guides takes a folder, a file or a glob in the project.');

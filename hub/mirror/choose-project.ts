@@ -36,7 +36,12 @@ const askForProject = (reason: string, advice = 'Name it with --project <name>.'
 
 const getRepository = ({ repository, mirror }: ClientRecord): string | undefined => repository ?? mirror?.repository;
 
-/** @param hasEntries whether a project has ever shared anything */
+/**
+ * Takes the name in `.context/project.yml`, or else the one that the repository's clones or its former mirror used, or
+ * else its default name.
+ * @param hasEntries whether a project has ever shared anything
+ * @throws ProjectTakenError if the name is ambiguous, or belongs to another repository
+ */
 export async function chooseProject(
   info: ProjectInfo,
   clients: ClientDirectory,
@@ -59,6 +64,8 @@ async function requireFreeProject(
 ): Promise<string> {
   if (recordedName !== undefined && isCopy)
     throw askForProject(`Its .context/project.yml records ${recordedName}, but for another repository or folder.`);
+
+  // Choose a name.
   const isRelated = (record: ClientRecord): boolean => repositories.includes(getRepository(record) ?? '');
   const isFree = (name: string): boolean => name === defaultName || newcomer?.isReserved(name) !== true;
   const records = clients.list().filter(({ id }) => clients.findActive(id) !== undefined);
@@ -74,7 +81,7 @@ async function requireFreeProject(
   const usedName = usedNames.length === 0 ? pastMirror?.project : onlyUsedName;
   const project = recordedName ?? usedName ?? defaultName;
 
-  // A copy of a template has the history of a repository that the organization may not have.
+  // Check that it is free. A copy of a template has the history of a repository that the organization may not have.
   if (newcomer !== undefined && recordedName === undefined && project !== defaultName)
     throw askForProject(`It has the same history as ${project}.`);
   const mirror = clients.findMirror(project);
@@ -90,7 +97,8 @@ async function requireFreeProject(
   if (records.some((record) => record.project === project && record.repository !== undefined))
     throw askForProject(`Another repository shares as ${project}.`);
   if (newcomer === undefined || project === pastMirror?.project) return project;
-  // Nobody looks at what an organization adds later, so any sign of use is enough.
+
+  // An organization adds mirrors unattended, so any sign that the name is in use is enough to refuse it.
   const isUsed = records.some((record) => record.project === project) || (await hasEntries(project));
   if (isUsed) throw askForProject(`The hub already has a project named ${project}.`);
   return project;

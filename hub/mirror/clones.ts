@@ -23,6 +23,7 @@ export class Clones {
   readonly getPath = ({ url, folder }: CloneSource): string =>
     path.join(this.folder, sha256Hex(`${url}\n${folder}`).slice(0, 16));
 
+  /** Runs `work` with a clone's folder, once all earlier work on that clone has finished. */
   async use<T>(source: CloneSource, work: (clone: string) => Promise<T>): Promise<T> {
     const clone = this.getPath(source);
     const queue = this.queues.get(clone) ?? new SerialQueue();

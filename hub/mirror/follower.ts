@@ -1,7 +1,7 @@
 /**
- * Follows the mirrors that other nodes run. It indexes their guides at the commit that the runner has published, so
- * that every node serves the same pages. It publishes nothing, and asks the code host only when that commit changes, or
- * while its clone has later ones.
+ * Follows the mirrors that other nodes run. The node that runs a mirror is its "runner". A follower indexes the guides
+ * at the commit that the runner has published, so that every node serves the same pages. It publishes nothing, and asks
+ * the code host only when that commit changes, or while its clone has later ones.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -31,9 +31,17 @@ interface Reading {
   readonly areExclusionsIntact?: true | undefined;
 }
 
-/** What this node has to do for a mirror: nothing but check its access, take its guides away, or read a commit. */
+/**
+ * What this node has to do for a mirror:
+ * - `wait` for the runner's first pass;
+ * - `probe` whether it can reach the repository, since there is nothing to read;
+ * - `clear` the guides, because the runner has published none;
+ * - `discard` its own index, because the runner hasn't shared what is held back;
+ * - `read` a commit.
+ */
 type Task = { readonly kind: 'probe' | 'wait' | 'clear' | 'discard' } | Reading;
 
+/** This node's state for one mirror that it follows. */
 interface Following {
   readonly stopping: AbortController;
   /** What the last attempt was based on. */
@@ -52,7 +60,7 @@ interface Following {
   retryAtMs: number;
 }
 
-/** The runner stores each commit in the settings before it reports it, which is no reason to read the last one again. */
+/** Compares settings, except for the commit. The runner stores that before it reports it, which needs no new read. */
 const hasSameSettings = (a: StoredMirror, b: StoredMirror): boolean =>
   a === b || isDeepStrictEqual({ ...a, guideCommit: b.guideCommit, position: b.position }, b);
 
@@ -116,7 +124,7 @@ export class Follower {
     }
   }
 
-  /** Never rejects. */
+  /** Does the mirror's present task, and records the outcome. Never rejects. */
   async runNow(project: string): Promise<void> {
     const source = findMirror(this.context, project);
     const following = this.followings.get(project);
@@ -225,14 +233,15 @@ export class Follower {
   }
 
   /**
-   * The runner decides whether `excludeGuides` is broken. Its settings may be for another commit than the one that it
-   * has reported, so without its word, this node adds no pages.
+   * Returns the only paths that may be published, or undefined for no limit. New pages are added only if the runner has
+   * reported that `excludeGuides` is intact at this commit, because its settings may be for another one.
    */
   private async findPinnedPaths(mirror: StoredMirror, task: Reading): Promise<readonly string[] | undefined> {
     if (task.areExclusionsIntact === true) return undefined;
     return mirror.pinnedPaths ?? (await this.context.guides.listPaths(mirror.project)) ?? [];
   }
 
+  /** Notes an attempt's outcome. A failure doubles the wait before the next one, and discards the project's guides. */
   private async record(project: string, following: Following, error: HubError | undefined): Promise<void> {
     // Without a leader, nothing says whether the commit is still the right one, and the repository isn't the problem.
     if (error?.code === 'no_leader') return;

@@ -10,7 +10,7 @@ interface Backoff {
   readonly endsAtMs: number;
 }
 
-/** A server limits each account separately. */
+/** Identifies a server and an account on it, because a server limits each account separately. */
 const getKey = ({ url, token }: Remote): string => JSON.stringify([/^\w+:\/\/[^/]+/.exec(url)?.[0] ?? url, token]);
 
 function createLimitError({ endsAtMs }: Backoff): HubError {
@@ -39,7 +39,7 @@ export class GitBackoff {
     return work().catch(onHubError(backOff, 'rate_limited'));
   }
 
-  /** An operator's command tries again immediately. */
+  /** Ends all waits, so that an operator's command tries again immediately. */
   reset(): void {
     this.backoffs.clear();
   }

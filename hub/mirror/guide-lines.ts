@@ -15,9 +15,10 @@ export interface RememberedGuide {
 }
 
 /**
- * Call this before the guide is marked, so that no pass sees the hold without the hashes.
+ * Stores hashes of a guide's lines, so that copies of them are held back. A hidden guide's go into its hold, and a
+ * redacted guide's into the log. Call this before the guide is marked, so that no pass sees a hold without hashes.
  * @param guide undefined if readers don't have it
- * @param holds the project's
+ * @param holds all of the project's holds
  */
 export async function rememberGuide(
   engine: LogEngine,
@@ -27,7 +28,8 @@ export async function rememberGuide(
 ): Promise<RememberedGuide> {
   if (mark === 'shown') return { details: {}, lines: [] };
   const lines = guide === undefined ? [] : listErasedLines(guide.content);
-  // Every further key makes each lookup slower.
+
+  // Reuse a hashing key where possible, because every further key makes each lookup slower.
   const sharedKey = holds.find((hold) => hold.lines)?.lines?.key;
   const groupKey = getGroupKey(engine.clients.table, project, 'operator');
   const key = mark === 'hidden' ? (sharedKey ?? groupKey) : groupKey;
@@ -45,6 +47,7 @@ export async function rememberGuide(
       "The hub remembers only the guide's path, because it doesn't have its text. Check other pages for copies.";
     return { details: { at }, lines, warning };
   }
+
   const hashes = encloseHashes(known.key, toGuideErasureId({ path, at }), known.hashes);
   const warning = await tryToRemember(() => storeGroup(engine, { project, by: 'operator', key: known.key, hashes }));
   return { details: { at, hasErasedLines: warning === undefined }, lines, warning };

@@ -17,7 +17,7 @@ import type { MirrorService } from './mirror-service';
 import { findMirror, isPublisher, toHubError, changeMirror, type PassContext } from './pass-context';
 import { nameRunner } from './sharing/silent-nodes';
 
-/** The command's own time limit is longer. */
+/** How long `unhide` waits for the pass that publishes the guide again. The command's own time limit is longer. */
 const PASS_WAIT_MS = 20_000;
 
 const describeOtherNode = (service: MirrorService, project: string): string =>
@@ -58,7 +58,7 @@ async function keepGuideLines(
 export class MirrorGuideMarker implements GuideMarker {
   constructor(private readonly getService: () => MirrorService) {}
 
-  /** Any error but a `HubError` would stop the hub. */
+  /** Hides, shows or redacts one guide. It throws only `HubError`, because any other error would stop the hub. */
   markGuide(request: GuideMark, actor: string): Promise<MarkedGuide> {
     return this.markPath(request, actor).catch((error: unknown) => {
       throw toHubError(error);
@@ -139,6 +139,7 @@ export class MirrorGuideMarker implements GuideMarker {
     });
   }
 
+  /** If a guide couldn't be hidden and readers still get it, adds advice on how to stop that to the error. */
   async explainFailure({ project, path, mark }: GuideMark, error: HubError): Promise<HubError> {
     const { code, outcome, retryAfterMs, message } = error;
     if (mark === 'shown' || !WRITE_FAILURES.includes(code) || !(await this.isServed(project, path))) return error;
@@ -153,6 +154,7 @@ export class MirrorGuideMarker implements GuideMarker {
     });
   }
 
+  /** Starts a pass after a mark. For `unhide`, waits a while for it, since only a pass brings a guide back. */
   async update({ project, mark }: Omit<GuideMark, 'path'>): Promise<void> {
     const service = this.getService();
     if (findMirror(service.context, project)?.guides !== true) return;
@@ -173,6 +175,7 @@ export class MirrorGuideMarker implements GuideMarker {
     return path === ALL_GUIDES ? paths.length > 0 : paths.includes(path);
   }
 
+  /** Says whether this node has a project's mirror, only another node has it, or there is none. */
   private async locate(project: string): Promise<'here' | 'elsewhere' | 'nowhere'> {
     const { context, load } = this.getService();
     await load();

@@ -55,7 +55,7 @@ export interface FileProblem {
   readonly message: string;
 }
 
-/** Why text is held if it repeats something that was retracted, redacted or hidden. The value is the released one. */
+/** The reason for holding text that repeats something retracted, redacted or hidden. Released clients expect it. */
 export const WITHHELD = 'withdrawn';
 
 export interface HeldEntry {
@@ -81,7 +81,7 @@ export interface ImageReport {
   /** How many files readers get, or would get with `--images`. */
   readonly count: number;
   readonly held: readonly HeldGuide[];
-  /** Each names a page. */
+  /** The images that can't be shown. The `file` of each is the page that uses it. */
   readonly skipped: readonly FileProblem[];
 }
 
@@ -130,7 +130,7 @@ export interface GuideReport {
 export interface GuideRequest {
   /** What the index has, by path. */
   readonly hashes: ReadonlyMap<string, string>;
-  /** Those that the index has. */
+  /** The chapters that the index has. */
   readonly chapters: readonly Chapter[];
   readonly indexFile: string;
   readonly keptLines: KeptLines | undefined;

@@ -11,7 +11,7 @@ import { previewRequestSchema } from './preview';
 
 const inProjectSchema = z.object({ project: projectSchema });
 
-/** Any other kind of error would stop the hub. */
+/** Creates an action that validates its parameters. It throws only `HubError`, since others would stop the hub. */
 export const createAction =
   <T>(schema: z.ZodType<T>, handle: (parameters: T) => Promise<object>): ControlAction =>
   (parameters) =>

@@ -24,7 +24,7 @@ import { Slots } from './slots';
 const HUNG_AFTER_MS = 10_000;
 const MAX_ERROR_LENGTH = 2_000;
 
-/** What Git, SSH and credential helpers need. The hub's own variables include secrets. */
+/** Matches the variables that Git, SSH and credential helpers need. The hub's other variables include secrets. */
 const PASSED_VARIABLE = new RegExp(
   `^(?:${[
     'PATH|HOME|USER|LOGNAME|TZ|TMPDIR|LANG|LC_\\w+|XDG_\\w+|DBUS_SESSION_BUS_ADDRESS|ELECTRON_RUN_AS_NODE',
@@ -61,7 +61,7 @@ export class MirrorProcess {
   readonly backoff = new GitBackoff();
   private child: Child | undefined;
   private callCount = 0;
-  /** A server that hangs costs nothing, so its call gives up the slot after a moment. */
+  /** Eight calls may use the network at once. Waiting costs nothing, so a slow one frees its slot after 2 seconds. */
   private readonly networkSlots = new Slots(8, 2_000);
   private readonly readSlots = new Slots(2);
   /** A reader's images don't wait for passes or fetches. */
@@ -70,7 +70,10 @@ export class MirrorProcess {
   /** @param onCrash gets the end of the process's error output */
   constructor(private readonly onCrash: (output: string) => void) {}
 
-  /** @throws HubError, or the signal's reason */
+  /**
+   * Makes a call in the process, once a slot for its kind of work is free.
+   * @throws HubError, or the signal's reason
+   */
   call<Name extends CallName>(name: Name, request: CallRequest<Name>, signal: AbortSignal): Promise<CallResult<Name>> {
     const { timeoutMs, problem } = TIME_LIMITS[name];
     const createTimeoutError = (): HubError => new HubError('timeout', `${problem} ${formatSeconds(timeoutMs)}.`);

@@ -1,4 +1,10 @@
-/** Adds, lists, updates and removes the hub's mirrors. */
+/**
+ * Adds, lists, updates and removes the hub's mirrors.
+ *
+ * A mirror publishes one branch of a repository as a project. A "pass" reads the branch's tip and publishes what has
+ * changed. In a cluster, one node is the mirror's "runner" (`passes`), the others only index its guides (`follower`),
+ * and one of them takes over if the runner falls silent (`takeover`).
+ */
 
 import path from 'node:path';
 import type { Logger } from 'pino';
@@ -117,7 +123,7 @@ export class MirrorService {
     this.nodeTimer = setInterval(() => this.checkNodes(), NODE_CHECK_MS).unref();
   });
 
-  /** Call this first, so that a command sees what other nodes have changed. Without a leader, it sees what this node has. */
+  /** Catches up with what other nodes have changed, if there is a leader. Every command calls this first. */
   readonly load = async (): Promise<void> => {
     await this.startOnce();
     const { engine } = this.context.hub;
@@ -230,7 +236,10 @@ export class MirrorService {
     return [...statuses.values()].sort((a, b) => (a.project < b.project ? -1 : 1));
   }
 
-  /** @param newcomer is given if an organization adds the mirror */
+  /**
+   * Reports what mirroring a repository would publish, without storing a mirror.
+   * @param newcomer is given if an organization adds the mirror
+   */
   async preview(typed: PreviewRequest, newcomer?: Newcomer): Promise<MirrorPreview> {
     await this.load();
     await this.context.hub.engine.catchUp();
@@ -294,8 +303,9 @@ export class MirrorService {
   }
 
   /**
-   * Runs a pass of these mirrors, or of all, and takes those over that run on other nodes. A pass that is under way may have missed the latest commit.
-   * @param earlierPasses those whose changes the result leaves out
+   * Runs a new pass of these mirrors, or of all, since a running one may have missed the latest commit. It takes
+   * over those that run on other nodes.
+   * @param earlierPasses the passes whose changes the result leaves out
    */
   async update(
     projects?: readonly string[],
@@ -334,7 +344,7 @@ export class MirrorService {
   /** Changes whether these mirrors publish guides, without a pass. */
   async setGuides(projects: readonly string[], guides: boolean | undefined, allGuides?: boolean): Promise<void> {
     await this.load();
-    // Images and added pages need a new yes once the guides were off.
+    // Once the guides were off, the operator has to agree to images and added pages again.
     const change = { guides, allGuides, ...(guides !== true && { images: undefined, addedGuides: undefined }) };
     const previous = new Map(projects.map((project) => [project, findMirror(this.context, project)]));
     await this.context.mirrors.update((all) =>
@@ -426,6 +436,7 @@ export class MirrorService {
     this.log.warn('mirrors paused, because the database was restored to an older state');
   }
 
+  /** Writes changes to the settings for guides and images to the audit log. */
   private noteGuideChange(previous: MirrorSettings | undefined, settings: MirrorSettings): void {
     const { project, guides = false } = settings;
     const isWidened = previous !== undefined && hasFormerGuides(previous) && !hasFormerGuides(settings);
@@ -470,6 +481,7 @@ export class MirrorService {
       if (!this.context.sharing.isRunHere(mirror)) this.context.clones.use(mirror, removeClone).catch(() => undefined);
   }
 
+  /** Reacts when the nodes start or stop sharing their lists of mirrors. */
   private switchSharing(): void {
     if (!this.isStarted || this.closing.signal.aborted) return;
     this.passes.reconcile();
@@ -477,11 +489,12 @@ export class MirrorService {
     void this.passes.reportSharing();
   }
 
-  /** A hold or a mark has changed, on any node. On its own, a runner finds that out with its next check. */
+  /** Has the follower read again after a hold or a mark has changed. A runner notices that at its next check. */
   private outdate(project: string): void {
     if (this.context.sharing.isActive && !this.isRunHere(project)) this.follower.reconcile();
   }
 
+  /** Watches the other runners, and takes over the mirrors of any that has fallen silent. */
   private checkNodes(): void {
     if (this.context.pending.all.length > 0) this.load().catch((error: unknown) => this.logError(error));
     if (!this.context.sharing.isActive) return;

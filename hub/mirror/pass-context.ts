@@ -50,6 +50,7 @@ export const changeMirror = (
 ): Promise<void> =>
   mirrors.update((all) => all.map((mirror) => (mirror.project === project ? change(mirror) : mirror)));
 
+/** Whether the client table still names this mirror as its project's publisher. If not, it was removed or replaced. */
 export const isPublisher = ({ hub }: PassContext, { project, publisher }: StoredMirror): boolean =>
   hub.mirrorAdmin.findPublisher(project, publisher) !== undefined;
 
@@ -78,7 +79,7 @@ export const getRemote = async (
 ): Promise<Remote> => ({ url, token: member && (await organizations.readToken(member)) });
 
 /**
- * A clone is only a cache. If Git can't read it, which has the code `config`, `work` runs again with a new one.
+ * Runs `work`, and again with a new clone if Git can't read the present one, which fails with the code `config`.
  * @param retry replaces the second run, if `work` doesn't fetch the clone itself
  */
 export const retryWithNewClone = <T>(clone: string, work: () => Promise<T>, retry = work): Promise<T> =>

@@ -22,7 +22,7 @@ import {
 } from './pass-context';
 import { findBaseline, findTip, type PassResult, runPass } from './run-pass';
 
-/** After a failure, a mirror rests this many times as long as it took, so that a huge repository isn't always loading. */
+/** After a failure, a mirror rests this many times as long as it took, so a huge repository isn't always loading. */
 const REST_FACTOR = 4;
 
 /** What a mirror has done since the hub started. It is replaced when the mirror's settings are. */
@@ -48,7 +48,7 @@ interface Activity {
   settings?: string;
 }
 
-/** Leaves out what a pass itself changes. */
+/** Serializes the settings whose change needs a new pass. It leaves out what a pass itself changes. */
 const formatSettings = ({
   url,
   folder,
@@ -91,7 +91,7 @@ export class PassScheduler {
     this.schedule(project, delayMs);
   }
 
-  /** Starts the mirrors that have moved to this node, stops those that have left, and repeats those that have changed. */
+  /** Starts the mirrors that have moved to this node, stops those that have left, and reruns those that changed. */
   reconcile(): void {
     const own = this.context.mirrors.all.filter((mirror) => this.context.sharing.isRunHere(mirror));
     const projects = new Set(own.map(({ project }) => project));
@@ -166,6 +166,7 @@ export class PassScheduler {
     activity.timer = setTimeout(() => void this.runNow(project, false), delayMs).unref();
   }
 
+  /** Runs a pass, unless the mirror is paused, archived, replaced, or now run by another node. */
   private async run(project: string, activity: Activity): Promise<void> {
     const { context } = this;
     const { engine } = context.hub;
@@ -199,7 +200,7 @@ export class PassScheduler {
     const { project } = mirror;
     const { signal } = activity.stopping;
 
-    // The answer lists all of a repository's pull requests, so it costs more than a check of one branch.
+    // Asking for the default branch also lists all of the repository's pull requests, so it is done only once an hour.
     const asksForDefault = performance.now() - activity.askedAtMs >= HOUR_MS;
     const tip = await findTip(context, mirror, asksForDefault, signal);
     if (asksForDefault && tip.branch === mirror.branch) activity.askedAtMs = performance.now();
@@ -213,6 +214,7 @@ export class PassScheduler {
     if (tip.branch !== mirror.branch) await this.switchBranch(mirror, tip.branch);
     if (lastPass !== undefined && pass.commit !== lastPass.commit) activity.changedAtMs = performance.now();
 
+    // If the report would say nothing new, it waits for the next batch. See `reportSuccesses`.
     const record = context.hub.engine.clients.findMirror(project);
     const { commit, readerNotes: held = [] } = pass;
     activity.isUnreported =
@@ -243,7 +245,7 @@ export class PassScheduler {
       this.log.info({ project, commit, ...counts, problems: problems.length }, 'mirror updated');
   }
 
-  /** Readers and other nodes learn the branch from the project's publisher, so a new branch needs a new one. */
+  /** Moves a mirror to another branch. That takes a new publisher, from which readers and other nodes learn it. */
   private switchBranch(mirror: StoredMirror, branch: string): Promise<void> {
     const { context } = this;
     const { project } = mirror;
@@ -266,6 +268,7 @@ export class PassScheduler {
     if (mirror !== undefined) await this.report(mirror, { ok: false }).catch(() => undefined);
   }
 
+  /** Claims the mirror again, so that a write whose outcome is unknown can no longer take effect. */
   private async renewEpoch(project: string, activity: Activity): Promise<void> {
     const { context } = this;
     const mirror = findMirror(context, project);
@@ -294,7 +297,7 @@ export class PassScheduler {
     });
   }
 
-  /** Until its first pass since a start or a takeover, a runner repeats what was reported last. */
+  /** Describes a pass for the other nodes. Until its own first pass, a runner repeats what was reported last. */
   private describeSharing({ project, guides }: StoredMirror, pass: PassReport | undefined): SharedPass | undefined {
     const { context } = this;
     if (!context.sharing.isActive) return undefined;
@@ -318,7 +321,7 @@ export class PassScheduler {
     await Promise.allSettled(reports);
   }
 
-  /** Each write replaces the whole client table, and the engine makes one write of commands that arrive together. */
+  /** Sends the waiting reports at once, so that they share one write. Each write replaces the whole client table. */
   private async reportSuccesses(): Promise<void> {
     const reports: Promise<void>[] = [];
     for (const [project, activity] of [...this.activities]) {

@@ -1,6 +1,6 @@
 /**
- * `pending-mirrors.json`: the mirrors whose new publisher may have been stored without their settings. The publisher is in
- * the client table and the settings are in a list, so a crash can come between the two writes.
+ * `pending-mirrors.json`: the mirrors whose new publisher may have been stored without their settings. The publisher is
+ * in the client table and the settings are in a list, so a crash can come between the two writes.
  */
 
 import { SerialQueue } from '../../core/base/serial-queue';

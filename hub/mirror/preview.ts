@@ -88,6 +88,7 @@ function chooseBranch({ branch }: PreviewRequest, previous: BranchChoice | undef
   return previous?.followsDefault === true ? { followsDefault: true } : (previous ?? {});
 }
 
+/** Fetches the chosen branch. Without a choice, that is the one that `project.yml` names, or the host's default. */
 async function fetchBranch(
   context: PassContext,
   source: CloneSource & Remote,
@@ -109,7 +110,7 @@ async function fetchBranch(
   return { ...(await read(parseBranchName(info.defaultBranch))), followsDefault: false };
 }
 
-/** An operator who adds a paused mirror again takes it out of its organization. */
+/** Finds the organization that a mirror belongs to. A paused membership isn't kept when the mirror is added again. */
 function findMembership(
   { organizations }: PassContext,
   url: string,
@@ -129,6 +130,8 @@ export async function previewMirror(
   const { clients } = hub.engine;
   const { existing, newcomer } = origin;
   const { url, folder, records = existing?.records ?? [] } = request;
+
+  // Fetch the branch.
   const namedProject = request.project ?? existing?.project;
   const known = clients.findMirror(namedProject ?? '')?.mirror;
   const previous = existing ?? ((known?.folder ?? '') === folder ? known : undefined);
@@ -138,16 +141,18 @@ export async function previewMirror(
   const info = await fetchBranch(context, remote, choice, signal);
   const { branch, followsDefault, commit, repositories } = info;
 
+  // Work out the settings. An option that the request omits keeps the existing mirror's value.
   const hasEntries = async (name: string): Promise<boolean> => (await hub.lines.count(name)).versions > 0;
   const project = namedProject ?? (await chooseProject(info, clients, hasEntries, newcomer));
   const baseline = existing && findBaseline(context, existing);
   const isUnrelated =
     previous?.repository !== undefined && repositories.length > 0 && !repositories.includes(previous.repository);
-  // The operator's yes was for the other repository.
+  // If the history is unrelated, the operator's consent to guides and images was for another repository.
   const guides = request.guides ?? (isUnrelated ? undefined : existing?.guides);
   if (request.images === true && guides !== true)
     throw new HubError('usage', 'Nothing was changed, because --images needs --guides.');
   const images = request.images ?? (isUnrelated || guides !== true ? undefined : existing?.images);
+
   const repository = repositories.at(-1);
   const keepsFormerGuides =
     request.guides === undefined && existing !== undefined && !isUnrelated && hasFormerGuides(existing);
@@ -156,6 +161,7 @@ export async function previewMirror(
     throw new HubError('usage', 'Nothing was changed, because --add-guides needs --guides.');
   const keptPaths = isUnrelated || guides !== true ? undefined : existing?.addedGuides;
   const addedGuides = changesGuidePaths(request) ? changeGuidePaths(keptPaths ?? [], request) : keptPaths;
+
   const settings = {
     ...source,
     project,
@@ -173,6 +179,8 @@ export async function previewMirror(
     templateLines: existing?.templateLines,
   };
   if (isUnrelated && request.continues === true) throw createUnrelatedHistoryError(settings);
+
+  // Plan the first pass, without storing anything.
   const planRequest = {
     clone: context.clones.getPath(source),
     settings: { ...settings, ...inheritLists(findMirror(context, project), folder) },
@@ -187,6 +195,7 @@ export async function previewMirror(
   const plan = (): Promise<PassPlan> => process.call('plan', planRequest, signal);
   const fetchAndPlan = (): Promise<PassPlan> => fetchBranch(context, remote, choice, signal).then(plan);
   const { versions: _, guideUpdate, ...report } = await retryWithNewClone(planRequest.clone, plan, fetchAndPlan);
+
   const keepsGuides = existing?.guides === true && guideUpdate !== undefined;
   return {
     ...report,

@@ -54,7 +54,8 @@ export class PublishedGuides {
       this.hasFailedToLoad = true;
       throw error;
     });
-    // Another node may have published later commits meanwhile. But after a pass of 0.10.0, only the index has the kept lines.
+    // Drop the indexes, because another node may have published later commits meanwhile. One without `keptLines` stays,
+    // since after a pass of 0.10.0, only the index has those lines.
     const rebuilt = this.holds.isCopy ? this.listMirrors().filter(({ keptLines }) => keptLines !== undefined) : [];
     for (const { project } of rebuilt) await this.discard(project).catch(this.onError);
     this.hasHolds = true;
@@ -131,14 +132,14 @@ export class PublishedGuides {
     return this.projects.has(project) && (await this.store.describe(project)) === undefined;
   }
 
-  /** Leaves out the sources of entries that readers have. */
+  /** Lists a project's holds. One for an entry's source file counts only while that entry is withheld. */
   listHolds(project: string): readonly GuideHold[] {
     return this.holds.all.filter(
       (hold) => hold.project === project && (hold.entry === undefined || this.isWithheld(project, hold.entry)),
     );
   }
 
-  /** Also leaves out the redactions that an operator has released. */
+  /** Like `listHolds`, but without the redactions that an operator has released. */
   listActiveHolds(project: string): readonly GuideHold[] {
     const { allowed = [] } = this.listMirrors().find((mirror) => mirror.project === project) ?? {};
     return this.listHolds(project).filter((hold) => !isReleasedHold(hold, allowed));
@@ -162,7 +163,10 @@ export class PublishedGuides {
     };
   }
 
-  /** @returns false if the update was planned before the present revision, and so wasn't applied */
+  /**
+   * Stores a pass's changes to a project's guides and images.
+   * @returns false if the update was planned before the present revision, and so wasn't applied
+   */
   async apply(project: string, update: GuideUpdate, revision: number, signal: AbortSignal): Promise<boolean> {
     const { changed, removed, sources, chapters, waiting, isFirst } = update;
     await this.note(sources);
@@ -184,7 +188,7 @@ export class PublishedGuides {
     if ((await this.listPaths(project)) !== undefined) await this.takeDownAll(project);
   }
 
-  /** Leaves an empty index, so that searches don't miss the project. */
+  /** Removes all of a project's guides, but leaves an empty index, so that searches don't report it as missing. */
   async takeDownAll(project: string): Promise<void> {
     this.store.setWaiting(project, []);
     this.images.set(project);
@@ -203,7 +207,7 @@ export class PublishedGuides {
     await this.holds.update((holds) => applyGuideMark(holds, mark, details));
   }
 
-  /** A hold's path starts at the mirror's folder, so the same file has another path once that folder changes. */
+  /** Copies a project's holds to the paths that their files have after the mirror's folder has changed. */
   async copyHolds(project: string, oldFolder: string, newFolder: string): Promise<void> {
     if (oldFolder === newFolder) return;
     await this.load();
@@ -231,7 +235,7 @@ export class PublishedGuides {
     for (const project of projects) this.onOutdated(project);
   }
 
-  /** The node that took the operator's command may have no index, so the runner adds the lines before it deletes them. */
+  /** Adds a guide's lines to a hold that lacks them, because the node that took the command may have had no index. */
   private rememberMissingLines(hold: GuideHold): void {
     const { project, path, cause, lines, hasErasedLines } = hold;
     if (cause === 'source' || path === ALL_GUIDES || (lines ?? hasErasedLines) !== undefined) return;
@@ -258,7 +262,11 @@ export class PublishedGuides {
     this.revisions.set(project, this.getRevision(project) + 1);
   }
 
-  /** @param withheldIds the versions that readers have just lost. The next pass restores a chapter whose record still counts. */
+  /**
+   * Takes the guides that are held back out of the index.
+   * @param withheldIds the versions that readers have just lost. Their chapters go too, until a pass finds that their
+   * record is still published.
+   */
   private async enforce(project: string, withheldIds: readonly string[] = []): Promise<void> {
     const paths = this.listActiveHolds(project).map(({ path }) => path);
     if (paths.length + withheldIds.length > 0) await this.store.takeDown(project, paths, withheldIds);
@@ -270,7 +278,7 @@ export class PublishedGuides {
       await this.holds.update((holds) => addHolds(holds, added));
   }
 
-  /** An entry can be shared and retracted between two passes, and through any node. */
+  /** Reacts to a new line of the log at once, because an entry can be shared and retracted between two passes. */
   private follow(line: LogLine): void {
     const mark = line.type === 'mark' ? parseMark(line) : undefined;
     const { origin: project } = mark ?? line;

@@ -36,6 +36,7 @@ export class PublishedImages implements ImageSource {
     private readonly mirrors: ImageMirrors,
   ) {}
 
+  /** @returns `unread` until this node's first pass, and undefined if readers get no images for the page */
   list(name: ImagePage): readonly ListedImage[] | 'unread' | undefined {
     const { project } = name;
     if (this.mirrors.findClone(project) === undefined) return undefined;
@@ -80,7 +81,7 @@ export class PublishedImages implements ImageSource {
     for (const project of this.pages.keys()) if (this.mirrors.findClone(project) === undefined) this.set(project);
   }
 
-  /** Stores the hashes of the withheld pages' images. After a failure, they stay withheld, and the next pass tries again. */
+  /** Stores the hashes of the withheld pages' images. After a failure, they stay withheld until a pass succeeds. */
   async remember(project: string): Promise<void> {
     this.noteWithheld(project);
     const texts = listImageTexts(this.unstored.get(project) ?? new Map());
@@ -99,6 +100,7 @@ export class PublishedImages implements ImageSource {
     return new Map(pages.map(({ key, blobs }) => [key, blobs]));
   }
 
+  /** Brings `unstored` up to date: adds the newly withheld pages' images, and drops those whose hashes are stored. */
   private noteWithheld(project: string, found: PageBlobs = new Map()): void {
     const pages = new Map(this.unstored.get(project));
     for (const [page, blobs] of [...found, ...this.listNewlyWithheld(project)])

@@ -13,7 +13,7 @@ import type { BranchTip, GuideCheck, GuideUpdate, PassReport } from './messages'
 import { changeMirror, findMirror, getRemote, type PassContext, retryWithNewClone, toHubError } from './pass-context';
 import { readProjectLog } from './project-log';
 
-/** A user can take a version's ID, or retract an entry, between planning and publishing. */
+/** How often a pass is planned again, since a user can take an ID or retract an entry before it is published. */
 const MAX_ATTEMPTS = 4;
 
 export interface PassResult extends PassReport {
@@ -26,7 +26,7 @@ export interface PassResult extends PassReport {
 export const findLastCommit = ({ hub }: PassContext, project: string): string | undefined =>
   hub.engine.clients.findMirror(project)?.last_pass?.commit;
 
-/** A mirror of 0.7.0 starts from what it has published. So does a restored one that is still keeping that text. */
+/** Returns a mirror's baseline. One of 0.7.0, or a restored one that keeps its texts, starts at its last pass. */
 export function findBaseline(context: PassContext, { project, baseline, paused }: StoredMirror): Baseline {
   if (baseline !== undefined && !(paused && baseline.keepsText)) return baseline;
   return { commit: findLastCommit(context, project), sequence: context.hub.engine.head().sequence, keepsText: true };
@@ -77,7 +77,7 @@ async function publish(
   throw new HubError('invalid', `The hub rejected ${pluralize(rejections.length, 'version')}. ${rejections[0] ?? ''}`);
 }
 
-/** A clone that doesn't fit is deleted, so every attempt downloads all of it again. */
+/** Rethrows an error, with a long wait if the clone didn't fit. Each attempt downloads all of it again. */
 function delayNextFetch(error: HubError): never {
   const { code, problem, advice = '' } = error;
   if (code !== 'too_large' && code !== 'disk_full') throw error;
@@ -95,8 +95,10 @@ export async function findTip(
   const source = { ...(await getRemote(context, mirror)), clone: context.clones.getPath(mirror) };
   const check = (name?: string): Promise<BranchTip> =>
     context.process.call('check', { ...source, branch: name }, signal);
+
   if (followsDefault === true && !asksForDefault) return check(branch).catch(onHubError(() => check(), 'bad_data'));
   if (followsDefault === false || !asksForDefault) return check(branch);
+
   const head = await check().catch(onHubError(() => undefined, 'bad_data'));
   if (head !== undefined && (followsDefault === true || head.branch === branch)) return head;
   return { ...(await check(branch)), otherDefaultBranch: head?.branch };
@@ -135,10 +137,11 @@ export async function runPass(
 
   return retryWithNewClone(clone, async () => {
     const { commit } = await process.call('fetch', request, signal).catch(onHubError(delayNextFetch));
-    // A fetch without credentials proves that the repository is public, and a host allows few API requests without them.
+    // Check with the host that a new commit may be published. A fetch without a token proves that the repository is
+    // public, so it needs no check, and a host allows few API requests without one.
     if (member !== undefined && request.token !== '' && commit !== findLastCommit(context, project))
       await organizations.verify(url, member, signal).catch(onHubError(clearGuides, 'forbidden'));
-    // The next pass tries again.
+    // If pruning fails, the next pass tries again.
     const prune = (): Promise<void> => process.call('prune', { clone }, signal).catch(() => undefined);
     return publishClone(context, mirror, commit, signal).finally(prune);
   });
@@ -160,7 +163,7 @@ async function saveGuideDecisions(
   );
 }
 
-/** This comes before the report of the commit too, because the next commit may delete one of them. */
+/** Stores the records that readers didn't get, before the commit is reported, since the next one may delete them. */
 async function saveUnpublishedRecords(
   context: PassContext,
   { project, publisher }: StoredMirror,
@@ -184,6 +187,7 @@ async function saveUnpublishedRecords(
 export const isDecidedForOtherCommit = ({ guideCommit, keptLines }: StoredMirror, commit: string): boolean =>
   keptLines !== undefined && guideCommit !== commit;
 
+/** Reduces an update to what it takes away from readers. */
 const keepRemovals = (update: GuideUpdate): GuideUpdate => ({
   ...update,
   changed: [],
@@ -256,6 +260,7 @@ export async function planClone(
   return { versions, report, applied, isPartial };
 }
 
+/** Plans and publishes, and does both again if the log or the holds have changed in between. */
 async function publishClone(
   context: PassContext,
   mirror: StoredMirror,
@@ -271,9 +276,11 @@ async function publishClone(
       const isIntact = guideCheck !== undefined && guideCheck.pinnedPaths === undefined;
       context.guides.sources.set(mirror.project, { guide_commit: commit, exclusions_intact: isIntact || undefined });
     }
+
     const storedCount = await publish(context, mirror, versions, counts, signal);
     for (const entry of report.retired) retired.set(entry.id, entry);
     for (const id of report.publishedIds) publishedIds.add(id);
+
     if (storedCount < versions.length) continue;
     if (applied instanceof HubError) throw applied;
     if (applied === false) continue;

@@ -4,7 +4,8 @@ import { HubError } from '../../../core/base/errors';
 import type { Organization } from '../../data-dir/organization-list';
 
 /**
- * @returns the address without a login, a query or a tab
+ * Accepts forms such as `github.com/acme`, `git@github.com:acme` and `https://github.com/orgs/acme/repositories`.
+ * @returns the address without a login, a query or a tab, such as `https://github.com/acme`
  * @throws HubError `usage`
  */
 export function parseOrganizationAddress(text: string): string {
@@ -13,6 +14,8 @@ export function parseOrganizationAddress(text: string): string {
   const url = URL.canParse(address) ? new URL(address) : undefined;
   if (url !== undefined && url.username + url.password !== '')
     throw new HubError('usage', 'The address contains a login.', { advice: 'Remove it, and pass --token-file.' });
+
+  // Reduce the path of a page such as `/groups/acme/-/issues` or `/orgs/acme/people` to `/acme`.
   const name = (url?.pathname ?? '')
     .replace(/\/-\/.*|\/$/, '')
     .replace(/^\/orgs?\/([^/]+).*/, '/$1')
@@ -24,7 +27,7 @@ export function parseOrganizationAddress(text: string): string {
   });
 }
 
-/** Code hosts ignore letter case. */
+/** Compares addresses without regard to letter case, as code hosts do. */
 export const isSameAddress = (first: string, second: string): boolean => first.toLowerCase() === second.toLowerCase();
 
 export const isBelow = (url: string, parent: string): boolean =>
@@ -33,7 +36,7 @@ export const isBelow = (url: string, parent: string): boolean =>
 export const getRepositoryName = ({ url }: Pick<Organization, 'url'>, cloneUrl: string): string =>
   cloneUrl.slice(url.length + 1, -'.git'.length);
 
-/** The token goes to this address, so it is built from the operator's, and never taken from a response. */
+/** Builds a repository's address from the operator's. The token goes there, so it is never taken from a response. */
 export const getCloneUrl = ({ url }: Pick<Organization, 'url'>, name: string): string => `${url}/${name}.git`;
 
 /** Splits lists such as `api-*, {web,app}`. An empty text gives no glob, which undoes an option. */

@@ -17,11 +17,11 @@ import type { Progress } from './progress';
 const recordArchived = ({ context }: MirrorService, project: string, archived: boolean): Promise<void> =>
   changeMirror(context, project, (mirror) => ({ ...mirror, member: mirror.member && { ...mirror.member, archived } }));
 
-/** Adding an archived mirror again would also undo the archiving. */
+/** Ends the pause after a restore without adding the mirror again, which would also undo its archiving. */
 const endRestorePause = ({ context }: MirrorService, project: string): Promise<void> =>
   changeMirror(context, project, (mirror) => ({ ...mirror, paused: false, position: context.hub.engine.head() }));
 
-/** A mirror that lacks the last commit keeps trying, and a later listing archives it. */
+/** Archives a mirror, unless its last pass failed. It then lacks the last commit, so a later listing archives it. */
 async function archive(mirrors: MirrorService, project: string): Promise<void> {
   if (mirrors.passes.find(project)?.failure !== undefined) return;
   await mirrors.archive(project);
@@ -43,6 +43,7 @@ async function change(mirrors: MirrorService, { kinds, project, url, folder, mem
     await mirrors.remove(project);
     return;
   }
+
   await mirrors.relink(project, url, member);
   const restarts = kinds.includes(isArchived(mirrors.context, project) ? 'unarchive' : 'restart');
   if (restarts) await mirrors.add((await mirrors.preview({ url, folder, project, continues: true })).settings);
@@ -52,7 +53,10 @@ async function change(mirrors: MirrorService, { kinds, project, url, folder, mem
   if (kinds.includes('archive')) await archive(mirrors, project);
 }
 
-/** @returns the repositories that failed */
+/**
+ * Changes and adds the plan's mirrors, and then turns on the guides and images that the operator has agreed to.
+ * @returns the repositories that failed
+ */
 export async function applyPlan(
   mirrors: MirrorService,
   organizations: Organizations,

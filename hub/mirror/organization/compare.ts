@@ -22,7 +22,7 @@ export interface MemberChange extends Pick<StoredMirror, 'project' | 'url' | 'fo
 
 export type Omission = Exclude<Pause, 'missing'> | 'fork';
 
-/** As in `.gitignore`, a glob without a slash matches at any depth, and one that matches a subgroup matches all in it. */
+/** Compiles globs. As in `.gitignore`, one without a slash matches at any depth, and a subgroup includes all in it. */
 function compileGlobs(globs: readonly string[]): (repository: Repository) => boolean {
   const patterns = globs.flatMap((glob) => {
     const pattern = glob.includes('/') ? glob : `**/${glob}`;
@@ -32,7 +32,7 @@ function compileGlobs(globs: readonly string[]): (repository: Repository) => boo
   return ({ name }) => isMatch(name);
 }
 
-/** A typo in `--exclude` would publish what was meant to stay out. */
+/** Lists the globs that match no repository, because a typo in `--exclude` would publish what should stay out. */
 export const listUnusedGlobs = (
   { include, exclude }: Organization,
   repositories: readonly Repository[],
@@ -69,6 +69,7 @@ export function createRepositoryFinder(
 }
 
 /**
+ * Decides what happens to one existing mirror. Returns undefined if nothing does.
  * @param omission why the settings leave the repository out
  * @param isRequested whether an operator confirms the change
  */

@@ -102,7 +102,7 @@ export class HostClient {
     return { repositories: repositories.sort((a, b) => a.id - b.id), hiddenCount: Math.max(0, total - listed.size) };
   }
 
-  /** After a rename, GitHub no longer knows the old name, while GitLab and Gitea lead to the new one. */
+  /** Throws if the organization was renamed. GitHub then forgets the old name, while GitLab and Gitea redirect it. */
   private async requireSameName(): Promise<void> {
     const { url, serverUrl } = this.location;
     const name = await this.findName();
@@ -137,6 +137,7 @@ export class HostClient {
     return { listed: repositories, total: expectedCount || 0 };
   }
 
+  /** Adds a repository's name within the organization. Returns nothing for one that is deleted or belongs elsewhere. */
   private addName(repository: HostedRepository): readonly Repository[] {
     return isBelow(repository.path, this.name) && repository.isDeleted !== true
       ? [{ ...repository, name: repository.path.slice(this.name.length + 1) }]
@@ -144,7 +145,7 @@ export class HostClient {
   }
 }
 
-/** Asks for a public repository without the token. A server that requires sign-in rejects that, or sends its login page. */
+/** Checks whether a public repository can be read without the token. Some servers require a sign-in even for those. */
 export async function checkPublicAccess(
   location: Location,
   { id, name }: Repository,
@@ -160,7 +161,10 @@ export async function checkPublicAccess(
   }
 }
 
-/** A server may be installed under a path, and a GitLab group may be inside another. */
+/**
+ * Lists the kinds of host and server addresses that an organization's URL may stand for. A server may be installed
+ * under a path, and a GitLab group may be inside another.
+ */
 function listLocations(url: string): readonly Location[] {
   const { origin, pathname } = new URL(url);
   if (isGitHubCloud(origin)) return [{ url, host: 'github', serverUrl: origin }];

@@ -32,10 +32,10 @@ interface HostApi {
   readonly repositorySchema: z.ZodType<HostedRepository>;
 }
 
-/** A path becomes part of an address. */
+/** A name such as `acme/shop`. It becomes part of an address, so it must not have a `.` or `..` segment. */
 const pathSchema = z.string().regex(/^(?!(?:.*\/)?\.\.?(?:\/|$))[\w.-]+(?:\/[\w.-]+)*$/);
 
-/** An empty repository has none. */
+/** The default branch, which is undefined for an empty repository. */
 const branchSchema = z
   .string()
   .nullish()
@@ -43,7 +43,7 @@ const branchSchema = z
 
 const commonFields = { id: z.number(), default_branch: branchSchema, archived: z.boolean().default(false) };
 
-/** GitHub doesn't mark a security advisory's temporary private fork as a fork. It holds an undisclosed fix. */
+/** Matches the name of a security advisory's private fork. It has an undisclosed fix, and isn't marked as a fork. */
 const ADVISORY_FORK = /-ghsa(?:-[a-z\d]{4}){3}(?:-\d+)?$/i;
 
 /** Gitea's API follows GitHub's. In Gitea, a repository is only as public as its owner. */
@@ -99,7 +99,7 @@ const restApi = {
   repositorySchema: restRepositorySchema,
 } satisfies Partial<HostApi>;
 
-/** GitHub Enterprise Server has its API on the same host name. */
+/** Whether GitHub hosts the server. Its API is then at `api.<host>`, and not below `/api/v3` on the same host. */
 export const isGitHubCloud = (serverUrl: string): boolean => /^https:\/\/(?:github|[\w-]+\.ghe)\.com$/.test(serverUrl);
 
 export const HOSTS: Readonly<Record<Organization['host'], HostApi>> = {

@@ -65,7 +65,10 @@ export class OrganizationService {
   /** The plan that waits for an operator's answer. */
   private pending: (OrganizationPlan & { readonly planId: string }) | undefined;
 
-  /** Version 0.8.0 drops the opt-in to guides from every mirror, but rarely rewrites an organization. */
+  /**
+   * Loads the organizations. One loses its opt-in to guides if none of its mirrors has one. That means a rollback
+   * to 0.8.0, which drops it from every mirror, but rarely rewrites an organization.
+   */
   private readonly load = loadOnce(async () => {
     await this.organizations.load();
     for (const organization of this.organizations.all.filter(({ guides }) => guides === true)) {
@@ -202,7 +205,7 @@ export class OrganizationService {
   }
 
   /**
-   * Removing an archived mirror would make its entries look current, so it stays.
+   * Stops following an organization, and removes its mirrors. Archived ones stay, or their entries would look current.
    * @returns the removed projects
    */
   remove(address: string): Promise<readonly string[] | undefined> {
@@ -240,7 +243,7 @@ export class OrganizationService {
     return this.mirrors.context.sharing.isRunHere(organization);
   }
 
-  /** Ends the plan that another node may be carrying out. */
+  /** Raises the epoch of an organization that another node runs, which ends any plan that that node is carrying out. */
   private withNewEpoch(organization: Organization): Organization {
     return this.isRunHere(organization) ? organization : { ...organization, epoch: (organization.epoch ?? 0) + 1 };
   }
@@ -254,7 +257,10 @@ export class OrganizationService {
     return projects.filter((project) => this.mirrors.passes.find(project)?.failure !== undefined);
   }
 
-  /** A mirror that starts to fail may have been renamed, deleted or made private. */
+  /**
+   * Whether to list an organization now: on schedule, when its runner is gone, and early when a mirror starts
+   * to fail, because its repository may have been renamed, deleted or made private.
+   */
   private isDue(url: string): boolean {
     const activity = this.activities.get(url);
     const organization = this.organizations.find(url);
@@ -272,6 +278,7 @@ export class OrganizationService {
     return planOrganization(this.mirrors, organization, { isRequested, findings, progress, signal: closing.signal });
   }
 
+  /** Carries out a plan, remembers which repositories have been mirrored, and schedules the next listing. */
   private async apply(plan: OrganizationPlan): Promise<void> {
     const { organization, selection, repositoryCount, hiddenCount, leftOut, unusedGlobs, changes, additions } = plan;
     const { url } = organization;

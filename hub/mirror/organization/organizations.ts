@@ -76,7 +76,10 @@ export class Organizations implements OrganizationAccess {
     return readTokenFile((await this.require(member)).tokenFile);
   }
 
-  /** Git may still read a repository that has turned private, or another one at its address, before the next listing. */
+  /**
+   * Checks that a repository may still be published. Until the next listing, Git could read one that has turned
+   * private, or another one at the same address.
+   */
   async verify(url: string, member: Membership, signal: AbortSignal): Promise<void> {
     const organization = await this.require(member);
     const client = new HostClient(organization, await this.readToken(member), signal);

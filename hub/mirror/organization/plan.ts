@@ -69,7 +69,7 @@ export interface Finding {
   readonly problem?: RepositoryProblem;
 }
 
-/** Undefined if the repository has nothing to publish. */
+/** The result of examining a new repository. It is undefined if the repository has nothing to publish. */
 type Outcome = MirrorPreview | RepositoryProblem | undefined;
 
 export interface PlanOptions {
@@ -120,6 +120,7 @@ class Planner {
     if (options.isRequested && include.length > 0 && include.every((glob) => unusedGlobs.includes(glob)))
       throw new HubError('usage', `No repository matches --include ${include.join(', ')}, so nothing was changed.`);
 
+    // Compare the existing mirrors with their repositories.
     const findOmission = createFilter(organization);
     const findRepository = createRepositoryFinder(organization, repositories);
     const pairs = this.mirrors.context.mirrors.all.map((mirror) => ({ mirror, repository: findRepository(mirror) }));
@@ -131,6 +132,7 @@ class Planner {
       if (change !== undefined) changes.push(change);
     }
 
+    // Examine the other repositories, except those that the settings leave out, or whose mirror was removed.
     const mirrored = new Set(pairs.map(({ repository }) => repository));
     const leftOut: Record<keyof OrganizationPlan['leftOut'], string[]> = {
       private: [],
@@ -184,7 +186,7 @@ class Planner {
     };
   }
 
-  /** A mirror that was added without guides, or with only those of 0.9.0, gets more only when an operator confirms it. */
+  /** Previews the existing mirrors that would gain guides or images. That happens only if an operator confirms it. */
   private async planGuides(
     members: readonly Member[],
     names: ProjectNames,
@@ -267,6 +269,7 @@ class Planner {
     return new Map(sorted.map((repository, index) => [repository, outcomes[index]]));
   }
 
+  /** Surveys a repository's tip, and previews its mirror if it has anything to publish. */
   private async examine(repository: Repository, names: ProjectNames): Promise<Outcome> {
     const { mirrors, organization, token } = this;
     const { findings, isRequested, signal } = this.options;
@@ -281,10 +284,12 @@ class Planner {
     if (survey === previous?.survey && previous.problem !== undefined && !isRequested) return previous.problem;
     findings.set(url, { survey });
 
-    // An organization's no isn't the mirror's own, so that a later yes applies to it.
+    // Only a yes is passed on. A no would become the mirror's own, and then outlast a later yes for the organization.
     const guides = organization.guides === true ? true : undefined;
     const allGuides = !hasFormerGuides(organization);
-    if (!survey.isProject && !(guides && (allGuides ? survey.hasGuides : survey.hasFormerGuides) === true)) {
+    const hasGuides = allGuides ? survey.hasGuides : survey.hasFormerGuides;
+    const publishesGuides = guides === true && hasGuides === true;
+    if (!survey.isProject && !publishesGuides) {
       if (survey.hasGuides === true) this.guideOnlyCount++;
       return survey.hint === undefined ? undefined : { name, message: survey.hint };
     }

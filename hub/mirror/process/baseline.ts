@@ -1,4 +1,7 @@
-/** Compares the tip with the mirror's baseline: the commit after which it publishes records as documents. */
+/**
+ * Compares the tip with the mirror's baseline: the commit from which on it publishes each record as a whole document.
+ * Before that, version 0.7.0 took records apart into fields. See `upgrade.ts`.
+ */
 
 import type { RecordName } from '../../../core/documents/records/identity';
 import { readRecords } from '../../../core/documents/records/read-records';
@@ -22,14 +25,14 @@ export interface BaselineFacts {
   readonly hadRecord: (record: RecordName) => boolean;
 }
 
-/** A restored hub doesn't know which commit its log has, but it knows when the mirror last published. */
+/** Guesses the baseline's commit after a restore, from the time at which the mirror last published. */
 async function estimateCommit(clone: string, { versions }: ProjectChains): Promise<string | undefined> {
   const time = versions.findLast((version) => parseMirrorMeta(version))?.received_at;
   if (time === undefined) return undefined;
   return findCommitBefore(clone, time);
 }
 
-/** After a force-push, the clone may lack a commit. A later one does as well, because every pass since has compared. */
+/** Finds the commit to compare with. If a force-push has removed the baseline's, a later one does as well. */
 async function findCommit({ clone, settings, lastCommit }: PlanRequest, chains: ProjectChains): Promise<string> {
   const { baseline } = settings;
   const first = baseline && (baseline.commit ?? (await estimateCommit(clone, chains)));
@@ -39,7 +42,7 @@ async function findCommit({ clone, settings, lastCommit }: PlanRequest, chains: 
   return requireHead(clone);
 }
 
-/** A mirror that takes over from another node also takes over what that node was keeping. */
+/** Starts a baseline at the end of the log. After a takeover, it keeps legacy texts if the other node still did. */
 function createBaseline({ all, versions }: ProjectChains, isTakeover: boolean): Baseline {
   const keepsText =
     isTakeover &&

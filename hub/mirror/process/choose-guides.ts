@@ -39,7 +39,7 @@ export async function listMirroredPages({ tip, request }: PassFacts): Promise<Pa
   return { ...pages, settings: { ...pages.settings, added } };
 }
 
-/** `--records` may be there to keep other records from readers, and a glob in the repository can't overrule that. */
+/** Creates the guard that keeps records out of the guides. No glob in the repository can overrule `--records`. */
 export async function createRecordGuard(facts: PassFacts, { settings }: Pages): Promise<RecordGuard> {
   const { tip, unpublishedFiles, deletedRecords } = facts;
   const published = tip.records.all.map(({ path }) => path).filter((path) => !unpublishedFiles.has(path));
@@ -58,6 +58,7 @@ function createReader(clone: string, files: TipFiles): PageReader {
   };
 }
 
+/** Whether a glob matches no page. */
 const isIdle = ({ matches }: GuideGlob, { paths }: Pages): boolean => !paths.some(matches);
 
 const listIdleGlobs = (pages: Pages): readonly GuideGlob[] =>
@@ -111,6 +112,7 @@ export async function chooseGuides(
   if (!hasFormerGuides(request.settings))
     return { ...all, notes: [...pinNotes, ...all.notes], awaitingCount: 0, pinnedPaths };
 
+  // The operator agreed to guides under 0.9.0, so only the pages that that version chose are published.
   const formerPaths = listFormerGuides(pages, tip.records.files.doubtful);
   const fitting = new Set(fitToLimits(formerPaths, await reader.readSizes(formerPaths)).paths);
   const former = await findGuides(withPublishing(pages, { ...publishing, formerPaths: fitting }), reader);

@@ -70,7 +70,7 @@ async function requireSpace(clone: string, maxBytes: number): Promise<void> {
 const resolveCommit = async (clone: string, ref: string, signal: AbortSignal): Promise<string> =>
   (await runGit(clone, ['rev-parse', '--verify', `${ref}^{commit}`], signal)).trim();
 
-/** The two differ if the branch had moved on from the commit that another node published. */
+/** Returns the commits of `HEAD` and the fetched tip. They differ if the branch is ahead of the runner. */
 const readHeadAndTip = async (clone: string, signal: AbortSignal): Promise<readonly string[]> =>
   (await runGit(clone, ['rev-parse', 'HEAD^{commit}', `${TIP_REF}^{commit}`], signal)).trim().split('\n');
 
@@ -95,7 +95,7 @@ async function removePartialPacks(clone: string): Promise<void> {
     if (/^\.?tmp[_-]/.test(name)) await fsp.rm(path.join(folder, name), { force: true });
 }
 
-/** Another node has published this commit, and the branch may have moved on since. */
+/** Checks that the fetch has brought the commit that another node published. A force-push may have removed it. */
 const requireFetched = (clone: string, commit: string, signal: AbortSignal): Promise<string> =>
   resolveCommit(clone, commit, signal).catch(
     onHubError(() => {
@@ -103,6 +103,7 @@ const requireFetched = (clone: string, commit: string, signal: AbortSignal): Pro
     }),
   );
 
+/** Creates or updates the clone, and leaves `PRUNE_MARKER` if the branch has lost commits. */
 async function download(request: CallRequest<'fetch'>, signal: AbortSignal, maxBytes: number): Promise<BranchTip> {
   const { clone, url, branch, commit, isExact = false } = request;
   await removePartialPacks(clone);
@@ -149,8 +150,8 @@ const CONNECTION_FAILURE =
   /unable to access|could not read (?:from remote|username|password)|authentication failed|RPC failed|early EOF|hung up/i;
 
 /**
- * A clone is only a cache. Any other failure than the connection's may have left a lock in it, so it is replaced. So is
- * one that is too large, because it may hold history that the branch no longer has.
+ * Updates the clone. It is only a cache, so after a failure it is made anew, because it may have a stale lock or
+ * history that the branch no longer has. It is kept only if the connection failed, or the server's limit was reached.
  */
 export async function fetchBranch(
   request: CallRequest<'fetch'>,
@@ -171,7 +172,7 @@ export async function fetchBranch(
   }
 }
 
-/** People force-push to purge a secret. This follows the pass, which may still need the commit before. */
+/** Deletes what a force-push has removed, which may be a secret. Call this after the pass, which may still need it. */
 export async function pruneClone({ clone }: CallRequest<'prune'>, signal: AbortSignal): Promise<void> {
   const marker = path.join(clone, PRUNE_MARKER);
   if (!fs.existsSync(marker)) return;
@@ -180,11 +181,12 @@ export async function pruneClone({ clone }: CallRequest<'prune'>, signal: AbortS
     await watchSpace(clone, Infinity, signal, (limited) => runGit(clone, ['gc', '--prune=now', '--quiet'], limited));
     await fsp.rm(marker);
   } catch {
-    // A new clone doesn't have them either.
+    // Deleting the whole clone removes those objects too.
     await removeClone(clone);
   }
 }
 
+/** Clones only the tip's list of files. With `blobs`, fetches those into such a clone. */
 export async function peekAtBranch(request: CallRequest<'peek'>, signal: AbortSignal): Promise<void> {
   const { clone, url, branch, blobs } = request;
   const options = [...FETCH_OPTIONS, '--filter=blob:none'];

@@ -4,43 +4,29 @@
  * A record also counts as deleted if its file is no longer a record, or has only a stub such as "This was removed".
  */
 
-import { onHubError } from "../../../core/base/errors";
-import { groupBy } from "../../../core/base/group-by";
-import { isImportable } from "../../../core/documents/records/formats/source-locations";
-import { deriveRecordId } from "../../../core/documents/records/identity";
-import { getParent } from "../../../core/documents/records/paths";
-import { readRecords } from "../../../core/documents/records/read-records";
-import type {
-  DecisionRecord,
-  FileTree,
-} from "../../../core/documents/records/record";
-import { sha256 } from "../../../core/machine/files/sha256";
-import type {
-  HistoryReader,
-  VersionLister,
-} from "../../../core/machine/git/document-history";
-import { splitDocument } from "../../../core/model/fields/record-content";
-import { isRemoval } from "../../../core/model/lifecycle/verdicts";
-import type { PlanRequest } from "../messages";
-import type { Tip } from "./doubts";
-import { keepRecordsWithChapters, listRecordFiles } from "./record-guard";
-import type { Chain, ProjectChains, TipItem } from "./tip";
+import { onHubError } from '../../../core/base/errors';
+import { groupBy } from '../../../core/base/group-by';
+import { isImportable } from '../../../core/documents/records/formats/source-locations';
+import { deriveRecordId } from '../../../core/documents/records/identity';
+import { getParent } from '../../../core/documents/records/paths';
+import { readRecords } from '../../../core/documents/records/read-records';
+import type { DecisionRecord, FileTree } from '../../../core/documents/records/record';
+import { sha256 } from '../../../core/machine/files/sha256';
+import type { HistoryReader, VersionLister } from '../../../core/machine/git/document-history';
+import { splitDocument } from '../../../core/model/fields/record-content';
+import { isRemoval } from '../../../core/model/lifecycle/verdicts';
+import type { PlanRequest } from '../messages';
+import type { Tip } from './doubts';
+import { keepRecordsWithChapters, listRecordFiles } from './record-guard';
+import type { Chain, ProjectChains, TipItem } from './tip';
 
-/** Discovery only has to take it for a record. */
-const STAND_IN = Buffer.from(
-  "# Withheld\n\n## Status\n\nAccepted\n\n## Context\n\nNone.\n\n## Decision\n\nNone.\n",
-);
+/** A minimal record. It stands in for a deleted one, so that discovery runs as if that were still there. */
+const STAND_IN = Buffer.from('# Withheld\n\n## Status\n\nAccepted\n\n## Context\n\nNone.\n\n## Decision\n\nNone.\n');
 
 /** Lists the files that are records or may be, with and without `--records`. */
-async function listPossibleRecords({
-  records,
-}: Tip): Promise<readonly string[]> {
-  // This limit keeps only the guides from readers, and their plan reports it.
-  return listRecordFiles(
-    await records
-      .listReadings()
-      .catch(onHubError(() => [records.files], "too_large")),
-  );
+async function listPossibleRecords({ records }: Tip): Promise<readonly string[]> {
+  // If discovery exceeds a limit, go on with what is known. That only stops the guides, whose plan reports it.
+  return listRecordFiles(await records.listReadings().catch(onHubError(() => [records.files], 'too_large')));
 }
 
 /** A decision that is written as one paragraph, such as a Y-statement, has at least this many words. */
@@ -50,13 +36,8 @@ const MIN_DECISION_WORDS = 30;
 function listParagraphs({ document, status, date }: DecisionRecord): string[] {
   const blocks = splitDocument(document).body.split(/^(?:#.*|[ \t]*)$/m);
   const isFact = (block: string): boolean =>
-    [status, date].some(
-      (fact) =>
-        fact !== undefined && block.toLowerCase().endsWith(fact.toLowerCase()),
-    );
-  return blocks
-    .map((block) => block.trim())
-    .filter((block) => block !== "" && !isFact(block));
+    [status, date].some((fact) => fact !== undefined && block.toLowerCase().endsWith(fact.toLowerCase()));
+  return blocks.map((block) => block.trim()).filter((block) => block !== '' && !isFact(block));
 }
 
 /**
@@ -64,15 +45,12 @@ function listParagraphs({ document, status, date }: DecisionRecord): string[] {
  * that the text is gone, and holding chapters back is the safer mistake.
  */
 function isStub(records: readonly DecisionRecord[]): boolean {
-  const [first = "", ...others] = records.flatMap(listParagraphs);
+  const [first = '', ...others] = records.flatMap(listParagraphs);
   return others.length === 0 && first.split(/\s+/).length < MIN_DECISION_WORDS;
 }
 
 /** Keeps the paths at which the tip has no record, or only a stub. */
-export async function keepDeleted(
-  tip: Tip,
-  paths: readonly string[],
-): Promise<readonly string[]> {
+export async function keepDeleted(tip: Tip, paths: readonly string[]): Promise<readonly string[]> {
   if (paths.length === 0) return [];
 
   const present = new Set(await listPossibleRecords(tip));
@@ -83,52 +61,38 @@ export async function keepDeleted(
   });
 }
 
-/** Deleting the file retires the last text that readers have, which doesn't correct a later one. */
+/** Whether a decision's last real text was withheld. The version that retires a deleted file doesn't count as one. */
 function isLastTextWithheld({ versions }: Chain): boolean {
-  const last = versions.findLast(
-    ({ meta, content }) => meta?.draft === undefined && !isRemoval(content),
-  );
-  return last?.isWithheld === true && last.type === "decision";
+  const last = versions.findLast(({ meta, content }) => meta?.draft === undefined && !isRemoval(content));
+  return last?.isWithheld === true && last.type === 'decision';
 }
 
-/** After a leak, a team may also remove the file from Git's history. These are the usual names of a folder's record. */
+/** Lists the usual names of each folder's own record, because after a leak the file may be gone from Git's history. */
 function guessMainFiles(paths: readonly string[]): string[] {
   const folders = new Set(paths.filter(isImportable).map(getParent));
-  return [...folders].flatMap((folder) => [
-    `${folder}.md`,
-    `${folder}/README.md`,
-    `${folder}/index.md`,
-  ]);
+  return [...folders].flatMap((folder) => [`${folder}.md`, `${folder}/README.md`, `${folder}/index.md`]);
 }
 
-/** A redacted version no longer names its file, but its ID comes from a path that the file once had. */
+/**
+ * Finds the paths of the withheld records that were deleted. A redacted version no longer names its file, so this
+ * derives the ID of each former path, and looks for it among those records.
+ */
 export async function findWithheldRecords(
-  {
-    readHistory,
-    listVersions,
-  }: { readHistory: HistoryReader; listVersions: VersionLister },
+  { readHistory, listVersions }: { readHistory: HistoryReader; listVersions: VersionLister },
   tip: Tip,
   chains: ProjectChains,
   items: readonly TipItem[],
 ): Promise<readonly string[]> {
-  const lostChains = new Set<Chain | undefined>(
-    chains.all.filter(isLastTextWithheld),
-  );
+  const lostChains = new Set<Chain | undefined>(chains.all.filter(isLastTextWithheld));
   for (const { id } of items) lostChains.delete(chains.find(id));
   if (lostChains.size === 0) return [];
 
   const pathsInHistory = (await listVersions()).map(({ path }) => path);
-  const paths = new Set([
-    ...pathsInHistory,
-    ...guessMainFiles(tip.files.paths),
-  ]);
+  const paths = new Set([...pathsInHistory, ...guessMainFiles(tip.files.paths)]);
   const missingPaths = await keepDeleted(tip, [...paths]);
   const { formerPaths } = await readHistory(missingPaths);
-  const isLost = (path: string): boolean =>
-    lostChains.has(chains.find(deriveRecordId({ path, key: "" }, sha256)));
-  return missingPaths.filter((path) =>
-    [path, ...(formerPaths.get(path) ?? [])].some(isLost),
-  );
+  const isLost = (path: string): boolean => lostChains.has(chains.find(deriveRecordId({ path, key: '' }, sha256)));
+  return missingPaths.filter((path) => [path, ...(formerPaths.get(path) ?? [])].some(isLost));
 }
 
 /**
@@ -142,26 +106,13 @@ export async function listUnpublishedRecords(
   missingRecords: readonly string[],
 ): Promise<readonly string[]> {
   const { files, records } = tip;
-  const published = new Set(
-    records.all
-      .map(({ path }) => path)
-      .filter((path) => !unpublishedFiles.has(path)),
-  );
-  const present = (await listPossibleRecords(tip)).filter(
-    (path) => !published.has(path),
-  );
+  const published = new Set(records.all.map(({ path }) => path).filter((path) => !unpublishedFiles.has(path)));
+  const present = (await listPossibleRecords(tip)).filter((path) => !published.has(path));
 
-  const { formerPaths } = await readHistory(
-    missingRecords.length === 0 ? [] : [...published],
-  );
+  const { formerPaths } = await readHistory(missingRecords.length === 0 ? [] : [...published]);
   const renamed = new Set([...formerPaths.values()].flat());
-  const unpublished = [
-    ...present,
-    ...missingRecords.filter((path) => !renamed.has(path)),
-  ];
-  return unpublished.length === 0
-    ? []
-    : keepRecordsWithChapters(unpublished, files.paths.filter(isImportable));
+  const unpublished = [...present, ...missingRecords.filter((path) => !renamed.has(path))];
+  return unpublished.length === 0 ? [] : keepRecordsWithChapters(unpublished, files.paths.filter(isImportable));
 }
 
 /** Marks the new records that would be chapters, notes or translations if the deleted records were still there. */
@@ -175,13 +126,11 @@ export async function markFormerChapters(
 ): Promise<readonly TipItem[]> {
   const isNewRecord = ({ kind, id }: TipItem): boolean => {
     const shown = chains.find(id)?.shown;
-    return (
-      kind === "record" && (shown === undefined || isRemoval(shown.content))
-    );
+    return kind === 'record' && (shown === undefined || isRemoval(shown.content));
   };
   if (deletedRecords.length === 0 || !items.some(isNewRecord)) return items;
 
-  const read: FileTree["read"] = async (paths, maxBytes) => {
+  const read: FileTree['read'] = async (paths, maxBytes) => {
     const contents = await files.read(paths, maxBytes);
     for (const path of deletedRecords) contents.set(path, () => STAND_IN);
     return contents;
@@ -191,19 +140,13 @@ export async function markFormerChapters(
     paths: [...new Set([...files.paths, ...deletedRecords])],
     read,
   };
-  const recordFiles = new Set(
-    (await readRecords(tree, { folders: settings.records })).files.taken,
-  );
-  const chapters = items.filter(
-    (item) => isNewRecord(item) && !recordFiles.has(item.file),
-  );
+  const recordFiles = new Set((await readRecords(tree, { folders: settings.records })).files.taken);
+  const chapters = items.filter((item) => isNewRecord(item) && !recordFiles.has(item.file));
 
   // A record that has moved, as from `0002-buy.md` to `0002-buy/README.md`, isn't its own chapter.
   const { formerPaths } = await readHistory(chapters.map(({ file }) => file));
   const isMoved = ({ file }: TipItem): boolean =>
     (formerPaths.get(file) ?? []).some((path) => deletedRecords.includes(path));
   const marked = new Set(chapters.filter((item) => !isMoved(item)));
-  return items.map((item) =>
-    marked.has(item) ? { ...item, isFormerChapter: true } : item,
-  );
+  return items.map((item) => (marked.has(item) ? { ...item, isFormerChapter: true } : item));
 }

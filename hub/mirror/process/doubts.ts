@@ -56,6 +56,7 @@ function findRecordFile(shown: LoggedVersion): string | undefined {
   return isProjectDocument ? file : undefined;
 }
 
+/** Creates a function that says why an entry which the tip lacks may not be deleted, such as an unreadable file. */
 export function createDoubtFinder(
   tip: Tip,
   settings: MirrorSettings,

@@ -16,6 +16,7 @@ export interface HoldInput {
   readonly listLegacyContents: (item: TipItem) => readonly string[];
 }
 
+/** Whether readers have an item's text in this version, as it is read now or as an earlier release read it. */
 const isReadableCopy = (version: LoggedVersion, { content, formerContents = [] }: TipItem): boolean =>
   !version.isWithheld && [content, ...formerContents].includes(version.content);
 
@@ -96,10 +97,12 @@ function listItemFindings(item: TipItem, chain: Chain | undefined, input: HoldIn
   );
   return findings.filter(({ cause }) => {
     if (cause === 'secret') return !isShared;
+    // An adoption is held back only for a secret, and not for withheld lines.
     return kind !== 'adoption';
   });
 }
 
+/** Creates a function that says why an item is held back, and returns undefined if it may be published. */
 export function createHoldFinder(input: HoldInput): (item: TipItem, chain: Chain | undefined) => HeldEntry | undefined {
   const withheldVersions = new WithheldVersions(input);
 

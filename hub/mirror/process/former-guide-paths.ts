@@ -24,7 +24,7 @@ const GUIDE_FOLDER = anyOf(
   '(?:\\w+ |tech|dev)?(?:docs?|documentation|guides?|handbook|runbooks?|manual)(?: (?:src|site|dev|internal))?',
   'wiki|how ?tos?|guidelines|contribut(?:e|ing)|architecture',
 );
-/** Deeper down, a name such as `guides` is more often the product's content. */
+/** The folder names that count below the top level. There, a name such as `guides` is often the product's content. */
 const COMPONENT_GUIDE_FOLDER = anyOf('docs?|documentation|runbooks?');
 const PRIVATE_FOLDER =
   /(?:^| )(?:private|confidential)(?: (?:docs?|notes))?$|^(?:hr|personal|personnel|salaries|hiring)$/;
@@ -145,6 +145,7 @@ export function listFormerGuides({ paths, settings }: Pages, doubtfulFiles: read
   const doubtful = new Set(doubtfulFiles);
   const isTranslation = createTranslationTest(documents);
 
+  /** Returns a lower number for a more important guide, and undefined for a page that isn't one. */
   const findPriority = (path: string): number | undefined => {
     if (!isEnabled || records.has(path) || excluded.some(({ matches }) => matches(path))) return undefined;
     const isSpelledOut = (glob: string): boolean =>

@@ -30,7 +30,7 @@ async function readLines(clone: string, path: string, blob: string | undefined):
   return new Set();
 }
 
-/** Leaves out a line that has ever left the file and come back. */
+/** Lists the erased lines that a guide may keep. A line that has ever left the file and come back isn't among them. */
 export async function listFormerKeptLines(guide: Guide, { request, prefix, withheld }: PassFacts): Promise<string[]> {
   const { path } = guide;
   const keptLines = new Set(listLines(guide).filter((line) => withheld.erased.has(`kept ${path} ${line}`)));

@@ -9,6 +9,7 @@ import { toPlainText } from '../../../core/documents/records/plain-text';
 import { removeDocumentComments } from '../../../core/model/context-files/comments';
 import { splitPageByLines } from '../../../core/model/context-files/front-matter-lines';
 
+/** Matches the code of the ERB tag `<%= link_to "Label", "url" %>`. */
 const LINK_HELPER = /^=\s*link_to[ (]\s*(["'])([^"'\n]*)\1,\s*(["'])([^"'\s]*)\3/;
 
 function printLink(code: string): string {
@@ -22,6 +23,7 @@ function toMarkdownWithSiteComments(path: string, text: string): string {
   return removeDocumentComments(isMdx ? markup : convertToMarkdown(path, markup).markdown, isMdx);
 }
 
+/** Reduces a heading to its words, without images, empty links, attribute lists and template tags. */
 const toTitle = (markdown: string): string =>
   toPlainText(markdown.slice(0, 10 * MAX_TITLE_LENGTH).replaceAll(/!\[[^[\]]*\](?:\([^()]*\)|\[[^[\]]*\])/g, ''))
     .replaceAll(/\[\](?:\([^()]*\)|\[[^[\]]*\])|\{ ?[#:][^{}]*\}|<%[^%]*%>|\{\{[^{}]*\}\}|`/g, '')

@@ -80,6 +80,7 @@ function findAdvice(stderr: string, token: string | undefined): string | undefin
   return ADVICE.find(([pattern]) => pattern.test(stderr))?.[1];
 }
 
+/** Turns Git's error output into an error with advice, without the token and without any login in an address. */
 function createGitError(stderr: string, token: string | undefined): HubError {
   const secrets = token ? [token, encodeGitLogin(GIT_USER, token)] : [];
   const lines = secrets
@@ -130,7 +131,7 @@ export async function runGit(
   return stdout.toString();
 }
 
-/** Git would send an organization's token to the target of a redirect too, so it follows none. */
+/** Builds the environment that gives Git an organization's token. Redirects are off, or their target would get it. */
 async function createRemoteEnv(cwd: string, { url, token }: Remote, signal: AbortSignal): Promise<Env> {
   if (token === undefined) return process.env;
   const env =

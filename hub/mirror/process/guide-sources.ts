@@ -45,7 +45,7 @@ interface StatedSource {
   readonly path: string;
 }
 
-/** A redacted version no longer names its file, but the entry in the repository may. */
+/** Lists the source files that the log, the tip and past imports name. A redacted version no longer names its own. */
 function listStatedSources({ chains, items, tip }: PassFacts): readonly StatedSource[] {
   const sources: StatedSource[] = [];
   const add = (id: string, path: string | undefined): void => {
@@ -76,7 +76,10 @@ async function listAliases(
   });
 }
 
-/** In a decision log, a record's ID depends on its heading too. A file's name decides whether it is such a log. */
+/**
+ * Reads guides as if they were records, under each of their names, to learn the IDs that they would have. In a decision
+ * log, an ID depends on the heading too, and the file's name decides whether it is such a log.
+ */
 async function readAsRecords(files: Tip['files'], guides: readonly Aliases[]): Promise<readonly RecordLocation[]> {
   const pathsByName = new Map(guides.flatMap(({ path, names }) => names.map((name) => [name, path] as const)));
   const getPath = (name: string): string => pathsByName.get(name) ?? '';
@@ -108,6 +111,7 @@ export function listChapters({ items, chains }: PassFacts, paths: readonly strin
 }
 
 /**
+ * Traces each guide, under all of its names, to the operator's holds and to the entries that came from the same file.
  * @param changedPaths the guides that no earlier pass has published as they are
  * @returns the holds that apply to these guides now, and one for each version that came from a guide
  */

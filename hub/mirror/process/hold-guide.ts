@@ -1,4 +1,8 @@
-/** Applies the operator's holds and releases to what `findHolds` finds in a guide. */
+/**
+ * Decides whether a new or changed guide is held back. `findHolds` lists its secrets and withheld lines. Such a finding
+ * is excused if an operator has released it, or if it is a line that the guide has kept (see `kept-lines.ts`). A guide
+ * that was redacted also needs a release of its own.
+ */
 
 import { type Guide, toSearchableText } from '../../../core/documents/guides/guide';
 import { parseGuide, type Reading } from '../../../core/documents/guides/parse-guide';
@@ -24,7 +28,7 @@ import { tryRead } from './tip-files';
 export interface ChangedGuide {
   readonly guide: Guide;
   readonly bytes: Buffer;
-  /** Those of its path, or of one that it had. */
+  /** The redactions of its path, or of a path that it had. */
   readonly redactions: readonly GuideHold[];
 }
 
@@ -36,7 +40,10 @@ const tryParse = (path: string, bytes: Buffer, reading?: Reading): Guide | undef
     () => undefined,
   );
 
-/** A page without a heading gets its title from its name, so a renamed one is also read under the redacted name. */
+/**
+ * Whether a redacted guide still has exactly the text that was erased. A page without a heading gets its title from its
+ * name, so a renamed one is also read under the redacted name.
+ */
 function isUncleaned({ guide, bytes, redactions }: ChangedGuide, { withheld }: PassFacts): boolean {
   if (redactions.length === 0) return false;
 
@@ -45,7 +52,7 @@ function isUncleaned({ guide, bytes, redactions }: ChangedGuide, { withheld }: P
   return pages.some((page) => page !== undefined && withheld.erased.has(`page ${toCheckedText(page)}`));
 }
 
-/** A hub may have hashed a line as 0.10.0 read it, so a withheld line counts in either reading. */
+/** Lists a guide's secrets and withheld lines. A hub may have hashed a line as 0.10.0 read it, so both are checked. */
 function listFindings({ guide, bytes }: ChangedGuide, { withheld }: PassFacts): readonly Finding[] {
   const find = (text: string) => findHolds({ kind: 'guide', text, readFile: () => decodeSource(bytes) }, withheld);
   const findings = find(toCheckedText(guide));
@@ -57,7 +64,10 @@ function listFindings({ guide, bytes }: ChangedGuide, { withheld }: PassFacts): 
   return [...findings, ...find(getText(former)).filter(({ cause, text }) => cause !== 'secret' && !found.has(text))];
 }
 
-/** Version 0.9.0 had one key for all of a guide's erased lines, and one for its whole text if that had a secret. */
+/**
+ * Creates a test for the findings that an operator released under 0.9.0. That version had one key for all of a guide's
+ * erased lines, and one for its whole text if that had a secret.
+ */
 function createFormerReleaseTest(
   { guide: { path }, bytes, redactions }: ChangedGuide,
   findings: readonly Finding[],
@@ -80,8 +90,8 @@ function createFormerReleaseTest(
 }
 
 /**
- * @param kept learns which lines the guide keeps, if it may be published
- * @returns undefined in that case
+ * @param kept is told which lines the guide keeps, if it may be published
+ * @returns undefined if the guide may be published
  */
 export function findGuideHold(changed: ChangedGuide, facts: PassFacts, kept: KeptLineTracker): HeldGuide | undefined {
   const { guide, redactions } = changed;

@@ -21,7 +21,7 @@ export interface IllustratedPage {
   readonly sources: readonly string[];
 }
 
-/** Saves parsing most guides. A zero byte means UTF-16. */
+/** Matches any file that may have an image, so that the others needn't be parsed. A zero byte means UTF-16. */
 const IMAGE_MARKUP = /!\[|img|image|figure|\0/i;
 
 async function readGuides({ tip }: PassFacts, paths: readonly string[]): Promise<IllustratedPage[]> {
@@ -64,8 +64,8 @@ export async function listPublishedPages(
 }
 
 /**
- * Lists the withheld pages. If the hub doesn't know what one showed, as when it was hidden before `--images`, its file
- * has to say.
+ * Lists the withheld pages. If the hub doesn't know which images one showed, as when it was hidden before `--images`,
+ * they are read from its text.
  * @param isKnown whether the hub has noted a page's images, but not yet stored their hashes
  */
 export async function listWithheldPages(
@@ -77,7 +77,7 @@ export async function listWithheldPages(
   const needsReading = (page: PageKey): boolean => !isKnown(page) && !knowsImagesOf(withheld.erased, page);
   const tipContents = new Map(items.map(({ id, content }) => [chains.find(id)?.counting?.id, content]));
 
-  // Any writer can share a draft, and retract it.
+  // Drafts don't count. Any writer can share one and retract it, which must not hold back an image.
   const versions = chains.versions.filter(({ isWithheld, meta }) => isWithheld && meta?.draft === undefined);
   const records: IllustratedPage[] = [];
   for (const { id, hiddenContent = '' } of versions) {

@@ -1,4 +1,7 @@
-/** Follows the kept lines through a pass. See `kept-lines.ts`. */
+/**
+ * Updates the kept lines during a pass. A guide "keeps" a line that it already had when that line was withheld
+ * elsewhere, and isn't held back for it. See `kept-lines.ts`.
+ */
 
 import type { Guide } from '../../../core/documents/guides/guide';
 import { sha256Hex } from '../../../core/machine/files/sha256';
@@ -14,14 +17,14 @@ import { listFormerKeptLines } from './former-kept-lines';
 import type { PassFacts } from './guide-sources';
 import { TipFiles } from './tip-files';
 
-/** Erased lines are only ever added, so their number identifies them. */
+/** Hashes all that is withheld, to notice a change. Erased lines are only ever added, so their number is enough. */
 function hashWithheld({ erasedLines, withheldIds, guideHolds = [] }: ProjectLog): string {
   const erased = erasedLines.map(({ key, hashes }) => `${key} ${hashes.length}`);
   const hidden = guideHolds.flatMap(({ lines }) => lines?.hashes ?? []);
   return sha256Hex([...erased, ...withheldIds, ...hidden].sort().join('\n')).slice(0, 16);
 }
 
-/** Leaves out what the index has only because it has missed a commit, as it may have on another node. */
+/** Lists the paths whose indexed guide is what readers last got. An index may have missed another node's commit. */
 async function listCurrentPaths({ request, withheld }: PassFacts, known: GuideRequest): Promise<ReadonlySet<string>> {
   const { clone, settings } = request;
   const { hashes, keptLines } = known;
@@ -47,8 +50,10 @@ function readStoredGuides({ indexFile }: GuideRequest): readonly Guide[] | undef
 }
 
 export class KeptLineTracker {
+  /** The hashes of each guide's kept lines, by path. */
   private readonly pages: Map<string, ReadonlySet<string>>;
   private readonly allowed: ReadonlySet<string>;
+  /** What `hashWithheld` returned when the kept lines were last brought up to date. */
   private basis: string;
   /** Whether neither the settings nor an index say what readers had. */
   private readonly hasNoRecord: boolean;
@@ -77,7 +82,7 @@ export class KeptLineTracker {
     return tracker;
   }
 
-  /** Call this before a guide goes through the gate. */
+  /** If nothing records what readers had, finds a guide's kept lines in Git. Call this before checking it for holds. */
   async addFormerLines(guide: Guide): Promise<void> {
     if (!this.hasNoRecord || this.facts.withheld.isEmpty) return;
     const lines = await listFormerKeptLines(guide, this.facts);
@@ -89,23 +94,23 @@ export class KeptLineTracker {
   }
 
   /**
-   * Call this for a guide that has passed the gate. It loses the lines that it no longer has.
-   * @param excused the lines that it has passed with because they were kept
+   * Notes that a guide is published. It stops keeping the lines that it no longer has.
+   * @param excused the withheld lines that didn't hold it back because they were kept
    */
   publish(guide: Guide, excused: readonly string[]): void {
     const hashes = excused.map((line) => hashKeptLine(guide.path, line));
     this.pages.set(guide.path, new Set([...hashes, ...this.hashWithheldLines(guide)]));
   }
 
-  /** A guide that readers don't get keeps nothing. */
+  /** Returns the kept lines to store. A guide that readers don't get keeps nothing. */
   finish(publishedPaths: ReadonlySet<string>, heldPaths: readonly string[]): KeptLines {
     const pages = new Map([...this.pages].filter(([path]) => publishedPaths.has(path)));
     return { basis: this.basis, pages: formatKeptHashes(pages), heldPaths: heldPaths.toSorted() };
   }
 
   /**
-   * The node that took an erasure may have had no index, or an older version. The lines come from the stored documents,
-   * because a newer parser may find text in a file that readers never had.
+   * Adds the lines that were withheld since the last pass, since the erasing node may have had no index, or an
+   * older version. They come from the stored documents, since a newer parser may find text that readers never had.
    */
   private addMissedErasures(known: GuideRequest): void {
     const basis = hashWithheld(this.facts.request.log);
@@ -119,7 +124,7 @@ export class KeptLineTracker {
     this.basis = basis;
   }
 
-  /** Leaves out the released lines, which a restore must hold back again. */
+  /** Hashes a guide's withheld lines, except the released ones, which must be held back again after a restore. */
   private hashWithheldLines(guide: Guide): readonly string[] {
     const { withheld } = this.facts;
     if (withheld.isEmpty) return [];

@@ -14,6 +14,7 @@ import { parseRecordContent } from '../../../core/model/fields/record-content';
 import { isRemoval } from '../../../core/model/lifecycle/verdicts';
 import { type Chain, type ProjectChains, type TipItem } from './tip';
 
+/** Describes a chain, which is all versions of one entry, in the form that `matchRecords` compares with a record. */
 function describeChain({ id, versions, shown, counting }: Chain): KnownEntry & { readonly id: string } {
   const version = shown ?? versions.findLast(({ isWithheld }) => !isWithheld);
   return {
@@ -75,6 +76,7 @@ function rankEntry({ id, content }: TipItem, chains: ProjectChains): number {
   return rank;
 }
 
+/** Gives each entry and record of the tip its ID. No two get the same chain, and the entries choose first. */
 export function matchEntries(input: MatchInput): Identities {
   const { entries: tipEntries, records, chains } = input;
   const { copiesByRecord, replacedIds } = matchCopies(input);
@@ -82,7 +84,8 @@ export function matchEntries(input: MatchInput): Identities {
   /** The chains that are spoken for, and the IDs that new ones will have. */
   const claims = new Set<Chain | string>();
   const isFree = (id: string): boolean => !claims.has(chains.find(id) ?? id);
-  // A draft can link two entries of the tip, and a new record can have the path that another one had first.
+  // Takes an ID, or `id-2` if it is taken. That happens if a draft links two entries of the tip, or if a new record has
+  // the path that another one had first.
   const claim = (id: string): string => {
     let freeId = id;
     for (let count = 2; !isFree(freeId); count++) freeId = `${id}-${count}`;

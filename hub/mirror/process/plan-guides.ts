@@ -58,6 +58,7 @@ const NO_GUIDES: GuideReport = {
 export const isMoreThanReadme = (paths: readonly string[]): boolean =>
   paths.some((path) => !/^(?:\.github\/)?readme\.\w+$/i.test(path));
 
+/** Returns a plan that takes all of the project's guides down. */
 const publishNone = ({ hashes }: GuideRequest, errors: readonly string[]): GuidePlan => ({
   guides: { ...NO_GUIDES, errors },
   guideUpdate: {
@@ -84,6 +85,7 @@ function listWithheldGuides(holdsByPath: ReadonlyMap<string, readonly GuideHold[
   return withheld;
 }
 
+/** Parses guides, and sorts them into those to publish, those held back, and those that can't be read. */
 async function readChanged(
   facts: PassFacts,
   paths: readonly string[],
@@ -112,11 +114,12 @@ async function readChanged(
   return { guides, held, skipped };
 }
 
+/** Matches a path with a control character or a backslash. */
 const BAD_PATH = /[\p{Cc}\\]/u;
 const EXPLANATION_MESSAGE =
   'It explains decision records, and may quote some. To publish it, name the file with --add-guides.';
 
-/** Lists the files that the team may expect to be published, because they are guides in a checkout or a setting names them. */
+/** Lists the files that aren't published although a checkout shows them as guides, or a setting names them. */
 function listRefusals(
   { paths, leftOut }: ChosenGuides,
   { settings }: Pages,
@@ -139,7 +142,7 @@ function listRefusals(
  * path. The address depends only on the settings and the commit, so every node has the same one.
  */
 async function findGuideFilesUrl({ clone, settings }: PlanRequest): Promise<string | undefined> {
-  // Version 0.9.0 kept the address from readers, so its yes doesn't cover this.
+  // Version 0.9.0 kept the address from readers, so an operator's consent from then doesn't cover it.
   if (hasFormerGuides(settings)) return undefined;
   const entries = await listTreeEntries(clone, 'HEAD', HOST_FILES, MAX_LISTING_BYTES);
   return buildFilesUrl({
@@ -151,6 +154,7 @@ async function findGuideFilesUrl({ clone, settings }: PlanRequest): Promise<stri
 }
 
 async function plan(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
+  // Choose the guides by their paths. Without `--guides`, counting them is all that is needed.
   const { request, tip } = facts;
   const pages = await listMirroredPages(facts);
   if (pages.errors.length > 0) return publishNone(known, pages.errors);
@@ -172,11 +176,13 @@ async function plan(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
     known.images && planImages(facts, { pages, chosen, paths: shownPaths, holds: known.holds }, known.images);
   if (request.settings.guides !== true) return { guides: { ...report, images: (await findImages(paths))?.report } };
 
+  // The index has a guide already if its blob, the parser's version and its links' address are the same.
   const urlHash = filesUrl === undefined ? '' : ` ${sha256Hex(filesUrl).slice(0, 16)}`;
   const getHash = (file: string): string => `${READER_VERSION} ${tip.files.getBlob(file) ?? ''}${urlHash}`;
   const isIndexed = (file: string): boolean => known.hashes.get(file) === getHash(file);
   const changedPaths = paths.filter((file) => !isIndexed(file));
 
+  // Set aside those that are hidden, or are the source of a withheld entry. Then read and check the others.
   const { active, sources } = await traceGuides(facts, paths, new Set(changedPaths), known);
   const withheld = listWithheldGuides(active);
   const withheldFiles = new Set(withheld.map(({ file }) => file));
@@ -224,6 +230,7 @@ async function plan(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
   };
 }
 
+/** Adds the day and the commit of its last change to each changed guide. */
 async function addLastChanges(planned: GuidePlan, { request, prefix }: PassFacts): Promise<GuidePlan> {
   const { guideUpdate: update } = planned;
   if (update === undefined) return planned;
@@ -239,7 +246,7 @@ async function addLastChanges(planned: GuidePlan, { request, prefix }: PassFacts
   return { ...planned, guideUpdate: { ...update, changed } };
 }
 
-/** For a mirror without `--guides`, this only counts them. A limit that guides exceed doesn't stop the entries. */
+/** Plans a pass's guides. If they exceed a limit, none are published, but the pass goes on with the entries. */
 export async function planGuides(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
   if (known.refusal !== undefined) return publishNone(known, [known.refusal]);
   return plan(facts, known)

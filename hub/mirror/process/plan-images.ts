@@ -44,6 +44,7 @@ interface Use extends Pick<ListedImage, 'src' | 'problem'> {
   readonly path?: string | undefined;
 }
 
+/** What was found in an image's blob: its format or a problem, and for an SVG any secrets and withheld lines. */
 interface Content extends Pick<ListedImage, 'file' | 'problem'> {
   readonly findings?: readonly Finding[];
 }
@@ -100,7 +101,10 @@ async function readContents(
   return contents;
 }
 
-/** @returns undefined if the image may be published */
+/**
+ * Holds an image back if a withheld page showed it, or if it has a finding, until an operator releases it.
+ * @returns undefined if the image may be published
+ */
 function findImageHold(
   { request, withheld }: PassFacts,
   file: string,
@@ -126,7 +130,7 @@ function findImageHold(
   return { file, reason, key, message: addReleaseAdvice(message, request.settings.project, file, key) };
 }
 
-/** For a mirror without `--images`, this only counts them. */
+/** Finds the pages' images, reads them, and decides which readers get. Without `--images`, this only counts them. */
 export async function planImages(
   facts: PassFacts,
   choice: GuideChoice,
@@ -150,7 +154,7 @@ export async function planImages(
   const uses = listUses(facts, choice, shadowed, links);
 
   const paths = [...new Set(listPaths(uses.filter(({ problem }) => problem === undefined)))];
-  // The folder that `excludeGuides` has lost may have images too.
+  // While `excludeGuides` is broken, no new image is added, because its folder may be meant to be excluded.
   const isPinned = choice.chosen.pinnedPaths !== undefined;
   const blobs = [...new Set(paths.map(getBlob))].filter((blob) => !isPinned || known.files.has(blob));
   const contents = await readContents(facts, blobs.slice(0, MAX_IMAGES), known.files);

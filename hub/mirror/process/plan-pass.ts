@@ -1,4 +1,7 @@
-/** Decides what a pass publishes, retires and holds back. The tip always wins, and commit times play no part. */
+/**
+ * Decides what a pass publishes, retires and holds back. It compares the "items" at the branch's tip with the "chains"
+ * of versions on the hub (see `tip.ts`). The tip always wins, and commit times play no part.
+ */
 
 import { HubError } from '../../../core/base/errors';
 import { deriveVersionId } from '../../../core/client/outbox/build-version';
@@ -24,6 +27,7 @@ import { createHoldFinder, type HoldInput } from './find-hold';
 import type { Chain, LoggedVersion, ProjectChains, TipItem } from './tip';
 import type { Upgrade } from './upgrade';
 
+/** A problem that may be why the tip lacks an entry. That entry isn't retired. */
 export interface Doubt extends FileProblem {
   readonly isMissing?: boolean;
 }
@@ -49,7 +53,10 @@ type Text = Pick<
   'kind' | 'id' | 'type' | 'content' | 'date' | 'ownId' | 'linkFolder' | 'isReread' | 'isOverdue'
 >;
 
-/** Builds a version with an unused ID, because the hub would take any other for a duplicate, and keep its `draft`. */
+/**
+ * Chooses a new version's ID, the version that it supersedes, and its time. The ID must be unused, or the hub would
+ * take the version for a duplicate, and keep the draft that has that ID.
+ */
 function identifyVersion(text: Text, chain: Chain | undefined, { chains, now }: PassInput) {
   const { kind, id, ownId } = text;
   const timestamp = now.toISOString();
@@ -102,6 +109,7 @@ function buildMirrorVersion(text: Text, chain: Chain | undefined, input: PassInp
   return version;
 }
 
+/** Whether the hub's last final version is this item already, so that the pass has nothing to do for it. */
 function isPublished(
   { kind, type, content, ownId }: TipItem,
   chain: Chain | undefined,
@@ -111,13 +119,16 @@ function isPublished(
   if (counting === undefined || counting.isWithheld || !isReviewedVersion(counting)) return false;
 
   const hasNewHeading = kind === 'entry' && ownId !== undefined && chains.find(ownId) === undefined;
-  // Version 0.6.0 would try to make such a draft count after every sync.
+  // A later draft with the same text needs a new version above it, or 0.6.0 would try to make it count at every sync.
   const hasOpenDraft = versions.slice(versions.indexOf(counting) + 1).some((draft) => draft.content === content);
   const isSameKind = (parseMirrorMeta(counting)?.isRecord === true) === (kind === 'record');
   return counting.type === type && counting.content === content && isSameKind && !hasNewHeading && !hasOpenDraft;
 }
 
-/** @returns undefined if readers have been told already */
+/**
+ * Returns the content that tells readers that an entry, rule or adoption was removed.
+ * @returns undefined if they have been told already
+ */
 function formatRemoval({ kind, id }: Chain, { content }: LoggedVersion, project: string): string | undefined {
   if (kind === 'entry') return isRemoval(content) ? undefined : setStatusField(content, REMOVED_STATUS);
   const removal = kind === 'rule' ? formatDeletedRuleEntry(id) : formatEndedAdoptionEntry(project, id);
@@ -151,6 +162,7 @@ function buildStatusVersion(chain: Chain, shown: LoggedVersion, content: string,
   return buildMirrorVersion({ kind, id: chain.id, type: shown.type, content }, chain, input);
 }
 
+/** Lets a legacy entry wait for a reread. Only its status is updated, if it was replaced or restored. */
 function keepText(file: string, chain: Chain | undefined, input: PassInput, steps: Steps): void {
   steps.waiting.push(file);
   const content = chain && input.upgrade.updateStatus(chain);
@@ -217,6 +229,7 @@ function planItems(input: PassInput, steps: Steps): void {
   }
 }
 
+/** Retires the entries that the tip no longer has, unless they wait for a reread or may only be unreadable. */
 function planRetirements(input: PassInput, steps: Steps): void {
   const { project, items, chains, upgrade } = input;
   const presentChains = new Set(items.map(({ id, kind }) => chains.find(id, kind)));
@@ -256,7 +269,10 @@ function planRetirements(input: PassInput, steps: Steps): void {
   }
 }
 
-/** The first pass is the project's first import, however small it is. See `core/model/lifecycle/news.ts`. */
+/**
+ * Marks the versions as backlog or as news. Everything in the first pass is backlog, however little it is. See
+ * `core/model/lifecycle/news.ts`.
+ */
 function markArrivals(versions: readonly PublishedEntry[], input: PassInput): readonly PublishedEntry[] {
   const { chains, hasPassed, now } = input;
   if (!hasPassed && !chains.versions.some((version) => parseMirrorMeta(version))) return versions.map(addBacklogMark);

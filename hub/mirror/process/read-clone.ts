@@ -103,7 +103,7 @@ function listDraftPaths({ all }: ProjectChains): readonly string[] {
   return drafts.map((draft) => findRecordPath(draft)).filter((file) => file !== undefined);
 }
 
-/** Reads Git's history only if something that the hub or a copy knows may have been renamed. */
+/** Finds the former paths and IDs of the tip's items. It reads Git's history only if something may be renamed. */
 async function readRenames(
   { clone, settings }: PlanRequest,
   tip: Tip,
@@ -185,7 +185,7 @@ function identifyItems(
   return [...matches.entries, ...recordItems, ...ruleItems];
 }
 
-/** Only operators see the mirror's address, so files get links only if a clone has shared the same repository's page. */
+/** Finds the address for links to files. It must be one that a clone has shared, as only operators see the mirror's. */
 function findFilesUrl({ versions }: ProjectChains, url: string): string | undefined {
   const prefix = `${normalizeRemoteUrl(url)}/`;
   const vias = new Set(versions.filter(({ meta }) => meta?.draft === undefined).map(({ meta }) => meta?.via));
@@ -198,7 +198,7 @@ const omitRepeats = (problems: readonly FileProblem[]): FileProblem[] => [
   ...new Map(problems.map((problem) => [`${problem.file}\n${problem.message}`, problem])).values(),
 ];
 
-/** A control character can hide a file's extension, or the name of its folder. */
+/** Reports the documents that aren't read because a control character hides their extension or their folder's name. */
 function listBadNames({ files, records }: Tip): readonly FileProblem[] {
   const folders = [CONTEXT_DIR, ...records.folders];
   const isDocument = (file: string): boolean =>
@@ -247,6 +247,7 @@ function describeTip({ files, records }: Tip, items: readonly TipItem[], chains:
   };
 }
 
+/** Plans a whole pass: reads the tip and the log, gives each item its ID, then plans the entries and the guides. */
 export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
   const { clone, settings } = request;
   const { project, folder, url, repository } = settings;

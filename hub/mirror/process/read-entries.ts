@@ -25,7 +25,7 @@ import { LINK_MESSAGE, type TipFiles, tryRead } from './tip-files';
 
 const ENTRIES_DIR = `${CONTEXT_DIR}/entries`;
 
-/** For each file. */
+/** How many loose sections are reported for each file. */
 const MAX_REPORTED_SECTIONS = 10;
 
 const MISPLACED_MESSAGE = "It isn't read. An entry file must end in .md, and be in its type's folder.";
@@ -81,6 +81,7 @@ function parseEntryFile(type: EntryType, bytes: Buffer, report: (message: string
   return document.entries.filter(({ span }) => span.end <= end);
 }
 
+/** Creates a function that looks for an entry's title in the files that ctx doesn't read. */
 async function createMoveFinder(files: TipFiles, unreadFiles: readonly string[]): Promise<TipEntries['findMove']> {
   const texts = [...(await files.read(unreadFiles, MAX_TIP_BYTES))].map(([file, read]) => ({
     file,
@@ -151,6 +152,7 @@ export async function readTipEntries(files: TipFiles, project: string): Promise<
   for (const file of misplacedFiles) problems.push({ file, message: MISPLACED_MESSAGE });
   const findMove = await createMoveFinder(files, [...misplacedFiles, ...files.paths.filter(isInThemeFolder)]);
 
+  // Identical copies of an entry count once. Different texts with one ID are all left out.
   const items: TipItem[] = [];
   for (const group of groupBy(allItems, ({ id }) => id).values()) {
     const isSameText = new Set(group.map(({ type, content }) => `${type} ${content}`)).size === 1;

@@ -30,9 +30,8 @@ export interface TipRecords {
 export function findRecordFolder(file: string, namedPaths: readonly string[]): string {
   const parents = listParents(file);
   // A numbered folder is one record's, and is deleted along with it.
-  const sharedParents = /^(?:[a-z]{2,4}[-_])?\d+(?:[-_]|$)/i.test(path.posix.basename(parents[0] ?? ''))
-    ? parents.slice(1)
-    : parents;
+  const isOwnFolder = /^(?:[a-z]{2,4}[-_])?\d+(?:[-_]|$)/i.test(path.posix.basename(parents[0] ?? ''));
+  const sharedParents = isOwnFolder ? parents.slice(1) : parents;
   return (
     namedPaths.find((namedPath) => isInFolder(file, namedPath)) ??
     sharedParents.findLast((folder) => isDecisionsName(path.posix.basename(folder))) ??

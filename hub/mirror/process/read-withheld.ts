@@ -18,7 +18,7 @@ const MAX_TEMPLATE_LINES = 500;
 
 const hashLine = (line: string): string => sha256Hex(line).slice(0, 12);
 
-/** Reads only as many versions as it takes, since most matches are lines that many entries have. */
+/** Creates a test for lines that readers have in some version. It reads only as many versions as it takes. */
 function createReadableTest(versions: readonly LoggedVersion[]): (line: string) => boolean {
   const lines = new Set<string>();
   let readCount = 0;
@@ -60,9 +60,9 @@ function listWithheldVersions(chains: ProjectChains, items: readonly TipItem[]):
 }
 
 /**
- * Every record starts with its template's lines, so those don't count. A line that is added to the template after its
- * erasure still does.
- * @returns also the hashes of the template's lines that don't count, for the next pass
+ * Collects the text that holds items back. The lines of a template don't, because every record starts with them, unless
+ * a line was added to the template after it was erased.
+ * @returns also the hashes of the template's harmless lines, for the next pass
  */
 export async function readWithheldText(
   { log, settings }: PlanRequest,

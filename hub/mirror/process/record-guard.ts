@@ -8,13 +8,14 @@ import { getNameNumber } from '../../../core/documents/records/number';
 import { findHome, getName, getParent, isSerialName, listParents } from '../../../core/documents/records/paths';
 import type { RecordFiles } from '../../../core/documents/records/record';
 
-/** A record's chapters are in its folder, or have its number, as `0007-notes.md` and `0007-queue/limits.md` do. */
+/** Returns the key that a record and its chapters share: `adr/#7` for `adr/0007-notes.md` and `adr/0007-queue`. */
 function toKey(place: string): string {
   const name = getName(place);
   const number = /^(?:19|20)\d\d[-_.]?\d\d/.test(name) ? undefined : getNameNumber(name);
   return number === undefined ? place : `${getParent(place)}/#${number.value}`;
 }
 
+/** Returns the key of a record's own folder if it has one, and otherwise that of its file. */
 function toRecordKey(file: string): string {
   const folder = getParent(file);
   const name = getName(file);
@@ -24,7 +25,7 @@ function toRecordKey(file: string): string {
   return toKey(hasOwnFolder && folder !== '' ? folder : file);
 }
 
-/** Among records, only a page such as the folder's README is about none of them. */
+/** Whether a page may belong to a record, because it is numbered or in a subfolder of a folder of records. */
 function isAmongRecords(page: string): boolean {
   const home = findHome(getParent(page));
   if (home === undefined || home.kind === 'designs' || home.kind === 'topic') return false;
@@ -33,7 +34,7 @@ function isAmongRecords(page: string): boolean {
 
 const listPageKeys = (page: string): readonly string[] => [page, ...listParents(page)].map(toKey);
 
-/** Discovery takes `notes/0007-pricing.md` for a note only while a folder above it has a record with that number. */
+/** Lists the keys of the records that a page may be a note on: `adr/#7` for `adr/notes/0007-pricing.md`. */
 function listNoteKeys(page: string): readonly string[] {
   const keys: string[] = [];
   for (const place of [page, ...listParents(page)]) {
@@ -93,7 +94,7 @@ export class RecordGuard {
     return records.filter((record) => record !== page);
   }
 
-  /** Readers had only parts of a page that explains records, so the rest waits until an operator adds it by its name. */
+  /** Whether a page that explains records awaits `--add-guides` with its name. Readers only ever had parts of it. */
   isWaitingExplanation(page: string): boolean {
     const isAddedByName = ({ text, line, matches }: GuideGlob): boolean =>
       line === undefined && matches(page) && text.toLowerCase().includes(getName(page).toLowerCase());

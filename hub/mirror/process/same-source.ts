@@ -21,7 +21,10 @@ export async function requireRelatedHistory(
     throw createUnrelatedHistoryError(settings);
 }
 
-/** @param publishedPaths the files that the project's records came from */
+/**
+ * Refuses a pass that would read other folders than before, in case the mirror's `--records` was lost.
+ * @param publishedPaths the files that the project's records came from
+ */
 export function requireSameFolders({ files, records }: Tip, publishedPaths: ReadonlySet<string>): void {
   const paths = [...publishedPaths];
   const isRead = (file: string): boolean => records.folders.some((folder) => isInFolder(file, folder));

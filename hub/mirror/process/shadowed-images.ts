@@ -23,13 +23,13 @@ export interface ImageLink {
   readonly path: string | undefined;
 }
 
-/** No other file can come before the one that a relative path names. */
+/** Whether the file is exactly where a relative link points, so that no other file can come before it. */
 const isExactPath = ({ page, src, path }: ImageLink): boolean =>
   !src.startsWith('/') && posix.join(getParent(page.path), src) === path;
 
 const hash = (text: string): string => sha256Hex(text).slice(0, 8);
 
-/** A key is a match (see `toMatch`), and a hash of the path of the file that came before it. */
+/** Returns the first part of a key (see `toMatch`), without the hash of the shadowing file's path. */
 const getMatch = (key: string): string => key.split(' ', 2).join(' ');
 
 export class ShadowedImages {
@@ -91,7 +91,7 @@ export class ShadowedImages {
     return this.blockedLinks.has(link);
   }
 
-  /** Leaves out the files that readers get through the same link on another page. */
+  /** Lists the keys to store for the next pass, except those of files that another page shows by the same link. */
   listKeys(): readonly string[] | undefined {
     const shownLinks = this.inexactLinks.filter((link) => !this.has(link));
     const shownMatches = new Set(shownLinks.map(({ src, path }) => this.toMatch(src, path)));

@@ -14,7 +14,7 @@ import { isMoreThanReadme } from './plan-guides';
 import { RecordGuard } from './record-guard';
 import { TipFiles } from './tip-files';
 
-/** A setting can name any folder. */
+/** Lists the files whose content decides. With a setting, that is every document, since it can name any folder. */
 function listNeededFiles(paths: readonly string[]): ReadonlySet<string> {
   const settings = paths.filter(isRecordSetting);
   const documents =

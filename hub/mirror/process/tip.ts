@@ -34,7 +34,7 @@ export interface TipItem {
   readonly record?: DecisionRecord & RecordName;
   /** A record's contents as released versions laid them out, if those differ. See `DecisionRecord.formerReadings`. */
   readonly formerContents?: readonly string[];
-  /** Set if only the upgrade has changed it, so that it waits for a reread. */
+  /** Set if only the upgrade has changed it. It then waits until an operator asks for a reread. See `upgrade.ts`. */
   readonly waits?: boolean;
   /** Set if readers have the same record already, in an earlier layout. */
   readonly isReread?: boolean;
@@ -76,7 +76,7 @@ export function findLegacyPath({ shown }: Chain): string | undefined {
 }
 
 function toChain(kind: Chain['kind'], id: string, versions: readonly LoggedVersion[]): Chain {
-  // Adoption reports aren't marked, because only the repository's count.
+  // Adoption reports have no mark for drafts. Only those that came from the repository are final.
   const finalVersions = versions.filter((version) =>
     kind === 'adoption' ? isReviewedVersion(version) : version.meta?.draft === undefined,
   );
@@ -112,7 +112,11 @@ export class ProjectChains {
 
     for (const chain of this.all) {
       if (chain.kind === 'adoption') this.adoptionsByKey.set(chain.id, chain);
-      else for (const { id, supersedes = id } of chain.versions) this.entriesById.set(id, chain).set(supersedes, chain);
+      else
+        for (const { id, supersedes = id } of chain.versions) {
+          this.entriesById.set(id, chain);
+          this.entriesById.set(supersedes, chain);
+        }
     }
     this.usedIds = new Set(versions.map(({ id }) => id));
   }

@@ -76,6 +76,7 @@ export class Upgrade {
     });
   }
 
+  /** Says what to do with a chain that has no item. Returns undefined if it is an ordinary deletion. */
   findLeftover(chain: Chain): Leftover | undefined {
     const { baseline, isSameFile, isReadable, nonRecords } = this.input;
     const published = parseRecordContent(chain.shown?.content ?? '');
@@ -113,6 +114,7 @@ export class Upgrade {
     if (item?.record === undefined) return undefined;
 
     const [oldId, newId] = [shown, item].map(({ content }) => findSuccessorReference(content)?.id);
+    // Two IDs may name the same successor, so their chains are compared.
     const [before, after] = [oldId, newId].map((id) => this.input.chains.find(id ?? '') ?? id);
     const isReplaced = item.record.replacedBy.slice(0, 1).some(({ path }) => this.hasChanged(path));
     const oldSuccessor = typeof before === 'object' ? before : undefined;
@@ -121,7 +123,7 @@ export class Upgrade {
     return setStatusField(shown.content, parseRecordContent(item.content)?.fields.get('Status') ?? 'Accepted');
   }
 
-  /** A file that was edited and then reverted equals the baseline again, but its entry has been converted. */
+  /** Whether a file has changed since the baseline. An edit that was reverted counts if it has converted the entry. */
   private hasChanged(file: string | undefined, chain?: Chain): boolean {
     if (file === undefined) return false;
     const item = this.recordsByPath.get(file);
@@ -129,6 +131,7 @@ export class Upgrade {
     return !this.input.isSameFile(file) || parseRecordContent(chain?.shown?.content ?? '') !== undefined;
   }
 
+  /** Whether an item would be published only because ctx reads it differently now, and not because of an edit. */
   private mustWait(item: TipItem, chain: Chain | undefined): boolean {
     const { baseline, isSameFile, isSameRecord } = this.input;
     if (!baseline.keepsText) return false;

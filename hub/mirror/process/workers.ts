@@ -1,4 +1,4 @@
-/** Runs calls in worker threads. A worker waits briefly for another call, because loading the parsers costs more than a small repository. */
+/** Runs calls in worker threads. A worker waits briefly for another call, because loading the parsers is slow. */
 
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';

@@ -8,8 +8,9 @@ import type { SharedState } from './shared-state';
 import type { ListKind } from './stored-list';
 
 /**
- * Version 0.10.0 doesn't update the kept lines, but leaves a shared item alone until one of its own fields changes. Its
- * first pass drops this from the template's lines, and so rewrites the item without the fields that it doesn't know.
+ * A dummy item in `templateLines` that makes a rollback to 0.10.0 drop `keptLines`, which that version wouldn't keep up
+ * to date. It rewrites a shared mirror only if a field that it knows changes. Its first pass removes this item, and so
+ * rewrites the mirror without the fields that it doesn't know.
  */
 const KEPT_LINES_MARK = 'kept-lines';
 /** Makes 0.11.0 drop the added guides in the same way, so that the next upgrade doesn't publish them again. */

@@ -35,7 +35,7 @@ export class RestoreWatch {
     return this.state.engine.status().database !== undefined;
   }
 
-  /** Other lines can wait for the next periodic {@link save}. */
+  /** Calls the listener when the log gets a mark, such as a redaction. Other lines wait for the next {@link save}. */
   onMark(listener: () => void): void {
     if (!this.hasDatabase) return;
     this.state.engine.onCommit((lines) => {
@@ -43,7 +43,7 @@ export class RestoreWatch {
     });
   }
 
-  /** Call this before this node writes anything. */
+  /** Finds out whether the database is behind what this node has seen. Call this before the node writes anything. */
   async compare(): Promise<void> {
     const { engine, dataDir } = this.state;
     if (this.isRestored !== undefined || !this.hasDatabase) return;
@@ -53,7 +53,7 @@ export class RestoreWatch {
     this.isRestored = this.listLostLines().length > 0 || !(await this.hasPosition());
   }
 
-  /** Also brings back the erased lines, because an operator can't redact an entry that the log has lost. */
+  /** Pauses all mirrors after a restore, and stores the lost erased lines again, which no operator could redo. */
   async pauseIfRestored(): Promise<void> {
     if (this.isRestored !== true) return;
     await this.pause();
@@ -64,7 +64,7 @@ export class RestoreWatch {
     this.isRestored = false;
   }
 
-  /** The files stay as they are until the mirrors are paused, so that a crash loses nothing. */
+  /** Saves what this node has seen. After a restore, that waits until the mirrors are paused, in case of a crash. */
   async save(): Promise<void> {
     const { engine, dataDir, isEmpty } = this.state;
     // A hub without mirrors needs no files.

@@ -7,7 +7,7 @@ import { executeCommand, type LogEngine } from '../../engine/log-engine';
 import { putSharedItem } from '../../engine/shared-store';
 import { mergeSharedItems, MIRROR_PREFIX, MODE_KEY, type SharedItem } from '../../state/shared-items';
 
-/** Other items are of no use after a restart. */
+/** Matches the keys of the items that are worth saving. The others are of no use after a restart. */
 const LASTING_KEY = /^(?:mode$|(?:mirror|organization|hold) )/;
 
 export class SharedState {

@@ -16,7 +16,7 @@ import type { RestoreWatch } from './restore-watch';
 import type { SharedState } from './shared-state';
 import { loadOnce, type StoredList } from './stored-list';
 
-/** Nothing announces that a node has been upgraded. */
+/** How often to check whether sharing can start, because nothing announces that a node has been upgraded. */
 const CHECK_MS = 2_000;
 
 type List = Pick<StoredList<unknown>, 'isCopy' | 'load' | 'adopt' | 'refresh'>;
@@ -129,7 +129,7 @@ export class ListReplication {
     await this.follow();
   }
 
-  /** A full disk must not stop a pass. Its alert says enough, and the next check tries again. */
+  /** Ignores a failure, because a full disk must not stop a pass. It has an alert, and the next check tries again. */
   private saveSeenState(): Promise<void> {
     return this.restoreWatch.save().catch(() => undefined);
   }
@@ -170,6 +170,7 @@ export class ListReplication {
     if (await check) await this.setMode('shared');
   }
 
+  /** Refreshes the lists from the shared items, and turns sharing on or off if that has changed. */
   private async follow(): Promise<void> {
     const { state, lists } = this;
     const areCopies = lists.every(({ isCopy }) => isCopy);

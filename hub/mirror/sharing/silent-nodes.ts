@@ -31,7 +31,7 @@ export class SilentNodes {
     for (const id of silent) if (!this.silentSince.has(id)) this.silentSince.set(id, performance.now());
   }
 
-  /** Whether another node should take over from this one. */
+  /** Whether a node has been removed, or silent for so long that its mirrors should be taken over. */
   isGone(id = ''): boolean {
     const sinceMs = this.silentSince.get(id);
     if (sinceMs === undefined) return false;

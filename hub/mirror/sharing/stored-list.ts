@@ -91,6 +91,7 @@ export class StoredList<Item> {
     return this.writes.settled();
   }
 
+  /** Takes the items from the shared state, and updates the file's copy of this node's part. */
   private async follow(): Promise<void> {
     if (!this.isCopy) return;
     const shared = this.listShared();
@@ -101,6 +102,7 @@ export class StoredList<Item> {
     if (!isSame) await this.writeFile(own, true);
   }
 
+  /** Applies a change to the shared items, and writes those that differ. */
   private async share(change: (items: readonly Item[]) => readonly Item[] | Promise<readonly Item[]>): Promise<void> {
     const { getKey } = this.kind.file;
     const known = this.state.listItems();
@@ -162,7 +164,7 @@ export class StoredList<Item> {
   }
 }
 
-/** Returns a function that loads once. It tries again after a failure, so that a list can be repaired without a restart. */
+/** Returns a function that loads once. It tries again after a failure, so a list can be repaired without a restart. */
 export function loadOnce(load: () => Promise<void>): () => Promise<void> {
   let loading: Promise<void> | undefined;
   return () =>
