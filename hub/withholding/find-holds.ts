@@ -9,20 +9,14 @@
  * - No message repeats the text of a finding, because that may be the secret.
  */
 
-import {
-  parseRecordContent,
-  renderRecordFields,
-} from "../../core/model/fields/record-content";
-import {
-  findSecret,
-  findSecrets,
-} from "../../core/model/protocol/secret-scanner";
-import { listPassages, type ComparableText } from "./comparable-lines";
-import { createLineFinder } from "./line-finder";
-import type { WithheldText } from "./withheld-text";
+import { parseRecordContent, renderRecordFields } from '../../core/model/fields/record-content';
+import { findSecret, findSecrets } from '../../core/model/protocol/secret-scanner';
+import { listPassages, type ComparableText } from './comparable-lines';
+import { createLineFinder } from './line-finder';
+import type { WithheldText } from './withheld-text';
 
 export interface Candidate {
-  readonly kind: "entry" | "rule" | "guide";
+  readonly kind: 'entry' | 'rule' | 'guide';
   /** An entry's content, or a guide's title and document. */
   readonly text: string;
   /** Returns the file that the text came from, whose line numbers the findings then have. */
@@ -32,7 +26,7 @@ export interface Candidate {
 export interface Finding {
   /** Counts from 1. Undefined if a conversion has changed the line beyond recognition. */
   readonly line: number | undefined;
-  readonly cause: "secret" | "erased" | "hidden";
+  readonly cause: 'secret' | 'erased' | 'hidden';
   /** The kind of secret, or the entry or guide that had the line, if that is known. */
   readonly detail: string | undefined;
   /** What a release covers. It must not appear in any message. */
@@ -44,7 +38,7 @@ export interface Finding {
 /** How many lines of a private key a release covers. The scanner finds only the header, which all keys share. */
 const KEY_LINES = 8;
 
-type RawFinding = Omit<Finding, "line"> & { readonly lineText: string };
+type RawFinding = Omit<Finding, 'line'> & { readonly lineText: string };
 
 /**
  * Returns the text to scan for secrets. A decision record's fields repeat parts of its document, so one secret could be
@@ -56,50 +50,37 @@ function chooseScannedText(content: string): string {
   if (record === undefined) return content;
 
   const withoutFields = `${record.title}\n\n${record.document}`;
-  const listedKinds = new Set(
-    findSecrets(withoutFields).map(({ kind }) => kind),
-  );
+  const listedKinds = new Set(findSecrets(withoutFields).map(({ kind }) => kind));
   if (listedKinds.size === 0) return content;
 
   // The path is never part of the document, and the authors aren't if they come from a commit.
-  const hasOwnAuthors = record.authors.some(
-    (author) => !withoutFields.includes(author),
+  const hasOwnAuthors = record.authors.some((author) => !withoutFields.includes(author));
+  const ownFields = hasOwnAuthors ? ['Source', 'Authors'] : ['Source'];
+  const repeatingFields = [...record.fields.keys()].filter((name) => !ownFields.includes(name));
+  const withNewKinds = renderRecordFields(record, repeatingFields).filter((field) =>
+    findSecrets(field).some(({ kind }) => !listedKinds.has(kind)),
   );
-  const ownFields = hasOwnAuthors ? ["Source", "Authors"] : ["Source"];
-  const repeatingFields = [...record.fields.keys()].filter(
-    (name) => !ownFields.includes(name),
-  );
-  const withNewKinds = renderRecordFields(record, repeatingFields).filter(
-    (field) => findSecrets(field).some(({ kind }) => !listedKinds.has(kind)),
-  );
-  return [
-    withoutFields,
-    ...withNewKinds,
-    ...renderRecordFields(record, ownFields),
-  ].join("\n\n");
+  return [withoutFields, ...withNewKinds, ...renderRecordFields(record, ownFields)].join('\n\n');
 }
 
 function listSecrets(content: string): readonly RawFinding[] {
   if (findSecret(content) === undefined) return [];
 
   const text = chooseScannedText(content);
-  const lines = text.split("\n");
+  const lines = text.split('\n');
   return findSecrets(text).map(({ kind, line, isCtxToken }) => {
-    const lineCount = kind.endsWith("private key") ? KEY_LINES : 1;
+    const lineCount = kind.endsWith('private key') ? KEY_LINES : 1;
     return {
-      cause: "secret",
+      cause: 'secret',
       detail: kind,
-      lineText: lines[line - 1] ?? "",
-      text: lines.slice(line - 1, line - 1 + lineCount).join("\n"),
+      lineText: lines[line - 1] ?? '',
+      text: lines.slice(line - 1, line - 1 + lineCount).join('\n'),
       isFinal: isCtxToken,
     };
   });
 }
 
-function listWithheldLines(
-  { kind, text }: Candidate,
-  withheld: WithheldText,
-): readonly RawFinding[] {
+function listWithheldLines({ kind, text }: Candidate, withheld: WithheldText): readonly RawFinding[] {
   if (withheld.isEmpty) return [];
   const findings: RawFinding[] = [];
 
@@ -109,32 +90,20 @@ function listWithheldLines(
    * @param enclosing the reduced texts of the passages around this one
    * @returns whether the findings now cover the whole passage
    */
-  const visit = (
-    passage: ComparableText,
-    enclosing: readonly string[],
-  ): boolean => {
+  const visit = (passage: ComparableText, enclosing: readonly string[]): boolean => {
     const { reduced, lineText, parts, sentences = [] } = passage;
-    const arePartsCovered = parts.map((part) =>
-      visit(part, [...enclosing, reduced]),
-    );
+    const arePartsCovered = parts.map((part) => visit(part, [...enclosing, reduced]));
     if (parts.length > 0 && arePartsCovered.every(Boolean)) return true;
 
-    const found = withheld.find(reduced, kind === "rule");
+    const found = withheld.find(reduced, kind === 'rule');
     if (found === undefined) {
-      for (const sentence of sentences)
-        visit(sentence, [...enclosing, reduced]);
+      for (const sentence of sentences) visit(sentence, [...enclosing, reduced]);
       return false;
     }
 
     // Skip text that readers can see anyway. Check the enclosing passages too, because line breaks may differ.
-    if ([reduced, ...enclosing].some((line) => withheld.isReadable(line)))
-      return false;
-    findings.push({
-      cause: found.cause,
-      detail: found.source,
-      text: reduced,
-      lineText,
-    });
+    if ([reduced, ...enclosing].some((line) => withheld.isReadable(line))) return false;
+    findings.push({ cause: found.cause, detail: found.source, text: reduced, lineText });
     return true;
   };
 
@@ -142,28 +111,16 @@ function listWithheldLines(
   return findings;
 }
 
-function addLineNumbers(
-  findings: readonly RawFinding[],
-  candidate: Candidate,
-): readonly Finding[] {
+function addLineNumbers(findings: readonly RawFinding[], candidate: Candidate): readonly Finding[] {
   if (findings.length === 0) return [];
   const findLine = createLineFinder(candidate.readFile?.() ?? candidate.text);
-  return findings.map(({ lineText, ...finding }) => ({
-    ...finding,
-    line: findLine(lineText),
-  }));
+  return findings.map(({ lineText, ...finding }) => ({ ...finding, line: findLine(lineText) }));
 }
 
 /** Lists every reason to hold the text back, so that a release lets nothing through unseen. */
-export function findHolds(
-  candidate: Candidate,
-  withheld: WithheldText,
-): readonly Finding[] {
+export function findHolds(candidate: Candidate, withheld: WithheldText): readonly Finding[] {
   const withheldLines = listWithheldLines(candidate, withheld);
   const secrets = listSecrets(candidate.text);
   // Number the two lists separately. Otherwise, a line that is in both would be taken for two lines with the same text.
-  return [
-    ...addLineNumbers(withheldLines, candidate),
-    ...addLineNumbers(secrets, candidate),
-  ];
+  return [...addLineNumbers(withheldLines, candidate), ...addLineNumbers(secrets, candidate)];
 }

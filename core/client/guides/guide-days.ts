@@ -1,17 +1,14 @@
 /** When a checkout's guides were last changed. Reading Git's history is slow, so the days are saved. */
 
-import { onHubError } from "../../base/errors";
-import type { Env } from "../../machine/files/platform";
-import {
-  listFilesChangedBetween,
-  readLastChanges,
-} from "../../machine/git/change-days";
-import { keepLiteralPaths } from "../../machine/git/committed-files";
-import { readFolderPrefix } from "../../machine/git/file-history";
-import { findRepositoryRoot } from "../../machine/git/repository";
-import type { ProjectPaths } from "../project/project-directory";
-import { readHistoryHead } from "../records/record-history";
-import { IndexPart } from "../state/index-folder";
+import { onHubError } from '../../base/errors';
+import type { Env } from '../../machine/files/platform';
+import { listFilesChangedBetween, readLastChanges } from '../../machine/git/change-days';
+import { keepLiteralPaths } from '../../machine/git/committed-files';
+import { readFolderPrefix } from '../../machine/git/file-history';
+import { findRepositoryRoot } from '../../machine/git/repository';
+import type { ProjectPaths } from '../project/project-directory';
+import { readHistoryHead } from '../records/record-history';
+import { IndexPart } from '../state/index-folder';
 
 interface SavedDays {
   readonly head: string;
@@ -19,25 +16,15 @@ interface SavedDays {
   readonly days: readonly (readonly [file: string, day: string])[];
 }
 
-const SAVED_DAYS = new IndexPart<SavedDays>("guide-days");
+const SAVED_DAYS = new IndexPart<SavedDays>('guide-days');
 const MAX_PATH_ARGUMENTS = 50;
 
-async function updateDays(
-  root: string,
-  saved: SavedDays | undefined,
-  head: string,
-  files: readonly string[],
-) {
+async function updateDays(root: string, saved: SavedDays | undefined, head: string, files: readonly string[]) {
   const repository = findRepositoryRoot(root) ?? root;
   const prefix = await readFolderPrefix(root);
   const days = new Map(saved?.days);
   if (saved !== undefined && saved.head !== head) {
-    const changed = await listFilesChangedBetween(
-      repository,
-      prefix,
-      saved.head,
-      head,
-    ).catch(onHubError(() => files));
+    const changed = await listFilesChangedBetween(repository, prefix, saved.head, head).catch(onHubError(() => files));
     for (const file of changed) days.delete(file);
   }
 
@@ -47,11 +34,9 @@ async function updateDays(
   const found = await readLastChanges(
     repository,
     prefix,
-    isFew ? await keepLiteralPaths(root, "HEAD", unknown) : unknown,
+    isFew ? await keepLiteralPaths(root, 'HEAD', unknown) : unknown,
   );
-  return files.map(
-    (file) => [file, days.get(file) ?? found.get(file)?.day ?? ""] as const,
-  );
+  return files.map((file) => [file, days.get(file) ?? found.get(file)?.day ?? ''] as const);
 }
 
 /** @returns `YYYY-MM-DD` for each file whose last commit Git knows */
@@ -60,18 +45,14 @@ export async function findGuideDays(
   env: Env,
   files: readonly string[],
 ): Promise<ReadonlyMap<string, string>> {
-  const head = files.length === 0 ? "" : await readHistoryHead(paths.root);
-  if (head === "") return new Map();
+  const head = files.length === 0 ? '' : await readHistoryHead(paths.root);
+  if (head === '') return new Map();
 
   const saved = SAVED_DAYS.read(paths, env);
-  const isCurrent =
-    saved?.head === head &&
-    files.every((file, index) => file === saved.days[index]?.[0]);
+  const isCurrent = saved?.head === head && files.every((file, index) => file === saved.days[index]?.[0]);
   // A partial clone may lack what Git needs. Saving that avoids trying again for every search.
-  const noDays = onHubError(() => files.map((file) => [file, ""] as const));
-  const days = isCurrent
-    ? saved.days
-    : await updateDays(paths.root, saved, head, files).catch(noDays);
+  const noDays = onHubError(() => files.map((file) => [file, ''] as const));
+  const days = isCurrent ? saved.days : await updateDays(paths.root, saved, head, files).catch(noDays);
   if (!isCurrent) await SAVED_DAYS.write(paths, env, { head, days });
-  return new Map(days.filter(([, day]) => day !== ""));
+  return new Map(days.filter(([, day]) => day !== ''));
 }

@@ -1,42 +1,34 @@
 /** Loads what a change needs to know about a project: each thing once, and only when it is needed. */
 
-import { HubError, onHubError } from "../../base/errors";
-import { lazy } from "../../base/lazy";
-import type { Env } from "../../machine/files/platform";
-import { type AskGit, rememberAnswers } from "../../machine/git/answers";
-import { getTitle } from "../../model/entry/entry";
-import { getRuleEntryId, getRuleKey } from "../../model/entry/rule-id";
-import { getSourcePath } from "../../model/fields/parse";
-import type { EntryReference } from "../../model/lifecycle/references";
-import { Catalog } from "../catalog/catalog";
-import { readVersions, type VersionIndex } from "../outbox/entry-versions";
-import { listUnseenIds } from "../outbox/unseen-versions";
-import { getTextForms } from "../project/legacy-text";
-import { type LocalEntry, readLocalEntries } from "../project/local-entries";
-import type { ProjectPaths } from "../project/project-directory";
-import { readEntryStates } from "../share-states/entry-states";
-import { findLeftOutText } from "../share-states/left-out-text";
-import type { ItemFacts, ProjectItem } from "../share-states/project-item";
-import {
-  addRuleStates,
-  type ProjectStates,
-  readProjectEntryStates,
-} from "../share-states/project-states";
-import { SharedTexts } from "../share-states/shared-texts";
-import { VersionHistory } from "../share-states/version-base";
-import { isMirrored, readConnection } from "../state/connection-file";
-import {
-  ensureHubFolder,
-  findHubFolder,
-  type HubFolder,
-} from "../state/hub-folder";
+import { HubError, onHubError } from '../../base/errors';
+import { lazy } from '../../base/lazy';
+import type { Env } from '../../machine/files/platform';
+import { type AskGit, rememberAnswers } from '../../machine/git/answers';
+import { getTitle } from '../../model/entry/entry';
+import { getRuleEntryId, getRuleKey } from '../../model/entry/rule-id';
+import { getSourcePath } from '../../model/fields/parse';
+import type { EntryReference } from '../../model/lifecycle/references';
+import { Catalog } from '../catalog/catalog';
+import { readVersions, type VersionIndex } from '../outbox/entry-versions';
+import { listUnseenIds } from '../outbox/unseen-versions';
+import { getTextForms } from '../project/legacy-text';
+import { type LocalEntry, readLocalEntries } from '../project/local-entries';
+import type { ProjectPaths } from '../project/project-directory';
+import { readEntryStates } from '../share-states/entry-states';
+import { findLeftOutText } from '../share-states/left-out-text';
+import type { ItemFacts, ProjectItem } from '../share-states/project-item';
+import { addRuleStates, type ProjectStates, readProjectEntryStates } from '../share-states/project-states';
+import { SharedTexts } from '../share-states/shared-texts';
+import { VersionHistory } from '../share-states/version-base';
+import { isMirrored, readConnection } from '../state/connection-file';
+import { ensureHubFolder, findHubFolder, type HubFolder } from '../state/hub-folder';
 
 export interface CheckoutOptions {
   readonly env: Env;
   /** Where a record's path starts, and which folder's record a number means. */
   readonly cwd?: string | undefined;
   /** The program that makes the changes, which is recorded with each version. */
-  readonly tool: "ctx" | "mcp" | "vscode";
+  readonly tool: 'ctx' | 'mcp' | 'vscode';
   readonly signal?: AbortSignal | undefined;
   /** Receives warnings for the user. */
   readonly onNotice?: ((message: string) => void) | undefined;
@@ -55,11 +47,11 @@ const withOneSidedState = (item: ItemFacts): ProjectItem => ({
   hasUnsharedEdit: false,
 });
 
-function getOneSidedState({ versions }: ItemFacts): ProjectItem["state"] {
+function getOneSidedState({ versions }: ItemFacts): ProjectItem['state'] {
   const newest = versions.at(-1);
-  if (newest === undefined) return "local";
-  if (newest.redacted === true) return "retracted";
-  return newest.sequence === undefined ? "pending" : "shared";
+  if (newest === undefined) return 'local';
+  if (newest.redacted === true) return 'retracted';
+  return newest.sequence === undefined ? 'pending' : 'shared';
 }
 
 /** A snapshot. After a file, the outbox or the ledger has changed, call {@link reload}. */
@@ -78,12 +70,7 @@ export class LoadedProject {
   }
 
   reload(): LoadedProject {
-    return new LoadedProject(
-      this.paths,
-      this.project,
-      this.options,
-      this.earlierVersions,
-    );
+    return new LoadedProject(this.paths, this.project, this.options, this.earlierVersions);
   }
 
   /**
@@ -98,58 +85,34 @@ export class LoadedProject {
   readonly isMirrored = lazy(() => isMirrored(this.paths, this.options.env));
   readonly getCatalog = lazy(() => {
     const { paths, project, askGit, options } = this;
-    return new Catalog({
-      paths,
-      project,
-      askGit,
-      env: options.env,
-      cwd: options.cwd,
-    });
+    return new Catalog({ paths, project, askGit, env: options.env, cwd: options.cwd });
   });
 
-  readonly getHistory = lazy(
-    () => new VersionHistory(this.getFolder(), this.project),
-  );
+  readonly getHistory = lazy(() => new VersionHistory(this.getFolder(), this.project));
 
   readonly readVersions = lazy((): Promise<VersionIndex> => {
     const folder = findHubFolder(this.paths, this.options.env);
-    return folder === undefined
-      ? Promise.resolve(new Map())
-      : readVersions(folder);
+    return folder === undefined ? Promise.resolve(new Map()) : readVersions(folder);
   });
 
-  readonly readUnseenIds = lazy(async () =>
-    listUnseenIds((await this.readVersions()).values()),
-  );
+  readonly readUnseenIds = lazy(async () => listUnseenIds((await this.readVersions()).values()));
 
-  private readonly readAllEntries = lazy(() =>
-    readLocalEntries(this.paths, this.project),
-  );
+  private readonly readAllEntries = lazy(() => readLocalEntries(this.paths, this.project));
 
   /** Leaves out the files that can't be read. Reading the states reports those. */
   readonly readEntries = lazy(() =>
     this.readAllEntries().catch(
-      onHubError(
-        () =>
-          readLocalEntries(this.paths, this.project, { skipsUnreadable: true }),
-        "bad_data",
-      ),
+      onHubError(() => readLocalEntries(this.paths, this.project, { skipsUnreadable: true }), 'bad_data'),
     ),
   );
 
-  private readonly nearbyEntriesById = new Map<
-    string,
-    Promise<readonly LocalEntry[]>
-  >();
+  private readonly nearbyEntriesById = new Map<string, Promise<readonly LocalEntry[]>>();
 
   /** Reads only the files that have an entry or refer to it. For a single entry, that is faster than reading all. */
   readEntriesAround(id: string): Promise<readonly LocalEntry[]> {
     const entries =
       this.nearbyEntriesById.get(id) ??
-      readLocalEntries(this.paths, this.project, {
-        skipsUnreadable: true,
-        onlyId: id,
-      });
+      readLocalEntries(this.paths, this.project, { skipsUnreadable: true, onlyId: id });
     this.nearbyEntriesById.set(id, entries);
     return entries;
   }
@@ -162,7 +125,7 @@ export class LoadedProject {
   );
 
   readonly readRecords = lazy(async () => {
-    const { RecordItems } = await import("../share-states/record-items");
+    const { RecordItems } = await import('../share-states/record-items');
     // A damaged outbox must not block a local write. Sharing reads the versions itself, and fails then.
     const versions = await this.readVersions().catch(
       onHubError(({ message }): VersionIndex => {
@@ -173,17 +136,13 @@ export class LoadedProject {
     return RecordItems.load(this.paths, this.options.env, versions);
   });
 
-  readonly readRuleStates = lazy(() =>
-    addRuleStates(this.getFolder(), NO_STATES),
-  );
+  readonly readRuleStates = lazy(() => addRuleStates(this.getFolder(), NO_STATES));
 
   /**
    * Includes invalid rules, which most need editing.
    * @returns each rule's file by the rule's ID
    */
-  readonly readRuleFiles = lazy(async () =>
-    (await import("./rule-files")).listRuleFiles(this.paths.root),
-  );
+  readonly readRuleFiles = lazy(async () => (await import('./rule-files')).listRuleFiles(this.paths.root));
 
   /** Maps IDs to entries. If two entries have the same ID, the first one wins. */
   readonly indexEntries = lazy(async () => {
@@ -193,16 +152,9 @@ export class LoadedProject {
 
   private readonly indexEntryStates = lazy(async () => {
     const { items, blockedItems } = await this.readEntryStates();
-    const listIds = (item: ProjectItem): string[] => [
-      item.id,
-      ...item.versions.map(({ id }) => id),
-    ];
+    const listIds = (item: ProjectItem): string[] => [item.id, ...item.versions.map(({ id }) => id)];
     const allItems = [...items, ...blockedItems].toReversed();
-    return new Map(
-      allItems.flatMap((item) =>
-        listIds(item).map((id) => [id, item] as const),
-      ),
-    );
+    return new Map(allItems.flatMap((item) => listIds(item).map((id) => [id, item] as const)));
   });
 
   async readStates(): Promise<ProjectStates> {
@@ -218,42 +170,23 @@ export class LoadedProject {
   /** Whether the version was known to be retracted when the command began. */
   async knewOfRetraction(id: string): Promise<boolean> {
     const versions = this.earlierVersions ?? (await this.readVersions());
-    return (
-      versions
-        .get(id)
-        ?.some((version) => version.id === id && version.redacted === true) ===
-      true
-    );
+    return versions.get(id)?.some((version) => version.id === id && version.redacted === true) === true;
   }
 
   /**
    * Fetches teammates' versions and retractions. Sends nothing, because an entry may be queued and about to change.
    * @returns the project as it is afterward, and whether it is up to date
    */
-  async receive(
-    timeoutMs?: number,
-  ): Promise<{ readonly loaded: LoadedProject; readonly isCurrent: boolean }> {
+  async receive(timeoutMs?: number): Promise<{ readonly loaded: LoadedProject; readonly isCurrent: boolean }> {
     const { env, signal, log = () => undefined } = this.options;
-    const connection = await readConnection(this.paths, env).catch(
-      onHubError(() => undefined),
-    );
+    const connection = await readConnection(this.paths, env).catch(onHubError(() => undefined));
     if (connection === undefined) return { loaded: this, isCurrent: false };
 
     const earlierVersions = this.earlierVersions ?? (await this.readVersions());
-    const { attemptSync } = await import("../cache/catch-up");
-    const { failure } = await attemptSync(
-      this.paths.root,
-      { env, log, signal },
-      timeoutMs,
-      true,
-    );
+    const { attemptSync } = await import('../cache/catch-up');
+    const { failure } = await attemptSync(this.paths.root, { env, log, signal }, timeoutMs, true);
     return {
-      loaded: new LoadedProject(
-        this.paths,
-        this.project,
-        this.options,
-        earlierVersions,
-      ),
+      loaded: new LoadedProject(this.paths, this.project, this.options, earlierVersions),
       isCurrent: failure === undefined,
     };
   }
@@ -265,11 +198,10 @@ export class LoadedProject {
   async findItem(id: string): Promise<ProjectItem | undefined> {
     const item = await this.findContextItem(id);
     if (item === undefined) return this.findRecordItem(id);
-    if (item.type !== "decision" || item.record !== undefined) return item;
+    if (item.type !== 'decision' || item.record !== undefined) return item;
     // In a mirrored project, a record beats its imported copy.
     const mayBeRecord =
-      item.content === undefined ||
-      (getSourcePath(item.content) !== undefined && (await this.isMirrored()));
+      item.content === undefined || (getSourcePath(item.content) !== undefined && (await this.isMirrored()));
     if (!mayBeRecord) return item;
     return (await this.findRecordItem(id)) ?? item;
   }
@@ -279,51 +211,29 @@ export class LoadedProject {
     const nearbyEntries = await this.readEntriesAround(id);
     const localEntry = nearbyEntries.find((entry) => entry.id === id);
     // An imported copy may stand for a record.
-    if (
-      localEntry === undefined ||
-      getSourcePath(localEntry.entry.content) !== undefined
-    )
-      return this.findItem(id);
+    if (localEntry === undefined || getSourcePath(localEntry.entry.content) !== undefined) return this.findItem(id);
     return (await this.describeIfNew(localEntry)) ?? this.findItem(id);
   }
 
   /** Returns the item of an entry that was surely never shared, and so needs no comparison. */
-  private async describeIfNew(
-    localEntry: LocalEntry,
-  ): Promise<ProjectItem | undefined> {
+  private async describeIfNew(localEntry: LocalEntry): Promise<ProjectItem | undefined> {
     const index = await this.readVersions();
     // An entry without an ID comment may be a shared one with a new title.
-    const hasUnknownId =
-      localEntry.entry.id !== undefined && !index.has(localEntry.id);
+    const hasUnknownId = localEntry.entry.id !== undefined && !index.has(localEntry.id);
     if (index.size > 0 && !hasUnknownId) return undefined;
-    return {
-      ...toNewItem(localEntry),
-      ...findLeftOutText(localEntry, this.project, index),
-    };
+    return { ...toNewItem(localEntry), ...findLeftOutText(localEntry, this.project, index) };
   }
 
   private async findRecordItem(id: string): Promise<ProjectItem | undefined> {
     const records = await this.readRecords();
     const record = records.find(id);
     // Without a mirror, removing a shared copy retires the decision.
-    if (
-      record === undefined ||
-      (records.isConverted(record) && !(await this.isMirrored()))
-    )
-      return undefined;
+    if (record === undefined || (records.isConverted(record) && !(await this.isMirrored()))) return undefined;
 
     const facts = records.toFacts(record);
     if (facts.versions.length === 0) return withOneSidedState(facts);
-    const query = {
-      folder: this.getFolder(),
-      project: this.project,
-      versions: await this.readVersions(),
-    };
-    const [state] = await readEntryStates({
-      ...query,
-      entries: [facts],
-      types: [],
-    });
+    const query = { folder: this.getFolder(), project: this.project, versions: await this.readVersions() };
+    const [state] = await readEntryStates({ ...query, entries: [facts], types: [] });
     return state && { ...facts, ...state };
   }
 
@@ -341,62 +251,34 @@ export class LoadedProject {
     const versions = index.get(id) ?? [];
     const newest = versions.at(-1);
     if (newest === undefined) return undefined;
-    const content = (
-      await SharedTexts.load(this.getFolder(), [newest])
-    ).getContent(newest);
+    const content = (await SharedTexts.load(this.getFolder(), [newest])).getContent(newest);
     const title = getTitle(content ?? newest.id);
-    return withOneSidedState({
-      id: newest.id,
-      type: newest.type,
-      title,
-      content: undefined,
-      versions,
-    });
+    return withOneSidedState({ id: newest.id, type: newest.type, title, content: undefined, versions });
   }
 
   /** Adds the title to a reference that will be written to a file, if the files already have that title. */
   async addTitle(reference: EntryReference): Promise<EntryReference> {
-    const item =
-      reference.origin === undefined
-        ? await this.findItem(reference.id)
-        : undefined;
-    return item?.location === undefined || item.state === "retracted"
-      ? reference
-      : { ...reference, title: item.title };
+    const item = reference.origin === undefined ? await this.findItem(reference.id) : undefined;
+    return item?.location === undefined || item.state === 'retracted' ? reference : { ...reference, title: item.title };
   }
 
   /** @throws HubError `bad_data` if the project neither has it nor has shared it */
   async requireItem(id: string): Promise<ProjectItem> {
     const item = await this.findItem(id);
-    if (item === undefined)
-      throw new HubError(
-        "bad_data",
-        `This project has no entry or rule with the ID ${id}.`,
-      );
+    if (item === undefined) throw new HubError('bad_data', `This project has no entry or rule with the ID ${id}.`);
     return item;
   }
 
   private async findRule(id: string): Promise<ProjectItem | undefined> {
-    const { groupVersionsByRule, locateRule } =
-      await import("../share-states/rule-versions");
+    const { groupVersionsByRule, locateRule } = await import('../share-states/rule-versions');
     const file = (await this.readRuleFiles()).get(id);
-    const location =
-      file === undefined ? undefined : locateRule(this.paths.root, file);
-    const item = (await this.readRuleStates()).items.find(
-      (candidate) => candidate.id === id,
-    );
+    const location = file === undefined ? undefined : locateRule(this.paths.root, file);
+    const item = (await this.readRuleStates()).items.find((candidate) => candidate.id === id);
     if (item !== undefined) return { ...item, location };
 
-    const versions =
-      groupVersionsByRule(await this.readVersions()).get(id) ?? [];
+    const versions = groupVersionsByRule(await this.readVersions()).get(id) ?? [];
     if (location === undefined && versions.length === 0) return undefined;
-    const facts = {
-      id,
-      type: "convention",
-      title: getRuleKey(id),
-      content: undefined,
-      versions,
-    } as const;
+    const facts = { id, type: 'convention', title: getRuleKey(id), content: undefined, versions } as const;
     return { ...withOneSidedState(facts), location };
   }
 }

@@ -3,76 +3,59 @@
  * merged. A version that isn't a draft is said to "count".
  */
 
-import { lazy } from "../../base/lazy";
-import { MAX_META_VALUE_BYTES } from "../../base/limits";
-import { shellCommand } from "../../base/shell-quote";
-import {
-  findBranchProblem,
-  formatBranchProblem,
-  toGitProblem,
-} from "../../machine/git/branch-problems";
-import { listFetchRefspecs } from "../../machine/git/config";
+import { lazy } from '../../base/lazy';
+import { MAX_META_VALUE_BYTES } from '../../base/limits';
+import { shellCommand } from '../../base/shell-quote';
+import { findBranchProblem, formatBranchProblem, toGitProblem } from '../../machine/git/branch-problems';
+import { listFetchRefspecs } from '../../machine/git/config';
 import {
   findDefaultBranch,
   findMainRemote,
   isOnDefaultBranchByFiles,
   readCurrentBranch,
-} from "../../machine/git/default-branch";
-import { findGitFailure } from "../../machine/git/git-failure";
-import { readBranchSetting } from "../../machine/git/project-settings";
-import { findRepositoryRoot } from "../../machine/git/repository";
-import { isFileIgnored } from "../../machine/git/working-files";
-import {
-  type EntryType,
-  type PublishedEntry,
-  utf8Length,
-} from "../../model/entry/entry";
-import { isRuleEntryId } from "../../model/entry/rule-id";
-import { REPLACES_MARKER } from "../../model/fields/markers";
-import { isWithdrawal } from "../../model/lifecycle/draft-ends";
-import { findReplacedReferences } from "../../model/lifecycle/references";
-import { isRemoval } from "../../model/lifecycle/verdicts";
-import { findSecret } from "../../model/protocol/secret-scanner";
-import { VIA_NO_FILE } from "../history/provenance";
-import type { EntryVersion } from "../outbox/entry-versions";
-import { MergedTexts } from "../share-states/drafts";
-import { SharedTexts } from "../share-states/shared-texts";
-import type { Plan, Step } from "./change";
-import type { LoadedProject } from "./loaded-project";
-import { buildCountingVersion } from "./plan-promotion";
+} from '../../machine/git/default-branch';
+import { findGitFailure } from '../../machine/git/git-failure';
+import { readBranchSetting } from '../../machine/git/project-settings';
+import { findRepositoryRoot } from '../../machine/git/repository';
+import { isFileIgnored } from '../../machine/git/working-files';
+import { type EntryType, type PublishedEntry, utf8Length } from '../../model/entry/entry';
+import { isRuleEntryId } from '../../model/entry/rule-id';
+import { REPLACES_MARKER } from '../../model/fields/markers';
+import { isWithdrawal } from '../../model/lifecycle/draft-ends';
+import { findReplacedReferences } from '../../model/lifecycle/references';
+import { isRemoval } from '../../model/lifecycle/verdicts';
+import { findSecret } from '../../model/protocol/secret-scanner';
+import { VIA_NO_FILE } from '../history/provenance';
+import type { EntryVersion } from '../outbox/entry-versions';
+import { MergedTexts } from '../share-states/drafts';
+import { SharedTexts } from '../share-states/shared-texts';
+import type { Plan, Step } from './change';
+import type { LoadedProject } from './loaded-project';
+import { buildCountingVersion } from './plan-promotion';
 
 /**
  * The types whose new entries are drafts on a branch. New learnings and tasks count at once, and rules have a stricter
  * review of their own.
  */
-const DRAFTED_TYPES: readonly EntryType[] = ["decision", "convention"];
+const DRAFTED_TYPES: readonly EntryType[] = ['decision', 'convention'];
 
 /**
  * Returns a warning if the clone fetches only some branches, which explains a missing default branch. A clone that
  * fetches every branch gets none, because its repository may really have only this one.
  */
-async function describeSingleBranchClone(
-  root: string,
-): Promise<string | undefined> {
+async function describeSingleBranchClone(root: string): Promise<string | undefined> {
   const remote = await findMainRemote(root);
-  const refspecs =
-    remote === undefined ? [] : await listFetchRefspecs(root, remote);
-  if (
-    refspecs.length === 0 ||
-    refspecs.some((refspec) => refspec.includes("*"))
-  )
-    return undefined;
-  const command = shellCommand`git remote set-branches ${remote ?? ""} "*"`;
+  const refspecs = remote === undefined ? [] : await listFetchRefspecs(root, remote);
+  if (refspecs.length === 0 || refspecs.some((refspec) => refspec.includes('*'))) return undefined;
+  const command = shellCommand`git remote set-branches ${remote ?? ''} "*"`;
   return `This clone lacks the default branch, so what you share is current at once, even if it isn't merged. To have drafts here, run ${command}, and then fetch.`;
 }
 
 /** Returns the branch name to record in a draft. It is empty if there is none, or it is too long or like a secret. */
 function toDraftName(branch: string | undefined): string {
   const isUsable =
-    branch !== undefined &&
-    utf8Length(branch) <= MAX_META_VALUE_BYTES &&
-    findSecret(branch) === undefined;
-  return isUsable ? branch : "";
+    branch !== undefined && utf8Length(branch) <= MAX_META_VALUE_BYTES && findSecret(branch) === undefined;
+  return isUsable ? branch : '';
 }
 
 /**
@@ -83,37 +66,23 @@ function toDraftName(branch: string | undefined): string {
 async function findDraftBranch({
   paths: { root, contextDir },
   askGit,
-}: LoadedProject): Promise<{
-  readonly branch?: string;
-  readonly warning?: string | undefined;
-}> {
+}: LoadedProject): Promise<{ readonly branch?: string; readonly warning?: string | undefined }> {
   if (findRepositoryRoot(root) === undefined) return {};
-  const [branch, defaultBranch] = await Promise.all([
-    askGit(readCurrentBranch, root),
-    findDefaultBranch(root, askGit),
-  ]);
+  const [branch, defaultBranch] = await Promise.all([askGit(readCurrentBranch, root), findDefaultBranch(root, askGit)]);
   if (defaultBranch !== undefined && branch === defaultBranch.name) return {};
 
-  const failure =
-    defaultBranch === undefined
-      ? await askGit(findGitFailure, root)
-      : undefined;
+  const failure = defaultBranch === undefined ? await askGit(findGitFailure, root) : undefined;
   if (failure !== undefined) {
     const warning = formatBranchProblem(toGitProblem(failure));
-    return (await isOnDefaultBranchByFiles(root))
-      ? { warning }
-      : { branch: toDraftName(branch), warning };
+    return (await isOnDefaultBranchByFiles(root)) ? { warning } : { branch: toDraftName(branch), warning };
   }
 
   // What Git ignores is never merged.
-  if (await isFileIgnored(contextDir, "DECISIONS.md")) return {};
+  if (await isFileIgnored(contextDir, 'DECISIONS.md')) return {};
   const problem = await findBranchProblem(root, askGit);
   const warning = problem && formatBranchProblem(problem);
   // Without the default branch, its name is still enough to tell that this is another one.
-  if (
-    defaultBranch === undefined &&
-    (await askGit(readBranchSetting, root)) === undefined
-  )
+  if (defaultBranch === undefined && (await askGit(readBranchSetting, root)) === undefined)
     return { warning: warning ?? (await describeSingleBranchClone(root)) };
   return { branch: toDraftName(branch), warning };
 }
@@ -122,15 +91,9 @@ async function findDraftBranch({
  * Predicts the branch of which a new entry that replaces nothing would be a draft.
  * @returns undefined if it would count
  */
-export async function predictDraft(
-  loaded: LoadedProject,
-  type: EntryType,
-): Promise<string | undefined> {
-  if (await loaded.isMirrored())
-    return (await findDraftBranch(loaded)).branch ?? "";
-  return DRAFTED_TYPES.includes(type)
-    ? (await findDraftBranch(loaded)).branch
-    : undefined;
+export async function predictDraft(loaded: LoadedProject, type: EntryType): Promise<string | undefined> {
+  if (await loaded.isMirrored()) return (await findDraftBranch(loaded)).branch ?? '';
+  return DRAFTED_TYPES.includes(type) ? (await findDraftBranch(loaded)).branch : undefined;
 }
 
 /**
@@ -138,124 +101,75 @@ export async function predictDraft(
  * Another project's entry has an unknown type, so it is assumed to be one.
  * @param countedContent the text that readers have now, whose replacements aren't new
  */
-async function replacesDraftedType(
-  loaded: LoadedProject,
-  content: string,
-  countedContent = "",
-): Promise<boolean> {
+async function replacesDraftedType(loaded: LoadedProject, content: string, countedContent = ''): Promise<boolean> {
   const countedReferences = findReplacedReferences(countedContent);
   for (const { origin, id } of findReplacedReferences(content)) {
-    if (
-      countedReferences.some(
-        (reference) => reference.origin === origin && reference.id === id,
-      )
-    )
-      continue;
-    const type =
-      origin === undefined ? (await loaded.findItem(id))?.type : undefined;
+    if (countedReferences.some((reference) => reference.origin === origin && reference.id === id)) continue;
+    const type = origin === undefined ? (await loaded.findItem(id))?.type : undefined;
     if (type === undefined || DRAFTED_TYPES.includes(type)) return true;
   }
   return false;
 }
 
 /** Whether the default branch has had an entry. This clone's own copy of that branch may not be pushed yet. */
-async function wasMerged(
-  loaded: LoadedProject,
-  step: Step,
-  versions: readonly EntryVersion[],
-): Promise<boolean> {
+async function wasMerged(loaded: LoadedProject, step: Step, versions: readonly EntryVersion[]): Promise<boolean> {
   const branch = await findDefaultBranch(loaded.paths.root, loaded.askGit);
   if (branch === undefined) return true;
-  const refs = ["--ignore-missing", branch.ref, `refs/heads/${branch.name}`];
+  const refs = ['--ignore-missing', branch.ref, `refs/heads/${branch.name}`];
   const history = loaded.getHistory();
   if ((await history.listCommits(step, versions, refs)).length > 0) return true;
   return (await history.readHistory(step.type, refs))?.isTruncated === true;
 }
 
 /** Sharing an expired or withdrawn draft again needs a new version, because the hub would ignore a duplicate. */
-async function renewEndedDraft(
-  loaded: LoadedProject,
-  step: Step,
-): Promise<Step> {
+async function renewEndedDraft(loaded: LoadedProject, step: Step): Promise<Step> {
   const { id, version, base } = step;
   if (version === undefined || version.id !== base?.id) return step;
   const versions = (await loaded.readVersions()).get(base.id) ?? [];
   const newest = versions.slice(-1);
-  if (
-    (await SharedTexts.load(loaded.getFolder(), newest)).dropEndedDrafts(newest)
-      .length > 0
-  )
-    return step;
-  return {
-    ...step,
-    version: buildCountingVersion({ ...version, id, versions }),
-  };
+  if ((await SharedTexts.load(loaded.getFolder(), newest)).dropEndedDrafts(newest).length > 0) return step;
+  return { ...step, version: buildCountingVersion({ ...version, id, versions }) };
 }
 
-const withDraft = (
-  version: PublishedEntry,
-  draft: string | undefined,
-): PublishedEntry =>
-  draft === undefined
-    ? version
-    : { ...version, meta: { ...version.meta, draft } };
+const withDraft = (version: PublishedEntry, draft: string | undefined): PublishedEntry =>
+  draft === undefined ? version : { ...version, meta: { ...version.meta, draft } };
 
 /**
  * Marks every new version as a draft, because in a mirrored project only the mirror publishes what is merged. The hub
  * would mark them too, but only this folder knows the branch, and its outbox needs the mark.
  */
-async function markMirrored<P extends Plan>(
-  loaded: LoadedProject,
-  plan: P,
-): Promise<P> {
+async function markMirrored<P extends Plan>(loaded: LoadedProject, plan: P): Promise<P> {
   const index = await loaded.readVersions();
-  const getVersions = ({ version }: Step) => index.get(version?.id ?? "") ?? [];
-  const texts = await SharedTexts.load(
-    loaded.getFolder(),
-    plan.steps.flatMap(getVersions),
-  );
-  const { branch = "" } = await findDraftBranch(loaded);
+  const getVersions = ({ version }: Step) => index.get(version?.id ?? '') ?? [];
+  const texts = await SharedTexts.load(loaded.getFolder(), plan.steps.flatMap(getVersions));
+  const { branch = '' } = await findDraftBranch(loaded);
   const mark = (step: Step): Step => {
     const { version, clearsFlag } = step;
     if (version === undefined) return step;
     const repeated = getVersions(step).find(({ id }) => id === version.id);
     return {
       ...step,
-      version: withDraft(
-        version,
-        repeated === undefined ? branch : texts.getDraft(repeated),
-      ),
-      clearsFlag: clearsFlag === "version" ? undefined : clearsFlag,
+      version: withDraft(version, repeated === undefined ? branch : texts.getDraft(repeated)),
+      clearsFlag: clearsFlag === 'version' ? undefined : clearsFlag,
     };
   };
   return { ...plan, steps: plan.steps.map(mark) };
 }
 
 /** Returns the plan with a draft mark on each version that has to wait for a merge. */
-export async function markDrafts<P extends Plan>(
-  loaded: LoadedProject,
-  plan: P,
-): Promise<P> {
+export async function markDrafts<P extends Plan>(loaded: LoadedProject, plan: P): Promise<P> {
   // Sharing an unchanged text repeats its newest version, which may be this folder's own withdrawal.
-  const withdraws = ({ version, base }: Step): boolean =>
-    isWithdrawal(version) && version?.id !== base?.id;
+  const withdraws = ({ version, base }: Step): boolean => isWithdrawal(version) && version?.id !== base?.id;
   if (plan.isResend === true || plan.steps.some(withdraws)) return plan;
   const steps: Step[] = [];
-  for (const step of plan.steps)
-    steps.push(await renewEndedDraft(loaded, step));
-  if (await loaded.isMirrored())
-    return markMirrored(loaded, { ...plan, steps });
+  for (const step of plan.steps) steps.push(await renewEndedDraft(loaded, step));
+  if (await loaded.isMirrored()) return markMirrored(loaded, { ...plan, steps });
   return markUnmerged(loaded, { ...plan, steps });
 }
 
 function mayBecomeDraft({ id, type, version, base, countsNow }: Step): boolean {
-  if (version === undefined || countsNow === true || isRuleEntryId(id))
-    return false;
-  return (
-    DRAFTED_TYPES.includes(type) ||
-    base !== undefined ||
-    version.content.includes(REPLACES_MARKER)
-  );
+  if (version === undefined || countsNow === true || isRuleEntryId(id)) return false;
+  return DRAFTED_TYPES.includes(type) || base !== undefined || version.content.includes(REPLACES_MARKER);
 }
 
 /** Decides which versions of one plan are drafts, in a project without a mirror. Git is asked only when it matters. */
@@ -266,16 +180,10 @@ class DraftMarker {
   ) {}
 
   private readonly readBranch = lazy(() => findDraftBranch(this.loaded));
-  private readonly openMerged = lazy(() =>
-    MergedTexts.open(this.loaded.getFolder(), this.loaded.project),
-  );
+  private readonly openMerged = lazy(() => MergedTexts.open(this.loaded.getFolder(), this.loaded.project));
 
   /** @param versions those that the entry already has */
-  async mark(
-    step: Step,
-    version: PublishedEntry,
-    versions: readonly EntryVersion[],
-  ): Promise<Step> {
+  async mark(step: Step, version: PublishedEntry, versions: readonly EntryVersion[]): Promise<Step> {
     const { texts } = this;
     const { content } = version;
     const newest = versions.at(-1);
@@ -283,98 +191,58 @@ class DraftMarker {
       const draft = texts.getDraft(newest);
       // Sharing a draft's text again promotes it if it was merged. Otherwise, it stays a draft, even if the hub has
       // lost it.
-      const startsToCount =
-        draft !== undefined && (await this.isMerged(step, content, versions));
-      if (startsToCount)
-        return {
-          ...step,
-          version: buildCountingVersion({ ...version, versions }),
-        };
+      const startsToCount = draft !== undefined && (await this.isMerged(step, content, versions));
+      if (startsToCount) return { ...step, version: buildCountingVersion({ ...version, versions }) };
       return { ...step, version: withDraft(version, draft) };
     }
 
     const needsMerge = await this.needsMerge(step, version, versions);
-    const { branch, warning: branchWarning } = needsMerge
-      ? await this.readBranch()
-      : {};
-    const warning =
-      [step.warning, branchWarning]
-        .filter((text) => text !== undefined)
-        .join(" ") || undefined;
+    const { branch, warning: branchWarning } = needsMerge ? await this.readBranch() : {};
+    const warning = [step.warning, branchWarning].filter((text) => text !== undefined).join(' ') || undefined;
     if (branch === undefined) return { ...step, warning };
 
     // Deleting an entry that has never counted takes nothing from its readers.
-    const isHarmless =
-      isRemoval(content) && texts.dropLastDrafts(versions).length === 0;
-    if (isHarmless || (await this.isMerged(step, content, versions)))
-      return step;
+    const isHarmless = isRemoval(content) && texts.dropLastDrafts(versions).length === 0;
+    if (isHarmless || (await this.isMerged(step, content, versions))) return step;
 
     const isRepeated =
       newest !== undefined &&
       texts.getDraft(newest) !== undefined &&
       texts.getContent(newest) === content &&
       texts.dropEndedDrafts(versions).at(-1) === newest;
-    return {
-      ...step,
-      warning,
-      version: isRepeated ? undefined : withDraft(version, branch),
-    };
+    return { ...step, warning, version: isRepeated ? undefined : withDraft(version, branch) };
   }
 
   /** Whether a version counts only once the default branch has it. */
-  private async needsMerge(
-    step: Step,
-    version: PublishedEntry,
-    versions: readonly EntryVersion[],
-  ): Promise<boolean> {
+  private async needsMerge(step: Step, version: PublishedEntry, versions: readonly EntryVersion[]): Promise<boolean> {
     const { loaded, texts } = this;
     if (version.meta?.via === VIA_NO_FILE) return false;
     if (DRAFTED_TYPES.includes(step.type)) return true;
 
     // On a branch, an edit of a learning or task waits too, if the entry has a draft or was merged.
     const newest = versions.at(-1);
-    if (
-      newest !== undefined &&
-      (await this.readBranch()).branch !== undefined
-    ) {
+    if (newest !== undefined && (await this.readBranch()).branch !== undefined) {
       if (texts.getDraft(newest) !== undefined) return true;
       if (await wasMerged(loaded, step, versions)) return true;
     }
 
     const counted = texts.dropLastDrafts(versions).at(-1);
-    return replacesDraftedType(
-      loaded,
-      version.content,
-      counted && texts.getContent(counted),
-    );
+    return replacesDraftedType(loaded, version.content, counted && texts.getContent(counted));
   }
 
-  private async isMerged(
-    step: Step,
-    content: string,
-    versions: readonly EntryVersion[],
-  ): Promise<boolean> {
+  private async isMerged(step: Step, content: string, versions: readonly EntryVersion[]): Promise<boolean> {
     const mergedTexts = await this.openMerged();
-    return (
-      (await mergedTexts?.has({ ...step, versions }, content, this.texts)) ===
-      true
-    );
+    return (await mergedTexts?.has({ ...step, versions }, content, this.texts)) === true;
   }
 }
 
-async function markUnmerged<P extends Plan>(
-  loaded: LoadedProject,
-  plan: P,
-): Promise<P> {
+async function markUnmerged<P extends Plan>(loaded: LoadedProject, plan: P): Promise<P> {
   if (!plan.steps.some(mayBecomeDraft)) return plan;
 
   const folder = loaded.getFolder();
   const index = await loaded.readVersions();
-  const getVersions = ({ base }: Step) => index.get(base?.id ?? "") ?? [];
-  const marker = new DraftMarker(
-    loaded,
-    await SharedTexts.load(folder, plan.steps.flatMap(getVersions)),
-  );
+  const getVersions = ({ base }: Step) => index.get(base?.id ?? '') ?? [];
+  const marker = new DraftMarker(loaded, await SharedTexts.load(folder, plan.steps.flatMap(getVersions)));
 
   const steps: Step[] = [];
   for (const step of plan.steps) {

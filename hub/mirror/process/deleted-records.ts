@@ -136,10 +136,7 @@ export async function markFormerChapters(
     return contents;
   };
 
-  const tree = {
-    paths: [...new Set([...files.paths, ...deletedRecords])],
-    read,
-  };
+  const tree = { paths: [...new Set([...files.paths, ...deletedRecords])], read };
   const recordFiles = new Set((await readRecords(tree, { folders: settings.records })).files.taken);
   const chapters = items.filter((item) => isNewRecord(item) && !recordFiles.has(item.file));
 

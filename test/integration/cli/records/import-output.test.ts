@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { createFolderItems } from '../../../../extension/commands/import-items';
+import { createFolderItems, type ImportResult } from '../../../../extension/commands/import-items';
 import { removeTempDirs } from '../../../support/processes';
 import { type CliProject, newProject, succeeded } from '../../../support/projects';
 
@@ -63,7 +63,7 @@ describe('the output of ctx import', () => {
   it("gives the editor's list the warnings about each folder", async () => {
     put('docs/adr/0001-regions.md', record('1. Use two regions', ...NYGARD).replace('2024-03-04', '03/04/2024'));
     const { stdout } = succeeded(await project.ctx(['import', 'docs/adr', '--dry-run', '--json']));
-    const [item] = createFolderItems(JSON.parse(stdout), false);
+    const [item] = createFolderItems(JSON.parse(stdout) as ImportResult, false);
     assert.match(item?.detail ?? '', /^docs\/adr\/0001-regions\.md: "03\/04\/2024" could be/);
   });
 
