@@ -253,12 +253,22 @@ async function sendEdits(context: ShareContext, kinds: readonly EntryKind[] | un
   if (!shouldSend) previewHeldEntries(plan, io);
   describeHiddenEntries(states).forEach(createNoticePrinter(io));
 
-  if (!shouldSend && flags.dryRun !== true && (await viewOutbox(context.folder).count()) > 0)
-    await trySync(checkout.paths.root, io);
+  if (!shouldSend && flags.dryRun !== true) await sendQueuedEntries(context);
   if (!shouldSend) return 0;
 
   if (flags.json !== true && sentItems.length > 0) io.stdout(entryList);
   return sendAndPrintOutcomes(plan, context, jsonFields);
+}
+
+/** Sends what an earlier command queued. If the hub is still unreachable, it says so, but doesn't fail. */
+async function sendQueuedEntries({ checkout, folder, io }: ShareContext): Promise<void> {
+  const outbox = viewOutbox(folder);
+  if ((await outbox.count()) === 0) return;
+
+  const { failure } = await trySync(checkout.paths.root, io);
+  const count = await outbox.count();
+  if (failure !== undefined && count > 0)
+    io.stderr(`${pluralize(count, 'entry is', 'entries are')} still queued: ${sanitizeLine(failure)}\n`);
 }
 
 /** Runs `--merged`, which is the CI job. */

@@ -45,4 +45,17 @@ describe('a queued edit that a teammate has overtaken (needs Git)', () => {
       assert.doesNotMatch(done.stderr, /entry r1-/i);
       assert.equal(done.code, code);
     });
+
+  it('is reported as still queued if there is nothing new to share, and the hub is down', async () => {
+    const { bob } = await createTwoClones(hub, `shop${++count}`);
+    await output(bob, 'sync');
+    await hub.stop();
+    edit(bob, 'DECISIONS.md', 'Give up', 'Stop');
+    assert.equal((await bob.ctx(['share', '--changed'])).code, 75);
+    const { code, stderr } = await bob.ctx(['share', '--changed']);
+    hub = await startHub({ dataDir: hub.dataDir, args: ['--port', String(hub.port)] });
+
+    assert.match(stderr, /^1 entry is still queued: .*hub/m);
+    assert.equal(code, 0);
+  });
 });
