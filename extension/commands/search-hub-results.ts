@@ -19,11 +19,15 @@ const PAUSE_MS = 150;
 const GUIDE_OFFER_POSITION = 5;
 
 interface HubResults {
-  /** The whole list in its new order. Empty if no hub was asked. */
+  /**
+   * The results of searching again, so the local matches and the hubs' are in one ranking.
+   * Empty if no hub was asked for guides, and none has returned similar entries.
+   */
   readonly hits: readonly ProjectHit[];
   readonly notices: readonly string[];
 }
 
+/** Asks the hubs for similar entries and for guides, and searches again with their answers. */
 async function askHubs(
   windowSearch: WindowSearch,
   text: string,
@@ -41,11 +45,14 @@ async function askHubs(
   const notices = windowSearch.projects.flatMap((project) => {
     const guideSearch = guideSearches.get(project);
     const entryNotice = responses.get(project)?.notice;
+    // A guide search uses the hub's model too, so `describeMeaning` picks one notice about the model for both requests.
     const texts =
       guideSearch === undefined ? [entryNotice] : [guideSearch.notice, guideSearch.describeMeaning(entryNotice)];
     return texts.filter((notice) => notice !== undefined);
   });
-  if (signal.aborted || ![...responses.values()].some(({ similar }) => similar)) return { hits: keywordHits, notices };
+
+  const hasSimilarEntries = [...responses.values()].some(({ similar }) => similar);
+  if (signal.aborted || !hasSimilarEntries) return { hits: keywordHits, notices };
 
   const hits = await windowSearch.search(query, (project) => {
     const similar = responses.get(project)?.similar;
@@ -84,24 +91,28 @@ export async function addHubResults(
   const text = pick.value;
   if (text.trim() === '') return [];
 
-  const { searches, projectToOffer } = await prepareGuideSearches(projects, text);
+  const { searches, projectToOffer: guideOfferProject } = await prepareGuideSearches(projects, text);
   if (pick.value === text && pick.items.length === 0 && searches.size > 0)
     pick.title = "Searching other projects' guides…";
   const hasPaused = await delay(PAUSE_MS, true, { signal }).catch(() => false);
   if (!hasPaused) return [];
 
   const { hits, notices } = await askHubs(windowSearch, text, searches, signal);
-  const semanticProject = await findProjectToOffer(app, projects, pick.items.length + hits.length > 0);
+  const hasResults = pick.items.length + hits.length > 0;
+  const semanticOfferProject = await findProjectToOffer(app, projects, hasResults);
   if (signal.aborted) return [];
 
+  // A result that is already shown must keep its item object. The set below drops duplicates by identity, and the
+  // checks for a changed list and for the highlight compare by identity too.
   const shownItems = new Map(pick.items.map((item) => [item.key, item]));
   const rankedItems = hits
     .slice(0, MAX_SEARCH_HITS)
     .map((result, position) => shownItems.get(getHitKey(result)) ?? toHitItem(result, position));
   const items = [...new Set([...rankedItems, ...pick.items])].slice(0, MAX_SEARCH_HITS);
+
   pick.title = notices[0] ?? describeResults(items);
-  if (projectToOffer !== undefined) items.splice(GUIDE_OFFER_POSITION, 0, offerGuides(projectToOffer));
-  if (semanticProject !== undefined) items.push(offerSemanticSearch(app, semanticProject));
+  if (guideOfferProject !== undefined) items.splice(GUIDE_OFFER_POSITION, 0, offerGuides(guideOfferProject));
+  if (semanticOfferProject !== undefined) items.push(offerSemanticSearch(app, semanticOfferProject));
 
   if (items.some((item, index) => item !== pick.items[index])) {
     // Keep the highlight only if the user has moved it.

@@ -47,6 +47,23 @@ function parseSince(text: string): string {
 const ENTRY_NUMBER = /^#?[1-9]\d*$/;
 
 /**
+ * Parses an argument that names one entry or guide. In the result, `origin` is the project, and `id` is whatever names
+ * the entry or guide: a number, an ID or a path. The hub works out which it is.
+ */
+function parseReference(reference: string): MarkRequest['of'] | undefined {
+  if (ENTRY_NUMBER.test(reference)) return { id: reference.replace(/^#?/, '#') };
+
+  // `shop/0198a2c4`, `shop/README.md` or `shop/docs/deploy.md`
+  const [project = '', ...parts] = reference.split('/');
+  const idOrPath = parts.join('/');
+  const isOnePart = parts.length === 1 && idOrPath !== '';
+  if (project !== '' && (isOnePart || parseGuidePath(idOrPath) !== undefined)) return { origin: project, id: idOrPath };
+
+  // `0198a2c4`, which may be in any project
+  return isEntryId(reference) ? { id: ANY_PROJECT + reference } : undefined;
+}
+
+/**
  * Works out which entries a command selects. The argument names one entry (`12`, `shop/0198a2c4` or `0198a2c4`) or one
  * guide (`shop/docs/deploy.md`). Without an argument, `--project` or `--person` selects entries, and `--since` narrows
  * them.
@@ -61,14 +78,10 @@ function parseSelection(entryRef: string | undefined, { project, person, since }
     if (project !== undefined || person !== undefined) return selection;
     throw new HubError('usage', 'Specify the entries with a number, PROJECT/ID, --project <name> or --person <name>.');
   }
-  const [origin = '', id = '', ...extraParts] = entryRef.split('/');
-  if (project === undefined && person === undefined && since === undefined) {
-    if (ENTRY_NUMBER.test(entryRef)) return { id: entryRef.replace(/^#?/, '#') };
-    if (origin !== '' && id !== '' && extraParts.length === 0) return { origin, id };
-    const path = [id, ...extraParts].join('/');
-    if (origin !== '' && parseGuidePath(path) !== undefined) return { origin, id: path };
-    if (isEntryId(entryRef)) return { id: ANY_PROJECT + entryRef };
-  }
+
+  const hasFlags = project !== undefined || person !== undefined || since !== undefined;
+  const selection = hasFlags ? undefined : parseReference(entryRef);
+  if (selection !== undefined) return selection;
   throw new HubError(
     'usage',
     'Specify one entry by its number or as PROJECT/ID, such as 12 or shop/0198a2c4, or a guide as PROJECT/PATH, without --project, --person or --since.',
@@ -115,70 +128,80 @@ function describeOtherNotes(notes: MarkReport['other_notes'] = [], omittedCount 
 
 const PAST_TENSE = { redacted: 'Redacted', hidden: 'Hid', shown: 'Unhid' } as const;
 
+type Mark = keyof typeof PAST_TENSE;
+
+/** Sends the request to the running hub. With `--in`, carries it out in that data directory instead. */
+async function applyMark(run: CommandRun<MarkFlags>, request: MarkRequest): Promise<MarkReport> {
+  const folder = run.flags.in;
+  if (folder === undefined) return requestMark(run, request);
+
+  const clusterAdvice = 'Start the node and run the command without --in.';
+  const report = await new CommandRun(run, { dataDir: folder }).withStoppedHub(clusterAdvice, (engine) =>
+    redactInFolder(engine, resolveDataDir(folder, run.io), request),
+  );
+
+  // A stopped hub has no workers that could erase single vectors or guides, so delete all of them.
+  if (request.mark === 'redacted') {
+    const dataDir = resolveDataDir(folder, run.io);
+    removeVectors(dataFiles(dataDir).vectors);
+    await fs.rm(getGuideFolder(dataDir), { recursive: true, force: true });
+  }
+  return report;
+}
+
+/** Says what was marked: one guide, one note, or a number of entries. */
+function describeResult(
+  mark: Mark,
+  selection: MarkRequest['of'],
+  report: MarkReport,
+  entryRef: string | undefined,
+): string {
+  const { count, entries, copies, repeats, guides, notes, other_notes, omitted_notes } = report;
+  const repeatNotice = describeRepeats(repeats, mark === 'hidden' ? 'hide' : 'redact');
+
+  if (guides?.path !== undefined) {
+    const text = `${PAST_TENSE[mark]} the guide ${escapeLine(`${selection.origin}/${guides.path}`)}.\n${repeatNotice}`;
+    return mark === 'redacted' ? text + GUIDE_COPIES_NOTICE : text;
+  }
+
+  const isOnlyNote = count === 0 && notes !== undefined;
+  if (isOnlyNote) {
+    const otherNotes = describeOtherNotes(other_notes, omitted_notes);
+    return `Redacted the note ${escapeLine(selection.id ?? '')}.\n${otherNotes}${NOTE_COPIES_NOTICE}`;
+  }
+
+  const noteLabel = notes === undefined ? '' : ` and ${pluralize(notes, 'note')}`;
+  const guideLabel = guides === undefined || guides.unchanged === true ? '' : " and the project's guides";
+  const notices = mark === 'redacted' ? describeQuotingEntries(copies ?? []) + REMAINING_COPIES_NOTICE : '';
+  // A mistyped number still selects an entry, so show which one it was.
+  const isNumberOrBareId = entryRef !== undefined && !entryRef.includes('/');
+  const [firstEntry] = isNumberOrBareId ? entries : [];
+  const entryLabel = firstEntry === undefined ? '' : ` (${escapeLine(entryKey(firstEntry))})`;
+  const marked = `${pluralize(count, 'entry', 'entries')}${entryLabel}${noteLabel}${guideLabel}`;
+  return `${PAST_TENSE[mark]} ${marked}.\n${repeatNotice}${notices}`;
+}
+
+/** Picks the fields that `--json` prints. */
+function toJson(mark: Mark, report: MarkReport) {
+  const { count, entries, copies, repeats, guides, warning, notes, remaining_notes, other_notes, omitted_notes } =
+    report;
+  return { mark, count, entries, copies, repeats, guides, warning, notes, remaining_notes, other_notes, omitted_notes };
+}
+
 const createMarkAction =
-  (mark: keyof typeof PAST_TENSE) =>
+  (mark: Mark) =>
   async (run: CommandRun<MarkFlags>, entryRef: string | undefined): Promise<void> => {
-    const { flags } = run;
-    const request = { mark, reason: flags.reason ?? '', of: parseSelection(entryRef, flags) };
-    const clusterAdvice = 'Start the node and run the command without --in.';
-    const { count, entries, copies, repeats, guides, warning, notes, remaining_notes, other_notes, omitted_notes } =
-      flags.in === undefined
-        ? await requestMark(run, request)
-        : await new CommandRun(run, { dataDir: flags.in }).withStoppedHub(clusterAdvice, (engine) =>
-            redactInFolder(engine, resolveDataDir(flags.in, run.io), request),
-          );
+    const request = { mark, reason: run.flags.reason ?? '', of: parseSelection(entryRef, run.flags) };
+    const report = await applyMark(run, request);
 
-    // A stopped hub has no workers that could erase single vectors or guides, so delete all of them.
-    if (flags.in !== undefined && mark === 'redacted') {
-      const dataDir = resolveDataDir(flags.in, run.io);
-      removeVectors(dataFiles(dataDir).vectors);
-      await fs.rm(getGuideFolder(dataDir), { recursive: true, force: true });
-    }
-
+    const { warning, guides } = report;
     if (warning !== undefined) run.io.stderr(`ctx: warning: ${escapeLine(warning)}\n`);
     if (guides?.notice !== undefined) run.io.stderr(`ctx: ${escapeLine(guides.notice)}\n`);
+    // The guides couldn't be hidden, for example because another node mirrors them. Readers can still see them, so the
+    // command fails, even if it has hidden the entries.
     if (guides?.unchanged === true && mark === 'hidden') run.exit.code = ERROR_CODE_INFO.config.exit;
 
-    const json = {
-      mark,
-      count,
-      entries,
-      copies,
-      repeats,
-      guides,
-      warning,
-      notes,
-      remaining_notes,
-      other_notes,
-      omitted_notes,
-    };
-    const repeatNotice = describeRepeats(repeats, mark === 'hidden' ? 'hide' : 'redact');
-
-    if (guides?.path !== undefined) {
-      const text = `${PAST_TENSE[mark]} the guide ${escapeLine(`${request.of.origin}/${guides.path}`)}.\n${repeatNotice}`;
-      run.printResult('hub_marked', json, mark === 'redacted' ? text + GUIDE_COPIES_NOTICE : text);
-      return;
-    }
-    if (count === 0 && notes !== undefined) {
-      run.printResult(
-        'hub_marked',
-        json,
-        `Redacted the note ${escapeLine(request.of.id ?? '')}.\n${describeOtherNotes(other_notes, omitted_notes)}${NOTE_COPIES_NOTICE}`,
-      );
-      return;
-    }
-
-    const noteLabel = notes === undefined ? '' : ` and ${pluralize(notes, 'note')}`;
-    const guideLabel = guides === undefined || guides.unchanged === true ? '' : " and the project's guides";
-    const notices = mark === 'redacted' ? describeQuotingEntries(copies ?? []) + REMAINING_COPIES_NOTICE : '';
-    // A mistyped number still selects an entry, so show which one it was.
-    const [firstEntry] = entryRef?.includes('/') === false ? entries : [];
-    const entryLabel = firstEntry === undefined ? '' : ` (${escapeLine(entryKey(firstEntry))})`;
-    run.printResult(
-      'hub_marked',
-      json,
-      `${PAST_TENSE[mark]} ${pluralize(count, 'entry', 'entries')}${entryLabel}${noteLabel}${guideLabel}.\n${repeatNotice}${notices}`,
-    );
+    run.printResult('hub_marked', toJson(mark, report), describeResult(mark, request.of, report, entryRef));
   };
 
 const HIDE_HELP = `

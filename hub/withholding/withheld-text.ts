@@ -1,10 +1,15 @@
-/** What was taken from a project's readers: its erased lines, and those of its hidden entries and guides. */
+/**
+ * Recognizes lines that a project's readers must no longer see, so that the hub doesn't publish them again in another
+ * text. Such a line was either erased for good, or belongs to an entry or a guide that an operator has hidden.
+ *
+ * Erased lines and hidden guides are known only by hashes. A hidden entry's text is still in the log.
+ */
 
 import { lazy } from '../../core/base/lazy';
 import { type HashGroup, splitHashes } from '../state/erased-lines';
 import type { GuideHold } from '../state/guide-holds';
 import { listErasedLines } from './comparable-lines';
-import { ErasedHashes, hashWithKey, toGuideErasureId } from './erased-hashes';
+import { ErasedHashes, hashWithKey, type Remembered, toGuideErasureId } from './erased-hashes';
 
 export interface WithheldVersion {
   readonly id: string;
@@ -16,6 +21,7 @@ export interface WithheldVersion {
 }
 
 export interface WithheldFacts {
+  /** The hashes of what was erased. */
   readonly groups: readonly HashGroup[];
   readonly versions: readonly WithheldVersion[];
   readonly guideHolds: readonly GuideHold[];
@@ -33,6 +39,9 @@ const nameEntry = ({ sequence, label }: WithheldVersion): string =>
   label === undefined ? `entry #${sequence}` : `${label} (entry #${sequence})`;
 const nameGuide = ({ project, path }: GuideHold): string => `${project}/${path}`;
 
+/** Returns the text that is hashed for a line. The prefix tells it from other hashed things, such as pages. */
+const toHashInput = (line: string): Remembered => `line ${line}`;
+
 export class WithheldText {
   readonly erased: ErasedHashes;
 
@@ -41,21 +50,25 @@ export class WithheldText {
     const namesByLine = new Map<string, string>();
     for (const version of this.facts.versions) {
       if (!version.hiddenContent) continue;
+      // Hiding withholds the same lines that erasing the version would.
       for (const line of listErasedLines(version.hiddenContent)) namesByLine.set(line, nameEntry(version));
     }
     return namesByLine;
   });
 
-  /** For each key, maps a hash to the hidden guide that has it. A project's holds usually share one key. */
+  /**
+   * Maps each line's hash to the hidden guide that has the line. Hashes are made with a key (HMAC), so there is one map
+   * for each hashing key. A project's hidden guides usually share one.
+   */
   private readonly getHiddenHashes = lazy(() => {
-    const namesByKey = new Map<string, Map<string, string>>();
+    const namesByHashingKey = new Map<string, Map<string, string>>();
     for (const hold of this.facts.guideHolds) {
       if (hold.lines === undefined) continue;
-      const names = namesByKey.get(hold.lines.key) ?? new Map<string, string>();
-      namesByKey.set(hold.lines.key, names);
+      const names = namesByHashingKey.get(hold.lines.key) ?? new Map<string, string>();
+      namesByHashingKey.set(hold.lines.key, names);
       for (const hash of splitHashes(hold.lines.hashes)) names.set(hash, nameGuide(hold));
     }
-    return namesByKey;
+    return namesByHashingKey;
   });
 
   constructor(private readonly facts: WithheldFacts) {
@@ -79,18 +92,20 @@ export class WithheldText {
    * Says whether a line was erased or hidden, and with which entry or guide.
    *
    * @param line as `listPassages` reduces it
+   * @param isForRule whether the line is in a rule. Of the erased lines, only those that an operator erased count then.
+   * Otherwise, any writer could block a merged rule by sharing and retracting a line of it.
    */
   find(line: string, isForRule: boolean): Withholding | undefined {
-    if (this.erased.has(`line ${line}`, isForRule))
-      return { cause: 'erased', source: this.erased.findErasure(`line ${line}`) };
+    const hashInput = toHashInput(line);
+    if (this.erased.has(hashInput, isForRule)) return { cause: 'erased', source: this.erased.findErasure(hashInput) };
 
     const source = this.findHiddenGuide(line) ?? this.getHiddenLines().get(line);
     return source === undefined ? undefined : { cause: 'hidden', source };
   }
 
   private findHiddenGuide(line: string): string | undefined {
-    for (const [key, names] of this.getHiddenHashes()) {
-      const name = names.get(hashWithKey(key, `line ${line}`));
+    for (const [hashingKey, names] of this.getHiddenHashes()) {
+      const name = names.get(hashWithKey(hashingKey, toHashInput(line)));
       if (name !== undefined) return name;
     }
     return undefined;

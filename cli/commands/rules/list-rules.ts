@@ -35,8 +35,26 @@ interface ListedRule {
   readonly project?: string;
 }
 
+/** What `ctx rules` has found, for printing as JSON or as text. */
+interface RuleListing {
+  readonly root: string;
+  /** Whether the command had no arguments. It then lists all of this project's rules, with one line for each. */
+  readonly isOverview: boolean;
+  /** The arguments as typed, except that a reference to a rule, such as `#12`, has become the rule's ID. */
+  readonly args: readonly string[];
+  /** The arguments as paths from the project's root. */
+  readonly paths: readonly string[];
+  readonly projectRules: ProjectRules;
+  readonly listedRules: readonly ListedRule[];
+  readonly hasOtherProjects: boolean;
+  /** The rules of enclosing or nested projects. An overview doesn't list them, and only names their projects. */
+  readonly otherRules: readonly ListedRule[];
+  readonly problems: ProjectRules['problems'];
+}
+
 const MAX_ID_COLUMN_WIDTH = 32;
 
+/** Selects the rules that apply to any of the files, or all rules if `files` is undefined. */
 function selectRules(ruleSet: RuleSet, files: readonly string[] | undefined): ListedRule[] {
   const toListedRule = (rule: Rule, activeException?: RuleException): ListedRule => ({
     rule,
@@ -76,6 +94,15 @@ function addNamedRules(
 
 const describeCheck = (rule: Rule): string => (hasChecks(rule) ? rule.severity : 'no check');
 
+/** Formats a rule's line in the overview, and a line for each of its exceptions. */
+function formatOverviewLines({ rule, activeException, exceptions }: ListedRule, idWidth: number): string[] {
+  const state = activeException === undefined ? describeCheck(rule) : 'off';
+  return [
+    `  ${rule.id.padEnd(idWidth)}  ${state.padEnd(8)}  ${toSingleLine(rule.title, 80)}`,
+    ...exceptions.map((exception) => `    ${describeRuleException(exception)}`),
+  ];
+}
+
 /** Formats one line per rule, grouped by scope. */
 function formatOverview(listedRules: readonly ListedRule[], { set: ruleSet, skippedFiles }: ProjectRules): string[][] {
   const width = Math.min(MAX_ID_COLUMN_WIDTH, Math.max(...listedRules.map(({ rule }) => rule.id.length)));
@@ -86,10 +113,7 @@ function formatOverview(listedRules: readonly ListedRule[], { set: ruleSet, skip
 
   const groups = [...groupBy(sortedRules, ({ rule }) => describeRuleScope(rule))].map(([scope, group]) => [
     scope,
-    ...group.flatMap(({ rule, activeException, exceptions }) => [
-      `  ${rule.id.padEnd(width)}  ${(activeException === undefined ? describeCheck(rule) : 'off').padEnd(8)}  ${toSingleLine(rule.title, 80)}`,
-      ...exceptions.map((exception) => `    ${describeRuleException(exception)}`),
-    ]),
+    ...group.flatMap((listedRule) => formatOverviewLines(listedRule, width)),
   ]);
 
   const skippedLines = [
@@ -179,58 +203,86 @@ async function describeOtherProjects(
   ];
 }
 
-export async function listRules(texts: readonly string[], options: JsonFlag, context: CommandContext): Promise<void> {
+async function findRules(typedArgs: readonly string[], context: CommandContext): Promise<RuleListing> {
   const { io } = context;
   const home = userHome(io.env);
   const root = await requireRuleRoot(io.cwd, home);
+  const isOverview = typedArgs.length === 0;
 
+  // An argument is a path if such a file or folder exists. Otherwise, it may refer to a rule.
   const args: string[] = [];
-  for (const text of texts)
-    args.push(fs.existsSync(path.resolve(io.cwd, text)) ? text : await toRuleReference(text, context));
+  for (const typed of typedArgs)
+    args.push(fs.existsSync(path.resolve(io.cwd, typed)) ? typed : await toRuleReference(typed, context));
   const paths = args.map((argument) => toWorkspacePath(root, io.cwd, argument, home));
 
   const projectRules = await loadRulesWithWarnings(root, io.env);
-  const { set: ruleSet, skippedFiles } = projectRules;
-  const files = paths.length === 0 ? undefined : await expandFolders(root, paths, args, home);
+  const { set: ruleSet } = projectRules;
+  // Rules apply to files, so each folder among the paths is replaced by its files.
+  const files = isOverview ? undefined : await expandFolders(root, paths, args, home);
   const localRules = addNamedRules(ruleSet, selectRules(ruleSet, files?.filter(isInsideFolder)), args, io.cwd);
+
   const otherProjects = await listOtherProjectRules(root, files, io);
   const otherRules = otherProjects.flatMap((otherProject) => otherProject.listedRules);
-  const listedRules = files === undefined ? localRules : [...localRules, ...otherRules];
+  const otherProblems = isOverview ? [] : otherProjects.flatMap((otherProject) => otherProject.problems);
 
-  const otherProblems = files === undefined ? [] : otherProjects.flatMap((otherProject) => otherProject.problems);
-  const problems = [...projectRules.problems, ...otherProblems];
-  // The list is incomplete if a rule couldn't be read.
-  if (problems.some(({ severity }) => severity === 'error')) context.exit.code = 1;
+  return {
+    root,
+    isOverview,
+    args,
+    paths,
+    projectRules,
+    listedRules: isOverview ? localRules : [...localRules, ...otherRules],
+    hasOtherProjects: otherProjects.length > 0,
+    otherRules,
+    problems: [...projectRules.problems, ...otherProblems],
+  };
+}
 
-  if (options.json === true) {
-    const shadowedRules = ruleSet.shadowed.map(({ rule, localRule }) => ({ id: rule.id, by: localRule.id }));
-    io.stdout(
-      formatJsonOutput('rules', {
-        paths,
-        rules: listedRules.map(toRuleJson),
-        shadowed: shadowedRules,
-        skipped: skippedFiles,
-        problems,
-      }),
-    );
-    return;
-  }
+function printJson({ paths, projectRules, listedRules, problems }: RuleListing, io: ProgramIo): void {
+  const shadowedRules = projectRules.set.shadowed.map(({ rule, localRule }) => ({ id: rule.id, by: localRule.id }));
+  io.stdout(
+    formatJsonOutput('rules', {
+      paths,
+      rules: listedRules.map(toRuleJson),
+      shadowed: shadowedRules,
+      skipped: projectRules.skippedFiles,
+      problems,
+    }),
+  );
+}
 
+async function printText(listing: RuleListing, io: ProgramIo): Promise<void> {
+  const { root, isOverview, args, projectRules, listedRules, hasOtherProjects, otherRules, problems } = listing;
   for (const problem of problems) io.stderr(formatRuleProblem(problem, createPathRebaser(root, io.cwd)));
-  const sections = paths.length === 0 ? formatOverview(listedRules, projectRules) : listedRules.map(formatDetails);
-  const isEmpty = ruleSet.rules.length === 0 && (files === undefined || otherProjects.length === 0);
+
+  const sections = isOverview ? formatOverview(listedRules, projectRules) : listedRules.map(formatDetails);
+  const isEmpty = projectRules.set.rules.length === 0 && (isOverview || !hasOtherProjects);
   if (isEmpty) sections.push(['This project has no rules. Add one with "ctx add rule".']);
   else if (listedRules.length === 0) sections.push([`No rules apply to ${args.join(', ')}.`]);
-  else if (paths.length === 0)
+  else if (isOverview)
     sections.push([`${pluralize(listedRules.length, 'rule')}. To read the rules for a file, run "ctx rules <path>".`]);
 
-  if (paths.length === 0) {
+  if (isOverview) {
     const projectSections = await describeOtherProjects(root, otherRules, io.cwd);
     sections.push(...projectSections, ...suggestIndex(root, projectRules));
   }
+
   // Suggest turning guidelines into rules only until the project has a check, because finding the guidelines takes a
   // search of the whole project.
-  const needsAdvice = (paths.length === 0 || isEmpty) && !projectRules.localRules.some(hasChecks);
+  const needsAdvice = (isOverview || isEmpty) && !projectRules.localRules.some(hasChecks);
   if (needsAdvice) sections.push(...(await listGuidelineAdvice(root, projectRules)));
   io.stdout(sections.map(toSafeLines).join('\n'));
+}
+
+export async function listRules(
+  typedArgs: readonly string[],
+  options: JsonFlag,
+  context: CommandContext,
+): Promise<void> {
+  const listing = await findRules(typedArgs, context);
+  // The list is incomplete if a rule couldn't be read.
+  if (listing.problems.some(({ severity }) => severity === 'error')) context.exit.code = 1;
+
+  if (options.json === true) printJson(listing, context.io);
+  else await printText(listing, context.io);
 }

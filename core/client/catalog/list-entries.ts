@@ -38,19 +38,28 @@ export function sortInFileOrder(entries: readonly IndexedEntry[], paths: Project
   });
 }
 
+/**
+ * Lists the entries that match a query. It reads the local and the received entries, drops those whose text rules them
+ * out, describes the rest, adds the rules that `rules` asks for, and then applies the query's filters and its limit.
+ */
 export async function listEntries(source: CatalogSource, query: EntryQuery, rules?: RuleMode): Promise<Listing> {
   const { paths, project } = source.options;
   const { includesOlder = false, limit, isCandidate } = query;
   const isMatch = createEntryTest(query, project);
+  // Describing an entry is slow, so a query may bring a quick test of the text. Without one, every text passes.
+  const textMayMatch = (readText: () => string): boolean => isCandidate === undefined || isCandidate(readText());
+  const requestedProject = query.project ?? project;
   const mergeRules = await source.loadRuleMerger(query, rules);
 
   return source.read(query, ({ sql, view, localEntries, hasOtherText, describeLocal, describeReceived }) => {
     const hasReceived = sql !== undefined && query.source !== 'local';
     const rows = hasReceived ? selectNewestEntries(sql, view, includesOlder, toSearchFilter(query)) : [];
-    // A teammate's newer version has other text than the file, and a draft has other text than the one that counts.
-    const mayMatch = (entry: IndexedEntry): boolean => isCandidate?.(entry.readText()) !== false || hasOtherText(entry);
-    const keptRows = rows.filter(({ entry }) => isCandidate?.(entry.content) !== false || isDraft(entry));
-    const keptEntries = project === (query.project ?? project) ? localEntries.filter(mayMatch) : [];
+
+    // The quick test can't rule out an entry that may be shown with another text than the tested one. A local entry may
+    // be shown with a teammate's newer version, and a received draft with the entry's last version that isn't a draft.
+    const mayMatch = (entry: IndexedEntry): boolean => textMayMatch(() => entry.readText()) || hasOtherText(entry);
+    const keptRows = rows.filter(({ entry }) => textMayMatch(() => entry.content) || isDraft(entry));
+    const keptEntries = requestedProject === project ? localEntries.filter(mayMatch) : [];
 
     const views = [...describeLocal(sortInFileOrder(keptEntries, paths)), ...describeReceived(keptRows)];
     const entries = mergeRules(views).filter(isMatch);

@@ -1,6 +1,7 @@
 /**
- * Keeps the text below an entry's status from changing its stage. Readers take everything up to the next field for the
- * status, so "### Rejected" there would retire the entry. Released readers do too, so writers must avoid it.
+ * Keeps the text below an entry's status from changing its stage. The parser takes everything up to the next field as
+ * the status, so a heading "### Rejected" there would retire the entry. The parsers of released versions can't be
+ * changed, so ctx avoids writing such a text.
  */
 
 import type { MarkdownBlock } from '../../base/blocks';
@@ -16,7 +17,16 @@ import { buildOutline, getHeadingText } from './outline';
 /** A stand-in title, because the functions that read an entry's fields expect one above the body. */
 const TITLE = 'Title\n\n';
 
+/** Matches a heading above a status's history, such as "Status history" or "Changelog". */
 const HISTORY_TITLE = /^(?:status|(?:status )?history|changelog):?$/i;
+
+/** Matches what comes before a line's first real word, such as `- 2027-01-15: ` or `**Update:** `. */
+const LINE_PREFIX = /^\P{L}*(?:update\P{L}+)?/iu;
+/** Matches the period or colon that ends a clause. */
+const CLAUSE_END = /[.:](?:\s|$)/;
+/** Matches a sign that a clause refers to something else: a digit, a Markdown link or the word "by". */
+const REFERENCE = /\d|\]\(| by /;
+const SEVERAL_WORDS = /\p{L}\P{L}+\p{L}/u;
 
 function findStatus(text: string): Field | undefined {
   const { fields, findAll } = parseEntryText(text);
@@ -26,12 +36,12 @@ function findStatus(text: string): Field | undefined {
 
 /** Tells "Deprecated", "Superseded by 12" and "2027-01-15: Accepted" from prose such as "Rejected: a cron job". */
 function isStatusStep(line: string): boolean {
-  const [clause = ''] = line.replace(/^\P{L}*(?:update\P{L}+)?/iu, '').split(/[.:](?:\s|$)/, 1);
-  const isStep = findDate(line) !== undefined || /\d|\]\(| by /.test(clause) || !/\p{L}\P{L}+\p{L}/u.test(line);
-  return isStep && classifyStatusText(clause) !== undefined;
+  const [clause = ''] = line.replace(LINE_PREFIX, '').split(CLAUSE_END, 1);
+  const looksLikeStep = findDate(line) !== undefined || REFERENCE.test(clause) || !SEVERAL_WORDS.test(line);
+  return looksLikeStep && classifyStatusText(clause) !== undefined;
 }
 
-/** Returns the offset of the first block that follows the status and its history, if there is one */
+/** Returns the offset of the first block that follows the status and its history, if there is one. */
 function findTextStart(text: string, { span, valueStart }: Field, oldStatus: string): number | undefined {
   const blocks = buildOutline(text).blocks.filter(
     ({ depth, start }) => depth === 0 && valueStart < start && start < span.end,
@@ -70,7 +80,13 @@ const hasVisibleText = (text: string): boolean =>
 
 /**
  * Moves the status and its history to the end, if the text below them could be misread. Where the status can't move, a
- * label ends it.
+ * `**Details**:` label ends it. In these examples, `/` separates paragraphs:
+ *
+ *     Use Redis. / **Status**: Accepted / ### Rejected / Cron.
+ *       -> Use Redis. / ### Rejected / Cron. / **Status**: Accepted
+ *     **Status**: Accepted / ### Rejected / Cron.
+ *       -> **Status**: Accepted / **Details**: / ### Rejected / Cron.
+ *
  * @param body the text below an entry's heading
  * @param oldBody that text before an edit. A status keeps the paragraphs that it had there.
  */
@@ -88,11 +104,10 @@ export function separateStatus(body: string, oldBody = ''): string {
   if (!mayBeMisread(status, text.slice(textStart, field.span.end))) return body;
 
   const movedBody = `${above}${below}\n\n${status}`;
+  const movedStatusStart = TITLE.length + movedBody.length - status.length;
   // The status can't move if nothing is above it, because a first line such as "Rejected" would then be read as a
-  // notice. And in its new place, readers must still find it first.
-  const canMove =
-    hasVisibleText(above) &&
-    findStatus(TITLE + movedBody)?.span.start === TITLE.length + movedBody.length - status.length;
+  // notice. And the parser must find it in its new place, and not another status in the text that is now above it.
+  const canMove = hasVisibleText(above) && findStatus(TITLE + movedBody)?.span.start === movedStatusStart;
   const newBody = canMove ? movedBody : `${above}${status}\n\n${renderLabel('details')}\n\n${below}`;
   return newBody.replaceAll('\n', detectLineEnding(body));
 }

@@ -90,8 +90,10 @@ const MIN_RELEVANCE_SHARE = 0.4;
 const MIN_RESULTS_FOR_PEOPLE = 3;
 
 /**
- * Returns how many matches to ask an index for. Every index adds spare ones, so this minimum supplies the results whose
- * headings are compared, and the limit doesn't affect the order.
+ * Returns how many matches to ask an index for: one more than the limit, which tells whether there are more.
+ *
+ * The best `FITTED_RESULTS` matches are ranked again by their headings, so even a small limit must fetch that many.
+ * Otherwise, the limit would change the order. An index adds `SPARE_CANDIDATES` by itself, so those are subtracted.
  */
 export const countWantedCandidates = ({ limit = 0 }: MixedQuery): number =>
   Math.max(limit + 1, FITTED_RESULTS - SPARE_CANDIDATES);
@@ -101,13 +103,27 @@ const isCopy = ({ origin, path, content }: GuideView, guides: readonly GuideView
   origin !== undefined &&
   guides.some((own) => own.origin === undefined && own.path === path && own.content === content);
 
-/** Ranks entries and guides as one corpus, by keywords and meaning. */
-function rankMatches<E extends Answerable>(request: SearchRequest, candidates: SearchCandidates<E>): SearchResult<E>[] {
+/** What the stages of a ranking work on. */
+interface Corpus<E> {
+  readonly query: Query;
+  readonly project: string | undefined;
+  readonly entries: readonly E[];
+  /** The entries and the guides, which are ranked together. */
+  readonly texts: readonly (E | GuideView)[];
+  /** The guides, as each source has selected them. */
+  readonly selections: readonly GuideCandidates[];
+  readonly stats: CorpusStats;
+  readonly filter: SearchFilter;
+}
+
+/** Joins the entries and the guides into one corpus, so that their scores are comparable. */
+function buildCorpus<E extends Answerable>(request: SearchRequest, candidates: SearchCandidates<E>): Corpus<E> {
   const { query, filters, project, favorsProject } = request;
   const wholeSelections = allowsGuides(filters) ? (candidates.guides ?? []) : [];
   const selections = wholeSelections.map((selection) => abridgeCandidates(selection, query));
   const guides = selections.flatMap(({ termCounts }) => [...termCounts.keys()]);
   const stats = selections.reduce((sum, selection) => addGuideStats(sum, selection, query), candidates.corpusStats);
+
   const entries = filters.isGuidesOnly === true ? [] : candidates.entries;
   const matches = new Set<Searchable>(entries.filter(createEntryTest(filters, project)));
   const filter: SearchFilter = {
@@ -118,27 +134,61 @@ function rankMatches<E extends Answerable>(request: SearchRequest, candidates: S
     ownProject: project,
     favorsOwnProject: favorsProject,
   };
+  return { query, project, entries, texts: [...entries, ...guides], selections, stats, filter };
+}
 
-  const texts = [...entries, ...guides];
-  const searchKeywords = (keywordFilter: SearchFilter) =>
-    searchWithNewerVersions(query, texts, keywordFilter, stats) as MixedHit<E>[];
+/** An entry also matches by the words of its newer version, which is a teammate's or a draft edit of the same entry. */
+const findKeywordHits = <E extends Answerable>(
+  { query, texts, stats }: Corpus<E>,
+  filter: SearchFilter,
+): MixedHit<E>[] => searchWithNewerVersions(query, texts, filter, stats) as MixedHit<E>[];
+
+/** Adds the hits' successors that match at all, and moves each successor or replacement above what it replaces. */
+function addReplacements<E extends Answerable>(
+  { query, project, texts, stats, filter }: Corpus<E>,
+  hits: readonly Hit<E | GuideView>[],
+): MixedHit<E>[] {
   const searchSuccessors = (successors: readonly (E | GuideView)[]) =>
     searchWithNewerVersions({ ...query, words: [] }, successors, filter, stats);
-  const addReplacements = (hits: readonly Hit<E | GuideView>[]) =>
-    putReplacementsFirst(addSuccessors(hits, texts, searchSuccessors, project), project) as MixedHit<E>[];
-  const listAllowed = (): E[] => entries.filter((entry) => matchesFilter(entry, query.phrases, filter));
+  const withSuccessors = addSuccessors(hits, texts, searchSuccessors, project);
+  return putReplacementsFirst(withSuccessors, project) as MixedHit<E>[];
+}
 
-  const { meaning } = candidates;
-  if (meaning === undefined) {
-    const results = rankByHeadings(addReplacements(searchKeywords(filter)));
-    return answerWithSuccessor(results, listAllowed, undoKeywordDiscount, project);
-  }
+/** Lists the entries that pass the filters and have the query's phrases, even if they have none of its other words. */
+const listAllowedEntries = <E extends Answerable>({ entries, query, filter }: Corpus<E>): E[] =>
+  entries.filter((entry) => matchesFilter(entry, query.phrases, filter));
 
-  const keywordResults = rankByHeadings(searchKeywords({ ...filter, limit: Infinity }));
+function rankByKeywords<E extends Answerable>(corpus: Corpus<E>): SearchResult<E>[] {
+  const hits = findKeywordHits(corpus, corpus.filter);
+  const results = rankByHeadings(addReplacements(corpus, hits));
+  return answerWithSuccessor(results, () => listAllowedEntries(corpus), undoKeywordDiscount, corpus.project);
+}
+
+function rankByKeywordsAndMeaning<E extends Answerable>(corpus: Corpus<E>, meaning: Meaning): SearchResult<E>[] {
+  const { project, texts, selections, filter } = corpus;
+  // `rankByMeaning` needs every keyword match, so the limit doesn't apply yet.
+  const keywordResults = rankByHeadings(findKeywordHits(corpus, { ...filter, limit: Infinity }));
   const relatedGuides = selections.flatMap(({ related = [] }) => related);
   const hits = rankByMeaning<E | GuideView>(keywordResults, [...texts, ...relatedGuides], filter, meaning);
-  const results = toResults(addReplacements(hits).map((hit) => ({ hit, score: hit.score })));
-  return answerWithSuccessor(results, listAllowed, undoMeaningDiscounts, project);
+
+  const results = toResults(addReplacements(corpus, hits).map((hit) => ({ hit, score: hit.score })));
+  return answerWithSuccessor(results, () => listAllowedEntries(corpus), undoMeaningDiscounts, project);
+}
+
+/**
+ * Ranks entries and guides together, in these stages:
+ *
+ * 1. Find the keyword matches.
+ * 2. Move up the guides whose headings fit the query. Without a model, this comes after stage 4.
+ * 3. With a model, rank again by keywords and meaning together.
+ * 4. Put what has replaced an entry above it. A "successor" has made the entry obsolete. Another project's
+ *    "replacement" applies only in that project, and the entry still applies in its own.
+ * 5. If an entry has lost the first place only because it is obsolete, put its successor first.
+ */
+function rankMatches<E extends Answerable>(request: SearchRequest, candidates: SearchCandidates<E>): SearchResult<E>[] {
+  const corpus = buildCorpus(request, candidates);
+  const { meaning } = candidates;
+  return meaning === undefined ? rankByKeywords(corpus) : rankByKeywordsAndMeaning(corpus, meaning);
 }
 
 /** Puts the entry whose number or ID the query is at the top, if it passes the filters. */
@@ -157,22 +207,32 @@ function putIdentifiedFirst<E extends Answerable>(
   return [{ ...hit, relevance: hit.score }, ...others];
 }
 
-/** Cuts the ranking down to the results that are shown. A short answer leaves out those far below the best one. */
+/**
+ * Cuts the ranking down to the results that are shown. A result is "good" if the query names it, or if it isn't far
+ * below the best one. What is shown depends on the order, and on whether there is a limit.
+ */
 function selectResults<E extends Answerable>(
   ranked: readonly SearchResult<E>[],
   { filters: { limit }, order }: SearchRequest,
 ): readonly SearchResult<E>[] {
   const minRelevance = MIN_RELEVANCE_SHARE * (ranked.find(({ isNamed }) => isNamed !== true)?.relevance ?? 0);
   const good = ranked.filter(({ relevance, isNamed }) => isNamed === true || relevance >= minRelevance);
+
+  // People get the first `limit` results. Without a limit, they get the first few, and then only good ones.
   if (order !== 'precedence') {
     if (limit !== undefined) return ranked.slice(0, limit);
     const shown = ranked.filter((result, index) => index < MIN_RESULTS_FOR_PEOPLE || good.includes(result));
     return shown.slice(0, SHORT_ANSWER_RESULTS);
   }
 
+  // Without a limit, agents get only good results. `addPreferred` takes the results to choose from, and then those
+  // that may displace better ones if they have precedence. Here, both are the good ones.
   if (limit === undefined) return orderByPrecedence(addPreferred(good, good, SHORT_ANSWER_RESULTS));
+
+  // With a limit, agents get that many entries, and also the guides that are among the first `limit` results.
   const entries = ranked.filter((result) => !isGuideHit(result));
-  const selected = new Set([...addPreferred(entries, good, limit), ...ranked.slice(0, limit).filter(isGuideHit)]);
+  const guides = ranked.slice(0, limit).filter(isGuideHit);
+  const selected = new Set([...addPreferred(entries, good, limit), ...guides]);
   return orderByPrecedence(ranked.filter((result) => selected.has(result)));
 }
 
@@ -182,9 +242,13 @@ export function answerSearch<E extends Answerable>(
 ): SearchAnswer<E> {
   const { query, filters, project } = request;
   const { limit = SHORT_ANSWER_RESULTS } = filters;
-  const matches = raiseErrorPage(rankMatches(request, candidates), query.text ?? '', MIN_RESULTS_FOR_PEOPLE);
-  const ranked = putIdentifiedFirst(matches, candidates.identified, request);
+
+  const matches = rankMatches(request, candidates);
+  // If the query has an error code, such as `E1042`, the one guide about it moves up among the first results.
+  const withErrorPage = raiseErrorPage(matches, query.text ?? '', MIN_RESULTS_FOR_PEOPLE);
+  const ranked = putIdentifiedFirst(withErrorPage, candidates.identified, request);
   const results = selectResults(ranked, request);
+
   return {
     results,
     entries: listEntryHits<E>(ranked).slice(0, limit),

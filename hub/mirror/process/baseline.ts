@@ -1,6 +1,12 @@
 /**
- * Compares the tip with the mirror's baseline: the commit from which on it publishes each record as a whole document.
- * Before that, version 0.7.0 took records apart into fields. See `upgrade.ts`.
+ * Finds out which files and records have changed between a mirror's baseline and the tip of its branch.
+ *
+ * Version 0.7.0 took each record (an ADR) apart into fields, and later versions publish it as a whole document. The
+ * baseline is the point at which a mirror switched: a commit, and a sequence number in the hub's log. While its
+ * `keepsText` is set, readers keep the old text of every file that hasn't changed since then. An operator ends that
+ * with `ctx hub mirror --reread`. `upgrade.ts` decides this for each entry, from the facts that are gathered here.
+ *
+ * A "chain" is all versions of one entry in the hub's log. A "decision log" is a Markdown file with several records.
  */
 
 import type { RecordName } from '../../../core/documents/records/identity';
@@ -11,7 +17,7 @@ import { findCommitBefore, requireHead } from '../../../core/machine/git/revisio
 import { parseMirrorMeta } from '../../../core/model/entry/mirror-meta';
 import type { Baseline } from '../../data-dir/mirror-list';
 import type { PlanRequest } from '../messages';
-import { findLegacyPath, formatLocation, type ProjectChains } from './tip';
+import { type Chain, findLegacyPath, formatLocation, type ProjectChains } from './tip';
 import { TipFiles } from './tip-files';
 
 export interface BaselineFacts {
@@ -19,7 +25,7 @@ export interface BaselineFacts {
   /** Whether a mirror had published anything before the baseline. */
   readonly wasMirrored: boolean;
   readonly isSameFile: (file: string) => boolean;
-  /** In a log, a record can be unchanged although its file isn't. */
+  /** In a decision log, a record can be unchanged although its file isn't. */
   readonly isSameRecord: (record: DecisionRecord) => boolean;
   /** Whether the baseline has the record, under any of its paths. */
   readonly hadRecord: (record: RecordName) => boolean;
@@ -32,21 +38,30 @@ async function estimateCommit(clone: string, { versions }: ProjectChains): Promi
   return findCommitBefore(clone, time);
 }
 
-/** Finds the commit to compare with. If a force-push has removed the baseline's, a later one does as well. */
+/**
+ * Finds the commit to compare the tip with. That is the baseline's commit, if the clone has it. A force-push may have
+ * removed it, so the fallbacks are the last commit that was published, and then the tip itself.
+ */
 async function findCommit({ clone, settings, lastCommit }: PlanRequest, chains: ProjectChains): Promise<string> {
   const { baseline } = settings;
-  const first = baseline && (baseline.commit ?? (await estimateCommit(clone, chains)));
-  for (const commit of [first, lastCommit]) {
+  const baselineCommit = baseline && (baseline.commit ?? (await estimateCommit(clone, chains)));
+  for (const commit of [baselineCommit, lastCommit]) {
     if (commit !== undefined && (await hasCommittedPath(clone, commit, settings.folder))) return commit;
   }
   return requireHead(clone);
 }
 
-/** Starts a baseline at the end of the log. After a takeover, it keeps legacy texts if the other node still did. */
-function createBaseline({ all, versions }: ProjectChains, isTakeover: boolean): Baseline {
-  const keepsText =
-    isTakeover &&
-    all.some((chain) => parseMirrorMeta(chain.shown ?? {})?.isRecord && findLegacyPath(chain) !== undefined);
+/** Whether readers have this entry as a record that a mirror of 0.7.0 took apart. */
+const hasLegacyText = (chain: Chain): boolean =>
+  parseMirrorMeta(chain.shown ?? {})?.isRecord === true && findLegacyPath(chain) !== undefined;
+
+/**
+ * Starts a baseline at the end of the hub's log.
+ * @param isTakeover whether this mirror continues an earlier one of the project, such as another node's. If readers
+ * still have texts of 0.7.0 from that one, they keep them.
+ */
+function createBaseline({ all: chains, versions }: ProjectChains, isTakeover: boolean): Baseline {
+  const keepsText = isTakeover && chains.some(hasLegacyText);
   return { sequence: versions.at(-1)?.sequence ?? 0, keepsText };
 }
 
@@ -57,7 +72,8 @@ export async function readBaseline(
   chains: ProjectChains,
 ): Promise<BaselineFacts> {
   const { clone, settings, lastCommit, reread = false } = request;
-  const { sequence, keepsText } = settings.baseline ?? createBaseline(chains, lastCommit !== undefined);
+  const isTakeover = lastCommit !== undefined;
+  const { sequence, keepsText } = settings.baseline ?? createBaseline(chains, isTakeover);
   const commit = await findCommit(request, chains);
   const earlierVersions = chains.versions.filter((version) => version.sequence <= sequence);
 
@@ -65,20 +81,20 @@ export async function readBaseline(
   const isSameFile = (file: string): boolean => files.exists(file) && files.getBlob(file) === tipFiles.getBlob(file);
   const listPaths = ({ path, formerPaths = [] }: RecordName): string[] => [path, ...formerPaths].filter(files.exists);
 
-  // A decision log has several records, each with a key. If the file has changed, its records are compared one by one.
-  const inChangedLogs = records.filter(({ path, key }) => key !== '' && !isSameFile(path));
-  const logs = [...new Set(inChangedLogs.flatMap(listPaths))];
-  const logged = logs.length === 0 ? [] : (await readRecords(files, { folders: logs })).records;
-  const documents = new Map(logged.map((record) => [formatLocation(record), record.document]));
+  // Only a record in a decision log has a key. If such a file has changed, its records are compared one by one.
+  const recordsToCompare = records.filter(({ path, key }) => key !== '' && !isSameFile(path));
+  const decisionLogs = [...new Set(recordsToCompare.flatMap(listPaths))];
+  const oldRecords = decisionLogs.length === 0 ? [] : (await readRecords(files, { folders: decisionLogs })).records;
+  const oldDocuments = new Map(oldRecords.map((record) => [formatLocation(record), record.document]));
 
   return {
     baseline: { commit, sequence, keepsText: keepsText && !reread },
     wasMirrored: earlierVersions.some((version) => parseMirrorMeta(version)),
     isSameFile,
-    isSameRecord: (record) => isSameFile(record.path) || documents.get(formatLocation(record)) === record.document,
+    isSameRecord: (record) => isSameFile(record.path) || oldDocuments.get(formatLocation(record)) === record.document,
     hadRecord: (record) =>
       listPaths(record).some(
-        (path) => record.key === '' || isSameFile(path) || documents.has(formatLocation({ path, key: record.key })),
+        (path) => record.key === '' || isSameFile(path) || oldDocuments.has(formatLocation({ path, key: record.key })),
       ),
   };
 }

@@ -2,21 +2,26 @@
  * The entry point of the mirror process, which is bundled as `mirror.js`. Its main thread only waits for Git. A
  * repository's files are parsed in a worker thread, which has a memory limit and can be stopped alone.
  *
- * To follow a pass, start at `planFromClone` in `read-clone.ts`. Every file here keeps these invariants:
+ * A "pass" is one round of mirroring: it compares the tip (the newest commit of the mirrored branch) with what the hub
+ * has, and works out what to publish and what to retire. To follow one, start at `planFromClone` in `read-clone.ts`.
+ * Every file here keeps these invariants:
  *
  * 1. A pass only plans. It reads the clone and a copy of the project's log, and the hub stores what it returns.
  *    It writes only a disposable cache, `ctx-origins.json`, into the clone (`origins.ts`).
- * 2. The tip wins over the hub's versions, whatever their times. Only an upgrade makes a text wait (`upgrade.ts`).
+ * 2. The tip's text replaces the hub's, even if the hub's is newer. The exception is a text that version 0.7.0
+ *    published: readers keep it until its file changes, or an operator asks for a reread (`upgrade.ts`).
  * 3. Git still has what the hub has retracted, redacted or hidden, so a pass would publish it again unless it is held
  *    back. New text is checked for that, and for secrets: entries, records and rules in `find-hold.ts`, guides in
  *    `hold-guide.ts`, and images in `plan-images.ts`.
  * 4. Withheld text can't return by another route: under a new name (`find-hold.ts`), as a guide (`guide-sources.ts`,
  *    `record-guard.ts`), or as the chapter of a deleted record (`deleted-records.ts`).
- * 5. An operator releases a key, and nothing with another key. For an entry, a record or a rule, the key names the whole
- *    text, so any edit needs a new release. For a guide or an image, it names what was found.
- * 6. The hub has only hashes of erased text, and a hash matches only the layout that it was made from. So the
- *    `former-*.ts` files and `legacy-layout.ts` must keep giving the results of the released versions.
- * 7. Unreadable isn't deleted. If an entry may only be out of the pass's reach, it isn't retired (`doubts.ts`).
+ * 5. Whatever is held back has a key, which is a fingerprint. `ctx hub mirror --allow <id>` releases only what has that
+ *    key. For an entry, a record or a rule, the key covers the whole text, so any edit needs a new release. For a guide
+ *    or an image, it covers only what was found, such as a suspected secret.
+ * 6. The hub has only hashes of erased text, and a hash matches only if the text is laid out as it was then. So the
+ *    `former-*.ts` files and `legacy-layout.ts` must keep laying out texts exactly as the released versions did.
+ * 7. An entry is retired only if it was really deleted. If the pass may just have failed to find or read its file, the
+ *    entry stays (`doubts.ts`).
  * 8. A repository is untrusted. Nothing is checked out, no link is followed, and files have size limits (`clone.ts`,
  *    `tip-files.ts`).
  */
@@ -47,6 +52,7 @@ function serveHub(): void {
   const runningCalls = new Map<number, AbortController>();
   gitProcesses.on('change', (gitPids) => send({ gitPids }));
   process.on('message', ({ callId, call }: HubMessage) => {
+    // A message without a call cancels the running call with that ID.
     if (call === undefined) return runningCalls.get(callId)?.abort();
     const controller = new AbortController();
     runningCalls.set(callId, controller);
