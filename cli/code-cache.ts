@@ -52,7 +52,7 @@ function getCacheFolder(): string {
 const getCacheName = (argv: readonly string[]): string =>
   argv.includes('--help') || argv.includes('-h') ? 'help' : (argv[0] ?? '');
 
-const isCurrentUser = (uid: number): boolean => uid === (process.getuid?.() ?? uid);
+const isCurrentUser = (uid: number): boolean => process.getuid === undefined || uid === process.getuid();
 
 /** Creates the cache folder, and the user folder around it. Never creates a home directory. */
 function createCacheFolder(folder: string): void {

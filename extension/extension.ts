@@ -67,7 +67,8 @@ function updateContextKeys({ all }: WorkspaceProjects): void {
   setContextIfAnyProject('ctxHub.hasRecords', ({ records }) => records.all.length > 0);
   setContextIfAnyProject(
     'ctxHub.canMirror',
-    ({ connection, records }) => connection?.isLocal !== false && !records.all.some(({ entry }) => entry.mirrored),
+    ({ connection, records }) =>
+      (connection === undefined || connection.isLocal) && !records.all.some(({ entry }) => entry.mirrored),
   );
   setContextIfAnyProject('ctxHub.connected', ({ connection }) => connection !== undefined);
   setContextIfAnyProject('ctxHub.usesLocalHub', ({ connection }) => connection?.isLocal === true);

@@ -39,7 +39,7 @@ export const convertRestPull = (pull: RestPull): PullRequest => ({
   body: pull.body ?? '',
   state: pull.merged_at === null ? pull.state : 'merged',
   headCommit: pull.head.sha,
-  hasAutoMerge: (pull.auto_merge ?? undefined) !== undefined,
+  hasAutoMerge: pull.auto_merge !== undefined && pull.auto_merge !== null,
 });
 
 /** Whether a pull request merges one of the job's repository's own branches into `base`. */

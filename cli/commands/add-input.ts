@@ -110,7 +110,7 @@ async function readInputFile(
   { file, jsonFile }: AddFlags,
   io: ProgramIo,
 ): Promise<Partial<GivenInput>> {
-  if (title === '-' && (file ?? jsonFile) !== undefined) {
+  if (title === '-' && (file !== undefined || jsonFile !== undefined)) {
     const message = 'The title "-" reads standard input. It cannot be combined with --file or --json-file.';
     throw new HubError('usage', message);
   }

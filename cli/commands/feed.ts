@@ -191,8 +191,8 @@ async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: Command
     const showsNothing = [items, backlogEntries, latestItems, listSummarizedImports(page)].every(
       ({ length }) => length === 0,
     );
-    if (showsNothing && (filter.project ?? filter.kind) !== undefined)
-      io.stderr(`${await describeEmptyFilter(catalog, filter)}\n`);
+    const isFiltered = filter.project !== undefined || filter.kind !== undefined;
+    if (showsNothing && isFiltered) io.stderr(`${await describeEmptyFilter(catalog, filter)}\n`);
   } else if (items.length + imports.length > 0) io.stdout(formatFeedDigest(page, filter.since));
   else io.stderr('Nothing new, so the digest is empty.\n');
 

@@ -92,7 +92,7 @@ async function runProjects(flags: JsonFlag, { io }: CommandContext): Promise<voi
 
   printResult(flags, io, 'projects', { projects }, projects.length === 0 ? '' : formatTable(projects, currentName));
   if (projects.length === 0) io.stderr('No project that you can read has shared anything yet.\n');
-  if ((types ?? origins ?? days) !== undefined)
+  if (types !== undefined || origins !== undefined || days !== undefined)
     io.stderr('Only entries that this project subscribes to are counted. See "ctx connection status".\n');
 }
 

@@ -25,7 +25,7 @@ export interface ResolvedGuide {
 }
 
 async function selectGuidePart({ id, title, document, lineMap, line, heading }: RequestedGuide): Promise<PagePart> {
-  if ((heading ?? line) === undefined) return { text: document };
+  if (heading === undefined && line === undefined) return { text: document };
   const { selectPagePart } = await import('./page-part');
   return selectPagePart(id, title, document, { heading, line: line && toDocumentLine(lineMap, line) });
 }

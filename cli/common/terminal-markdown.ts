@@ -94,7 +94,7 @@ function toParts(
   const shownTokens = (style.isDocument ? nestElements(tokens) : tokens).filter(({ type }) => type !== 'checkbox');
   const source = shownTokens.map(({ raw }) => raw).join('');
   // If the tokens don't add up to the written text, the lexer has rewritten something. Show the written text then.
-  if (!style.isDocument && source !== (written ?? source)) return [toPart(written ?? '', color)];
+  if (!style.isDocument && written !== undefined && source !== written) return [toPart(written, color)];
   if (depth > MAX_DEPTH) return [toPart(style.isDocument ? getShownText(tokens) : source, color)];
 
   let end = 0;

@@ -5,7 +5,7 @@ import type { OwnDraft } from '../../core/client/operations/checkout';
 import { sanitizeLine } from './output';
 
 export const looksAbandoned = ({ isReworded, withdrawn, abandoned, expired }: OwnDraft): boolean =>
-  !isReworded && withdrawn === undefined && (abandoned ?? expired) !== undefined;
+  !isReworded && withdrawn === undefined && (abandoned !== undefined || expired !== undefined);
 
 export function formatWithdrawAnswer({ number, branch }: OwnDraft): string {
   const command = branch === '' ? `ctx withdraw ${number}` : shellCommand`ctx withdraw ${number} --branch ${branch}`;

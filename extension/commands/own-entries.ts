@@ -207,7 +207,7 @@ export async function deleteEntry({ projects, sharing }: App, { source, entry }:
 
   // If the entry can't be retired, it has to keep its row, so that the user can try again.
   const { retirement } = await checkout.delete(plan, { mustRetire: true });
-  const isRetiring = retirement.steps.some(({ version, refusal }) => (version ?? refusal) !== undefined);
+  const isRetiring = retirement.steps.some(({ version, refusal }) => version !== undefined || refusal !== undefined);
   const outcome = isRetiring ? await sharing.share(project, retirement) : undefined;
   await project.refreshShares();
 

@@ -90,7 +90,7 @@ export function getEntryContextValue(
     toRead: concern?.kind === 'mention' || concern?.kind === 'answer',
     toDecide: concern?.kind === 'proposal',
     flagged: concern?.kind === 'flag' || (owner !== undefined && entry.flag !== undefined),
-    editable: (local ?? record) !== undefined,
+    editable: local !== undefined || record !== undefined,
     record: record !== undefined,
     mirrored: isPublishedByMirror(entry),
     copyable: listCopyTargets(projects, source, entry.origin).length > 0,

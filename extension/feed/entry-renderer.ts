@@ -206,10 +206,11 @@ async function loadRelations(
   const toProblem = (error: unknown): CitingFiles => ({ files: [], problem: getErrorMessage(error) });
   const findCiting = async (): Promise<CitingFiles> =>
     (await search.get(() => findCitingFiles(catalog, view).catch(toProblem))) ?? { files: [] };
+  const isCitable = view.path !== undefined || view.label !== undefined;
   const [related, citing] = await Promise.all([
     // The project reports files that can't be read.
     catalog.findRelated({ ...view, content }).catch(onHubError(() => undefined)),
-    owner === undefined || (view.path ?? view.label) === undefined ? undefined : findCiting(),
+    owner !== undefined && isCitable ? findCiting() : undefined,
   ]);
   const { forgotten } = await catalog.markForgotten(view).catch(onHubError(() => view));
   return related && { ...related, citing, forgotten, source: project.id, path: view.path };

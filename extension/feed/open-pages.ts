@@ -128,7 +128,8 @@ export class OpenPages implements vscode.Disposable {
     setContext(
       'ctxHub.editablePages',
       listPaths(
-        (address) => (findLocalAddress(projects, address.source, address) ?? findOwnRecord(address)) !== undefined,
+        (address) =>
+          findLocalAddress(projects, address.source, address) !== undefined || findOwnRecord(address) !== undefined,
       ),
     );
     setContext(

@@ -20,7 +20,7 @@ export const getPlace = (uri: vscode.Uri): RequestedPlace | undefined => places.
 /** Call this before opening the page. Without a line or a heading, an open page stays where it is. */
 export function setPlace(uri: vscode.Uri, { line, heading }: PagePlace): void {
   const key = uri.toString();
-  if ((line ?? heading) !== undefined) places.set(key, { line, heading, request: randomUUID() });
+  if (line !== undefined || heading !== undefined) places.set(key, { line, heading, request: randomUUID() });
   else if (!places.delete(key)) return;
   changeEmitter.fire(key);
 }

@@ -141,7 +141,7 @@ export class WhatsNewList {
    */
   clear(project?: string): () => Promise<void> {
     if (project !== undefined) this.clearedProjects.add(project);
-    const cleared = this.listShown().filter(({ entry }) => entry.origin === (project ?? entry.origin));
+    const cleared = this.listShown().filter(({ entry }) => project === undefined || entry.origin === project);
     for (const { key } of cleared) this.htmlByKey.delete(key);
     return () => this.load(cleared);
   }
@@ -156,7 +156,7 @@ export class WhatsNewList {
   }
 
   private listUnread(): readonly CountedEntry[] {
-    return this.source.listUnread().filter(({ entry }) => entry.origin === (this.project ?? entry.origin));
+    return this.source.listUnread().filter(({ entry }) => this.project === undefined || entry.origin === this.project);
   }
 
   private listShown(): CountedEntry[] {

@@ -280,7 +280,7 @@ class WhatsNewPage {
     const { cards, restCount } = this.forYou;
     const unreadCount = model
       .listForYouUnread()
-      .filter(({ entry }) => entry.origin === (list.project ?? entry.origin)).length;
+      .filter(({ entry }) => list.project === undefined || entry.origin === list.project).length;
     const blocks = layOutWhatsNew(list.describe(), {
       forYou: { cards, restCount, unreadCount },
       notice: this.services.feed.notice,

@@ -159,7 +159,9 @@ export async function openLocalHub(plan: OpeningPlan, options: LocalHubOptions):
   const { port, openArguments, privateArguments } = plan;
   await stopLocalHub(options);
   try {
-    if ((await startOnce(openArguments, port, options))?.isPrivate !== false)
+    const started = await startOnce(openArguments, port, options);
+    const isOpen = started?.isPrivate === false;
+    if (!isOpen)
       throw new HubError('unreachable', `The hub was not opened, because another program has taken port ${port}.`);
   } catch (error) {
     await startOnce(privateArguments, port, options);

@@ -49,7 +49,7 @@ export const isAtCitation = (
  * @returns undefined if the checkout has no file with the entry
  */
 export function findDefinition(entry: EntryView, { paths, project }: Pick<Catalog, 'paths' | 'project'>) {
-  if ((entry.origin ?? project) !== project) return undefined;
+  if (entry.origin !== undefined && entry.origin !== project) return undefined;
   const record = path.resolve(paths.root, entry.path ?? '');
   const isFile = record.startsWith(paths.root + path.sep) && fs.existsSync(record) && fs.statSync(record).isFile();
   if (isFile) return { file: record, line: 1 };

@@ -22,12 +22,20 @@ async function hasRecordsToMirror({ records, paths: { root } }: Project): Promis
   return (vscode.workspace.isTrusted ? await readMainRemoteUrl(root) : findRepositoryRoot(root)) !== undefined;
 }
 
+async function someProject(
+  projects: readonly Project[],
+  test: (project: Project) => Promise<boolean>,
+): Promise<boolean> {
+  const results = await Promise.all(projects.map(test));
+  return results.some((hasPassed) => hasPassed);
+}
+
 async function findSetupStep({ all }: WorkspaceProjects, hub: HubService) {
   if ((await readJoinedHubs(process.env)).length > 0 || (await hub.findDeparted()) !== undefined) return 'connect';
   const hasHub = (await hub.localId()) !== undefined;
   // Someone has connected this repository to a hub that this machine doesn't know.
-  if (!hasHub && (await Promise.all(all.map(hasProjectName))).includes(true)) return 'join';
-  if ((await Promise.all(all.map(hasRecordsToMirror))).includes(true)) return hasHub ? 'mirror' : 'startMirror';
+  if (!hasHub && (await someProject(all, hasProjectName))) return 'join';
+  if (await someProject(all, hasRecordsToMirror)) return hasHub ? 'mirror' : 'startMirror';
   return hasHub ? 'connect' : 'start';
 }
 

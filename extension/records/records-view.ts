@@ -55,11 +55,12 @@ function createRecordItem(row: RecordRow): vscode.TreeItem {
   if (canWithdraw(entry)) capabilities.push('withdrawable');
 
   const icon = entry.source === 'record' && stage === 'draft' ? 'cloud-upload' : (STAGE_ICONS[stage] ?? 'law');
+  const needsAttention = flag !== undefined || held !== undefined || doubt !== undefined;
   return Object.assign(new vscode.TreeItem(toRowLabel(title)), {
     id: getRowId(row),
     description: notes.join(' · '),
     resourceUri: stage === 'obsolete' ? getBadgeUri('', OBSOLETE_COLOR) : undefined,
-    iconPath: new vscode.ThemeIcon((flag ?? held ?? doubt) === undefined ? icon : 'warning'),
+    iconPath: new vscode.ThemeIcon(needsAttention ? 'warning' : icon),
     contextValue: capabilities.join('.'),
     accessibilityInformation: { label: [toPlainTitle(title), ...notes].join(', ') },
     command: createOpenCommand(row),

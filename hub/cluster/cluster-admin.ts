@@ -241,7 +241,7 @@ export class ClusterAdmin {
 
     const deadline = performance.now() + TRANSFER_TIMEOUT_MS;
     for (const [id] of listActiveSuccessors()) {
-      if (candidates?.includes(id) === false) continue;
+      if (candidates !== undefined && !candidates.includes(id)) continue;
       this.replica.act((core) => core.transferLeadership(id));
       const attemptDeadline = Math.min(deadline, performance.now() + TRANSFER_TIMEOUT_MS / 2);
       while (performance.now() < attemptDeadline) {

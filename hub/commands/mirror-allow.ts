@@ -107,7 +107,9 @@ export async function runAllow(run: MirrorRun, names: readonly string[]): Promis
   }
 
   const chosenProject = run.flags.project === undefined ? undefined : requireProjectName(run.flags.project);
-  const mirrors = (await requestMirrors(run, 'list')).filter(({ project }) => project === (chosenProject ?? project));
+  const mirrors = (await requestMirrors(run, 'list')).filter(
+    ({ project }) => chosenProject === undefined || project === chosenProject,
+  );
   const listed = names.map((name) => findListed(mirrors, name));
   const released = [...new Map(listed.map((held) => [`${held.project}/${held.id}`, held])).values()];
 

@@ -77,7 +77,8 @@ async function addMirror(run: MirrorRun, source: PreviewRequest): Promise<readon
 
   const isReread = source.reread === true;
   // Adding or dropping guides changes one setting, so don't announce that the mirror is replaced.
-  const changesOnlyGuides = source.continues === true && (source.addGuides ?? source.dropGuides) !== undefined;
+  const changesOnlyGuides =
+    source.continues === true && (source.addGuides !== undefined || source.dropGuides !== undefined);
   const shownPreview = changesOnlyGuides ? { ...preview, replaces: undefined } : preview;
   const previewText = formatPreview(shownPreview, isReread, chooseWording(io));
   if (flags.dryRun === true) {
@@ -239,7 +240,7 @@ async function runResume(run: MirrorRun): Promise<void> {
 
 async function listMirrorsToReread(run: MirrorRun): Promise<readonly MirrorStatus[]> {
   const name = run.flags.project === undefined ? undefined : requireProjectName(run.flags.project);
-  const mirrors = (await requestMirrors(run, 'list')).filter(({ project }) => project === (name ?? project));
+  const mirrors = (await requestMirrors(run, 'list')).filter(({ project }) => name === undefined || project === name);
   if (mirrors.length === 0) throw name === undefined ? new HubError('usage', NO_MIRRORS) : createNotMirroredError(name);
   if (mirrors.every(({ state }) => state === 'elsewhere')) throw createOtherNodeError(mirrors);
   return mirrors;

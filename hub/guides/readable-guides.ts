@@ -34,7 +34,9 @@ export class ReadableGuides {
     if (types !== undefined) return [];
     return this.clients
       .listMirrors()
-      .filter(({ project, archived_at }) => archived_at === undefined && origins?.has(project) !== false)
+      .filter(
+        ({ project, archived_at }) => archived_at === undefined && (origins === undefined || origins.has(project)),
+      )
       .filter(({ project, last_pass }) => last_pass?.has_guides === true || this.store.isPublished(project))
       .map(({ project }) => project)
       .sort();
@@ -43,7 +45,8 @@ export class ReadableGuides {
   async search(request: GuideSearchRequest): Promise<FoundGuides> {
     await this.store.awaitRemovals();
     const requested = request.projects && new Set(request.projects);
-    const listRequested = (): string[] => this.listProjects().filter((project) => requested?.has(project) !== false);
+    const listRequested = (): string[] =>
+      this.listProjects().filter((project) => requested === undefined || requested.has(project));
     const projects = listRequested();
     const here = projects.filter((project) => this.store.isPublished(project));
     if (here.length === 0) return { ...NO_GUIDES, unsearched: projects };

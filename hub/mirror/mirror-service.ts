@@ -312,7 +312,8 @@ export class MirrorService {
     earlierPasses = new Set(this.passes.listPasses()),
   ): Promise<readonly MirrorStatus[]> {
     await this.load();
-    const isSelected = ({ project }: { readonly project: string }): boolean => projects?.includes(project) !== false;
+    const isSelected = ({ project }: { readonly project: string }): boolean =>
+      projects === undefined || projects.includes(project);
     const claimFailures = new Map<string, CallFailure>();
     const run = async (mirror: StoredMirror): Promise<void> => {
       const { project } = mirror;
@@ -570,7 +571,7 @@ export class MirrorService {
     const candidates = this.context.mirrors.all.filter((mirror) => mirror.folder === folder);
     const existing = candidates.find((mirror) => hideLogins(mirror.url) === hideLogins(url));
     if (existing === undefined) return candidates.find((mirror) => mirror.project === project);
-    if (existing.project === (project ?? existing.project)) return existing;
+    if (project === undefined || existing.project === project) return existing;
     throw new HubError('config', `This repository is already mirrored as ${existing.project}.`, {
       advice: `To change its project, first run: ctx hub mirror --remove ${existing.project}`,
     });

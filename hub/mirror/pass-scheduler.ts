@@ -315,7 +315,8 @@ export class PassScheduler {
     const reports = this.context.mirrors.all.flatMap((mirror) => {
       const { last_pass } = this.context.hub.engine.clients.findMirror(mirror.project) ?? {};
       const activity = this.activities.get(mirror.project);
-      if (last_pass === undefined || (activity?.lastPass ?? activity?.failure) === undefined) return [];
+      const hasRunHere = activity?.lastPass !== undefined || activity?.failure !== undefined;
+      if (last_pass === undefined || !hasRunHere) return [];
       return this.report(mirror, { ok: last_pass.has_failed !== true });
     });
     await Promise.allSettled(reports);

@@ -62,7 +62,7 @@ const listGuideChanges = ({ hashes }: GuideRequest, { changed, removed }: GuideU
 
 function listReaders(clients: ClientDirectory, project: string): readonly string[] {
   const mayRead = ({ access }: Pick<ReturnType<ClientDirectory['list']>[number], 'access'>): boolean =>
-    access?.pending !== true && access?.origins?.includes(project) !== false;
+    access?.pending !== true && (access?.origins === undefined || access.origins.includes(project));
   const people = clients.table.people.filter((person) => person.removed_at === undefined && mayRead(person));
   const records = clients
     .list()

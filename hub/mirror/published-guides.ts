@@ -238,7 +238,8 @@ export class PublishedGuides {
   /** Adds a guide's lines to a hold that lacks them, because the node that took the command may have had no index. */
   private rememberMissingLines(hold: GuideHold): void {
     const { project, path, cause, lines, hasErasedLines } = hold;
-    if (cause === 'source' || path === ALL_GUIDES || (lines ?? hasErasedLines) !== undefined) return;
+    const isRemembered = lines !== undefined || hasErasedLines !== undefined;
+    if (cause === 'source' || path === ALL_GUIDES || isRemembered) return;
     const mirror = this.listMirrors().find((candidate) => candidate.project === project);
     const isActive = (): boolean => this.listActiveHolds(project).includes(hold);
     if (!this.sharing.isActive || mirror === undefined || !this.sharing.isRunHere(mirror) || !isActive()) return;

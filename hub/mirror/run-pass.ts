@@ -69,8 +69,9 @@ async function publish(
     // This process may stall for any time after that check.
     const epoch = sharing.isActive ? publisher : undefined;
     for (const result of await handlePublish(hub, identity, batch, { epoch })) {
-      if (!('error' in result)) storedCount += Number(!result.duplicate);
-      else if (result.error.code !== 'id_conflict') rejections.push(`${result.id}: ${result.error.message}`);
+      if (!('error' in result)) {
+        if (!result.duplicate) storedCount++;
+      } else if (result.error.code !== 'id_conflict') rejections.push(`${result.id}: ${result.error.message}`);
     }
   }
   if (rejections.length === 0) return storedCount;

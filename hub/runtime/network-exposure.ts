@@ -51,7 +51,7 @@ export async function recordStart(
 ): Promise<SavedStart | undefined> {
   let saved = background?.saved;
   // Save the actual port, because that is what clients remember after `--port 0`.
-  if (saved?.not_saved.includes('--port') === false)
+  if (saved !== undefined && !saved.not_saved.includes('--port'))
     saved = { ...saved, options: { ...saved.options, '--port': String(port) } };
   try {
     await writeSavedStart(config.dataDir, version, saved);

@@ -32,8 +32,8 @@ interface IndexedEntry {
 
 function matchesFilter(entry: IndexedEntry, { types, kind, origins, since = '', until = '~' }: SimilarFilter): boolean {
   return (
-    types?.includes(entry.type) !== false &&
-    origins?.includes(entry.origin) !== false &&
+    (types === undefined || types.includes(entry.type)) &&
+    (origins === undefined || origins.includes(entry.origin)) &&
     (kind === undefined || kind === entry.kind) &&
     entry.day >= since &&
     entry.day <= until

@@ -49,7 +49,7 @@ export interface GuideMarker {
 const NO_ENTRIES: MarkReport = { count: 0, entries: [], others: [] };
 
 const mayReadGuides = ({ readFilter }: MarkAuthor, project: string): boolean =>
-  readFilter.types === undefined && readFilter.origins?.has(project) !== false;
+  readFilter.types === undefined && (readFilter.origins === undefined || readFilter.origins.has(project));
 
 /** Whether the author is an operator who can read the project's guides. Only other authors have `ownership`. */
 const mayMarkGuides = (author: MarkAuthor, project: string): boolean =>

@@ -118,7 +118,7 @@ export class MirrorAdmin {
     const held = notes ?? mirror.last_pass?.held ?? [];
 
     const hasSameContent =
-      (commit ?? lastCommit) === lastCommit &&
+      (commit === undefined || commit === lastCommit) &&
       guides === has_guides &&
       hasSameNotes(mirror, held) &&
       hasSameSharing(mirror, shared);

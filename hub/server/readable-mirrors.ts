@@ -12,7 +12,7 @@ const getOwnProject = (identity: Identity): string | undefined =>
   identity.kind === 'client' ? identity.project : undefined;
 
 const canReadProject = ({ types, origins }: ReadFilter, project: string): boolean =>
-  types?.size !== 0 && origins?.has(project) !== false;
+  types?.size !== 0 && (origins === undefined || origins.has(project));
 
 export function listReadableArchivedProjects(
   clients: ClientDirectory,

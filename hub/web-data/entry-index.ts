@@ -168,7 +168,7 @@ const toShownEntry = ({ entries }: ReaderView, entry: StoredEntry): ShownEntry =
 /** Gathers the entries that may match, of those that the reader may see. */
 function findCandidates(view: ReaderView, searchQuery: Query, query: MixedQuery): SearchCandidates<ShownEntry> {
   const { sql, reader, meaning } = view;
-  const types = (query.types ?? ENTRY_TYPES).filter((type) => reader.types?.has(type) !== false);
+  const types = (query.types ?? ENTRY_TYPES).filter((type) => reader.types === undefined || reader.types.has(type));
   if (types.length === 0 || reader.origins?.size === 0 || query.isGuidesOnly === true) return NO_ENTRIES;
   const filter = { ...toSearchFilter(query), types, origins: reader.origins, limit: countWantedCandidates(query) };
   const cacheView = { localSequences: [], types, archivedProjects: view.entries.getArchivedProjects() };

@@ -87,7 +87,7 @@ async function changeSubscription(
   await replaceConnection(paths, io.env, connection, newConnection);
 
   const { origins = 'all', days = 'all' } = newConnection;
-  const droppedTypes = previousTypes.filter((type) => types?.includes(type) === false);
+  const droppedTypes = previousTypes.filter((type) => types !== undefined && !types.includes(type));
   const droppedNote = droppedTypes.length === 0 ? '' : ` (unsubscribed from ${droppedTypes.join(', ')})`;
   const text = `Subscribed to ${formatSubscription(newConnection)}${droppedNote}\n`;
   printResult(flags, io, 'subscription', { types: types ?? ENTRY_TYPES, from: origins, days }, text);

@@ -188,8 +188,8 @@ export async function buildCacheView(
   // if there are such entries.
   const isInFiles = (id: string): boolean =>
     hashesById.has(id) || versions.get(id)?.some((version) => hashesById.has(version.id)) === true;
-  const needsBranchIds =
-    origins?.includes(project) !== false && listUnrecognizedEntries(findsUnfiled ? isInFiles : isLocalId).length > 0;
+  const receivesOwnEntries = origins === undefined || origins.includes(project);
+  const needsBranchIds = receivesOwnEntries && listUnrecognizedEntries(findsUnfiled ? isInFiles : isLocalId).length > 0;
   // A shallow clone can't tell which entries it once had, so it shows all that it lacks.
   const branchIds = needsBranchIds ? await readBranchIds(folder, projectNames) : undefined;
 

@@ -57,7 +57,8 @@ export async function answerQuery(
   const { hubGuides, order, isKeywordsOnly = false } = options;
   const limit = countWantedCandidates(filters);
   const checkout = allowsGuides(filters) ? await source.loadGuides() : undefined;
-  const isOwnWanted = filters.source !== 'hub' && (filters.project ?? checkout?.project) === checkout?.project;
+  const includesOwnProject = filters.project === undefined || filters.project === checkout?.project;
+  const isOwnWanted = filters.source !== 'hub' && includesOwnProject;
   const ownGuides = isOwnWanted ? checkout : undefined;
 
   const hasSimilarEntries = options.meaning !== undefined;

@@ -60,8 +60,9 @@ async function listTwinProjects({ paths, project, env }: CheckoutContext, cache:
   const { readProjectFile } = await import('../project/project-file');
   const projectFile = await readProjectFile(paths).catch(onHubError(() => undefined));
   const id = await findRepositoryId(paths, env);
+  const namesakeId = repositories.get(project);
   // A shallow clone has no ID, so its folder's name has to do.
-  const isNamesake = id === undefined || id === (repositories.get(project) ?? id);
+  const isNamesake = id === undefined || namesakeId === undefined || id === namesakeId;
 
   const names: string[] = [];
   if (projectFile?.name !== undefined) names.push(projectFile.name);
@@ -131,7 +132,8 @@ function findCopies(records: readonly IndexedRecord[], { entries }: LocalIndex):
 
 /** Whether the cache has synced, with a subscription that leaves out no decisions. */
 async function hasAllDecisions({ connection: { types, days }, entries }: ProjectCache): Promise<boolean> {
-  if (types?.includes('decision') === false || days !== undefined) return false;
+  const includesDecisions = types === undefined || types.includes('decision');
+  if (!includesDecisions || days !== undefined) return false;
   return (await entries.progress().catch(onHubError(() => undefined)))?.cursor !== undefined;
 }
 

@@ -52,7 +52,8 @@ export async function findCandidates(
   return source.read(query, (snapshot) => {
     const { sql, reader } = snapshot;
     const view = { ...snapshot.view, archivedProjects: reader.getArchivedProjects() };
-    const localEntries = project === (query.project ?? project) ? snapshot.localEntries : [];
+    const includesOwnProject = query.project === undefined || query.project === project;
+    const localEntries = includesOwnProject ? snapshot.localEntries : [];
     const local = selectLocalCandidates({ ...snapshot, localEntries }, paths, {
       queries: texts,
       maxCandidates: limit + SPARE_CANDIDATES,

@@ -122,9 +122,9 @@ class FeedScan {
   private listImports(sql: Sqlite, upToSequence: number): Backlog[] {
     const { afterSequence = 0, kinds, since, project, excludedProjects = [] } = this.query;
     // Rules travel as conventions, but they are never imported.
-    const types = ENTRY_TYPES.filter((type) => kinds?.includes(type) !== false);
+    const types = ENTRY_TYPES.filter((type) => kinds === undefined || kinds.includes(type));
     return selectBacklogs(sql, { afterSequence, upToSequence, types, receivedSince: since?.toISOString() }).filter(
-      ({ origin }) => origin === (project ?? origin) && !excludedProjects.includes(origin),
+      ({ origin }) => (project === undefined || origin === project) && !excludedProjects.includes(origin),
     );
   }
 
@@ -133,8 +133,9 @@ class FeedScan {
     const { kinds, listsReplaced, isSelected } = this.query;
     const lifecycle = news?.successor && source.lifecycles.find(news.successor);
     const successor = lifecycle && toArrival(lifecycle);
-    if (successor === undefined || kinds?.includes(successor.kind) === false) return false;
-    return listsReplaced !== true || isSelected?.(successor) === false;
+    if (successor === undefined) return false;
+    if (kinds !== undefined && !kinds.includes(successor.kind)) return false;
+    return listsReplaced !== true || (isSelected !== undefined && !isSelected(successor));
   }
 
   private addArrivals(sql: Sqlite, range: FeedRange): void {
@@ -144,7 +145,8 @@ class FeedScan {
     for (const row of scanArrivals(sql, { ...range, mention })) {
       if (this.arrivals.length > limit || Date.parse(row.entry.received_at) < (since?.getTime() ?? 0)) break;
       for (const entry of listPlacedEntries(source, row, mentioned)) {
-        const isMatch = kinds?.includes(entry.kind) !== false && isSelected?.(entry) !== false;
+        const isWantedKind = kinds === undefined || kinds.includes(entry.kind);
+        const isMatch = isWantedKind && (isSelected === undefined || isSelected(entry));
         if (isMatch && !this.isCovered(source, entry)) this.arrivals.push(entry);
       }
     }

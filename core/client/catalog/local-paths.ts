@@ -77,7 +77,8 @@ async function resolveForReader(
   const text = describe();
   const readTargets = async () => {
     const cache = await findProjectCache(reader, env, () => undefined);
-    const hasDecisions = cache?.connection.types?.includes('decision') !== false;
+    const types = cache?.connection.types;
+    const hasDecisions = types === undefined || types.includes('decision');
     return cache?.entries.read((sql) => resolvePathTargets(hasDecisions ? sql : undefined, describe(sql), pages));
   };
   // Reading the entry has already reported an unusable cache.

@@ -40,7 +40,8 @@ export function loadByReferences(source: CatalogSource, references: readonly str
 function loadRecords(source: CatalogSource, reference: RecordReference): Promise<EntryView[]> {
   const { project } = source.options;
   return source.read({ project: reference.project }, ({ sql, view, localEntries, describeLocal, describeReceived }) => {
-    const ownEntries = project === (reference.project ?? project) ? localEntries : [];
+    const includesOwnProject = reference.project === undefined || reference.project === project;
+    const ownEntries = includesOwnProject ? localEntries : [];
     const matches = ownEntries.filter((entry) => isReferenced(entry, reference));
     if (matches.length > 0 || sql === undefined || !view.types.includes('decision')) return describeLocal(matches);
 

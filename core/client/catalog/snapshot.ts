@@ -126,7 +126,7 @@ function createLocalDescriber(query: SnapshotQuery, parts: SnapshotParts): Snaps
     const twins = entries.map((entry) => {
       const twin = describeTwin(entry, files, reader, ambiguousIds);
       // An unconnected clone may have another name than its twin's project.
-      return twin?.origin === (query.project ?? twin?.origin) ? twin : undefined;
+      return query.project === undefined || twin?.origin === query.project ? twin : undefined;
     });
 
     const facts = entries

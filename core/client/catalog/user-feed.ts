@@ -86,7 +86,7 @@ export const isSmallImport = ({ count }: Backlog): boolean => count <= MAX_LISTE
 
 function listKinds({ connection }: CacheSummary, kind?: EntryKind): EntryKind[] {
   const types = connection.types ?? ENTRY_TYPES;
-  return ENTRY_KINDS.filter((name) => name === (kind ?? name) && types.includes(toEntryType(name)));
+  return ENTRY_KINDS.filter((name) => (kind === undefined || name === kind) && types.includes(toEntryType(name)));
 }
 
 /**

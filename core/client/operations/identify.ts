@@ -129,10 +129,9 @@ export async function identify(
 export async function findOwnerFolder({ paths, options }: LoadedProject, { origin = '', id }: EntryView) {
   const { env } = options;
   const currentConnection = await readConnection(paths, env).catch(onHubError(() => undefined));
+  const hubId = currentConnection?.hub_id;
   const folders = (await listConnectedProjects(env))
-    .filter(
-      ({ connection: { hub_id, project } }) => project === origin && hub_id === (currentConnection?.hub_id ?? hub_id),
-    )
+    .filter(({ connection: { hub_id, project } }) => project === origin && (hubId === undefined || hub_id === hubId))
     // A main checkout comes before its worktrees.
     .sort((a, b) => Number(a.link !== undefined) - Number(b.link !== undefined))
     .map(({ folder }) => folder)

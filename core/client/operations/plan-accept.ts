@@ -252,7 +252,7 @@ export async function planAcceptance(
 
   const ownStep = steps.find((step) => step.id === id);
   if (ownStep?.contents !== undefined) assertStatus(id, ownStep.contents.after, 'current');
-  const isCurrentForReaders = item.versions.length > 0 && (ownStep?.version ?? ownStep?.held) === undefined;
+  const isCurrentForReaders = item.versions.length > 0 && ownStep?.version === undefined && ownStep?.held === undefined;
   const awaitedId = isCurrentForReaders ? undefined : id;
   return {
     steps: steps.map((step) => (step.id === id ? step : { ...step, awaitedId })),

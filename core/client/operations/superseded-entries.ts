@@ -81,7 +81,7 @@ export async function findPreviousStatus(
   const branch = (hasDrafts ? await folder.askGit(readCurrentBranch, folder.project.root) : undefined) ?? '';
   // Ignore other branches' drafts, unless there is no other text.
   const { content: lastCurrentText } =
-    activeTexts.findLast(({ meta }) => (meta?.draft ?? branch) === branch) ?? activeTexts.at(-1) ?? {};
+    activeTexts.findLast(({ meta }) => meta?.draft === undefined || meta.draft === branch) ?? activeTexts.at(-1) ?? {};
 
   const status = lastCurrentText && getField(lastCurrentText, 'status');
   if (status !== undefined && !status.includes('\n')) return status;

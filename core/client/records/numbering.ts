@@ -21,7 +21,10 @@ const { posix } = path;
  */
 export function splitRecordPath(file: string): readonly [folder: string, name: string] {
   const parent = posix.dirname(file);
-  const isNumbered = (name: string): boolean => (parseName(name).digits ?? parseName(name).date) !== undefined;
+  const isNumbered = (name: string): boolean => {
+    const { digits, date } = parseName(name);
+    return digits !== undefined || date !== undefined;
+  };
   const hasOwnFolder =
     /\/(?:readme|index)\.\w+$/i.test(file) ||
     (!isNumbered(posix.basename(file)) && isNumbered(`${posix.basename(parent)}.md`));
@@ -93,7 +96,7 @@ export async function listTakenNames({ root, folder, series, onNotice }: Numberi
 
   const otherNames = [...localFiles, ...branchFiles]
     .filter((file) => isImportable(file) || !/\.\w{1,10}$/.test(file))
-    .filter((file) => series?.covers(posix.join(scope, file)) !== false)
+    .filter((file) => series === undefined || series.covers(posix.join(scope, file)))
     .map((file) => splitRecordPath(file)[1]);
   return [...otherNames, ...(series?.records.map(getRecordName) ?? [])];
 }

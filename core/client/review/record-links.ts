@@ -41,7 +41,7 @@ const endsWithPath = (file: string, end: string): boolean => `/${file}`.endsWith
 async function listCitedPaths({ paths: { root }, warn }: Catalog): Promise<Omit<RecordLink, 'candidates'>[]> {
   if (findRepositoryRoot(root) === undefined) return [];
   const result = await findMatchingLines(root, CITED_PATH, NOT_CODE).catch(onHubError(() => undefined));
-  if (result?.hasFailed !== false) warn('Skipped the paths that code cites, because "git grep" failed.');
+  if (result === undefined || result.hasFailed) warn('Skipped the paths that code cites, because "git grep" failed.');
   return (result?.lines ?? [])
     .filter(({ file }) => isCode(file) && !isTestPath(file) && !/fixture/i.test(file))
     .flatMap(({ file, line, text }) =>

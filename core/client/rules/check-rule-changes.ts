@@ -59,7 +59,7 @@ async function loadPreviousRules(changes: ProjectChanges, rules: ProjectRules): 
   if (repository === undefined) return [];
   const projects = baselines.map((commit) => ({ repository, commit, folder: previousFolder }));
   const committedResults = await Promise.all(projects.map((project) => areRulesCommitted(project, rules)));
-  const areUnchanged = folder === previousFolder && committedResults.includes(true);
+  const areUnchanged = folder === previousFolder && committedResults.some((isCommitted) => isCommitted);
   if (areUnchanged) return [];
   return Promise.all(projects.map(loadCommittedRules));
 }

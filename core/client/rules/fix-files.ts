@@ -68,7 +68,7 @@ export async function fixFiles(
   });
   // A project that isn't in Git can contain several repositories.
   for (const [repository, repositoryFiles] of groupBy(files, (file) => findRepositoryRoot(path.dirname(file)))) {
-    if (repository !== (scope.selection.repository ?? repository)) {
+    if (scope.selection.repository !== undefined && repository !== scope.selection.repository) {
       for (const file of repositoryFiles) skipFile(file, 'It belongs to another repository.');
       continue;
     }

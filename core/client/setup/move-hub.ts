@@ -276,7 +276,7 @@ async function moveTo(
 
 /** Identifies the first of the servers that responds. */
 async function identifyFirst({ addresses, trust, hub_id: joinedId }: MoveTarget, { env, signal }: MoveOptions) {
-  const hubs = (await listUsedHubs(env)).filter(({ hubId }) => hubId === (joinedId ?? hubId));
+  const hubs = (await listUsedHubs(env)).filter(({ hubId }) => joinedId === undefined || hubId === joinedId);
   const isFirstUse = joinedId !== undefined && hubs.length === 1 && hubs.flatMap(listNamedProjects).length === 0;
   // Without a pinned key, the other addresses of a hub that was just joined may be a stranger's.
   const candidates = joinedId !== undefined && trust === CERTIFICATE_AUTHORITY ? addresses.slice(0, 1) : addresses;

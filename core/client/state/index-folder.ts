@@ -34,7 +34,7 @@ function removeExpiredFiles(dir: string): void {
 /** Whether this user owns a folder. sudo can keep $HOME, and root's files would then be in its owner's way. */
 function isOwnFolder(dir: string): boolean {
   const { uid } = fs.statSync(dir);
-  return uid === (process.getuid?.() ?? uid);
+  return process.getuid === undefined || uid === process.getuid();
 }
 
 /**

@@ -74,7 +74,7 @@ export function renderTemplate(entry: NewText, instructions: string): string {
 function closeLastFence(text: string, file: string): string {
   // An author who is still in the editor can put the fence where it belongs.
   const block = file === '' ? undefined : findFencedCode(text).at(-1);
-  if (block?.isClosed !== false || block.depth > 0) return text;
+  if (block === undefined || block.isClosed || block.depth > 0) return text;
   return `${text}\n${splitFence(text.slice(block.start).trimStart())?.fence ?? ''}`;
 }
 

@@ -63,7 +63,7 @@ function isServedManual(page: string, folder: string): boolean {
  */
 function isOnlyTopic({ leftOut, place }: Omission, page: string, tree: PageTree, marks?: PageMarks): boolean {
   // In `request-id.md` and `leave/uk`, only the text can tell. The many pages of a translated site aren't worth reading.
-  if (leftOut === 'translation') return !tree.isTranslatedWidely(place) && marks?.isEnglish !== false;
+  if (leftOut === 'translation') return !tree.isTranslatedWidely(place) && (marks === undefined || marks.isEnglish);
   if (place === page || tree.isSeries(place)) return false;
   const words = toWords(getName(place));
   if (leftOut === 'product') return /^(?:public|static)$/.test(words) && isServedManual(page, place);
@@ -103,11 +103,12 @@ function findDefaultOmission(
 
 /** Finds a mirror's reason to leave a page out. No glob in the repository overrides these. */
 function findPublishingReason(page: string, publishing: Publishing, marks: PageMarks | undefined): Reason | undefined {
-  if (publishing.formerPaths?.has(page) === false) return 'new_kind';
+  if (publishing.formerPaths !== undefined && !publishing.formerPaths.has(page)) return 'new_kind';
   const recordReason = publishing.findRecordReason(page);
   if (recordReason !== undefined) return recordReason;
   if (marks?.isUnpublished() === true) return 'unpublished';
-  return publishing.pinnedPaths?.has(page) === false ? 'new_page' : undefined;
+  if (publishing.pinnedPaths !== undefined && !publishing.pinnedPaths.has(page)) return 'new_page';
+  return undefined;
 }
 
 /** @param marks what the page's text says. Without them, the result is only a candidate, whose file is worth reading. */

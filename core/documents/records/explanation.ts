@@ -20,7 +20,8 @@ const DECIDES = /\bwe (?:will|chose|(?:have )?decided)\b/i;
 
 const MAX_SCANNED_LENGTH = 8_000;
 
-const isTracked = ({ number, date, status }: Part): boolean => (number ?? date ?? status) !== undefined;
+const isTracked = ({ number, date, status }: Part): boolean =>
+  number !== undefined || date !== undefined || status !== undefined;
 
 function isExplaining({ title, document }: Part): boolean {
   const text = document.slice(0, MAX_SCANNED_LENGTH);

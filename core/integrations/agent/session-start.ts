@@ -87,7 +87,7 @@ function selectNews({ receivedEntries, isFirst, nowMs }: SessionStart): Received
     const { news, archived, supersedes } = entry;
     if (news === undefined || archived === true) return false;
     // An entry that has just become obsolete is news, because an earlier session may have relied on it.
-    if (getStage(entry) === 'obsolete') return !isFirst && (supersedes ?? news.successor) !== undefined;
+    if (getStage(entry) === 'obsolete') return !isFirst && (supersedes !== undefined || news.successor !== undefined);
     // An agent may act on a title alone.
     return getStage(entry) === 'current' && (!isFirst || nowMs - Date.parse(news.at) <= MAX_NEWS_AGE_MS);
   });

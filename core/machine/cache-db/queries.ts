@@ -568,7 +568,8 @@ function addAlternativeMatches(
 
 /** Selects the records that a query names by number. Many entries contain a small number, so ranking could miss them. */
 function selectNumberedRecords(sql: Sqlite, { numbers = [] }: Query, filter: SearchFilter, view: CacheView): number[] {
-  if (numbers.length === 0 || filter.types?.includes('decision') === false) return [];
+  const includesDecisions = filter.types === undefined || filter.types.includes('decision');
+  if (numbers.length === 0 || !includesDecisions) return [];
   const expression = joinWithOr(numbers.flatMap(listPaddings).map(quoteTerm));
   const { condition, values } = buildMatchCondition(expression, { ...filter, types: ['decision'] }, view, []);
   return sql

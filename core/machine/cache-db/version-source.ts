@@ -126,7 +126,7 @@ export class CachedVersions implements VersionSource {
   listClaimed(origins?: readonly string[]): readonly Versions[] {
     const claimed = [...this.indexClaimants().keys()].map((key) => {
       const [origin = '', id = ''] = key.split('/');
-      return origins?.includes(origin) === false ? undefined : this.findVersions({ origin, id });
+      return origins === undefined || origins.includes(origin) ? this.findVersions({ origin, id }) : undefined;
     });
     return [...new Set(claimed)].filter((versions) => versions !== undefined);
   }

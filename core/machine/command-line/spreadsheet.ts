@@ -91,7 +91,8 @@ function findHeader(rows: readonly SheetRow[], layout: SheetLayout) {
   for (const [index, { line, cells }] of rows.entries()) {
     const names = cells.map(normalizeHeader);
     const key = keyHeaders.find((name) => names.includes(name));
-    const score = Number(key !== undefined) + Number(names.some((name) => valueHeader.test(name)));
+    const hasValueHeader = names.some((name) => valueHeader.test(name));
+    const score = (key === undefined ? 0 : 1) + (hasValueHeader ? 1 : 0);
     const [firstCell = '', ...otherCells] = cells.filter((cell) => cell !== '');
     if (cells.some(isValue)) return undefined;
     // A lone match may be a title, a comment, or a user who is named "user".
@@ -137,7 +138,7 @@ function findValueColumns(columnHeaders: readonly string[], keyColumn: number, {
 function findKeyColumn(rows: readonly SheetRow[], firstColumn: number, { isKey, isValue }: SheetLayout): number {
   const isNumbered = rows.every(({ cells }, index) => {
     const [rowNumber, nextCell = ''] = cells.slice(firstColumn);
-    return rowNumber === String(index + 1) && isKey(nextCell) && isValue?.(nextCell) === false;
+    return rowNumber === String(index + 1) && isKey(nextCell) && isValue !== undefined && !isValue(nextCell);
   });
   return isNumbered ? firstColumn + 1 : firstColumn;
 }

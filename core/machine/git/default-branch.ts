@@ -179,7 +179,7 @@ export async function isOnDefaultBranchByFiles(cwd: string): Promise<boolean> {
   if (facts === undefined || head === undefined) return false;
   const name = head.slice(LOCAL_PREFIX.length);
   // Before the first commit, there is no other branch to merge into.
-  if (facts.refs.size === 0) return (setting ?? name) === name;
+  if (facts.refs.size === 0) return setting === undefined || setting === name;
 
   const branch = await chooseBranch(cwd, facts, setting);
   if (branch?.name !== name) return false;

@@ -62,7 +62,7 @@ function matchRule(
   const isMatch = (entry: EntryView): boolean =>
     getRuleEntryId(entry.id) === ruleId &&
     entry.superseded_by === undefined &&
-    getOrigin(entry) === (origin ?? getOrigin(entry));
+    (origin === undefined || getOrigin(entry) === origin);
 
   const copies = entries.filter(isMatch);
   const files = rules?.entries.filter(isMatch) ?? [];
@@ -161,7 +161,7 @@ export async function lookUpEntries(
     const { project, id } = parseIdentifier(text);
     if (id === '') return undefined;
     const ruleId = toRuleId(id);
-    const isInProject = ({ origin = ownProject }: EntryView): boolean => origin === (project ?? origin);
+    const isInProject = ({ origin = ownProject }: EntryView): boolean => project === undefined || origin === project;
     const candidates = entries.filter(isInProject);
     const exactMatch = id === ruleId ? undefined : matchEntry(candidates, id, ['number', 'id'], versions);
     if (exactMatch !== undefined) return exactMatch;

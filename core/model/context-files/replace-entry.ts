@@ -108,7 +108,8 @@ export function replaceEntry(source: ParsedText, entry: ContextEntry, id: string
   }
 
   if (newEntry === undefined) throw new HubError('invalid', describeLostStart(type, markdown));
-  if ((newEntry.id ?? id) !== id) throw new HubError('invalid', `The ID can't change. Keep ${renderIdComment(id)}.`);
+  if (newEntry.id !== undefined && newEntry.id !== id)
+    throw new HubError('invalid', `The ID can't change. Keep ${renderIdComment(id)}.`);
   const problem = findNewProblem(source, newSource);
   if (problem !== undefined) throw new HubError('invalid', problem);
 

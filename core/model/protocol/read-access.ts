@@ -22,7 +22,7 @@ export function canRead(
   { types, origins }: ReadFilter,
   entry: { readonly type: string; readonly origin: string },
 ): boolean {
-  return types?.has(entry.type) !== false && origins?.has(entry.origin) !== false;
+  return (types === undefined || types.has(entry.type)) && (origins === undefined || origins.has(entry.origin));
 }
 
 /**

@@ -77,7 +77,9 @@ export interface IncomingFilter {
  * all entries.
  */
 const isSubscribed = ({ type, origin, received_at }: StoredEntry, { types, origins, since }: IncomingFilter): boolean =>
-  types.includes(type) && origins?.includes(origin) !== false && (since === undefined || received_at >= since);
+  types.includes(type) &&
+  (origins === undefined || origins.includes(origin)) &&
+  (since === undefined || received_at >= since);
 
 /** Classifies the entries in a batch. The batch may include entries that the client has already received. */
 export function classifyIncoming(entries: readonly StoredEntry[], filter: IncomingFilter): IncomingBatch {

@@ -24,7 +24,9 @@ function scoreMention({ path = '' }: EntryView, text: string): number {
   const folders = path.toLowerCase().split('/').slice(0, -1);
   const hasName = /\d\D/.test(name) && text.includes(name);
   const hasFolder = text.includes(folders.length === 1 ? `${folders.join()}/` : folders.join('/'));
-  return Number(hasName) + (hasFolder ? folders.length / (folders.length + 1) : 0);
+  const nameScore = hasName ? 1 : 0;
+  const folderScore = hasFolder ? folders.length / (folders.length + 1) : 0;
+  return nameScore + folderScore;
 }
 
 export class CitedRecords {
@@ -32,7 +34,7 @@ export class CitedRecords {
   private readonly recordsByName: ReadonlyMap<string, readonly EntryView[]>;
 
   constructor(entries: readonly EntryView[]) {
-    const records = entries.filter(({ label, path }) => (label ?? path) !== undefined);
+    const records = entries.filter(({ label, path }) => label !== undefined || path !== undefined);
     this.recordsByNumber = groupBy(records, ({ label = '' }) => parseLabel(label)?.value);
     // A file that holds several decisions stands for none of them.
     const ownFiles = [...groupBy(records, ({ path }) => path).values()]

@@ -88,7 +88,7 @@ export class Mentions<E extends EntryView = EntryView> {
     const lines = splitIntoParts(blankFencedCode(document ?? content));
     const distinctLines = new Map<string, number>();
     for (const [index, line] of lines.entries()) {
-      if (search?.mayMention(line) !== false) distinctLines.set(line, index + 1);
+      if (search === undefined || search.mayMention(line)) distinctLines.set(line, index + 1);
     }
     const text = [...distinctLines.keys()].join('\n');
     if (search !== undefined) search.remainingWork -= content.length * SKIP_COST + text.length;

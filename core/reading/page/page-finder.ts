@@ -82,7 +82,10 @@ export function findNearest(paths: readonly string[], from: string): string | un
 type Place = readonly [key: string, path: string];
 
 /** Ranks pages with one address, the best lowest: an ordinary page, then a folder's `index`, and then its README. */
-const rank = (path: string): number => (/(?:^|\/)readme\./i.test(path) ? 2 : Number(isIndexPage(path)));
+function rank(path: string): number {
+  if (/(?:^|\/)readme\./i.test(path)) return 2;
+  return isIndexPage(path) ? 1 : 0;
+}
 
 /** Maps each address to its best page. That one is sorted last, so it overwrites the others. */
 function toLookup(places: readonly Place[]): ReadonlyMap<string, string> {

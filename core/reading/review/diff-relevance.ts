@@ -59,10 +59,12 @@ export function extractDiffTopic(files: Texts, lines: Texts, commitMessages: str
 
   // A term gets 1 for being in a message, 1 for being in a file's name, and up to 1 for being in a fifth of the lines.
   const weighTerm = (term: string): number => {
+    const messageWeight = messageTerms.has(term) ? 1 : 0;
+    const fileWeight = fileTermCounts.has(term) ? 1 : 0;
     const lineWeight = Math.min(1, (5 * (lineTermCounts.get(term) ?? 0)) / Math.max(lines.length, 20));
     const rarity =
       1 - Math.log(1 + (repositoryTermCounts.get(term) ?? 0)) / Math.log(1 + Math.max(allFiles.length, 100));
-    return (Number(messageTerms.has(term)) + Number(fileTermCounts.has(term)) + lineWeight) * rarity;
+    return (messageWeight + fileWeight + lineWeight) * rarity;
   };
   const messageAndFileTerms = new Set([...messageTerms, ...fileTermCounts.keys()]);
   const terms = [...new Set([...messageAndFileTerms, ...lineTermCounts.keys()])].filter(isWord);

@@ -22,7 +22,8 @@ export function searchWithNewerVersions<E extends Searchable>(
   if (originals.size === 0) return searchInMemory(query, entries, filter, corpusStats);
 
   const { limit = Infinity } = filter;
-  const isMatch = (text: Searchable): boolean => filter.isMatch?.(originals.get(text as E) ?? text) !== false;
+  const isMatch = (text: Searchable): boolean =>
+    filter.isMatch === undefined || filter.isMatch(originals.get(text as E) ?? text);
   const candidates = [...originals.keys(), ...entries];
   const hitsByEntry = new Map<E, Hit<E>>();
   for (const hit of searchInMemory(query, candidates, { ...filter, isMatch, limit: 2 * limit }, corpusStats)) {

@@ -158,7 +158,7 @@ const OTHER_GUIDE_FACTOR = 0.8;
 export const isFavored = (
   { origin }: Pick<Searchable, 'origin'>,
   { ownProject, favorsOwnProject }: SearchFilter,
-): boolean => favorsOwnProject === true && (origin ?? ownProject) === ownProject;
+): boolean => favorsOwnProject === true && (origin === undefined || origin === ownProject);
 
 /** Returns what a result's keyword score is multiplied by, for the project that it comes from. */
 export function getProjectFactor({ origin, type }: Pick<Searchable, 'origin' | 'type'>, filter: SearchFilter): number {
@@ -175,10 +175,11 @@ export const getSearchLabels = ({
 
 export function matchesFilter(entry: Searchable, phrases: readonly RegExp[], filter: SearchFilter): boolean {
   const { types, kind, project, origins, since, includesSuperseded = false } = filter;
-  if (filter.isMatch?.(entry) === false || types?.some((type) => type === entry.type) === false) return false;
+  if (filter.isMatch !== undefined && !filter.isMatch(entry)) return false;
+  if (types !== undefined && !types.some((type) => type === entry.type)) return false;
   if (kind !== undefined && (!isEntry(entry) || getEntryKind(entry) !== kind)) return false;
   if (project !== undefined && entry.origin !== project) return false;
-  if (origins?.has(entry.origin ?? '') === false) return false;
+  if (origins !== undefined && !origins.has(entry.origin ?? '')) return false;
   if (since !== undefined && (entry.date ?? '') < since) return false;
   if (!includesSuperseded && entry.superseded_by !== undefined) return false;
   return phrases.length === 0 || containsPhrases(`${entry.content}\n${getSearchLabels(entry)}`, phrases);

@@ -40,7 +40,7 @@ export function toSubscribedFilter(
   const filter = toSimilarFilter(query);
   return {
     ...filter,
-    types: types.filter((type) => filter.types?.includes(type) !== false),
+    types: types.filter((type) => filter.types === undefined || filter.types.includes(type)),
     origins: filter.origins ?? (origins && [...origins, project]),
   };
 }

@@ -227,7 +227,8 @@ class SentenceReader {
     const { depth } = this;
     const leadInCount = depth === 0 && endsWithRelation(this.leadIns[0]) ? 1 : depth;
     const leadIns = this.leadIns.slice(0, leadInCount).filter((sentence) => sentence !== undefined);
-    const margin = LIST_INDENT * Math.max(0, depth - Number(this.marker !== ''));
+    const indentDepth = this.marker === '' ? depth : depth - 1;
+    const margin = LIST_INDENT * Math.max(0, indentDepth);
 
     const added: Sentence[] = [];
     for (const text of texts) {

@@ -167,7 +167,7 @@ function describeFile({ file, lifecycle, shared, share }: FileFacts) {
   const hasNewestText = share?.state === 'shared';
 
   // A shared entry can replace this one without changing its text.
-  const hasDraft = (draft ?? proposed) !== undefined;
+  const hasDraft = draft !== undefined || proposed !== undefined;
   const isReplaced = hasNewestText && sharedSuccessor !== undefined && !hasDraft;
   const isObsolete = isReplaced || (state ?? 'open') !== 'open' || declaredStage === 'obsolete';
   const activeStage = file.isDraft === true ? 'draft' : declaredStage;

@@ -146,7 +146,8 @@ function intersect(spans: readonly SyntaxSpan[], others: readonly (TextSpan & Pa
     const other = getAt(others, otherIndex);
     const start = Math.max(span.start, other.start);
     const end = Math.min(span.end, other.end);
-    if (start < end && span.kind === (other.kind ?? span.kind)) sharedSpans.push({ kind: span.kind, start, end });
+    const kindsAgree = other.kind === undefined || other.kind === span.kind;
+    if (start < end && kindsAgree) sharedSpans.push({ kind: span.kind, start, end });
     if (span.end <= other.end) index++;
     else otherIndex++;
   }

@@ -82,8 +82,8 @@ function isTestAttribute(attribute: string): boolean {
     else if (token !== ')') calls.at(-1)?.args.push(token === 'test' || token === 'doctest');
     else {
       const { name, args = [] } = calls.pop() ?? {};
-      const hasOtherAlternative = name === 'any' && args.includes(false);
-      const requiresTestBuild = name !== 'not' && args.includes(true) && !hasOtherAlternative;
+      const hasOtherAlternative = name === 'any' && args.some((isTestOnly) => !isTestOnly);
+      const requiresTestBuild = name !== 'not' && args.some((isTestOnly) => isTestOnly) && !hasOtherAlternative;
       calls.at(-1)?.args.push(requiresTestBuild);
     }
   }

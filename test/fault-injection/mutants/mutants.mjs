@@ -617,7 +617,7 @@ export const mutants = [
   {
     name: 'ignores read limits on origins',
     tests: ['test/security/read-access.test.ts'],
-    edits: [['canRead', 'origins?.has(entry.origin) !== false', 'true']],
+    edits: [['canRead', 'origins.has(entry.origin)', 'true']],
   },
   {
     name: 'a user with read limits can read a project by registering under its name',
