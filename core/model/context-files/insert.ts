@@ -9,6 +9,7 @@ import { groupBy } from '../../base/group-by';
 import type { EntryType } from '../entry/entry';
 import { compareNewestFirst } from '../entry/entry-time';
 import { getTypeInfo } from '../entry/entry-types';
+import type { Span } from '../fields/fields';
 import { findConflicts } from './conflict-markers';
 import { findContentEnd, isSeparator } from './entry-bounds';
 import { findEntryHeadings } from './entry-headings';
@@ -261,10 +262,29 @@ function insertBullets(text: string, type: EntryType, inputs: readonly EntryInpu
   return splices;
 }
 
+/** Removes the blank lines and the `---` around a splice's text, which suited the position that it was made for. */
+function stripSeparators(spliceText: string): string {
+  return spliceText.slice(0, findContentEnd(spliceText, 0, spliceText.length)).replace(/^\s*(?:---\s)?\s*/, '');
+}
+
+/**
+ * Moves new list items to the line below a merge conflict. They can't go above it, because Markdown would read the
+ * `<<<<<<<` line as more of the last item's text.
+ * @throws HubError `bad_data` if that would put them in another section
+ */
+function moveBelowConflict(text: string, splice: Splice, conflict: Span, { headings }: Outline): Splice {
+  const passesHeading = headings.some(({ start }) => splice.span.start <= start && start < conflict.end);
+  if (passesHeading) {
+    const line = getLineNumberAt(text, conflict.start);
+    throw new HubError('bad_data', `Line ${line} starts an unresolved merge conflict. Resolve it first.`);
+  }
+  return createInsertion(text, conflict.end, `\n${stripSeparators(splice.text)}`);
+}
+
 /**
  * Returns one splice per insertion point.
  * @param inputs already cleaned
- * @throws HubError `bad_data` if an insertion point is inside an unclosed block, or `invalid`
+ * @throws HubError `bad_data` if an insertion point is inside an unclosed block or a merge conflict, or `invalid`
  */
 export function insertEntries(
   text: string,
@@ -277,18 +297,13 @@ export function insertEntries(
     ? insertHeadingEntries(text, type, inputs, outline)
     : insertBullets(text, type, inputs, outline);
 
+  // An entry between Git's conflict markers could be lost when the conflict is resolved.
   const conflicts = findConflicts(text);
-  // Insert above Git conflict markers, because an entry between the markers could be lost when the conflict is
-  // resolved.
   return splices.map((splice) => {
     const conflict = conflicts.find(({ start, end }) => start < splice.span.start && splice.span.start < end);
     if (conflict === undefined) return splice;
-    const entryText = splice.text.slice(0, findContentEnd(splice.text, 0, splice.text.length));
-    return createInsertion(
-      text,
-      conflict.start,
-      entryText.replace(/^\s*(?:---\s)?\s*/, '') + (usesHeadings ? SEPARATOR : '\n'),
-    );
+    if (!usesHeadings) return moveBelowConflict(text, splice, conflict, outline);
+    return createInsertion(text, conflict.start, stripSeparators(splice.text) + SEPARATOR);
   });
 }
 

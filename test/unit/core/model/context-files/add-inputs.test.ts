@@ -74,3 +74,46 @@ describe('addInputs', () => {
     });
   }
 });
+
+describe('addInputs, in a list that ends in a merge conflict', () => {
+  const CONFLICTS = {
+    'both sides added an item': '<<<<<<< HEAD\n- [ ] Ours\n=======\n- [ ] Theirs\n>>>>>>> topic',
+    'one side deleted the item': '<<<<<<< HEAD\n- [ ] Ours\n=======\n>>>>>>> topic',
+    'the base is shown': '<<<<<<< HEAD\n- [ ] Ours\n||||||| base\n- [ ] Base\n=======\n- [ ] Theirs\n>>>>>>> topic',
+  };
+  const surroundings = ['', '- [ ] Older\n', '- [ ] Older\n\n'].flatMap((above) =>
+    ['', '\n', '\n\n### Later\n\n- [ ] Last\n'].map((below) => ({ above, below })),
+  );
+
+  for (const type of ['convention', 'task'] as const) {
+    for (const [name, conflict] of Object.entries(CONFLICTS)) {
+      it(`adds a ${type} below the markers if ${name}`, () => {
+        const input = { type, id: 'new', title: 'Newest', date: '2026-06-01-120000', fields: {} };
+        const options = { type, getNewFile: () => 'FILE.md', template: '', matchContent: false };
+        for (const lineEnding of ['\n', '\r\n']) {
+          for (const { above, below } of surroundings) {
+            const text = `# T\n\n### General\n\n${above}${conflict}${below}`.replaceAll('\n', lineEnding);
+            const { changes, outcomes } = addInputs([{ file: 'FILE.md', ...parseText(type, text) }], [input], options);
+            const [outcome] = outcomes;
+            assert.ok(outcome !== undefined && !(outcome instanceof HubError), JSON.stringify(text));
+            assert.deepEqual([outcome.added, outcome.entry.title], [true, 'Newest']);
+            assert.equal(changes[0]?.text.replace(/(?<=>>>>>>> topic)\s+- .*Newest.*/, ''), text);
+          }
+        }
+      });
+    }
+  }
+
+  it('names the conflict if the place below it is in another section', () => {
+    const text = '### General\n\n- a\n<<<<<<< HEAD\n\n### Ours\n\n- b\n=======\n\n### Theirs\n\n- c\n>>>>>>> topic\n';
+    const type = 'convention';
+    const options = { type, getNewFile: () => 'FILE.md', template: '', matchContent: false } as const;
+    for (const section of ['General', 'Ours']) {
+      const input = { type, id: 'new', title: 'Newest', date: '2026-06-01-120000', fields: {}, section } as const;
+      const { changes, outcomes } = addInputs([{ file: 'FILE.md', ...parseText(type, text) }], [input], options);
+      assert.deepEqual(changes, []);
+      assert.ok(outcomes[0] instanceof HubError);
+      assert.match(outcomes[0].message, /FILE\.md: Line 4 starts an unresolved merge conflict/);
+    }
+  });
+});
