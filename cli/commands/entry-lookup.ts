@@ -35,7 +35,7 @@ export function createUnknownIdError(id: string): HubError {
   // Text that has only the letters a to f could be part of an ID.
   const isWords = /^\p{L}[\p{L} ]*$/u.test(id) && /[^a-f]/.test(id);
   const idAdvice = /^#?\d+$/.test(id)
-    ? 'You may not have access to it, or this project\'s subscription may leave it out. See "ctx connection status".'
+    ? 'It may have been retracted, you may not have access to it, or this project\'s subscription may leave it out. See "ctx connection status".'
     : 'Run "ctx list" to see all IDs.';
   const advice = isWords ? `To find it by its text, run "ctx search ${id}".` : idAdvice;
   return new HubError('bad_data', `No entry has the ID "${sanitizeLine(id)}". ${advice}`);

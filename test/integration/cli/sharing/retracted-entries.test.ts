@@ -135,4 +135,12 @@ describe('a retracted entry (needs Git)', () => {
     stopClock();
     assert.match(succeeded(await shop.ctx(['review'])).stdout, /Coffee is free[^]*It costs a euro/);
   });
+
+  it('is not blamed on access alone when a reader asks for its number', async () => {
+    const number = await share('The safe code is 42');
+    succeeded(await shop.ctx(['retract', String(number)]));
+    const { code, stderr } = await web.ctx(['show', String(number)]);
+    assert.equal(code, 65);
+    assert.match(stderr, /may have been retracted/);
+  });
 });
