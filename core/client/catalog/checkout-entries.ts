@@ -1,4 +1,7 @@
-/** Presents a project's files to `EntryReader`. In its own checkout, a file's text and status apply. See ADR-2. */
+/**
+ * Describes a project's own files to `EntryReader`, and finds their share states: how each entry in a file relates to
+ * its newest version on the hub. In the project's own checkout, the file's text and status apply. See ADR-2.
+ */
 
 import { getAt } from '../../base/get-at';
 import { lazy } from '../../base/lazy';
@@ -22,12 +25,15 @@ export interface ComparedStates {
 
 /**
  * Whether an entry is compared with its shared versions. A decision record is compared only if this project has shared
- * it, and it has no twin. See `checkout-records.ts`.
+ * it, and it has no "twin", an entry on the hub that is shown in its place. See `checkout-records.ts`.
  */
 const hasShareState = (entry: IndexedEntry, { versions, twins }: CheckoutFiles): boolean =>
   entry.isRecord !== true || (versions?.has(entry.id) === true && twins?.has(entry) !== true);
 
-/** Compares only the entries that aren't settled, which are few in a project that shares its entries. */
+/**
+ * Finds the share states. It skips the "settled" entries, whose file has exactly the text of their newest version on
+ * the hub. In a project that shares its entries, that leaves only a few to compare.
+ */
 export async function readComparedStates(
   folder: HubFolder | undefined,
   project: string,
@@ -48,6 +54,7 @@ export async function readComparedStates(
 
   const query = { folder, project, versions, entries: unsettled.map(toFileEntry), settledIds, types: ENTRY_TYPES };
   const items = await readEntryStates(query);
+  // The items start with one for each unsettled entry, in the same order.
   const missingItems = items
     .slice(unsettled.length)
     .filter(({ state, content }) => state !== 'pending' && content === undefined);
@@ -72,8 +79,9 @@ export function createCheckoutEntries(
 ): CheckoutEntries {
   const listIds = (id: string): string[] => [id, ...(sharedVersions?.get(id) ?? []).map((version) => version.id)];
   const toVersion = (entry: IndexedEntry): Version => {
-    const first = listNumberedVersions(sharedVersions?.get(entry.id)).find(({ redacted }) => redacted !== true);
-    return { ...toFileVersion(toFileEntry(entry), origin), sequence: first?.sequence ?? Infinity };
+    const numberedVersions = listNumberedVersions(sharedVersions?.get(entry.id));
+    const firstReadable = numberedVersions.find(({ redacted }) => redacted !== true);
+    return { ...toFileVersion(toFileEntry(entry), origin), sequence: firstReadable?.sequence ?? Infinity };
   };
   const indexEntries = lazy(() => new Map([...aliases, ...entries.map((entry) => [entry.id, entry] as const)]));
   const versionsByEntry = new Map<IndexedEntry, Versions>();
@@ -85,7 +93,7 @@ export function createCheckoutEntries(
       const missingFirstId = sharedVersions?.get(name.id)?.[0]?.supersedes ?? '';
       const entry = [...listIds(name.id), missingFirstId]
         .map((id) => indexEntries().get(id))
-        .find((found) => found !== undefined);
+        .find((candidate) => candidate !== undefined);
       if (entry === undefined) return undefined;
 
       const versions: Versions = versionsByEntry.get(entry) ?? [toVersion(entry)];

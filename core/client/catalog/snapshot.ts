@@ -1,4 +1,9 @@
-/** Presents a checkout's files and the cache to one query, so that no entry is in both. */
+/**
+ * Gives one query its two sources of entries: the checkout's files, and the cache of what was received from the hub.
+ * A shared entry is in both, so the snapshot decides which one it is read from, and the query sees it only once.
+ *
+ * A "twin" is the hub's entry for one of the checkout's decision records. See `checkout-records.ts`.
+ */
 
 import { groupBy } from '../../base/group-by';
 import { lazy } from '../../base/lazy';
@@ -76,36 +81,43 @@ function listDuplicates(query: SnapshotQuery, { files, project }: SnapshotParts)
   const { duplicates = [], twins } = files;
   if (query.project !== undefined && query.project !== project) return [];
 
-  const twinChains = new Set(twins?.values());
-  if (query.includesTwins === true || query.source === 'hub')
-    return listSequences(duplicates.filter((chain) => !twinChains.has(chain) && chain.newest.entry.origin === project));
+  if (query.includesTwins === true || query.source === 'hub') {
+    // The query wants the twins themselves, so leave out only this project's other copies of the records.
+    const twinChains = new Set(twins?.values());
+    const otherCopies = duplicates.filter((chain) => !twinChains.has(chain) && chain.newest.entry.origin === project);
+    return listSequences(otherCopies);
+  }
   if (query.includesEarlierVersions === true) return duplicates.map(({ newest }) => newest.entry.sequence);
   return listSequences(duplicates);
 }
 
+/** Pairs each index that has some of the entries with their row numbers in it. */
+function locateEntries(indexes: SnapshotParts['indexes'], entries: readonly IndexedEntry[]) {
+  const wanted = new Set(entries);
+  const tables = indexes.map((index) => {
+    const rows: number[] = [];
+    for (const [row, entry] of index.entries.entries()) {
+      if (wanted.has(entry)) rows.push(row);
+    }
+    return { index, rows };
+  });
+  return tables.filter(({ rows }) => rows.length > 0);
+}
+
 /** Creates a search over several term indexes, which reports positions in `entries` as if they were one index. */
 function createPostingsFinder({ indexes }: SnapshotParts, entries: readonly IndexedEntry[]): Snapshot['findPostings'] {
-  const listTables = lazy(() => {
-    const wanted = new Set(entries);
-    return indexes
-      .map((index) => {
-        const rows: number[] = [];
-        for (const [row, entry] of index.entries.entries()) {
-          if (wanted.has(entry)) rows.push(row);
-        }
-        return { index, rows };
-      })
-      .filter(({ rows }) => rows.length > 0);
-  });
+  const listTables = lazy(() => locateEntries(indexes, entries));
 
   return (groupCount, classify) => {
     let merged: Postings[] = [];
     let start = 0;
     for (const { index, rows } of listTables()) {
       const postings = findPostings(index.getTerms(), rows, groupCount, classify);
-      // Postings alternate between a position and a count, and only the positions move.
+      // Each index numbers its entries from 0, so add the number of entries in the indexes before it. Postings
+      // alternate between a position and a count, and the counts stay as they are.
       const shift = (value: number, offset: number): number => (offset % 2 === 0 ? start + value : value);
-      merged = start === 0 ? postings : merged.map((values, group) => values.concat(postings[group]?.map(shift) ?? []));
+      if (start === 0) merged = postings;
+      else merged = merged.map((values, group) => values.concat(postings[group]?.map(shift) ?? []));
       start += rows.length;
     }
     return merged;
@@ -117,18 +129,22 @@ function createPostingsFinder({ indexes }: SnapshotParts, entries: readonly Inde
  */
 function createLocalDescriber(query: SnapshotQuery, parts: SnapshotParts): Snapshot['describeLocal'] {
   const { files, states, sql, cacheView, reader } = parts;
-  const view = { ...cacheView, localSequences: [...cacheView.localSequences, ...listSequences(files.duplicates)] };
+  const localSequences = [...cacheView.localSequences, ...listSequences(files.duplicates)];
+  const viewWithoutDuplicates = { ...cacheView, localSequences };
   return (entries) => {
     const twinVersions = entries
       .map((entry) => files.twins?.get(entry)?.newest.entry)
       .filter((version) => version !== undefined);
-    const ambiguousIds = sql && selectAmbiguousIds(sql, view, entries, twinVersions);
+    const ambiguousIds = sql && selectAmbiguousIds(sql, viewWithoutDuplicates, entries, twinVersions);
+
+    // First describe the entries that are shown as their twins. The others leave gaps in this list.
     const twins = entries.map((entry) => {
       const twin = describeTwin(entry, files, reader, ambiguousIds);
       // An unconnected clone may have another name than its twin's project.
       return query.project === undefined || twin?.origin === query.project ? twin : undefined;
     });
 
+    // Then describe the others from their files, all in one call, and fill the gaps in order.
     const facts = entries
       .filter((_, index) => twins[index] === undefined)
       .map((entry) => ({
@@ -144,7 +160,8 @@ export function createSnapshot(query: SnapshotQuery, parts: SnapshotParts): Snap
   const { source, types = ENTRY_TYPES } = query;
   const { files, states, sql, cacheView, reader } = parts;
 
-  // An entry that no file has is read from the cache, like another project's.
+  // A project's own entry is normally read from its file. One that no file has, and a record's twin, are read from the
+  // cache instead, like another project's entries.
   const unfiledSequences = new Set(source === undefined ? cacheView.unfiledSequences : []);
   const missingVersions = [...(states?.missing.values() ?? [])].flatMap(({ versions }) => versions);
   const twinChains = files.twins && files.entries.map((entry) => files.twins?.get(entry));

@@ -1,4 +1,10 @@
-/** Plans making an entry current in one step, whether it is a proposal, a draft or an earlier decision. */
+/**
+ * Plans making an entry current in one step. The entry may be:
+ *
+ * - a draft, which was shared from a branch that isn't merged. It is sent again as a version that "counts", which means
+ *   that it is in effect for readers.
+ * - a proposal or an earlier decision. Its status is changed, and the entries that compete with it are retired.
+ */
 
 import { HubError } from '../../base/errors';
 import type { DecisionRecord } from '../../documents/records/record';
@@ -46,15 +52,17 @@ async function findRivals(loaded: LoadedProject, { id, content = '' }: ProjectIt
   const index = await loaded.readVersions();
   const entriesById = await loaded.indexEntries();
 
+  // A reference may name any version of an entry, while the files have only one ID for it.
   const toFileId = (versionId: string): string =>
     index.get(versionId)?.find((version) => entriesById.has(version.id))?.id ?? versionId;
   const listReplaced = (text: string): string[] =>
     findReplacedReferences(text)
       .filter(({ origin = loaded.project }) => origin === loaded.project)
       .map((reference) => toFileId(reference.id));
+  // A successor is named in its predecessor's text, or claims in its own text to replace the predecessor.
   const listSuccessors = (predecessorId: string): string[] => {
-    const { origin, id: successorId } =
-      findSuccessorReference(entriesById.get(predecessorId)?.entry.content ?? '') ?? {};
+    const predecessorText = entriesById.get(predecessorId)?.entry.content ?? '';
+    const { origin, id: successorId } = findSuccessorReference(predecessorText) ?? {};
     const claimants = entries.filter(({ entry }) => listReplaced(entry.content).includes(predecessorId));
     const claimantIds = claimants.map((claimant) => claimant.id);
     if (origin !== undefined || successorId === undefined) return claimantIds;
@@ -62,15 +70,15 @@ async function findRivals(loaded: LoadedProject, { id, content = '' }: ProjectIt
   };
 
   const isCurrent = getDeclaredStage({ type: 'decision', content }) === 'current';
-  const chain = new Set([id, ...listReplaced(content)]);
+  const relatedIds = new Set([id, ...listReplaced(content)]);
   // The loop also visits the IDs that it adds. If the entry is already current, its predecessors' other successors are
   // left alone, because two entries may have split a predecessor on purpose.
-  for (const member of chain) {
-    if (isCurrent && listReplaced(content).includes(member)) continue;
-    for (const successor of listSuccessors(member)) chain.add(successor);
+  for (const relatedId of relatedIds) {
+    if (isCurrent && listReplaced(content).includes(relatedId)) continue;
+    for (const successor of listSuccessors(relatedId)) relatedIds.add(successor);
   }
   return entries.filter(
-    (entry) => entry.id !== id && chain.has(entry.id) && getDeclaredStage(entry.entry) === 'current',
+    (entry) => entry.id !== id && relatedIds.has(entry.id) && getDeclaredStage(entry.entry) === 'current',
   );
 }
 
@@ -91,21 +99,29 @@ async function findDraft(
   { versions, content = '' }: ProjectItem,
 ): Promise<SharedText | undefined> {
   const texts = await SharedTexts.load(loaded.getFolder(), versions);
-  const all = versions
+  const lastDrafts = versions
     .slice(texts.dropLastDrafts(versions).length)
     .map((version) => texts.get(version))
     .filter((text) => text !== undefined);
-  const ends = findDraftEnds(all, Date.now());
-  // A draft edit that readers no longer see is meant only if the file has its text.
-  const isMeant = (draft: SharedText): boolean =>
-    !ends.has(draft) || ends.size === versions.length || removeFormatting(draft.content) === removeFormatting(content);
-  const drafts = all.filter((draft) => !isWithdrawal(draft) && isMeant(draft));
-  const own =
-    drafts.findLast((draft) => removeFormatting(draft.content) === removeFormatting(content)) ?? drafts.at(-1);
-  return drafts.findLast(({ meta }) => meta?.draft === own?.meta?.draft);
+  const hasFileText = (draft: SharedText): boolean => removeFormatting(draft.content) === removeFormatting(content);
+
+  // Readers no longer see a draft that has ended, for example by being withdrawn. It can still be accepted if the entry
+  // has nothing but such drafts, or if the file has its text.
+  const endedDrafts = findDraftEnds(lastDrafts, Date.now());
+  const hasOnlyEndedDrafts = endedDrafts.size === versions.length;
+  const isAcceptable = (draft: SharedText): boolean =>
+    !endedDrafts.has(draft) || hasOnlyEndedDrafts || hasFileText(draft);
+  const candidates = lastDrafts.filter((draft) => !isWithdrawal(draft) && isAcceptable(draft));
+
+  const closestDraft = candidates.findLast(hasFileText) ?? candidates.at(-1);
+  const branch = closestDraft?.meta?.draft;
+  return candidates.findLast(({ meta }) => meta?.draft === branch);
 }
 
-/** Plans making an item's draft count, if it has one. It repeats the shared text, and no private edit. */
+/**
+ * Plans making an item's draft count, if it has one. It sends the draft's text, and no unshared edit from the file.
+ * @param select returns the text to send, or undefined to leave the draft as it is
+ */
 async function planCounting(
   loaded: LoadedProject,
   item: ProjectItem,
@@ -125,7 +141,7 @@ async function planCounting(
   return { ...toSendingStep(item, version), location: isInFile ? item.location : undefined, countsNow: true };
 }
 
-/** A draft counts together with the draft retirements of the entries that it replaces. */
+/** Plans accepting a draft. If the entries that it replaces were retired in drafts too, those count along with it. */
 async function planDraft(loaded: LoadedProject, item: ProjectItem, draft: SharedText): Promise<readonly Step[]> {
   const step = await planCounting(loaded, item, draft, () => {
     const status = getDeclaredStage(draft);
@@ -192,38 +208,9 @@ function assertNoRefusal(steps: readonly Step[]): void {
   if (refusal !== undefined) throw refusal.code === 'id_conflict' ? createBehindError(title) : toError(refusal);
 }
 
-/** @throws HubError if the entry can't be made current from this checkout. Nothing is written then. */
-export async function planAcceptance(
-  loaded: LoadedProject,
-  change: Change<'accept'>,
-  policy: Policy,
-): Promise<AcceptPlan> {
-  const item = await loaded.requireItem(change.id);
-  const { id, type, title, content, state, newerVersion } = item;
-  const name = `"${toSingleLine(title)}"`;
-  if (isRuleEntryId(id))
-    throw new HubError('usage', 'A rule applies for as long as its file exists, so there is nothing to accept.');
-  if (type === 'task')
-    throw new HubError('usage', `${name} is a task.`, { advice: `To reopen it: ctx task reopen ${id}` });
-  if (item.record === undefined) await assertNotRecord(loaded, item, 'change status');
-
-  const isMirrored = await loaded.isMirrored();
-  const status = content === undefined ? undefined : getDeclaredStage({ type, content });
-  const draft = status === 'proposed' || status === 'obsolete' ? undefined : await findDraft(loaded, item);
-  const draftSteps = draft === undefined ? [] : await planDraft(loaded, item, draft);
-  const accepted = draftSteps[0]?.version?.content;
-  if (isMirrored && accepted !== undefined) {
-    const advice = `${loaded.project} is mirrored, so a draft becomes current only when it is merged. To warn readers now, flag the entry that it replaces.`;
-    throw new HubError('usage', `${name} has a draft, which can't be accepted here.`, { advice });
-  }
-  if (draft !== undefined && accepted !== undefined)
-    return { steps: draftSteps, was: 'draft', id, title: getTitle(accepted), note: describeDraft(item, draft) };
-
-  if (status === undefined) {
-    const advice = state === 'deleted' ? 'Restore it with Git first.' : 'Pull, or check out the branch that has it.';
-    throw new HubError('bad_data', `${name} isn't in this folder's files.`, { advice });
-  }
-
+/** Whether a newer version is in effect for readers, so that the user has to pull it before changing the status. */
+function mustPullFirst(item: ProjectItem): boolean {
+  const { content, state, newerVersion } = item;
   const isBehind =
     newerVersion !== undefined && newerVersion.draft === undefined && !item.hasUnsharedEdit && state !== 'unmerged';
   // If the newer version only marks this text as accepted, the file may be updated. That acceptance was made outside
@@ -231,12 +218,17 @@ export async function planAcceptance(
   const lacksOnlyAcceptance =
     newerVersion?.merged !== true &&
     newerVersion?.content === setField(content ?? '', 'status', getAcceptedStatus(item));
-  if (isBehind && !lacksOnlyAcceptance && !isMirrored) throw createBehindError(title);
-  if (item.record !== undefined) {
-    const steps = await planRecordSteps(loaded, item, item.record, policy);
-    return { steps, was: status, id, title };
-  }
+  return isBehind && !lacksOnlyAcceptance;
+}
 
+/** Plans accepting an entry in `.context`, and retiring its rivals. */
+async function planEntrySteps(
+  loaded: LoadedProject,
+  item: ProjectItem,
+  status: Stage,
+  policy: Policy,
+): Promise<Step[]> {
+  const { id } = item;
   const acceptance: EntryUpdate[] = status === 'current' ? [] : [{ id, fields: { status: getAcceptedStatus(item) } }];
   const rivals = [...(await findRivals(loaded, item)), ...(await findReplacedRecords(loaded, item))];
   const retirements = rivals.map((rival): EntryUpdate => ({
@@ -250,14 +242,54 @@ export async function planAcceptance(
   );
   assertNoRefusal(steps);
 
-  const ownStep = steps.find((step) => step.id === id);
-  if (ownStep?.contents !== undefined) assertStatus(id, ownStep.contents.after, 'current');
-  const isCurrentForReaders = item.versions.length > 0 && ownStep?.version === undefined && ownStep?.held === undefined;
+  const acceptStep = steps.find((step) => step.id === id);
+  if (acceptStep?.contents !== undefined) assertStatus(id, acceptStep.contents.after, 'current');
+
+  // The retirements are sent only along with the accepted entry, unless readers already see that entry as current.
+  const hasNothingToSend = acceptStep?.version === undefined && acceptStep?.held === undefined;
+  const isCurrentForReaders = item.versions.length > 0 && hasNothingToSend;
   const awaitedId = isCurrentForReaders ? undefined : id;
-  return {
-    steps: steps.map((step) => (step.id === id ? step : { ...step, awaitedId })),
-    was: status,
-    id,
-    title,
-  };
+  return steps.map((step) => (step.id === id ? step : { ...step, awaitedId }));
+}
+
+/** @throws HubError if the entry can't be made current from this checkout. Nothing is written then. */
+export async function planAcceptance(
+  loaded: LoadedProject,
+  change: Change<'accept'>,
+  policy: Policy,
+): Promise<AcceptPlan> {
+  const item = await loaded.requireItem(change.id);
+  const { id, type, title, content, state } = item;
+  const name = `"${toSingleLine(title)}"`;
+  if (isRuleEntryId(id))
+    throw new HubError('usage', 'A rule applies for as long as its file exists, so there is nothing to accept.');
+  if (type === 'task')
+    throw new HubError('usage', `${name} is a task.`, { advice: `To reopen it: ctx task reopen ${id}` });
+  if (item.record === undefined) await assertNotRecord(loaded, item, 'change status');
+
+  // Accept a shared draft, unless the file itself says that the entry is proposed or obsolete.
+  const isMirrored = await loaded.isMirrored();
+  const status = content === undefined ? undefined : getDeclaredStage({ type, content });
+  const draft = status === 'proposed' || status === 'obsolete' ? undefined : await findDraft(loaded, item);
+  const draftSteps = draft === undefined ? [] : await planDraft(loaded, item, draft);
+  const acceptedText = draftSteps[0]?.version?.content;
+  if (isMirrored && acceptedText !== undefined) {
+    const advice = `${loaded.project} is mirrored, so a draft becomes current only when it is merged. To warn readers now, flag the entry that it replaces.`;
+    throw new HubError('usage', `${name} has a draft, which can't be accepted here.`, { advice });
+  }
+  if (draft !== undefined && acceptedText !== undefined)
+    return { steps: draftSteps, was: 'draft', id, title: getTitle(acceptedText), note: describeDraft(item, draft) };
+
+  // Otherwise, change the status in the entry's file, which has to exist and be up to date.
+  if (status === undefined) {
+    const advice = state === 'deleted' ? 'Restore it with Git first.' : 'Pull, or check out the branch that has it.';
+    throw new HubError('bad_data', `${name} isn't in this folder's files.`, { advice });
+  }
+  if (mustPullFirst(item) && !isMirrored) throw createBehindError(title);
+
+  const steps =
+    item.record === undefined
+      ? await planEntrySteps(loaded, item, status, policy)
+      : await planRecordSteps(loaded, item, item.record, policy);
+  return { steps, was: status, id, title };
 }

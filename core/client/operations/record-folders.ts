@@ -82,8 +82,8 @@ function toPresentFolder(folder: string): string {
  */
 function selectTopics(folder: string, records: readonly DecisionRecord[], files: readonly string[]): readonly string[] {
   const inFolder = records.filter((record) => isInFolder(record.path, folder));
-  const listTopics = (some: readonly DecisionRecord[]): string[] => [
-    ...new Set(some.map((record) => toPresentFolder(getTopic(record.path)) || '.')),
+  const listTopics = (topicRecords: readonly DecisionRecord[]): string[] => [
+    ...new Set(topicRecords.map((record) => toPresentFolder(getTopic(record.path)) || '.')),
   ];
   const isBelow = (topic: string): boolean => topic !== folder && isInFolder(topic, folder);
   const topics = listTopics(inFolder);
@@ -106,6 +106,9 @@ function getAcceptedFolder(folder: string, files: readonly string[]): string {
   return accepted === undefined ? folder : path.posix.join(folder, accepted);
 }
 
+/** The slash at the end of `docs/adr/`, but not a lone `/`. */
+const TRAILING_SLASH = /(?<=.)\/$/;
+
 /** Reads the `decisions` setting, as a path without a trailing slash. */
 async function readDecisionsSetting({ paths, options }: LoadedProject): Promise<string | undefined> {
   const { bytes } = (await readRegularFile(path.join(paths.root, PROJECT_FILE))) ?? {};
@@ -116,40 +119,47 @@ async function readDecisionsSetting({ paths, options }: LoadedProject): Promise<
     options.onNotice?.(`${PROJECT_FILE} has a setting "${key}" that ctx can't use.`);
 
   const folder = settings?.get('decisions');
-  return folder && path.posix.normalize(folder.replaceAll('\\', '/')).replace(/(?<=.)\/$/, '');
+  return folder && path.posix.normalize(folder.replaceAll('\\', '/')).replace(TRAILING_SLASH, '');
+}
+
+/** For a project without records, lists the folders that settings name, or else those that have a template. */
+async function listPreparedFolders(loaded: LoadedProject, templateFiles: readonly string[]): Promise<string[]> {
+  const namedFolders = await listNamedFolders(await openTree(loaded, []), [], []);
+  const folders =
+    namedFolders.length > 0
+      ? namedFolders.map((folder) => folder.path)
+      : templateFiles.map((file) => findHome(getTopic(file))?.path).filter((home) => home !== undefined);
+  const uniqueFolders = new Set(folders.map((folder) => folder || '.'));
+  return [...uniqueFolders].filter((folder) => !RECORD_EXTENSION.test(folder));
+}
+
+/** Whether a folder such as `diagrams` has a lone document, which belongs to a record and doesn't start a series. */
+const isStrayFolder = (folder: string, recordFiles: readonly string[]): boolean =>
+  findHome(folder) === undefined && recordFiles.filter((file) => isInFolder(file, folder)).length === 1;
+
+/** False for a status folder such as `rejected`. */
+function takesAcceptedRecords(folder: string): boolean {
+  const status = getFolderStatus(getName(folder));
+  return status === undefined || ACCEPTED_STATUS.test(status);
 }
 
 /** Lists the folders that take new records, including one that has only a setting or a template so far. */
 async function listFolders(loaded: LoadedProject): Promise<readonly string[]> {
   const { folders, records, skipped } = (await loaded.readRecords()).collection;
-  const files = records.filter(isWholeFile).map((record) => record.path);
-  const found = folders
+  const recordFiles = records.filter(isWholeFile).map((record) => record.path);
+  const usedFolders = folders
     .map((folder) => folder || '.')
-    .filter((folder) => files.some((file) => file !== folder && isInFolder(file, folder)));
-
-  if (found.length === 0) {
-    // There are no records yet, so use the folders that settings name, or else those that have a template.
-    const named = await listNamedFolders(await openTree(loaded, []), [], []);
-    const templates = skipped.filter(({ isTemplate }) => isTemplate).map((template) => getTopic(template.path));
-    const prepared =
-      named.length > 0
-        ? named.map((folder) => folder.path)
-        : templates.map((topic) => findHome(topic)?.path).filter((home) => home !== undefined);
-    return [...new Set(prepared.map((folder) => folder || '.'))].filter((folder) => !RECORD_EXTENSION.test(folder));
+    .filter((folder) => recordFiles.some((file) => file !== folder && isInFolder(file, folder)));
+  if (usedFolders.length === 0) {
+    const templateFiles = skipped.filter(({ isTemplate }) => isTemplate).map((template) => template.path);
+    return await listPreparedFolders(loaded, templateFiles);
   }
 
-  // A lone document in a folder such as `diagrams` only belongs to a record.
-  const isStray = (folder: string): boolean =>
-    findHome(folder) === undefined && files.filter((file) => isInFolder(file, folder)).length === 1;
-  const takesAccepted = (folder: string): boolean => {
-    const status = getFolderStatus(getName(folder));
-    return status === undefined || ACCEPTED_STATUS.test(status);
-  };
-  const currentFolders = found
-    .filter((folder) => !isStray(folder) && !isHistoricFolder(getName(folder)))
-    .map((folder) => getAcceptedFolder(folder, files))
-    .filter(takesAccepted);
-  return currentFolders.length > 0 ? currentFolders : found;
+  const currentFolders = usedFolders
+    .filter((folder) => !isStrayFolder(folder, recordFiles) && !isHistoricFolder(getName(folder)))
+    .map((folder) => getAcceptedFolder(folder, recordFiles))
+    .filter(takesAcceptedRecords);
+  return currentFolders.length > 0 ? currentFolders : usedFolders;
 }
 
 /**
@@ -171,13 +181,15 @@ export async function findDecisionPlace(
   else if (setting !== undefined || folders.length === 0) usual = 'context';
   else usual = fs.existsSync(contextDir) ? 'undecided' : 'adr';
 
+  // The files of this project's records that the new decision replaces.
   const predecessors = replaces
     .filter(({ origin }) => origin === undefined)
     .map(({ id }) => items.find(id)?.path)
     .filter((file) => file !== undefined);
-  if (folders.length === 0 || (namedFolder !== undefined && predecessors.length === 0))
-    return { usual, folders: [namedFolder ?? DEFAULT_FOLDER] };
+  if (namedFolder !== undefined && predecessors.length === 0) return { usual, folders: [namedFolder] };
+  if (folders.length === 0) return { usual, folders: [namedFolder ?? DEFAULT_FOLDER] };
 
+  // Offer the folders nearest to the replaced records, or else to where the user works and what the decision is about.
   const files = predecessors.length > 0 ? predecessors : [toRelativePath(root, near ?? root), ...about];
   const records = items.collection.records.filter(isWholeFile);
   const recordFiles = records.map((record) => record.path);

@@ -1,7 +1,8 @@
 /**
- * Lists the files of a working tree that may be decision records or guides, or settings about them. A folder's time
- * changes when a file is added or removed, so the saved list is checked with one `lstat` for each folder, and without
- * Git.
+ * Lists the files of a working tree that may be decision records or guides, or settings about them.
+ *
+ * Walking a large tree is slow, so the list is saved between commands. A folder's modification time changes when a file
+ * is added or removed, so checking the saved list takes one `lstat` for each folder, and no Git command.
  */
 
 import fs from 'node:fs';
@@ -69,22 +70,26 @@ function readNames(dir: string): string[] | undefined {
 /** A folder's digest is its list of names, so an unchanged folder is never read again. */
 const digestNames = (names: readonly string[] | undefined): string => JSON.stringify(names ?? null);
 
+const parseDigest = (digest: string): string[] | undefined => (JSON.parse(digest) as string[] | null) ?? undefined;
+
 /**
  * Returns a hash that changes when Git's ignore rules may have. It includes the size of Git's index, because adding a
  * file to Git also stops it from being ignored.
  */
 function digestIgnoreRules(root: string, ignoreFiles: readonly string[]): string {
   const repository = findRepositoryRoot(root);
-  const index = repository && fs.statSync(path.join(findGitDir(repository), 'index'), { throwIfNoEntry: false })?.size;
-  return sha256Hex([repository, isGitEnabled(), index, ...ignoreFiles.map((file) => digestFile(file))].join());
+  const indexSize =
+    repository && fs.statSync(path.join(findGitDir(repository), 'index'), { throwIfNoEntry: false })?.size;
+  return sha256Hex([repository, isGitEnabled(), indexSize, ...ignoreFiles.map((file) => digestFile(file))].join());
 }
 
+/** Lists the files that affect what Git ignores, apart from the `.gitignore` files in the project's own folders. */
 async function listOuterIgnoreFiles(root: string, repository: string, env: Env): Promise<string[]> {
   const configDir = path.join((env['XDG_CONFIG_HOME'] ?? '') || path.join(userHome(env), '.config'), 'git');
   const userFile = await readExcludesFile(root);
-  const parents = [...walkUp(root)].slice(1).filter(({ length }) => length >= repository.length);
+  const parentsInRepository = [...walkUp(root)].slice(1).filter((dir) => dir.length >= repository.length);
   return [
-    ...parents.map((dir) => path.join(dir, '.gitignore')),
+    ...parentsInRepository.map((dir) => path.join(dir, '.gitignore')),
     ...['config', 'info/exclude'].map((name) => path.join(findGitCommonDir(repository), name)),
     path.join(userHome(env), '.gitconfig'),
     path.join(configDir, 'config'),
@@ -98,10 +103,12 @@ async function listOuterIgnoreFiles(root: string, repository: string, env: Env):
  */
 async function readIgnoredPaths(root: string): Promise<ReadonlySet<string>> {
   const ignored = await listIgnoredPaths(root);
-  return new Set(ignored.filter((name, index) => !name.endsWith('/') || ignored[index + 1]?.startsWith(name) !== true));
+  const isFollowedByContents = (name: string, index: number): boolean =>
+    name.endsWith('/') && ignored[index + 1]?.startsWith(name) === true;
+  return new Set(ignored.filter((name, index) => !isFollowedByContents(name, index)));
 }
 
-/** Walks the project's folders. It reuses the saved names of each folder whose stamp hasn't changed. */
+/** Walks the project's folders. It reuses the saved names of each folder that hasn't been modified since. */
 async function searchTree(root: string, env: Env, saved: SavedList | undefined): Promise<SavedList> {
   const knownFolders = new Map(saved?.folders.map((watched) => [watched[0], watched]));
   const isHome = root === path.resolve(userHome(env));
@@ -115,22 +122,25 @@ async function searchTree(root: string, env: Env, saved: SavedList | undefined):
   const unreadableFolders: string[] = [];
   const folders: WatchedPath[] = [];
   const visit = (folder: string, depthLeft: number): void => {
+    // Read the folder's names, or take them from the saved list.
     const dir = `${root}/${folder}`;
     const stamp = readStamp(dir);
     const [, knownStamp, digest = ''] = knownFolders.get(folder) ?? [];
-    const names =
-      stamp !== '' && stamp === knownStamp ? ((JSON.parse(digest) as string[] | null) ?? undefined) : readNames(dir);
+    const isUnchanged = stamp !== '' && stamp === knownStamp;
+    const names = isUnchanged ? parseDigest(digest) : readNames(dir);
     folders.push([folder, stamp, digestNames(names)]);
     if (names === undefined) unreadableFolders.push(folder);
 
     const isOtherProject = folder !== '' && names?.some((name) => PROJECT_MARKERS.includes(name.replace('/', '')));
     if (isOtherProject) return;
+
+    // Collect its documents, and descend into its subfolders.
     for (const name of names ?? []) {
       if (name === '.gitignore') ignoreFiles.push(dir + name);
       if (ignored.has(folder + name)) continue;
+      const isSearchedFolder = name.endsWith('/') && !SKIPPED_FOLDERS.has(name.slice(0, -1));
       if (isListed(name)) files.push(folder + name);
-      else if (name.endsWith('/') && depthLeft > 0 && !SKIPPED_FOLDERS.has(name.slice(0, -1)))
-        visit(folder + name, depthLeft - 1);
+      else if (isSearchedFolder && depthLeft > 0) visit(folder + name, depthLeft - 1);
     }
   };
 
@@ -149,10 +159,12 @@ async function searchTree(root: string, env: Env, saved: SavedList | undefined):
   };
 }
 
+/** Returns the saved list if it is still correct. Otherwise, it searches the tree again and saves the result. */
 async function updateList(paths: ProjectPaths, env: Env): Promise<DocumentList> {
   const { root } = paths;
   const saved = SAVED_LISTS.read(paths, env);
   const hasSameRules = saved !== undefined && saved.ignoreDigest === digestIgnoreRules(root, saved.ignoreFiles);
+  // This is the saved array itself if nothing has changed, a copy if only folders' times have, and otherwise undefined.
   const folders = hasSameRules ? refreshStamps(root, saved.folders, (dir) => digestNames(readNames(dir))) : undefined;
   if (saved !== undefined && folders === saved.folders) return saved;
 
@@ -165,7 +177,8 @@ export async function listDocuments(paths: ProjectPaths, env: Env): Promise<Docu
   const list = await updateList(paths, env);
   const settings = `${CONTEXT_DIR}/project.yml`;
   const { bytes } = (await readRegularFile(path.join(paths.root, settings)).catch(onHubError(() => undefined))) ?? {};
-  // Most projects name no folder there. A zero byte means UTF-16.
+  // The settings matter only if they name a folder of records, which few do. This quick test can't read UTF-16, so it
+  // lets any file with a zero byte pass.
   const mayNameFolder = /record|decision|\0/i.test(bytes?.toString() ?? '');
   return mayNameFolder ? { ...list, mayHaveRecords: true, files: [settings, ...list.files] } : list;
 }
@@ -175,7 +188,7 @@ export function createPathTest(root: string, { folders }: DocumentList): (file: 
   const getFolders = lazy(() => new Set(folders.map(([name]) => name)));
   return (file) => {
     if (getFolders().has(`${file}/`)) return true;
-    const isInProject = getFolders().has(file.slice(0, file.lastIndexOf('/') + 1));
-    return isInProject && fs.existsSync(`${root}/${file}`) && !isDirectory(`${root}/${file}`);
+    const parentFolder = file.slice(0, file.lastIndexOf('/') + 1);
+    return getFolders().has(parentFolder) && fs.existsSync(`${root}/${file}`) && !isDirectory(`${root}/${file}`);
   };
 }

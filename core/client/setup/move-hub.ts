@@ -1,4 +1,9 @@
-/** Switches this machine and all its projects to a hub's new address. */
+/**
+ * Switches this machine and all its projects to a hub's new address. The entry point is `followHub`, at the end.
+ *
+ * The machine knows a hub from its "joins" (the invitations that it has accepted) and from its connected projects. Each
+ * of those has a "route": the addresses, trust value and token with which it reaches the hub. A `UsedHub` groups them.
+ */
 
 import { randomUUID } from 'node:crypto';
 import fs from 'node:fs';
@@ -79,9 +84,12 @@ interface Endpoint {
   readonly dataDir?: string;
 }
 
-const listTokens = ({ joins, projects }: UsedHub): readonly string[] => [
-  ...new Set([...joins.toReversed(), ...projects.map(({ connection }) => connection)].map(({ token }) => token)),
-];
+/** Lists the tokens to try: those of the joins, newest first, and then those of the projects. */
+function listTokens({ joins, projects }: UsedHub): readonly string[] {
+  const joinTokens = joins.toReversed().map(({ token }) => token);
+  const projectTokens = projects.map(({ connection }) => connection.token);
+  return [...new Set([...joinTokens, ...projectTokens])];
+}
 
 /** Lists the hub's projects, except the read-only one in `~/.ctx`, which has no name. */
 const listNamedProjects = ({ projects }: UsedHub): readonly ConnectedProject[] =>
@@ -122,9 +130,11 @@ async function fetchHello(hubId: string, { address, trust, tokens }: Endpoint, t
 }
 
 /** Whether two responses come from the same process, or from nodes of the same cluster. */
-const isSameDeployment = (a: Hello, b: Hello): boolean =>
-  a.instance === b.instance ||
-  (a.cluster.length > 1 && b.cluster.length > 1 && a.cluster.some((address) => b.cluster.includes(address)));
+function isSameDeployment(a: Hello, b: Hello): boolean {
+  if (a.instance === b.instance) return true;
+  const areClusters = a.cluster.length > 1 && b.cluster.length > 1;
+  return areClusters && a.cluster.some((address) => b.cluster.includes(address));
+}
 
 const listDataDirs = ({ projects }: UsedHub, env: Env): readonly string[] => {
   const tokenFiles = projects.map(({ connection }) => connection.admin_token_file).filter((file) => file !== undefined);
@@ -132,14 +142,15 @@ const listDataDirs = ({ projects }: UsedHub, env: Env): readonly string[] => {
   return [...new Set(dirs.map((dir) => path.resolve(dir)))];
 };
 
-/** Asks the addresses that this machine has used so far, and its own hubs, who is there now. */
+/** Contacts the hub at the addresses used so far, and in this machine's data directories. Lists those that respond. */
 async function probeOldAddresses(hub: UsedHub, { env, signal }: MoveOptions) {
   const endpoints = new Map<string, Endpoint>();
   // A route's addresses are its own server's claims, so they get only the tokens that were stored with them.
   for (const { addresses, trust, token } of hub.routes)
     for (const address of addresses) {
       const key = `${address}/${trust}`;
-      endpoints.set(key, { address, trust, tokens: [...new Set([token, ...(endpoints.get(key)?.tokens ?? [])])] });
+      const earlierTokens = endpoints.get(key)?.tokens ?? [];
+      endpoints.set(key, { address, trust, tokens: [...new Set([token, ...earlierTokens])] });
     }
 
   for (const dataDir of listDataDirs(hub, env)) {
@@ -185,7 +196,8 @@ async function moveProject(
     let sentCount = 0;
     // The `duplicate` field is also set for a new entry that had to be sent twice, so compare the positions instead.
     const onShared = ({ sharedResults }: BatchOutcome): void => {
-      sentCount += sharedResults.filter(({ sequence }) => sequence > (hello?.head.sequence ?? 0)).length;
+      const headBeforeSync = hello?.head.sequence ?? 0;
+      sentCount += sharedResults.filter(({ sequence }) => sequence > headBeforeSync).length;
     };
     const { snapshot } = await catchUp(dir, { env, signal, onShared, log: () => undefined });
     return { dir, sentCount, error: snapshot.outbox > 0 ? snapshot.outboxError : undefined };
@@ -199,6 +211,20 @@ const hasUnfinishedMove = async ({ hubId, names }: UsedHub, env: Env): Promise<b
   (await readHubMoves(env)).some((move) => isMoveOf(move, hubId, names) && move.instance === undefined);
 
 /**
+ * Saves a new trust value in each project's worktree link. The queued entries of a removed worktree are found through
+ * its link, which identifies the hub by that value too, so an outdated link would no longer match the hub.
+ */
+async function updateWorktreeLinks({ projects }: UsedHub, trust: Trust): Promise<void> {
+  for (const { link, backup, folder } of projects) {
+    if (link === undefined || link.trust === trust) continue;
+    for (const copy of [backup, folder]) {
+      if (copy === undefined || !fs.existsSync(copy.worktreeLink.file)) continue;
+      await copy.worktreeLink.replace([{ ...link, trust }], { isLockHeld: false });
+    }
+  }
+}
+
+/**
  * Moves one hub: checks that the new address accepts this machine, looks for old copies that still run, saves the move,
  * and then updates the worktree links, the list of joined hubs and each project.
  * @param keepsWorkingRoutes whether to change nothing if every project already reaches this hub, there or locally
@@ -206,12 +232,14 @@ const hasUnfinishedMove = async ({ hubId, names }: UsedHub, env: Env): Promise<b
 async function moveTo(
   hub: UsedHub,
   target: PublicAddress,
-  keepsWorkingRoutes: boolean,
+  { keepsWorkingRoutes }: { readonly keepsWorkingRoutes: boolean },
   options: MoveOptions,
 ): Promise<MoveResult> {
   const { env, signal } = options;
   const [address = ''] = target.addresses;
-  // An expired sign-in shows that the hub knows this machine, and can be renewed only at the new address.
+
+  // Check that the new address accepts this machine. If the sign-in has expired, `hello` is undefined and the move
+  // continues: the hub evidently knows this machine, and the sign-in can be renewed only at the new address.
   const endpoint = { address, trust: target.trust, tokens: listTokens(hub) };
   const isAtTarget = hub.routes.every((route) => route.trust === target.trust && route.addresses.includes(address));
   const hello = await fetchHello(hub.hubId, endpoint, REQUEST_TIMEOUT_MS, signal).catch(
@@ -222,8 +250,9 @@ async function moveTo(
     }, 'sign_in_expired'),
   );
 
+  // Whatever responds at an old address is either this same hub, or an old copy that is still running.
   const responders = hello === undefined ? [] : await probeOldAddresses(hub, options);
-  const current = responders.filter((responder) => hello !== undefined && isSameDeployment(responder.hello, hello));
+  const sameHub = responders.filter((responder) => hello !== undefined && isSameDeployment(responder.hello, hello));
   const latestJoin = hub.joins.at(-1);
   const result = {
     address,
@@ -232,11 +261,12 @@ async function moveTo(
     isSignedIn: hello !== undefined && latestJoin?.sign_in !== undefined,
     isExpired: hello === undefined,
     leftBehind: [],
-    oldCopies: responders.filter((responder) => !current.includes(responder)),
+    oldCopies: responders.filter((responder) => !sameHub.includes(responder)),
   };
 
-  // An owner who accepts an invitation keeps using loopback, which survives a change of network.
-  const keptRoutes = current.filter(
+  // Stop if every route is good as it is. A route to a hub on this machine is, so that an owner who accepts an
+  // invitation keeps using loopback, which survives a change of network.
+  const keptRoutes = sameHub.filter(
     (responder) => responder.dataDir !== undefined || target.addresses.includes(responder.address),
   );
   const isKept = (route: PublicAddress): boolean =>
@@ -247,6 +277,7 @@ async function moveTo(
       : result.oldCopies.length === 0 && hub.routes.every(isKept) && !(await hasUnfinishedMove(hub, env));
   if (keepsWorkingRoutes && isSettled) return { ...result, hasMoved: false, projects: [] };
 
+  // Save the move, and then update everything that refers to the hub.
   const addresses = [...new Set([...target.addresses, ...filterUsableAddresses(hello?.cluster ?? [])])];
   await saveHubMove(env, {
     id: randomUUID(),
@@ -255,18 +286,11 @@ async function moveTo(
     trust: target.trust,
     names: [...new Set([...hub.names, ...listHubNames({ trust: target.trust, addresses: [address] })])],
     instance: hello?.instance,
-    data_dir: current.find(({ dataDir }) => dataDir !== undefined)?.dataDir,
+    data_dir: sameHub.find(({ dataDir }) => dataDir !== undefined)?.dataDir,
   });
-  // A removed worktree's queued entries are found through its link, which names the hub by its trust value too.
-  for (const { link, backup, folder } of hub.projects) {
-    if (link === undefined || link.trust === target.trust) continue;
-    for (const copy of [backup, folder]) {
-      if (copy === undefined || !fs.existsSync(copy.worktreeLink.file)) continue;
-      await copy.worktreeLink.replace([{ ...link, trust: target.trust }], { isLockHeld: false });
-    }
-  }
-
+  await updateWorktreeLinks(hub, target.trust);
   if (latestJoin !== undefined) await moveJoins(hub, { addresses, trust: target.trust }, env);
+
   const projects: MovedProject[] = [];
   for (const folder of listFolders(hub)) projects.push(await moveProject(folder, hello, options));
   // Behind a proxy, the entries have been downloaded into a new cache.
@@ -278,11 +302,13 @@ async function moveTo(
 async function identifyFirst({ addresses, trust, hub_id: joinedId }: MoveTarget, { env, signal }: MoveOptions) {
   const hubs = (await listUsedHubs(env)).filter(({ hubId }) => joinedId === undefined || hubId === joinedId);
   const isFirstUse = joinedId !== undefined && hubs.length === 1 && hubs.flatMap(listNamedProjects).length === 0;
+  if (hubs.length === 0 || isFirstUse) return undefined;
+
   // Without a pinned key, the other addresses of a hub that was just joined may be a stranger's.
   const candidates = joinedId !== undefined && trust === CERTIFICATE_AUTHORITY ? addresses.slice(0, 1) : addresses;
 
   let failure: unknown;
-  for (const address of hubs.length === 0 || isFirstUse ? [] : candidates) {
+  for (const address of candidates) {
     const server = await identifyServer(address, trust, hubs, signal).catch(
       onHubError((error) => {
         failure ??= error;
@@ -295,9 +321,9 @@ async function identifyFirst({ addresses, trust, hub_id: joinedId }: MoveTarget,
 }
 
 /**
- * Lists the unproven records whose tokens the server rejects. The user vouches for the server, and not for every record
- * with its ID. A stranger's record must not be merged with the hub's, because its key or address would then count as
- * proof.
+ * Lists the hubs whose tokens the server rejects. This machine may know several hubs with one ID, and one of them may
+ * be a stranger's. The user has vouched for the server, but not for each of those. If a stranger's hub were merged with
+ * the real one, its key or address would from then on count as proof of being the real hub.
  */
 async function listRejectedHubs(hubs: readonly UsedHub[], { address, trust }: IdentifiedServer, signal: AbortSignal) {
   const results = hubs.map((hub) =>
@@ -309,16 +335,16 @@ async function listRejectedHubs(hubs: readonly UsedHub[], { address, trust }: Id
   return (await Promise.all(results)).flat();
 }
 
-/** Moves the records that have one hub ID. */
-async function moveRecords(
-  records: readonly UsedHub[],
+/** Merges the hubs that have one ID, apart from those that the server rejects, and moves them as one. */
+async function moveHubsWithSameId(
+  hubs: readonly UsedHub[],
   server: IdentifiedServer,
   move: (hub: UsedHub) => Promise<MoveResult>,
   signal: AbortSignal,
 ): Promise<MoveResult> {
-  const unproven = records.length > 1 ? records.filter((hub) => !server.provenHubs.includes(hub)) : [];
+  const unproven = hubs.length > 1 ? hubs.filter((hub) => !server.provenHubs.includes(hub)) : [];
   const rejected = await listRejectedHubs(unproven, server, signal);
-  const accepted = records.filter((hub) => !rejected.includes(hub));
+  const accepted = hubs.filter((hub) => !rejected.includes(hub));
   if (accepted.length === 0) throw createRejectionError(server.address);
   const result = await move(accepted.reduce(mergeHubs));
   return { ...result, leftBehind: rejected.flatMap(listFolders).map(({ project }) => project.root) };
@@ -341,13 +367,14 @@ export async function followHub(request: MoveTarget, options: MoveOptions): Prom
   // A pinned key is checked at every address, but a certificate authority would also vouch for a stranger's.
   const otherAddresses = server.trust === CERTIFICATE_AUTHORITY ? [] : request.addresses;
   const target = { addresses: [...new Set([server.address, ...otherAddresses])], trust: server.trust };
-  const move = (hub: UsedHub): Promise<MoveResult> => moveTo(hub, target, request.trust !== undefined, options);
+  const keepsWorkingRoutes = request.trust !== undefined;
+  const move = (hub: UsedHub): Promise<MoveResult> => moveTo(hub, target, { keepsWorkingRoutes }, options);
 
   let failure: HubError | undefined;
   // Several hubs can share a key, and only a session tells an older hub's ID.
   for (const hubId of new Set(hubs.map((hub) => hub.hubId))) {
-    const records = hubs.filter((hub) => hub.hubId === hubId);
-    const result = await moveRecords(records, server, move, options.signal).catch(
+    const hubsWithId = hubs.filter((hub) => hub.hubId === hubId);
+    const result = await moveHubsWithSameId(hubsWithId, server, move, options.signal).catch(
       onHubError((error) => {
         failure ??= error;
       }),

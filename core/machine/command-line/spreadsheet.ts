@@ -29,9 +29,35 @@ interface SheetRow {
   readonly cells: readonly string[];
 }
 
+interface SheetHeader {
+  readonly line: number;
+  /** The normalized header of each column. */
+  readonly names: readonly string[];
+  /** The header of the key column, if the row has one. */
+  readonly key: string | undefined;
+  /** 2 if the row names both the key column and a value column, and 1 if it names only one of them. */
+  readonly score: number;
+}
+
 const DELIMITERS = ['\t', ';', ','];
 /** The number of rows to search for the header, which may be below a title. */
 const MAX_TITLE_ROWS = 20;
+
+/** The parts of a header that don't matter: a remark such as `(required)`, and all but letters and digits. */
+const HEADER_DECORATION = /\(.{0,40}\)|[^\p{L}\p{N}]/gu;
+/** A leading `#`, unless it starts a cell such as `#12`, which is an entry's number. */
+const COMMENT_START = /^#(?!\d+(?:[\t;,]|$))/;
+/**
+ * A cell that has swallowed the rows below it, as happens between a stray quote and the next quote. Either its first
+ * line opens a quote without closing it, or a later line looks like a tab-separated row.
+ */
+const RUNAWAY_CELL = /^"[^"\n]*\n|\n\S+\t/;
+/** Captures a delimiter that follows some text, such as the `;` in `alice ;admin`. */
+const DELIMITER_AFTER_TEXT = /[^\s;,] *([\t;,])/;
+/** What may come before the table: byte order marks, and a line such as `sep=;`, in which Excel names the delimiter. */
+const PREAMBLE = /^\uFEFF*(?:"?sep=."?(?=[\r\n]))?/i;
+/** The start of UTF-16 text that was decoded as UTF-8: the two bytes of its byte order mark, and soon a zero byte. */
+const MISREAD_UTF16 = /^\uFFFD{2}.?\0/s;
 
 /** Decodes UTF-8 or UTF-16. Invalid bytes become U+FFFD, which is an error only in the columns that are used. */
 export function decodeSpreadsheet(bytes: Uint8Array): string {
@@ -44,13 +70,14 @@ export function decodeSpreadsheet(bytes: Uint8Array): string {
 }
 
 /** Reduces a header to lowercase letters and digits: `Entry ID (required)` -> `entryid`. */
-const normalizeHeader = (cell: string): string => cell.toLowerCase().replaceAll(/\(.{0,40}\)|[^\p{L}\p{N}]/gu, '');
+const normalizeHeader = (cell: string): string => cell.toLowerCase().replaceAll(HEADER_DECORATION, '');
 
-/** Matches a comment, or the code fence around a table that was copied from a chat. `#12` is an entry's number. */
-const isComment = (text: string): boolean => /^#(?!\d+(?:[\t;,]|$))/.test(text) || text.startsWith(BACKTICK_FENCE);
+/** Matches a comment, or the code fence around a table that was copied from a chat. */
+const isComment = (text: string): boolean => COMMENT_START.test(text) || text.startsWith(BACKTICK_FENCE);
 
 /** @param maxRows the maximum number of rows. A limited read is a trial, so it skips malformed rows. */
 function parseRows(text: string, delimiter: string, maxRows?: number): readonly SheetRow[] {
+  const isTrial = maxRows !== undefined;
   const rows: SheetRow[] = [];
   let line = 1;
   try {
@@ -61,11 +88,9 @@ function parseRows(text: string, delimiter: string, maxRows?: number): readonly 
       // Handwritten files have quotes inside unquoted cells.
       relax_quotes: true,
       ltrim: true,
-      ...(maxRows === undefined ? {} : { to_line: maxRows, skip_records_with_error: true }),
+      ...(isTrial ? { to_line: maxRows, skip_records_with_error: true } : {}),
       on_record: (record: string[], { lines }) => {
-        // A stray quote makes a cell swallow the rows below it, up to the next quote.
-        if (maxRows === undefined && record.some((cell) => /^"[^"\n]*\n|\n\S+\t/.test(cell)))
-          throw createUnclosedQuoteError(line);
+        if (!isTrial && record.some((cell) => RUNAWAY_CELL.test(cell))) throw createUnclosedQuoteError(line);
         const cells = record.map((cell) => cell.replaceAll(/[\s\u200B]+/g, ' ').trim());
         if (cells.some((cell) => cell !== '')) rows.push({ line, cells });
         line = lines + 1;
@@ -81,26 +106,29 @@ function parseRows(text: string, delimiter: string, maxRows?: number): readonly 
 const createUnclosedQuoteError = (line: number): HubError =>
   new HubError('bad_data', `line ${line} has a quote that isn't closed. Close it or remove it.`);
 
-/**
- * Finds the header row, or returns undefined if data comes first. Its `score` is 2 if it names both the key column and
- * a value column, and 1 if it names only one of them.
- */
-function findHeader(rows: readonly SheetRow[], layout: SheetLayout) {
+/** Finds the header row, which may be below a title or comments. Returns undefined if data comes first. */
+function findHeader(rows: readonly SheetRow[], layout: SheetLayout): SheetHeader | undefined {
   const { keyHeaders, valueHeader, isKey, isValue = () => false } = layout;
   let isBelowKey = false;
   for (const [index, { line, cells }] of rows.entries()) {
+    if (cells.some(isValue)) return undefined;
+
     const names = cells.map(normalizeHeader);
     const key = keyHeaders.find((name) => names.includes(name));
+    const hasKeyHeader = key !== undefined;
     const hasValueHeader = names.some((name) => valueHeader.test(name));
-    const score = (key === undefined ? 0 : 1) + (hasValueHeader ? 1 : 0);
+    if (hasKeyHeader && hasValueHeader) return { line, names, key, score: 2 };
+
+    // A row that names only one kind of column may be a title, a comment, or a user who is named "user".
     const [firstCell = '', ...otherCells] = cells.filter((cell) => cell !== '');
-    if (cells.some(isValue)) return undefined;
-    // A lone match may be a title, a comment, or a user who is named "user".
+    const hasSeveralCells = otherCells.length > 0;
     const isAboveValue = isValue(rows[index + 1]?.cells[0] ?? '');
-    const isPlausibleHeader =
-      !isBelowKey && !isComment(firstCell) && (key !== undefined || otherCells.length > 0 || isAboveValue);
-    if (score === 2 || (score === 1 && isPlausibleHeader)) return { line, names, key, score };
-    if (isKey(firstCell) && otherCells.length > 0) return undefined;
+    const mayBeHeader = !isBelowKey && !isComment(firstCell);
+    const namesOneColumn = hasKeyHeader || (hasValueHeader && (hasSeveralCells || isAboveValue));
+    if (mayBeHeader && namesOneColumn) return { line, names, key, score: 1 };
+
+    // A key with more cells beside it is data. A key alone may be a title, so the search continues.
+    if (isKey(firstCell) && hasSeveralCells) return undefined;
     isBelowKey ||= isKey(firstCell);
   }
   return undefined;
@@ -113,7 +141,7 @@ function findHeader(rows: readonly SheetRow[], layout: SheetLayout) {
 function detectFormat(text: string, layout: SheetLayout) {
   const lines = text.split('\n').filter((line) => !isComment(line.trim()));
   const unquotedText = lines.map((line) => line.replaceAll(/"[^"]*"/g, 'x')).join('\n');
-  const fallbackDelimiter = /[^\s;,] *([\t;,])/.exec(unquotedText)?.[1] ?? /[;,]/.exec(unquotedText)?.[0] ?? '\t';
+  const fallbackDelimiter = DELIMITER_AFTER_TEXT.exec(unquotedText)?.[1] ?? /[;,]/.exec(unquotedText)?.[0] ?? '\t';
   const formats = [...new Set([fallbackDelimiter, ...DELIMITERS])].map((delimiter) => ({
     delimiter,
     header: findHeader(parseRows(text, delimiter, MAX_TITLE_ROWS), layout),
@@ -126,10 +154,14 @@ function detectFormat(text: string, layout: SheetLayout) {
 /** Returns the value columns: those with a matching header, and unnamed ones that follow those or the key. */
 function findValueColumns(columnHeaders: readonly string[], keyColumn: number, { valueHeader }: SheetLayout): number[] {
   const valueColumns: number[] = [];
-  let isValueColumn = false;
+  let isTakingValues = false;
   for (const [column, name] of columnHeaders.entries()) {
-    if (column === keyColumn || name !== '') isValueColumn = column === keyColumn || valueHeader.test(name);
-    if (isValueColumn && column !== keyColumn) valueColumns.push(column);
+    if (column === keyColumn) {
+      isTakingValues = true;
+      continue;
+    }
+    if (name !== '') isTakingValues = valueHeader.test(name);
+    if (isTakingValues) valueColumns.push(column);
   }
   return valueColumns;
 }
@@ -143,51 +175,69 @@ function findKeyColumn(rows: readonly SheetRow[], firstColumn: number, { isKey, 
   return isNumbered ? firstColumn + 1 : firstColumn;
 }
 
+/** Returns the leftmost column in which any cell matches, or `columnCount` if none does. */
+function findColumn(rows: readonly SheetRow[], columnCount: number, isMatch: (cell: string) => boolean): number {
+  let leftmost = columnCount;
+  for (const { cells } of rows) {
+    const column = cells.findIndex(isMatch);
+    if (column !== -1) leftmost = Math.min(leftmost, column);
+  }
+  return leftmost;
+}
+
+/** Reads the rows below the header, without comments. */
+function readDataRows(text: string, delimiter: string, header: SheetHeader | undefined): SheetRow[] {
+  const headerLine = header?.line ?? 0;
+  const rows: SheetRow[] = [];
+  for (const { line, cells } of parseRows(text, delimiter)) {
+    if (line <= headerLine || isComment(cells[0] ?? '')) continue;
+    // Files that were joined together repeat the header.
+    if (header !== undefined && cells.map(normalizeHeader).join() === header.names.join()) continue;
+    // A line that was added by hand may use a different delimiter.
+    rows.push({ line, cells: cells.length > 1 ? cells : cells.join().split(/ ?[;,] ?/) });
+  }
+  return rows;
+}
+
+function toRecord({ line, cells }: SheetRow, keyColumn: number, valueColumns: ReadonlySet<number>): SheetRecord {
+  const key = cells[keyColumn] ?? '';
+  const values = cells.filter((cell, column) => cell !== '' && valueColumns.has(column));
+  if ([key, ...values].some((cell) => cell.includes('\uFFFD')))
+    throw new HubError('bad_data', `line ${line} is not UTF-8 text. Save the file as "CSV UTF-8".`);
+  // The parser keeps the quotes if a space follows the closing one.
+  return { line, key: key.replace(/^"(.*)"$/, '$1'), values };
+}
+
 function readRecords(text: string, layout: SheetLayout): readonly SheetRecord[] {
   const { delimiter, header } = detectFormat(text, layout);
   const { line: headerLine = 0, names: headers = [], key: keyHeader = '' } = header ?? {};
-  const rows = parseRows(text, delimiter)
-    .filter(({ line, cells }) => line > headerLine && !isComment(cells[0] ?? ''))
-    // Files that were joined together repeat the header.
-    .filter(({ cells }) => header === undefined || cells.map(normalizeHeader).join() !== headers.join())
-    // A line that was added by hand may use a different delimiter.
-    .map(({ line, cells }) => ({ line, cells: cells.length > 1 ? cells : cells.join().split(/ ?[;,] ?/) }));
+  const rows = readDataRows(text, delimiter, header);
   const columnCount = rows.reduce((maxCount, { cells }) => Math.max(maxCount, cells.length), headers.length);
   const columnHeaders = Array.from({ length: columnCount }, (_, column) => headers[column] ?? '');
-  // Returns the leftmost column in which any cell matches, or `columnCount` if none does.
-  const findColumn = (isMatch: (cell: string) => boolean): number =>
-    rows.reduce(
-      (minColumn, { cells }) => (cells.some(isMatch) ? Math.min(minColumn, cells.findIndex(isMatch)) : minColumn),
-      columnCount,
-    );
-
-  const findFirstUsedColumn = (): number => findColumn((cell) => cell !== '');
-  const keyColumn =
-    header === undefined ? findKeyColumn(rows, findFirstUsedColumn(), layout) : columnHeaders.indexOf(keyHeader);
   const createHeaderError = (problem: string): HubError =>
     new HubError('bad_data', `line ${headerLine} is a header ${problem}. Name the columns ${layout.expectedColumns}.`);
-  if (header !== undefined && keyHeader === '') throw createHeaderError('that lacks a required column');
-  if (header !== undefined && columnHeaders.lastIndexOf(keyHeader) !== keyColumn)
-    throw createHeaderError(`with "${keyHeader}" twice`);
 
-  // Unless the header names both kinds of column, look for the values by their content.
-  const contentColumn = header?.score === 2 || layout.isValue === undefined ? columnCount : findColumn(layout.isValue);
-  const valueColumns = new Set(
-    contentColumn < columnCount && contentColumn !== keyColumn
-      ? [contentColumn]
-      : findValueColumns(columnHeaders, keyColumn, layout),
-  );
-  if (header !== undefined && valueColumns.size === 0 && layout.isValue === undefined)
+  // Find the key column. A header must name it exactly once.
+  let keyColumn: number;
+  if (header === undefined) {
+    const firstUsedColumn = findColumn(rows, columnCount, (cell) => cell !== '');
+    keyColumn = findKeyColumn(rows, firstUsedColumn, layout);
+  } else {
+    if (keyHeader === '') throw createHeaderError('that lacks a required column');
+    keyColumn = columnHeaders.indexOf(keyHeader);
+    if (columnHeaders.lastIndexOf(keyHeader) !== keyColumn) throw createHeaderError(`with "${keyHeader}" twice`);
+  }
+
+  // Find the value columns. Unless the header names both kinds of column, look for the values by their content first.
+  const { isValue } = layout;
+  const searchesContent = header?.score !== 2 && isValue !== undefined;
+  const contentColumn = searchesContent ? findColumn(rows, columnCount, isValue) : columnCount;
+  const isFoundByContent = contentColumn < columnCount && contentColumn !== keyColumn;
+  const valueColumns = new Set(isFoundByContent ? [contentColumn] : findValueColumns(columnHeaders, keyColumn, layout));
+  if (header !== undefined && valueColumns.size === 0 && isValue === undefined)
     throw createHeaderError('that lacks a required column');
 
-  return rows.map(({ line, cells }) => {
-    const key = cells[keyColumn] ?? '';
-    const values = cells.filter((cell, column) => cell !== '' && valueColumns.has(column));
-    if ([key, ...values].some((cell) => cell.includes('\uFFFD')))
-      throw new HubError('bad_data', `line ${line} is not UTF-8 text. Save the file as "CSV UTF-8".`);
-    // The parser keeps the quotes if a space follows the closing one.
-    return { line, key: key.replace(/^"(.*)"$/, '$1'), values };
-  });
+  return rows.map((row) => toRecord(row, keyColumn, valueColumns));
 }
 
 /**
@@ -198,13 +248,13 @@ function readRecords(text: string, layout: SheetLayout): readonly SheetRecord[] 
  */
 export function parseSpreadsheet(text: string, fileName: string, layout: SheetLayout): readonly SheetRecord[] {
   if (text.includes('\0')) {
-    const problem = /^\uFFFD{2}.?\0/s.test(text)
+    const problem = MISREAD_UTF16.test(text)
       ? 'is UTF-16 text. Pass the file by name, or convert it to UTF-8.'
       : 'is not a text file. If it is a workbook, such as an .xlsx file, save it as CSV.';
     throw new HubError('bad_data', `${fileName} ${problem}`);
   }
-  // Excel may name the delimiter on the first line.
-  const normalizedText = text.replace(/^\uFEFF*(?:"?sep=."?(?=[\r\n]))?/i, '').replaceAll(/\r\n?/g, '\n');
+
+  const normalizedText = text.replace(PREAMBLE, '').replaceAll(/\r\n?/g, '\n');
   try {
     return readRecords(normalizedText, layout);
   } catch (error) {

@@ -16,16 +16,19 @@ interface EntryIdentifier {
   readonly id: string;
 }
 
+/** The `#` and the padding of a number such as `# 012`. */
+const NUMBER_PADDING = /#\s*0*(?=[1-9]\d*$)/;
+/** The ` #` between a project and a number, as in `shop #12`. */
+const HASH_AFTER_PROJECT = /(?<=[^/]) ?#/;
+/** The end of an ID that was shortened for display, as in `019c…`. */
+const TRAILING_ELLIPSIS = /(?:…|\.\.\.)$/;
+
 /** Parses `12`, `#12`, `shop/019c`, `(shop/019c)`, `shop #12`, `web/no-console` and `rule:no-console`. */
 export function parseIdentifier(text: string): EntryIdentifier {
-  const bareText = text.trim().replace(/^\((.*)\)$/, '$1');
-  // Drop a number's leading zeros, and turn `shop #12` into `shop/12`.
-  const [id = '', project] = bareText
-    .replace(/#\s*0*(?=[1-9]\d*$)/, '#')
-    .replace(/(?<=[^/]) ?#/, '/')
-    .split('/')
-    .reverse();
-  return { project: project?.toLowerCase(), id: id.replace(/^#/, '').replace(/(?:…|\.\.\.)$/, '') };
+  const withoutParentheses = text.trim().replace(/^\((.*)\)$/, '$1');
+  const withSlash = withoutParentheses.replace(NUMBER_PADDING, '#').replace(HASH_AFTER_PROJECT, '/');
+  const [id = '', project] = withSlash.split('/').reverse();
+  return { project: project?.toLowerCase(), id: id.replace(/^#/, '').replace(TRAILING_ELLIPSIS, '') };
 }
 
 /** Returns the entry ID of the rule that a name, with or without `rule:`, would refer to. */
@@ -64,10 +67,10 @@ function matchRule(
     entry.superseded_by === undefined &&
     (origin === undefined || getOrigin(entry) === origin);
 
-  const copies = entries.filter(isMatch);
+  const hubCopies = entries.filter(isMatch);
   const files = rules?.entries.filter(isMatch) ?? [];
   const ownFiles = files.filter((file) => file.origin === undefined);
-  const candidates = [ownFiles, files, copies].find(({ length }) => length > 0) ?? [];
+  const candidates = [ownFiles, files, hubCopies].find((group) => group.length > 0) ?? [];
 
   const names = new Set(candidates.map((entry) => `${getOrigin(entry)}/${getRuleKey(ruleId)}`));
   if (names.size > 1)
@@ -77,7 +80,8 @@ function matchRule(
     );
 
   const [match] = candidates;
-  return match && (copies.findLast((copy) => getOrigin(copy) === getOrigin(match)) ?? match);
+  if (match === undefined) return undefined;
+  return hubCopies.findLast((copy) => getOrigin(copy) === getOrigin(match)) ?? match;
 }
 
 const MIN_SUFFIX_LENGTH = 6;
@@ -98,9 +102,12 @@ export function matchEntry<E extends Identifiable>(
   likenesses: readonly Likeness[],
   versions: LocalVersions | undefined,
 ): E | undefined {
-  const hasId = (entry: E, isMatch: (id: string) => boolean): boolean =>
-    isMatch(entry.id) ||
-    (entry.origin === undefined && versions?.get(entry.id)?.some(({ id }) => isMatch(id)) === true);
+  // A local entry also goes by the IDs of its shared versions.
+  const hasId = (entry: E, isMatch: (id: string) => boolean): boolean => {
+    if (isMatch(entry.id)) return true;
+    if (entry.origin !== undefined) return false;
+    return versions?.get(entry.id)?.some(({ id }) => isMatch(id)) === true;
+  };
   const matchers: Readonly<Record<Likeness, (entry: E) => boolean>> = {
     number: ({ sequence, shared_as = [] }) => [...shared_as, sequence].some((number) => String(number) === text),
     id: (entry) => hasId(entry, (id) => id === text),
@@ -108,8 +115,8 @@ export function matchEntry<E extends Identifiable>(
     suffix: (entry) => text.length >= MIN_SUFFIX_LENGTH && hasId(entry, (id) => id.endsWith(text)),
   };
 
-  const matches =
-    likenesses.map((likeness) => entries.filter(matchers[likeness])).find(({ length }) => length > 0) ?? [];
+  const matchesByLikeness = likenesses.map((likeness) => entries.filter(matchers[likeness]));
+  const matches = matchesByLikeness.find((group) => group.length > 0) ?? [];
   const names = [...new Set(matches.map((entry) => entry.name ?? entry.id))];
   if (names.length < 2) return matches[0];
 
@@ -132,6 +139,19 @@ async function withNewestVersion(source: EntrySource, match: EntryView): Promise
   return newest === undefined ? { entry: match, version: undefined } : { entry: newest, version: match };
 }
 
+/** Lists the references with which to load every entry and rule that the texts may identify. */
+function listReferences(texts: readonly string[]): string[] {
+  const references: string[] = [];
+  for (const { project, id } of texts.map(parseIdentifier)) {
+    if (id === '') continue;
+    references.push(project === undefined ? id : `${project}/${id}`);
+    const ruleId = toRuleId(id);
+    // The colon selects the later versions too.
+    if (ruleId !== undefined) references.push(ruleId, `${ruleId}:`);
+  }
+  return references;
+}
+
 /**
  * Looks in all projects. Numbers and complete IDs take precedence over rule names, those over a record's label or path,
  * and those over parts of IDs.
@@ -143,14 +163,7 @@ export async function lookUpEntries(
   texts: readonly string[],
   { requiresFullId = false }: LookupPolicy,
 ): Promise<(FoundEntry | undefined)[]> {
-  const references: string[] = [];
-  for (const { project, id } of texts.map(parseIdentifier)) {
-    if (id === '') continue;
-    references.push(project === undefined ? id : `${project}/${id}`);
-    const ruleId = toRuleId(id);
-    // The colon selects the later versions too.
-    if (ruleId !== undefined) references.push(ruleId, `${ruleId}:`);
-  }
+  const references = listReferences(texts);
   if (references.length === 0) return texts.map(() => undefined);
 
   const entries = await source.loadEntries(references);
@@ -163,20 +176,26 @@ export async function lookUpEntries(
     const ruleId = toRuleId(id);
     const isInProject = ({ origin = ownProject }: EntryView): boolean => project === undefined || origin === project;
     const candidates = entries.filter(isInProject);
+
+    // 1. A number or a complete ID.
     const exactMatch = id === ruleId ? undefined : matchEntry(candidates, id, ['number', 'id'], versions);
     if (exactMatch !== undefined) return exactMatch;
 
-    const matchPart = async (): Promise<EntryView | undefined> => {
-      const prefixMatch = matchEntry(candidates, id, ['prefix'], versions);
-      if (prefixMatch !== undefined || id.length < MIN_SUFFIX_LENGTH) return prefixMatch;
-      const endings = await source.loadEntries([`*${id}`]);
-      return matchEntry(endings.filter(isInProject), id, ['suffix'], versions);
-    };
-    const rule =
-      ruleId === undefined
-        ? undefined
-        : matchRule(ruleId, project, entries, await source.checkout?.loadRules(), ownProject);
-    return rule ?? (await findRecord(source, text)) ?? (requiresFullId ? undefined : matchPart());
+    // 2. A rule's name.
+    if (ruleId !== undefined) {
+      const rule = matchRule(ruleId, project, entries, await source.checkout?.loadRules(), ownProject);
+      if (rule !== undefined) return rule;
+    }
+
+    // 3. A decision record's label or path.
+    const record = await findRecord(source, text);
+    if (record !== undefined || requiresFullId) return record;
+
+    // 4. The start of an ID, or else its end.
+    const prefixMatch = matchEntry(candidates, id, ['prefix'], versions);
+    if (prefixMatch !== undefined || id.length < MIN_SUFFIX_LENGTH) return prefixMatch;
+    const suffixCandidates = await source.loadEntries([`*${id}`]);
+    return matchEntry(suffixCandidates.filter(isInProject), id, ['suffix'], versions);
   };
 
   const results: (FoundEntry | undefined)[] = [];
