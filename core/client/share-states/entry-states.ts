@@ -1,4 +1,7 @@
-/** Determines the share state of a project's entries. Edits are only detected here, never shared automatically. */
+/**
+ * Determines the share state of a project's entries: how each one relates to its newest version on the hub, such as
+ * `edited`, `behind` or `deleted`. Edits are only detected here, never shared automatically.
+ */
 
 import { lazy } from '../../base/lazy';
 import { removeFormatting } from '../../model/context-files/formatting';
@@ -45,6 +48,15 @@ export interface StateQuery {
   /** The entries whose files are known to have the newest shared text. They need no comparison, and get no state. */
   readonly settledIds?: readonly string[];
   readonly types: readonly EntryType[];
+}
+
+/** Reads a decision record's text at the tip of a ref. Returns undefined if the tip can't be read. */
+async function readRecordTip(history: VersionHistory, recordTexts: readonly string[], ref: string) {
+  const records = await history.openRecords();
+  const mergedTexts = await records.readTip(recordTexts, ref);
+  if (mergedTexts === undefined) return undefined;
+  const [text] = mergedTexts;
+  return text === undefined ? 'deleted' : { text };
 }
 
 /** Provides the Git and file lookups that `StateResolver` needs for entries. `rule-states.ts` has the one for rules. */
@@ -97,13 +109,7 @@ function createComparer(query: StateQuery, history: VersionHistory): ItemCompare
     isDeletedIn: (item, refs) => isDeletedInCommits(folder.project, item, refs),
     async readTipText(item, ref) {
       const recordTexts = await history.listRecordTexts(item, item.versions);
-      if (recordTexts.length > 0) {
-        const records = await history.openRecords();
-        const mergedTexts = await records.readTip(recordTexts, ref);
-        if (mergedTexts === undefined) return undefined;
-        const [text] = mergedTexts;
-        return text === undefined ? 'deleted' : { text };
-      }
+      if (recordTexts.length > 0) return await readRecordTip(history, recordTexts, ref);
 
       const tip = tips.get(item.type) ?? folder.askGit(readBranchTip, folder.project, project, item.type, ref);
       tips.set(item.type, tip);
@@ -156,27 +162,33 @@ function listMissingItems(
 /** Adds the decision records that were shared from a checkout. Those that were never shared have no state. */
 async function addRecords(query: StateQuery, items: readonly ItemFacts[]): Promise<readonly ItemFacts[]> {
   const { folder, versions } = query;
-  const absent = listMissingItems(query, items)
+
+  // A shared record isn't in `.context`, so it is among the decisions that seem to be missing. In a mirrored project,
+  // only drafts are taken, because the mirror publishes the rest.
+  const missingVersions = listMissingItems(query, items)
     .filter(({ type }) => type === 'decision')
     .flatMap((item) => item.versions.slice(-1));
-  const texts = await SharedTexts.load(folder, absent);
-  const hasMirror = absent.length > 0 && (await isMirrored(folder.project, folder.env));
-  const shared = absent.filter(
-    (version) => (!hasMirror || texts.getDraft(version) !== undefined) && isRecord(texts.getContent(version)),
-  );
-  const differs = (item: ItemFacts): boolean => isRecord(item.content) && !isUnchanged(item);
-  if (shared.length === 0 && !items.some(differs)) return items;
+  const texts = await SharedTexts.load(folder, missingVersions);
+  const hasMirror = missingVersions.length > 0 && (await isMirrored(folder.project, folder.env));
+  const sharedRecords = missingVersions
+    .filter((version) => !hasMirror || texts.getDraft(version) !== undefined)
+    .filter((version) => isRecord(texts.getContent(version)));
+  const isChangedRecord = (item: ItemFacts): boolean => isRecord(item.content) && !isUnchanged(item);
+  if (sharedRecords.length === 0 && !items.some(isChangedRecord)) return items;
 
+  // Read the text of the changed records, and of those that seemed to be missing, from their own files.
   const { RecordItems } = await import('./record-items');
   const records = await RecordItems.load(folder.project, folder.env, versions);
   const findFacts = (id: string): ItemFacts | undefined => {
     const record = records.find(id);
     return record && records.toFacts(record);
   };
-  return [
-    ...items.map((item) => (differs(item) ? { ...item, content: findFacts(item.id)?.content ?? item.content } : item)),
-    ...shared.map(({ id }) => findFacts(id)).filter((facts) => facts !== undefined),
-  ];
+  const updatedItems = items.map((item) => {
+    if (!isChangedRecord(item)) return item;
+    return { ...item, content: findFacts(item.id)?.content ?? item.content };
+  });
+  const addedItems = sharedRecords.map(({ id }) => findFacts(id)).filter((facts) => facts !== undefined);
+  return [...updatedItems, ...addedItems];
 }
 
 const isRecord = (content = ''): boolean => parseRecordContent(content) !== undefined;
@@ -192,6 +204,23 @@ async function listGivenItems(query: StateQuery, history: VersionHistory): Promi
   }
   return items;
 }
+
+/**
+ * Whether readers know that an entry doesn't apply. If only a draft makes it obsolete, the version that readers see
+ * must be obsolete too, unless the draft is a deletion.
+ * @param newestText the text of the entry's newest version
+ */
+function isObsoleteForReaders({ type, versions }: ItemFacts, newestText: string | undefined, texts: SharedTexts) {
+  const versionInEffect = texts.dropLastDrafts(versions).at(-1);
+  const shownText = versionInEffect && !isRemoval(newestText) ? texts.getContent(versionInEffect) : newestText;
+  const isObsolete = (content: string | undefined): boolean =>
+    content !== undefined && getDeclaredStage({ type, content }) === 'obsolete';
+  return isObsolete(newestText) && isObsolete(shownText);
+}
+
+/** Compares a title with that of every version of a missing entry, because this branch may have had any of them. */
+const hasSimilarTitle = ({ title }: ItemFacts, versionTexts: readonly (string | undefined)[]): boolean =>
+  versionTexts.some((text = '') => computeSimilarity(title, getTitle(text)) >= MIN_RENAME_SIMILARITY);
 
 /**
  * @returns the state of each of the given entries, in order, followed by the other shared decision records, and the
@@ -210,39 +239,36 @@ export async function readEntryStates(query: StateQuery): Promise<readonly Proje
     createComparer(query, history),
     'states.jsonl',
   );
+
+  // First the entries whose files differ from their newest versions.
   const states = new Map<ItemFacts, ProjectItem>();
   for (const item of differingItems) states.set(item, await resolver.resolve(item));
 
+  // Then the shared entries that no file has.
   const neverSharedItems = new Set(fileItems.filter(({ versions }) => versions.length === 0));
   const missingStates: ProjectItem[] = [];
-  for (const { versions, ...item } of missingItems) {
+  for (const missingItem of missingItems) {
+    const { versions, ...item } = missingItem;
     const contents = versions.map((version) => resolver.texts.getContent(version));
     const content = contents.at(-1);
     const title = content === undefined ? item.title : getTitle(content);
 
-    // An entry without an ID comment may have been renamed. Compare with the title of every version, because this
-    // branch may have had any of them.
-    const isSuccessor = (candidate: ItemFacts): boolean =>
-      candidate.type === item.type &&
-      contents.some((text = '') => computeSimilarity(candidate.title, getTitle(text)) >= MIN_RENAME_SIMILARITY);
+    // An obsolete entry needs no state, unless it was renamed. Renaming changes an ID that is derived from the title.
     const mayBeRenamed =
       neverSharedItems.size > 0 && isDerivedId(versions[0]?.id ?? '') && !isRemoval(content) && !isRecord(content);
-
-    // A missing entry that is already obsolete needs no state, because readers know that it doesn't apply. If only a
-    // draft makes it obsolete, the version that readers see must be obsolete too, unless the draft is a deletion.
-    const counted = resolver.texts.dropLastDrafts(versions).at(-1);
-    const shownContent = counted && !isRemoval(content) ? resolver.texts.getContent(counted) : content;
-    const isObsolete = [content, shownContent].every(
-      (text) => text !== undefined && getDeclaredStage({ type: item.type, content: text }) === 'obsolete',
-    );
+    const isObsolete = isObsoleteForReaders(missingItem, content, resolver.texts);
     if (isObsolete && !mayBeRenamed) continue;
 
-    const state = await resolver.resolve({ ...item, title, versions });
-    const successor = mayBeRenamed && state.state === 'deleted' ? [...neverSharedItems].find(isSuccessor) : undefined;
-    if (successor !== undefined) {
-      neverSharedItems.delete(successor);
-      states.set(successor, await resolver.resolve({ ...successor, versions }));
-    } else if (!isObsolete && state.state !== 'shared') missingStates.push({ ...state, hasUnsharedEdit: false });
+    // If it seems deleted, and an unshared entry has a similar title, treat that entry as an edit of it.
+    const resolved = await resolver.resolve({ ...item, title, versions });
+    const candidates = mayBeRenamed && resolved.state === 'deleted' ? [...neverSharedItems] : [];
+    const renamedItem = candidates.find((other) => other.type === item.type && hasSimilarTitle(other, contents));
+    if (renamedItem !== undefined) {
+      neverSharedItems.delete(renamedItem);
+      states.set(renamedItem, await resolver.resolve({ ...renamedItem, versions }));
+    } else if (!isObsolete && resolved.state !== 'shared') {
+      missingStates.push({ ...resolved, hasUnsharedEdit: false });
+    }
   }
 
   await resolver.close();

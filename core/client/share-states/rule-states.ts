@@ -24,6 +24,7 @@ import { SharedTexts } from './shared-texts';
 import { isUnchanged, type ItemComparer, StateResolver } from './state-resolver';
 import { containsReformatted, isFromOwnFile, listThroughUndoneVersion } from './version-base';
 
+/** Drops each version that has the same text as the one before it. */
 const dropRepeatedVersions = (chain: readonly EntryVersion[]): EntryVersion[] =>
   chain.filter(({ sha256 }, index) => sha256 !== chain[index - 1]?.sha256);
 
@@ -33,6 +34,60 @@ function removeRuleFormatting(content: string): string {
   return removeFormatting(text) + content.slice(text.length);
 }
 
+/** Lists a rule's committed versions in some revisions. Returns undefined if there is no Git history. */
+type CommitLister = (id: string, refs: readonly string[]) => Promise<readonly CommittedRule[] | undefined>;
+
+/**
+ * Whether a rule's file, or its deletion, is based on the newest shared version. `version-base.ts` decides the same for
+ * entries.
+ * @param isOlderVersion whether the file has the text of an earlier version
+ */
+async function isRuleBasedOnNewest(
+  { id, content, versions }: ItemFacts,
+  isOlderVersion: boolean,
+  { folder, root, listCommits }: { folder: HubFolder; root: string; listCommits: CommitLister },
+): Promise<boolean> {
+  const isEdit = content !== undefined && !isOlderVersion;
+  const newest = versions.at(-1);
+  const branchCommits = await listCommits(id, ['HEAD']);
+
+  // Without Git history, trust a version that this folder sent, and any text that isn't an older version.
+  if (branchCommits === undefined) return newest?.entry !== undefined || isEdit;
+
+  // Has this branch had the newest version, exactly or reformatted?
+  const hasHadLastOf = (chain: readonly EntryVersion[]): boolean =>
+    containsNewestVersion(branchCommits, dropRepeatedVersions(chain));
+  if (hasHadLastOf(versions)) return true;
+  const sharedTexts = await SharedTexts.load(folder, versions);
+  const newestText = newest && sharedTexts.getContent(newest);
+  if (containsReformatted(branchCommits, dropRepeatedVersions(versions), newestText, removeRuleFormatting)) return true;
+
+  // If not, only a version that this folder shared from its own file can be the base.
+  if (newest?.entry === undefined || !isFromOwnFile(newest)) return false;
+
+  // A rule can be retired from a folder that never had a teammate's edit of it.
+  const earlierVersions = versions.slice(0, -1);
+  const isOwnDeletion = newest.entry.content === formatDeletedRuleEntry(id);
+  const mayLackEdit = isOwnDeletion && earlierVersions.at(-1)?.entry === undefined;
+  if (mayLackEdit && !hasHadLastOf(earlierVersions)) return false;
+
+  if (isOlderVersion) {
+    // Going back to an older text must not undo a teammate's version that this branch never had.
+    const hasLocalText = (version: EntryVersion): boolean =>
+      removeRuleFormatting(sharedTexts.getContent(version) ?? '') === removeRuleFormatting(content ?? '');
+    const undoneChain = listThroughUndoneVersion(versions, hasLocalText);
+    if (undoneChain && !hasHadLastOf(undoneChain)) return false;
+  }
+
+  // The newest version was shared from this folder, so the local text is an edit of that version, unless the user
+  // has since switched branches or stashed the file.
+  const isOnOtherBranch = ({ sha256 }: CommittedRule): boolean =>
+    isEdit ? sha256 === newest.sha256 : !branchCommits.some((commit) => commit.sha256 === sha256);
+  const stashes = await folder.askGit(listStashCommits, root);
+  const otherCommits = await listCommits(id, ['--all', ...stashes, '^HEAD']);
+  return otherCommits?.some(isOnOtherBranch) !== true;
+}
+
 /**
  * Provides the Git and file lookups that `StateResolver` needs for rules.
  * @param ruleIds the rules whose history may be needed
@@ -40,7 +95,7 @@ function removeRuleFormatting(content: string): string {
 function createComparer(folder: HubFolder, rules: RuleVersions, ruleIds: ReadonlySet<string>): ItemComparer {
   const { root, folders, localRules, chains } = rules;
   const histories = new Map<string, ReturnType<typeof readRuleHistory>>();
-  const listCommits = async (id: string, refs: readonly string[]): Promise<readonly CommittedRule[] | undefined> => {
+  const listCommits: CommitLister = async (id, refs) => {
     const pendingHistory = histories.get(refs.join()) ?? readRuleHistory({ root, folders, ruleIds }, refs);
     histories.set(refs.join(), pendingHistory);
     const history = await pendingHistory;
@@ -56,43 +111,7 @@ function createComparer(folder: HubFolder, rules: RuleVersions, ruleIds: Readonl
     removeFormatting: removeRuleFormatting,
     wasCommitted: async ({ id }) => (await listCommits(id, ['HEAD']))?.length !== 0,
     isWithheld: isWithheldRule,
-    async isBasedOnNewest({ id, content, versions }, isOlderVersion) {
-      const isEdit = content !== undefined && !isOlderVersion;
-      const newest = versions.at(-1);
-      const branchCommits = await listCommits(id, ['HEAD']);
-
-      // Without Git history, trust a version that this folder sent, and any text that isn't an older version.
-      if (branchCommits === undefined) return newest?.entry !== undefined || isEdit;
-      if (containsNewestVersion(branchCommits, dropRepeatedVersions(versions))) return true;
-
-      const sharedTexts = await SharedTexts.load(folder, versions);
-      const newestText = newest && sharedTexts.getContent(newest);
-      if (containsReformatted(branchCommits, dropRepeatedVersions(versions), newestText, removeRuleFormatting))
-        return true;
-
-      if (newest?.entry === undefined || !isFromOwnFile(newest)) return false;
-      // A rule can be retired from a folder that never had a teammate's edit of it.
-      const earlierVersions = versions.slice(0, -1);
-      const mayLackEdit =
-        newest.entry.content === formatDeletedRuleEntry(id) && earlierVersions.at(-1)?.entry === undefined;
-      if (mayLackEdit && !containsNewestVersion(branchCommits, dropRepeatedVersions(earlierVersions))) return false;
-
-      if (isOlderVersion) {
-        // Going back to an older text must not undo a teammate's version that this branch never had.
-        const hasLocalText = (version: EntryVersion): boolean =>
-          removeRuleFormatting(sharedTexts.getContent(version) ?? '') === removeRuleFormatting(content ?? '');
-        const undoneChain = listThroughUndoneVersion(versions, hasLocalText);
-        if (undoneChain && !containsNewestVersion(branchCommits, dropRepeatedVersions(undoneChain))) return false;
-      }
-
-      // The newest version was shared from this folder, so the local text is an edit of that version, unless the user
-      // has since switched branches or stashed the file.
-      const isOnOtherBranch = ({ sha256 }: CommittedRule): boolean =>
-        isEdit ? sha256 === newest.sha256 : !branchCommits.some((commit) => commit.sha256 === sha256);
-      const stashes = await folder.askGit(listStashCommits, root);
-      const otherCommits = await listCommits(id, ['--all', ...stashes, '^HEAD']);
-      return otherCommits?.some(isOnOtherBranch) !== true;
-    },
+    isBasedOnNewest: (item, isOlderVersion) => isRuleBasedOnNewest(item, isOlderVersion, { folder, root, listCommits }),
     isDeletedIn: async ({ id }, refs) => (await listCommits(id, refs))?.some(({ rule }) => rule === undefined) === true,
     async readTipText(item, ref) {
       const [text] = (await listTexts(item, [ref])) ?? [];
@@ -138,6 +157,15 @@ function parseSharedRule(content: string): Rule | undefined {
   return ruleEntry && parseRuleFile(ruleEntry.text, { file: '', name: ruleEntry.name }).rule;
 }
 
+/** Finds the rule that was never shared and is a deleted rule under a new name. */
+function findRenamedItem(deletedRule: Rule, items: Iterable<ProjectItem>, { localRules }: RuleVersions) {
+  for (const item of items) {
+    const rule = localRules.get(item.id)?.rule;
+    if (item.state === 'local' && rule !== undefined && isRenameOf(deletedRule, rule)) return item;
+  }
+  return undefined;
+}
+
 /**
  * Returns the state of each rule. Unlike the deletion of an entry, that of a rule counts as an edit, because followers
  * must stop applying the rule.
@@ -161,9 +189,11 @@ export async function readRuleStates(
     const [sharedText] = versions.slice(-1).map((version) => resolver.texts.getContent(version));
     const isDeletion = hasUnsharedEdit && !isWithheldRule(item);
 
-    // The rule was deleted here, but sharing that would discard a teammate's newer version.
-    const isContested =
-      state === 'shared' && !resolver.isMirrored && ((await comparer.listTexts(item, [])) ?? []).length > 0;
+    // A rule in no file has the state `shared` if it isn't this branch's to delete. If the branch once had it, though,
+    // it was deleted here, and sharing that would discard a teammate's newer version.
+    const mayBeContested = state === 'shared' && !resolver.isMirrored;
+    const committedTexts = mayBeContested ? await comparer.listTexts(item, []) : undefined;
+    const isContested = committedTexts !== undefined && committedTexts.length > 0;
     const title = getTitle(sharedText ?? id);
     if (state === 'shared' && !isContested) states.delete(id);
     else states.set(id, { ...item, state: isContested ? 'deleted' : state, title, hasUnsharedEdit: isDeletion });
@@ -171,10 +201,7 @@ export async function readRuleStates(
     // If the rule was renamed, also share it under its new name. Otherwise, followers would see only the deletion.
     const deletedRule = isDeletion ? parseSharedRule(sharedText ?? '') : undefined;
     if (deletedRule === undefined) continue;
-    const renamedItem = [...states.values()].find((candidate) => {
-      const rule = rules.localRules.get(candidate.id)?.rule;
-      return candidate.state === 'local' && rule !== undefined && isRenameOf(deletedRule, rule);
-    });
+    const renamedItem = findRenamedItem(deletedRule, states.values(), rules);
     if (renamedItem !== undefined)
       states.set(renamedItem.id, { ...renamedItem, state: 'edited', hasUnsharedEdit: true });
   }

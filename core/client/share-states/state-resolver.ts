@@ -2,6 +2,9 @@
  * Gathers the facts that decide the share state of an entry or rule. Only text that differs from the newest shared
  * version needs the cache of received entries, or Git.
  *
+ * A version "counts" once it is in effect for readers, which an unmerged draft isn't. A "withheld" version is one that
+ * the hub keeps from readers, because it was retracted or hidden.
+ *
  * The invariants of this folder:
  *
  * 1. Without a mirror, an entry's text counts as an edit only if it is based on the newest version that counts.
@@ -110,10 +113,9 @@ export class StateResolver {
    */
   async resolve(facts: ItemFacts): Promise<ProjectItem> {
     const { content } = facts;
+    const { unseenIds } = this.comparer;
     const item =
-      content === undefined
-        ? facts
-        : { ...facts, versions: recognizeUnseenVersion(facts, content, this.comparer.unseenIds) };
+      content === undefined ? facts : { ...facts, versions: recognizeUnseenVersion(facts, content, unseenIds) };
     const result = await this.compare(item);
     const lacksNewest = result.state === 'behind' || result.state === 'unmerged';
     if (!lacksNewest || result.newerVersion?.merged === true) return result;
@@ -135,6 +137,7 @@ export class StateResolver {
     const newest = versions.at(-1);
     if (newest === undefined || isUnchanged(item)) return this.resolveUnchanged(item);
 
+    // Text that is already known to be withheld, and any text in a mirrored project, can be judged without Git.
     const isRetractedText = content !== undefined && wasRetracted(versions, sha256Hex(content));
     if (content !== undefined && !isRetractedText && this.comparer.isWithheld({ ...item, content }))
       return this.resolveWithheld(item);
@@ -143,6 +146,7 @@ export class StateResolver {
       return this.toItemState(item, this.compareWithMirror(item));
     }
 
+    // Ask Git, unless an earlier query with the same inputs has saved the answer.
     const sharedAtMs = Date.parse(this.texts.get(newest)?.received_at ?? '');
     const mayBeOverdue = newest.entry !== undefined || Date.now() - sharedAtMs >= MERGE_WAIT_MS;
     const versionKeys = versions.map((version) => [version.id, version.redacted, version.entry !== undefined]);
@@ -155,6 +159,8 @@ export class StateResolver {
     // Retracted text is never sent again, so it isn't an edit, even if there is nothing left to pull.
     if (isRetractedText && (evidence.isBasedOnNewest || evidence.revertedTo !== undefined))
       evidence = { ...evidence, isBasedOnNewest: false, revertedTo: 'retracted' };
+
+    // A draft that the file lacks doesn't stop an edit from being shared, if the edit is based on what counts.
     const mayBeSent = !isRetractedText && evidence.revertedTo !== 'retracted';
     if (mayBeSent && (await this.replacesDraft({ ...item, content }, evidence, inputs)))
       evidence = { match: 'none', isBasedOnNewest: true };
@@ -162,7 +168,8 @@ export class StateResolver {
     const isUnmerged = evidence.location !== undefined && evidence.location !== 'default branch';
     if (!isUnmerged || !mayBeOverdue) return this.toItemState(item, evidence);
 
-    // Neither of these can be cached, because they change while all refs stay the same.
+    // For an unmerged version, add whether another worktree has it, and how long it has waited. Neither can be cached,
+    // because both change while all refs stay the same.
     if (evidence.location === 'nowhere' && (await this.locator.isInOtherWorktree(item)))
       evidence = { ...evidence, location: 'elsewhere' };
     const isRecent = Date.now() - sharedAtMs < MERGE_WAIT_MS;
@@ -179,9 +186,10 @@ export class StateResolver {
   private compareWithMirror(item: ItemFacts): Evidence {
     const { content, versions } = item;
     if (content === undefined) return { match: 'none', isBasedOnNewest: false };
-    const index = versions.findLastIndex(this.createMatcher({ ...item, content }));
-    if (index === -1) return { match: 'none', isBasedOnNewest: true };
-    const isOlder = index < this.texts.dropLastDrafts(versions).length - 1;
+    const matchIndex = versions.findLastIndex(this.createMatcher({ ...item, content }));
+    if (matchIndex === -1) return { match: 'none', isBasedOnNewest: true };
+    const lastCountingIndex = this.texts.dropLastDrafts(versions).length - 1;
+    const isOlder = matchIndex < lastCountingIndex;
     return { match: isOlder ? 'older' : 'newest', isBasedOnNewest: !isOlder, location: 'default branch' };
   }
 
@@ -190,10 +198,9 @@ export class StateResolver {
     const sha256 = sha256Hex(item.content);
     const plainTexts = listForms(item).map((text) => this.comparer.removeFormatting(text));
     return (version) => {
+      if (version.sha256 === sha256) return true;
       const text = this.texts.getContent(version);
-      return (
-        version.sha256 === sha256 || (text !== undefined && plainTexts.includes(this.comparer.removeFormatting(text)))
-      );
+      return text !== undefined && plainTexts.includes(this.comparer.removeFormatting(text));
     };
   }
 
@@ -210,6 +217,7 @@ export class StateResolver {
       return { match: 'none', isBasedOnNewest, location };
     }
 
+    // Which version has the file's text?
     const isMatch = this.createMatcher({ ...item, content });
     if (versions.slice(-1).some(isMatch)) return IDENTICAL;
     const isOlderVersion = versions.some(isMatch);
@@ -221,6 +229,7 @@ export class StateResolver {
       if (await this.hasRetractedBase(item)) return { match: 'withheld', isBasedOnNewest: false };
     }
 
+    // Is the text based on the newest version? A reviewer's rewording of that version qualifies too.
     const mayBeReviewed = !isOlderVersion && this.texts.getDraft(versions.at(-1)) === undefined;
     const isBasedOnNewest =
       (await this.comparer.isBasedOnNewest(item, isOlderVersion)) ||
@@ -231,7 +240,8 @@ export class StateResolver {
     const draftIndex = isBasedOnNewest ? this.texts.findCountedDraft(versions) : undefined;
     if (draftIndex !== undefined && versions.slice(draftIndex + 1).some(isMatch)) return IDENTICAL;
 
-    // Ignore the "not confirmed" warning that the CI job adds. It is never committed, so no pull can bring it.
+    // If the file lacks the newest version, where has that been committed, and was it reverted there? A version that
+    // only adds the CI job's "not confirmed" warning is never committed, so there is no point in looking for it.
     const [newestText = ''] = versions.slice(-1).map((version) => this.texts.getContent(version));
     const mayBeMerged = (isOlderVersion || !isBasedOnNewest) && removeStaleWarning(newestText) !== content;
     const location = mayBeMerged ? await this.locator.locateEdit(item) : undefined;
@@ -269,8 +279,9 @@ export class StateResolver {
    */
   private async replacesDraft(item: ItemFacts, evidence: Evidence, inputs: readonly unknown[]): Promise<boolean> {
     const { match, isBasedOnNewest, location } = evidence;
-    if (item.content === undefined || match === 'newest' || isBasedOnNewest || location === 'default branch')
-      return false;
+    if (item.content === undefined || match === 'newest' || isBasedOnNewest) return false;
+    // A draft that is on the default branch has been merged, so the user has to pull it first.
+    if (location === 'default branch') return false;
     // An edit would take a queued draft's place, and its text would be lost.
     if (item.versions.at(-1)?.sequence === undefined) return false;
 
@@ -295,16 +306,18 @@ export class StateResolver {
    */
   private findNewerVersion(item: ItemFacts, { match }: Evidence): EntryVersion | undefined {
     const { versions, content = '' } = item;
-    const finalCount = this.texts.dropLastDrafts(versions).length;
-    const isRetracted = versions[finalCount - 1]?.redacted === true;
-    if (match !== 'older' || finalCount === versions.length || isRetracted) return versions.at(-1);
+    if (match !== 'older') return versions.at(-1);
+    const lastCountingIndex = this.texts.dropLastDrafts(versions).length - 1;
+    const lastCounting = versions[lastCountingIndex];
+    const endsWithDraft = lastCountingIndex < versions.length - 1;
+    if (!endsWithDraft || lastCounting?.redacted === true) return versions.at(-1);
 
     const { removeFormatting } = this.comparer;
     const plainTexts = listForms({ ...item, content }).map(removeFormatting);
-    const index = versions.findLastIndex((version) =>
+    const matchIndex = versions.findLastIndex((version) =>
       plainTexts.includes(removeFormatting(this.texts.getContent(version) ?? '')),
     );
-    return index < finalCount - 1 ? versions[finalCount - 1] : versions.at(-1);
+    return matchIndex < lastCountingIndex ? lastCounting : versions.at(-1);
   }
 
   /** Whether this branch has had a later version, which was withheld before this folder could receive it. */
@@ -320,13 +333,17 @@ export class StateResolver {
     return item.versions.some((version) => version.sha256 === sha256) && !wasRetracted(item.versions, sha256);
   }
 
+  /** Finds the hub's latest rejection of the item's present text, as a first version or as an edit. */
+  private findRejection({ id, content, versions }: ItemFacts) {
+    const isVersionOfItem = (entry: PublishedEntry): boolean =>
+      entry.id === id || versions.some((version) => version.id === entry.supersedes);
+    return this.rejections.findLast(({ entry }) => entry.content === content && isVersionOfItem(entry));
+  }
+
   private toItemState(item: ItemFacts, evidence: Evidence, { waitedMs = 0, isWithheld = false } = {}): ProjectItem {
-    const { id, content, versions } = item;
+    const { content, versions } = item;
     const newest = versions.at(-1);
-    const rejection = this.rejections.findLast(
-      ({ entry }) =>
-        entry.content === content && (entry.id === id || versions.some((version) => version.id === entry.supersedes)),
-    );
+    const rejection = this.findRejection(item);
     const newestFacts = newest && {
       isPending: newest.sequence === undefined,
       isRetracted: (newest.redacted === true && !this.isStillMirrored(item)) || isWithheld,
@@ -378,7 +395,8 @@ function toNewerVersion(
   location: Evidence['location'],
 ): NewerVersion {
   const { client, received_at, content, meta } = text ?? {};
-  const version = { id, sequence, client, received_at, merged: location && location === 'default branch' };
+  const merged = location === undefined ? undefined : location === 'default branch';
+  const version = { id, sequence, client, received_at, merged };
   if (content === undefined) return version;
   return {
     ...version,

@@ -2,6 +2,8 @@
  * Determines whether an entry's local text is based on the newest shared version. Sharing text that is based on an
  * older version would undo a correction for all readers. `outdated-versions.ts` repeats the check against the hub when
  * the text is sent.
+ *
+ * A `chain` is the list of one entry's shared versions, oldest first.
  */
 
 import { onHubError } from '../../base/errors';
@@ -48,8 +50,10 @@ const SECOND_MS = 1_000;
  * Whether a commit was made after another machine shared this version.
  * @param commitMs epoch milliseconds
  */
-export const isCommittedAfter = ({ received_at: sharedAt }: EntryVersion, commitMs: number | undefined): boolean =>
-  commitMs !== undefined && (sharedAt === undefined || Date.parse(sharedAt) < commitMs + SECOND_MS);
+export function isCommittedAfter({ received_at: sharedAt }: EntryVersion, commitMs: number | undefined): boolean {
+  if (commitMs === undefined) return false;
+  return sharedAt === undefined || Date.parse(sharedAt) < commitMs + SECOND_MS;
+}
 
 /** Whether a branch has brought a deleted entry back since its deletion was shared. */
 export async function isRestoredAfter(
@@ -72,9 +76,10 @@ export const isFromOwnFile = ({ entry }: EntryVersion): boolean =>
   entry !== undefined && entry.meta?.via !== VIA_NO_FILE && !isMergeTool(entry.meta?.tool);
 
 /**
- * Going back to an earlier text undoes every version since. If one of those came from another folder, the branch must
- * have had it, even though the newest version is this folder's own.
- * @returns the versions up to that one, or undefined if only this folder's versions would be undone
+ * Handles a file that has gone back to an earlier text, which undoes every version since. Say this folder shared A, a
+ * teammate shared B, this folder shared C, and the file now has A again. Sharing A would undo B too, so the caller must
+ * check that this branch has had B, even though the newest version is this folder's own.
+ * @returns the versions up to the last one like B, or undefined if only this folder's versions would be undone
  */
 export function listThroughUndoneVersion(
   chain: readonly EntryVersion[],
@@ -103,12 +108,15 @@ export function containsReformatted(
   if (newestText === undefined) return false;
   const newest = { sha256: sha256Hex(newestText) };
   const plainText = normalize(newestText);
-  const texts = [...new Set(commits.flatMap(listForms))];
-  const matchingTexts = new Set(texts.filter((text) => normalize(text) === plainText));
-  return containsNewestVersion(
-    commits.map((commit) => (listForms(commit).some((text) => matchingTexts.has(text)) ? newest : commit)),
-    chain,
-  );
+  const committedTexts = [...new Set(commits.flatMap(listForms))];
+  const matchingTexts = new Set(committedTexts.filter((text) => normalize(text) === plainText));
+
+  // Treat each commit whose text differs only in formatting as if it had the newest version's exact text.
+  const normalizedCommits = commits.map((commit) => {
+    const isReformatted = listForms(commit).some((text) => matchingTexts.has(text));
+    return isReformatted ? newest : commit;
+  });
+  return containsNewestVersion(normalizedCommits, chain);
 }
 
 /** What an entry's local text is compared with, when no commit on its branch has the newest version. */
@@ -139,10 +147,11 @@ function listBaseTexts(
   return texts;
 }
 
-const includesNewestChange = (text: string, { newestText, baseTexts }: Comparison): boolean =>
-  newestText !== undefined &&
-  baseTexts.length > 0 &&
-  baseTexts.every((base) => includesChange(base, newestText, removeStaleWarning(text)));
+/** Whether a text has the change that the newest version made, whichever of the base texts it was written from. */
+function includesNewestChange(text: string, { newestText, baseTexts }: Comparison): boolean {
+  if (newestText === undefined || baseTexts.length === 0) return false;
+  return baseTexts.every((base) => includesChange(base, newestText, removeStaleWarning(text)));
+}
 
 /** Caches Git history so that it can be reused for many entries. Use one instance per command. */
 export class VersionHistory {
@@ -193,18 +202,21 @@ export class VersionHistory {
    */
   async findBase(localText: LocalText, chain: readonly EntryVersion[], originalText?: string): Promise<VersionBase> {
     const newestVersion = chain.at(-1);
-    if (newestVersion === undefined || (originalText !== undefined && sha256Hex(originalText) === newestVersion.sha256))
-      return 'newest';
+    if (newestVersion === undefined) return 'newest';
+    if (originalText !== undefined && sha256Hex(originalText) === newestVersion.sha256) return 'newest';
 
+    // The usual case: a commit on this branch has exactly the newest version.
     const commits = await this.listCommits(localText, chain);
     if (containsNewestVersion(commits, chain)) return 'newest';
 
+    // A withdrawal only takes a draft out of feeds, so compare with the versions before it.
     const sharedTexts = await this.loadTexts(chain);
     if (isWithdrawal(sharedTexts.get(newestVersion))) return this.findBase(localText, chain.slice(0, -1), originalText);
     // If the newest version only promotes a draft, it is enough that this branch has had that draft.
     const draftIndex = sharedTexts.findCountedDraft(chain);
     if (draftIndex !== undefined && containsNewestVersion(commits, chain.slice(0, draftIndex + 1))) return 'newest';
 
+    // An imported copy of a decision record needs its own comparison if the record itself was shared too.
     const isCopy = findRecordPath(localText) !== undefined && parseRecordContent(localText.content) === undefined;
     if (isCopy && chain.some((version) => sharedTexts.isFromRecord(version))) {
       // The parsers are slow to load.
@@ -219,6 +231,7 @@ export class VersionHistory {
     const isOwnRemoval = isRemoval(newestVersion.entry?.content);
     if (isOwnRemoval && (await this.findBase(localText, chain.slice(0, -1), originalText)) === 'older') return 'older';
 
+    // Repeat the first checks, this time ignoring formatting.
     const rawTextsByHash = mapTextsByHash(chain, sharedTexts, commits);
     const textsByHash = new Map([...rawTextsByHash].map(([hash, text]) => [hash, removeStaleWarning(text)]));
     const newestText = textsByHash.get(newestVersion.sha256);
@@ -235,13 +248,16 @@ export class VersionHistory {
     const comparison = { textsByHash, newestText, baseTexts, commits, isOlderVersion };
     if (!isOlderVersion && includesNewestChange(localText.content, comparison)) return 'newest';
 
-    const branch = await this.readHistory(localText.type);
+    // The texts don't settle it, so go by who shared the newest version.
+    const hasGitHistory = (await this.readHistory(localText.type)) !== undefined;
     if (isFromOwnFile(newestVersion))
-      return branch === undefined ? 'newest' : this.findBaseAfterOwnVersion(localText, chain, comparison);
+      return hasGitHistory ? this.findBaseAfterOwnVersion(localText, chain, comparison) : 'newest';
+    if (hasGitHistory || isOlderVersion) return 'older';
+
     // Without Git, the same ID shows that the text came from the first version, unless that ID is derived from a
     // heading.
-    const isCopyOfNewest = branch === undefined && newestVersion.id === localText.id && !isDerivedId(localText.id);
-    return isCopyOfNewest && !isOlderVersion ? 'newest' : 'older';
+    const isCopyOfNewest = newestVersion.id === localText.id && !isDerivedId(localText.id);
+    return isCopyOfNewest ? 'newest' : 'older';
   }
 
   /**
@@ -254,29 +270,34 @@ export class VersionHistory {
     comparison: Comparison,
   ): Promise<VersionBase> {
     const { textsByHash, commits, isOlderVersion } = comparison;
-    const sha256 = sha256Hex(localText.content);
+
+    // Going back to an earlier text must not undo a teammate's version that this branch never had.
+    const localHash = sha256Hex(localText.content);
     const plainLocalText = removeFormatting(localText.content);
     const hasLocalText = (version: EntryVersion): boolean =>
-      version.sha256 === sha256 || removeFormatting(textsByHash.get(version.sha256) ?? '') === plainLocalText;
+      version.sha256 === localHash || removeFormatting(textsByHash.get(version.sha256) ?? '') === plainLocalText;
     const undoneChain = listThroughUndoneVersion(chain, hasLocalText);
     if (undoneChain !== undefined && (await this.findBase(localText, undoneChain)) === 'older') return 'older';
 
+    // A stash with a text that this branch lacks suggests that the user has stashed the file.
     const isMissingHere = (text: CommittedText): boolean => !commits.some((commit) => commit.sha256 === text.sha256);
-    const isNewer = (text: CommittedText): boolean =>
-      text.sha256 === chain.at(-1)?.sha256 ||
-      (isMissingHere(text) && (isOlderVersion || includesNewestChange(text.content, comparison)));
-
     const { project } = this.folder;
     const stashes = await this.askGit(listStashCommits, project.root);
     const stashed = stashes.length === 0 ? [] : await this.listCommits(localText, chain, [...stashes, '^HEAD']);
     if (stashed.some(isMissingHere)) return 'older';
 
-    // After an amend or a rebase, this branch's remote copy still has the original commit.
+    // A newer text or the deletion on another branch suggests that the user has switched branches. This branch's remote
+    // copy doesn't show that, because it still has the original commit after an amend or a rebase.
     const ownRemote = isOlderVersion ? [] : await this.excludeOwnRemote();
     const otherRefs = [...ownRemote, '--all', ...stashes, '^HEAD'];
     const isOwnRemoval = isRemoval(chain.at(-1)?.entry?.content);
     const localEntry = { ...localText, title: getTitle(localText.content) };
     if (isOwnRemoval && (await isDeletedInCommits(project, localEntry, otherRefs))) return 'older';
+
+    const isNewer = (text: CommittedText): boolean => {
+      if (text.sha256 === chain.at(-1)?.sha256) return true;
+      return isMissingHere(text) && (isOlderVersion || includesNewestChange(text.content, comparison));
+    };
     return (await this.listCommits(localText, chain, otherRefs)).some(isNewer) ? 'older' : 'newest';
   }
 
@@ -330,10 +351,10 @@ export class VersionHistory {
     if (type !== 'decision' || !isDerivedId(chain[0]?.id ?? id)) return [];
     if (content !== undefined && parseRecordContent(content) === undefined) return [];
     const texts = await this.loadTexts(chain);
-    const contents = [content, ...chain.map((version) => texts.getContent(version))].filter(
-      (text) => text !== undefined,
-    );
-    return parseRecordContent(contents.at(-1) ?? '') === undefined ? [] : contents;
+    const sharedContents = chain.map((version) => texts.getContent(version));
+    const contents = [content, ...sharedContents].filter((text) => text !== undefined);
+    const isRecord = parseRecordContent(contents.at(-1) ?? '') !== undefined;
+    return isRecord ? contents : [];
   }
 
   /** Loads the texts that other folders sent. The ledger has this folder's own, so most entries need no cache read. */
