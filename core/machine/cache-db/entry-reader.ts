@@ -1,4 +1,7 @@
-/** Gathers the facts for `buildEntryView` from a cache or from the hub's index. */
+/**
+ * Turns stored versions into the entry views that lists, searches and pages show. It gathers the facts that
+ * `buildEntryView` needs, such as an entry's other versions and its flag, from a client's cache or the hub's index.
+ */
 
 import { lazy } from '../../base/lazy';
 import { type StoredEntry, entryKey } from '../../model/entry/entry';
@@ -48,7 +51,7 @@ interface ReaderOptions {
   readonly checkout?: CheckoutFacts | undefined;
   /** The hub knows these itself. A cache has those that the hub last reported. */
   readonly archivedProjects?: readonly string[] | undefined;
-  /** Likewise. */
+  /** The files that a mirror couldn't publish. Like `archivedProjects`, only the hub passes these. */
   readonly heldFiles?: HeldFiles | undefined;
   /** Finds an entry's place in the export. */
   readonly locate?: ((entry: StoredEntry) => Pick<FileEntry, 'file' | 'line'>) | undefined;
@@ -81,12 +84,9 @@ export class EntryReader {
   readonly inCheckout: CachedVersions;
   readonly getFlags = lazy((): EntryFlags => (this.sql === undefined ? {} : selectFlags(this.sql)));
   readonly getArchivedProjects = lazy(
-    (): ReadonlySet<string> =>
-      new Set(this.options.archivedProjects ?? (this.sql && selectSyncProgress(this.sql)?.archived)),
+    (): ReadonlySet<string> => new Set(this.options.archivedProjects ?? this.readSyncProgress()?.archived),
   );
-  readonly getHeldFiles = lazy(
-    (): HeldFiles => this.options.heldFiles ?? (this.sql && selectSyncProgress(this.sql)?.held) ?? {},
-  );
+  readonly getHeldFiles = lazy((): HeldFiles => this.options.heldFiles ?? this.readSyncProgress()?.held ?? {});
 
   /** @param sql undefined if the project has no cache */
   constructor(
@@ -103,16 +103,20 @@ export class EntryReader {
   describe(row: CachedEntry, ambiguousIds = NO_IDS, facts?: Pick<VersionFacts, 'inCheckout' | 'share'>): ReceivedView {
     const { entry: version } = row;
     const { checkout, locate } = this.options;
-    const source = facts === undefined && checkout?.find(version) === undefined ? this.inCheckout : this.shared;
-    const lifecycle = this.findLifecycle(row, source);
+    const isInFiles = facts !== undefined || checkout?.find(version) !== undefined;
+    const lifecycle = this.findLifecycle(row, isInFiles ? this.shared : this.inCheckout);
+
+    // The newest version may be a draft of another type, to which a flag never moves. It then gets the flag of the
+    // version that readers are shown.
     const flags = this.getFlags();
+    let flag = flags[entryKey(version)];
+    if (row.newestId === undefined) flag ??= flags[entryKey(lifecycle.shown)];
 
     return buildEntryView({
       version,
       lifecycle,
       predecessors: this.shared.lifecycles.listPredecessors(lifecycle),
-      // A draft may have another type, to which a flag never moves.
-      flag: flags[entryKey(version)] ?? (row.newestId === undefined ? flags[entryKey(lifecycle.shown)] : undefined),
+      flag,
       share: version.origin === checkout?.project ? checkout.getVersionShare(version.id) : undefined,
       name: ambiguousIds.has(version.id) ? entryKey(version) : undefined,
       location: locate?.(version),
@@ -137,12 +141,13 @@ export class EntryReader {
     return views;
   }
 
+  /** Describes entries from a checkout's files, each with what the cache knows about its shared versions. */
   describeFiles(entries: readonly { file: FileEntry; share: ShareFacts }[], ambiguousIds = NO_IDS): EntryView[] {
     const origin = this.options.checkout?.project ?? '';
     const numberedVersions = entries.map(({ share }) => listNumberedVersions(share.versions));
     const firstVersions = numberedVersions.map((versions) => versions.find(({ redacted }) => redacted !== true));
     const firstSequences = firstVersions.filter((first) => first !== undefined).map(({ sequence }) => sequence);
-    // After a restore, a number may belong to another entry.
+    // Load the shared versions by number, but match them by ID. After a restore, a number may belong to another entry.
     const loaded = this.shared.loadBySequence(firstSequences);
     const versionsByKey = new Map(loaded.map((versions) => [entryKey(versions[0]), versions]));
 
@@ -150,12 +155,13 @@ export class EntryReader {
       const name = { origin, id: file.id };
       const sharedVersions = versionsByKey.get(entryKey({ origin, id: firstVersions[index]?.id ?? '' }));
       const shared = sharedVersions && this.shared.lifecycles.describe(sharedVersions);
+      const newestId = numberedVersions[index]?.at(-1)?.id ?? '';
       return buildEntryView({
         file,
         lifecycle: this.inCheckout.lifecycles.find(name) ?? describeVersion(toFileVersion(file, origin)),
         shared,
         held: shared === undefined ? this.getHeldFiles()[entryKey(name)] : this.findHeldState(shared),
-        flag: this.getFlags()[entryKey({ origin, id: numberedVersions[index]?.at(-1)?.id ?? '' })],
+        flag: this.getFlags()[entryKey({ origin, id: newestId })],
         share,
         name: ambiguousIds.has(file.id) ? entryKey(name) : undefined,
         isProjectArchived: this.getArchivedProjects().has(origin),
@@ -213,7 +219,9 @@ export class EntryReader {
 
     // Until the next sync, the cache may have a flag that only an older version of ctx has stored.
     const flag = this.getFlags()[entryKey(versions.at(-1) ?? name)];
-    if (flag === undefined || notes.some(({ isOpen, client }) => isOpen && client === flag.client)) return notes;
+    if (flag === undefined) return notes;
+    const isFlagListed = notes.some(({ isOpen, client }) => isOpen && client === flag.client);
+    if (isFlagListed) return notes;
     return [...notes, { sequence: 0, kind: flag.kind, client: flag.client, at: '', text: flag.reason, isOpen: true }];
   }
 
@@ -222,8 +230,9 @@ export class EntryReader {
     const names = this.sql === undefined ? [] : selectFlaggedBy(this.sql, client);
     const answers: FlagAnswer[] = [];
     for (const versions of new Set(names.map((name) => this.shared.findVersions(name)))) {
-      const answer = versions && this.loadThread(versions).findAnswer(client);
-      if (versions === undefined || answer === undefined) continue;
+      if (versions === undefined) continue;
+      const answer = this.loadThread(versions).findAnswer(client);
+      if (answer === undefined) continue;
       for (const entry of this.describeNewest([versions])) answers.push({ ...answer, entry });
     }
     return answers.sort((a, b) => b.sequence - a.sequence);
@@ -246,8 +255,12 @@ export class EntryReader {
    */
   private findHeldState({ versions, shown }: Lifecycle): HeldState | undefined {
     const held = this.getHeldFiles();
-    const noted = versions.find((version) => version.sequence >= shown.sequence && entryKey(version) in held);
-    return noted && held[entryKey(noted)];
+    const heldVersion = versions.find((version) => version.sequence >= shown.sequence && entryKey(version) in held);
+    return heldVersion && held[entryKey(heldVersion)];
+  }
+
+  private readSyncProgress() {
+    return this.sql && selectSyncProgress(this.sql);
   }
 
   private findRow(entry: StoredEntry): CachedEntry {

@@ -1,4 +1,9 @@
-/** Queries the local cache by number, ID, recency or search terms. */
+/**
+ * Queries the local cache by number, ID, recency or search terms.
+ *
+ * The `entries` table has a row for each version, whose `newest` column is null unless a later version exists. `words`
+ * is the full-text index, and `copied` lists the entries in the "export", the cache's copy as Markdown files.
+ */
 
 import { countFitting } from '../../base/count-fitting';
 import { lazy } from '../../base/lazy';
@@ -138,7 +143,10 @@ export function createExportLineLookup(sql: Sqlite, view: CacheView): (entry: St
   const lineNumbers = mapEntryTypes((type) =>
     lazy(() => new Map(selectExportedSequences(sql, view, type).map((sequence, index) => [sequence, index + 1]))),
   );
-  return ({ type, sequence }) => (view.types.includes(type) ? lineNumbers[type]().get(sequence) : undefined) ?? 0;
+  return ({ type, sequence }) => {
+    if (!view.types.includes(type)) return 0;
+    return lineNumbers[type]().get(sequence) ?? 0;
+  };
 }
 
 /**
@@ -158,6 +166,14 @@ function selectNewestRoundRobin(
   return sql.all(query, ...values, limit).map(toCachedEntry);
 }
 
+/** Whether a cursor is from another log than the cache's: its line has another digest, or it is beyond the end. */
+function isFromOtherLog(sql: Sqlite, cursor: Cursor): boolean {
+  const [cursorRow] = sql.all('select line from entries where sequence = ?', cursor.sequence);
+  if (cursorRow !== undefined) return parseStoredEntry(cursorRow['line']).digest !== cursor.digest;
+  const [lastRow] = sql.all('select max(sequence) last from entries');
+  return Number(lastRow?.['last']) < cursor.sequence;
+}
+
 /**
  * Selects the newest versions after a cursor, from each project in turn.
  * @param reportedCursor the last position reported. If it's from another log, all entries are new.
@@ -168,19 +184,11 @@ export function selectEntriesSince(
   reportedCursor: Cursor | undefined,
   limit: number,
 ): CachedEntry[] {
-  const cursorRow =
-    reportedCursor && sql.all('select line from entries where sequence = ?', reportedCursor.sequence)[0];
-  const [lastRow] = sql.all('select max(sequence) last from entries');
-  const isFromOtherLog =
-    cursorRow === undefined
-      ? Number(lastRow?.['last']) < (reportedCursor?.sequence ?? 0)
-      : parseStoredEntry(cursorRow['line']).digest !== reportedCursor?.digest;
-  const afterSequence = isFromOtherLog ? 0 : (reportedCursor?.sequence ?? 0);
+  const isCursorUsable = reportedCursor !== undefined && !isFromOtherLog(sql, reportedCursor);
+  const afterSequence = isCursorUsable ? reportedCursor.sequence : 0;
   const newEntryCondition = `${buildViewCondition(view)} and sequence > ?`;
-  const values = [
-    ...getViewValues({ ...view, localSequences: [...view.localSequences, ...(view.localRuleSequences ?? [])] }),
-    afterSequence,
-  ];
+  const localSequences = [...view.localSequences, ...(view.localRuleSequences ?? [])];
+  const values = [...getViewValues({ ...view, localSequences }), afterSequence];
   return selectNewestRoundRobin(sql, `${newEntryCondition} and newest is null`, values, limit);
 }
 
@@ -234,15 +242,16 @@ export function selectAmbiguousIds(
   const select = (query: string, entries: readonly EntryWithId[]): readonly SqlRow[] =>
     entries.length === 0 ? [] : sql.all(query, JSON.stringify(entries.map(({ id }) => id)));
   const localSequences = lazy(() => new Set(view.localSequences));
-  const rivals = select(localQuery, localEntries).filter(({ sequence }) => !localSequences().has(Number(sequence)));
-  return new Set([...rivals, ...select(receivedQuery, receivedEntries)].map(({ id }) => id));
+  const clashesWithLocal = select(localQuery, localEntries).filter(
+    ({ sequence }) => !localSequences().has(Number(sequence)),
+  );
+  return new Set([...clashesWithLocal, ...select(receivedQuery, receivedEntries)].map(({ id }) => id));
 }
 
 /** Returns a query's only column, which is far quicker to pass as one JSON array than row by row. */
 function selectSequences(sql: Sqlite, clauses: string, ...values: readonly SqlValue[]): number[] {
-  return JSON.parse(
-    String(sql.all(`select json_group_array(sequence) list ${clauses}`, ...values)[0]?.['list']),
-  ) as number[];
+  const [row] = sql.all(`select json_group_array(sequence) list ${clauses}`, ...values);
+  return JSON.parse(String(row?.['list'])) as number[];
 }
 
 /** The entries that may belong to a project, because they have a matching origin or ID. */
@@ -269,11 +278,14 @@ export function selectPossiblyLocalEntries(
     ),
   );
 
+  // Split the project's versions by whether the ID matches too. That leaves only other projects' versions in `sameId`.
   const localSequences: number[] = [];
   const otherSequences: number[] = [];
   for (const sequence of sameOrigin) {
-    const sequences = sameId.delete(sequence) ? localSequences : otherSequences;
-    if (sequence > afterSequence) sequences.push(sequence);
+    const hasSameId = sameId.delete(sequence);
+    if (sequence <= afterSequence) continue;
+    if (hasSameId) localSequences.push(sequence);
+    else otherSequences.push(sequence);
   }
 
   const versionsQuery =
@@ -327,7 +339,8 @@ const MAX_ROUNDS = 3;
  */
 function matchAnyTwo(terms: readonly string[]): readonly string[] {
   if (terms.length < 2) return [];
-  const halves = [terms.slice(0, terms.length >> 1), terms.slice(terms.length >> 1)];
+  const middle = Math.floor(terms.length / 2);
+  const halves = [terms.slice(0, middle), terms.slice(middle)];
   return [`(${halves.map(joinWithOr).join(' AND ')})`, ...halves.flatMap(matchAnyTwo)];
 }
 
@@ -343,9 +356,9 @@ function buildMatchExpressions(terms: readonly TermLookup[]): readonly string[] 
    * Takes terms in order of rarity until their combined entry count would exceed `limit`. Always takes at least one.
    */
   const selectRarestTerms = (limit: number, startIndex = 0): string[] => {
-    const terms = indexedTerms.slice(startIndex);
-    const fittingCount = countFitting(terms, ({ count }) => count, limit);
-    const rarestTerms = terms.filter(
+    const remainingTerms = indexedTerms.slice(startIndex);
+    const fittingCount = countFitting(remainingTerms, ({ count }) => count, limit);
+    const rarestTerms = remainingTerms.filter(
       ({ count }, index) => index === 0 || (index < fittingCount && count < MAX_SELECTIVE_COUNT),
     );
     return rarestTerms.map(({ match }) => match);
@@ -355,7 +368,8 @@ function buildMatchExpressions(terms: readonly TermLookup[]): readonly string[] 
   const commonTerms = selectRarestTerms(2 * MAX_SELECTIVE_COUNT, selectiveTerms.length);
   if (commonTerms.length === 0) return selectiveTerms.length === 0 ? [] : [joinWithOr(selectiveTerms)];
 
-  const rareTerms = (indexedTerms[0]?.count ?? 0) > MAX_RARE_COUNT ? [] : selectRarestTerms(MAX_RARE_COUNT);
+  const lowestCount = indexedTerms[0]?.count ?? 0;
+  const rareTerms = lowestCount > MAX_RARE_COUNT ? [] : selectRarestTerms(MAX_RARE_COUNT);
   const pairs = matchAnyTwo(selectiveTerms.slice(rareTerms.length));
   const anySelective = joinWithOr(selectiveTerms);
   return [`${anySelective} AND ${joinWithOr([...rareTerms, ...pairs, ...commonTerms])}`, anySelective];
@@ -433,6 +447,8 @@ function addBestMatches(
   for (let round = 0; round < MAX_ROUNDS;) {
     // Later rounds fill only the part of the results that is reserved for projects other than the dominant one.
     const count = round === 0 ? maxCandidates : Math.ceil((1 - MAX_PROJECT_SHARE) * maxCandidates);
+
+    // Take the top rows from the ranking. If too few are left after the exclusions, rank again.
     const selectTopRows = (): readonly SqlRow[] =>
       sql.all(TOP_RANKED_QUERY, ranking.sequencesJson, JSON.stringify(excludedProjects), count);
     let topRows = selectTopRows();
@@ -447,15 +463,20 @@ function addBestMatches(
       countsByProject.set(origin, (countsByProject.get(origin) ?? 0) + 1);
     }
 
+    // Stop if the matches have run out, or no project is crowding out the others.
     const dominantProjects = [...countsByProject]
       .filter(([, projectCount]) => projectCount > MAX_PROJECT_SHARE * count)
       .map(([origin]) => origin);
     const hasArchived = [...countsByProject.keys()].some((origin) => archivedProjects.has(origin));
     if (topRows.length < count || (dominantProjects.length === 0 && !hasArchived)) break;
 
-    // Archived entries rank last, so the round is repeated without them.
-    excludedProjects.push(...(hasArchived ? archivedProjects : dominantProjects));
-    if (!hasArchived) round++;
+    if (hasArchived) {
+      // Archived entries rank last, so the round is repeated without them.
+      excludedProjects.push(...archivedProjects);
+    } else {
+      excludedProjects.push(...dominantProjects);
+      round++;
+    }
   }
 }
 
@@ -483,7 +504,7 @@ function selectUnlabeledMatches(
   if (labels.length === 0) return [];
   const expression = lookups.map(({ match }) => match).join(' AND ');
   const { sequencesJson } = rankMatches(sql, expression, filter, view, [], MAX_SELECTIVE_COUNT);
-  // A stem is a prefix of its word, except possibly for its last letter.
+  // A stem is a prefix of its word, except that a final "y" becomes "i", as in "summari". So leave that letter out.
   const patterns = [...new Set(labels.flatMap(listTerms))].map((term) => `%${term.replace(/i$/, '')}%`);
   const conditions = patterns.map(() => `${withoutLabels("line ->> 'content'", labels)} like ?`);
   const query = `select sequence from json_each(?) cross join entries on sequence = value
@@ -501,11 +522,11 @@ const MAX_LIKE_LENGTH = 200;
 /** Converts the source of a regular expression for a literal text to a pattern that finds the text in JSON. */
 function toLikePattern(source: string): string {
   const text = source.replaceAll(OPTIONAL_BREAK, '').replaceAll(/\\(.)/g, '$1').slice(0, MAX_LIKE_LENGTH);
+  const jsonEscaped = text.replaceAll(/["\\]/g, '\\$&');
+  const likeEscaped = jsonEscaped.replaceAll(/[!%_]/g, '!$&');
   // LIKE ignores case only for ASCII, so other letters become wildcards.
-  return `%${text
-    .replaceAll(/["\\]/g, '\\$&')
-    .replaceAll(/[!%_]/g, '!$&')
-    .replaceAll(/[^ -~\p{S}]/gu, '%')}%`;
+  const pattern = likeEscaped.replaceAll(/[^ -~\p{S}]/gu, '%');
+  return `%${pattern}%`;
 }
 
 /**
@@ -519,7 +540,8 @@ function selectPhraseMatches(sql: Sqlite, { phrases }: Query, view: CacheView, m
     phrases.some(({ source }) => label.toLowerCase().includes(source.toLowerCase())),
   );
   const text = withoutLabels('line', labels);
-  const query = `select ${CACHED_ENTRY_COLUMNS} from entries where ${buildViewCondition(view)} ${likePatterns.map(() => `and ${text} like ? escape '!'`).join(' ')}
+  const likeConditions = likePatterns.map(() => `and ${text} like ? escape '!'`).join(' ');
+  const query = `select ${CACHED_ENTRY_COLUMNS} from entries where ${buildViewCondition(view)} ${likeConditions}
     order by sequence desc limit ?`;
   return sql.all(query, ...getViewValues(view), ...likePatterns, maxCandidates).map(toCachedEntry);
 }
@@ -548,9 +570,9 @@ function addAlternativeMatches(
     return lookup === undefined || lookup.count === 0 || !hasCurrentMatch(sql, lookup.match, filter, view);
   });
   const knownWords = words.filter((word) => !unknownWords.includes(word));
-  const lastWords = knownWords.filter(
-    ({ isLast, term }) => isLast && sequences.size < getMaxCandidates(limit) && countOtherMatches(term, limit) < limit,
-  );
+  const hasFewResults = (term: string): boolean =>
+    sequences.size < getMaxCandidates(limit) && countOtherMatches(term, limit) < limit;
+  const lastWords = knownWords.filter(({ isLast, term }) => isLast && hasFewResults(term));
 
   const typedMatches = lookups.filter(({ count }) => count > 0 && count < MAX_RARE_COUNT).map(({ match }) => match);
   const alternativeFrequencies = new Map<string, number>();
@@ -615,14 +637,19 @@ export function selectSearchCandidates(
   const { phrases } = searchQuery;
   const terms = lookUpTerms(sql, searchQuery.terms);
   const documentFrequencies = terms.map(({ count }) => count);
-  const viewFilter = { ...filter, types: filter.types?.filter((type) => view.types.includes(type)) ?? view.types };
+  const visibleTypes = filter.types?.filter((type) => view.types.includes(type)) ?? view.types;
+  const viewFilter = { ...filter, types: visibleTypes };
   const { limit = Infinity } = filter;
   const maxCandidates = getMaxCandidates(limit);
 
+  // Start with the index's best matches. A looser expression is tried only if the stricter one finds too few.
   const bestSequences = new Set<number>();
-  for (const expression of buildMatchExpressions(terms))
-    if (bestSequences.size < maxCandidates)
-      addBestMatches(bestSequences, sql, expression, viewFilter, view, maxCandidates);
+  for (const expression of buildMatchExpressions(terms)) {
+    if (bestSequences.size >= maxCandidates) break;
+    addBestMatches(bestSequences, sql, expression, viewFilter, view, maxCandidates);
+  }
+
+  // Add the entries that the ranking can miss.
   for (const sequence of selectUnlabeledMatches(sql, searchQuery, terms, viewFilter, view, maxCandidates))
     bestSequences.add(sequence);
   for (const sequence of selectNumberedRecords(sql, searchQuery, viewFilter, view)) bestSequences.add(sequence);
@@ -636,7 +663,10 @@ export function selectSearchCandidates(
     )
     .map(toCachedEntry);
 
-  if (phrases.length > 0 && candidates.filter(({ entry }) => containsPhrases(entry.content, phrases)).length < limit) {
+  // Scan for quoted phrases only if too few of the candidates have them.
+  const countPhraseMatches = (): number =>
+    candidates.filter(({ entry }) => containsPhrases(entry.content, phrases)).length;
+  if (phrases.length > 0 && countPhraseMatches() < limit) {
     const candidateSequences = new Set(candidates.map(({ entry }) => entry.sequence));
     const phraseMatches = selectPhraseMatches(sql, searchQuery, view, maxCandidates);
     candidates.push(...phraseMatches.filter(({ entry }) => !candidateSequences.has(entry.sequence)));

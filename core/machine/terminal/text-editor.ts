@@ -18,12 +18,21 @@ const WAIT_OPTIONS: readonly (readonly [program: RegExp, options: readonly strin
   [/^kate$/, ['--block', '-b']],
 ];
 const TERMINAL_EDITOR = /^(?:editor|sensible-editor|n?vim?|nano|pico|micro|emacs|hx|helix|kak|joe|mcedit|ed)$/;
+/** One word of a shell command, which may have quoted or escaped spaces, as in `"My Editor"` or `My\ Editor`. */
+const SHELL_WORD = /(?:"[^"]*"|'[^']*'|\\ |[^\s"'])+/g;
 
 export interface Editor {
   /** A shell command, to which the file is appended. */
   readonly command: string;
   /** Whether it runs in the terminal, so that the file is certainly closed when it exits. */
   readonly isInTerminal: boolean;
+}
+
+/** Reduces a program's path to its name: `"C:\Tools\Code.exe"` -> `code`. */
+function getProgramName(program: string): string {
+  const unquotedPath = program.replaceAll(/["']/g, '');
+  const fileName = unquotedPath.split(/[/\\]/).at(-1) ?? '';
+  return fileName.toLowerCase().replace(/\.(?:exe|cmd|bat|sh)$/, '');
 }
 
 /** Turns an editor setting into a command that waits for the user: `code` -> `code --wait`. */
@@ -33,10 +42,8 @@ function parseEditor(setting: string): Editor & { readonly needsTerminal: boolea
   const commandLine = isWindows ? setting.replace(/^'([^']*)'/, '"$1"') : setting;
   const command = isPath ? `"${setting}"` : commandLine;
 
-  const [program = '', ...args] = command.match(/(?:"[^"]*"|'[^']*'|\\ |[^\s"'])+/g) ?? [];
-  const name = (program.replaceAll(/["']/g, '').split(/[/\\]/).at(-1) ?? '')
-    .toLowerCase()
-    .replace(/\.(?:exe|cmd|bat|sh)$/, '');
+  const [program = '', ...args] = command.match(SHELL_WORD) ?? [];
+  const name = getProgramName(program);
 
   const [, waitOptions = []] = WAIT_OPTIONS.find(([pattern]) => pattern.test(name)) ?? [];
   const needsOption = waitOptions.length > 0 && !args.some((arg) => waitOptions.includes(arg));
@@ -59,14 +66,12 @@ export async function findEditor(
   readGitEditor: () => Promise<string | undefined>,
 ): Promise<Editor | undefined> {
   const toSetting = (value = ''): string | undefined => (value.trim() === '' ? undefined : value.trim());
-  const setting =
-    toSetting(env['VISUAL']) ??
-    toSetting(env['EDITOR']) ??
-    toSetting(await readGitEditor()) ??
-    (isAttended ? DEFAULT_EDITORS.find((name) => findCommand(name, env) !== undefined) : undefined);
+  let setting = toSetting(env['VISUAL']) ?? toSetting(env['EDITOR']) ?? toSetting(await readGitEditor());
+  if (isAttended) setting ??= DEFAULT_EDITORS.find((name) => findCommand(name, env) !== undefined);
+  if (setting === undefined) return undefined;
 
-  const editor = setting === undefined ? undefined : parseEditor(setting);
-  return isAttended || editor?.needsTerminal === false ? editor : undefined;
+  const editor = parseEditor(setting);
+  return editor.needsTerminal && !isAttended ? undefined : editor;
 }
 
 /** @throws HubError `config` if the editor can't be started or fails */
