@@ -84,12 +84,20 @@ import { listSequences } from './snapshot';
 /** A flagged entry, with the notes of all of its open flags. */
 export type OpenFlag = FlaggedView & EntryNotes;
 
+/** Lists the project's flagged entries, newest first. A connection without a project gets the user's own instead. */
 function listOpenFlags(reader: EntryReader, { project, client }: Connection): FlaggedView[] {
+  const hasProject = project !== '';
   return reader
-    .listFlagged(project || undefined)
-    .filter((entry) => entry.stage !== 'obsolete' && (project !== '' || isWrittenBy(entry, { client })))
+    .listFlagged(hasProject ? project : undefined)
+    .filter((entry) => entry.stage !== 'obsolete')
+    .filter((entry) => hasProject || isWrittenBy(entry, { client }))
     .sort((a, b) => b.sequence - a.sequence);
 }
+
+/** Keeps one view of each version, in the order in which the versions first appear. */
+const dropRepeats = (entries: readonly ReceivedView[]): ReceivedView[] => [
+  ...new Map(entries.map((entry) => [entry.sequence, entry])).values(),
+];
 
 /** Counts the open flags of another of the user's projects, whose folder may be gone. */
 export async function countOpenFlags(connection: Connection, env: Env): Promise<number> {
@@ -130,8 +138,10 @@ export class Catalog {
    * that.
    */
   async warnAboutDoubts({ source, types = ENTRY_TYPES, project }: EntryQuery = {}): Promise<void> {
-    if (source === undefined && project === undefined && types.includes('decision'))
-      (await this.source.checkRecords())?.doubts.forEach(this.warn);
+    const isUnfiltered = source === undefined && project === undefined;
+    if (!isUnfiltered || !types.includes('decision')) return;
+    const checkedRecords = await this.source.checkRecords();
+    checkedRecords?.doubts.forEach(this.warn);
   }
 
   async list(query: EntryQuery = {}, rules?: RuleMode): Promise<Listing> {
@@ -166,11 +176,12 @@ export class Catalog {
       [...listEntryHits<EntryView>(results), ...entries].map(({ entry }) => entry);
     const answer = await this.source.withRuleStates(search, listEntriesOf);
     if (answer.entries.length === 0) await this.warnAboutDoubts(query);
-    const mark = await this.checkSources(listEntriesOf(answer));
+
+    const markIfStale = await this.checkSources(listEntriesOf(answer));
     return {
       ...answer,
-      results: answer.results.map((result) => (isGuideHit(result) ? result : { ...result, entry: mark(result.entry) })),
-      entries: answer.entries.map((hit) => ({ ...hit, entry: mark(hit.entry) })),
+      results: answer.results.map((hit) => (isGuideHit(hit) ? hit : { ...hit, entry: markIfStale(hit.entry) })),
+      entries: answer.entries.map((hit) => ({ ...hit, entry: markIfStale(hit.entry) })),
     };
   }
 
@@ -182,15 +193,16 @@ export class Catalog {
   async getGuide(reference: string, getAccess: () => Promise<QueryAccess | undefined>): Promise<GuideView | undefined> {
     const { name } = parseGuideReference(reference);
     if (!isPage(name)) return undefined;
-    const guide = (await this.source.loadGuides())?.find(name, this.options.cwd);
-    const access = guide === undefined && name.includes('/') ? await getAccess() : undefined;
+    const localGuide = (await this.source.loadGuides())?.find(name, this.options.cwd);
+    if (localGuide !== undefined || !name.includes('/')) return localGuide;
+
+    const access = await getAccess();
+    if (access === undefined) return undefined;
     const explain = onHubError(({ code, message }): never => {
-      throw new HubError(
-        code,
-        message === HELD_GUIDE_NOTICE ? message : `No entry or local guide has this name. ${message}`,
-      );
+      const explanation = message === HELD_GUIDE_NOTICE ? message : `No entry or local guide has this name. ${message}`;
+      throw new HubError(code, explanation);
     });
-    return access === undefined ? guide : readHubGuide(access, name).catch(explain);
+    return readHubGuide(access, name).catch(explain);
   }
 
   /** Chooses the IDs that an agent's search results get. */
@@ -240,9 +252,8 @@ export class Catalog {
       const findEntry = await this.loadReferenced(findUntitledReferences(content), origin);
       const titledContent = insertReferenceTitles(content, (reference) => {
         const target = findEntry(reference);
-        return (
-          target && { title: target.title, name: isDocument(target) ? getShortName(target, this.project) : undefined }
-        );
+        if (target === undefined) return undefined;
+        return { title: target.title, name: isDocument(target) ? getShortName(target, this.project) : undefined };
       });
       titledEntries.push({ ...entry, content: titledContent });
     }
@@ -266,16 +277,19 @@ export class Catalog {
    */
   async get(identifiers: readonly string[], policy: LookupPolicy = {}): Promise<(FoundEntry | undefined)[]> {
     const listEntriesOf = (results: readonly (FoundEntry | undefined)[]): EntryView[] =>
-      results.filter((found) => found !== undefined).map(({ entry }) => entry);
+      results.filter((result) => result !== undefined).map(({ entry }) => entry);
     const results = await this.source.withRuleStates(
       () => lookUpEntries(toEntrySource(this.source), identifiers, policy),
       listEntriesOf,
     );
     if (results.includes(undefined)) await this.warnAboutDoubts();
 
-    const mark = await this.checkSources(listEntriesOf(results));
+    const markIfStale = await this.checkSources(listEntriesOf(results));
     return Promise.all(
-      results.map(async (found) => found && { ...found, entry: await this.markForgotten(mark(found.entry)) }),
+      results.map(async (result) => {
+        if (result === undefined) return undefined;
+        return { ...result, entry: await this.markForgotten(markIfStale(result.entry)) };
+      }),
     );
   }
 
@@ -290,10 +304,13 @@ export class Catalog {
    * @returns a function that sets `changed_source` on an entry that is behind
    */
   async checkSources(entries: readonly Pick<EntryView, 'id' | 'origin' | 'isRecord'>[]) {
-    const ids = entries.filter(({ origin, isRecord }) => origin === undefined && isRecord !== true).map(({ id }) => id);
-    const files = await findStaleCopies(this.paths, ids);
-    return <E extends Pick<EntryView, 'id' | 'origin'>>(entry: E): E =>
-      entry.origin === undefined && files.has(entry.id) ? { ...entry, changed_source: files.get(entry.id) } : entry;
+    const localEntries = entries.filter(({ origin, isRecord }) => origin === undefined && isRecord !== true);
+    const localIds = localEntries.map(({ id }) => id);
+    const changedSources = await findStaleCopies(this.paths, localIds);
+    return <E extends Pick<EntryView, 'id' | 'origin'>>(entry: E): E => {
+      if (entry.origin !== undefined || !changedSources.has(entry.id)) return entry;
+      return { ...entry, changed_source: changedSources.get(entry.id) };
+    };
   }
 
   /** Finds every entry and version that a number, an ID or the start of an ID could mean. */
@@ -324,9 +341,11 @@ export class Catalog {
       includesOlder: true,
       includesDormant: true,
     });
-    // Withdrawing a draft leaves its file in the checkout.
+    // An entry is "dormant" if, for example, its only draft was withdrawn. Withdrawing leaves the record's file in the
+    // checkout, so a dormant entry is still listed if it is one of the checkout's records.
     return entries
-      .filter(({ path, dormant, isRecord }) => path !== undefined && (dormant !== true || isRecord === true))
+      .filter(({ path }) => path !== undefined)
+      .filter(({ dormant, isRecord }) => dormant !== true || isRecord === true)
       .sort((a, b) => compareNaturally(a.path ?? '', b.path ?? ''));
   }
 
@@ -385,7 +404,8 @@ export class Catalog {
   /** Loads the first entries of some imports. */
   async getImported(imports: readonly Backlog[], order: ImportOrder, limit: number): Promise<ReceivedView[]> {
     if (imports.length === 0 || limit === 0) return [];
-    return this.getShared((await this.source.readShared((sql) => selectImported(sql, imports, order, limit))) ?? []);
+    const sequences = await this.source.readShared((sql) => selectImported(sql, imports, order, limit));
+    return this.getShared(sequences ?? []);
   }
 
   /** Loads the entries of some imports that were written last, newest first. Leaves out what the feed lists itself. */
@@ -410,7 +430,7 @@ export class Catalog {
       ...reader.describeNewest(reader.shared.listClaimed(project === undefined ? undefined : [project])),
     ];
     const entries = (await this.source.readShared(listAll)) ?? [];
-    return [...new Map(entries.map((entry) => [entry.sequence, entry])).values()];
+    return dropRepeats(entries);
   }
 
   /**
@@ -463,9 +483,10 @@ export class Catalog {
 
   /** Lists the project's entries whose newest version is a draft. */
   async listDrafts(): Promise<ReceivedView[]> {
-    return (
-      (await this.source.readShared((_, reader) => reader.describeNewest(reader.shared.listDrafts(this.project)))) ?? []
+    const drafts = await this.source.readShared((_, reader) =>
+      reader.describeNewest(reader.shared.listDrafts(this.project)),
     );
+    return drafts ?? [];
   }
 
   /** Lists the projects that have shared anything, the most recently active first. */
@@ -480,7 +501,8 @@ export class Catalog {
 
   /** Counts each project's entries and rules. */
   async countEntries(): Promise<ReadonlyMap<string, number>> {
-    return (await (await this.source.findCache())?.entries.read(selectEntryCounts)) ?? new Map();
+    const cache = await this.source.findCache();
+    return (await cache?.entries.read(selectEntryCounts)) ?? new Map();
   }
 
   /** @returns undefined if nothing has been received yet */
@@ -502,25 +524,23 @@ export class Catalog {
       const rows = sql === undefined ? [] : selectEntriesSince(sql, view, after, limit);
       const { lifecycles } = reader.shared;
       const isNew = (lifecycle: Lifecycle, row?: CachedEntry): boolean => {
-        const sequence = findCountedNews(lifecycle);
-        return sequence !== undefined && (sequence === row?.entry.sequence || sequence > (after?.sequence ?? 0));
+        const newsSequence = findCountedNews(lifecycle);
+        if (newsSequence === undefined) return false;
+        return newsSequence === row?.entry.sequence || newsSequence > (after?.sequence ?? 0);
       };
+      const isNewlyReplaced = (lifecycle: Lifecycle): boolean =>
+        lifecycle.news?.successor !== undefined && types.includes(lifecycle.shown.type) && isNew(lifecycle);
 
       const entries = [];
       for (const row of rows) {
         const lifecycle = lifecycles.find(row.entry);
         if (lifecycle === undefined || !isNew(lifecycle, row)) continue;
-        // An entry can be replaced without getting a version of its own.
-        const replaced = lifecycles
-          .listPredecessors(lifecycle)
-          .filter((other) => other.news?.successor !== undefined && types.includes(other.shown.type) && isNew(other));
+        // An entry can be replaced without getting a new version, and so without a row. Find it through its successor.
+        const replaced = lifecycles.listPredecessors(lifecycle).filter(isNewlyReplaced);
         entries.push(reader.describe(row), ...reader.describeNewest(replaced.map(({ versions }) => versions)));
       }
 
-      return {
-        entries: [...new Map(entries.map((entry) => [entry.sequence, entry])).values()],
-        head: sql && selectSyncProgress(sql)?.cursor,
-      };
+      return { entries: dropRepeats(entries), head: sql && selectSyncProgress(sql)?.cursor };
     });
   }
 }

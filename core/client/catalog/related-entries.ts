@@ -1,6 +1,7 @@
 /** Finds what an entry's page shows beyond its text: its chain of replacements, and the mentions in both directions. */
 
 import { compareNaturally } from '../../base/compare-naturally';
+import type { EntryReader } from '../../machine/cache-db/entry-reader';
 import { parseFileVia } from '../../model/entry/file-via';
 import { type ChainLink, listReplacementChain } from '../../model/lifecycle/replacement-chain';
 import { findCitations } from '../../reading/code-links/citations';
@@ -19,30 +20,40 @@ export interface RelatedEntries {
 }
 
 /** Entries without a label come last. */
-const compareByLabel = (a: EntryView, b: EntryView): number =>
-  Number(a.label === undefined) - Number(b.label === undefined) || compareNaturally(a.label ?? '', b.label ?? '');
+function compareByLabel(a: EntryView, b: EntryView): number {
+  const unlabeledLast = Number(a.label === undefined) - Number(b.label === undefined);
+  return unlabeledLast || compareNaturally(a.label ?? '', b.label ?? '');
+}
+
+/** `createCandidateTest` also accepts any text that has a given file name. No text has this one. */
+const NO_FILE = '\0';
+
+/** Finds the entry's chain of replacements, in the checkout or on the hub, whichever has the longer one. */
+function findReplacementChain(reader: EntryReader, entry: EntryView, origin: string): readonly ChainLink[] {
+  const { id, first_id: firstId = id } = entry;
+  // The checkout has the records that were never shared, but its statuses don't count while they wait for a merge.
+  const needsMerge = entry.mirrored === true || entry.stage === 'draft' || entry.draft !== undefined;
+  const sources = needsMerge ? [reader.shared] : [reader.inCheckout, reader.shared];
+  const chains = sources.map(({ lifecycles }) => {
+    const lifecycle = lifecycles.find({ origin, id }) ?? lifecycles.find({ origin, id: firstId });
+    return lifecycle === undefined ? [] : listReplacementChain(lifecycles, lifecycle);
+  });
+  return chains.reduce((longest, other) => (other.length > longest.length ? other : longest));
+}
 
 export async function loadRelatedEntries(source: CatalogSource, entry: EntryView): Promise<RelatedEntries> {
   const { origin = source.options.project, id, first_id: firstId = id, content } = entry;
-  // Keep the entries that mention this one, and those that it cites. The second test also wants a file name, so it gets
-  // "\0", which no text has.
-  const tests = [createMentionTest(entry), createCandidateTest('\0', findCitations(splitIntoParts(content)))];
-  const isCandidate = (text: string): boolean => tests.some((test) => test(text));
+
+  // Load only the entries that may mention this one, or that it may cite.
+  const mayMentionEntry = createMentionTest(entry);
+  const mayBeCited = createCandidateTest(NO_FILE, findCitations(splitIntoParts(content)));
+  const isCandidate = (text: string): boolean => mayMentionEntry(text) || mayBeCited(text);
   const { entries } = await listEntries(source, { project: origin, includesOlder: true, isCandidate });
 
-  const { chain, via } = await source.read({ project: origin }, ({ reader }) => {
-    // The checkout has the records that were never shared, but its statuses don't count while they wait for a merge.
-    const needsMerge = entry.mirrored === true || entry.stage === 'draft' || entry.draft !== undefined;
-    const readers = needsMerge ? [reader.shared] : [reader.inCheckout, reader.shared];
-    const chains = readers.map(({ lifecycles }) => {
-      const lifecycle = lifecycles.find({ origin, id }) ?? lifecycles.find({ origin, id: firstId });
-      return lifecycle === undefined ? [] : listReplacementChain(lifecycles, lifecycle);
-    });
-    return {
-      chain: chains.reduce((longest, other) => (other.length > longest.length ? other : longest)),
-      via: reader.shared.lifecycles.find({ origin, id: firstId })?.shown.meta?.via,
-    };
-  });
+  const { chain, via } = await source.read({ project: origin }, ({ reader }) => ({
+    chain: findReplacementChain(reader, entry, origin),
+    via: reader.shared.lifecycles.find({ origin, id: firstId })?.shown.meta?.via,
+  }));
 
   const shownIds = new Set(chain.map((link) => link.id));
   const shownNumbers = new Set(chain.map((link) => link.number));

@@ -29,6 +29,15 @@ export interface OwnDraft extends Pick<DraftEntry, 'id' | 'type' | 'title' | 'nu
 /** How many branches are searched for one draft's text. */
 const MAX_BRANCHES = 20;
 
+/**
+ * Whether work may continue on a branch. Of several with one name, only the first in `allBranches` qualifies. That is
+ * the local one, if there is one, so its remote copy doesn't hide a revert that isn't pushed yet.
+ */
+function isOpenBranch(branch: Branch, allBranches: readonly Branch[]): boolean {
+  if (branch.isUpstreamGone) return false;
+  return allBranches.find((other) => other.name === branch.name)?.ref === branch.ref;
+}
+
 class DraftLocator {
   private readonly tips = new Map<string, MergedTexts>();
 
@@ -54,39 +63,49 @@ class DraftLocator {
     const { main, current, branches, stashes } = await this.readRefs();
     if (main === undefined || draft.meta?.via === VIA_NO_FILE) return undefined;
 
-    const name = draft.meta?.draft === '' ? main.name : draft.meta?.draft;
-    // A local branch comes first, so its remote copy doesn't hide a revert that isn't pushed yet.
-    const isOpen = (branch: Branch): boolean =>
-      !branch.isUpstreamGone && branches.find((other) => other.name === branch.name)?.ref === branch.ref;
-    const own = branches.find((branch) => branch.name === name && isOpen(branch));
-    const isOnClosedBranch = own === undefined && name === current;
+    // Is the text still on the draft's own branch?
+    const branchName = draft.meta?.draft === '' ? main.name : draft.meta?.draft;
+    const isCheckedOut = branchName === current;
+    const ownBranch = branches.find((branch) => branch.name === branchName && isOpenBranch(branch, branches));
     const hasDraft = createDraftTest(entry, draft);
-    if (own !== undefined && hasDraft(await this.readTip(entry, own.ref))) return undefined;
+    if (ownBranch !== undefined && hasDraft(await this.readTip(entry, ownBranch.ref))) return undefined;
 
+    // Is it in the working files? That doesn't count if the user is still on a branch that has been closed.
     const { content } = (await this.loaded.findItem(entry.id)) ?? {};
     const fileTexts = content === undefined ? [] : [removeFormatting(content)];
-    const text = removeFormatting(draft.content);
-    const isInFiles = name === current ? hasDraft(fileTexts) : fileTexts.includes(text);
+    const draftText = removeFormatting(draft.content);
+    const isInFiles = isCheckedOut ? hasDraft(fileTexts) : fileTexts.includes(draftText);
+    const isOnClosedBranch = isCheckedOut && ownBranch === undefined;
     if (isInFiles && !isOnClosedBranch) return undefined;
 
-    // The commit may have been merged or cherry-picked, or its branch renamed.
-    const history = await this.loaded.getHistory().listCommits(entry, entry.versions, ['--branches', '--remotes']);
-    const commits = history.filter((commit) => removeFormatting(commit.content) === text).map(({ commit }) => commit);
-    const holders = commits.length === 0 ? [] : await listBranches(this.loaded.paths.root, commits);
-    const refs = [main.ref, ...stashes, ...holders.filter(isOpen).map((branch) => branch.ref)];
+    // Is it anywhere else? The commit may have been merged or cherry-picked, or its branch renamed.
+    const isDeletion = isRemoval(draft.content);
+    const branchesWithText = await this.listBranchesWithText(entry, draftText);
+    const openBranches = branchesWithText.filter((branch) => isOpenBranch(branch, branches));
+    const refs = [main.ref, ...stashes, ...openBranches.map((branch) => branch.ref)];
     for (const ref of refs.slice(0, MAX_BRANCHES)) {
-      const texts = await this.readTip(entry, ref);
-      if (isRemoval(draft.content) ? texts?.length === 0 : texts?.includes(text) === true) return undefined;
+      const tipTexts = await this.readTip(entry, ref);
+      const isAtTip = isDeletion ? tipTexts?.length === 0 : tipTexts?.includes(draftText) === true;
+      if (isAtTip) return undefined;
     }
-    if (own === undefined) return 'branch_gone';
+    if (ownBranch === undefined) return 'branch_gone';
 
-    // Without a commit, the text may be in another checkout of that branch.
-    const wasHere =
-      name === current && entry.versions.some(({ id, entry: sent }) => id === draft.id && sent !== undefined);
-    const wasCommitted = isRemoval(draft.content)
-      ? await isDeletedInCommits(this.loaded.paths, entry, [own.ref])
-      : holders.some(({ ref }) => ref === own.ref);
-    return wasHere || wasCommitted ? 'reverted' : undefined;
+    // The branch exists without the text. That is a revert only if the branch or this checkout once had the text.
+    // Otherwise, it may be waiting for its first commit in another checkout of that branch.
+    const wasSharedFromHere =
+      isCheckedOut && entry.versions.some((version) => version.id === draft.id && version.entry !== undefined);
+    const wasCommitted = isDeletion
+      ? await isDeletedInCommits(this.loaded.paths, entry, [ownBranch.ref])
+      : branchesWithText.some(({ ref }) => ref === ownBranch.ref);
+    return wasSharedFromHere || wasCommitted ? 'reverted' : undefined;
+  }
+
+  /** Lists the local and remote branches whose history has a commit with this text of the entry. */
+  private async listBranchesWithText(entry: DraftEntry, plainText: string): Promise<readonly Branch[]> {
+    const history = await this.loaded.getHistory().listCommits(entry, entry.versions, ['--branches', '--remotes']);
+    const matches = history.filter(({ content }) => removeFormatting(content) === plainText);
+    const commits = matches.map(({ commit }) => commit);
+    return commits.length === 0 ? [] : listBranches(this.loaded.paths.root, commits);
   }
 
   /**
@@ -128,13 +147,18 @@ export async function listOwnDrafts(loaded: LoadedProject): Promise<readonly Own
   for (const entry of await listDrafts(loaded.getFolder(), loaded.project, openMerged)) {
     const { id, type, number, received, openDrafts, isIdle, isReworded } = entry;
     const ends = findDraftEnds(received, Date.now());
-    const latestByBranch = new Map(openDrafts.filter(isOwn).map((own) => [own.meta?.draft ?? '', own]));
+    const latestByBranch = new Map(openDrafts.filter(isOwn).map((draft) => [draft.meta?.draft ?? '', draft]));
     for (const [branch, draft] of latestByBranch) {
       const { expired, withdrawn } = ends.get(draft) ?? {};
-      const isSettled = withdrawn && (isOwn(withdrawn) || Date.now() - Date.parse(withdrawn.at) > DRAFT_LIFETIME_MS);
-      if (isSettled === true || (isIdle && draft === received.at(-1))) continue;
+      if (withdrawn !== undefined) {
+        const isLongAgo = Date.now() - Date.parse(withdrawn.at) > DRAFT_LIFETIME_MS;
+        if (isOwn(withdrawn) || isLongAgo) continue;
+      }
+      const changesNothing = isIdle && draft === received.at(-1);
+      if (changesNothing) continue;
 
-      const abandoned = withdrawn !== undefined || isReworded ? undefined : await locator.findAbandonment(entry, draft);
+      const mayBeAbandoned = withdrawn === undefined && !isReworded;
+      const abandoned = mayBeAbandoned ? await locator.findAbandonment(entry, draft) : undefined;
       const { content } = draft;
       ownDrafts.push({
         id,

@@ -18,7 +18,8 @@ import type { Change, NewEntry } from './change';
  * @returns undefined if the text needs the template, as a reason or an extra section does
  */
 function readDocument(input: EntryInput, source: NewEntry['source']): EntryInput | undefined {
-  const outline = outlineRecord(cleanInput({ ...input, body: source?.text ?? input.body }).body ?? '');
+  const { body: cleanedText = '' } = cleanInput({ ...input, body: source?.text ?? input.body });
+  const outline = outlineRecord(cleanedText);
   const isTitleFromText = source?.hasTitle === true;
   if (hasOwnHead(outline, isTitleFromText)) {
     const context = [input.fields['context'], source?.message].filter(Boolean).join('\n\n');
@@ -30,9 +31,13 @@ function readDocument(input: EntryInput, source: NewEntry['source']): EntryInput
     };
   }
 
-  const { sections } = outlineRecord(`# Title\n\n${input.body ?? ''}`);
-  const standsAlone = Object.keys(input.fields).every((name) => name === 'status') && /^\s*#/.test(input.body ?? '');
-  return findSection(sections, 'decision') !== undefined || (standsAlone && sections.length > 1) ? input : undefined;
+  const body = input.body ?? '';
+  const { sections } = outlineRecord(`# Title\n\n${body}`);
+  if (findSection(sections, 'decision') !== undefined) return input;
+
+  const hasNoFieldsButStatus = Object.keys(input.fields).every((name) => name === 'status');
+  const startsWithHeading = /^\s*#/.test(body);
+  return hasNoFieldsButStatus && startsWithHeading && sections.length > 1 ? input : undefined;
 }
 
 /** @throws HubError `invalid` */
@@ -43,10 +48,14 @@ export function readRecordInput({
 }: Change<'add record'>): Pick<NewRecord, 'title' | 'fields' | 'body' | 'isDocument'> {
   const input = { ...entry, type: 'decision', id: '', date: '', fields: entry.fields ?? {} } as const;
   const document = readDocument(input, entry.source);
+
   // In a text without headings, labels such as "Context:" become fields. A text with headings stays as it is.
   const hasHeadings = /^##? /m.test(input.body ?? '');
-  const cleanedInput = cleanInput(document ?? (hasHeadings ? input : readInputParts(input)));
+  const needsLabelsRead = document === undefined && !hasHeadings;
+  const cleanedInput = cleanInput(needsLabelsRead ? readInputParts(input) : (document ?? input));
   const { title, fields, body: text = '' } = cleanedInput;
+
+  // An unfinished record may lack a body, so its title stands in for one during the check.
   checkCompleteness({ ...cleanedInput, isWholeText: false, ...(isUnfinished && { body: title }) }, formatLabel);
 
   const blocks = [text, ...Object.values(fields)].flatMap(scanBlocks);

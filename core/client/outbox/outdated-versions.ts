@@ -1,6 +1,9 @@
 /**
  * Checks queued entries against the hub just before they are sent. An entry may have been queued for days, and another
  * machine may have shared a newer version since the last sync.
+ *
+ * The "ledger" is this folder's list of the versions that are known to be on the hub. A "resend" publishes those again
+ * after the hub has lost them, for example because it was restored from a backup.
  */
 
 import { HubError, onHubError } from '../../base/errors';
@@ -42,7 +45,11 @@ function createRejection(entry: PublishedEntry, id: string): RejectedResult {
  * unknown.
  */
 function findStartTime(ids: readonly string[], ledger: Ledger): string | undefined {
-  const timesMs = ids.map((id) => Date.parse(ledger.get(id)?.received_at ?? ledger.get(id)?.entry?.timestamp ?? ''));
+  const timesMs = ids.map((id) => {
+    const version = ledger.get(id);
+    return Date.parse(version?.received_at ?? version?.entry?.timestamp ?? '');
+  });
+  // An unknown time is NaN, which makes the minimum NaN too.
   const startMs = timesMs.reduce((earliestMs, timeMs) => Math.min(earliestMs, timeMs), Infinity) - DAY_MS;
   return startMs > 0 && Number.isFinite(startMs) ? new Date(startMs).toISOString() : undefined;
 }
@@ -62,7 +69,8 @@ function listDraftAncestors(pendingEntries: readonly PublishedEntry[], ledger: L
 
   const firstVersions = pendingEntries.filter(({ supersedes }) => supersedes === undefined);
   const firstIds = new Set(firstVersions.map(({ id }) => id));
-  return [...ids].filter((id) => firstIds.has(id) || (ledger.has(id) && ledger.get(id)?.redacted !== true));
+  const isReadableOnHub = (id: string): boolean => ledger.has(id) && ledger.get(id)?.redacted !== true;
+  return [...ids].filter((id) => firstIds.has(id) || isReadableOnHub(id));
 }
 
 /** Whether no two of these versions belong to the same entry. */
@@ -122,7 +130,9 @@ export class OutdatedVersions {
     const replacedById = groupBy(replacedVersions, ({ replacement }) => replacement);
     for (const edit of pendingEntries) {
       const original = this.findNewestOnHub(replacedById.get(edit.id) ?? []);
-      if (original === undefined || (original.id === edit.id && original.content === edit.content)) continue;
+      if (original === undefined) continue;
+      const isAlreadyOnHub = original.id === edit.id && original.content === edit.content;
+      if (isAlreadyOnHub) continue;
 
       const rebased = rebaseVersion(edit, original.id);
       const drafts = pendingEntries.filter(({ supersedes }) => supersedes === edit.id);
@@ -152,6 +162,8 @@ export class OutdatedVersions {
   async check(pendingEntries: readonly PublishedEntry[]): Promise<readonly RejectedResult[]> {
     const { folder } = this.outbox;
     const isResend = isResending(folder);
+
+    // Start with the checks that can settle the matter without comparing versions.
     if (!isResend) {
       const findingMerged = rejectMergedRecords(this.session, folder, pendingEntries);
       const mergedRecords = await findingMerged.catch(onHubError(() => [], 'forbidden'));
@@ -164,6 +176,7 @@ export class OutdatedVersions {
       if (orphanedEdits.length > 0) return orphanedEdits;
     }
 
+    // Work out which of the hub's versions the comparison needs.
     const savedLedger = await readLedger(folder);
     // A resend requeues entries before it clears the ledger, whose sequence numbers belong to the lost log.
     const isLedgerStale = isResend && pendingEntries.some(({ id }) => savedLedger.has(id));
@@ -174,6 +187,7 @@ export class OutdatedVersions {
     const neededIds = [...sharedBaseIds, ...listDraftAncestors(pendingEntries, ledger)];
     if (!isResend && neededIds.length === 0) return [];
 
+    // Fetch them, and apply any retractions that turn up.
     this.trackIds([...pendingIds, ...neededIds]);
     const startTime = isResend ? undefined : findStartTime(neededIds, ledger);
     // A client that is awaiting approval can publish but can't read.
@@ -181,6 +195,7 @@ export class OutdatedVersions {
     const retractedEdits = await this.applyNewRetractions(savedLedger);
     if (retractedEdits.length > 0) return retractedEdits;
 
+    // Compare. If all is well, remember that, so that the next batch only has to ask whether anything has changed.
     const conflicts = this.findConflicts(pendingEntries, ledger);
     const hasConflicts = conflicts.outdatedEntries.length + conflicts.gaps.length > 0;
     const hasReadHub = this.cursor !== undefined;
@@ -264,10 +279,15 @@ export class OutdatedVersions {
     return findVersionConflicts(sendableEntries, [...this.hubVersions.values()], [...ledger.values()]);
   }
 
-  /** Fetches the project's entries, starting no later than the oldest base version. */
+  /**
+   * Fetches the project's entries, starting no later than the oldest base version. It tries from `startTime` first, and
+   * reads the whole log if that misses a base version.
+   */
   private async catchUp(baseIds: readonly string[], startTime: string | undefined): Promise<void> {
     if (this.hasWholeLog || startTime !== undefined) await this.fetchVersions(startTime);
-    if (this.hasWholeLog || (startTime !== undefined && baseIds.every((id) => this.hubVersions.has(id)))) return;
+    if (this.hasWholeLog) return;
+    const hasAllBases = startTime !== undefined && baseIds.every((id) => this.hubVersions.has(id));
+    if (hasAllBases) return;
 
     this.cursor = undefined;
     await this.fetchVersions(undefined);
@@ -286,10 +306,12 @@ export class OutdatedVersions {
       for (const entry of page.entries) {
         const { type, mark } = entry;
         if (!this.clearedIds.has(entry.id)) this.clearedIds = new Set();
-        if (mark?.origin === origin && (mark.kind === 'redacted' || mark.kind === 'hidden'))
+
+        // A "mark" is a log line that changes other entries, for example by erasing or hiding them.
+        if (mark?.origin === origin && (mark.kind === 'redacted' || mark.kind === 'hidden')) {
           for (const id of mark.ids) this.withheldIds.add(id);
-        if (mark?.origin === origin && mark.kind === 'redacted')
-          this.retractions.push({ ids: mark.ids, atMs: Date.parse(entry.received_at) });
+          if (mark.kind === 'redacted') this.retractions.push({ ids: mark.ids, atMs: Date.parse(entry.received_at) });
+        }
         if (entry.origin === origin && isEntryType(type)) this.hubVersions.set(entry.id, { ...entry, type });
       }
       this.cursor = page.cursor;

@@ -1,4 +1,4 @@
-/** Finds a project's written guidelines. */
+/** Finds the files in which a project has written down its guidelines: agent instructions, guides and skills. */
 
 import fs from 'node:fs';
 import path from 'node:path';
@@ -21,7 +21,8 @@ function hasOwnText(root: string, file: string): boolean {
   try {
     const absolutePath = path.join(root, file);
     const text = fs.statSync(absolutePath).isFile() ? fs.readFileSync(absolutePath, 'latin1').trim() : '';
-    return text !== '' && !(text.startsWith(AGENT_BLOCK_BEGIN) && text.endsWith(AGENT_BLOCK_END));
+    const isOnlyCtxBlock = text.startsWith(AGENT_BLOCK_BEGIN) && text.endsWith(AGENT_BLOCK_END);
+    return text !== '' && !isOnlyCtxBlock;
   } catch {
     return false;
   }
@@ -31,9 +32,12 @@ function hasOwnText(root: string, file: string): boolean {
 function omitLinkedCopies(root: string, files: readonly string[]): string[] {
   const realRoot = fs.realpathSync.native(root);
   const filesByRealPath = new Map<string, string>();
-  for (const file of files.filter((candidate) => fs.existsSync(path.join(root, candidate)))) {
-    const realPath = fs.realpathSync.native(path.join(root, file));
-    if (!filesByRealPath.has(realPath) || realPath === path.join(realRoot, file)) filesByRealPath.set(realPath, file);
+  for (const file of files) {
+    const absolutePath = path.join(root, file);
+    if (!fs.existsSync(absolutePath)) continue;
+    const realPath = fs.realpathSync.native(absolutePath);
+    const isLink = realPath !== path.join(realRoot, file);
+    if (!isLink || !filesByRealPath.has(realPath)) filesByRealPath.set(realPath, file);
   }
   const keptFiles = new Set(filesByRealPath.values());
   return files.filter((file) => keptFiles.has(file));
@@ -52,14 +56,13 @@ async function listGuidelineFiles(root: string): Promise<string[]> {
 
 export async function findGuidelineSources(root: string): Promise<GuidelineSources> {
   const files = await listGuidelineFiles(root);
-  const instructionFiles = files.filter(isAgentInstructions);
-  const ruleFolders = instructionFiles.map((file) => getAgentRuleFolder(file)).filter((folder) => folder !== undefined);
+  const agentFiles = files.filter(isAgentInstructions);
+  const otherFiles = files.filter((file) => !isAgentInstructions(file));
+  const ruleFolders = agentFiles.map((file) => getAgentRuleFolder(file)).filter((folder) => folder !== undefined);
   return {
-    instructionFiles: instructionFiles.filter(
-      (file) => getAgentRuleFolder(file) === undefined && hasOwnText(root, file),
-    ),
-    guides: files.filter((file) => !isAgentInstructions(file) && !isTeamSkill(file)),
-    skills: files.filter((file) => !isAgentInstructions(file) && isTeamSkill(file)),
+    instructionFiles: agentFiles.filter((file) => getAgentRuleFolder(file) === undefined && hasOwnText(root, file)),
+    guides: otherFiles.filter((file) => !isTeamSkill(file)),
+    skills: otherFiles.filter(isTeamSkill),
     ruleFolders: [...new Set(ruleFolders)],
   };
 }

@@ -264,8 +264,8 @@ async function moveTo(
     oldCopies: responders.filter((responder) => !sameHub.includes(responder)),
   };
 
-  // Stop if every route is good as it is. A route to a hub on this machine is, so that an owner who accepts an
-  // invitation keeps using loopback, which survives a change of network.
+  // With `keepsWorkingRoutes`, stop if no route has to change. A route to a hub on this machine may stay, so that an
+  // owner who accepts an invitation keeps using loopback, which survives a change of network.
   const keptRoutes = sameHub.filter(
     (responder) => responder.dataDir !== undefined || target.addresses.includes(responder.address),
   );
