@@ -135,6 +135,7 @@ function findBracketLineEnd(text: string, bracketEnd: number): number | undefine
   return lineRemainderPattern.test(text) ? lineRemainderPattern.lastIndex : undefined;
 }
 
+/** Inserts an item at the start of an object or array. It gets its own line if the opening bracket ends a line. */
 function insertFirst(text: string, container: Node, item: string): string {
   const bracketEnd = container.offset + 1;
   const [firstChild] = container.children ?? [];
@@ -177,6 +178,7 @@ function removeItem(text: string, container: Node, item: Node): string {
   if (isOnOwnLine) start = lineStart - (text[lineStart - 2] === '\r' ? 2 : 1);
   else if (removesLeadingSpace) start -= 1;
 
+  // Remove the comma after the item. A last item has none, so remove the comma before it instead.
   if (hasTrailingComma) {
     const spaceLength = !isOnOwnLine && text[removalEnd] === ' ' ? 1 : 0;
     return text.slice(0, start) + text.slice(end, nextTokenOffset) + text.slice(removalEnd + spaceLength);
@@ -200,6 +202,11 @@ function findOutermostEmptiedNode(root: Node, nodePath: readonly ChildNode[], pa
   return depth === 0 && root.children?.length === 1 ? -1 : depth;
 }
 
+/**
+ * Inserts one of our values, unless it is already there. It follows the value's path as far as the file has it, and
+ * adds the rest of the path along with the value.
+ * @throws HubError `bad_data` if the text isn't valid JSON, or something else is in the way
+ */
 function insertValue(text: string, ourValue: ConfigValue): string {
   const { path, value } = ourValue;
   const root = parseJsonTree(text);

@@ -31,7 +31,12 @@ const ignoreGitError = <T>(gitQuery: Promise<readonly T[]>): Promise<readonly T[
 const needsGit = ({ date = '', content }: EntryView): boolean =>
   !/-\d{6}$/.test(date) || getField(content, 'confirmed') !== undefined;
 
-/** @returns a function that gives an entry's date in epoch milliseconds, if it's known */
+/**
+ * Reads the Git history that is needed to date these entries. An entry is either in its type's main file, such as
+ * `DECISIONS.md`, whose lines are dated with `git blame`, or in a file of its own.
+ * @returns a function that gives the time when an entry was written or confirmed, whichever is later, in epoch
+ * milliseconds. It returns undefined if neither is known.
+ */
 export async function readReviewDates(
   paths: ProjectPaths,
   entries: readonly EntryView[],

@@ -44,24 +44,28 @@ export function formatFullGuide(guide: RequestedGuide, maxBytes = Infinity): str
 
   const heading = origin === undefined ? "This project's guide" : `Guide · \`${toSafeName(origin)}\``;
   const warning = facts?.deprecated ? `${DEPRECATED_NOTICE}\n\n` : '';
-  const opening = `${[`${toSingleLine(title)} (${toSingleLine(id, 200)})`, ...describeFacts(facts)].join('\n')}\n\n`;
+  const titleLine = `${toSingleLine(title)} (${toSingleLine(id, 200)})`;
+  const opening = `${[titleLine, ...describeFacts(facts)].join('\n')}\n\n`;
   const closing = outline === '' ? '' : `\n\n${outline}`;
   const render = (text: string): string =>
     `## ${heading}\n\n${warning}${wrapInFence(opening + text + closing)}\n\n${note}`;
-  // Both fences grow with the longest run of backticks.
+  // Measure the whole output, because both fences grow with the longest run of backticks in the text.
   const measure = (text: string): number => utf8Length(render(text));
 
   const whole = escapeInvisible(document.slice(section?.start, section?.end).trimEnd());
   if (measure(whole) <= maxBytes) return render(whole);
 
+  // Take as many lines as fit. A section is shown from its start, and a whole guide from the requested line.
   const lines = whole.split('\n');
   const firstLine = section?.line ?? 1;
-  const start = section === undefined ? Math.min(Math.max(line ?? 1, 1), lines.length) - 1 : 0;
+  const requestedLine = Math.min(Math.max(line ?? 1, 1), lines.length);
+  const start = section === undefined ? requestedLine - 1 : 0;
   const room = maxBytes - measure('');
   const part = takeLines(lines.slice(start).join('\n'), room);
   // A part that is mostly backticks also lengthens both fences, so it gets only a third of the room.
   const text = measure(part) <= maxBytes ? part : takeLines(part, Math.floor(room / 3));
 
+  // Say which part this is, and where the next one starts. Both are line numbers in the guide's file.
   const next = start + text.split('\n').length;
   const advice = next >= lines.length ? '' : ` To read on, end its ID with :${toFileLine(lineMap, firstLine + next)}.`;
   const cutNote = text.length < (lines[start]?.length ?? 0) ? ' That line is too long, and was cut off.' : '';

@@ -54,7 +54,7 @@ export function offerGuideSection({ id, document, abridged }: GuideView, passage
   return toReference(isRepeated ? `${id}:${passage.line}` : id, toAnchor(title));
 }
 
-/** Lists as many levels of headings as fit. */
+/** Lists as many levels of headings as fit. If even the top level doesn't, it lists as many of its headings as fit. */
 function formatOutline(sections: readonly Section[], maxBytes: number): string {
   const levels = [...new Set(sections.map(({ level }) => level))].sort();
   const formatLevels = (count: number): string[] =>
@@ -63,9 +63,11 @@ function formatOutline(sections: readonly Section[], maxBytes: number): string {
       .map(
         ({ level, anchor }) => `${'  '.repeat(levels.indexOf(level))}#${toSingleLine(anchor, MAX_REFERENCE_LENGTH)}`,
       );
-  const count = levels.findLastIndex((_, index) => utf8Length(formatLevels(index + 1).join('\n')) <= maxBytes) + 1;
-  const allLines = formatLevels(Math.max(1, count));
-  // The last line has no line break.
+  const hasRoomFor = (count: number): boolean => utf8Length(formatLevels(count).join('\n')) <= maxBytes;
+  const levelCount = levels.findLastIndex((_, index) => hasRoomFor(index + 1)) + 1;
+  const allLines = formatLevels(Math.max(1, levelCount));
+
+  // Each line is counted with a line break. The last one has none, so the limit is one byte higher.
   const lineCount = countFitting(allLines, (line) => utf8Length(line) + 1, maxBytes + 1);
   const lines = allLines.slice(0, lineCount);
   const omitted = lines.length === sections.length ? [] : [`and ${sections.length - lines.length} more`];

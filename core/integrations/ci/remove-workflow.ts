@@ -53,20 +53,24 @@ export function isGeneratedWorkflow(fileText: string, project: ProjectOptions, p
  */
 export function removeGitLabInclude(pipelineText: string, file: string, name: string): string | undefined {
   if (pipelineText.replaceAll('\r\n', '\n') === addGitLabInclude('', file, name)) return '';
+
   const item = `local: /${file}`;
   const lines = pipelineText.split(/(?<=\n)/);
   const index = lines.findIndex((line) => line.trim() === `- ${item}`);
+
+  // If ctx's item is the only one, also remove the `include:` line and a blank line above it.
   const hasLineLike = (offset: number, pattern: RegExp): boolean => pattern.test(lines[index + offset] ?? '');
   const nextLine = lines.slice(index + 1).find((line) => !/^\s*(?:#|$)/.test(line)) ?? '';
   const isOnlyItem = hasLineLike(-1, /^include:\s*$/) && !nextLine.trimStart().startsWith('- ');
-  // If ctx's item is the only one, also remove the `include:` line and a blank line above it.
   let precedingCount = 0;
   if (isOnlyItem) precedingCount = hasLineLike(-2, /^\s+$/) ? 2 : 1;
-  // Without a line of its own, the item is in a list in brackets.
+
+  // If the item has no line of its own, it is in a list in brackets, such as `include: [{ local: … }, …]`.
   const newText =
     index === -1
       ? pipelineText.replace(`{ ${item} }, `, '')
       : lines.toSpliced(index - precedingCount, precedingCount + 1).join('');
+
   // Without the include, a job that the user has overridden or depends on would make the pipeline invalid.
   const mentionsJob = ['check', 'share', 'update', 'job'].some((job) => newText.includes(`${name}-${job}`));
   return newText.includes(file) || mentionsJob ? undefined : newText;

@@ -134,7 +134,8 @@ function extractRuleLists(text: string, headingPath: string) {
     const isParagraph = isProse && !isTableDelimiterRow(text.slice(start, end).split('\n', 2)[1] ?? '');
 
     const openPassage = isPassageOpen ? passages.at(-1) : undefined;
-    // A paragraph can be a list's lead-in only if no code, table or steps are attached to it.
+    // A paragraph can be a list's lead-in only if no code, table or steps are attached to it. Otherwise, "…" tells
+    // `findItemPrefix` that there is text above the list, but no lead-in.
     const isPlainParagraph = openPassage?.paragraph.length === (openPassage?.end ?? 0) - (openPassage?.start ?? 0);
     let textAbove = '';
     if (openPassage !== undefined) textAbove = isPlainParagraph ? openPassage.paragraph : '…';
@@ -207,7 +208,8 @@ function nameSection(title: string, parentTitle: string | undefined, isRepeatedT
 }
 
 /**
- * Parses an instruction file into conventions.
+ * Parses an instruction file into conventions. It reads the text above the first section, and then each section with
+ * `addRules`. Empty sections, introductions and tables of contents are reported as skipped.
  * @param text with LF line endings, and without front matter or comments
  * @param fileName the fallback title
  */
@@ -292,6 +294,7 @@ export function readGuidelines(
     for (const subsection of sections) readSection(subsection, title === '' ? parentTitles : [...parentTitles, title]);
   };
 
+  // Start by removing the lines that only include other files.
   const lines = splitTextLines(text).map(({ text: line, isCode }) => {
     if (isCode || !FILE_INCLUDE.test(line)) return line;
     skippedTexts.push({ description: `the reference to ${line.slice(1).trim()}`, text: line });
@@ -299,6 +302,7 @@ export function readGuidelines(
   });
   const textWithoutIncludes = lines.join('\n');
 
+  // Split the text into sections. If it has no headings, the short lines above its lists stand in for them.
   const originalTree = buildSectionTree(textWithoutIncludes);
   const textWithHeadings =
     originalTree.sections.length === 0 ? inferHeadings(textWithoutIncludes) : textWithoutIncludes;

@@ -78,6 +78,8 @@ function readDecisions(
   const record = splitRecord(text, settings);
   if (record.title === undefined && record.parts.length === 0 && record.body === '') return NO_ENTRIES;
 
+  // Try to read it as a log, unless it is known or named as a single decision. An index file in a numbered folder,
+  // such as `0007-caching/README.md`, is that folder's record.
   const isIndex = isIndexFile(fileName);
   const isFolderRecord = isIndex && isNumberedName(`${folder}-`);
   const isNamedAsLog = !isIndex && isDecisionsName(fileName);
@@ -87,6 +89,8 @@ function readDecisions(
   if (!isOneRecord && decisionLog === undefined && isTemplate(isFolderRecord ? folder : fileName, record))
     return { entries: [], skippedTexts: [{ description: 'a template', text }] };
 
+  // If it isn't a log, it is a single record if it has a numbered name or a record's fields. Most index files only list
+  // other records, so one without a numbered folder needs at least three of those fields.
   const isDecisionRecord = isIndex
     ? isFolderRecord || countStandardFields(record) > 2
     : isNumberedName(fileName) || record.parts.some((part) => isStandardFieldName(part.name));
@@ -129,6 +133,7 @@ export function parseImportFile(file: string, text: string, isOneRecord = false)
     normalizeText(isGuidelineFile(file) ? stripAgentBlock(text) : text),
   );
 
+  // First try the format of ctx's own files.
   const isThemeFile = isInThemeFolder(file);
   // A theme's name says nothing about the type, as in `decisions/machine-learning.md`.
   const type = /learning/i.test(isThemeFile ? folder : `${folder}/${fileName}`) ? 'learning' : 'decision';
@@ -136,6 +141,7 @@ export function parseImportFile(file: string, text: string, isOneRecord = false)
   if (contextFile.entries.length > 0)
     return { ...contextFile, skippedTexts: [...contextFile.skippedTexts, ...hiddenTexts] };
 
+  // Otherwise, the file's path decides whether it is read as guidelines or as decisions.
   const { settings, text: body } = readFrontMatter(markdown);
   const { text: visibleText, comments } = removeHtmlComments(body, true);
   const { entries, skippedTexts } = isGuidelineFile(file)

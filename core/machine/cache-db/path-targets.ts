@@ -130,6 +130,7 @@ export function resolvePathTargets(
   });
   const getFolderFinder = lazy(() => createFolderFinder(guides));
 
+  // A link in a document leads to a record or guide, or else to a folder of guides, or else to its literal path.
   const findPlace = (href: string, literal: LinkedPath | undefined): LinkedPlace | undefined => {
     if (IMAGE_LINK.test(href)) return literal;
     const from = page?.path ?? '';
@@ -148,6 +149,7 @@ export function resolvePathTargets(
     if (place !== undefined) paths.set(href, place);
   }
 
+  // Add each place's URL on the code host, and the record or guide that its file holds.
   const toTarget = (linked: LinkedPlace): PathTarget => {
     const { path, heading, isUncertain } = linked;
     const fragment = heading === undefined ? '' : `#${encodeURIComponent(heading.toWellFormed())}`;
