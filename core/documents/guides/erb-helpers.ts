@@ -1,6 +1,8 @@
 /**
- * Turns the ERB tags of a Middleman site into Markdown, without running Ruby. `<%= warning_text "Back up first" %>`
- * becomes a warning with that text. Only the strings that known helpers get are printed. Other code stays unpublished.
+ * Turns the Embedded Ruby (ERB) tags in a documentation page into Markdown, without running Ruby. Sites built with
+ * Middleman have such tags. For example, `<%= warning_text "Back up first" %>` becomes a warning with that text.
+ *
+ * Only the string arguments of known helpers are printed. Other code stays unpublished.
  */
 
 import { lazy } from '../../base/lazy';
@@ -35,32 +37,42 @@ const removeInterpolations = (text: string): string => text.replaceAll(/#\{(?:[^
 
 /** Removes a string's quotes, and resolves its escapes. */
 function readString(token: string): string {
-  const text = token.slice(/^%[qQ]?.|^./.exec(token)?.[0].length, -1);
-  if (/^(?:'|%q)/.test(token)) return text.replaceAll(/\\(['\\])/g, '$1');
+  const [openingQuote = ''] = /^%[qQ]?.|^./.exec(token) ?? [];
+  const text = token.slice(openingQuote.length, -1);
+  const isSingleQuoted = /^(?:'|%q)/.test(token);
+  if (isSingleQuoted) return text.replaceAll(/\\(['\\])/g, '$1');
   return removeInterpolations(text).replaceAll(/\\([^])/g, (_escape, sign: string) => (/[nt]/.test(sign) ? ' ' : sign));
 }
 
-/** Joins strings that are added up or stand side by side. */
+/** Matches the name of an argument, as `text:` or `:text =>`. */
+const ARGUMENT_NAME = /^(\w+):$|^:(\w+) ?=>$/;
+
+/** Reads one argument. Its strings are joined, and code after them becomes an ellipsis: `"a" + "b" + c` is `ab…`. */
 function toArgument(tokens: readonly string[]): Argument {
-  const name = /^(\w+):$|^:(\w+) ?=>$/
-    .exec(tokens[0] ?? '')
-    ?.slice(1)
-    .join('');
-  const parts = tokens.slice(name === undefined ? 0 : 1).filter((token) => !JOINING_TOKEN.test(token));
+  const [, colonName, arrowName] = ARGUMENT_NAME.exec(tokens[0] ?? '') ?? [];
+  const name = colonName ?? arrowName;
+  const valueTokens = name === undefined ? tokens : tokens.slice(1);
+  const parts = valueTokens.filter((token) => !JOINING_TOKEN.test(token));
   if (!WHOLE_STRING.test(parts[0] ?? '')) return { name, text: undefined };
 
-  const otherIndex = parts.findIndex((token) => !WHOLE_STRING.test(token));
-  const strings = otherIndex === -1 ? parts : parts.slice(0, otherIndex);
-  const text = strings.map(readString).join('') + (otherIndex === -1 ? '' : '…');
-  // A single word that Ruby compares or converts is data, and no part of a sentence.
-  if (/^[.=!]/.test(parts[otherIndex] ?? '') && !/\s/.test(text)) return { name, text: undefined };
+  const codeIndex = parts.findIndex((token) => !WHOLE_STRING.test(token));
+  const hasCode = codeIndex !== -1;
+  const strings = hasCode ? parts.slice(0, codeIndex) : parts;
+  const text = strings.map(readString).join('') + (hasCode ? '…' : '');
+
+  // A single word that Ruby compares or converts, as in `"prod" == env`, is data and no part of a sentence.
+  const isComparedOrConverted = /^[.=!]/.test(parts[codeIndex] ?? '');
+  if (isComparedOrConverted && !/\s/.test(text)) return { name, text: undefined };
   return { name, text: text.replaceAll(/\s+/g, ' ').trim() };
 }
 
 /** Splits a call's code into its arguments, up to any `if`, `unless` or `do`. The fields of a hash count too. */
 function parseArguments(code: string): Argument[] {
-  const [, start, , rest, text] = HEREDOC.exec(code) ?? [];
-  const inlined = text === undefined ? code : `${start}${JSON.stringify(text)}${rest}`;
+  // Rewrite a heredoc as an ordinary string.
+  const [, codeBefore, , codeAfter, heredocText] = HEREDOC.exec(code) ?? [];
+  const inlined = heredocText === undefined ? code : `${codeBefore}${JSON.stringify(heredocText)}${codeAfter}`;
+
+  // Collect each argument's tokens, without comments and brackets.
   const groups: string[][] = [[]];
   for (const [token] of inlined.matchAll(TOKEN)) {
     if (/^(?:if|unless|do)$/.test(token)) break;
@@ -80,17 +92,21 @@ const ALERTS: readonly (readonly [name: RegExp, alert: string])[] = [
 ];
 /** Matches what surrounds the kind in a helper's name: `govuk_warning_text` and `partials/_warning` give `warning`. */
 const AFFIX = /^.*\/_?|^govuk_|[-_](?:text|box|banner|callout|message)$/g;
+/** Matches the helpers that insert a partial, which is a shared snippet. Their first argument names it. */
 const PARTIAL_HELPER = /^(?:partial|render|GovukPublishingComponents\.render)$/;
+/** Matches the names of the arguments that hold a callout's text. */
 const TEXT_NAME = /^(?:text|content|message|body|title|description)$/;
 
 /** Writes a callout as a quote if its tag starts a line, and otherwise as a label within the sentence. */
 function writeAlert(alert: string, text: string, before: string): string {
   const lineStart = before.lastIndexOf('\n') + 1;
   const indent = before.slice(lineStart);
-  if (lineStart === 0 || /\S/.test(indent)) return `${renderLabel(alert)} ${text}`;
+  const startsLine = lineStart > 0 && !/\S/.test(indent);
+  if (!startsLine) return `${renderLabel(alert)} ${text}`;
   return `${writeQuote(`[!${alert.toUpperCase()}]\n${text}`).replace('\n', `\n${indent}`)}\n`;
 }
 
+/** Returns the Markdown for a call of a helper, or '' if the helper is unknown. */
 function printCall(helper: string, args: readonly Argument[], before: string): string {
   const [first, second] = args.filter(({ name }) => name === undefined).map(({ text }) => text);
   const isPartial = PARTIAL_HELPER.test(helper);
@@ -105,11 +121,18 @@ function printCall(helper: string, args: readonly Argument[], before: string): s
 
   switch (kind) {
     case 'link_to':
-      return first === undefined || second === undefined ? (first ?? '') : writeLink(first, second);
+      // `link_to text, url`
+      if (first === undefined) return '';
+      return second === undefined ? first : writeLink(first, second);
     case 'mail_to':
-      return first === undefined ? (second ?? '') : writeLink(second ?? first, `mailto:${first}`);
-    case 'image_tag':
-      return first === undefined ? '' : writeImage(args.find(({ name }) => name === 'alt')?.text ?? '', first);
+      // `mail_to address, text`
+      if (first === undefined) return second ?? '';
+      return writeLink(second ?? first, `mailto:${first}`);
+    case 'image_tag': {
+      if (first === undefined) return '';
+      const alt = args.find(({ name }) => name === 'alt');
+      return writeImage(alt?.text ?? '', first);
+    }
     case 'content_tag':
       return second ?? '';
     case '':
@@ -125,8 +148,10 @@ function printCall(helper: string, args: readonly Argument[], before: string): s
 
 /** A call that is turned off, or a link whose text follows in a block. */
 const PRINTS_NOTHING = /\b(?:if false|unless true)[\s-]*$|^=\s*link_to\b.*\bdo[ -]*$/;
+/** Matches code that prints a field of the page's front matter, such as `current_page.data.title`. */
 const PAGE_FIELD = /^current_(?:page|resource)\.data\.(title|description)$/;
 
+/** Matches a statement that a later `end` closes, such as `if draft` or `items.each do |item|`. */
 const OPENS_BLOCK = /^(?:if|unless|case|while|until|for|begin)\b|\bdo(?: ?\|[^|]{0,200}\|)?$/;
 
 /** Creates a function that gets each tag's code in turn, and tells whether `if false` or `=begin` has turned it off. */
@@ -135,17 +160,29 @@ function createOffTest(): (code: string) => boolean {
   /** How many blocks are open from the `if false` on, or 0 outside of one. */
   let depth = 0;
   return (code) => {
+    // Ruby's block comments run from `=begin` to `=end`.
+    if (/\n=(?:begin|end)\b/.test(code)) {
+      isInComment = !/\n=end\b/.test(code);
+      return isInComment || depth > 0;
+    }
+    if (isInComment) return true;
+
     const statement = code.replaceAll(/^-|-$/g, '').trim();
-    if (/\n=(?:begin|end)\b/.test(code)) isInComment = !/\n=end\b/.test(code);
-    else if (isInComment) return true;
-    else if (depth === 0) depth = /^(?:if false|unless true)$/.test(statement) ? 1 : 0;
-    else if (/^end\b/.test(statement) || (depth === 1 && /^els(?:e|if)\b/.test(statement))) depth--;
-    else if (OPENS_BLOCK.test(statement) && !/^#|\bend$/.test(statement)) depth++;
-    return isInComment || depth > 0;
+    if (depth === 0) {
+      if (/^(?:if false|unless true)$/.test(statement)) depth = 1;
+      return depth > 0;
+    }
+
+    // Inside `if false`, count the nested blocks to find its own `end` or `else`.
+    const isOwnElse = depth === 1 && /^els(?:e|if)\b/.test(statement);
+    const isCommentOrOneLiner = /^#|\bend$/.test(statement);
+    if (/^end\b/.test(statement) || isOwnElse) depth--;
+    else if (OPENS_BLOCK.test(statement) && !isCommentOrOneLiner) depth++;
+    return depth > 0;
   };
 }
 
-/** Creates the function that `removeErb` needs for a page. */
+/** Creates the function that `removeErb` calls for each tag of a page, to get the Markdown that replaces the tag. */
 export function createHelperPrinter(page: string): TagPrinter {
   const getFields = lazy(() => splitPage(page).fields);
   const printedFields = new Set<string>();
@@ -162,7 +199,8 @@ export function createHelperPrinter(page: string): TagPrinter {
     }
 
     // A guide starts with its title and description anyway, so they are printed only inside a sentence, and only once.
-    if (/\n#* *$/.test(before.slice(-9)) || printedFields.has(field)) return '';
+    const startsLineOrHeading = /\n#* *$/.test(before.slice(-9));
+    if (startsLineOrHeading || printedFields.has(field)) return '';
     printedFields.add(field);
     return getFields().get(field) ?? '';
   };

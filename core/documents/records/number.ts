@@ -1,4 +1,9 @@
-/** Reads, compares and prints the number of a decision record, as in `ADR-12`, however it is spelled. */
+/**
+ * Reads, compares and prints the number of a decision record, however it is spelled. The number can come from a file
+ * name (`0012-queue.md`), a title ("ADR-12: Use a queue") or a search query ("adr 12").
+ *
+ * In the label `ADR-PAY-12`, `adr` is the series, `pay` is the area, and 12 is the value.
+ */
 
 import { getTitle } from '../../model/entry/entry';
 import { RECORD_MARKER } from '../../model/fields/markers';
@@ -29,16 +34,16 @@ const MAX_QUERY_NUMBERS = 3;
 /** Matches a label with an area, such as `SHOP-ADR-PAY-2`. */
 const LONG_LABEL = /(?<![\w-])((?:[a-z]{1,12}[-_]){2,3})(\d{1,5})\b/gi;
 
-export const findQueryNumbers = (text: string): readonly RecordNumber[] =>
-  [
-    ...Array.from(text.matchAll(LONG_LABEL), ([, words = '', digits = '']) => toNumber(words, digits)),
-    ...Array.from(text.matchAll(NUMBER_IN_QUERY), ([, series = '', digits, onlyDigits]) => ({
-      series: series.toLowerCase(),
-      value: Number(digits ?? onlyDigits),
-    })),
-  ].slice(0, MAX_QUERY_NUMBERS);
+/** Finds the record numbers that a search query may be asking for. */
+export function findQueryNumbers(text: string): readonly RecordNumber[] {
+  const numbers: RecordNumber[] = [];
+  for (const [, words = '', digits = ''] of text.matchAll(LONG_LABEL)) numbers.push(toNumber(words, digits));
+  for (const [, series = '', digits, onlyDigits] of text.matchAll(NUMBER_IN_QUERY))
+    numbers.push({ series: series.toLowerCase(), value: Number(digits ?? onlyDigits) });
+  return numbers.slice(0, MAX_QUERY_NUMBERS);
+}
 
-/** Lists the ways in which a file name or a title may spell the number. */
+/** Lists the ways in which a file name or a title may spell the number: `12`, `012`, `0012` and `00012`. */
 export const listPaddings = ({ value }: RecordNumber): readonly string[] => [
   ...new Set(Array.from({ length: MAX_DIGITS }, (_, index) => String(value).padStart(index + 1, '0'))),
 ];
@@ -51,15 +56,17 @@ const LEADING_NUMBER = new RegExp(String.raw`^[\W_]{0,4}?${NUMBER}`, 'u');
 export function readLeadingNumber(text: string): RecordNumber | undefined {
   const [, series = '', digits] = LEADING_NUMBER.exec(text) ?? [];
   // In "Use 3 replicas", the number is a part of the title.
-  const isWord = /^\p{Lu}?\p{Ll}+$/u.test(series) && !RECORD_WORD.test(series);
-  return digits === undefined || isWord ? undefined : { series: toSeries(series), value: Number(digits) };
+  const isOrdinaryWord = /^\p{Lu}?\p{Ll}+$/u.test(series) && !RECORD_WORD.test(series);
+  if (digits === undefined || isOrdinaryWord) return undefined;
+  return { series: toSeries(series), value: Number(digits) };
 }
 
+/** Matches a word for a record, such as "ADR", "RFCs" or "Decision". */
 export const RECORD_WORD = /^(?:adr|rfc|dr|[tkp]ep|decision|record|entscheidung|d[ée]cisi[oó]n)s?$/i;
 /** `ADRs` becomes `adr`. */
 export const toSeries = (word: string): string => word.toLowerCase().replace(/(?<=..)s$/, '');
 
-/** A record in a log has its number in its heading or in a field. */
+/** Reads the number of a record in a decision log (one file with many records), from its heading or from a field. */
 export const getLogNumber = ({
   key,
   fields,
@@ -98,16 +105,20 @@ export function parseLabel(text: string): RecordNumber | undefined {
 /** Prints a number as `ADR-12` or `SHOP-ADR-PAY-2`. A general word such as "decision" is printed as `ADR`. */
 export function formatLabel({ series, area, seriesIndex = 0, value }: RecordNumber): string {
   const name = /^(?:decision|record|entscheidung|)$|[^a-z]/.test(series) ? 'adr' : series;
-  return [...(area?.split('-') ?? []).toSpliced(seriesIndex, 0, name), value].join('-').toUpperCase();
+  const areaWords = area?.split('-') ?? [];
+  const words = areaWords.toSpliced(seriesIndex, 0, name);
+  return [...words, value].join('-').toUpperCase();
 }
 
 /** Whether a label may mean a record, as `ADR-12` may mean `ADR-PAY-12` or `DR-12`. */
-export const fitsLabel = (wanted: RecordNumber, own: RecordNumber): boolean =>
-  wanted.value === own.value &&
-  (wanted.series === own.series || isGeneralSeries(wanted.series)) &&
-  (wanted.area === undefined || wanted.area === own.area);
+export const fitsLabel = (wanted: RecordNumber, actual: RecordNumber): boolean =>
+  wanted.value === actual.value &&
+  (wanted.series === actual.series || isGeneralSeries(wanted.series)) &&
+  (wanted.area === undefined || wanted.area === actual.area);
 
+/** Matches the start of `2024-03-04`, or `4.3.2024`. */
 const DATE = String.raw`(?:19|20)\d\d[-_./]\d|\d\d?[-_./]\d\d?[-_./](?:19|20)\d\d`;
+/** Matches the start of `adr-0012b-queue.md`. It captures the words, the digits, and any letter right after them. */
 const NUMBER_IN_NAME = new RegExp(String.raw`^\[?(${WORDS})?(?!${DATE})(\d{1,5}|0\d{5})(?!\d)(\p{L})?`, 'iu');
 
 /** Reads `0012-queue.md` and `ADR-PAY-012.md`, but not a date, `2fa.md` or `use-3-replicas.md`. */
@@ -116,14 +127,19 @@ export function getNameNumber(name: string): RecordNumber | undefined {
   if (digits === undefined) return undefined;
   const number = toNumber(words, digits);
   const isPadded = /^0\d/.test(digits);
+
+  // Lowercase words before a short number, as in `adr-use-3-replicas.md`, are a title and not an area.
   const looksLikeLabel = number.area === undefined || digits.length > 2 || !/[a-z]/.test(words);
   if (isKnownSeries(number.series) && looksLikeLabel) return number;
+
+  // Digits that run into a letter, as in `2fa.md`, are a word unless they are padded.
   if (words === '') return isPadded || letter === undefined ? number : undefined;
 
   // An unknown series needs another sign: padding (`infra-007-dns.md`), no title (`ops-7.md`) or capitals.
   const isWholeName = /^[a-z]{2,5}[-_]\d+(?:\.\w+)?$/i.test(name);
   const isCapitalized = /^[A-Z]{2,5}[-_]$/.test(words);
-  return (isPadded && number.area === undefined) || isWholeName || isCapitalized ? number : undefined;
+  const isPaddedLabel = isPadded && number.area === undefined;
+  return isPaddedLabel || isWholeName || isCapitalized ? number : undefined;
 }
 
 /** Returns the series that a path's folders name, as `docs/rfcs` does. */
@@ -138,8 +154,11 @@ export const getFolderSeries = (file: string): string | undefined =>
 /** Reads the number from a record's path, such as `rfcs/12/README.md`. */
 export function getFileNumber(source: string): RecordNumber | undefined {
   const [name = '', folder = ''] = source.split('/').reverse();
-  const number = getNameNumber(/^_?(?:readme|index)\.\w+$/i.test(name) ? folder : name);
-  return number && { ...number, series: number.series || (getFolderSeries(source) ?? '') };
+  const isIndexFile = /^_?(?:readme|index)\.\w+$/i.test(name);
+  const number = getNameNumber(isIndexFile ? folder : name);
+  if (number === undefined) return undefined;
+  if (number.series !== '') return number;
+  return { ...number, series: getFolderSeries(source) ?? '' };
 }
 
 /** Matches the start of `ADR-12: Use a queue`. It captures the words, the digits, and any separator after them. */
@@ -157,23 +176,29 @@ export function splitTitleNumber(title: string, nameNumber?: RecordNumber): { nu
   const numbered = { number, rest: title.slice(prefix.length) };
   const unnumbered = { rest: title };
   const hasSeparator = separator !== undefined;
-  const isSure = number.value === nameNumber?.value || /^0\d/.test(digits);
+  const isPadded = /^0\d/.test(digits);
+  const isConfirmed = number.value === nameNumber?.value || isPadded;
+
+  // Bare digits, as in "12. Use a queue", need padding, the same number in the file name, or a separator.
   if (words === '') {
+    if (isConfirmed) return numbered;
     const isYear = /^(?:19|20)\d\d$/.test(digits);
-    return isSure || (hasSeparator && !isYear) ? numbered : unnumbered;
+    return hasSeparator && !isYear ? numbered : unnumbered;
   }
 
+  // "ADR 12" is always the record's own number, but "RFC 7807 error bodies" is about someone else's RFC.
   const isCapitalized = !/[a-z]/.test(words);
   const isSeries = isKnownSeries(number.series) && (number.area === undefined || isCapitalized);
-  // "RFC 7807 error bodies" is about someone else's RFC.
-  const isOwnSeries =
-    isSeries &&
-    (isGeneralSeries(number.series) || (hasSeparator && (nameNumber === undefined || number.area !== undefined)));
-  if (isOwnSeries) return numbered;
+  if (isSeries) {
+    if (isGeneralSeries(number.series)) return numbered;
+    if (hasSeparator && (nameNumber === undefined || number.area !== undefined)) return numbered;
+  }
 
-  const looksLikeLabel =
-    isSeries || number.series === nameNumber?.series || (isCapitalized && (hasSeparator || digits.length > 2));
-  return isSure && looksLikeLabel ? numbered : unnumbered;
+  // Any other label needs padding, or the same number in the file name.
+  if (!isConfirmed) return unnumbered;
+  if (isSeries || number.series === nameNumber?.series) return numbered;
+  const looksLikeLabel = isCapitalized && (hasSeparator || digits.length > 2);
+  return looksLikeLabel ? numbered : unnumbered;
 }
 
 /**
@@ -182,13 +207,19 @@ export function splitTitleNumber(title: string, nameNumber?: RecordNumber): { nu
  */
 export function chooseNumber(name: string, title: string, idField = ''): RecordNumber | undefined {
   const inName = getNameNumber(name);
-  const { number: inTitle, rest } = splitTitleNumber(title, inName);
+  const { number: inTitle, rest: titleText } = splitTitleNumber(title, inName);
   const stated = inTitle ?? splitTitleNumber(idField, inName).number;
   if (inName === undefined || stated === undefined) return inName ?? stated;
-  if (stated.value === inName.value) return inName.series === '' || stated.area !== undefined ? stated : inName;
-  // A short number without padding may be a word, as in `3-tier-layout.md`.
+
+  if (stated.value === inName.value) {
+    const statedSaysMore = inName.series === '' || stated.area !== undefined;
+    return statedSaysMore ? stated : inName;
+  }
+
+  // They differ. In the name, a number without padding may be part of the subject, as in `3-tier-layout.md`.
   const hasShortNumber = /^[1-9]\d?\D/.test(name);
-  const isNumberInTitleText = rest.includes(`${/^[1-9]\d*/.exec(name)?.[0] ?? name} `);
+  const unpaddedDigits = /^[1-9]\d*/.exec(name)?.[0];
+  const isNumberInTitleText = titleText.includes(`${unpaddedDigits ?? name} `);
   return hasShortNumber || isNumberInTitleText ? stated : inName;
 }
 
@@ -196,15 +227,22 @@ export function chooseNumber(name: string, title: string, idField = ''): RecordN
 export function getRecordNumber(content: string): RecordNumber | undefined {
   const record = parseRecordContent(content);
   if (record !== undefined) return parseLabel(record.label ?? '');
-  const number =
-    parseLabel(listWrittenLines(content, RECORD_MARKER)[0] ?? '') ?? getFileNumber(getSourcePath(content) ?? '');
+
+  const [writtenLabel = ''] = listWrittenLines(content, RECORD_MARKER);
+  const number = parseLabel(writtenLabel) ?? getFileNumber(getSourcePath(content) ?? '');
+  if (number !== undefined) return number;
+
   // A title such as "TLS 1 is disabled" also looks like a number, so only the usual series count.
-  const inTitle = number === undefined ? readLeadingNumber(getTitle(content)) : undefined;
-  return /^(?:a?dr|rfc)$/.test(inTitle?.series ?? '') ? inTitle : number;
+  const inTitle = readLeadingNumber(getTitle(content));
+  return /^(?:a?dr|rfc)$/.test(inTitle?.series ?? '') ? inTitle : undefined;
 }
 
+/** Whether an entry came from a record with one of these numbers. */
 export function hasRecordNumber(content: string, numbers: readonly RecordNumber[]): boolean {
+  // Parse the entry only if its text has the digits at all.
   const candidates = numbers.filter(({ value }) => content.includes(String(value)));
-  const own = candidates.length === 0 ? undefined : getRecordNumber(content);
-  return own !== undefined && candidates.some((wanted) => fitsLabel(wanted, own));
+  if (candidates.length === 0) return false;
+
+  const actual = getRecordNumber(content);
+  return actual !== undefined && candidates.some((wanted) => fitsLabel(wanted, actual));
 }

@@ -1,4 +1,7 @@
-/** What a path alone says about decision records. It loads no parser, so that hooks can use it. */
+/**
+ * Judges from a path alone whether it may lead to decision records, as `docs/adr` and `DECISIONS.md` do.
+ * This module loads no parser, so that hooks can use it.
+ */
 
 import { normalizeFieldName } from './formats/field-names';
 import {
@@ -28,8 +31,11 @@ export const getName = (file: string): string =>
   file.slice(file.lastIndexOf('/') + 1).replace(/ [0-9a-f]{32}(?=\.\w+$|$)/, '');
 
 /** `09_ArchitectureDecisions.md` becomes `architecture decisions`. */
-export const toNameWords = (name: string): string =>
-  normalizeFieldName((isImportable(name) ? name.replace(/\.\w+$/, '') : name).replaceAll(/(?<=[a-z])(?=[A-Z])/g, ' '));
+export function toNameWords(name: string): string {
+  const stem = isImportable(name) ? name.replace(/\.\w+$/, '') : name;
+  const withCamelCaseSplit = stem.replaceAll(/(?<=[a-z])(?=[A-Z])/g, ' ');
+  return normalizeFieldName(withCamelCaseSplit);
+}
 
 /** Whether a name starts with a date, as in `2024-03-04-queue.md`, `240304-queue.md` or `adr-04.03.2024.md`. */
 export const isDatedName = (name: string): boolean =>
@@ -38,12 +44,17 @@ export const isDatedName = (name: string): boolean =>
 /** Whether a name starts with a number or a date. */
 export const isSerialName = (name: string): boolean => isDatedName(name) || getNameNumber(name) !== undefined;
 
+/** Matches a numbered name without an extension, such as `0012-queue` or `adr-12`. */
+const NUMBERED_WITHOUT_EXTENSION = /^(?:[a-z]{2,8}[-_]){0,3}\d{1,5}(?:[-_ ](?:[^.]|\.\d)+)?$/i;
+
 /** Whether a file may be a record that ctx can't read: one in another format, or a numbered one without an extension. */
 export const isUnreadableDocument = (file: string): boolean =>
-  isUnsupportedFormat(file) || /^(?:[a-z]{2,8}[-_]){0,3}\d{1,5}(?:[-_ ](?:[^.]|\.\d)+)?$/i.test(getName(file));
+  isUnsupportedFormat(file) || NUMBERED_WITHOUT_EXTENSION.test(getName(file));
 
+/** The word "decisions" in several languages. */
 const DECISIONS =
   'decisions?|\\w{0,20}entscheidungen|decisiones|decisoes|decisioni|beslissingen|besluiten|decyzje|(?:意思)?決定|决策';
+/** The words that may stand beside it in a name for technical decisions, such as "architecture" and "design". */
 const TECHNICAL =
   'arch|ar(?:ch|qu)ite\\w{3,9}|design|tech(?:ni\\w{3,4})?|engineering|dev(?:elopment)?|project|product|software|system|key|any|docs?|de|di|d';
 /** Matches a name such as "architecture decision records" or "design decisions", in several languages. */
@@ -98,7 +109,7 @@ export const isHistoricFolder = (name: string): boolean => HISTORIC_FOLDER.test(
 export function findHome(folder: string): { readonly path: string; readonly kind: FolderKind } | undefined {
   const names = folder.split('/');
   const kinds = names.map((name) => (/^\d{3}/.test(name) ? undefined : classifyFolder(name)));
-  // Inside a folder of records, `architecture` is a topic.
+  // `designs` is the weakest kind. In `docs/adr/architecture`, the records' folder is `adr`, and the rest is a topic.
   const strongIndex = kinds.findLastIndex((kind) => kind !== undefined && kind !== 'designs');
   const index = strongIndex === -1 ? kinds.lastIndexOf('designs') : strongIndex;
   const kind = kinds[index];

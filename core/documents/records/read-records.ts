@@ -1,5 +1,5 @@
 /**
- * Finds and reads a project's decision records, for mirrors, clones and import. All I/O goes through the tree.
+ * Finds and reads a project's decision records, for mirrors, clones and import. All I/O goes through a `FileTree`.
  *
  * `readRecords` lists candidates by path, judges their folders and then their files, links the records that replace
  * each other, and asks Git for the dates and authors that the records don't state.
@@ -41,11 +41,19 @@ const SAMPLE_SIZE = 12;
 
 const mayBeRecord = (file: Candidate): boolean => !file.isAttachment && !isAboutFolder(file);
 
-/** Takes the first and the last files, so that adding a record hardly changes the sample. */
+/** Whether the name of a file's folder says little or nothing about records. */
+const isInVagueFolder = ({ kind }: Candidate): boolean => kind === 'other' || kind === 'designs';
+
+/**
+ * Chooses the files by which a folder is judged. That is all of them, unless the folder's name is vague. Then it is the
+ * first few and the last few, so that adding a record hardly changes the sample.
+ */
 function takeSample(candidates: readonly Candidate[]): readonly Candidate[] {
   const files = candidates.filter(mayBeRecord);
-  const isSampled = ({ kind }: Candidate): boolean => kind === 'other' || kind === 'designs';
-  return files.filter((file, index) => !isSampled(file) || Math.min(index, files.length - 1 - index) < SAMPLE_SIZE / 2);
+  return files.filter((file, index) => {
+    const distanceToEdge = Math.min(index, files.length - 1 - index);
+    return !isInVagueFolder(file) || distanceToEdge < SAMPLE_SIZE / 2;
+  });
 }
 
 /** Judges each folder, and loads the files of the accepted ones. A folder is returned as the list of its candidates. */
@@ -62,9 +70,8 @@ async function selectFolders(candidates: readonly Candidate[], reader: FileReade
     const [first] = files;
     if (first === undefined) continue;
     const readFiles = reader.get(sample);
-    // Files that can't be read must be reported, unless nothing suggests that they are records.
-    const isUnreadable =
-      readFiles.length === 0 && sample.length > 0 && first.kind !== 'other' && first.kind !== 'designs';
+    // If no file could be read, accept the folder by its name, so that `selectFiles` reports the errors.
+    const isUnreadable = readFiles.length === 0 && sample.length > 0 && !isInVagueFolder(first);
     const verdict = isUnreadable ? 'records' : judgeFolder(first, readFiles);
     if (verdict === 'records') accepted.push(files);
     else if (verdict === 'doubtful') doubted.push(files);
@@ -101,7 +108,9 @@ function selectFiles(
       skipped.push({ path, message, isError: false, isTemplate: facts.isTemplate });
       return false;
     }
-    const isExplanation = facts.isExplanation && !(kind === 'named' && path === home);
+
+    const isNamedFile = kind === 'named' && path === home;
+    const isExplanation = facts.isExplanation && !isNamedFile;
     if (isExplanation)
       skipped.push({ path, message: 'It only explains decision records.', isError: false, isExplanation });
     return !isExplanation;
@@ -110,19 +119,24 @@ function selectFiles(
 
 type StyledFacts = RecordFacts & { readonly folderDateOrder: DateOrder };
 
+/** Chooses the series, such as `adr` or `rfc`, for the records in a folder that have only a bare number. */
+function chooseSeries(files: readonly ReadCandidate[], records: readonly RecordFacts[]): string {
+  // First choice: a series that at least a third of the records name.
+  for (const [series, group] of groupBy(records, ({ number }) => number?.series ?? ''))
+    if (series !== '' && 3 * group.length >= records.length) return series;
+
+  const folderSeries = getFolderSeries(`${files[0]?.home ?? ''}/`);
+  if (folderSeries !== undefined) return folderSeries;
+
+  const countFilesWith = (section: string): number =>
+    files.filter(({ facts }) => facts.sections.includes(section)).length;
+  return countFilesWith('proposal') > countFilesWith('decision') ? 'rfc' : 'adr';
+}
+
 /** Fills in what a record's neighbors reveal: the name of the series, and whether dates start with the month. */
 function applyFolderStyle(files: readonly ReadCandidate[]): readonly StyledFacts[] {
   const records = files.flatMap(({ facts }) => facts.records);
-  // The usual series is one that at least a third of the records name.
-  const [usualSeries] =
-    [...groupBy(records, ({ number }) => number?.series ?? '')].find(
-      ([series, group]) => series !== '' && 3 * group.length >= records.length,
-    ) ?? [];
-  const count = (section: string): number => files.filter(({ facts }) => facts.sections.includes(section)).length;
-  const series =
-    usualSeries ??
-    getFolderSeries(`${files[0]?.home ?? ''}/`) ??
-    (count('proposal') > count('decision') ? 'rfc' : 'adr');
+  const series = chooseSeries(files, records);
 
   // Numbers such as 2023 and 2024 are years if the folder has no others.
   const isByYear = records.every(
@@ -154,13 +168,14 @@ function archiveIfHistoric(facts: StyledFacts): StyledFacts {
 function resolveStatus(record: LinkedRecord<RecordFacts>, notes: RecordNote[]): string | undefined {
   const { source: path, status, stage, successor } = record;
   if (successor !== undefined) return stage === 'obsolete' ? status : 'Superseded';
-  const pendingNotice = /^(?:reject|deprec|withdr|retired)/i.test(status ?? '')
-    ? undefined
-    : describePendingSuccessor(record);
+
+  const isRetiredAnyway = /^(?:reject|deprec|withdr|retired)/i.test(status ?? '');
+  const pendingNotice = isRetiredAnyway ? undefined : describePendingSuccessor(record);
   if (pendingNotice !== undefined) {
     notes.push({ path, message: `${capitalize(pendingNotice)}.` });
     return stage === 'obsolete' ? undefined : status;
   }
+
   if (status !== undefined && classifyStatusText(status) === undefined)
     notes.push({ path, message: `The status "${status}" was not recognized, so the record counts as current.` });
   return status;
@@ -168,6 +183,7 @@ function resolveStatus(record: LinkedRecord<RecordFacts>, notes: RecordNote[]): 
 
 const toLocation = ({ source, key }: RecordFacts): RecordLocation => ({ path: source, key });
 
+/** Returns the day that the record states, or else the one from Git. */
 function resolveDay(record: StyledFacts, origin: FileOrigin | undefined, notes: RecordNote[]): string | undefined {
   const { source: path, date, dateOrder, folderDateOrder } = record;
   const day = chooseDay(date, dateOrder ?? folderDateOrder, origin?.day);
@@ -179,12 +195,18 @@ function resolveDay(record: StyledFacts, origin: FileOrigin | undefined, notes: 
   return (day ?? origin?.day)?.slice(0, 'YYYY-MM-DD'.length);
 }
 
+/** Returns the authors that the record states, or else the one from Git, without the domain of an email address. */
+function resolveAuthors({ authors }: RecordFacts, origin: FileOrigin | undefined): DecisionRecord['authors'] {
+  if (authors.length > 0 || origin?.author === undefined) return authors;
+  return [origin.author.replace(/(?<=\S)@.*/, '')];
+}
+
 function toRecord(
   record: LinkedRecord<StyledFacts>,
   origin: FileOrigin | undefined,
   notes: RecordNote[],
 ): DecisionRecord {
-  const { number, title, authors, about, links, summary, document, successor } = record;
+  const { number, title, about, links, summary, document, successor } = record;
   const otherSuccessors = [...record.candidates].filter((other) => other !== successor && other.stage !== 'proposed');
   return {
     ...toLocation(record),
@@ -192,7 +214,7 @@ function toRecord(
     title,
     status: resolveStatus(record, notes),
     date: resolveDay(record, origin, notes),
-    authors: authors.length > 0 || origin?.author === undefined ? authors : [origin.author.replace(/(?<=\S)@.*/, '')],
+    authors: resolveAuthors(record, origin),
     about,
     links,
     replaces: [...record.predecessors].map(toLocation),
@@ -205,7 +227,7 @@ function toRecord(
 /** Returns the facts as 0.9.0 read them, which took some partial replacements for whole ones. */
 function undoLimits(facts: StyledFacts): StyledFacts {
   const { statusWithoutLimits: former } = facts;
-  // The cache drops a status that is undefined.
+  // The cache drops keys whose value is undefined, so spreading `former` alone could leave today's status in place.
   return former === undefined ? facts : { ...facts, ...former, status: former.status };
 }
 
@@ -225,8 +247,11 @@ function undoCorrections(facts: StyledFacts): StyledFacts {
 const CORRECTED_FACTS = ['label', 'date', 'status', 'replaces', 'replacedBy'] as const;
 
 /**
- * Adds to each record what earlier releases read differently. One record's status can change what others replace, so
- * each release's facts are linked as a whole before they are compared.
+ * Adds to each record what earlier releases of ctx read differently. That is needed to recognize the texts that those
+ * releases published or erased (see `DecisionRecord.formerReadings`).
+ *
+ * One record's status can change what others replace, so each release's facts are linked as a whole before they are
+ * compared.
  * @param facts as 0.11.0 read them
  * @param hasChanged whether the records may differ from that reading
  */
@@ -263,10 +288,11 @@ function addFormerReadings(
   });
 }
 
+/** Reports the folders that settings or `--records` name, but that have no candidates. */
 function listEmptyFolders(named: readonly NamedFolder[], candidates: readonly Candidate[]): readonly SkippedFile[] {
-  const found = new Set(candidates.flatMap(({ path }) => listAncestors(path.normalize('NFC'))));
+  const pathsWithCandidates = new Set(candidates.flatMap(({ path }) => listAncestors(path.normalize('NFC'))));
   return named
-    .filter(({ path }) => !found.has(path))
+    .filter(({ path }) => !pathsWithCandidates.has(path))
     .map(({ path, setting }) => ({
       path: setting ?? path,
       message:
@@ -283,18 +309,22 @@ export async function readRecords(
 ): Promise<RecordCollection> {
   const skipped: SkippedFile[] = [];
   const notes: RecordNote[] = [];
+
+  // List the files that may be records, by their paths and the project's settings.
   const named = await listNamedFolders(tree, folders, skipped);
   const namedPaths = new Set(named.map(({ path }) => path));
   const listedPaths = new Set(named.filter(({ isListed }) => isListed === true).map(({ path }) => path));
-
+  const readsOnlyNamed = folders.length > 0 && !namedPaths.has('');
   const candidates = listCandidates(tree.paths, namedPaths, listedPaths).filter(
-    ({ kind }) => folders.length === 0 || namedPaths.has('') || kind === 'named',
+    ({ kind }) => !readsOnlyNamed || kind === 'named',
   );
+
+  // Judge the folders, and then the files in the accepted ones.
   const reader = new FileReader(tree, cache);
   const { accepted, doubted } = await selectFolders(candidates, reader);
   const selected = await reader.addMetadata(accepted.flatMap((files) => selectFiles(files, reader, skipped)));
 
-  const groups = [...groupBy(selected, ({ home }) => home).values()];
+  // Report the documents in those folders that ctx can't read.
   const homes = new Set(selected.map(({ home }) => home));
   for (const path of tree.paths)
     if (isUnreadableDocument(path) && path.includes('/') && homes.has(getParent(path)))
@@ -306,11 +336,14 @@ export async function readRecords(
         isError: false,
       });
 
-  const statedFacts = groups.flatMap(applyFolderStyle).sort((a, b) => compareStrings(a.source, b.source));
+  // Link the records that replace each other.
+  const filesByFolder = [...groupBy(selected, ({ home }) => home).values()];
+  const statedFacts = filesByFolder.flatMap(applyFolderStyle).sort((a, b) => compareStrings(a.source, b.source));
   const facts = statedFacts.map(archiveIfHistoric);
   const linked = linkRecords(facts);
   for (const { source, text } of linked.notices) notes.push({ path: source, message: `${capitalize(text)}.` });
 
+  // Ask Git about the records that lack a date or an author.
   const incomplete = new Set<string>();
   for (const { source, date, dateOrder, folderDateOrder, authors } of facts)
     if (chooseDay(date, dateOrder ?? folderDateOrder) === undefined || authors.length === 0) incomplete.add(source);

@@ -1,4 +1,4 @@
-/** Tells records, templates and indexes apart by their text. */
+/** Tells a real decision record from a blank template or an index of records, by its sections and its text. */
 
 import { isStatusMenu } from '../../model/fields/record-head';
 import { classifyStatusText } from '../../model/fields/status';
@@ -7,6 +7,7 @@ import { classifyFieldName, normalizeFieldName } from './formats/field-names';
 import { getNameNumber, isOwnNumber } from './number';
 import { isDatedName, toNameWords } from './paths';
 
+/** Matches the headings that are typical of an RFC, such as "motivation" and "drawbacks". */
 const RFC_SECTION =
   /^(?:motivation|propos(?:al|ed \w+)|detailed (?:design|explanation)|drawbacks|non goals|unresolved questions)$/;
 
@@ -17,7 +18,7 @@ function classifySection(name: string): readonly string[] {
 
   if (RFC_SECTION.test(words)) return field === 'context' ? ['proposal', field] : ['proposal'];
   if (/^(?:deciders|decision (?:drivers|makers))$/.test(words)) return ['drivers'];
-  // Guides and tickets have these too.
+  // Guides and tickets have these headings too, so they count only as context, and never as a decision.
   if (/^(?:solution|resolution|outcome|issue|impact|why)$/.test(words)) return ['context'];
   if (/^(?:considered )?(?:options|alternatives)(?: considered)?$/.test(words)) return ['options'];
   if (words === 'decisions') return ['decision'];
@@ -35,13 +36,30 @@ export function listSections({ parts }: RecordParts, hasStatus: boolean): readon
 /** Whether a document consists mostly of links to other documents. */
 export function isIndexText(document: string): boolean {
   const lines = document.split('\n').filter((line) => /^[^#]/.test(line));
-  return 2 * lines.filter((line) => /\.(?:mdx?|adoc|rst)\)/.test(line)).length >= lines.length;
+  const linkLines = lines.filter((line) => /\.(?:mdx?|adoc|rst)\)/.test(line));
+  return 2 * linkLines.length >= lines.length;
 }
 
 const MAX_MENU_LENGTH = 1_000;
 /** Matches a number that wasn't filled in, as in `ADR-XXXX`, `NNNN-title.md` or `YYYY-MM-DD`. */
 const BLANK_NUMBER = /^\W{0,2}(?:[a-z]{2,4}[-_ ]?)?(?:x{3,5}|n{3,5}|0+x+|y{4}(?:-?mm-?dd)?)(?![a-z])[\W_]*/i;
 const TEMPLATE_WORD = /(?:^| )(?:template|tpl|skeleton|boilerplate|example|sample|vorlage|modele|plantilla)(?: |$)/;
+/** Matches a title such as "ADR template" or "Template for decisions". */
+const TEMPLATE_TITLE = /^(?:adr|rfc|decision record) template|^template(?: for|:|$)/i;
+/** Matches a date without any digit, such as `YYYY-MM-DD`. */
+const BLANK_DATE = /^(?=\D*$).*y{4}/i;
+/** Matches a sign that one of several statuses was chosen: a checked box, struck or bold text, or a date. */
+const CHOICE_MARK = /\[x\]|~~|\*\*|\d{4}-/i;
+
+/** Whether a line offers statuses to choose from, as "proposed | accepted | rejected" does. */
+function isMenu(line: string): boolean {
+  const stages = line.split(/[|/]| or /i).map(classifyStatusText);
+  const hasAlternatives = stages.includes('proposed') && stages.includes('current');
+  if (hasAlternatives && !CHOICE_MARK.test(line)) return true;
+
+  // A template's "superseded by ADR-0005" is only an example, but would look like a real successor.
+  return isStatusMenu(line.replaceAll(/ by .*/gi, ''));
+}
 
 /** Whether a status only lists the choices, on one line or as a list. */
 function isUnchosenStatus(statusText: string): boolean {
@@ -49,16 +67,13 @@ function isUnchosenStatus(statusText: string): boolean {
     .slice(0, MAX_MENU_LENGTH)
     .split('\n')
     .filter((line) => /\p{L}/u.test(line));
-  const isMenu = (line: string): boolean => {
-    const stages = line.split(/[|/]| or /i).map(classifyStatusText);
-    const hasAlternatives =
-      stages.includes('proposed') && stages.includes('current') && !/\[x\]|~~|\*\*|\d{4}-/i.test(line);
-    // An example of a successor would look like a real one.
-    return hasAlternatives || isStatusMenu(line.replaceAll(/ by .*/gi, ''));
-  };
 
+  // If one line is a menu, no other line may state a status.
   if (lines.some(isMenu)) return lines.every((line) => isMenu(line) || classifyStatusText(line) === undefined);
-  return isMenu(lines.join(lines.every((line) => line.includes('[ ]')) ? ' | ' : ', '));
+
+  // Otherwise, the lines together may be the menu.
+  const areEmptyCheckboxes = lines.every((line) => line.includes('[ ]'));
+  return isMenu(lines.join(areEmptyCheckboxes ? ' | ' : ', '));
 }
 
 /** Whether a file is a template. `0007-email-template.md` is a record about one. */
@@ -66,19 +81,19 @@ export function isRecordTemplate(name: string, record: RecordParts, statusText: 
   const { title = '', parts } = record;
   const hasOwnNumber = isDatedName(name) || isOwnNumber(getNameNumber(name));
   const hasBlankDate = parts.some(
-    (part) => classifyFieldName(part.name) === 'date' && /^(?=\D*$).*y{4}/i.test(part.text.slice(0, 100)),
+    (part) => classifyFieldName(part.name) === 'date' && BLANK_DATE.test(part.text.slice(0, 100)),
   );
   const hasBlankTitle = title !== '' && isPlaceholderTitle(title.replace(BLANK_NUMBER, ''));
   const isUnfilled = !hasOwnNumber && (hasBlankDate || isUnchosenStatus(statusText));
 
-  // Number 0 may also be a team's first decision, but that one is filled in.
+  // A file with a number such as 0 or 999 may be a template or a real decision. It is a template if it is unfilled.
   if (isUnfilled && getNameNumber(name) !== undefined) return true;
 
   // Any two of these signs are enough.
   const signs = [
     TEMPLATE_WORD.test(toNameWords(name)),
     BLANK_NUMBER.test(name) || BLANK_NUMBER.test(title) || name.startsWith('_'),
-    hasBlankTitle || (!hasOwnNumber && /^(?:adr|rfc|decision record) template|^template(?: for|:|$)/i.test(title)),
+    hasBlankTitle || (!hasOwnNumber && TEMPLATE_TITLE.test(title)),
     hasBlankDate || isUnfilled,
   ];
   if (signs.filter(Boolean).length > 1) return true;

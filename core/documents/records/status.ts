@@ -1,5 +1,6 @@
 /**
- * Reads a record's status from the statement itself, and not from the remarks around it.
+ * Reads the status of a decision record. Authors often add remarks to it, which must not be taken for the status: a
+ * record that says "Accepted. Replaces the deprecated ADR 3" is accepted, and not deprecated.
  *
  * `findStatusText` finds the text that states the status. `readStatus` reduces it to a stage (current, proposed or
  * obsolete) and a short wording, and also looks at notices in the record and at the name of its folder.
@@ -26,46 +27,59 @@ const MAX_SCANNED_LENGTH = 2_000;
 const MAX_LINE_LENGTH = 80;
 const STAGE_WORDS = { current: 'Accepted', proposed: 'Proposed', obsolete: 'Obsolete' } as const;
 
-/** Matches the rest of a sentence from where it turns to another record, up to where it returns to this one. */
+/**
+ * Matches the part of a sentence that is about another record, such as "replaces the deprecated ADR 3". The match ends
+ * with the sentence, or where it returns to this record, as in ", now superseded by ADR 9".
+ */
 const ABOUT_OTHERS =
   /\b(?:super[sc]ed(?:es|ing)|replac(?:es|ing)|amends|extends|obsoletes|deprecates|revises|refines|updates|reverses|builds on|depends on|relate[sd] to|follows|unlike|(?<=[,;(] ?)see(?! .{1,30} instead)|instead of)\b(?! (?:this|it)\b)(?:(?![,;.] (?:and |but )?(?:now |later |itself )?(?:super[sc]eded|replaced) by |[;|→]|\p{L}\. ).)*/giu;
-/** Matches a heading that is a notice. "Rejected" alone usually lists options. */
+/**
+ * Matches a heading that declares the record obsolete, such as "Deprecated" or "Note: Superseded by ADR 12".
+ * "Rejected" isn't included, because such a heading usually lists options.
+ */
 const NOTICE_HEADING =
   /^\P{L}*(?:(?:note|update|warning)\P{L}+)?(?:this \w+ (?:is|was|has been) )?(?:super[sc]eded|replaced by|deprecated|obsolete|withdrawn)(?:\P{L}*$|\W+(?:by|in favou?r|on|see|as of)\b)/iu;
 
 export const isNoticeHeading = (heading: string): boolean => NOTICE_HEADING.test(heading.slice(0, 300));
 
-/** Cuts off the subsections, unless the status is in the first of them. */
+/**
+ * Cuts the subsections off a status section, except for headings such as "Superseded by ADR 12". If there is no text
+ * above the first subsection, that subsection is taken for the status.
+ */
 function removeSubsections(text: string): string {
-  const [own = '', ...subsections] = text.slice(0, MAX_SCANNED_LENGTH).split(/^#{1,6} /m);
+  const [opening = '', ...subsections] = text.slice(0, MAX_SCANNED_LENGTH).split(/^#{1,6} /m);
+  const statement = opening.trim() === '' ? (subsections[0] ?? '') : opening;
   const notices = subsections
     .map((section) => section.split('\n', 1)[0] ?? '')
     .filter((heading) => isNoticeHeading(heading) && / by /i.test(heading));
-  return [own.trim() === '' ? (subsections[0] ?? '') : own, ...notices].join('\n').trim();
+  return [statement, ...notices].join('\n').trim();
 }
 
-/** Whether a later line is another step, such as "2024-03-04: Deprecated" or "This was superseded by ADR 97". */
+/** Matches what may precede a status in a sentence, such as a date or "Update: ". */
+const STEP_PREFIX = /^\P{L}*(?:(?:update|note|edit|warning|status)\P{L}+)?/iu;
+const CLAUSE_END = /[,:;(]| [–—-] /;
+/** Matches a sentence that starts with a date or a checkbox, or is a table row. */
+const HISTORY_ITEM = /^\W*(?:\d{1,4}[-./]\d|\w+ (?:\d\d?, )?\d{4}\b|\[[x ]\])|^\|/i;
+
+/** Whether a line is a step in the status's history, such as "2024-03-04: Deprecated" or "Superseded by ADR 97". */
 const isStep = (line: string): boolean =>
   splitSentences(toPlainText(line)).some((sentence) => {
-    const start = sentence
-      .replace(/^\P{L}*(?:(?:update|note|edit|warning|status)\P{L}+)?/iu, '')
-      .split(/[,:;(]| [–—-] /, 1)[0];
-    return (
-      classifyStatusText(start ?? '') !== undefined ||
-      /^\W*(?:\d{1,4}[-./]\d|\w+ (?:\d\d?, )?\d{4}\b|\[[x ]\])|^\|/i.test(sentence)
-    );
+    const [firstClause = ''] = sentence.replace(STEP_PREFIX, '').split(CLAUSE_END, 1);
+    return classifyStatusText(firstClause) !== undefined || HISTORY_ITEM.test(sentence);
   });
 
 /** Matches a label that was left empty, such as `Superseded by: n/a`. */
 const UNUSED_LABEL =
   /^[-*+> _]{0,9}(?:\w+ed[-_ ](?:by|on)[*_ ]{0,3}:(?![*_ ]{0,3}\n+ *(?:[-*+] )?(?:\[|ADR))|\w+ed[*_]{0,2}:(?=[*_ ]{0,3}[^\s*_]))[^\p{L}\p{N}\n]{0,9}(?:(?:n\/a|none|nothing|not yet|tbd|(?:adr-)?(?:xxx|nnn)\w?)\b.*|no|null)?$/gimu;
 
-/** In "Accepted, not implemented", the decision stands. */
+/** Matches the "not implemented" in "Accepted, not implemented". It reports progress, and the decision still stands. */
 const PROGRESS =
   /(?<=\b(?:accepted|approved|proposed|draft)\b[^]{1,80})\bnot (?:yet )?(?:implemented|deployed|enforced|shipped|released)\b/gi;
 
 /** Matches a label that only looks like a status, because it introduces consequences or options. */
 const STARTS_REMARKS = /^\W{0,4}(?:(?:positive|negative|neutral)\b|(?:rejected|dropped|removed|discarded)\**:\D*$)/i;
+/** Matches a line that introduces a list of other things, such as "Options considered:" or "Related records:". */
+const STARTS_OTHER_LIST = /\b(?:options?|alternatives?|related)\b.{0,40}:\W*$/i;
 
 /** Returns the lines up to the first that states a status, and any later steps. Remarks and options are dropped. */
 function listStatementLines(text: string): readonly string[] {
@@ -74,27 +88,32 @@ function listStatementLines(text: string): readonly string[] {
     .replaceAll(PROGRESS, '')
     .split('\n');
 
-  const first = lines.findIndex((line) => classifyStatusText(line) !== undefined);
-  const end = lines.findIndex(
-    (line, index) =>
-      index > first && (STARTS_REMARKS.test(line) || /\b(?:options?|alternatives?|related)\b.{0,40}:\W*$/i.test(line)),
-  );
-  return lines
-    .slice(0, end === -1 ? undefined : end)
-    .filter((line, index) => first === -1 || index <= first || isStep(line));
+  const statusIndex = lines.findIndex((line) => classifyStatusText(line) !== undefined);
+  const kept: string[] = [];
+  for (const [index, line] of lines.entries()) {
+    const isBelowStatus = index > statusIndex;
+    if (isBelowStatus && (STARTS_REMARKS.test(line) || STARTS_OTHER_LIST.test(line))) break;
+    if (statusIndex === -1 || !isBelowStatus || isStep(line)) kept.push(line);
+  }
+  return kept;
+}
+
+const PHRASE_SEPARATOR = /[,;()|[\]→]| [–—-] |: /;
+/** Matches the punctuation around a phrase, and a "by" or "and" that dangles at its end. */
+const PHRASE_EDGES = /^[^\p{L}\p{N}]+|(?: (?:by|and))?[^\p{L}\p{N})]{0,20}$/gu;
+
+/** Lists the phrases of each sentence in a line, followed by the whole sentence. */
+function listPhrases(line: string): string[] {
+  const plainText = toPlainText(line.slice(0, MAX_SCANNED_LENGTH)).replaceAll('`', '');
+  return splitSentences(plainText).flatMap((sentence) => [...sentence.split(PHRASE_SEPARATOR), sentence]);
 }
 
 /** Finds the first short phrase in the lines that states the stage. Without one, it uses a standard word. */
 function describe(stage: DeclaredStage, lines: readonly string[]): RecordStatus {
-  const wordings = lines.flatMap((line) =>
-    splitSentences(toPlainText(line.slice(0, MAX_SCANNED_LENGTH)).replaceAll('`', '')).flatMap((sentence) => [
-      ...sentence.split(/[,;()|[\]→]| [–—-] |: /),
-      sentence,
-    ]),
-  );
-  const status = wordings
+  const status = lines
+    .flatMap(listPhrases)
     .filter((text) => text.length <= MAX_LINE_LENGTH)
-    .map((text) => text.replaceAll(/^[^\p{L}\p{N}]+|(?: (?:by|and))?[^\p{L}\p{N})]{0,20}$/gu, ''))
+    .map((text) => text.replaceAll(PHRASE_EDGES, ''))
     .find((text) => classifyStatusText(text) === stage);
 
   const isSuperseded = stage === 'obsolete' && lines.some((line) => /super[sc]eded/i.test(line));
@@ -156,6 +175,8 @@ function readNotice({ name, text }: RecordParts['parts'][number], isAtTop: boole
   const endsWithBy = / by\W*$/i.test(name);
   const isUnused = line === '' ? endsWithBy : isPlaceholder(line) || /^\W*(?:no|not|none|n\/a)\b/i.test(line);
   if (isUnused || !isAtTop) return undefined;
+
+  // The heading and its first line may form one sentence: "Superseded by" and "ADR 12".
   return endsWithBy || /^by /i.test(line) ? `${name} ${line}` : `${name}\n\n${line}`;
 }
 
@@ -173,15 +194,27 @@ const NOTICE_START =
 /** Matches "ADR 12 supersedes this decision." */
 const SUPERSEDES_THIS = /\d\S{0,200} (?:which )?super[sc]edes this (?:adr|decision|record|one)(?:\.|$)/i;
 
+/** Rewrites the fields that may state a stage as labeled lines, with `superseded-by` as "superseded by". */
+function listMarkerFields({ parts }: RecordParts, { hasStatus }: { hasStatus: boolean }): string[] {
+  const lines: string[] = [];
+  for (const { name, text } of parts) {
+    if (classifyFieldName(name) !== undefined) continue;
+    // If the record states a status, a key such as `superseded-by` counts only once the successor is found.
+    if (hasStatus && /^\w+-by$/i.test(name)) continue;
+    const isSection = text.startsWith('\n');
+    if (isSection && !/ by$/i.test(name)) continue;
+
+    const label = name.replaceAll(/[-_]|(?<=ed)(?=By)/g, ' ');
+    const [firstLine = ''] = text.trim().split('\n', 1);
+    lines.push(renderField(label, firstLine));
+  }
+  return lines;
+}
+
 /** Reads a marker in the title, a notice below it, or a field such as `superseded-by`. */
-function readMarkers({ title = '', parts, body }: RecordParts, hasStatus: boolean): RecordStatus | undefined {
-  const fields = parts
-    // Beside a status, a key in front matter counts only once its successor is found.
-    .filter(({ name }) => classifyFieldName(name) === undefined && !(hasStatus && /^\w+-by$/i.test(name)))
-    .filter(({ name, text }) => !text.startsWith('\n') || / by$/i.test(name))
-    .map(({ name, text }) =>
-      renderField(name.replaceAll(/[-_]|(?<=ed)(?=By)/g, ' '), text.trim().split('\n', 1)[0] ?? ''),
-    );
+function readMarkers(record: RecordParts, { hasStatus }: { hasStatus: boolean }): RecordStatus | undefined {
+  const { title = '', parts, body } = record;
+  const fields = listMarkerFields(record, { hasStatus });
   const notes = parts
     .filter(({ name, text }) => /^(?:note|warning|update|important)$/i.test(name) && !text.startsWith('\n'))
     .map(({ text }) => text);
@@ -190,12 +223,14 @@ function readMarkers({ title = '', parts, body }: RecordParts, hasStatus: boolea
     .slice(0, MAX_SCANNED_LENGTH)
     .split('\n')
     .filter((line) => line.trim() !== '');
-  const notices = [...otherLines.slice(0, 4), ...notes].filter((line) => NOTICE_START.test(line));
+  const laterLines = [...otherLines.slice(0, 4), ...notes];
+  const notices = laterLines.filter((line) => NOTICE_START.test(line));
 
-  const topLines = [firstLine, ...otherLines.slice(0, 4), ...notes];
+  const topLines = [firstLine, ...laterLines];
   const isOverruled = topLines.some((line) => SUPERSEDES_THIS.test(line.slice(0, MAX_SCANNED_LENGTH)));
   if (isOverruled) return { stage: 'obsolete', status: 'Superseded' };
 
+  // Try the title alone, and then the title with each line that may be a marker.
   for (const line of ['', firstLine, ...notices, ...fields]) {
     const stage = getDeclaredStage({ content: `${title}\n\n${line}` });
     if (stage !== 'current') return describe(stage, [line || title]);
@@ -216,8 +251,11 @@ function readFolderStatus(file: string): RecordStatus | undefined {
   const word = listStatusFolders(file)
     .map(getFolderStatus)
     .findLast((name) => name !== undefined);
-  const status = capitalize(word?.replace(/^archive$/, 'archived').replace(/s$/, '') ?? '');
-  return word === undefined ? undefined : { status, stage: classifyStatusText(status) ?? 'current' };
+  if (word === undefined) return undefined;
+
+  // `archive` becomes "Archived", and `drafts` becomes "Draft".
+  const status = capitalize(word.replace(/^archive$/, 'archived').replace(/s$/, ''));
+  return { status, stage: classifyStatusText(status) ?? 'current' };
 }
 
 /**
@@ -229,16 +267,21 @@ export function readStatus(file: string, record: RecordParts, statusText: string
   const lines = listStatementLines(statusText.slice(0, MAX_SCANNED_LENGTH));
   const stage = classifyStatusText(lines.join('\n'));
   const stated = stage && describe(stage, lines);
-  const folder = readFolderStatus(file);
+  const hasStatus = stated !== undefined;
+  const fromFolder = readFolderStatus(file);
+
+  const readings = [stated, readMarkers(record, { hasStatus })];
   // Teams also archive the records that they have carried out, so an archive folder doesn't override a stated status.
-  const found = [
-    stated,
-    readMarkers(record, stated !== undefined),
-    stated !== undefined && folder?.status === 'Archived' ? undefined : folder,
-  ];
-  const known = found.find((status) => status?.stage === 'obsolete') ?? found.find((status) => status !== undefined);
-  const unknown = toPlainText(lines[0] ?? '');
-  const isWord =
-    /^\p{L}[\p{L} -]{1,40}$/u.test(unknown) && !isPlaceholder(unknown) && classifyStatusText(unknown) === undefined;
-  return known ?? { stage: 'current', status: isWord ? capitalize(unknown) : undefined };
+  const ignoresFolder = hasStatus && fromFolder?.status === 'Archived';
+  if (!ignoresFolder) readings.push(fromFolder);
+
+  const obsolete = readings.find((reading) => reading?.stage === 'obsolete');
+  const known = obsolete ?? readings.find((reading) => reading !== undefined);
+  if (known !== undefined) return known;
+
+  // Keep a team's own wording, if it is short and has only words.
+  const wording = toPlainText(lines[0] ?? '');
+  const isShortPhrase = /^\p{L}[\p{L} -]{1,40}$/u.test(wording);
+  const isCustomStatus = isShortPhrase && !isPlaceholder(wording) && classifyStatusText(wording) === undefined;
+  return { stage: 'current', status: isCustomStatus ? capitalize(wording) : undefined };
 }

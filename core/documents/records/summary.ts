@@ -1,4 +1,9 @@
-/** Finds the sentences in which a record says what was decided. */
+/**
+ * Summarizes a decision record by picking the sentence or two in which it says what was decided.
+ *
+ * `summarize` tries the likely sections in turn. `listSentences` turns a section into plain sentences, without
+ * boilerplate and without the options that were rejected.
+ */
 
 import { scanBlocks } from '../../base/blocks';
 import { isPlaceholder } from '../../model/context-files/fields';
@@ -21,6 +26,7 @@ const CHOSEN = /(?<!not )\b(?:chosen|selected|accepted|adopted)\b/i;
 /** Matches a sentence that reports a decision: "We chose Redis", "It was decided …" or "Chosen option: …". */
 const DECIDES =
   /^chosen \w+|\b(?:we|team)(?:'ve|’ve| have| has| therefore| ultimately)* (?:decided?|chose|choose|chosen|agreed?|selected|opted|settled|propose)\b(?! not| against)|\b(?:decision (?:is|was)(?: made)? to|(?:was|been|is) (?:decided|chosen|selected)|this \w+ proposes)\b/i;
+/** Matches a weaker sign of a decision: "We will …" or "We use …". */
 const INTENDS = /\bwe(?: will| shall|['’]ll| are going to| use| adopt)\b/i;
 /** Matches a sentence about an option that wasn't chosen: "Kafka was ruled out" or "We also considered Kafka". */
 const REJECTS =
@@ -43,10 +49,17 @@ interface SectionBlock {
   readonly text: string;
 }
 
+/** Matches a paragraph that is really a table or a link definition, such as `[docs]: https://…`. */
+const TABLE_OR_DEFINITION = /^\||-\s?\|\s?:?-|^\[[^[\]]+\]: /;
+const CHECKBOX = /^\[[ x]\] /i;
+/** Matches a bold first line without punctuation, such as `**Use Redis**`, if the next line starts with a capital. */
+const BOLD_FIRST_LINE = /^(\*\*[^*\n]+[^*\n.:])\*\* *\n(?= *\p{Lu})/u;
+
 /** Lists a section's paragraphs and top-level items, without the subsections about other options. */
 function listSectionBlocks(section: string): readonly SectionBlock[] {
   const source = section.slice(0, MAX_SCANNED_LENGTH).replaceAll(/^ {0,3}> ?/gm, '');
   const blocks: SectionBlock[] = [];
+  // The level of the heading whose subsection is being skipped, or `Infinity` while none is.
   let skippedLevel = Infinity;
   for (const block of scanBlocks(source)) {
     if (block.kind === 'heading' && block.level <= skippedLevel) {
@@ -56,22 +69,22 @@ function listSectionBlocks(section: string): readonly SectionBlock[] {
     if (skippedLevel !== Infinity || block.kind === 'item' || block.depth > 1) continue;
 
     const text = source.slice(block.start, block.end);
-    if (block.kind !== 'paragraph' || /^\||-\s?\|\s?:?-|^\[[^[\]]+\]: /.test(text)) {
+    if (block.kind !== 'paragraph' || TABLE_OR_DEFINITION.test(text)) {
       if (block.depth === 0) blocks.push({ kind: block.kind === 'heading' ? 'heading' : 'other', text: '' });
       continue;
     }
 
-    // A bold line serves as a heading, so it doesn't continue in the next line.
-    const marked = text.replace(/^\[[ x]\] /i, '').replace(/^(\*\*[^*\n]+[^*\n.:])\*\* *\n(?= *\p{Lu})/u, '$1**. ');
+    // A bold line serves as a heading. Without a period, it would run into the sentence on the next line.
+    const punctuated = text.replace(CHECKBOX, '').replace(BOLD_FIRST_LINE, '$1**. ');
     blocks.push({
       kind: block.depth > 0 ? 'item' : 'paragraph',
-      text: toPlainText(marked).replaceAll(EMPTY_REASON, ''),
+      text: toPlainText(punctuated).replaceAll(EMPTY_REASON, ''),
     });
   }
   return blocks;
 }
 
-/** Takes texts while they fit, and always the first. */
+/** Takes the first text, and then more until there are `enoughWords`, or the next would exceed `maxWords`. */
 function takeWords(texts: readonly string[], maxWords: number, enoughWords = maxWords): readonly string[] {
   let count = 0;
   return texts.filter((text, index) => {
@@ -85,21 +98,31 @@ function takeWords(texts: readonly string[], maxWords: number, enoughWords = max
 const UNFINISHED_STATEMENT =
   /\b(?:following|below|here)\b|\b(?:is|are|be|to|will|that|of|as|by|with|like|looks?|because|includes?)$/i;
 
+/** Matches the end of a sentence that introduces a list, such as ", as follows:". */
+const LEAD_IN_END = /,?(?: (?:as follows|like (?:this|so)|for example|as (?:\w+ )?below))? ?[:：.]?$/i;
+/** Matches a last phrase that points to other text, such as " with the following settings". */
+const POINTING_PHRASE = /,? (?:with|for|in|using|by|according to|based on) (?:the following|these|this)(?: \S+){0,4}$/i;
+/** Matches a sentence that breaks off, such as "We will" or "We chose Redis because". */
+const BREAKS_OFF = /\b(?:because|will|to|that|are|is)$/;
+
 /** Completes "We will:" with the list below it. Without a list, keeps what the sentence says by itself. */
 function completeLeadIn(leadIn: string, items: readonly string[]): string {
-  const start = leadIn.replace(/,?(?: (?:as follows|like (?:this|so)|for example|as (?:\w+ )?below))? ?[:：.]?$/i, '');
+  const start = leadIn.replace(LEAD_IN_END, '');
   if (items.length > 0) {
     const clauses = items.map((item) => (splitSentences(item)[0] ?? '').replace(/ ?[.,;:。]$/, ''));
     const taken = takeWords(clauses, MAX_WORDS - countWords(start));
-    const rest = taken.length < items.length ? ` (and ${items.length - taken.length} more)` : '';
-    return `${start}: ${taken.join('; ')}${rest}`;
+    const omitted = taken.length < items.length ? ` (and ${items.length - taken.length} more)` : '';
+    return `${start}: ${taken.join('; ')}${omitted}`;
   }
-  const statement = start.replace(
-    /,? (?:with|for|in|using|by|according to|based on) (?:the following|these|this)(?: \S+){0,4}$/i,
-    '',
-  );
+
+  const statement = start.replace(POINTING_PHRASE, '');
   const isFragment = countWords(statement) < 4 || UNFINISHED_STATEMENT.test(statement);
   return isFragment ? '' : statement;
+}
+
+function isWorthQuoting(sentence: string): boolean {
+  if (isPlaceholder(sentence) || BOILERPLATE.test(sentence) || sentence.endsWith('?')) return false;
+  return DECIDES.test(sentence) || !REJECTS.test(sentence);
 }
 
 /** Lists the sentences of a section that could be part of a summary. A list is joined to the sentence before it. */
@@ -110,30 +133,29 @@ function listSentences(section: string): readonly string[] {
     const { kind, text = '' } = sectionBlocks[index] ?? {};
     // Without its heading, a subsection's text could pass for more of the decision.
     if (kind === 'heading' && sentences.some((sentence) => DECIDES.test(sentence))) break;
-    const own = [...splitSentences(text)];
-    const last = own.at(-1) ?? '';
-    if (POINTS_AHEAD.test(last) || /\b(?:because|will|to|that|are|is)$/.test(last)) {
+
+    const blockSentences = [...splitSentences(text)];
+    const last = blockSentences.at(-1) ?? '';
+    const isLeadIn = POINTS_AHEAD.test(last) || BREAKS_OFF.test(last);
+    if (isLeadIn) {
+      // Consume the list items that follow the paragraph.
       const items: string[] = [];
-      while (kind === 'paragraph' && sectionBlocks[index + 1]?.kind === 'item')
-        items.push(sectionBlocks[++index]?.text ?? '');
+      while (kind === 'paragraph' && sectionBlocks[index + 1]?.kind === 'item') {
+        index++;
+        items.push(sectionBlocks[index]?.text ?? '');
+      }
+
       const isOtherTopic = OTHER_TOPIC.test(last) && !DECIDES.test(last) && !INTENDS.test(last);
       const keptItems = items.filter((item) => item !== '' && !REJECTS.test(item));
-      own[own.length - 1] = isOtherTopic ? '' : completeLeadIn(last, keptItems);
+      blockSentences[blockSentences.length - 1] = isOtherTopic ? '' : completeLeadIn(last, keptItems);
     }
-    sentences.push(...own);
+    sentences.push(...blockSentences);
   }
 
-  return sentences
-    .filter(
-      (text) =>
-        !isPlaceholder(text) &&
-        !BOILERPLATE.test(text) &&
-        !text.endsWith('?') &&
-        (DECIDES.test(text) || !REJECTS.test(text)),
-    )
-    .map((text) => endSentence(text.trim()));
+  return sentences.filter(isWorthQuoting).map((text) => endSentence(text.trim()));
 }
 
+/** The words that don't count when a sentence is compared with the title. */
 const FILLER = new Set(
   'we will shall have decided to use using the a an for of in as our chosen option is be'.split(' '),
 );
@@ -146,63 +168,82 @@ const listWords = (text: string): readonly string[] =>
 function shorten(text: string): string {
   if (text.length <= MAX_LENGTH) return text;
   const start = text.slice(0, MAX_LENGTH).toWellFormed();
-  return `${/^.{200,}(?=[,;] )/.exec(start)?.[0] ?? start.replace(/ \S*$/, '')}…`;
+  const upToLateComma = /^.{200,}(?=[,;] )/.exec(start)?.[0];
+  return `${upToLateComma ?? start.replace(/ \S*$/, '')}…`;
 }
 
+/** Matches "decision outcome", "conclusion" or "chosen option", but not "decision drivers". */
 const DECISION_SECTION =
   /^(?:decisions?(?! (?:drivers?|makers?|date|criteria|log|record|owners?|status|matrix|factors|context|history))(?: .*)?|conclusions?|recommendations?|(?:chosen|selected|preferred|recommended) \w+)$/;
+/** Matches "proposal", "proposed solution" or "detailed design". */
 const PROPOSAL_SECTION = /^(?:proposals?|(?:proposed|suggested) \w+|solution|(?:detailed )?design|approach)$/;
 
 /** Whether a heading introduces what was decided, as opposed to what an RFC proposes. */
-const isDecisionHeading = (name: string): boolean =>
-  (classifyFieldName(name) === 'decision' || DECISION_SECTION.test(normalizeFieldName(name))) &&
-  !PROPOSAL_SECTION.test(normalizeFieldName(name));
+function isDecisionHeading(name: string): boolean {
+  if (isProposalHeading(name)) return false;
+  return classifyFieldName(name) === 'decision' || DECISION_SECTION.test(normalizeFieldName(name));
+}
+
+const isProposalHeading = (name: string): boolean => PROPOSAL_SECTION.test(normalizeFieldName(name));
+
+/** Whether a heading introduces an overview of the whole record. An introduction doesn't count. */
+function isOverviewHeading(name: string): boolean {
+  if (/^(?:description|executive summary)$/i.test(name)) return true;
+  return isSummaryHeading(name) && !/intro/i.test(name);
+}
+
+/** Lists the sentences in the first few sections with a wanted heading. */
+function readSections({ parts }: RecordParts, isWanted: (name: string) => boolean): readonly string[] {
+  const sections = parts.filter(({ name }) => isWanted(name)).slice(0, 5);
+  return sections.flatMap(({ name, text }) => {
+    // A heading such as "Decision: Use Redis" has some of the text.
+    const textInHeading = /: (.+)/.exec(name)?.[1] ?? '';
+    return listSentences(`${textInHeading}\n\n${text}`);
+  });
+}
+
+/** Drops the sentences before the first that matches, or all of them if none does. */
+function startAtMatch(sentences: readonly string[], pattern: RegExp): readonly string[] {
+  const index = sentences.findIndex((sentence) => pattern.test(sentence));
+  return index === -1 ? [] : sentences.slice(index);
+}
+
+/** Yields the passages that could serve as the summary, best first. Each is read only when it is asked for. */
+function* listPassages(record: RecordParts): Generator<readonly string[]> {
+  // The decision section, from a sentence such as "We chose …" on, and then from its start
+  const standard = readSections(record, (name) => isDecisionHeading(name) && classifyFieldName(name) === 'decision');
+  const decision = standard.length > 0 ? standard : readSections(record, isDecisionHeading);
+  const startsWithIntent = INTENDS.test(decision[0] ?? '');
+  if (!startsWithIntent) yield startAtMatch(decision.slice(0, 8), DECIDES);
+  yield decision;
+
+  // The rationale, if the decision only repeats the title
+  if (decision.length > 0) yield readSections(record, (name) => classifyFieldName(name) === 'rationale');
+
+  // A summary section, and then a proposal
+  yield readSections(record, isOverviewHeading);
+  yield readSections(record, isProposalHeading);
+
+  // "We chose …" and then "We will …", in any section
+  const opening = listSentences(record.body);
+  const anywhere = [...opening, ...readSections(record, (name) => !OTHER_TOPIC.test(name))];
+  yield startAtMatch(anywhere, DECIDES);
+  yield startAtMatch(anywhere, INTENDS);
+
+  // If the record states no decision, its problem is the best description.
+  if (decision.length === 0) {
+    const problem = readSections(record, (name) => isSummaryHeading(name) || classifyFieldName(name) === 'context');
+    yield [...opening.filter((text) => countWords(text) > 3), ...problem];
+  }
+}
 
 /** Returns a sentence or two that say what was decided, or '' if the record says no more than its title. */
-export function summarize(title: string, { parts, body }: RecordParts): string {
+export function summarize(title: string, record: RecordParts): string {
   const titleWords = new Set(listWords(title));
-  const read = (isWanted: (name: string) => boolean): readonly string[] =>
-    parts
-      .filter(({ name }) => isWanted(name))
-      .slice(0, 5)
-      .flatMap(({ name, text }) => listSentences(`${/: (.+)/.exec(name)?.[1] ?? ''}\n\n${text}`));
-  const from = (sentences: readonly string[], pattern: RegExp): readonly string[] => {
-    const index = sentences.findIndex((sentence) => pattern.test(sentence));
-    return index === -1 ? [] : sentences.slice(index);
-  };
+  const addsToTitle = (sentence: string): boolean => listWords(sentence).some((word) => !titleWords.has(word));
 
-  const named = read((name) => isDecisionHeading(name) && classifyFieldName(name) === 'decision');
-  const decision = named.length > 0 ? named : read(isDecisionHeading);
-  // The first of these that says more than the title wins.
-  const sources = [
-    // The decision section, from a sentence such as "We chose …" on, and then from its start
-    () => (INTENDS.test(decision[0] ?? '') ? [] : from(decision.slice(0, 8), DECIDES)),
-    () => decision,
-    // The rationale, if the decision only repeats the title
-    () => (decision.length > 0 ? read((name) => classifyFieldName(name) === 'rationale') : []),
-    // A summary section, and then a proposal
-    () =>
-      read(
-        (name) => (isSummaryHeading(name) && !/intro/i.test(name)) || /^(?:description|executive summary)$/i.test(name),
-      ),
-    () => read((name) => PROPOSAL_SECTION.test(normalizeFieldName(name))),
-    // "We chose …" and then "We will …", in any section
-    () => from([...listSentences(body), ...read((name) => !OTHER_TOPIC.test(name))], DECIDES),
-    () => from([...listSentences(body), ...read((name) => !OTHER_TOPIC.test(name))], INTENDS),
-    // The problem isn't the answer, but it describes a record that states none.
-    () =>
-      decision.length > 0
-        ? []
-        : [
-            ...listSentences(body).filter((text) => countWords(text) > 3),
-            ...read((name) => isSummaryHeading(name) || classifyFieldName(name) === 'context'),
-          ],
-  ];
-
-  for (const source of sources) {
-    const sentences = source()
-      .slice(0, 12)
-      .filter((sentence) => listWords(sentence).some((word) => !titleWords.has(word)));
+  for (const passage of listPassages(record)) {
+    const sentences = passage.slice(0, 12).filter(addsToTitle);
     if (sentences.length === 0) continue;
     const summary = shorten(takeWords(sentences, MAX_WORDS, ENOUGH_WORDS).join(' '));
     return summary.replace(/^(?:we|the|use|to|an?) /, capitalize);

@@ -1,6 +1,8 @@
 /**
- * Maps one decision record (ADR, MADR, Nygard, Y-statement) to ctx fields. Sections with no matching ctx field keep
- * their original names.
+ * Reads one decision record in any of the usual layouts (Nygard's, MADR or a Y-statement).
+ *
+ * `splitRecord` cuts the text into a title and named parts. `convertRecordToDecision` maps those parts to ctx fields,
+ * such as `context` and `decision`. Sections with no matching ctx field keep their original names.
  */
 
 import type { HeadingBlock } from '../../../base/blocks';
@@ -37,7 +39,8 @@ const BECAUSE_WORD = /(?<!\p{L})(?:because|weil|parce que|porque|omdat)(?!\p{L})
 function splitOffRationale(fields: Record<string, string>): void {
   const { decision = '', rationale } = fields;
   const [sentence = ''] = decision.split('\n', 1);
-  const becauseMatch = rationale === undefined && CHOSEN_OPTION.test(sentence) ? BECAUSE_WORD.exec(sentence) : null;
+  if (rationale !== undefined || !CHOSEN_OPTION.test(sentence)) return;
+  const becauseMatch = BECAUSE_WORD.exec(sentence);
   if (becauseMatch === null) return;
 
   const [conjunction] = becauseMatch;
@@ -73,27 +76,37 @@ function toFieldName(heading: string) {
 const toStatusWords = (line: string): string =>
   `${normalizeFieldName(line.replaceAll(/\]\([^()]{0,400}\)/g, '')).replaceAll(/\b(?:adr ?)?0*(?=\d)/g, '')} `;
 
+/** Removes the lines that `other` has too, in the same words or as the start of a longer line. */
+function omitRepeatedLines(text: string, other: string): string {
+  // A leading date is ignored, so "2024-03-04 Accepted" repeats "Accepted".
+  const otherLines = other.split('\n').map((line) => toStatusWords(line).replace(/^[ \d]+/, ''));
+  const isRepeated = (line: string): boolean => {
+    if (!/\p{L}/u.test(line)) return false;
+    const words = toStatusWords(line);
+    if (!otherLines.some((otherWords) => otherWords.startsWith(words))) return false;
+
+    // A line with a link is kept unless the other text has that link too.
+    const linkTarget = /\]\([^()]*/.exec(line)?.[0];
+    return linkTarget === undefined || other.includes(linkTarget);
+  };
+  return text
+    .split('\n')
+    .filter((line) => !isRepeated(line))
+    .join('\n')
+    .trim();
+}
+
 /** Joins two statuses, such as one in front matter and one in a section, without the lines that only repeat another. */
 function mergeStatuses(first: string, second: string): string {
+  const joined = `${first}\n\n${second}`;
   // Comparing every pair of lines takes quadratic time.
-  if (first.length + second.length > MAX_MERGED_LENGTH) return `${first}\n\n${second}`;
-  const omitRepeated = (text: string, other: string): string => {
-    const otherLines = other.split('\n').map((line) => ` ${toStatusWords(line)}`);
-    const isRepeated = (line: string): boolean =>
-      /\p{L}/u.test(line) &&
-      otherLines.some((words) => words.replace(/^[ \d]+/, '').startsWith(toStatusWords(line))) &&
-      (!line.includes('](') || other.includes(/\]\([^()]*/.exec(line)?.[0] ?? ''));
-    return text
-      .split('\n')
-      .filter((line) => !isRepeated(line))
-      .join('\n')
-      .trim();
-  };
+  if (first.length + second.length > MAX_MERGED_LENGTH) return joined;
 
-  const firstRest = omitRepeated(first, second);
-  const merged = `${firstRest}\n\n${omitRepeated(second, firstRest)}`.trim();
-  // "Accepted" after a list of steps may be what makes the record current.
-  return classifyStatusText(merged) === classifyStatusText(`${first}\n\n${second}`) ? merged : `${first}\n\n${second}`;
+  const onlyInFirst = omitRepeatedLines(first, second);
+  const merged = `${onlyInFirst}\n\n${omitRepeatedLines(second, onlyInFirst)}`.trim();
+  // A repeated line can still matter: "Accepted" after a list of steps may be what makes the record current.
+  const keepsMeaning = classifyStatusText(merged) === classifyStatusText(joined);
+  return keepsMeaning ? merged : joined;
 }
 
 /** Turns a record's parts into fields. Parts that map to the same field are joined. */
@@ -104,12 +117,16 @@ function buildFields(parts: readonly LabeledPart[]): Record<string, string> {
     // names.
     const isOneWordLabel = /^(?:issue|impact)$/i.test(name) && /^\s*\S+\s*$/.test(text);
     const { field, isLossless } = isOneWordLabel ? { field: name.toLowerCase(), isLossless: true } : toFieldName(name);
+
+    // If the field's name doesn't preserve the heading, the heading stays in the text.
     const value = isLossless ? text.trim() : `### ${name}\n\n${text.trim()}`;
     const existingValue = Object.hasOwn(fields, field) ? fields[field] : undefined;
     if (text.trim() === '') continue;
     if (existingValue === undefined) fields[field] = value;
-    else fields[field] = field === 'status' ? mergeStatuses(existingValue, value) : `${existingValue}\n\n${value}`;
+    else if (field === 'status') fields[field] = mergeStatuses(existingValue, value);
+    else fields[field] = `${existingValue}\n\n${value}`;
   }
+
   if (fields['status'] !== undefined) fields['status'] = capitalize(fields['status']);
   splitOffRationale(fields);
   return fields;
@@ -119,10 +136,10 @@ const readHeading = (text: string, { textStart, textEnd }: HeadingBlock): string
   text.slice(textStart, textEnd).trim();
 
 /**
- * Returns the headings that start sections. Sections start at the highest heading level below the title, and also at
- * the next level if the highest-level headings serve only as groups. Inside a section that maps to a field, subheadings
- * also start sections, beginning with the first subheading that has a field of its own. The subheading rule is needed
- * for MADR, which nests the consequences under the outcome.
+ * Returns the headings that start sections:
+ * - Every heading down to the level of the standard ones, such as "Context". Without those, the highest level counts.
+ * - Inside a standard section, the first standard subheading and the subheadings after it. This is for MADR, which
+ *   nests "Consequences" under "Decision Outcome".
  */
 function selectSectionHeadings(headings: readonly HeadingBlock[], text: string): readonly HeadingBlock[] {
   const fieldHeadings = new Set(headings.filter((heading) => isStandardFieldName(readHeading(text, heading))));
@@ -138,8 +155,9 @@ function selectSectionHeadings(headings: readonly HeadingBlock[], text: string):
       areSubheadingsSections = false;
       return true;
     }
-    areSubheadingsSections ||= isInField && fieldHeadings.has(heading) && heading.level === level + 1;
-    return areSubheadingsSections && heading.level === level + 1;
+    if (heading.level !== level + 1) return false;
+    if (isInField && fieldHeadings.has(heading)) areSubheadingsSections = true;
+    return areSubheadingsSections;
   });
 }
 
@@ -174,9 +192,11 @@ function startsWithSection(headings: readonly HeadingBlock[], text: string, sett
 
   // If the front matter has a title, an unnumbered subheading that doesn't repeat it starts a section.
   const title = settings.find((setting) => classifyFieldName(setting.name) === 'title')?.text;
-  if (title === undefined || isOnlyNumber(title) || firstHeading.level === 1 || removeTitleNumber(name) !== name)
-    return false;
-  return !normalizeFieldName(name).includes(normalizeFieldName(removeTitleNumber(title)));
+  if (title === undefined || isOnlyNumber(title)) return false;
+  const looksLikeTitle = firstHeading.level === 1 || removeTitleNumber(name) !== name;
+  if (looksLikeTitle) return false;
+  const repeatsTitle = normalizeFieldName(name).includes(normalizeFieldName(removeTitleNumber(title)));
+  return !repeatsTitle;
 }
 
 /**
@@ -226,6 +246,8 @@ function findDecisionDate({ title = '', parts, body }: RecordParts, pathNames: r
     const date = findDate(part.text);
     if (date !== undefined) return { date, part: isOnlyDate(part.text, date) ? part : undefined };
   }
+
+  // No part has the date, so look elsewhere. A full date wins over one with only a month.
   const texts = [title, ...pathNames, ...listShortLines(body), ...findParts('updated').map(({ text }) => text)];
   const dates = texts.map(findDate).filter((date) => date !== undefined);
   return { date: dates.find(({ isMonthOnly }) => isMonthOnly !== true) ?? dates[0] };
@@ -285,6 +307,7 @@ export function convertRecordToDecision(record: RecordParts, pathNames: readonly
   const [file = ''] = pathNames;
   const { date, part: datePart } = findDecisionDate(record, pathNames);
 
+  // A heading such as "Decision log" names the file and not the decision, unless it or the file has a number.
   const titlePart = parts.find(({ name }) => classifyFieldName(name) === 'title');
   const isMeaningfulTitle = title !== '' && !isPlaceholderTitle(title) && !isOnlyNumber(title);
   const hasTitle =
@@ -293,6 +316,7 @@ export function convertRecordToDecision(record: RecordParts, pathNames: readonly
   const isTitleRepeated =
     titlePart !== undefined && (!hasTitle || normalizeFieldName(title).includes(normalizeFieldName(titlePart.text)));
 
+  // Build the fields from the remaining parts. A status from elsewhere in the text is added unless it is current.
   const status = findMissingStatus(record);
   const isCurrent = classifyStatusText(status ?? '') === 'current';
   const fieldParts = parts.filter(
@@ -349,9 +373,6 @@ export function isTemplate(fileName: string, { title: heading, parts }: RecordPa
   const title = heading ?? parts.find(({ name }) => classifyFieldName(name) === 'title')?.text ?? '';
   const standardParts = parts.filter(({ name }) => isStandardFieldName(name));
   if (standardParts.length > 1 && standardParts.every(({ text }) => isPlaceholder(text))) return true;
-  return (
-    title !== '' &&
-    isPlaceholderTitle(title) &&
-    (!isNumberedName(fileName) || standardParts.some(({ text }) => isPlaceholder(text)))
-  );
+  if (title === '' || !isPlaceholderTitle(title)) return false;
+  return !isNumberedName(fileName) || standardParts.some(({ text }) => isPlaceholder(text));
 }

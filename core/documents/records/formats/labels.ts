@@ -1,4 +1,7 @@
-/** Finds labeled values: `Date: 2016-02-12`, `- **Status**: accepted`, `| Status | accepted |`. */
+/**
+ * Finds the properties that a decision record states as labeled values, in lines or in tables: `Date: 2016-02-12`,
+ * `- **Status**: accepted` or `| Status | accepted |`. Start at `findLabeledParts`.
+ */
 
 import { splitTableRow } from '../../../base/table-row';
 import { classifyStatusText } from '../../../model/fields/status';
@@ -38,12 +41,14 @@ function parseLabel(line: string): Label | undefined {
   // `**Decision.** Use Redis` has a label, but `**Use Redis.** It is fast` doesn't.
   if (boldName !== undefined && (trailingPeriod === undefined || classifyFieldName(boldName) !== undefined))
     return { name: boldName.trim(), text: boldText.trim(), isBold: true };
+
   const [, name, text = ''] = PLAIN_LABEL.exec(line) ?? ROW_LABEL.exec(line) ?? [];
   if (name !== undefined) return { name: name.trim(), text: text.trim(), isBold: false };
-  const [, label, value, cellLabel = label ?? '', cellValue = value ?? ''] = TRANSLATED_LABEL.exec(line) ?? [];
-  return isTranslatedFieldName(cellLabel)
-    ? { name: cellLabel.trim(), text: cellValue.trim(), isBold: false }
-    : undefined;
+
+  const [, lineName, lineText, cellName, cellText] = TRANSLATED_LABEL.exec(line) ?? [];
+  const translatedName = cellName ?? lineName ?? '';
+  if (!isTranslatedFieldName(translatedName)) return undefined;
+  return { name: translatedName.trim(), text: (cellText ?? lineText ?? '').trim(), isBold: false };
 }
 
 /** Returns the index of a table's header row among a paragraph's lines, or a negative number. */
@@ -64,7 +69,8 @@ function readPropertyRows(rows: readonly string[]): readonly LineLabel[] | undef
     if (/^[-:| \t]+$/.test(row)) return 'rule';
     // `<br>` stays as written, because converting it would change the records that are already imported.
     const [cell = '', text = ''] = splitTableRow(row);
-    const label = parseLabel(`| ${cell.replace(/^(\*|_{1,2}|`)([^*_`]+)\1$/, '$2')} | value |`);
+    const withoutEmphasis = cell.replace(/^(\*|_{1,2}|`)([^*_`]+)\1$/, '$2');
+    const label = parseLabel(`| ${withoutEmphasis} | value |`);
     return label && { ...label, text };
   });
   const hasKnownField = labels.some(
@@ -73,7 +79,10 @@ function readPropertyRows(rows: readonly string[]): readonly LineLabel[] | undef
   return hasKnownField ? labels : undefined;
 }
 
-/** Returns the index of a status that follows its label in a row, or -1. `Superseded by` alone names a column. */
+/**
+ * Returns the index of a status that follows its label in a row, as in `| Status | Accepted |`, or -1.
+ * `| Status | Superseded by |` has none, because both cells name columns.
+ */
 const findStatusCell = (cells: readonly string[]): number =>
   cells.findIndex(
     (cell, index) =>
@@ -85,6 +94,9 @@ const findStatusCell = (cells: readonly string[]): number =>
 /** Matches columns such as "Supersedes", where a record has links. A link in another column suggests an index. */
 const RELATION = /super[sc]ede|replace|amend|extend|relate|links|author|decider/i;
 
+/** Matches the target of a link without a scheme, such as `](0003-go.md)`. */
+const LOCAL_LINK = /\]\([^):]{0,400}\)/;
+
 /** Reads a single-row table, using its header cells as labels. */
 function readSingleRowTable(lines: readonly string[]): readonly LabeledPart[] {
   const [header = '', , row = ''] = lines;
@@ -94,13 +106,18 @@ function readSingleRowTable(lines: readonly string[]): readonly LabeledPart[] {
     lines.length === 3 &&
     findTableStart(lines) === 0 &&
     columnNames.some((name) => classifyFieldName(name) !== undefined);
-  // A decision log can also have just one row.
-  const isDecisionLog = columnNames.some(
-    (name, index) =>
-      classifyFieldName(name) === 'decision' ||
-      (/\]\([^):]{0,400}\)/.test(cells[index] ?? '') && classifyFieldName(name) !== 'status' && !RELATION.test(name)),
-  );
-  if (!isSingleRowTable || isDecisionLog || classifyFieldName(cells[0] ?? '') !== undefined) return [];
+  if (!isSingleRowTable) return [];
+
+  // A table that lists decisions, or links to them, can also have just one row.
+  const isDecisionLog = columnNames.some((name, index) => {
+    const field = classifyFieldName(name);
+    if (field === 'decision') return true;
+    return LOCAL_LINK.test(cells[index] ?? '') && field !== 'status' && !RELATION.test(name);
+  });
+  if (isDecisionLog) return [];
+
+  // If the row starts with a label such as "Date", the labels are on the left and not in the header.
+  if (classifyFieldName(cells[0] ?? '') !== undefined) return [];
   // In `| Status | Rejected |`, the header is the first property.
   if (findStatusCell(columnNames) === 1 && classifyStatusText(cells[0] ?? '') === undefined) return [];
   return columnNames.map((name, index) => ({ name: name.replaceAll('*', ''), text: cells[index] ?? '' }));
@@ -133,9 +150,12 @@ interface OpenValue extends LabeledPart {
 /**
  * Whether a value continues into the next paragraph. A rationale can span paragraphs, but a name, date or status can't.
  */
-const continuesInNextParagraph = ({ name, text, continuationLines }: OpenValue): boolean =>
-  (text === '' && continuationLines.length === 0) ||
-  !['status', 'date', 'updated', 'title', undefined].includes(classifyFieldName(name));
+function continuesInNextParagraph({ name, text, continuationLines }: OpenValue): boolean {
+  const isStillEmpty = text === '' && continuationLines.length === 0;
+  if (isStillEmpty) return true;
+  const field = classifyFieldName(name);
+  return field !== undefined && !['status', 'date', 'updated', 'title'].includes(field);
+}
 
 /** Joins a value's lines, removing the common indentation from continuation lines. */
 function joinValueLines({ text, continuationLines }: OpenValue): string {
@@ -143,6 +163,24 @@ function joinValueLines({ text, continuationLines }: OpenValue): string {
   const commonIndent = nonBlankLines.reduce((minIndent, line) => Math.min(minIndent, line.search(/\S/)), 4);
   return [text, ...continuationLines.map((line) => line.slice(commonIndent))].join('\n').trim();
 }
+
+/**
+ * Finds the label of each line in a paragraph, which may end with a table of properties.
+ * @returns also the index of that table's first row, or the number of lines if there is no such table
+ */
+function readLineLabels({ lines, isCode }: Paragraph): { labels: readonly LineLabel[]; firstRowIndex: number } {
+  if (isCode) return { labels: [], firstRowIndex: lines.length };
+
+  const tableStart = findTableStart(lines);
+  const rowLabels = tableStart < 0 ? [] : (readPropertyRows(lines.slice(tableStart)) ?? []);
+  const firstRowIndex = lines.length - rowLabels.length;
+  const textLines = lines.slice(0, firstRowIndex);
+  const textLabels = textLines.map((line) => (TABLE_DELIMITER_ROW.test(line) ? 'rule' : parseLabel(line)));
+  return { labels: [...textLabels, ...rowLabels], firstRowIndex };
+}
+
+/** Whether a label counts even among lines of prose. */
+const isClearLabel = ({ name, isBold }: Label): boolean => isBold || classifyFieldName(name) !== undefined;
 
 /**
  * Extracts labeled values. In a paragraph where every line has a label, all labels are recognized. In other paragraphs,
@@ -155,21 +193,15 @@ export function findLabeledParts(text: string): {
   const labeledValues: OpenValue[] = [];
   const remainingLines: string[] = [];
   let openValue: OpenValue | undefined;
-  for (const { lines, isCode } of splitParagraphs(text)) {
+  for (const paragraph of splitParagraphs(text)) {
+    const { lines, isCode } = paragraph;
     const tableParts = isCode ? [] : readSingleRowTable(lines);
     if (tableParts.length > 0) {
       labeledValues.push(...tableParts.map((part) => ({ ...part, continuationLines: [] })));
       continue;
     }
 
-    // Find each line's label. The paragraph may end with a table of properties.
-    const tableStart = isCode ? -1 : findTableStart(lines);
-    const rowLabels = (tableStart < 0 ? undefined : readPropertyRows(lines.slice(tableStart))) ?? [];
-    const textLines = lines.slice(0, lines.length - rowLabels.length);
-    const lineLabels = (isCode ? [] : textLines).map((line) =>
-      TABLE_DELIMITER_ROW.test(line) ? 'rule' : parseLabel(line),
-    );
-    const labels = [...lineLabels, ...rowLabels];
+    const { labels, firstRowIndex } = readLineLabels(paragraph);
     const isLabelList = !isCode && labels.every((label) => label !== undefined);
 
     // A line without a label continues the open value, if there is one, and otherwise stays in the text.
@@ -179,13 +211,12 @@ export function findLabeledParts(text: string): {
     for (const [index, line] of lines.entries()) {
       const label = labels[index];
       if (label === 'rule' && isLabelList) continue;
-      const isRow = index >= textLines.length;
+      const isRow = index >= firstRowIndex;
       // A row never continues the value in the row above it.
       if (isRow) targetLines = remainingLines;
-      if (
-        typeof label === 'object' &&
-        (isRow || isLabelList || label.isBold || classifyFieldName(label.name) !== undefined)
-      ) {
+
+      const startsValue = typeof label === 'object' && (isRow || isLabelList || isClearLabel(label));
+      if (startsValue) {
         openValue = { ...label, continuationLines: [] };
         labeledValues.push(openValue);
         targetLines = openValue.continuationLines;
@@ -207,22 +238,27 @@ export function findLabeledParts(text: string): {
 function findWideTableStatus({ lines }: Paragraph): string | undefined {
   const tableStart = findTableStart(lines);
   const rows = tableStart < 0 ? [] : lines.slice(tableStart).map(readTableRow);
-  const hasValueColumn = /^(?:value|wert|valeur|valor|details?)?$/.test(normalizeFieldName(rows[0]?.[1] ?? ''));
-  const cells = rows.find((row) => findStatusCell(row) !== -1);
+  const secondColumnName = normalizeFieldName(rows[0]?.[1] ?? '');
+  const hasValueColumn = /^(?:value|wert|valeur|valor|details?)?$/.test(secondColumnName);
+
+  // The status follows its label. A second status beside it suggests that the columns are options.
+  const statusRow = rows.find((row) => findStatusCell(row) !== -1);
+  if (statusRow !== undefined) {
+    const [status, nextCell = ''] = statusRow.slice(findStatusCell(statusRow));
+    const comparesOptions = !hasValueColumn && classifyStatusText(nextCell) !== undefined;
+    return comparesOptions ? undefined : status;
+  }
 
   // The status is below its header. `readSingleRowTable` leaves such a table in the text if its row has links.
   const [header = [], , onlyRow = []] = rows.length === 3 ? rows : [];
   const columnStatus = onlyRow[header.findIndex((name) => classifyFieldName(name) === 'status')];
-  const isOwnRow = !header.some((name) => /option|alternative|decision|^\W*(?:adr|record)\W*$/i.test(name));
-  if (cells === undefined && isOwnRow && classifyStatusText(columnStatus ?? '') !== undefined) return columnStatus;
+  const listsOtherThings = header.some((name) => /option|alternative|decision|^\W*(?:adr|record)\W*$/i.test(name));
+  if (!listsOtherThings && classifyStatusText(columnStatus ?? '') !== undefined) return columnStatus;
 
   // Below the header, a row that starts with the label holds a status, even if its word is unknown.
-  if (cells === undefined)
-    return hasValueColumn ? rows.slice(1).find(([name = '']) => classifyFieldName(name) === 'status')?.[1] : undefined;
-
-  // The status follows its label. A second status beside it suggests that the columns are options.
-  const [status, nextCell = ''] = cells.slice(findStatusCell(cells));
-  return hasValueColumn || classifyStatusText(nextCell) === undefined ? status : undefined;
+  if (!hasValueColumn) return undefined;
+  const labeledRow = rows.slice(1).find(([name = '']) => classifyFieldName(name) === 'status');
+  return labeledRow?.[1];
 }
 
 const HTML_ROW = /<tr\b[^<>]*>((?:(?!<\/?tr\b)[^])*)/gi;
@@ -236,9 +272,13 @@ function findHtmlTableStatus(text: string): string | undefined {
       .map((cell) => cell.replaceAll(/<[^<>]*>/g, '').trim()),
   );
   const isLabel = (cell = ''): boolean => classifyFieldName(cell) === 'status';
+  const labeledRow = rows.find(([name, value = '']) => isLabel(name) && classifyFieldName(value) === undefined);
+  const besideLabel = labeledRow?.[1];
+  if (besideLabel !== undefined) return besideLabel;
+
+  if (rows.length !== 2) return undefined;
   const [header = [], values = []] = rows;
-  const row = rows.find(([name, value = '']) => isLabel(name) && classifyFieldName(value) === undefined);
-  return row?.[1] ?? (rows.length === 2 ? values[header.findIndex((cell) => isLabel(cell))] : undefined);
+  return values[header.findIndex((cell) => isLabel(cell))];
 }
 
 /** Finds a status among properties that stay in the text as they are, because they are quoted or in a table. */

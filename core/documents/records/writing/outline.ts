@@ -1,4 +1,7 @@
-/** Finds where a Markdown record states its title, status and other facts, so that ctx can write there. */
+/**
+ * Finds where a Markdown decision record has its title, sections and fields, such as `Status: Accepted`. The result is
+ * an `Outline` with offsets into the text, so that ctx can change one value and leave everything else as it is.
+ */
 
 import { findLineSpans, type HeadingBlock, normalizeMarkerSpaces, scanBlocks } from '../../../base/blocks';
 import { isTableRule } from '../../../base/table-row';
@@ -67,12 +70,14 @@ export function toField(name: string, form: Field['form'], line: Line, from: num
   return { name, form, line, value, start, end: start + value.length };
 }
 
-/** Reads a line of front matter. Its value is in quotes, or else ends at a comment. */
+/** Matches a value in front matter. It is in quotes, or else ends at a `# comment` or with the line. */
+const KEY_VALUE = /^\s*(?:"(?:[^"\\]|\\.)*"|'(?:[^']|'')*')|^.*?(?=(?:^| )#|$)/;
+
+/** Reads a line of front matter, such as `status: accepted`. */
 function readKey(line: Line): Field[] {
   const [key, name = ''] = KEY.exec(line.text) ?? [];
   if (key === undefined) return [];
-  const [value = ''] =
-    /^\s*(?:"(?:[^"\\]|\\.)*"|'(?:[^']|'')*')|^.*?(?=(?:^| )#|$)/.exec(line.text.slice(key.length)) ?? [];
+  const [value = ''] = KEY_VALUE.exec(line.text.slice(key.length)) ?? [];
   return [toField(name, 'front matter', line, key.length, key.length + value.length)];
 }
 
@@ -81,21 +86,30 @@ const readCells = (line: Line): Field[] =>
     toField('', 'row', line, index, index + cell.length),
   );
 
+const toName = (cell: Field | undefined): string => cell?.value.replaceAll(/[*_:]/g, '').trim() ?? '';
+const isKnownName = (cell: Field | undefined): boolean => classifyFieldName(toName(cell)) !== undefined;
+/** Whether a table's header names fields, as `| Status | Date |` does, and `| Property | Value |` doesn't. */
+const namesColumns = (header: readonly Field[]): boolean => header.length !== 2 || isKnownName(header[1]);
+
 /** Reads the fields in a table's row. Their names are in the header above, or in the first of two cells. */
 function readRow(lines: readonly Line[], line: Line, index: number): Field[] {
-  const toName = (cell: Field | undefined): string => cell?.value.replaceAll(/[*_:]/g, '').trim() ?? '';
   const cells = readCells(line);
-  const above = lines[index - 2];
-  const isKnown = (cell: Field | undefined): boolean => classifyFieldName(toName(cell)) !== undefined;
-  const namesColumns = (names: readonly Field[]): boolean => names.length !== 2 || isKnown(names[1]);
 
   // A header only has names, unless it is itself a property, as in `| Status | Accepted |`.
-  if (isTableRule(lines[index + 1]?.text) && (namesColumns(cells) || !isKnown(cells[0]))) return [];
+  const isHeader = isTableRule(lines[index + 1]?.text);
+  if (isHeader && (namesColumns(cells) || !isKnownName(cells[0]))) return [];
 
-  const names = above && isTableRule(lines[index - 1]?.text) ? readCells(above) : undefined;
-  if (names !== undefined && namesColumns(names))
-    return cells.map((cell, column) => ({ ...cell, name: toName(names[column]), form: 'column' }));
-  return cells.length === 2 ? cells.slice(1).map((cell) => ({ ...cell, name: toName(cells[0]) })) : [];
+  // The first row below the header may have a field in each column.
+  const headerLine = lines[index - 2];
+  if (headerLine !== undefined && isTableRule(lines[index - 1]?.text)) {
+    const header = readCells(headerLine);
+    if (namesColumns(header))
+      return cells.map((cell, column) => ({ ...cell, name: toName(header[column]), form: 'column' }));
+  }
+
+  if (cells.length !== 2) return [];
+  const [nameCell, ...valueCells] = cells;
+  return valueCells.map((cell) => ({ ...cell, name: toName(nameCell) }));
 }
 
 /** Reads a line such as `Status: Accepted`. */
@@ -134,38 +148,44 @@ export function replaceSpans(text: string, edits: readonly (Span & { readonly te
   return result + text.slice(offset);
 }
 
+/** Matches an HTML comment. One that is never closed runs to the end of the text. */
+const COMMENT = /(?<![`\\])<!--[\s\S]*?(?:-->|$)/g;
+
+const listLines = (source: string, from: number, to: number | undefined): Line[] =>
+  [...findLineSpans(source, from, to)].map(([start, end]) => ({ start, end, text: source.slice(start, end) }));
+
+/** Whether a record's first heading starts a section, such as "Context", and so isn't the title. */
+function isSectionHeading({ name, heading }: Section): boolean {
+  if (isSummaryHeading(name) || /^(?:status|context)$/i.test(name)) return true;
+  return heading.level > 1 && classifyFieldName(name) !== undefined;
+}
+
 export function outlineRecord(text: string): Outline {
   const [frontMatterText = ''] = FRONT_MATTER.exec(text) ?? [];
   const bodyStart = frontMatterText.length || (text.startsWith('\uFEFF') ? 1 : 0);
   // Front matter, code and comments are blanked instead of removed, so that all offsets stay those of the text.
   const body = normalizeMarkerSpaces('\n'.repeat(bodyStart) + text.slice(bodyStart));
   const blocks = scanBlocks(body);
-  const code = blocks.filter(({ kind }) => kind === 'code');
-  const prose = replaceSpans(
-    body,
-    code.map(({ start, end }) => ({ start, end, text: blank(body.slice(start, end)) })),
-  ).replaceAll(/(?<![`\\])<!--[\s\S]*?(?:-->|$)/g, blank);
+  const blankedCode = blocks
+    .filter(({ kind }) => kind === 'code')
+    .map(({ start, end }) => ({ start, end, text: blank(body.slice(start, end)) }));
+  const prose = replaceSpans(body, blankedCode).replaceAll(COMMENT, blank);
 
-  const listLines = (source: string, from: number, to: number | undefined): Line[] =>
-    [...findLineSpans(source, from, to)].map(([start, end]) => ({ start, end, text: source.slice(start, end) }));
+  // Split the text at its headings, into the title and the sections.
   const headings = blocks
     .filter((block): block is HeadingBlock => block.kind === 'heading' && block.depth === 0)
-    // Fields directly above a rule only look like a heading.
+    // In Markdown, `Status: Accepted` directly above `---` is a heading, but its author meant a field and a rule.
     .filter(({ isSetext, level, start, end }) => !isSetext || level === 1 || !LABEL.test(prose.slice(start, end)));
   const parts = headings.map((heading, index) => ({
     heading,
     name: prose.slice(heading.textStart, heading.textEnd).trim(),
     lines: listLines(prose, heading.end, headings[index + 1]?.start),
   }));
-
   const [first] = parts;
-  const isSection = ({ name, heading }: Section): boolean =>
-    isSummaryHeading(name) ||
-    (heading.level > 1 && classifyFieldName(name) !== undefined) ||
-    /^(?:status|context)$/i.test(name);
-  const title = first && !isSection(first) ? first : undefined;
+  const title = first && !isSectionHeading(first) ? first : undefined;
   const sections = parts.filter((part) => part !== title);
 
+  // Collect the fields from the front matter, the header, and sections such as "Metadata".
   const header = listLines(prose, bodyStart, sections[0]?.heading.start);
   const frontMatter = frontMatterText === '' ? undefined : listLines(text, 0, bodyStart).slice(1, -1);
   const fields = [
@@ -180,6 +200,8 @@ export function outlineRecord(text: string): Outline {
 export function encodeValue({ form, value: previous }: Pick<Field, 'form' | 'value'>, value: string): string {
   if (form === 'row' || form === 'column') return value.replaceAll('|', String.raw`\|`);
   if (form !== 'front matter') return value;
+
+  // In YAML, keep the previous quotes, and add quotes where the value needs them.
   if (previous.startsWith("'")) return `'${value.replaceAll("'", "''")}'`;
   const isPlain = /^[\p{L}\d][\p{L}\d ./-]*$/u.test(value) && !/^(?:true|false|null|yes|no|on|off)$/i.test(value);
   return isPlain && !previous.startsWith('"') ? value : JSON.stringify(value);
@@ -191,9 +213,13 @@ export const decodeValue = ({ form, value }: Field): string =>
 /** Returns the edit that gives a field a new value. A table keeps its alignment where the value fits. */
 export function setField(field: Field, value: string): Span & { readonly text: string } {
   const { form, start, end, line } = field;
-  const space = start === end && /\S/.test(line.text.charAt(start - line.start - 1)) ? ' ' : '';
+  // An empty field such as `Status:` needs a space before its value.
+  const characterBefore = line.text.charAt(start - line.start - 1);
+  const space = start === end && /\S/.test(characterBefore) ? ' ' : '';
   const text = value === '' ? '' : space + encodeValue(field, value);
   if (form !== 'row' && form !== 'column') return { start, end, text };
+
+  // Replace the cell's padding too, and pad the new value to the same width.
   const padding = /^ *(?= \|)/.exec(line.text.slice(end - line.start))?.[0].length ?? 0;
   return { start, end: end + padding, text: text.padEnd(end + padding - start) };
 }

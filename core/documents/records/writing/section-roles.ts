@@ -1,10 +1,16 @@
-/** Finds the section in which a team writes a decision's context, the decision itself, and so on. */
+/**
+ * Finds the section in which a team writes a decision's context, the decision itself, and so on. When ctx writes a new
+ * record, this puts the user's text under the team's own headings, such as "Background" for the context.
+ */
 
 import { classifyFieldName, isSummaryHeading, normalizeFieldName } from '../formats/field-names';
 import type { Section } from './outline';
 import { getNameKey } from './style';
 
-/** Other names for these sections, best first. They are too vague for reading, but good enough for placing a text. */
+/**
+ * Other names for these sections, in several languages, best first. They are too vague to classify a section when a
+ * record is read, but good enough to choose where a new text goes.
+ */
 const LOOSE_NAMES: Readonly<Record<string, readonly RegExp[]>> = {
   context: [
     /\b(?:[ck]onte(?:x|ks)t|background|motivation|problem|ba[kg]grun|tausta|baglam|latar belakang|boi canh)/,
@@ -20,53 +26,77 @@ const LOOSE_NAMES: Readonly<Record<string, readonly RegExp[]>> = {
   ],
 };
 
-/** Drops a letter or Roman number before a name, and a remark or anchor after it. */
+/** Drops a letter or Roman number before a name, and a remark or anchor after it: "II. Context (why)" is "Context". */
 const toBareName = (name: string): string =>
   name.replace(/^(?:[IVX]+|[A-Z])[.)] /, '').replace(/(?<=.)(?:[:({]| [-–—] ).*/, '');
 
-/** @returns the section with this name or meaning. A subsection counts only if no section above its level fits. */
-export function findSection(sections: readonly Section[], wanted: string): Section | undefined {
+type NameTest = (name: string) => boolean;
+
+/** Lists the ways in which a heading can fit a wanted name, from the same name down to a loose synonym. */
+function listNameTests(wanted: string): NameTest[] {
   const key = getNameKey(wanted);
-  const tests: ((name: string) => boolean)[] = [
+  const tests: NameTest[] = [
     (name) => normalizeFieldName(name) === normalizeFieldName(wanted),
     (name) => getNameKey(name) === key && normalizeFieldName(name).startsWith(key),
     (name) => getNameKey(name) === key,
-    ...(Object.hasOwn(LOOSE_NAMES, key) ? (LOOSE_NAMES[key] ?? []) : []).map(
-      (pattern) => (name: string) => classifyFieldName(name) === undefined && pattern.test(normalizeFieldName(name)),
-    ),
   ];
-  return tests
-    .flatMap((test) => sections.filter(({ name }) => test(name) || test(toBareName(name))))
-    .sort((a, b) => a.heading.level - b.heading.level)[0];
+
+  const loosePatterns = Object.hasOwn(LOOSE_NAMES, key) ? LOOSE_NAMES[key] : undefined;
+  for (const pattern of loosePatterns ?? [])
+    tests.push((name) => classifyFieldName(name) === undefined && pattern.test(normalizeFieldName(name)));
+  return tests;
+}
+
+/** Finds the section with this name or meaning. The highest heading level wins, and within it the closest name. */
+export function findSection(sections: readonly Section[], wanted: string): Section | undefined {
+  const matches: Section[] = [];
+  for (const fits of listNameTests(wanted))
+    matches.push(...sections.filter(({ name }) => fits(name) || fits(toBareName(name))));
+  return matches.sort((a, b) => a.heading.level - b.heading.level)[0];
+}
+
+type MainSections = Record<'context' | 'decision', Section | undefined>;
+
+/** Finds the context by its name. A section such as "Goals" is only a side note, so a rationale is preferred to it. */
+function findNamedContext(sections: readonly Section[]): Section | undefined {
+  const context = findSection(sections, 'context');
+  const isSideNote = /^(?:goals?|objectives?|additional)\b/i.test(context?.name ?? '');
+  if (!isSideNote) return context;
+  return findSection(sections, 'rationale') ?? context;
+}
+
+/** Finds a first section that leads straight to the decision. Whatever a team calls it, it states the problem. */
+function findLeadIn(sections: readonly Section[], decision: Section | undefined): Section | undefined {
+  const [first, second] = sections;
+  if (first === undefined || decision === undefined || second !== decision) return undefined;
+
+  const hasOtherRole =
+    isSummaryHeading(first.name) ||
+    classifyFieldName(first.name) !== undefined ||
+    /option|alternativ|content/i.test(first.name);
+  return hasOtherRole ? undefined : first;
+}
+
+/** In any language, a record starts with the problem, and ends with the decision and its consequences. */
+function guessByPosition(sections: readonly Section[]): MainSections {
+  const topSections = sections.filter(({ heading }) => heading.level === sections[0]?.heading.level);
+  const hasConsequences = topSections.length > 2;
+  return { context: topSections[0], decision: topSections.at(hasConsequences ? -2 : -1) };
 }
 
 /**
  * Finds the sections that get a new record's context and its decision.
- * @param sections those for prose
+ * @param sections the sections that hold prose, as opposed to facts such as the status
  */
-export function findMainSections(sections: readonly Section[]): Record<'context' | 'decision', Section | undefined> {
+export function findMainSections(sections: readonly Section[]): MainSections {
   const summary = sections.find(({ name }) => isSummaryHeading(name));
-  const found = findSection(sections, 'context');
-  const isSideNote = /^(?:goals?|objectives?|additional)\b/i.test(found?.name ?? '');
-  const context = (isSideNote ? findSection(sections, 'rationale') : undefined) ?? found;
   const decision = findSection(sections, 'decision') ?? summary ?? findSection(sections, 'design');
+  const context = findNamedContext(sections);
+  if (context !== undefined) return { context, decision };
+
   const isKnownLanguage = sections.some(({ name }) => classifyFieldName(name) ?? /option|alternativ/i.test(name));
+  if (decision === undefined && !isKnownLanguage) return guessByPosition(sections);
 
-  // Whatever a team calls it, the section that leads straight to the decision states the problem.
-  const [first, second] = sections;
-  const isLeadIn =
-    first !== undefined &&
-    second === decision &&
-    first !== summary &&
-    classifyFieldName(first.name) === undefined &&
-    !/option|alternativ|content/i.test(first.name);
-  if (context !== undefined || decision !== undefined || isKnownLanguage)
-    return {
-      context: context ?? (isLeadIn && decision ? first : undefined) ?? findSection(sections, 'rationale') ?? summary,
-      decision,
-    };
-
-  // In any language, a record starts with the problem, and ends with the decision and its consequences.
-  const top = sections.filter(({ heading }) => heading.level === sections[0]?.heading.level);
-  return { context: top[0], decision: top.at(top.length > 2 ? -2 : -1) };
+  const substitute = findLeadIn(sections, decision) ?? findSection(sections, 'rationale') ?? summary;
+  return { context: substitute, decision };
 }

@@ -1,4 +1,9 @@
-/** Writes a new record in the shape of its folder's template and latest records. */
+/**
+ * Writes a new decision record so that it looks like the others in its folder. Start at `renderRecord`.
+ *
+ * The "neighbors" are the folder's latest records. The "model" is the document whose layout is copied: the folder's
+ * template, or the most typical neighbor. The new record gets the model's header and sections, with the user's text.
+ */
 
 import { toLf } from '../../../model/context-files/fields';
 import { detectLineEnding } from '../../../model/context-files/insert';
@@ -34,6 +39,7 @@ export interface NewRecord extends Omit<RecordHeader, 'status'> {
 const DEFAULT_TEMPLATE =
   '# NUMBER. TITLE\n\nDate: DATE\n\n## Status\n\nSTATUS\n\n## Context\n\n## Decision\n\n## Consequences\n';
 
+/** Matches usual headings, such as "Considered Options" or "Status: Accepted". */
 const COMMON_SECTION =
   /^(?:status:|(?:considered options|decision drivers|alternatives(?: considered)?|metadata|summary|context and problem statement)$)/i;
 /** Matches the sections that only make sense with something in them, such as "References". */
@@ -41,7 +47,10 @@ const APPENDIX = /^(?:related\b|(?:link|lien|reference|note|see also|more inform
 /** The key for the text above the first section, for teams that state the decision without a heading. */
 const OPENING = '';
 const LEGAL_SECTION = /^(?:notice|licen[cs]e|copyright(?: waiver)?)$/i;
+/** Matches a template's heading that is meant to be replaced, such as "[option 1]" or "Option A". */
+const PLACEHOLDER_HEADING = /^[[{<]|^\W*(?:option|alternative) \w\b/i;
 
+/** Lists the sections that aren't part of another. */
 function listTopSections({ sections }: Outline): readonly Section[] {
   const topSections: Section[] = [];
   for (const section of sections) {
@@ -62,45 +71,52 @@ function listPath(section: Section, { sections }: Outline): readonly Section[] {
 /** Whether a new record has the section even without a text for it. */
 function isExpected({ name, heading }: Section, { model: { text }, isTemplate, neighbors }: RecordStyle): boolean {
   const key = getNameKey(name);
+  // This is undefined if there are too few neighbors to tell.
   const isHabit = isUsual(neighbors, ({ sections }) =>
     sections.some((other) => getNameKey(other.name) === key && other.heading.level <= Math.max(2, heading.level)),
   );
   if (APPENDIX.test(key) || isHistoryName(name)) return false;
-  if (!isTemplate) return isHabit ?? isStandard(name);
+  if (isHabit !== undefined) return isHabit;
+  if (!isTemplate) return isStandard(name);
 
   // A template may call a section optional in its heading, or in a comment above it.
-  const commentAbove =
-    /^<!--.*-->\n+$/.exec(text.slice(text.lastIndexOf('\n', heading.start - 3) + 1, heading.start))?.[0] ?? '';
-  return isHabit ?? !/optional/i.test(commentAbove + text.slice(heading.start, heading.end));
+  const lineAboveStart = text.lastIndexOf('\n', heading.start - 3) + 1;
+  const [commentAbove = ''] = /^<!--.*-->\n+$/.exec(text.slice(lineAboveStart, heading.start)) ?? [];
+  return !/optional/i.test(commentAbove + text.slice(heading.start, heading.end));
 }
 
 const isStandard = (name: string): boolean =>
   COMMON_SECTION.test(name) || (classifyFieldName(name) !== undefined && name.split(' ').length <= 3);
 
-/** Leaves out a template's placeholders, and the sections that are about the neighbor's own subject. */
+/**
+ * Lists the model's sections that make sense in another record. That leaves out a template's placeholders, and a
+ * neighbor's sections about its own subject, such as "Migrating to Kafka".
+ */
 function listReusableSections({ model, isTemplate, neighbors }: RecordStyle): readonly Section[] {
-  const names = neighbors.map(({ sections }) => new Set(sections.map(({ name }) => normalizeFieldName(name))));
+  const namesByNeighbor = neighbors.map(
+    ({ sections }) => new Set(sections.map(({ name }) => normalizeFieldName(name))),
+  );
   const isInLatest = ({ name }: Section): boolean =>
-    names.length > 1 && names.slice(0, 2).every((set) => set.has(normalizeFieldName(name)));
-  const isCommon = ({ name }: Section): boolean =>
-    names.filter((set) => set.has(normalizeFieldName(name))).length > Math.max(1, names.length / 3);
+    neighbors.length > 1 && namesByNeighbor.slice(0, 2).every((names) => names.has(normalizeFieldName(name)));
+  const countUses = ({ name }: Section): number =>
+    namesByNeighbor.filter((names) => names.has(normalizeFieldName(name))).length;
+  const isCommon = (section: Section): boolean => countUses(section) > Math.max(1, neighbors.length / 3);
   const isReusable = (section: Section): boolean => {
-    if (isTemplate) return !/^[[{<]|^\W*(?:option|alternative) \w\b/i.test(section.name);
+    if (isTemplate) return !PLACEHOLDER_HEADING.test(section.name);
     if (isStandard(section.name) || isInLatest(section) || isCommon(section)) return true;
     return !section.name.includes(' ') && ['context', 'decision'].some((role) => findSection([section], role));
   };
 
   // A template that opens with an introduction has the record's title as its second heading.
-  const isSecondTitle = ({ name }: Section): boolean =>
-    model.title !== undefined &&
-    classifyFieldName(name) === 'title' &&
-    !names.some((set) => set.has(normalizeFieldName(name)));
-
-  // A lone heading above all others is a subtitle.
-  const top = listTopSections(model);
+  const isSecondTitle = (section: Section): boolean =>
+    model.title !== undefined && classifyFieldName(section.name) === 'title' && countUses(section) === 0;
   const reusable = new Set(model.sections.filter((section) => isReusable(section) && !isSecondTitle(section)));
+
+  // A subsection is dropped with its parent, unless the parent is only a subtitle: a lone heading above all others.
+  const topSections = listTopSections(model);
+  const subtitle = topSections.length === 1 ? topSections[0] : undefined;
   return [...reusable].filter((section) =>
-    listPath(section, model).every((part) => reusable.has(part) || (top.length === 1 && part === top[0])),
+    listPath(section, model).every((part) => reusable.has(part) || part === subtitle),
   );
 }
 
@@ -114,11 +130,13 @@ export function takeStatus(body: string): { readonly body: string; readonly stat
   return { body: replaceSpans(title + body, edits).slice(title.length), status: field?.value };
 }
 
-/** Words the title as the decision's sentence. */
+/** Turns the title into a sentence for the decision section: `Use Redis.`, or `Chosen option: "Use Redis".` */
 function toSentence(title: string, { model, neighbors }: RecordStyle): string {
   const namesOption = ({ text }: Outline): boolean => /^Chosen option:/m.test(text);
   const text = escapeInline(title.trim());
   if (isUsual(neighbors, namesOption) ?? namesOption(model)) return `Chosen option: "${text}".`;
+
+  // Escape a first character that could start a heading, quote or list, and end with a period.
   return text.replace(/^[#>~*+-]/, String.raw`\$&`).replace(/[\p{L}\d`)]$/u, '$&.');
 }
 
@@ -138,18 +156,26 @@ function sortTexts(
 
   const main = findMainSections(sections);
   const decisionPlace = main.decision ?? (main.context === undefined ? OPENING : 'Decision');
-  const outline = outlineRecord(`# Title\n\n${body}`);
-  const ownSections = listTopSections(outline).filter(({ heading }) => heading.level <= 2);
-  const lead = outline.text.slice(outline.title?.heading.end, ownSections[0]?.heading.start);
-  const { status: _, context, decision, rationale, consequence, ...otherFields } = fields;
-  const hasText = body !== '' || Object.keys(fields).some((name) => name !== 'status');
-  const needsSentence = hasText && findSection(ownSections, 'decision') === undefined;
 
+  // Split the user's body into its own sections, and the text above them.
+  const outline = outlineRecord(`# Title\n\n${body}`);
+  const userSections = listTopSections(outline).filter(({ heading }) => heading.level <= 2);
+  const lead = outline.text.slice(outline.title?.heading.end, userSections[0]?.heading.start);
+  const { status: _, context, decision, rationale, consequence, ...otherFields } = fields;
+
+  // If the user wrote something, but no decision, the title stands in for it.
+  const hasText = body !== '' || Object.keys(fields).some((name) => name !== 'status');
+  const needsSentence = hasText && findSection(userSections, 'decision') === undefined;
   add(decisionPlace, decision ?? (needsSentence ? toSentence(title, style) : ''));
+
   // The title says what was decided, so text without a section says why.
   for (const reason of [context, lead]) add(main.context ?? decisionPlace, reason);
-  for (const [index, { name, heading }] of ownSections.entries())
-    add(findSection(sections, name) ?? name, outline.text.slice(heading.end, ownSections[index + 1]?.heading.start));
+
+  // Everything else goes to the model's section with the same meaning, if there is one.
+  for (const [index, { name, heading }] of userSections.entries()) {
+    const text = outline.text.slice(heading.end, userSections[index + 1]?.heading.start);
+    add(findSection(sections, name) ?? name, text);
+  }
   add(findSection(sections, 'rationale') ?? decisionPlace, rationale);
   for (const [name, text] of Object.entries({ consequences: consequence, ...otherFields }))
     add(findSection(sections, name) ?? capitalize(name), text);
@@ -163,12 +189,14 @@ function sortTexts(
 function renderFacts(section: Section, record: NewRecord & RecordHeader, style: RecordStyle): string | undefined {
   const { name, lines } = section;
   if (isHistoryName(name)) {
-    const isOwn =
+    const isUserText =
       record.isDocument === true ||
-      outlineRecord(`# Title\n\n${record.body}`).sections.some((own) => isHistoryName(own.name));
-    return isOwn ? undefined : formatHistory(record.day, style, (column) => fillValue(column, record, style));
+      outlineRecord(`# Title\n\n${record.body}`).sections.some((userSection) => isHistoryName(userSection.name));
+    if (isUserText) return undefined;
+    return formatHistory(record.day, style, (column) => fillValue(column, record, style));
   }
 
+  // A license is copied from the template, or else has the lines that several neighbors share.
   if (LEGAL_SECTION.test(name)) {
     const isShared = (line: string): boolean =>
       style.isTemplate || style.neighbors.filter(({ text }) => text.includes(line)).length > 1;
@@ -179,11 +207,17 @@ function renderFacts(section: Section, record: NewRecord & RecordHeader, style: 
       .trim();
   }
 
+  // A list of fields, such as "Metadata", is filled in line by line.
   const hasStatusField = style.model.fields.some((field) => isStatusName(field.name) && lines.includes(field.line));
   if (holdsFields(section) && (hasStatusField || !isStatusName(name))) return renderLines(lines, record, style);
-  if (!isStatusName(name.replace(/:.*/, '')))
-    return fillValue(name, { ...record, title: escapeInline(record.title) }, style);
 
+  const isStatusSection = isStatusName(name.replace(/:.*/, ''));
+  if (isStatusSection) return renderStatusSection(section, record, style);
+  return fillValue(name, { ...record, title: escapeInline(record.title) }, style);
+}
+
+/** Writes the status, unless the heading states it, and then lines such as "Supersedes …". */
+function renderStatusSection({ name }: Section, record: NewRecord & RecordHeader, style: RecordStyle): string {
   const paragraphs: string[] = [];
   const isStatusInHeading = /: ./.test(name);
   if (!isStatusInHeading) paragraphs.push(formatStatusLine(record.status, record.day, 'section', style));
@@ -194,7 +228,7 @@ function renderFacts(section: Section, record: NewRecord & RecordHeader, style: 
   return paragraphs.join('\n\n');
 }
 
-/** For a user who has yet to write, a template's guidance becomes a comment, which is never published. */
+/** Turns the template's advice for a section into a comment. It guides the author, and is never published. */
 function renderGuidance({ name }: Section, { template }: RecordStyle): string {
   const { lines = [] } = findSection(template?.sections ?? [], name) ?? {};
   const guidance = lines
@@ -205,6 +239,13 @@ function renderGuidance({ name }: Section, { template }: RecordStyle): string {
   return guidance && `<!-- ${guidance} -->`;
 }
 
+/** Matches "Status: Accepted", and captures the label. */
+const STATUS_IN_HEADING = /^(status: +)\S.*/i;
+/** Matches the end of "Links (optional)". */
+const OPTIONAL_SUFFIX = / [*_]?[([]optional[)\]][*_]?$/i;
+/** Matches the 2 in "2. Decision" or "2.1 Details". */
+const HEADING_NUMBER = /^[1-9]\d?(?=[.) ])/;
+
 /**
  * Writes the model's sections that the record needs, in the model's order. A text that the model has no section for
  * is "unplaced". It gets a new section, at the end unless it is the decision or its consequences.
@@ -212,67 +253,82 @@ function renderGuidance({ name }: Section, { template }: RecordStyle): string {
 function renderSections(record: NewRecord & RecordHeader, style: RecordStyle): string[] {
   const { model, isTemplate, template } = style;
   const sections = listReusableSections(style);
-  const top = listTopSections({ ...model, sections });
+  const topSections = listTopSections({ ...model, sections });
+
+  // Each section gets either facts that ctx fills in, or the user's text.
   const facts = new Map(sections.map((section) => [section, renderFacts(section, record, style)]));
-  const parts = sortTexts(
+  const userTexts = sortTexts(
     record.isDocument ? { ...record, body: '', fields: {} } : record,
     sections.filter((section) => facts.get(section) === undefined),
     style,
   );
 
-  const showsGuidance = template !== undefined && parts.size === 0;
+  // Choose the sections to write. A subsection also needs its parents.
+  const showsGuidance = template !== undefined && userTexts.size === 0;
   const isNeeded = (section: Section): boolean => {
-    const isMain = top.includes(section) || section.heading.level <= 2;
+    const isMain = topSections.includes(section) || section.heading.level <= 2;
     if (facts.get(section)) return isMain || isExpected(section, style);
     if (record.isDocument) return false;
-    if (parts.has(section)) return true;
-    return isMain && ((showsGuidance && isTemplate) || isExpected(section, style));
+    if (userTexts.has(section)) return true;
+    if (!isMain) return false;
+    return (showsGuidance && isTemplate) || isExpected(section, style);
   };
   const needed = new Set(sections.filter(isNeeded).flatMap((section) => listPath(section, model)));
 
+  // Each unplaced text is written once: `renderUnplaced` takes its name out of the set.
   const form: HeadingForm = sections[0]?.heading ?? { level: 2, isSetext: false };
-  const unplaced = new Set([...parts.keys()].filter((place) => typeof place === 'string'));
-  const renderNew = (name: string, heading = form): string[] =>
-    unplaced.delete(name) ? [formatHeading(name, heading), ...(parts.get(name) ?? [])] : [];
-  const renderRest = (): string[] =>
-    [...unplaced].filter((name) => name !== OPENING).flatMap((name) => renderNew(name));
+  const unplaced = new Set([...userTexts.keys()].filter((place) => typeof place === 'string'));
+  const renderUnplaced = (name: string, heading = form): string[] => {
+    if (!unplaced.delete(name)) return [];
+    return [formatHeading(name, heading), ...(userTexts.get(name) ?? [])];
+  };
+  const renderAllUnplaced = (): string[] =>
+    [...unplaced].filter((name) => name !== OPENING).flatMap((name) => renderUnplaced(name));
 
-  // MADR has only positive and negative consequences, below the decision.
+  // Find where the unplaced texts go. The MADR template has no "Consequences", only positive and negative ones below
+  // the decision, so the user's consequences go there too.
   const { decision } = findMainSections(sections);
-  const consequences = [...model.sections, ...(template?.sections ?? [])].find(
+  const nestedConsequences = [...model.sections, ...(template?.sections ?? [])].find(
     ({ name, heading }) => isKindOfConsequence(name) && heading.level > (decision?.heading.level ?? 0),
   );
-  const closing = top.findLast((section) => needed.has(section));
+  // An unplaced decision goes above the consequences.
+  const neededTopSections = topSections.filter((section) => needed.has(section));
+  const consequences = findSection(neededTopSections, 'consequences');
+  // A license or a history at the end stays at the end.
   const isClosing = (section: Section): boolean =>
-    section === closing && (LEGAL_SECTION.test(section.name) || isHistoryName(section.name));
-  // If the model has no section for the decision, it still precedes its consequences.
-  const outcome = findSection(
-    top.filter((section) => needed.has(section)),
-    'consequences',
-  );
+    section === neededTopSections.at(-1) && (LEGAL_SECTION.test(section.name) || isHistoryName(section.name));
 
-  let number = 0;
+  const renderTexts = (section: Section): string[] => {
+    const texts = userTexts.get(section);
+    if (texts !== undefined) return texts;
+    const fact = facts.get(section);
+    if (fact !== undefined) return [fact];
+    return [showsGuidance ? renderGuidance(section, style) : ''];
+  };
+
+  let sectionNumber = 0;
   const blocks: string[] = [];
   for (const section of sections) {
     if (!needed.has(section)) continue;
     const name = section.name
-      .replace(/^(status: +)\S.*/i, (_, label: string) => label + record.status)
-      .replace(/ [*_]?[([]optional[)\]][*_]?$/i, '')
-      // A section that is left out leaves no gap in the numbers.
-      .replace(/^[1-9]\d?(?=[.) ])/, (own) => {
-        if (top.includes(section)) number++;
-        return number === 0 ? own : String(number);
+      .replace(STATUS_IN_HEADING, (_, label: string) => label + record.status)
+      .replace(OPTIONAL_SUFFIX, '')
+      // Renumber the headings, so that a section that is left out leaves no gap.
+      .replace(HEADING_NUMBER, (modelNumber) => {
+        if (topSections.includes(section)) sectionNumber++;
+        return sectionNumber === 0 ? modelNumber : String(sectionNumber);
       });
-    const texts = parts.get(section) ?? [facts.get(section) ?? (showsGuidance ? renderGuidance(section, style) : '')];
 
-    if (section === outcome) blocks.push(...renderNew('Decision'));
-    if (isClosing(section) && needed.size > 1) blocks.push(...renderRest());
-    blocks.push(formatHeading(name, section.heading), ...texts);
-    if (section === decision && consequences) blocks.push(...renderNew('Consequences', consequences.heading));
+    if (section === consequences) blocks.push(...renderUnplaced('Decision'));
+    if (isClosing(section) && needed.size > 1) blocks.push(...renderAllUnplaced());
+    blocks.push(formatHeading(name, section.heading), ...renderTexts(section));
+    if (section === decision && nestedConsequences)
+      blocks.push(...renderUnplaced('Consequences', nestedConsequences.heading));
   }
-  return [...(parts.get(OPENING) ?? []), ...blocks, ...renderRest()];
+  return [...(userTexts.get(OPENING) ?? []), ...blocks, ...renderAllUnplaced()];
 }
 
+/** Writes the record in the model's layout: front matter, license, title, header fields and sections. */
 function fillModel(record: NewRecord & RecordHeader, style: RecordStyle): string {
   const { frontMatter, header, title, fields, sections } = style.model;
   const hasTitle =
@@ -302,42 +358,42 @@ function renderDocument(record: NewRecord & RecordHeader, style: RecordStyle): s
   const headEnd = outlineRecord(head).sections[0]?.heading.start ?? head.length;
   const openingEnd = (outline.title ?? outline.sections[0])?.heading.start ?? 0;
   const parts = [head.slice(0, headEnd), body.slice(0, openingEnd), head.slice(headEnd), body.slice(openingEnd)];
-  return completeDocument(
-    parts
-      .map((part) => part.trimEnd())
-      .filter(Boolean)
-      .join('\n\n'),
-    record,
-    fields,
-    style,
-  );
+  const trimmedParts = parts.map((part) => part.trimEnd()).filter(Boolean);
+  return completeDocument(trimmedParts.join('\n\n'), record, fields, style);
 }
 
 const outlineWithLf = (text: string): Outline => outlineRecord(toLf(text).replace(/^\uFEFF/, ''));
 
-/** @param records the folder's records, newest first */
+/**
+ * Returns the text of a new record's file.
+ * @param template the text of the folder's template, if it has one
+ * @param records the folder's records, newest first
+ */
 export function renderRecord(input: NewRecord, template: string | undefined, records: readonly Neighbor[]): string {
   const neighbors = records.slice(0, RECENT_NEIGHBORS);
   const templateOutline = template === undefined ? undefined : outlineWithLf(template);
-  const found = findModel(neighbors, templateOutline);
-  const model = outlineWithLf(found?.text ?? DEFAULT_TEMPLATE);
+  const chosenModel = findModel(neighbors, templateOutline);
+  const model = outlineWithLf(chosenModel?.text ?? DEFAULT_TEMPLATE);
 
-  const status = input.fields['status']?.replaceAll(/\s+/g, ' ') ?? 'Accepted';
-  const kind = (['accepted', 'proposed', 'rejected', 'deprecated'] as const).find(
-    (word) => word === status.toLowerCase(),
-  );
+  // The status is left out only if the team doesn't write one, and the user gave no status, `replaces` or `about`.
   const needsStatus =
     input.fields['status'] !== undefined ||
     input.replaces.length + input.about.length > 0 ||
     isUsual(neighbors, (neighbor) => locateStatuses(neighbor).length > 0) !== false;
   const style = {
     model: needsStatus ? ensureStatus(model, 'x') : model,
-    isTemplate: template !== undefined && found === templateOutline,
+    isTemplate: template !== undefined && chosenModel === templateOutline,
     template: templateOutline,
     neighbors,
   };
 
+  // A standard status is written in the team's own wording. Any other stays as the user typed it.
+  const status = input.fields['status']?.replaceAll(/\s+/g, ' ') ?? 'Accepted';
+  const kind = (['accepted', 'proposed', 'rejected', 'deprecated'] as const).find(
+    (word) => word === status.toLowerCase(),
+  );
   const record = { ...input, status: kind === undefined ? status : wordStatus(kind, records) };
+
   const text = input.isDocument ? renderDocument(record, style) : fillModel(record, style);
   return `${text}\n`.replaceAll('\n', detectLineEnding(neighbors[0]?.text ?? template ?? ''));
 }
