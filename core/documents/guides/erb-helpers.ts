@@ -153,6 +153,8 @@ const PAGE_FIELD = /^current_(?:page|resource)\.data\.(title|description)$/;
 
 /** Matches a statement that a later `end` closes, such as `if draft` or `items.each do |item|`. */
 const OPENS_BLOCK = /^(?:if|unless|case|while|until|for|begin)\b|\bdo(?: ?\|[^|]{0,200}\|)?$/;
+/** Matches a comment, or a block that ends in the same tag. Neither leaves a block open. */
+const COMMENT_OR_ONE_LINER = /^#|\bend$/;
 
 /** Creates a function that gets each tag's code in turn, and tells whether `if false` or `=begin` has turned it off. */
 function createOffTest(): (code: string) => boolean {
@@ -175,9 +177,8 @@ function createOffTest(): (code: string) => boolean {
 
     // Inside `if false`, count the nested blocks to find its own `end` or `else`.
     const isOwnElse = depth === 1 && /^els(?:e|if)\b/.test(statement);
-    const isCommentOrOneLiner = /^#|\bend$/.test(statement);
     if (/^end\b/.test(statement) || isOwnElse) depth--;
-    else if (OPENS_BLOCK.test(statement) && !isCommentOrOneLiner) depth++;
+    else if (OPENS_BLOCK.test(statement) && !COMMENT_OR_ONE_LINER.test(statement)) depth++;
     return depth > 0;
   };
 }

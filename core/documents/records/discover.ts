@@ -1,6 +1,6 @@
 /**
  * Decides whether a folder holds decision records (ADRs or RFCs), and which of its files they are. A "candidate" is a
- * file whose path suggests a record, and its `home` is the folder that it is judged with (see `candidates.ts`).
+ * file whose path suggests a record, and its `home` is usually the folder that it is judged with (see `Candidate`).
  *
  * `judgeFolder` weighs the folder's name against a sample of its files: the less the name says, the more the files
  * must look like records. In an accepted folder, `createFileJudge` then rules out templates, notes and indexes.
@@ -98,7 +98,7 @@ function judgeByContent({ kind, home }: Candidate, files: readonly ReadCandidate
   return files.length > 2 && mostPass(files, isDecision, isProposal) ? 'doubtful' : 'other';
 }
 
-/** Asks more of the files the less the folder's name says. `FolderKind` describes the kinds of name. */
+/** Judges a folder's files. The less its name says (see `FolderKind`), the more they must look like records. */
 function judgeFiles(first: Candidate, files: readonly ReadCandidate[]): Verdict {
   const hasFiles = files.length > 0;
   switch (first.kind) {
@@ -110,13 +110,14 @@ function judgeFiles(first: Candidate, files: readonly ReadCandidate[]): Verdict 
       return toVerdict({ isSure, isPossible: hasFiles });
     }
     case 'topic': {
-      const areSerialDecisions = mostPass(files, isSerial) && mostPass(files, isDecision);
-      return toVerdict({ isSure: mostPass(files, isCalledRecord) || areSerialDecisions, isPossible: hasFiles });
+      const isSure = mostPass(files, isCalledRecord) || (mostPass(files, isSerial) && mostPass(files, isDecision));
+      return toVerdict({ isSure, isPossible: hasFiles });
     }
     case 'proposals': {
       const isTracked = mostPass(files, hasStatus) || (mostPass(files, isSerial) && files.some(hasSections));
+      if (isTracked) return 'records';
       const areRfcs = /rf[cd]/i.test(getName(first.home)) && mostPass(files, isProposal, isDecision);
-      return toVerdict({ isSure: isTracked || areRfcs, isPossible: hasFiles });
+      return toVerdict({ isSure: areRfcs, isPossible: hasFiles });
     }
     case 'log':
       return judgeLog(first, files);

@@ -178,18 +178,18 @@ const DECISION_SECTION =
 /** Matches "proposal", "proposed solution" or "detailed design". */
 const PROPOSAL_SECTION = /^(?:proposals?|(?:proposed|suggested) \w+|solution|(?:detailed )?design|approach)$/;
 
+const isProposalHeading = (name: string): boolean => PROPOSAL_SECTION.test(normalizeFieldName(name));
+
 /** Whether a heading introduces what was decided, as opposed to what an RFC proposes. */
 function isDecisionHeading(name: string): boolean {
-  if (isProposalHeading(name)) return false;
-  return classifyFieldName(name) === 'decision' || DECISION_SECTION.test(normalizeFieldName(name));
+  const namesDecision = classifyFieldName(name) === 'decision' || DECISION_SECTION.test(normalizeFieldName(name));
+  return namesDecision && !isProposalHeading(name);
 }
-
-const isProposalHeading = (name: string): boolean => PROPOSAL_SECTION.test(normalizeFieldName(name));
 
 /** Whether a heading introduces an overview of the whole record. An introduction doesn't count. */
 function isOverviewHeading(name: string): boolean {
-  if (/^(?:description|executive summary)$/i.test(name)) return true;
-  return isSummaryHeading(name) && !/intro/i.test(name);
+  if (isSummaryHeading(name) && !/intro/i.test(name)) return true;
+  return /^(?:description|executive summary)$/i.test(name);
 }
 
 /** Lists the sentences in the first few sections with a wanted heading. */

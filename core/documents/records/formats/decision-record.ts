@@ -78,7 +78,7 @@ const toStatusWords = (line: string): string =>
 
 /** Removes the lines that `other` has too, in the same words or as the start of a longer line. */
 function omitRepeatedLines(text: string, other: string): string {
-  // A leading date is ignored, so "2024-03-04 Accepted" repeats "Accepted".
+  // A leading date in `other` is ignored, so "Accepted" is removed if `other` has "2024-03-04 Accepted".
   const otherLines = other.split('\n').map((line) => toStatusWords(line).replace(/^[ \d]+/, ''));
   const isRepeated = (line: string): boolean => {
     if (!/\p{L}/u.test(line)) return false;
@@ -137,9 +137,10 @@ const readHeading = (text: string, { textStart, textEnd }: HeadingBlock): string
 
 /**
  * Returns the headings that start sections:
- * - Every heading down to the level of the standard ones, such as "Context". Without those, the highest level counts.
- * - Inside a standard section, the first standard subheading and the subheadings after it. This is for MADR, which
- *   nests "Consequences" under "Decision Outcome".
+ * - Every heading down to the level of the highest standard one, such as "Context", and at least down to level 2.
+ *   Without a standard heading, the highest of all headings sets the level.
+ * - One level further down in a standard section, the first standard subheading and those after it. This is for MADR,
+ *   which nests "Consequences" under "Decision Outcome".
  */
 function selectSectionHeadings(headings: readonly HeadingBlock[], text: string): readonly HeadingBlock[] {
   const fieldHeadings = new Set(headings.filter((heading) => isStandardFieldName(readHeading(text, heading))));

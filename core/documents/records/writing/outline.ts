@@ -156,8 +156,9 @@ const listLines = (source: string, from: number, to: number | undefined): Line[]
 
 /** Whether a record's first heading starts a section, such as "Context", and so isn't the title. */
 function isSectionHeading({ name, heading }: Section): boolean {
-  if (isSummaryHeading(name) || /^(?:status|context)$/i.test(name)) return true;
-  return heading.level > 1 && classifyFieldName(name) !== undefined;
+  if (isSummaryHeading(name)) return true;
+  if (heading.level > 1 && classifyFieldName(name) !== undefined) return true;
+  return /^(?:status|context)$/i.test(name);
 }
 
 export function outlineRecord(text: string): Outline {

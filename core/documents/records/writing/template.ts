@@ -285,8 +285,8 @@ function renderSections(record: NewRecord & RecordHeader, style: RecordStyle): s
   const renderAllUnplaced = (): string[] =>
     [...unplaced].filter((name) => name !== OPENING).flatMap((name) => renderUnplaced(name));
 
-  // Find where the unplaced texts go. The MADR template has no "Consequences", only positive and negative ones below
-  // the decision, so the user's consequences go there too.
+  // Find where the unplaced texts go. A MADR template may have only "Positive Consequences" and "Negative
+  // Consequences", below the decision. The user's consequences then go there too.
   const { decision } = findMainSections(sections);
   const nestedConsequences = [...model.sections, ...(template?.sections ?? [])].find(
     ({ name, heading }) => isKindOfConsequence(name) && heading.level > (decision?.heading.level ?? 0),
