@@ -14,6 +14,7 @@ const MASK = '\0';
 /** One `%%` in the text. */
 interface Marker {
   readonly index: number;
+  /** Whether it follows whitespace or starts the text, and isn't the start of `%%{` or `%%%`. */
   readonly canOpen: boolean;
   /** Whether it may start a command's name, as in `%%time`. */
   readonly startsWord: boolean;
@@ -48,11 +49,16 @@ function listMarkers(text: string): Marker[] {
   });
 }
 
-/** @param laterCount how many markers follow `next`. If the number is odd, one of them needs `next` as its partner. */
+/**
+ * Whether a marker opens a comment. One that starts a word, as in `%%hidden` or `%%time`, does so only if the next
+ * marker can be its end.
+ * @param laterCount how many markers follow `next`. If the number is odd, one of them needs `next` as its partner.
+ */
 function opensComment(text: string, marker: Marker, next: Marker | undefined, laterCount: number): boolean {
   if (!marker.canOpen) return false;
   if (!marker.startsWord) return true;
   if (next === undefined || next.startsWord || (next.canOpen && laterCount % 2 === 1)) return false;
+
   const comment = text.slice(marker.index, next.index);
   return !CELL_MAGIC.test(comment) || !comment.includes('\n') || (next.canOpen && next.endsLine);
 }
@@ -69,6 +75,7 @@ function findProseMarkers(text: string): number[] {
   const offsets: number[] = [];
   /** The index in `outsideCode` of the next marker. */
   let position = 0;
+  /** How many of the later markers could be one end of a comment. */
   let partnerCount = markers.filter(isPartner).length;
   let isOpen = false;
   for (const marker of markers) {
@@ -78,6 +85,7 @@ function findProseMarkers(text: string): number[] {
     const wasOpen: boolean = isOpen;
     if (wasOpen) isOpen = !marker.canClose;
     else isOpen = !marker.isInCode && opensComment(text, marker, outsideCode[position], partnerCount - 1);
+    // A marker that changes nothing is prose.
     if (isOpen === wasOpen) offsets.push(marker.index, marker.index + 1);
   }
   return offsets;
@@ -91,7 +99,9 @@ const PERCENT_PROSE = /% (?:of |.*\n[ |]*:?-+:? *\|)/y;
 /** Returns the offsets of the `% ` lines that are prose. A comment starts a block, or follows a `BLOCK_LINE`. */
 function findProseLines(text: string): number[] {
   if (!/^% /m.test(text)) return [];
-  const comments = new Set<number>();
+
+  // Collect the starts of the paragraphs' lines that would be comments if they began with `% `.
+  const commentStarts = new Set<number>();
   for (const { kind, start, end } of scanBlocks(blankLooseFence(text))) {
     const isSetext = kind === 'heading' && text[start] !== '#';
     if (kind !== 'paragraph' && !isSetext) continue;
@@ -101,12 +111,13 @@ function findProseLines(text: string): number[] {
       PERCENT_PROSE.lastIndex = offset;
       const isProse: boolean =
         line.startsWith('% ') && (!isBlockStart || (offset === start && PERCENT_PROSE.test(text)));
-      if (!isProse) comments.add(offset);
+      if (!isProse) commentStarts.add(offset);
       isBlockStart = !isProse && BLOCK_LINE.test(line.trim());
       offset += line.length + 1;
     }
   }
-  return Array.from(text.matchAll(/^% /gm), ({ index }) => index).filter((index) => !comments.has(index));
+
+  return Array.from(text.matchAll(/^% /gm), ({ index }) => index).filter((index) => !commentStarts.has(index));
 }
 
 function mask(text: string, offsets: readonly number[]): string {

@@ -35,6 +35,8 @@ const AFTER_BARE_NUMBER = /^(?:[ \t*_]*(?:$|[\n.,;:()&|–—-])| (?:and|und|on|
 /** Matches the text between two references, with the title or remark that may follow the first. */
 const SEPARATOR =
   /^[*_]*(?: \([^()]{1,200}\)| "[^"\n]{1,200}"|(?::| [–—-]) [^\n,;.[]{1,120}?(?=\n[ \t]*[-*+] ))?(?:,? ?\n?(?:and|und|et|&)\s|[,;]\s| ?[/+] |[ \t]*\n[ \t]*[-*+] )[ \t*_]*/;
+/** Matches a remark right after a reference, such as ` (in part)`. */
+const REMARK = /^[*_]*( \([^()]{1,200}\))/;
 const LEADING_WORDS = new RegExp(`^${LEAD_IN}`, 'i');
 const MAX_REFERENCES = 50;
 
@@ -45,16 +47,19 @@ interface ReadOptions {
   readonly allowsTitle: boolean;
 }
 
+/** Reads the link that a text starts with: a wiki link, a Markdown link or an HTML anchor. */
 function readLink(text: string, links: LinkResolver): RecordReference | undefined {
   const [wikiLink, name = ''] = WIKI_LINK.exec(text) ?? [];
   if (wikiLink !== undefined) return { text: wikiLink, target: name.trim(), title: name };
 
   const [anchor, href, anchorText] = HTML_ANCHOR.exec(text) ?? [];
+  // At most one of the two patterns matches, so an anchor's parts serve as the defaults.
   const [link = anchor, label = anchorText ?? '', inline = href, definition] = LINK.exec(text) ?? [];
   if (link === undefined) return undefined;
 
-  const destination =
-    inline ?? links.findDefinition(definition === undefined || definition === '' ? label : definition);
+  // `[label][name]` looks up its destination by that name. `[label][]` and `[label]` look it up by the label.
+  const definitionName = definition === undefined || definition === '' ? label : definition;
+  const destination = inline ?? links.findDefinition(definitionName);
   const file = destination === undefined ? '' : links.resolve(destination);
   const target = file === '' || destination === '' ? undefined : (file ?? destination);
   const number = readLeadingNumber(label) ?? readLeadingNumber(link);
@@ -75,6 +80,8 @@ function readReference(text: string, links: LinkResolver, isExplicit: boolean): 
 
   const [numberText, , series, digits = ''] = PLAIN_NUMBER.exec(text) ?? [];
   if (numberText === undefined) return undefined;
+
+  // `0012` and `ADR 12` are references anywhere. `12` and `OPS-12` count only where a reference is expected.
   const isReference =
     series === undefined
       ? /^0\d\d/.test(digits) || (isExplicit && AFTER_BARE_NUMBER.test(text.slice(numberText.length)))
@@ -93,7 +100,7 @@ function readReference(text: string, links: LinkResolver, isExplicit: boolean): 
 
 /**
  * Reads the list of references that a text starts with.
- * @returns them, and the length of the list
+ * @returns the references, and the offset in the text at which the last one ends
  */
 export function readReferences(text: string, links: LinkResolver, { isExplicit, allowsTitle }: ReadOptions) {
   const references: RecordReference[] = [];
@@ -102,18 +109,22 @@ export function readReferences(text: string, links: LinkResolver, { isExplicit, 
   while (references.length < MAX_REFERENCES) {
     // "ADRs 3, 4 and 7" continues with plain numbers.
     const reference = readReference(text.slice(offset), links, isExplicit || references.length > 0);
+    if (reference === undefined) break;
     // In "ADR 64 / #362", the second number is a pull request.
-    if (reference === undefined || (reference.text.startsWith('#') && references[0]?.text.startsWith('#') === false))
-      break;
+    const isPullRequest = reference.text.startsWith('#') && references[0]?.text.startsWith('#') === false;
+    if (isPullRequest) break;
 
     length = offset + reference.text.length;
-    references.push({ ...reference, remark: /^[*_]*( \([^()]{1,200}\))/.exec(text.slice(length))?.[1] ?? '' });
+    const [, remark = ''] = REMARK.exec(text.slice(length)) ?? [];
+    references.push({ ...reference, remark });
+
     const [separator] = SEPARATOR.exec(text.slice(length)) ?? [];
     if (separator === undefined) break;
     offset = length + separator.length;
   }
   if (references.length > 0 || !allowsTitle) return { references, length };
 
+  // The text has no link, file name or number, so its first clause may be a record's title.
   const [title = ''] = text.split(/\n|\.\s|\.$|;/, 1);
   if (title.trim() === '') return { references, length };
   return { references: [{ text: title, title, isText: true }], length: title.length };

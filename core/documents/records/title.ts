@@ -15,6 +15,8 @@ const RECORD_WORDS =
 /** Matches a prefix without a number, such as `ADR: `, `RFC-XXXX - ` or `[RFC] `. */
 const KIND_PREFIX =
   /^(?:(?:ADR|RFC|title)(?:[- ](?:X{3,4}|N{3,4}))?(?: ?[:：]| [–—-] |$|[- ](?=\d{4}-?\d\d-?\d\d))|\[(?:ADR|RFC)\]) */i;
+/** Matches a name such as `feature_flags`, which may be in backticks. */
+const SLUG = /^`?([a-z\d]+(?:[-_][a-z\d]+)+)`?$/;
 
 /** Removes markup, an `{#anchor}` and an emoji before the label, and turns words such as "Decision" into `ADR`. */
 const clean = (text: string): string =>
@@ -44,17 +46,16 @@ interface RecordTitle {
  * @param level of the first heading. Below a title in front matter, a subheading starts a section.
  */
 export function readTitle(name: string, { title: heading = '', parts }: RecordParts, level = 1): RecordTitle {
-  const declared =
-    parts
-      .find((part) => classifyFieldName(part.name) === 'title' || /^name$/i.test(part.name))
-      ?.text.trim()
-      .split('\n', 1)[0] ?? '';
+  // There are two candidates: the first heading, unless it starts a section, and the title that a field declares.
+  const titleField = parts.find((part) => classifyFieldName(part.name) === 'title' || /^name$/i.test(part.name));
+  const declared = titleField?.text.trim().split('\n', 1)[0] ?? '';
   const isSection =
     isNoticeHeading(heading) ||
     /^(?:(?:table of )?contents|meta(?:data)?)$/i.test(heading) ||
     (level > 1 && /\p{L} \p{L}/u.test(declared) && !heading.includes(declared));
   const texts = [isSection ? '' : heading, declared].map(clean);
 
+  // The number may be in either candidate, in a field such as `id`, or in the file's name.
   const id = parts.find((part) => /^(?:id|no|#|(?:adr[-_ ]?)?(?:number|id)|adr)$/i.test(part.name))?.text;
   const numbered = texts.find((text) => splitTitleNumber(text, getNameNumber(name)).number !== undefined);
   const number = chooseNumber(name, numbered ?? '', id?.trim());
@@ -62,15 +63,16 @@ export function readTitle(name: string, { title: heading = '', parts }: RecordPa
   // In `0007-7-day-trials.md`, the title starts with the same number by chance.
   const isNumberRepeated = /^0*([1-9]\d*)[-_]\1\D/.test(name);
   const titles = texts.map((text) => removePrefixes(text, isNumberRepeated ? undefined : number));
+  const [headingTitle = ''] = titles;
   const found = titles.find((text) => /[\p{L}\p{N}]/u.test(text) && !isPlaceholderTitle(text));
 
-  // RFCs declare names such as `feature_flags`.
-  const [, slug] = found === titles[0] ? [] : (/^`?([a-z\d]+(?:[-_][a-z\d]+)+)`?$/.exec(found ?? '') ?? []);
+  // An RFC may declare a slug instead of a title. That is turned into words, as a file's name is.
+  const slug = found === headingTitle ? undefined : SLUG.exec(found ?? '')?.[1];
   const title = slug === undefined && found !== undefined ? found : convertFileNameToTitle(slug ?? name) || name;
 
   return {
     title,
     number,
-    isInHeading: texts[0] !== '' && heading.length <= MAX_LENGTH && [title, ''].includes(titles[0] ?? ''),
+    isInHeading: texts[0] !== '' && heading.length <= MAX_LENGTH && [title, ''].includes(headingTitle),
   };
 }

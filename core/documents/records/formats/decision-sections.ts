@@ -20,9 +20,8 @@ const dropEmptySections = (sections: readonly Section[]): readonly Section[] =>
   sections.flatMap((subsection) => {
     const isFillablePart =
       subsection.text.trim() !== '' || (subsection.sections.length === 0 && isStandardFieldName(subsection.title));
-    return isFillablePart && !/[\p{L}\p{N}]/u.test(subsection.text)
-      ? dropEmptySections(subsection.sections)
-      : [subsection];
+    const isUnfilled = isFillablePart && !/[\p{L}\p{N}]/u.test(subsection.text);
+    return isUnfilled ? dropEmptySections(subsection.sections) : [subsection];
   });
 
 /** Groups a flat run of headings (Decision, Rationale, Decision, …) into one section per decision. */
@@ -33,14 +32,16 @@ export function groupDecisionParts(section: Section): Section {
   const firstFieldName = classifyFieldName(firstName);
   const isLog = section.title === '' || isLogTitle(section.title);
 
-  // One record may have two sections for the same field, such as Context and Problem.
+  // The next decision starts where the first field comes again. But one record may also have two sections for the same
+  // field, such as Context and Problem, so another name for the field counts only in a log.
   const repeatsFirstField = ({ title }: Section, index: number): boolean => {
     if (!isStandardFieldName(title) || classifyFieldName(title) !== firstFieldName) return false;
     const isSameName = normalizeFieldName(title) === normalizeFieldName(firstName);
     const followsSameField = classifyFieldName(sections[index - 1]?.title ?? '') === firstFieldName;
-    return followsSameField ? isSameName && firstFieldName === 'decision' : isSameName || isLog;
+    if (followsSameField) return isSameName && firstFieldName === 'decision';
+    return isSameName || isLog;
   };
-  const firstSections = new Set(
+  const decisionStarts = new Set(
     sections.filter(
       (subsection, index) => DECISION_HEADING.test(subsection.title) || repeatsFirstField(subsection, index),
     ),
@@ -48,13 +49,14 @@ export function groupDecisionParts(section: Section): Section {
 
   const isFlat =
     sections.some(({ title }) => isStandardFieldName(title)) &&
-    (firstSections.size > 1 || sections.some(({ title }) => DECISION_HEADING.test(title)));
+    (decisionStarts.size > 1 || sections.some(({ title }) => DECISION_HEADING.test(title)));
   if (!isFlat) return { ...section, sections: sections.map(groupDecisionParts) };
 
+  // Each section either starts a decision, or becomes a subsection of the current one.
   const decisionSections: Section[] = [];
   for (const subsection of sections.slice(startIndex)) {
     const currentDecision = decisionSections.at(-1);
-    if (currentDecision !== undefined && !firstSections.has(subsection)) {
+    if (currentDecision !== undefined && !decisionStarts.has(subsection)) {
       decisionSections[decisionSections.length - 1] = {
         ...currentDecision,
         fullText: currentDecision.fullText + subsection.fullText,

@@ -45,8 +45,12 @@ const classifyLines = (text: string): readonly Line[] =>
 function isDecisionLogSection(fieldName: string | undefined, sectionLines: readonly Line[]): boolean {
   const datedLines = sectionLines.filter((line) => line.datedText !== undefined);
   const [firstDatedLine] = datedLines;
-  if (firstDatedLine === undefined || (fieldName !== undefined && fieldName !== 'decision')) return false;
-  if (datedLines.length > 1 || fieldName === 'decision') return datedLines.length > 1;
+  if (firstDatedLine === undefined) return false;
+  // In a section such as "Status", dated lines are events.
+  if (fieldName !== undefined && fieldName !== 'decision') return false;
+  if (datedLines.length > 1) return true;
+  if (fieldName === 'decision') return false;
+
   // A single date at the end of a paragraph is the date the file was written.
   const lineAbove = sectionLines[sectionLines.indexOf(firstDatedLine) - 1]?.text ?? '';
   return firstDatedLine.marker !== '' || lineAbove.trim() === '' || /^\s|^[-*+]/.test(lineAbove);
@@ -59,6 +63,8 @@ function isDecisionLogSection(fieldName: string | undefined, sectionLines: reado
 function addHeadingsToSection(sectionLines: readonly Line[], fieldLevel: number, outputLines: string[]): void {
   const heading = sectionLines[0]?.heading;
   const isDecisionLog = isDecisionLogSection(heading?.fieldName, sectionLines);
+
+  // A new "Decision" heading goes one level below the section's heading, but no deeper than the other field headings.
   let level = 2;
   if (heading !== undefined) level = heading.level >= fieldLevel ? fieldLevel : Math.min(6, heading.level + 1);
 
@@ -70,6 +76,7 @@ function addHeadingsToSection(sectionLines: readonly Line[], fieldLevel: number,
   const linesAbove = sectionLines.slice(1, firstDatedIndex);
   const shouldAddSiblings = isDatedHeading && linesAbove.some((line) => line.text.trim() !== '');
 
+  // The width of the current decision's list marker. The lines that continue the item lose that much indentation.
   let indentWidth = 0;
   for (const { text: line, marker, datedText } of sectionLines) {
     // An undated item among dated items is also a decision.
@@ -122,9 +129,10 @@ export function addFieldHeadings(text: string): string {
     ) &&
     /^\p{L}[^.:|]{2,40}$/u.test(line) &&
     classifyFieldName(line) !== undefined;
-  if (lines.some(({ heading }) => heading?.fieldName !== undefined) || lines.filter(isStandaloneFieldName).length < 3)
-    return text;
+  const hasFieldHeadings = lines.some(({ heading }) => heading?.fieldName !== undefined);
+  if (hasFieldHeadings || lines.filter(isStandaloneFieldName).length < 3) return text;
 
+  // Each new heading goes one level below the last real one.
   let level = 1;
   return lines
     .map((line, lineIndex) => {

@@ -1,4 +1,10 @@
-/** Finds the values and lines that a new record takes from its neighbors, because they aren't facts about those. */
+/**
+ * Finds the values and lines that a new record can copy from its "neighbors", the folder's latest records. Those are
+ * conventions, such as `layout: adr` or a license comment. Facts, such as a record's reviewers, aren't copied.
+ *
+ * A value may depend on its record. To compare such values, each is turned into a pattern, with a "slot" in place of
+ * the record's name, number or status. `adr-12` and `adr-13` have the same pattern, which gives `adr-14` for record 14.
+ */
 
 import { parseName } from './file-name';
 import type { Field, Line, Outline } from './outline';
@@ -22,17 +28,18 @@ function listParts({ stem, digits, status }: Identity): readonly (string | undef
 }
 
 /** Replaces the parts of a record's identity in a value with slots. */
-function toForm(value: string, identity: Identity): string {
-  let form = value;
+function toPattern(value: string, identity: Identity): string {
+  let pattern = value;
   for (const [index, part] of listParts(identity).entries()) {
-    const start = part ? form.indexOf(part) : -1;
+    const start = part ? pattern.indexOf(part) : -1;
     if (!part || start === -1) continue;
-    const before = form.slice(0, start);
-    const after = form.slice(start + part.length);
-    if (!/\d$/.test(before) && !/^[\da-z]/i.test(after))
-      form = before + String.fromCodePoint(FIRST_SLOT + index) + after;
+    const before = pattern.slice(0, start);
+    const after = pattern.slice(start + part.length);
+    // The 12 in `2012` or `12th` isn't the record's number.
+    const isInLongerWord = /\d$/.test(before) || /^[\da-z]/i.test(after);
+    if (!isInLongerWord) pattern = before + String.fromCodePoint(FIRST_SLOT + index) + after;
   }
-  return form;
+  return pattern;
 }
 
 /** Matches the fields for people, links and progress. They are never copied, even if all records agree so far. */
@@ -45,11 +52,11 @@ const FACT_NAME =
  */
 export function findSharedValue({ name, form }: Field, own: Identity, { neighbors }: RecordStyle): string | undefined {
   const read = ({ fields }: Outline): string | undefined => fields.find((field) => field.name === name)?.value;
-  const forms = neighbors.map((neighbor) => {
+  const patterns = neighbors.map((neighbor) => {
     const value = read(neighbor);
     return (
       value &&
-      toForm(value, {
+      toPattern(value, {
         stem: neighbor.stem,
         digits: neighbor.digits?.padStart(own.digits?.length ?? 0, '0'),
         status: locateStatuses(neighbor)[0]?.value,
@@ -57,26 +64,29 @@ export function findSharedValue({ name, form }: Field, own: Identity, { neighbor
     );
   });
 
-  const usual = findHabit(forms);
+  const usual = findHabit(patterns);
+  // In YAML, `|` or `>` only announces a value on the following lines.
   if (!usual || FACT_NAME.test(name) || /^[|>]/.test(usual)) return undefined;
 
   // A value without slots is copied as it is, if it is a whole value and all neighbors have it.
   if (usual.search(SLOT) === -1) {
     const isComplete = !/^[[{]/.test(usual) || /[\]}]$/.test(usual);
-    return form === 'front matter' && isComplete && neighbors.every((neighbor) => read(neighbor) === usual)
-      ? usual
-      : undefined;
+    if (form !== 'front matter' || !isComplete) return undefined;
+    return neighbors.every((neighbor) => read(neighbor) === usual) ? usual : undefined;
   }
 
+  // Fill the slots with the new record's own parts, if it has all of them.
   const parts = listParts(own);
   const getPart = (slot: string): string | undefined => parts[(slot.codePointAt(0) ?? 0) - FIRST_SLOT];
-  return usual.match(SLOT)?.every(getPart) === true ? usual.replaceAll(SLOT, (slot) => getPart(slot) ?? '') : undefined;
+  const canFillAll = usual.match(SLOT)?.every(getPart) === true;
+  return canFillAll ? usual.replaceAll(SLOT, (slot) => getPart(slot) ?? '') : undefined;
 }
 
 /** A component, an import, a shortcode or a link back to the index. */
 const SITE_MARKUP =
   /^(?:<[A-Z].*(?:\/>|><\/\w+>)|import .* from .*|\{[{%].*[%}]\}|\[[^[\]]+\]\((?:\.{1,2}\/)*(?:readme|index)\.\w+\))$/i;
 
+/** Whether a line is a website's markup that the neighbors usually have above their first section. */
 export const isSharedMarkup = ({ text }: Line, { neighbors }: RecordStyle): boolean =>
   SITE_MARKUP.test(text.trim()) &&
   isUsual(neighbors, ({ header }) => header.some((line) => line.text.trim() === text.trim())) === true;

@@ -47,6 +47,7 @@ const NUMBER_PLACEHOLDER = /[{[<]{1,2} ?(?:number|num|id|n+|x+) ?[}\]>]{1,2}|\b(
 /** Matches the start of `ADR-098: Title`, and captures the text before the digits, the digits and the text after. */
 const NUMBERED_TITLE = /^(\[?(?:\p{L}+[-_ #]{1,2}){0,3}\p{Lu}{0,4})(\d{1,6})(\]?\s?[.:)–—-]?\s+)/u;
 
+/** Pads a number with zeros if the model's number has them: 13 becomes `013` beside `012`. */
 const padLike = (digits: string, model: string): string =>
   String(Number(digits)).padStart(model.startsWith('0') ? model.length : 0, '0');
 
@@ -69,12 +70,13 @@ export function formatTitlePrefix(
     if (title !== undefined) prefixes.push(toPrefix(title, neighbor.digits));
   }
 
-  const fill = (placeholder: string): string =>
+  // If no neighbor has a title, read the model's, with zeros for its placeholder: `ADR-NNNN: …` as `ADR-0000: …`.
+  const toZeros = (placeholder: string): string =>
     '0'.repeat(/num|id/i.test(placeholder) ? 1 : placeholder.replaceAll(/\W/g, '').length);
   return (
     findHabit(prefixes) ??
     findMostCommon(prefixes) ??
-    toPrefix((getTitle(model) ?? '').replace(NUMBER_PLACEHOLDER, fill), '0')
+    toPrefix((getTitle(model) ?? '').replace(NUMBER_PLACEHOLDER, toZeros), '0')
   );
 }
 
@@ -82,7 +84,8 @@ export function formatTitlePrefix(
 function findValue({ text, fields }: Outline, name: string): string | undefined {
   const field = fields.find((candidate) => candidate.name === name);
   const isOnNextLine = field?.form === 'front matter' && /^[|>][-+]?$/.test(field.value);
-  return isOnNextLine ? /^\s*(.*)/.exec(text.slice(field.line.end))?.[1] : field && decodeValue(field);
+  if (isOnNextLine) return /^\s*(.*)/.exec(text.slice(field.line.end))?.[1];
+  return field && decodeValue(field);
 }
 
 function findFirstLine({ sections }: Outline, sectionName: string): string | undefined {
@@ -100,17 +103,20 @@ function listExamples(name: string, { neighbors, model }: RecordStyle): string[]
   return examples;
 }
 
-/** Writes a key as a list, if it is one in most of the outlines that give it a value. */
+/** Matches a YAML list below its key, and captures the first line break, the indentation and `-` or `- name:`. */
+const BLOCK_LIST_START = /^(?:\r?\n *#.*)*\r?(\n *-(?: name:)?)\s/;
+
+/** Writes a front matter key as a list, if it is one in most of the outlines that give it a value. */
 function formatList(name: string, values: readonly string[], outlines: readonly Outline[]): string | undefined {
   const items = values.map((value) => encodeValue({ form: 'front matter', value: '' }, value));
 
-  // `undefined` stands for a value that isn't a list.
+  // Write the list once in each outline's style. `undefined` stands for an outline whose value isn't a list.
   const forms: (string | undefined)[] = [];
   for (const { text, fields } of outlines) {
     const field = fields.find((candidate) => candidate.form === 'front matter' && candidate.name === name);
     if (field === undefined) continue;
 
-    const [, marker] = /^(?:\r?\n *#.*)*\r?(\n *-(?: name:)?)\s/.exec(text.slice(field.line.end)) ?? [];
+    const [, marker] = BLOCK_LIST_START.exec(text.slice(field.line.end)) ?? [];
     if (marker !== undefined && items.length > 0)
       forms.push(`${name}:${items.map((item) => `${marker} ${item}`).join('')}`);
     else if (marker !== undefined || field.value.startsWith('[')) forms.push(`${name}: [${items.join(', ')}]`);
@@ -138,6 +144,7 @@ export function fillValue(name: string, header: RecordHeader, style: RecordStyle
     return /^[\p{L}\d]/u.test(example) ? example : undefined;
   if (key === 'revision') return '1';
 
+  // What remains is the record's number, as in `id: ADR-012`, or its position in a website's menu.
   const [, prefix = '', digits = ''] = /^([a-z-]*)(\d+)/i.exec(example) ?? [];
   const isPosition = POSITION_NAME.test(key);
   const positions = isPosition
@@ -182,10 +189,11 @@ export function formatExtraFields(
     if (form === 'row') return `| ${name} | ${value} |`;
     if (form !== 'line') return `\n${name}: ${value}`;
 
-    const label = line.text
-      .slice(0, start - line.start)
-      .replace(statusName, /^\p{Ll}/u.test(statusName) ? name.toLowerCase() : name);
-    return `${isParagraph ? '\n' : ''}${label.trimEnd()} ${value}${line.text.slice(end - line.start).trim()}`;
+    // Copy the status line's markup, so that `- **Status:** Accepted` gives `- **Supersedes:** …`.
+    const casedName = /^\p{Ll}/u.test(statusName) ? name.toLowerCase() : name;
+    const label = line.text.slice(0, start - line.start).replace(statusName, casedName);
+    const afterValue = line.text.slice(end - line.start).trim();
+    return `${isParagraph ? '\n' : ''}${label.trimEnd()} ${value}${afterValue}`;
   });
 }
 
@@ -225,7 +233,7 @@ function renderUnknownField(field: Field, header: RecordHeader, style: RecordSty
     return [`${before} ${value}${after}`.trimEnd() + lineBreak];
   };
 
-  // A later change of the status wouldn't reach a copy of it.
+  // Another field may repeat the status only if it is current. A copy of "Proposed" would go stale once it is accepted.
   const status =
     /^\p{L}+$/u.test(header.status) && classifyStatusText(header.status) === 'current' ? header.status : undefined;
   const shared = findSharedValue(field, { stem: header.stem, digits: header.digits, status }, style);
@@ -254,6 +262,7 @@ function renderFieldLine(line: Line, fields: readonly Field[], header: RecordHea
     return fillValue(name, header, style) ?? (isHistory ? fillHistoryColumn(name) : undefined);
   });
 
+  // A line with a single field may be dropped. A table's row of several fields is always kept.
   const [first] = fields;
   if (first !== undefined && first.form !== 'column') {
     if (isAbandoned(first, style)) return [];
@@ -264,14 +273,14 @@ function renderFieldLine(line: Line, fields: readonly Field[], header: RecordHea
     if (list !== undefined) return [list];
   }
 
+  // Replace each value. In front matter, that also removes a comment after it.
   const edits = fields.map((field, index) => {
     const value = values[index] ?? '';
     const isTitle = classifyFieldName(field.name) === 'title';
-    // YAML would read a title such as 2048 as a number.
-    const { start, end, text } = setField(
-      isTitle && /^\d/.test(value) ? { ...field, value: '""' } : field,
-      isTitle && field.form !== 'front matter' ? escapeInline(value) : value,
-    );
+    // YAML would read a title such as 2048 as a number. `setField` adds quotes if the previous value had them.
+    const target = isTitle && /^\d/.test(value) ? { ...field, value: '""' } : field;
+    const escapedValue = isTitle && field.form !== 'front matter' ? escapeInline(value) : value;
+    const { start, end, text } = setField(target, escapedValue);
     return {
       start: start - line.start,
       end: field.form === 'front matter' ? line.text.length : end - line.start,
