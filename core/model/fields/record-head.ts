@@ -1,4 +1,7 @@
-/** Finds the parts of a record in which it speaks about itself, and not about its subject. */
+/**
+ * Finds the parts of a decision record that are about the record itself, such as its status or a notice at its top.
+ * There, a word such as "deprecated" describes the record. Further down, it may describe a library or an option.
+ */
 
 import { blankFencedCode } from '../../base/code-fence';
 import { startsOption } from './option-statuses';
@@ -32,12 +35,15 @@ export function getRecordHead(document: string): string {
   const head = takeLeadingSections(document);
   // This runs for every row of a list, so the rest is parsed only if it may have the status.
   if (STATUS_HEADING.test(head) || !STATUS_HEADING.test(document)) return head;
+
   const prose = blankFencedCode(document);
   const statusStart = prose.search(STATUS_HEADING);
   if (statusStart === -1) return head;
   const status = takeLeadingSections(prose.slice(statusStart));
-  // A subsection's status is that of an option.
-  return getFirstLevel(status) > Math.max(2, getFirstLevel(prose)) ? head : `${head}\n\n${status}`;
+
+  // A status in a subsection belongs to one of the options, and not to the record.
+  const isSubsection = getFirstLevel(status) > Math.max(2, getFirstLevel(prose));
+  return isSubsection ? head : `${head}\n\n${status}`;
 }
 
 const NAVIGATION_HEADING = /^#+ \W*(?:(?:table of )?contents|toc|change ?log)\W*$/i;
@@ -63,12 +69,17 @@ export const getRecordSummary = (document: string): string =>
     .split(/^#{1,6} \W{0,9}(?:summary|abstract|tl;?dr)\W{0,9}$/im, 2)[1]
     ?.split(/^#{1,6} /m, 1)[0] ?? '';
 
+/** Matches a sign that a status was chosen, such as `[x]`, or that a line tells a history, such as a date or "then". */
+const CHOICE_OR_HISTORY = /[1-9→]|\[x\]|~~|\*\*|\b(?:then|now|later|but|was)\b/i;
+
 /** Whether a line lists the statuses that a template offers, with none chosen: "Proposed | Accepted | Deprecated". */
 export function isStatusMenu(line: string): boolean {
   const menu = line.replace(/^[^:]{0,40}:\**/, '');
   const choices = menu.split(/[|/,·]| or /);
-  if (choices.length < 3 || /[1-9→]|\[x\]|~~|\*\*|\b(?:then|now|later|but|was)\b/i.test(menu)) return false;
+  if (choices.length < 3 || CHOICE_OR_HISTORY.test(menu)) return false;
+
   const stages = choices.map(classifyStatusText);
+  // With only commas, "Proposed, Accepted, Deprecated" may be a history. Two obsolete statuses suggest a menu.
   const isList = /[|/·]| or /.test(menu) || stages.filter((stage) => stage === 'obsolete').length > 1;
   return isList && stages.includes('proposed') && stages.includes('obsolete');
 }

@@ -45,20 +45,23 @@ interface Piece {
 /** Reads the standard, product, word, version or separator at an offset. Returns undefined for anything else. */
 function readPiece(text: string, offset: number): Piece | undefined {
   const [standard = '', word = ''] = [STANDARD, WORD].map((pattern) => matchAt(pattern, text, offset));
+  // A standard doesn't count as the start of a longer word, as `SHA` is in "shared".
   if (standard !== '' && standard.length >= word.length && !/[a-z]/.test(text.charAt(offset + standard.length)))
     return { kind: 'standard', text: standard };
   if (word.length > 2 && isTechnicalTerm(word))
     return { kind: 'product', text: word + (matchAt(NUMBER, text, offset + word.length) ?? '') };
+
   // Random text is full of short runs of capitals, so an unknown acronym must stand alone.
   const isAlone = !/[a-z\d]/i.test(text.charAt(offset - 1) + text.charAt(offset + word.length));
   const isWord = /^[A-Z]+$/.test(word) ? isAlone : word.length > 2 && isPronounceable(word);
   if (isWord || SHORT_WORDS.test(word)) return { kind: 'plain', text: word };
+
   const [version, separator] = [VERSION, SEPARATOR].map((pattern) => matchAt(pattern, text, offset));
   if (version !== undefined) return { kind: 'product', text: version };
   return separator === undefined ? undefined : { kind: 'plain', text: separator };
 }
 
-/** @returns nothing unless all of the text can be read */
+/** Splits a text into pieces. Returns none if the text is too long, or if any part of it can't be read. */
 function readPieces(text: string): readonly Piece[] {
   const pieces: Piece[] = [];
   for (let offset = 0; offset < text.length && text.length <= MAX_LENGTH;) {
@@ -73,17 +76,22 @@ function readPieces(text: string): readonly Piece[] {
 /** A link to a commit, or to a file in one. */
 const CODE_LINK = /^\/\/[\w./-]{1,120}\/(?:blob|tree|commit)\/[\da-f]{7,40}(?:\/[\w./-]{0,120})?(?:#L\d+(?:-L\d+)?)?$/;
 
-/** @param mayBePassword people make passwords of products' names, such as `Redis7-Kafka3` */
+/**
+ * Whether a text that looks random is really made of technical terms, so that the secret scanner can ignore it.
+ * @param mayBePassword if true, products' names don't count, because people make passwords such as `Redis7-Kafka3`
+ */
 export function isTechnicalProse(text: string, mayBePassword: boolean): boolean {
   const pieces = readPieces(text);
   const kinds = new Set(pieces.map(({ kind }) => kind));
   if (kinds.size === 0) return CODE_LINK.test(text);
   if (kinds.has('product') && mayBePassword) return false;
   if (CODE_NAME.test(text) || !kinds.has('plain')) return true;
-  // Random letters and digits can pass for a few words around a term as short as `S3` or `V4`.
-  const isTelling = ({ kind, text: term }: Piece): boolean =>
+
+  // Random letters and digits can pass for a few words around a term as short as `S3` or `V4`. So the term must be
+  // longer than that, or the text must have a separator.
+  const isConvincingTerm = ({ kind, text: term }: Piece): boolean =>
     kind !== 'plain' && (term.length > 4 || /\w[-_./+@]\w/.test(text));
-  return pieces.some(isTelling) || VERSIONED_NAME.test(text);
+  return pieces.some(isConvincingTerm) || VERSIONED_NAME.test(text);
 }
 
 /** Whether the text after a label such as "Password:" only names a method, as `Argon2id` and `SHA256-hashed` do. */

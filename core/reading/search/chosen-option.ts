@@ -1,4 +1,7 @@
-/** Says what an option is, if a decision's sentence has only its number or letter. */
+/**
+ * Adds an option's name to a sentence that has only its "key": its number or letter. In a search result, "We chose
+ * option B" says nothing without the record's list of options.
+ */
 
 import { type MarkdownBlock, scanBlocks } from '../../base/blocks';
 import { toTitle } from '../../documents/guides/page-title';
@@ -36,8 +39,10 @@ function readFirstLine(document: string, block: MarkdownBlock): string {
 
 /** Finds the options' names by their keys. A bare key such as `B)` counts only under a heading about options. */
 function listOptions(document: string): ReadonlyMap<string, string> {
-  const named = new Map<string, string>();
-  const numbered = new Map<string, string>();
+  // A definition with a word, as in "Option 2: …", wins over one with the same bare key, as in "2. …".
+  const withWord = new Map<string, string>();
+  const withBareKey = new Map<string, string>();
+  // The level of the heading about options that the current block is under, if any.
   let optionsLevel: number | undefined;
   let itemCount = 0;
 
@@ -52,7 +57,7 @@ function listOptions(document: string): ReadonlyMap<string, string> {
     const [, word, key, name = ''] =
       DEFINITION.exec(text) ?? (isNumberedItem ? [text, undefined, String(itemCount), text] : []);
 
-    const options = word === undefined ? numbered : named;
+    const options = word === undefined ? withBareKey : withWord;
     // A sentence such as "Option 2 costs less" is no name.
     const isName = block.kind !== 'paragraph' || /^\S+ \S+ ?[-–—:.)]/.test(text);
     const isOption = word !== undefined || optionsLevel !== undefined;
@@ -60,7 +65,7 @@ function listOptions(document: string): ReadonlyMap<string, string> {
       options.set(key, splitSentences(name)[0]?.replace(/[.:]$/, '') ?? '');
     if (block.kind === 'heading' && key === undefined && OPTIONS_HEADING.test(text)) optionsLevel ??= block.level;
   }
-  return new Map([...numbered, ...named]);
+  return new Map([...withBareKey, ...withWord]);
 }
 
 /** Turns "Chosen option: B, because…" into "Chosen option: B (Cold storage), because…". */
@@ -70,6 +75,7 @@ export function nameOptions(sentence: string, getDocument: () => string): string
   const mentioned = new Set<string>();
   return sentence.replaceAll(MENTION, (mention, key: string) => {
     const name = options.get(key) ?? '';
+    // Add a name once, and only if the sentence lacks it. An unknown option has the name '', so it adds nothing.
     const isNew = !mentioned.has(key) && !sentence.toLowerCase().includes(name.toLowerCase());
     mentioned.add(key);
     return isNew ? `${mention} (${toSingleLine(name, MAX_NAME_LENGTH)})` : mention;
