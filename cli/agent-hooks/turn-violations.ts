@@ -1,4 +1,7 @@
-/** Finds the rule violations that an agent added during its turn, whether or not it has committed them. */
+/**
+ * Finds the rule violations that an agent added during its turn, whether or not it has committed them. When the turn
+ * starts, a baseline records the violations that are already there, so that the agent isn't blamed for them.
+ */
 
 import path from 'node:path';
 import { groupBy } from '../../core/base/group-by';
@@ -39,12 +42,17 @@ export async function recordBaseline(root: string, home: string): Promise<Checko
   return { root, head, stashes, known: toKnownFindings(listFindings(root, check)), knownIds: listFindingIds(check) };
 }
 
-/** Turns findings back into violations. One that several files trigger is reported at the agent's first file. */
-const toViolations = (findings: readonly FileFinding[]): FileViolation[] =>
-  [...groupBy(findings, ({ violation }) => violation)].map(([violation, [firstFinding]]) => ({
+/**
+ * Turns findings back into violations. A violation that several files trigger has one finding for each of them. It is
+ * reported once, at the first of those files that the agent changed.
+ */
+function toViolations(findings: readonly FileFinding[]): FileViolation[] {
+  const findingsByViolation = groupBy(findings, ({ violation }) => violation);
+  return [...findingsByViolation].map(([violation, [firstFinding]]) => ({
     ...violation,
     file: firstFinding?.file ?? violation.file,
   }));
+}
 
 /** Keeps the findings in messages that the agent wrote and can still change, because they aren't pushed. */
 async function selectAgentCommits<T extends Pick<CommitViolation, 'commit'>>(
@@ -62,7 +70,8 @@ async function selectAgentCommits<T extends Pick<CommitViolation, 'commit'>>(
       : readCommitLog(root, [`--max-count=${MAX_REPLACED_COMMITS}`, ...baselines, '--not', 'HEAD']),
   ]);
 
-  // Amending, rebasing and cherry-picking recreate the user's commits, but keep their author time.
+  // Amending, rebasing and cherry-picking give the user's commits new IDs, but keep their author time. So a commit with
+  // the author time of a replaced commit is the agent's only if its message has changed.
   const isAgentCommit = ({ authorTimeSeconds, message }: LoggedCommit): boolean => {
     const originalCommits = replacedCommits.filter((commit) => commit.authorTimeSeconds === authorTimeSeconds);
     if (originalCommits.length === 0) return authorTimeSeconds >= Math.floor(startedAt / 1000);
@@ -106,10 +115,12 @@ export async function checkTurn(
   const fullCheck = await checkRepository(root, { home, baselines, isComplete: true });
   const findings = listFindings(root, fullCheck);
 
-  // The agent may have brought the user's uncommitted files along to a new worktree.
+  // Look up what was known before the turn. A new worktree has no baseline, but the agent may have brought the user's
+  // uncommitted files along to it, so use the first checkout's baseline there.
+  const nearestBaseline = startBaseline ?? recordedBaselines[0];
   const files = new Set(findings.map(({ file }) => file));
-  const knownFindings = startBaseline?.known ?? recordedBaselines[0]?.known.filter(({ file }) => files.has(file)) ?? [];
-  const knownIds = new Set((startBaseline ?? recordedBaselines[0])?.knownIds);
+  const knownFindings = startBaseline?.known ?? nearestBaseline?.known.filter(({ file }) => files.has(file)) ?? [];
+  const knownIds = new Set(nearestBaseline?.knownIds);
 
   // The baseline doesn't cover a rule that was added during the turn, so also skip files that the turn didn't touch.
   const isTouched = ({ file }: { readonly file: string }): boolean => isChangedSince(path.join(root, file), startedAt);
@@ -117,18 +128,19 @@ export async function checkTurn(
     (problem) => problem.severity === 'error' || (problem.kind === 'unchecked-file' && isTouched(problem)),
   );
   const isBinary = ({ message }: RuleProblem): boolean => message.endsWith(LOOKS_BINARY_MESSAGE);
-  const weakenedRules = fullCheck.weakenedRules.filter(
-    (weakenedRule) =>
-      !knownIds.has(toWeakeningId(weakenedRule)) && (startBaseline !== undefined || isTouched(weakenedRule)),
-  );
+  const weakenedRules = fullCheck.weakenedRules.filter((weakenedRule) => {
+    if (knownIds.has(toWeakeningId(weakenedRule))) return false;
+    return startBaseline !== undefined || isTouched(weakenedRule);
+  });
 
+  // Find out which of the new findings came from a restored stash or a cherry-picked commit.
   const suspectFindings = [
     ...selectNewFindings(root, findings, knownFindings),
     ...weakenedRules,
     ...problems.filter(isBinary),
   ];
   // All worktrees share the stashes.
-  const stashes = (startBaseline ?? recordedBaselines[0])?.stashes ?? [];
+  const stashes = nearestBaseline?.stashes ?? [];
   const restoredWork = await findRestoredWork(root, new Set(suspectFindings.map(({ file }) => file)), {
     stashes,
     startedAt,
@@ -138,6 +150,7 @@ export async function checkTurn(
     listFindings(root, work.check).filter(({ file }) => work.files.has(file)),
   );
 
+  // Keep only the agent's work: leave out restored work, untouched files and the user's commits.
   const isAgentFile = ({ file }: { readonly file: string }): boolean =>
     !restoredWork.some((work) => work.files.has(file));
   const addedFindings = selectNewFindings(root, findings, [...knownFindings, ...restoredFindings]).filter(isTouched);

@@ -33,7 +33,8 @@ const listPathFolders = ({ PATH = '' }: Env): readonly string[] =>
  * VS Code terminals, whereas `~/.ctx/bin` itself is there because the user added it.
  */
 export function getAgentEnv(env: Env): Env {
-  const folders = listPathFolders(env).filter((dir) => path.relative(ctxHome(env, 'bin'), path.dirname(dir)) !== '');
+  const isVersionFolder = (dir: string): boolean => path.relative(ctxHome(env, 'bin'), path.dirname(dir)) === '';
+  const folders = listPathFolders(env).filter((dir) => !isVersionFolder(dir));
   return { ...env, PATH: folders.join(path.delimiter) };
 }
 
@@ -52,7 +53,9 @@ export function canWrite(fileOrDir: string): boolean {
 function suggestFix(env: Env): string {
   const script = path.join(__dirname, 'ctx.js');
   const launcher = ctxHome(env, 'bin', isWindows ? 'ctx.cmd' : 'ctx');
-  const program = script.startsWith(path.dirname(launcher)) && fs.existsSync(launcher) ? launcher : script;
+  // If this script is installed below `~/.ctx/bin`, suggest the launcher there, whose path has no version in it.
+  const hasLauncher = script.startsWith(path.dirname(launcher)) && fs.existsSync(launcher);
+  const program = hasLauncher ? launcher : script;
   if (isWindows) {
     if (program === launcher) return `Add this folder to your PATH: ${path.dirname(launcher)}`;
     return `Install it: npm install --global "${path.dirname(path.dirname(script))}"`;

@@ -114,12 +114,16 @@ async function readInputFile(
     const message = 'The title "-" reads standard input. It cannot be combined with --file or --json-file.';
     throw new HubError('usage', message);
   }
-  if (jsonFile !== undefined)
-    return parseJsonInput(type, await readFileOrStdin(jsonFile, io), jsonFile === '-' ? 'Standard input' : jsonFile);
+  if (jsonFile !== undefined) {
+    const sourceName = jsonFile === '-' ? 'Standard input' : jsonFile;
+    return parseJsonInput(type, await readFileOrStdin(jsonFile, io), sourceName);
+  }
+
   const markdownSource = title === '-' ? '-' : file;
   if (markdownSource === undefined) return {};
   const text = await readFileOrStdin(markdownSource, io);
-  // The readers of documents are slow to load.
+
+  // Import the Markdown parsers only now, because they are slow to load.
   const { parseNewBody, parseNewDocument } = await import('../../core/documents/authoring/entry-document');
   const documentFile = findDocumentFile({ file }, io)?.replaceAll(path.sep, '/');
   if (title === undefined || title === '-') return parseNewDocument(type, text, documentFile);
@@ -172,6 +176,8 @@ export async function readAddInput(
       'usage',
       `A ${type} needs a title: ctx add ${type} "…". To write it in your editor, add --edit.`,
     );
+
+  // A flag overrides the input file, except that the text of -m goes before the file's body.
   const fields: Record<string, string> = { ...fileInput.fields };
   for (const name of getTypeInfo(type).fields) {
     const optionValue = options[name];

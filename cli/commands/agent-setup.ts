@@ -60,20 +60,24 @@ async function describeChange(change: ConfigChange, dryRun: boolean, cwd: string
  * block is removed when the last agent that reads it is uninstalled.
  */
 async function findUninstallTargets(agentNames: readonly AgentName[], root: string, env: Env) {
+  // A target is a file to edit, and its `readers` are the agents that read it.
   const allTargets = findConfigTargets(CLIENT_NAMES, root, env);
-  // Sharing only the skill, which has no values, doesn't tie agents together.
+
+  // Select the named agents, and those that share a config file with them. The skill's file has no config values, so
+  // agents that only have that file in common can be uninstalled separately.
   const selectedAgents = allTargets
-    .filter(
-      ({ readers, config }) => config?.values.length !== 0 && agentNames.some((name) => readers.includes(AGENTS[name])),
-    )
+    .filter(({ config }) => config?.values.length !== 0)
+    .filter(({ readers }) => agentNames.some((name) => readers.includes(AGENTS[name])))
     .flatMap(({ readers }) => readers);
   const selectedTargets = allTargets.filter(({ readers }) => readers.some((agent) => selectedAgents.includes(agent)));
 
+  // A dry run shows what is installed. If only some agents are selected and none is installed, leave the instructions.
   const { changes } = await applyAgentEdits(allTargets, { root, env, isInstall: false, dryRun: true });
   const installedTargets = changes.filter(({ wasSetUp }) => wasSetUp).map(({ target }) => target);
   const isAnySelectedInstalled = installedTargets.some((target) => selectedTargets.includes(target));
   if (selectedTargets.length < allTargets.length && !isAnySelectedInstalled) return selectedTargets;
 
+  // If no other agent stays installed, remove the instruction blocks too.
   const otherAgents = installedTargets
     .filter((target) => !selectedTargets.includes(target))
     .flatMap(({ readers }) => readers);
@@ -93,6 +97,7 @@ export async function runAgentSetup(options: SetupOptions, context: CommandConte
   const isInstall = options.install === true;
   const dryRun = options.dryRun === true;
 
+  // Choose the agents, and edit their files.
   const detectedAgents = detectAgents(root, io.env);
   const agentNames = options.client ?? (isInstall ? detectedAgents : CLIENT_NAMES);
   const agentsInUse = [...new Set([...agentNames, ...detectedAgents])];
@@ -105,7 +110,8 @@ export async function runAgentSetup(options: SetupOptions, context: CommandConte
   const { changes: allChanges, problems } = await applyAgentEdits(targets, { root, env: io.env, isInstall, dryRun });
   const changes = allChanges.filter(({ oldText, newText }) => oldText !== newText);
 
-  // Uninstalling frees up lines for the index, and may remove an import of AGENTS.md that the index still needs.
+  // Refresh the rule index, which lists the project's rules for agents. Uninstalling affects it too: that frees up
+  // lines for the index, and may remove an import of AGENTS.md that the index still needs.
   const affectsIndex = isInstall || (changes.length > 0 && containsRuleIndex(root));
   const shouldRefreshIndex = affectsIndex && !dryRun && hasRuleFiles(root);
   const refreshIndex = async (): Promise<readonly string[]> => {
@@ -114,6 +120,7 @@ export async function runAgentSetup(options: SetupOptions, context: CommandConte
   };
   const indexFiles = shouldRefreshIndex ? await refreshIndex() : [];
 
+  // Report problems and warnings.
   for (const { message } of problems) io.stderr(`ctx: ${sanitizeLine(message)}\n`);
   const editWarnings = allChanges.map(({ warning }) => warning).filter((warning) => warning !== undefined);
   // Refreshing the index already reports these files.
@@ -128,12 +135,14 @@ export async function runAgentSetup(options: SetupOptions, context: CommandConte
   if (isInstall) await warnIfIgnored(paths, projectFiles, io);
   context.exit.code = problems[0]?.codeInfo.exit ?? 0;
 
+  // Print the result, as JSON or as text.
+  const hasAgents = agentNames.length > 0;
   const loginShellAgent = agentNames.map((name) => AGENTS[name]).find(({ hasLoginShell }) => hasLoginShell);
-  const pathProblem = isInstall && agentNames.length > 0 ? findPathProblem(io.env, loginShellAgent) : undefined;
+  const pathProblem = isInstall && hasAgents ? findPathProblem(io.env, loginShellAgent) : undefined;
   if (options.json === true) {
-    const changedFiles = [
-      ...new Set([...changes.map(({ target }) => target.file), ...indexFiles.map((file) => path.join(root, file))]),
-    ];
+    const configFiles = changes.map(({ target }) => target.file);
+    const indexPaths = indexFiles.map((file) => path.join(root, file));
+    const changedFiles = [...new Set([...configFiles, ...indexPaths])];
     const advice = pathProblem?.advice ?? null;
     io.stdout(
       formatJsonOutput('agent_setup', {
@@ -150,13 +159,18 @@ export async function runAgentSetup(options: SetupOptions, context: CommandConte
   for (const change of changes) io.stdout(await describeChange(change, dryRun, io.cwd));
   if (indexFiles.length > 0) io.stdout(`Updated the rule index in ${indexFiles.join(', ')}\n`);
   if (!isInstall && shouldRefreshIndex) io.stderr('Kept the rule index, so that agents can still find your rules.\n');
-  if (agentNames.length === 0)
-    io.stderr(`No agents were detected. Choose one with --client: ${CLIENT_NAMES.join(', ')}.\n`);
-  if (pathProblem !== undefined)
+
+  // Tell the user what to do next.
+  if (!hasAgents) io.stderr(`No agents were detected. Choose one with --client: ${CLIENT_NAMES.join(', ')}.\n`);
+  const hasInstalled = isInstall && !dryRun && hasAgents && changes.length > 0;
+  if (pathProblem !== undefined) {
     io.stderr(`ctx: warning: ${sanitizeLine(pathProblem.message)}. ${sanitizeLine(pathProblem.advice)}\n`);
-  else if (isInstall && !dryRun && agentNames.length > 0 && changes.length > 0 && problems.length === 0)
+  } else if (hasInstalled && problems.length === 0) {
     io.stderr('Start a new agent session, and approve the ctx server if the agent asks.\n');
-  if (changes.length + indexFiles.length > 0 || problems.length > 0) return;
+  }
+
+  const hasChangedFiles = changes.length > 0 || indexFiles.length > 0;
+  if (hasChangedFiles || problems.length > 0) return;
   io.stderr(isInstall ? 'Everything is already set up.\n' : 'There was nothing to remove.\n');
 }
 

@@ -37,6 +37,14 @@ function warnAboutNewerVersion(item: ProjectItem, io: ProgramIo): void {
     createNoticePrinter(io)(`${summary}. Your file doesn't have it, but retiring the entry retires that version too.`);
 }
 
+/** Describes a retirement that the hub has accepted. Retiring an entry that is only a draft withdraws that draft. */
+function describeRetirement(outcome: Extract<ShareOutcome, { kind: 'shared' }>, isDraft: boolean): string {
+  const name = getSharedName(outcome);
+  if (isDraft) return `Withdrew the draft ${name}.`;
+  if (outcome.draft === undefined) return `Retired as ${name}: other projects see that it no longer applies.`;
+  return `Retired as ${name}, ${formatDraftNote(outcome.draft)}.`;
+}
+
 async function runDelete(reference: string, flags: DeleteFlags, context: CommandContext): Promise<void> {
   const { io } = context;
   const checkout = await openCurrentCheckout(context, flags.share);
@@ -48,24 +56,30 @@ async function runDelete(reference: string, flags: DeleteFlags, context: Command
   const prompter = createPrompter(flags, io);
   const print = (line: string): void => (flags.json === true ? undefined : io.stdout(`${line}\n`));
 
+  // Warn about what would be lost.
+  const hasFile = location !== undefined;
   const isMirrored = await checkout.isMirrored();
-  if (location !== undefined && canRetire && !isMirrored) warnAboutNewerVersion(item, io);
-  if (location !== undefined && !isInGit && flags.yes !== true) await confirmLoss(item, prompter);
+  if (hasFile && canRetire && !isMirrored) warnAboutNewerVersion(item, io);
+  if (hasFile && !isInGit && flags.yes !== true) await confirmLoss(item, prompter);
 
-  // A queued edit of a shared entry that has no file here is dropped only for a retirement.
-  const isApplied = location !== undefined || isQueued || flags.share === true;
+  // Delete it here. A shared entry that isn't in this folder's files may still have a queued edit. Keep that edit,
+  // unless --share is about to retire the entry.
+  const isApplied = hasFile || isQueued || flags.share === true;
   const { files, warnings, retirement } = await checkout.delete(isApplied ? plan : { ...plan, steps: [] });
   for (const warning of warnings) createNoticePrinter(io)(warning);
-  print(
-    location === undefined
-      ? "It isn't in this folder's files."
-      : `Deleted ${kind} from ${sanitizeLine(path.relative(io.cwd, location.file))}: ${sanitizeTitle(item.title)}`,
-  );
+  if (hasFile) {
+    const file = sanitizeLine(path.relative(io.cwd, location.file));
+    print(`Deleted ${kind} from ${file}: ${sanitizeTitle(item.title)}`);
+  } else {
+    print("It isn't in this folder's files.");
+  }
   if (plan.original !== undefined)
     print(`That was a copy. Readers still get the decision from ${sanitizeLine(plan.original)}.`);
   if (files.length > 0) print(`Updated ${sanitizeLine(files.join(', '))}`);
   if (isQueued) print('It was still queued, and will not be sent.');
 
+  // Retire it for other projects. If the hub mirrors the repository, merging the deletion does that, so ask only about
+  // a draft.
   const needsMerge = isMirrored && !isDraft;
   const asker = needsMerge ? undefined : prompter;
   const shouldRetire =
@@ -77,28 +91,35 @@ async function runDelete(reference: string, flags: DeleteFlags, context: Command
       )
     : undefined;
 
-  if (outcome?.kind === 'shared' && isDraft) print(`Withdrew the draft ${getSharedName(outcome)}.`);
-  else if (outcome?.kind === 'shared')
-    print(
-      `Retired as ${getSharedName(outcome)}${outcome.draft === undefined ? ': other projects see that it no longer applies' : `, ${formatDraftNote(outcome.draft)}`}.`,
-    );
-  else if (outcome !== undefined) context.exit.code = reportShares([outcome], io);
-  else if (shouldRetire) print('Its retirement is already shared, as a draft.');
-  else if (isDraft) io.stderr(`Other projects still see it as a draft. To withdraw it: ctx withdraw ${id}\n`);
-  else if (canRetire && needsMerge && location !== undefined) print('Readers see it as retired once this is merged.');
-  else if (canRetire && needsMerge) io.stderr('To retire it, pull, delete it, and merge that.\n');
-  else if (canRetire) io.stderr(`Other projects still see it as current. To retire it: ctx delete ${id} --share\n`);
-  else if (!isQueued && plan.original === undefined && (location === undefined || flags.share === true))
-    print("Other projects don't see it as current, so there is nothing to retire.");
-  if (location === undefined && canRetire && !shouldRetire) context.exit.code = ERROR_CODE_INFO.bad_data.exit;
+  // Say what other projects see now.
+  if (outcome?.kind === 'shared') {
+    print(describeRetirement(outcome, isDraft));
+  } else if (outcome !== undefined) {
+    context.exit.code = reportShares([outcome], io);
+  } else if (shouldRetire) {
+    print('Its retirement is already shared, as a draft.');
+  } else if (isDraft) {
+    io.stderr(`Other projects still see it as a draft. To withdraw it: ctx withdraw ${id}\n`);
+  } else if (canRetire && needsMerge) {
+    if (hasFile) print('Readers see it as retired once this is merged.');
+    else io.stderr('To retire it, pull, delete it, and merge that.\n');
+  } else if (canRetire) {
+    io.stderr(`Other projects still see it as current. To retire it: ctx delete ${id} --share\n`);
+  } else if (!isQueued && plan.original === undefined) {
+    const expectsRetirement = !hasFile || flags.share === true;
+    if (expectsRetirement) print("Other projects don't see it as current, so there is nothing to retire.");
+  }
+  if (!hasFile && canRetire && !shouldRetire) context.exit.code = ERROR_CODE_INFO.bad_data.exit;
 
   if (isShared) io.stderr(`Its text stays on the hub. If it contains a secret, erase it: ctx retract ${id}\n`);
-  // While readers still have the replacement, they must not get a second current entry.
+
+  // If the deleted entry replaced an older one, offer to restore that. Don't share the restored entry while readers
+  // still see the deleted one as current, because they would then have both.
   const shouldShare = !canRetire || (outcome !== undefined && outcome.kind !== 'refused');
   const superseded = await offerToRestore(checkout, replacementIds, { prompter, shouldShare }, io);
 
   if (flags.json !== true) return;
-  const fields = { id, file: location?.file ?? null, deleted: location !== undefined, superseded };
+  const fields = { id, file: location?.file ?? null, deleted: hasFile, superseded };
   io.stdout(formatJsonOutput('deleted', { ...fields, ...(outcome && { share: shareOutcomeToJson(outcome) }) }));
 }
 

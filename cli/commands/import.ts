@@ -55,13 +55,18 @@ async function shareImportedEntries(
   isChangedOnly: boolean,
   io: ProgramIo,
 ) {
-  // In a mirrored project, a record is shared in place of its copy, and the mirror may be gone since the last sync.
+  // If the hub mirrors this repository, the original decision record is shared instead of its imported copy. Sync
+  // first, because the mirror may have been removed since the last sync.
   if (await checkout.isMirrored()) await checkout.receive();
 
   const sourcesById = new Map(entries.map(({ addedEntry, source }) => [addedEntry.id, source]));
-  // The user hasn't named a linked record, so it stays private if it was never shared.
-  for (const { addedEntry } of entries.filter(({ isLinked }) => isLinked === true))
-    if ((await checkout.findItem(addedEntry.id))?.versions.length === 0) sourcesById.delete(addedEntry.id);
+  // A linked record was imported only because it replaces another imported record, or is replaced by one. The user
+  // hasn't asked for it, so it stays private if it was never shared.
+  for (const { addedEntry, isLinked } of entries) {
+    if (isLinked !== true) continue;
+    const item = await checkout.findItem(addedEntry.id);
+    if (item?.versions.length === 0) sourcesById.delete(addedEntry.id);
+  }
 
   // With --changed, the user hasn't asked about an unchanged record, so its conflict isn't an error.
   const optionalIds = new Set<string>();
@@ -73,6 +78,7 @@ async function shareImportedEntries(
     { timeoutMs: SHARE_TIMEOUT_MS },
   );
 
+  // Report what wasn't shared as the user expected.
   const plannedIds = new Set(result.steps.map(({ id }) => id));
   for (const [id, source] of sourcesById)
     if (!plannedIds.has(id))
@@ -114,7 +120,8 @@ function buildPreviewRows(entries: readonly ImportedEntry[]): string[][] {
   const filesByFolder = groupBy(new Set(entries.map(({ source }) => source)), getSourceFolder);
   const groups = groupBy(entries, ({ source }) => {
     const folder = getSourceFolder(source);
-    return folder !== '' && (filesByFolder.get(folder)?.length ?? 0) > 1 ? folder : source;
+    const fileCount = filesByFolder.get(folder)?.length ?? 0;
+    return folder !== '' && fileCount > 1 ? folder : source;
   });
   return [...groups].map(([name, groupEntries]) => {
     const typeCounts = ENTRY_TYPES.map((type) => {
@@ -151,6 +158,7 @@ function formatPreview({ entries, skippedSources, notices, quietItems }: ImportR
   ];
 
   const rows = buildPreviewRows(entries);
+  // Align the columns. The last one needs no padding.
   const widths = [0, 1, 2].map((column) => Math.max(0, ...rows.map((row) => row[column]?.length ?? 0)));
   const paddedRows = rows.map((row) => row.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join('   '));
   const lines = paddedRows.map((row) => `  ${row.trimEnd()}`);
@@ -214,21 +222,16 @@ function printWarnings({ quietItems, ...result }: ImportResult, showsOnlyNew: bo
 
 function formatJsonResult(result: ImportResult, isDryRun: boolean, shareFields: object): string {
   const { entries, skippedSources, notices } = result;
-  const entriesJson = entries.map(
-    ({ source, input, addedEntry: { id, file, added: isNew, updated: isUpdated, entry } }) => {
-      const { date, title } = entry;
-      return {
-        id,
-        type: input.type,
-        title: sanitizeTitle(title),
-        date,
-        file,
-        source,
-        added: isNew,
-        updated: isUpdated,
-      };
-    },
-  );
+  const entriesJson = entries.map(({ source, input, addedEntry }) => ({
+    id: addedEntry.id,
+    type: input.type,
+    title: sanitizeTitle(addedEntry.entry.title),
+    date: addedEntry.entry.date,
+    file: addedEntry.file,
+    source,
+    added: addedEntry.added,
+    updated: addedEntry.updated,
+  }));
 
   const notes = notices.map(({ source, text, needsReview }) => ({ source, text, unsure: needsReview }));
   const skippedJson = skippedSources.map(({ source, reason }) => ({ source, reason }));
@@ -261,14 +264,15 @@ async function confirmImport(
   if (changeCount === 0) {
     // With --share, previously imported entries may still need to be shared.
     if (flags.share !== true && preview.entries.length > 0) printText('Nothing new to import.\n');
-    // A conflict is reported until an import has recorded it.
+    // A conflict keeps being reported until an import has recorded it, so --yes imports even if nothing else is new.
     return flags.share === true || (flags.yes === true && preview.conflicts.length > 0);
   }
 
   if (flags.yes === true) return true;
-  const writeSummary = `${pluralize(changeCount, 'entry', 'entries')} to ${sanitizeLine(path.relative(io.cwd, contextDir))}`;
-  if (io.stdinIsTty && io.stderrIsTty && flags.json !== true)
-    return promptConfirm(`Write ${writeSummary}? [y/N] `, io.signal);
+  const folder = sanitizeLine(path.relative(io.cwd, contextDir));
+  const writeSummary = `${pluralize(changeCount, 'entry', 'entries')} to ${folder}`;
+  const canAsk = io.stdinIsTty && io.stderrIsTty && flags.json !== true;
+  if (canAsk) return promptConfirm(`Write ${writeSummary}? [y/N] `, io.signal);
   printText(`Nothing was written. Run "ctx import --yes" to write ${writeSummary}.\n`);
   return false;
 }
@@ -288,10 +292,10 @@ async function findFiles(
   const discoveredFiles = isChangedOnly === true ? [] : await findSourceFiles(paths, pathArguments, cwd);
   // A file that was once imported is kept current, even if discovery leaves it out.
   const importedSources = new Set(importedFiles.map(({ source }) => source));
-  const standardFiles = discoveredFiles.filter(
-    ({ source, isIgnored, skipReason }) =>
-      (isIgnored !== true && skipReason === undefined) || !importedSources.has(source),
-  );
+  const standardFiles = discoveredFiles.filter(({ source, isIgnored, skipReason }) => {
+    const isLeftOut = isIgnored === true || skipReason !== undefined;
+    return !(isLeftOut && importedSources.has(source));
+  });
   const sources = new Set(standardFiles.map(({ source }) => source));
   return [...standardFiles, ...importedFiles.filter(({ source }) => !sources.has(source))];
 }
@@ -304,16 +308,16 @@ async function findOtherFiles(
 ): Promise<readonly SourceFile[]> {
   const sources = new Set([...history.values()].map(({ source }) => source));
   for (const { source } of files) sources.delete(source);
-  return sources.size === 0
-    ? []
-    : (await findImportedFiles(paths, history)).filter(({ source }) => sources.has(source));
+  if (sources.size === 0) return [];
+  const importedFiles = await findImportedFiles(paths, history);
+  return importedFiles.filter(({ source }) => sources.has(source));
 }
 
 /** Finds the project to import into. A dry run writes nothing, so it also works before `ctx init`. */
-const findTargetProject = ({ dryRun, share }: ImportFlags, io: ProgramIo): ProjectPaths =>
-  dryRun === true
-    ? (findProject(io.cwd, userHome(io.env)) ?? projectPaths(chooseProjectRoot(io.cwd)))
-    : requireCurrentProject({ io }, share);
+function findTargetProject({ dryRun, share }: ImportFlags, io: ProgramIo): ProjectPaths {
+  if (dryRun !== true) return requireCurrentProject({ io }, share);
+  return findProject(io.cwd, userHome(io.env)) ?? projectPaths(chooseProjectRoot(io.cwd));
+}
 
 async function runImport(
   pathArguments: readonly string[],
@@ -324,6 +328,7 @@ async function runImport(
   const paths = findTargetProject(flags, io);
   if (dryRun && flags.share === true) throw new HubError('usage', '--dry-run cannot be combined with --share.');
 
+  // Find and parse the files.
   const project = await readProjectName(paths, io.env, () => undefined);
   const options = { now: formatLocalDate(new Date()), dryRun, project, signal: io.signal };
   const history = await readImportHistory(paths);
@@ -335,6 +340,7 @@ async function runImport(
   const { inputs: otherInputs } = await readSources(paths, otherFiles, options);
   const importInput = { files, ...parsedSources, otherInputs, isRequested: pathArguments.length > 0 };
 
+  // If ctx chose the files by searching the standard locations, ask before writing.
   const isDiscovery = pathArguments.length === 0 && flags.changed !== true;
   if (isDiscovery) {
     const preview = await previewImport(paths, importInput, options);
@@ -344,6 +350,7 @@ async function runImport(
     }
   }
 
+  // Write the entries.
   const checkout = await openCommandCheckout(paths, io);
   const result = await (dryRun ? previewImport(paths, importInput, options) : checkout.import(importInput));
   if (!isDiscovery) printWarnings(result, flags.changed === true, io);
@@ -351,6 +358,7 @@ async function runImport(
   const writtenFiles = dryRun ? [] : result.entries.map(({ addedEntry }) => addedEntry.file);
   await warnIfIgnored(paths, writtenFiles, io);
 
+  // With --share, share them and report the outcomes.
   const outcomes =
     flags.share === true ? await shareImportedEntries(checkout, result.entries, flags.changed === true, io) : [];
   const shareFields = flags.share === true ? { shares: outcomes.map(shareOutcomeToJson) } : {};

@@ -23,13 +23,16 @@ export const getCheckbox = ({ state }: EntryView): string => (state === undefine
 /** Formats an entry's stage and warnings to stand before its title, as in `[proposed] `. */
 export function formatLabels(entry: EntryView, wording = WORDING): string {
   const staleLabels = getStaleNote(entry.content) === undefined ? [] : ['not confirmed'];
-  // A task's checkbox already shows that it is finished.
-  const labels = listLabels(entry.state === undefined ? entry : { content: '' }, getWarnings(entry, wording), wording);
+  // A task's checkbox already shows whether it is finished, so leave out its stage.
+  const isTask = entry.state !== undefined;
+  const labels = listLabels(isTask ? { content: '' } : entry, getWarnings(entry, wording), wording);
   return [...labels, ...staleLabels].map((label) => `[${label}] `).join('');
 }
 
 /** The length of a UUID. A longer ID shifts only its own row. */
 const MAX_ID_WIDTH = 36;
+
+const getMaxLength = (texts: readonly string[]): number => texts.reduce((max, { length }) => Math.max(max, length), 0);
 
 /**
  * Formats entries for a terminal. The type, date and project come before the title, so that a title can't spoof them.
@@ -44,12 +47,9 @@ export function formatEntryLines(
 ): string[] {
   const style = getTerminalStyle(io);
   const wording = chooseWording(io);
-  const idWidth = Math.min(
-    ids.reduce((width, { length }) => Math.max(width, length), 0),
-    MAX_ID_WIDTH,
-  );
+  const idWidth = Math.min(getMaxLength(ids), MAX_ID_WIDTH);
   const origins = entries.map((entry, index) => getOriginBeside(ids[index] ?? '', entry));
-  const originWidth = origins.reduce((width, { length }) => Math.max(width, length), 0);
+  const originWidth = getMaxLength(origins);
 
   return entries.map((entry, index) => {
     const { kind, date = '', title } = entry;
@@ -80,6 +80,7 @@ export async function formatEntryRows(
   return formatEntryLines(entries, showsType, io, ids);
 }
 
+/** Suggests what to try when no entries of a project match: its guides if it has any, or else checking its name. */
 async function describeProject({ reader, options }: Catalog, project: string): Promise<string> {
   const mirrored = isProjectName(project) ? await listMirroredGuides(reader, options.env, project) : undefined;
   const guides = mirrored?.guides ?? [];

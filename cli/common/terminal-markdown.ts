@@ -1,6 +1,8 @@
 /**
- * Renders untrusted Markdown for a terminal. No text is left out, and none can control the terminal. People paste
- * commands from it, so Markdown's marks stay in the text, except those of field labels and links. A record or a guide was
+ * Renders untrusted Markdown for a terminal. No text is left out, and none can control the terminal.
+ *
+ * People paste commands from the output, so punctuation such as the asterisks in `*.ts *.js` stays in the text, even if
+ * Markdown reads it as emphasis. Only field labels and links lose theirs. A document (a decision record or a guide) was
  * written for a renderer, so its HTML, escapes and character references are shown as on its page.
  */
 
@@ -28,8 +30,12 @@ const COLUMN_GAP = '  ';
 const INLINE_COLORS: Readonly<Partial<Record<string, Color>>> = { strong: 'bold', em: 'italic' };
 
 /** Whether a field's label, such as `**Status**:` or `**Status:**`, starts a line at this offset. */
-const isFieldLabel = (source: string, offset: number): boolean =>
-  (offset === 0 || source[offset - 1] === '\n') && /^\p{L}/u.test(readLabelKey(source.slice(offset, offset + 70)));
+function isFieldLabel(source: string, offset: number): boolean {
+  const startsLine = offset === 0 || source[offset - 1] === '\n';
+  if (!startsLine) return false;
+  const key = readLabelKey(source.slice(offset, offset + 70));
+  return /^\p{L}/u.test(key);
+}
 
 interface TextStyle extends TerminalStyle {
   /** Whether the text is a record or a guide. */
@@ -50,11 +56,19 @@ const STRIKETHROUGH_ELEMENT = /^(?:del|s|strike)$/;
 /** Matches the names of HTML elements whose text needs a space around it, such as `p`, `li` and `td`. */
 const BLOCK_ELEMENT = /^(?:p|li|div|t[dhr]|d[dt]|h\d|summary|pre)$/;
 
-const toPart = (text: string, color?: Color): RowPart => [text.replaceAll(/[ \t]?\n[ \t]*/g, ' '), color];
+const LINE_BREAK_WITH_INDENT = /[ \t]?\n[ \t]*/g;
+/** Matches the start of a cron schedule, such as `* * * * *`, which Markdown reads as a list within a list. */
+const CRON_SCHEDULE = /^ *\* +\*[ /]/;
 
+/** Creates a piece of colored text. Its lines are joined, because it is wrapped later. */
+const toPart = (text: string, color?: Color): RowPart => [text.replaceAll(LINE_BREAK_WITH_INDENT, ' '), color];
+
+const getPlainText = (parts: readonly RowPart[]): string => parts.map(([text]) => text).join('');
+
+/** Shows a link as `label (destination)`, or only as its label if the two are the same. */
 function toLinkParts(label: readonly RowPart[], link: Omit<Destination, 'text'>, isImage: boolean): RowPart[] {
   const destination = escapeInvisible(link.title ? `${link.href} "${link.title}"` : link.href);
-  if (!isImage && label.map(([text]) => text).join('') === destination) return [...label];
+  if (!isImage && getPlainText(label) === destination) return [...label];
   return [[isImage ? 'Image: ' : '', 'dim'], ...label, toPart(` (${destination})`, 'dim')];
 }
 
@@ -78,10 +92,13 @@ function toDocumentParts(token: AnyToken, style: TextStyle, depth: number, color
   if (type === 'wikiLink') return [toPart(text, color)];
   if (type === 'footnoteUse') return [[raw.replace('^', ''), 'dim']];
   if (type === 'codespan' && raw.startsWith('{')) return [toPart(`\`${text}\``, 'cyan')];
-  if (type === 'link' && /^[{<]/.test(raw))
-    return toLinkParts([toPart(text, color)], { href: String(token['href']).replace(/^mailto:/, '') }, false);
+  if (type === 'link' && /^[{<]/.test(raw)) {
+    const href = String(token['href']).replace(/^mailto:/, '');
+    return toLinkParts([toPart(text, color)], { href }, false);
+  }
   if (type === 'span') return toParts(token, style, depth + 1, color);
-  return type === 'text' ? [toPart(replaceSymbols(decodeText({ raw, text })), color)] : undefined;
+  if (type === 'text') return [toPart(replaceSymbols(decodeText({ raw, text })), color)];
+  return undefined;
 }
 
 /** Converts inline Markdown to pieces of text, each with a color. */
@@ -91,7 +108,8 @@ function toParts(
   depth: number,
   color?: Color,
 ): RowPart[] {
-  const shownTokens = (style.isDocument ? nestElements(tokens) : tokens).filter(({ type }) => type !== 'checkbox');
+  const nestedTokens = style.isDocument ? nestElements(tokens) : tokens;
+  const shownTokens = nestedTokens.filter(({ type }) => type !== 'checkbox');
   const source = shownTokens.map(({ raw }) => raw).join('');
   // If the tokens don't add up to the written text, the lexer has rewritten something. Show the written text then.
   if (!style.isDocument && written !== undefined && source !== written) return [toPart(written, color)];
@@ -108,20 +126,25 @@ function toParts(
 
     if (type === 'strong' || type === 'em' || type === 'del') {
       const { text = '' } = token as InlineText;
-      const mark = raw.slice(0, (raw.length - text.length) / 2);
-      if (mark + text + mark !== raw) return [toPart(raw, color)];
+      // Keep the delimiters, such as the `**` on each side of bold text, unless the text is a field label.
+      const delimiter = raw.slice(0, (raw.length - text.length) / 2);
+      if (delimiter + text + delimiter !== raw) return [toPart(raw, color)];
       const parts = toParts(token, style, depth + 1, INLINE_COLORS[type] ?? color);
-      return isFieldLabel(source, start) ? parts : [[mark, color], ...parts, [mark, color]];
+      return isFieldLabel(source, start) ? parts : [[delimiter, color], ...parts, [delimiter, color]];
     }
 
-    if (
-      (type === 'link' || type === 'image') &&
-      isWrittenAsLink(token as Tokens.Link, source[start - 1], style.isDocument)
-    )
-      return toLinkParts(toParts(token, style, depth + 1, color), token as Tokens.Link, type === 'image');
+    const previousCharacter = source[start - 1];
+    const isLinkOrImage = type === 'link' || type === 'image';
+    if (isLinkOrImage && isWrittenAsLink(token as Tokens.Link, previousCharacter, style.isDocument)) {
+      const label = toParts(token, style, depth + 1, color);
+      return toLinkParts(label, token as Tokens.Link, type === 'image');
+    }
 
     // A backslash at the end of a line continues a shell command, unless it follows a word directly.
-    if (type === 'br') return [[style.isDocument && source[start - 1] !== ' ' ? '\n' : raw, color]];
+    if (type === 'br') {
+      const isPlainBreak = style.isDocument && previousCharacter !== ' ';
+      return [[isPlainBreak ? '\n' : raw, color]];
+    }
     return [toPart(raw, type === 'codespan' ? 'cyan' : color)];
   });
 }
@@ -137,44 +160,57 @@ export const indentLines = (lines: readonly string[], firstPrefix: string, prefi
 const joinWithBlankLines = (blocks: readonly (readonly string[])[]): string[] =>
   blocks.filter(({ length }) => length > 0).flatMap((lines, index) => (index === 0 ? lines : ['', ...lines]));
 
-/** A table that doesn't fit becomes one list of `header: value` lines for each row, without the empty cells. */
+type Cell = readonly RowPart[];
+
+const measure = (cell: Cell = []): number => measureWidth(getPlainText(cell));
+
+/** Renders a table that doesn't fit as one list of `header: value` lines for each row, without the empty cells. */
+function renderTableAsLists(headings: readonly Cell[], rows: readonly (readonly Cell[])[], style: TextStyle): string[] {
+  const renderCell = (heading: Cell, cell: Cell): string[] => {
+    const separator = measure(heading) === 0 ? '' : ': ';
+    return indentLines(wrapParts([...heading, [separator], ...cell], narrow(style, 2)), '', '  ');
+  };
+
+  // The first row lists every header, so that none is left out. Later rows don't repeat one that is wider than a line.
+  const shortHeadings = headings.map((heading) => (measure(heading) > style.width ? [] : heading));
+  const lists = rows.map((row, index) =>
+    row.flatMap((cell, column) => {
+      if (index === 0) return renderCell(headings[column] ?? [], cell);
+      if (measure(cell) === 0) return [];
+      return renderCell(shortHeadings[column] ?? [], cell);
+    }),
+  );
+  return joinWithBlankLines(lists);
+}
+
 function renderTable({ header, rows }: Tokens.Table, style: TextStyle, depth: number): string[] {
   const headings = header.map((cell) => toParts(cell, style, depth, 'bold'));
   const cellRows = rows.map((row) => row.map((cell) => toParts(cell, style, depth)));
-  const measure = (parts: readonly RowPart[] = []): number => measureWidth(parts.map(([text]) => text).join(''));
   const widths = headings.map((heading, column) =>
     cellRows.reduce((width, row) => Math.max(width, measure(row[column])), measure(heading)),
   );
 
-  if (rows.length > 0 && widths.reduce((sum, width) => sum + COLUMN_GAP.length + width) > style.width) {
-    // The first row lists every header, so that none is left out.
-    const shortHeadings = headings.map((heading) => (measure(heading) > style.width ? [] : heading));
-    const renderCell = (cell: readonly RowPart[], column: number, isFirstRow: boolean): string[] => {
-      if (measure(cell) === 0 && !isFirstRow) return [];
-      const heading = (isFirstRow ? headings : shortHeadings)[column] ?? [];
-      const parts: RowPart[] = [...heading, [measure(heading) === 0 ? '' : ': '], ...cell];
-      return indentLines(wrapParts(parts, narrow(style, 2)), '', '  ');
-    };
-    return joinWithBlankLines(
-      cellRows.map((row, index) => row.flatMap((cell, column) => renderCell(cell, column, index === 0))),
-    );
+  if (rows.length > 0) {
+    const tableWidth = widths.reduce((sum, width) => sum + COLUMN_GAP.length + width);
+    if (tableWidth > style.width) return renderTableAsLists(headings, cellRows, style);
   }
 
-  const renderRow = (row: readonly (readonly RowPart[])[]): string =>
+  const renderRow = (row: readonly Cell[]): string =>
     row
       .map((cell, column) => {
         const text = cell.map(([part, color]) => paint(part.replaceAll(/[\n\t]/g, ' '), color, style)).join('');
         return text + ' '.repeat((widths[column] ?? 0) - measure(cell));
       })
       .join(COLUMN_GAP);
-  return [headings, widths.map((width): RowPart[] => [['─'.repeat(width), 'dim']]), ...cellRows].map(renderRow);
+  const underlines = widths.map((width): Cell => [['─'.repeat(width), 'dim']]);
+  return [headings, underlines, ...cellRows].map(renderRow);
 }
 
 function renderList({ ordered, start, items, loose }: Tokens.List, style: TextStyle, depth: number): string[] {
   const renderedItems = items.map(({ raw, task, checked, tokens }, index) => {
-    // Show a line such as `* * * * *` as it is written. It is a cron schedule, and not a list within a list.
-    if (/^ *\* +\*[ /]/.test(raw)) return raw.trim().split('\n');
-    const bullet = ordered ? `${(start === '' ? 1 : start) + index}. ` : '• ';
+    if (CRON_SCHEDULE.test(raw)) return raw.trim().split('\n');
+    const firstNumber = start === '' ? 1 : start;
+    const bullet = ordered ? `${firstNumber + index}. ` : '• ';
     const checkbox = checked === true ? '[x] ' : '[ ] ';
     const marker = task ? bullet + checkbox : bullet;
 
@@ -210,12 +246,11 @@ function renderBlock(token: Token, style: TextStyle, depth: number): string[] {
       return token.raw.split('\n');
     case 'note':
       return renderNote(token as NoteToken, style, depth + 1);
-    case 'footnote':
-      return indentLines(
-        renderBlocks(tokens, narrow(style, 4), depth + 1),
-        `${token.raw.trimStart().split(']', 1)[0]?.replace('^', '')}] `,
-        '    ',
-      );
+    case 'footnote': {
+      // `[^1]: text` is shown as `[1] text`.
+      const labelStart = token.raw.trimStart().split(']', 1)[0]?.replace('^', '');
+      return indentLines(renderBlocks(tokens, narrow(style, 4), depth + 1), `${labelStart}] `, '    ');
+    }
     case 'heading':
       return wrapParts([['## ', 'dim'], ...toParts({ text, tokens }, style, depth + 1, 'bold')], style);
     case 'paragraph':
@@ -226,8 +261,10 @@ function renderBlock(token: Token, style: TextStyle, depth: number): string[] {
       if (lang) lines.unshift(paint(lang, 'dim', style));
       return indentLines(lines, '    ');
     }
-    case 'hr':
-      return [paint(token.raw.includes('* * * *') ? token.raw.trim() : '─'.repeat(MIN_WIDTH), 'dim', style)];
+    case 'hr': {
+      const mayBeCronSchedule = token.raw.includes('* * * *');
+      return [paint(mayBeCronSchedule ? token.raw.trim() : '─'.repeat(MIN_WIDTH), 'dim', style)];
+    }
     case 'blockquote':
       return indentLines(renderBlocks(tokens, narrow(style, 2), depth + 1), `${paint('│', 'dim', style)} `);
     case 'list':

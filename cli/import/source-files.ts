@@ -60,7 +60,8 @@ export interface SourceFile extends FoundFile {
  */
 async function resolveSymlink(requestedPath: string, root: string): Promise<string> {
   const relativePath = path.relative(await fsp.realpath(root), await fsp.realpath(requestedPath));
-  return relativePath.startsWith('..') || path.isAbsolute(relativePath) ? requestedPath : path.join(root, relativePath);
+  const isOutside = relativePath.startsWith('..') || path.isAbsolute(relativePath);
+  return isOutside ? requestedPath : path.join(root, relativePath);
 }
 
 /** Resolves a symlink that Git checked out as text, if it leads to a document in the project. */
@@ -68,10 +69,14 @@ function resolveTextLink(requestedPath: string, root: string): string {
   const relativePath = toRelativePath(root, requestedPath);
   const target = isGuidelineFile(relativePath) ? followTextLinks(root, relativePath) : relativePath;
   const file = path.join(root, target);
-  return !target.startsWith('../') && isImportable(target) && fs.existsSync(file) ? file : requestedPath;
+  const isProjectDocument = !target.startsWith('../') && isImportable(target) && fs.existsSync(file);
+  return isProjectDocument ? file : requestedPath;
 }
 
-/** Follows both kinds of links. If only the link's name marks the file as guidelines, that name is kept. */
+/**
+ * Follows real symlinks, and those that Git checked out as text. If `AGENTS.md` links to `docs/ai.md`, only the link's
+ * name shows that the file has guidelines, so that name is returned too.
+ */
 async function resolveLinks(requestedPath: string, root: string): Promise<Pick<FoundFile, 'file' | 'link'>> {
   const file = await resolveSymlink(resolveTextLink(requestedPath, root), root);
   // Require a document, because a repository could link AGENTS.md to a file such as `.env`.
@@ -121,24 +126,27 @@ async function findRecordFiles(
   root: string,
   paths: readonly string[],
 ): Promise<readonly Pick<SourceFile, 'source' | 'skipReason'>[]> {
+  const candidatePaths = [...new Set([...paths, PROJECT_FILE])].filter(
+    (file) => file !== PROJECT_FILE || fs.existsSync(path.join(root, file)),
+  );
   const { records, skipped, doubtful } = await readRecords({
-    paths: [...new Set([...paths, PROJECT_FILE])].filter(
-      (file) => file !== PROJECT_FILE || fs.existsSync(path.join(root, file)),
-    ),
+    paths: candidatePaths,
     read: (files, maxBytes) => readOnDemand(files, (file) => readRecordBytes(root, file, maxBytes)),
   });
-  return [
-    ...[...new Set(records.map((record) => record.path))].map((source) => ({ source })),
+
+  const recordPaths = new Set(records.map((record) => record.path));
+  const files: Pick<SourceFile, 'source' | 'skipReason'>[] = [...recordPaths].map((source) => ({ source }));
+  for (const { path: source, message, isError } of skipped) {
+    if (isAgentInstructions(source)) continue;
     // A file that couldn't be read gets no skip reason, so that the import tries it again. The import follows links,
     // and has its own error messages.
-    ...skipped
-      .filter((file) => !isAgentInstructions(file.path))
-      .map(({ path: source, message, isError }) => ({
-        source,
-        skipReason: isError && isImportable(source) ? undefined : message,
-      })),
-    ...doubtful.map(({ path: source, message }) => ({ source, skipReason: `${message} To import it, pass its path.` })),
-  ];
+    const shouldRetry = isError && isImportable(source);
+    files.push({ source, skipReason: shouldRetry ? undefined : message });
+  }
+  for (const { path: source, message } of doubtful) {
+    files.push({ source, skipReason: `${message} To import it, pass its path.` });
+  }
+  return files;
 }
 
 /** Finds importable files in the project's well-known locations. */
@@ -208,7 +216,8 @@ export async function findImportedFiles(
     // The history comes from the repository, so it must not make a CI job read and share files outside the project.
     const file = resolveTextLink(path.join(root, source), root);
     const realPath = await fsp.realpath(file).catch(() => '');
-    if (realPath.startsWith(realRoot + path.sep) && (await fsp.stat(realPath)).isFile())
+    const isInProject = realPath.startsWith(realRoot + path.sep);
+    if (isInProject && (await fsp.stat(realPath)).isFile())
       foundFiles.push({ file: isImportable(realPath) ? realPath : file, source, isNamed: false });
   }
   return foundFiles;
@@ -227,9 +236,9 @@ export async function findSourceFiles(paths: ProjectPaths, requestedPaths: reado
   for (const { file, link, isNamed, isIgnored = false, skipReason } of allFiles) {
     const type = ENTRY_TYPES.find((entryType) => paths.files[entryType] === file);
     const willMove = type !== undefined && (await isHandwritten(paths, type));
-    const isAlreadyInContext =
-      (type !== undefined && !willMove) ||
-      [paths.hubDir, paths.entriesDir].some((folder) => file.startsWith(folder + path.sep));
+    const isEntryFile = type !== undefined && !willMove;
+    const isInCtxFolder = [paths.hubDir, paths.entriesDir].some((folder) => file.startsWith(folder + path.sep));
+    const isAlreadyInContext = isEntryFile || isInCtxFolder;
     if (isAlreadyInContext && isNamed) throw new HubError('usage', `${file} is already in this project's .context.`);
 
     const displayedFile = willMove ? getHandwrittenPath(file) : (link ?? file);

@@ -36,9 +36,11 @@ export async function reimport(paths: ProjectPaths, signal: AbortSignal, checkou
   // Dates aren't compared, so only entries that will be written need them.
   const input = { files, ...(await readSources(paths, files, { ...options, skipCommitDates: isDryRun })) };
   if (checkout !== undefined) return checkout.import(input);
-  return (await import('../../core/client/operations/import-entries')).previewImport(paths, input, options);
+  const { previewImport } = await import('../../core/client/operations/import-entries');
+  return previewImport(paths, input, options);
 }
 
+/** Counts the added, changed, removed and conflicting entries of each source file that has any. */
 export function listStaleSources({ entries, removedEntries, conflicts }: ImportResult): readonly StaleSource[] {
   const changes = [
     ...entries.filter(({ addedEntry }) => addedEntry.added).map(({ source }) => ({ source, kind: 'added' })),
@@ -50,12 +52,10 @@ export function listStaleSources({ entries, removedEntries, conflicts }: ImportR
   return [...groupBy(changes, ({ source }) => source)].map(([source, sourceChanges]) => {
     const countChanges = (kind: keyof StaleSource): number =>
       sourceChanges.filter((change) => change.kind === kind).length;
-    const addedCount = countChanges('added');
-    const changedCount = countChanges('changed');
     return {
       source,
-      added: addedCount,
-      changed: changedCount,
+      added: countChanges('added'),
+      changed: countChanges('changed'),
       removed: countChanges('removed'),
       conflicts: countChanges('conflicts'),
     };
@@ -74,21 +74,22 @@ export const omitRecords = (sources: readonly StaleSource[], isMirrored: boolean
   sources.filter(({ source }) => !isMirrored || isGuidelineFile(source));
 
 /**
- * Leaves out the entries that are behind the hub because the after-merge job has imported their changed source. That
- * job commits nothing, so importing again updates these entries, but merging doesn't.
+ * Leaves out the entries that are behind the hub because their source file has changed. After such a change is merged,
+ * a CI job imports and shares it, but commits nothing. So pulling wouldn't update these entries, as it does others that
+ * are behind. The user has to import them again.
  */
 export async function omitStaleImports(
   paths: ProjectPaths,
   states: ProjectStates,
   staleSources: readonly StaleSource[],
 ): Promise<ProjectStates> {
-  const sources = new Set(
+  const changedSources = new Set(
     staleSources.filter(({ changed, removed }) => changed + removed > 0).map(({ source }) => source),
   );
-  if (sources.size === 0) return states;
+  if (changedSources.size === 0) return states;
+
   const history = await readImportHistory(paths);
-  const items = states.items.filter(
-    ({ id, state }) => state !== 'behind' || !sources.has(history.get(id)?.source ?? ''),
-  );
+  const hasChangedSource = (id: string): boolean => changedSources.has(history.get(id)?.source ?? '');
+  const items = states.items.filter(({ id, state }) => !(state === 'behind' && hasChangedSource(id)));
   return { ...states, items };
 }

@@ -54,10 +54,13 @@ const NO_RESULT = { hits: [], note: '' };
 async function searchByPath(catalog: Catalog, text: string, query: EntryQuery) {
   const { paths, env } = catalog.options;
   // A single word such as "docs" is a topic, even if a folder has that name.
-  if (!/[./\\]/.test(text) || text.includes('\0')) return NO_RESULT;
+  const looksLikePath = /[./\\]/.test(text) && !text.includes('\0');
+  if (!looksLikePath) return NO_RESULT;
+
   try {
     const location = await resolveCodeLocation(text.replace(QUOTED_TEXT, '$2'), [paths.root], env);
     if (location.paths.root !== fs.realpathSync.native(paths.root)) return NO_RESULT;
+
     const { file, lines: range } = location;
     const { lines, problem } = readCodeText(path.join(paths.root, file));
     const { linked } = await findFileEntries(catalog, { file, lines }, range);
@@ -79,9 +82,12 @@ export async function runSearchTool(
   const { catalog, freshnessNote: syncNote, isOffline } = await knowledgeBase.openWithGuides(folder);
   const { query, ...filters } = parseAgentSearch(args);
   const { project, limit, isGuidesOnly = false } = filters;
+
+  // If the query is a path, the entries that apply to that file come first.
   const pathResult = isGuidesOnly ? NO_RESULT : await searchByPath(catalog, query, filters);
   const fileHits = pathResult.hits.slice(0, limit ?? MAX_FILE_HITS);
 
+  // Fill the remaining room with the results of a text search.
   const access = await readAccess(catalog);
   const hubGuides = access && new HubGuideSearch(access, { text: query, isOffline });
   const answer = await catalog.answer(parseQuery(query), filters, {
@@ -104,8 +110,8 @@ export async function runSearchTool(
   // be missing.
   const gapNotice = hubGuides?.notice === undefined ? '' : `${hubGuides.notice}\n\n`;
   if (fileHits.length + results.length === 0) {
-    const projectWarning =
-      project === undefined || hubGuides?.mayHaveGuides === true ? undefined : await checkProjectName(catalog, project);
+    const mayBeUnknownProject = project !== undefined && hubGuides?.mayHaveGuides !== true;
+    const projectWarning = mayBeUnknownProject ? await checkProjectName(catalog, project) : undefined;
     return `${gapNotice}${formatNothingFound(projectWarning)} ${note}`;
   }
 
@@ -113,7 +119,8 @@ export async function runSearchTool(
     [...fileHits, ...listEntryHits<EntryView>(results)].map(({ entry }) => entry),
   );
   const hasMore = answer.hasMore || pathResult.hits.length > fileHits.length;
-  return `${gapNotice}${formatSearchAnswer({ ...answer, results, hasMore }, { shortIds, fileHits })}\n\n${note}`;
+  const resultText = formatSearchAnswer({ ...answer, results, hasMore }, { shortIds, fileHits });
+  return `${gapNotice}${resultText}\n\n${note}`;
 }
 
 /** @returns for each ID, its entry, with the heading that the ID asks for */
@@ -122,12 +129,13 @@ async function findEntries(catalog: Catalog, ids: readonly string[]) {
   const rules = ids.some(isRuleReference) ? (await catalog.list(ruleQuery, 'in effect')).entries : [];
   const findRule = (id: string) => rules.find((entry) => entry.rule !== undefined && (entry.name ?? entry.id) === id);
   const references = ids.map((id) => parseSectionReference(id) ?? { page: id, heading: undefined });
-  // The rule in effect takes precedence over its copy on the hub.
+
+  // The rule in effect takes precedence over its copy on the hub, so look up only the other names.
   const names = references.map(({ page }) => page).filter((name) => findRule(name) === undefined);
   const results = await catalog.get(names, AGENT_POLICY);
   return references.map(({ page, heading }) => {
-    const found = results[names.indexOf(page)];
-    const entry = findRule(page) ?? (found && getRequestedVersion(page, found));
+    const result = results[names.indexOf(page)];
+    const entry = findRule(page) ?? (result && getRequestedVersion(page, result));
     return entry && { ...entry, heading };
   });
 }
@@ -140,6 +148,7 @@ export async function runReadTool(
   const entriesByPosition = await findEntries(catalog, ids);
   const foundEntries = entriesByPosition.filter((entry) => entry !== undefined);
 
+  // An ID that isn't an entry's may be a guide's.
   const guides: RequestedGuide[] = [];
   const missingIds: string[] = [];
   const problems: string[] = [];
@@ -153,9 +162,9 @@ export async function runReadTool(
   }
 
   const [problem] = problems;
-  if (missingIds.length === ids.length && problem !== undefined) throw new HubError('bad_data', problem);
-  if (missingIds.length === ids.length)
-    throw new HubError('bad_data', [NO_SUCH_ENTRY, connectionProblem].join(' ').trimEnd());
+  if (missingIds.length === ids.length) {
+    throw new HubError('bad_data', problem ?? [NO_SUCH_ENTRY, connectionProblem].join(' ').trimEnd());
+  }
   const text = formatFullEntries([...(await catalog.resolveTitles(foundEntries)), ...guides], missingIds);
   return problem === undefined ? text : `${text}\n\n${problem}`;
 }

@@ -1,4 +1,7 @@
-/** `ctx share`. It is idempotent, because the hub deduplicates entries by ID. */
+/**
+ * `ctx share` sends entries to the hub. Its options select them, such as `--changed` or `--id`.
+ * Running it twice does no harm, because the hub deduplicates entries by ID.
+ */
 
 import fsp from 'node:fs/promises';
 import path from 'node:path';
@@ -113,7 +116,9 @@ export async function runShare(
   flags: ShareFlags,
   commandContext: CommandContext,
 ): Promise<number> {
-  if (type !== undefined && content === undefined && flags.id === undefined && isRecordName(type))
+  // `ctx share ADR-7` is short for `ctx share --id ADR-7`.
+  const isOnlyArgument = type !== undefined && content === undefined && flags.id === undefined;
+  if (isOnlyArgument && isRecordName(type))
     return runShare(undefined, undefined, { ...flags, id: type }, commandContext);
 
   const { io } = commandContext;
@@ -135,7 +140,7 @@ export async function runShare(
 
 async function shareQueued(context: ShareContext): Promise<number> {
   const { checkout, folder, io } = context;
-  // With queued entries, the error also says how many are pending.
+  // If entries are queued, leave a missing connection to the send below, whose error also says how many are pending.
   if ((await viewOutbox(folder).count()) === 0) await requireConnection(checkout.paths, io.env);
   const worktrees = await sendFromWorktrees(checkout, io);
   if (worktrees.sharedCount > 0)
@@ -178,8 +183,11 @@ async function warnAboutUncommittedRules(items: readonly ProjectItem[], { checko
 /** Adds a warning for other projects to each shared entry that mentions deleted code. A dry run only lists them. */
 async function addWarnings({ checkout, flags, io }: ShareContext): Promise<void> {
   const plan = await checkout.plan({ kind: 'warn' });
-  if (flags.dryRun !== true && plan.steps.length > 0) await checkout.apply(plan);
-  for (const { title, edit } of flags.dryRun === true ? plan.steps : []) {
+  if (flags.dryRun !== true) {
+    if (plan.steps.length > 0) await checkout.apply(plan);
+    return;
+  }
+  for (const { title, edit } of plan.steps) {
     const warning = edit?.kind === 'update' ? edit.fields['not confirmed'] : undefined;
     io.stderr(`Would add a warning to "${sanitizeLine(title)}": ${sanitizeLine(warning ?? '')}\n`);
   }
@@ -215,15 +223,27 @@ async function shareEdits(context: ShareContext, kinds: readonly EntryKind[] | u
   const { checkout, flags, io } = context;
   const isCurrent = await checkout.receive(FULL_SYNC_TIMEOUT_MS);
   const exitCode = await sendEdits(context, kinds);
-  // This sends the whole outbox, so the edits must have replaced any queued text by now.
-  const { merged = [] } = isCurrent && flags.dryRun !== true ? await checkout.promote() : {};
+  // Promote the drafts that have been merged. That sends the whole outbox, so it has to come after the edits.
+  // Otherwise, it could send a queued text that an edit was about to replace.
+  const shouldPromote = isCurrent && flags.dryRun !== true;
+  const { merged = [] } = shouldPromote ? await checkout.promote() : {};
   if (flags.json !== true) io.stdout(formatMergedDrafts(merged, io));
   return exitCode;
 }
 
+/** Whether an entry differs from the hub in a way that the plan doesn't share, so that the user must be told. */
+function isSkippedChange({ id, state, hasUnsharedEdit, awaitedId }: ProjectItem, plan: Plan): boolean {
+  if (awaitedId !== undefined) return !plan.steps.some((step) => step.id === id);
+  if (hasUnsharedEdit) return false;
+  return state === 'diverged' || state === 'deleted' || state === 'retracted';
+}
+
 async function sendEdits(context: ShareContext, kinds: readonly EntryKind[] | undefined): Promise<number> {
   const { checkout, flags, io } = context;
-  if (kinds?.every((kind) => kind === 'rule') !== true) await addWarnings(context);
+  const isOnlyRules = kinds?.every((kind) => kind === 'rule') === true;
+  if (!isOnlyRules) await addWarnings(context);
+
+  // Plan what to send. An entry is held back if some of its sections would be left out.
   const editsPlan = await checkout.plan({ kind: 'share edits', kinds });
   const { leftOutItems, states } = editsPlan;
   const plan = flags.dryRun === true ? editsPlan : await offerToJoin(checkout, editsPlan, flags, io);
@@ -236,19 +256,19 @@ async function sendEdits(context: ShareContext, kinds: readonly EntryKind[] | un
   const reportedItems = states.items.filter(({ versions }) => kinds === undefined || versions.length > 0);
   const jsonFields = { changes: changesToJson(reportedItems, sentItems) };
 
+  // In a dry run, or if there are no edits, print the result now.
   const hasEdits = sentItems.length > 0 || plan.steps.some(({ refusal }) => refusal !== undefined);
   const shouldSend = flags.dryRun !== true && hasEdits;
   if (!shouldSend) {
-    const emptyMessage = `No ${kinds?.map((kind) => `${kind}s`).join(' or ') ?? 'changes'} to share\n`;
+    const subject = kinds === undefined ? 'changes' : kinds.map((kind) => `${kind}s`).join(' or ');
+    const emptyMessage = `No ${subject} to share\n`;
     const text = sentItems.length === 0 ? emptyMessage : `Would share:\n${entryList}`;
     printResult(flags, io, 'shared', { entries: [], ...jsonFields }, text);
   }
 
-  const isSkippedChange = ({ id, state, hasUnsharedEdit, awaitedId }: ProjectItem): boolean =>
-    awaitedId === undefined
-      ? !hasUnsharedEdit && (state === 'diverged' || state === 'deleted' || state === 'retracted')
-      : !plan.steps.some((step) => step.id === id);
-  printSkipped({ conflicts: states.conflicts, items: states.items.filter(isSkippedChange) }, io);
+  // Explain what isn't sent.
+  const skippedItems = states.items.filter((item) => isSkippedChange(item, plan));
+  printSkipped({ conflicts: states.conflicts, items: skippedItems }, io);
   explainLeftOut(leftOutItems, io);
   if (!shouldSend) previewHeldEntries(plan, io);
   describeHiddenEntries(states).forEach(createNoticePrinter(io));
@@ -290,7 +310,10 @@ async function shareMergedBranch(context: ShareContext): Promise<number> {
 
   // Fail the job on conflicts, because people rarely read the log of a passing job.
   const exitCode = plan.skipped.conflicts.length > 0 ? ERROR_CODE_INFO.bad_data.exit : 0;
-  if (flags.dryRun !== true) return (await sendAndPrintTotals(plan, context, { skippedCount })) || exitCode;
+  if (flags.dryRun !== true) {
+    const sendExitCode = await sendAndPrintTotals(plan, context, { skippedCount });
+    return sendExitCode === 0 ? exitCode : sendExitCode;
+  }
 
   previewHeldEntries(plan, io);
   const entries = plan.steps.map(({ version }) => version).filter((version) => version !== undefined);

@@ -66,13 +66,15 @@ import { formatSubscription } from './subscription';
 
 const SYNC_TIMEOUT_MS = 1_000;
 
+/** Leaves out the changes that the hub's mirror settles after a merge, unless some sections would be left out. */
 const omitLeftToMirror = (states: ProjectStates): ProjectStates => ({
   ...states,
   items: states.items.filter((item) => !isLeftToMirror(item) || item.leftOutSections !== undefined),
 });
 
 /**
- * Syncs, unless neither the hub nor the project's files have changed since the last sync, which reads the whole ledger.
+ * Syncs, unless neither the hub nor the project's files have changed since the last sync. A sync is worth skipping,
+ * because it reads the whole ledger (this machine's record of which of the project's entries are on the hub).
  */
 async function receiveUnlessCurrent(
   folder: HubFolder,
@@ -103,6 +105,7 @@ async function collectStatus(
   const nameWarning = explainWorktreeName(paths, connection.project);
   if (nameWarning !== undefined) createNoticePrinter(io)(`${nameWarning.problem} ${nameWarning.advice}`);
 
+  // Contact the hub. If that fails, `hub` is the error.
   const folder = { ...ensureHubFolder(paths, env), askGit };
   const outbox = viewOutbox(folder);
   const cursor = await readCursor(paths, env);
@@ -110,30 +113,37 @@ async function collectStatus(
   const probeResult = await withSession(sessionPromise, (session) => probeHub(session, cursor)).catch(
     onHubError((error) => error),
   );
-  const wasProbeInterrupted =
-    'history' in probeResult && probeResult.history instanceof HubError && probeResult.history.code !== 'diverged';
-  const hub = wasProbeInterrupted ? (probeResult.history as HubError) : probeResult;
+  // The check of the hub's history can fail too. `diverged` means that the hub answered, but was restored from a
+  // backup.
+  const history = 'history' in probeResult ? probeResult.history : undefined;
+  const wasProbeInterrupted = history instanceof HubError && history.code !== 'diverged';
+  const hub = wasProbeInterrupted ? history : probeResult;
+  const isOnline = !(hub instanceof HubError);
 
   const readStates = (): Promise<ProjectStates> => readUnsettledStates(folder, connection.project);
-  // A teammate or CI job may already have shared these changes, and a new machine has no sharing history yet.
-  const needsFreshHistory =
-    isBrief || (cursor === undefined && (await readStates()).items.some(({ state }) => state === 'local'));
-  const shouldSync = needsFreshHistory && !(hub instanceof HubError) && !isRestored(hub);
+  const hasUnsharedEntries = async () => (await readStates()).items.some(({ state }) => state === 'local');
+  // Sync, because a teammate or CI job may already have shared these changes. `ctx connection status` does so only on a
+  // machine that has never synced, where entries that the hub has would look as if they were never shared.
+  const needsFreshHistory = isBrief || (cursor === undefined && (await hasUnsharedEntries()));
+  const shouldSync = needsFreshHistory && isOnline && !isRestored(hub);
   const syncResult = shouldSync ? await receiveUnlessCurrent(folder, connection, hub, io) : undefined;
   if (syncResult?.failure !== undefined) createNoticePrinter(io)(syncResult.failure);
   // A timeout doesn't matter if there was nothing to receive.
-  const isHarmlessTimeout = syncResult?.isTimeout === true && !(hub instanceof HubError) && getLag(hub, cursor) === 0;
+  const isHarmlessTimeout = syncResult?.isTimeout === true && isOnline && getLag(hub, cursor) === 0;
 
+  // Bring the rules and the drafts up to date.
   const readVersions = () => readIndexedVersions(folder, connection.project);
-  if (isBrief && !(hub instanceof HubError) && (await usesRules(folder, await readVersions()))) {
+  if (isBrief && isOnline && (await usesRules(folder, await readVersions()))) {
     for (const { message } of await fetchWithheldRules({ paths, env, signal })) createNoticePrinter(io)(message);
   }
   const isCurrent = syncResult !== undefined && syncResult.failure === undefined;
   if (isCurrent) await promoteDrafts(paths, { ...toCheckoutOptions(io, 'ctx'), askGit });
 
-  const isMirrored = hub instanceof HubError ? connection.mirrored === true : hub.hello.mirrored === true;
-  const { mirrors = [] } = hub instanceof HubError || hub.status instanceof HubError ? {} : hub.status;
-  const { held = {} } = (isMirrored ? await readSyncProgress(paths, env) : undefined) ?? {};
+  // Read what there is to report. `held` has the entries whose merged text the mirror hasn't published.
+  const isMirrored = isOnline ? hub.hello.mirrored === true : connection.mirrored === true;
+  const { mirrors = [] } = isOnline && !(hub.status instanceof HubError) ? hub.status : {};
+  const syncProgress = isMirrored ? await readSyncProgress(paths, env) : undefined;
+  const { held = {} } = syncProgress ?? {};
   const pendingEntries = await outbox.listPending();
   const rejections = await outbox.listRejected();
   // Scripts may look for a version's ID, so only a terminal gets its entry's name.
@@ -153,11 +163,7 @@ async function collectStatus(
     states: omitLeftToMirror(await readStates()),
     mirror: mirrors.find(({ project }) => project === connection.project),
     staleImports: omitRecords(staleImports, isMirrored),
-    news: await collectNews(
-      paths,
-      { isOnline: !(hub instanceof HubError), mayHaveDropped: mayHaveDropped(await readVersions()), isText },
-      io,
-    ),
+    news: await collectNews(paths, { isOnline, mayHaveDropped: mayHaveDropped(await readVersions()), isText }, io),
     /** The number of outbox lines that weren't signed with this user's key. */
     unverifiedCount: (await outbox.listUnverifiedLines()).length,
   };
@@ -269,15 +275,17 @@ function formatDetails(status: ProjectStatus): string[] {
   ];
   if (status.mirror !== undefined) lines.push(`Source:   ${describeMirrorState(status.mirror)}`);
 
+  const outboxText = pendingEntries.length === 0 ? 'empty' : `${pendingEntries.length} ${wording.queued}`;
+  const isCaughtUp = !(status.hub instanceof HubError) && getLag(status.hub, cursor) === 0;
   return [
     ...lines,
     `Local at: ${formatPosition(cursor)}`,
-    `Outbox:   ${pendingEntries.length === 0 ? 'empty' : `${pendingEntries.length} ${wording.queued}`}${unverifiedNote}`,
+    `Outbox:   ${outboxText}${unverifiedNote}`,
     ...rejections.map(
       ({ entry, error }) => `Rejected: ${names?.getName(entry) ?? entry.id} (${error.code}): ${error.message}`,
     ),
     ...formatStaleImports(status.staleImports),
-    ...formatChangeLines(states, wording, !(status.hub instanceof HubError) && getLag(status.hub, cursor) === 0),
+    ...formatChangeLines(states, wording, isCaughtUp),
   ];
 }
 
@@ -292,48 +300,42 @@ function formatMirrorLines(mirror: MirrorInfo, heldCount: number): string[] {
   return lines;
 }
 
-/**
- * Formats a summary in the style of `git status`: the client, the connection state and the entries that need attention.
- */
-function formatSummary(
-  {
-    heldCount,
-    mirror,
-    drafts,
-    connection,
-    states,
-    staleImports,
-    pendingEntries,
-    rejections,
-    hub,
-    isSyncIncomplete,
-    news,
-    wording,
-    names,
-  }: ProjectStatus,
-  cloneLines: readonly string[] | undefined,
-): string[] {
-  const { project, client, hub_addr } = connection;
-  const isOffline = hub instanceof HubError;
-
+/** Whether anything keeps the project from being called up to date. */
+function hasOpenItems(status: ProjectStatus): boolean {
+  const { states, drafts, news } = status;
   const unsettledItems = states.items.filter(
     (item) => !['shared', 'local', 'retracted'].includes(item.state) && isOwnBusiness(item),
   );
-  const needsAttention =
-    [
-      pendingEntries,
-      rejections,
-      unsettledItems,
-      drafts.filter(({ isReworded, abandoned }) => isReworded || abandoned !== undefined),
-      states.conflicts,
-      states.items.filter(({ hasUnsharedEdit, leftOutSections }) => hasUnsharedEdit && leftOutSections !== undefined),
-      staleImports,
-      news.flags,
-      news.dropped,
-      news.outdatedSources,
-    ].some((items) => items.length > 0) ||
-    mirror?.stale === true ||
-    heldCount > 0;
+  const staleDrafts = drafts.filter(({ isReworded, abandoned }) => isReworded || abandoned !== undefined);
+  const editsWithLeftOutSections = states.items.filter(
+    ({ hasUnsharedEdit, leftOutSections }) => hasUnsharedEdit && leftOutSections !== undefined,
+  );
+
+  const lists = [
+    status.pendingEntries,
+    status.rejections,
+    unsettledItems,
+    staleDrafts,
+    states.conflicts,
+    editsWithLeftOutSections,
+    status.staleImports,
+    news.flags,
+    news.dropped,
+    news.outdatedSources,
+  ];
+  const hasMirrorProblem = status.mirror?.stale === true || status.heldCount > 0;
+  return lists.some((items) => items.length > 0) || hasMirrorProblem;
+}
+
+/**
+ * Formats a summary in the style of `git status`: the client, the connection state and the entries that need attention.
+ */
+function formatSummary(status: ProjectStatus, cloneLines: readonly string[] | undefined): string[] {
+  const { connection, hub, isSyncIncomplete, mirror, heldCount, wording, names } = status;
+  const { drafts, states, staleImports, pendingEntries, rejections, news } = status;
+  const { project, client, hub_addr } = connection;
+  const isOffline = hub instanceof HubError;
+  const needsAttention = hasOpenItems(status);
 
   const isLeaderless = !isOffline && hub.hello.leaderless === true;
   let connectionLabel = needsAttention ? 'connected' : 'up to date';
@@ -400,8 +402,8 @@ async function showStatus({ json, brief: isBrief }: JsonFlag & { readonly brief?
   else if (isBrief === true) printLines(formatSummary(displayState, cloneLines));
   else printLines(formatDetails(displayState));
 
-  const branchProblem =
-    status.drafts.length > 0 && status.mirror === undefined ? await findBranchProblem(paths.root, askGit) : undefined;
+  const hasDraftsWithoutMirror = status.drafts.length > 0 && status.mirror === undefined;
+  const branchProblem = hasDraftsWithoutMirror ? await findBranchProblem(paths.root, askGit) : undefined;
   if (branchProblem !== undefined) createNoticePrinter(context.io)(formatBranchProblem(branchProblem));
   // A repository that was never connected doesn't depend on the hub that its user happens to run.
   if (status.connection.own_hub === true && cloneLines !== undefined) return;

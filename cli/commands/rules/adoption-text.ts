@@ -1,4 +1,7 @@
-/** Formats the adoption report for the terminal. The caller escapes the lines, because reasons are untrusted. */
+/**
+ * Formats the output of `ctx rules adoption`, which shows the projects that follow each source of rules, and the rules
+ * that they have turned off. The caller escapes the lines, because the reasons for exceptions are untrusted text.
+ */
 
 import { pluralize } from '../../../core/base/units';
 import {
@@ -25,8 +28,12 @@ const compareByState = (a: { readonly state: AdoptionState }, b: { readonly stat
   ATTENTION_ORDER.indexOf(a.state) - ATTENTION_ORDER.indexOf(b.state);
 
 function formatCounts(counts: Partial<Record<AdoptionState, number>>): string {
-  const states = ADOPTION_STATES.filter((state) => (counts[state] ?? 0) > 0);
-  return states.map((state) => `${counts[state] ?? 0} ${ADOPTION_LABELS[state]}`).join(', ') || 'no other projects';
+  const parts: string[] = [];
+  for (const state of ADOPTION_STATES) {
+    const count = counts[state] ?? 0;
+    if (count > 0) parts.push(`${count} ${ADOPTION_LABELS[state]}`);
+  }
+  return parts.length === 0 ? 'no other projects' : parts.join(', ');
 }
 
 const formatRuleCounts = ({ counts, partly_off: partlyOffCount }: RuleAdoption): string =>
@@ -51,6 +58,7 @@ function formatFollower(follower: Follower): string {
   return `${describeFollowerState(follower)} (${reportDetails.join(', ')})`;
 }
 
+/** Formats a source's summary, a table of its rules, and a table of the projects that do or don't follow it. */
 function formatSource(source: SourceAdoption): string[] {
   const rules = source.rules.map((rule) => [rule.rule, formatRuleCounts(rule)] as const);
   const followers = source.projects.toSorted(compareByState).map((follower) => {
@@ -58,14 +66,16 @@ function formatSource(source: SourceAdoption): string[] {
     return [follower.project, formatFollower(follower), ...exceptions] as const;
   });
   const nonFollowers = source.not_following.map((project) => [project, ADOPTION_LABELS.not_following] as const);
-  const sections = [
-    ['Rules:', ...formatRows(rules)],
-    ['Projects:', ...formatRows([...followers, ...nonFollowers])],
-  ];
-  const sectionsWithRows = sections.filter((lines) => lines.length > 1);
-  return [formatSummary(source), ...sectionsWithRows.flatMap((lines) => ['', ...lines])];
+  const ruleLines = formatRows(rules);
+  const projectLines = formatRows([...followers, ...nonFollowers]);
+
+  const sections = [[formatSummary(source)]];
+  if (ruleLines.length > 0) sections.push(['', 'Rules:', ...ruleLines]);
+  if (projectLines.length > 0) sections.push(['', 'Projects:', ...projectLines]);
+  return sections.flat();
 }
 
+/** Formats the state of one rule in each project or, if the query has no rule, of each rule in one project. */
 function formatStatuses(source: SourceAdoption, query: AdoptionQuery): string[] {
   const rule = source.rules.find((candidate) => candidate.rule === query.rule);
   const follower = source.projects.find(({ project }) => project === query.project);
@@ -82,7 +92,8 @@ function formatStatuses(source: SourceAdoption, query: AdoptionQuery): string[] 
   const rows = (source.statuses ?? []).toSorted(compareByState).map(({ state, exceptions, ...status }) => {
     // A rule that is off needs no label, because the text of its exceptions already says so.
     const label = state === 'off' ? [] : [ADOPTION_LABELS[state]];
-    return [rule === undefined ? status.rule : status.project, ...label, ...exceptions.map(formatException)] as const;
+    const name = rule === undefined ? status.rule : status.project;
+    return [name, ...label, ...exceptions.map(formatException)] as const;
   });
   return [...heading, ...formatRows(rows)];
 }

@@ -85,10 +85,9 @@ function addNamedRules(
   cwd: string,
 ): ListedRule[] {
   const names = args.filter((name) => !fs.existsSync(path.resolve(cwd, name))).map((name) => name.toLowerCase());
-  const namedRules = selectRules(ruleSet, undefined).filter(
-    ({ rule }) =>
-      names.some((name) => refersToRule(name, rule)) && !listedRules.some((listedRule) => listedRule.rule === rule),
-  );
+  const isNamed = (rule: Rule): boolean => names.some((name) => refersToRule(name, rule));
+  const isListed = (rule: Rule): boolean => listedRules.some((listedRule) => listedRule.rule === rule);
+  const namedRules = selectRules(ruleSet, undefined).filter(({ rule }) => isNamed(rule) && !isListed(rule));
   return [...namedRules, ...listedRules];
 }
 
@@ -105,7 +104,8 @@ function formatOverviewLines({ rule, activeException, exceptions }: ListedRule, 
 
 /** Formats one line per rule, grouped by scope. */
 function formatOverview(listedRules: readonly ListedRule[], { set: ruleSet, skippedFiles }: ProjectRules): string[][] {
-  const width = Math.min(MAX_ID_COLUMN_WIDTH, Math.max(...listedRules.map(({ rule }) => rule.id.length)));
+  const longestIdLength = Math.max(...listedRules.map(({ rule }) => rule.id.length));
+  const width = Math.min(MAX_ID_COLUMN_WIDTH, longestIdLength);
   const scopeOrder = ['always', 'globs', 'on-demand'];
   const sortedRules = listedRules.toSorted(
     (a, b) => scopeOrder.indexOf(a.rule.scope) - scopeOrder.indexOf(b.rule.scope),
@@ -144,7 +144,9 @@ function suggestIndex(root: string, { set: ruleSet, problems }: ProjectRules): s
   const isNeeded = ruleSet.rules.some(
     (rule) => rule.scope !== 'on-demand' && findRuleException(ruleSet, rule) === undefined,
   );
-  if (!isNeeded || containsRuleIndex(root) || problems.some(({ file }) => file === MAIN_INSTRUCTION_FILE)) return [];
+  if (!isNeeded || containsRuleIndex(root)) return [];
+  const hasProblemInIndexFile = problems.some(({ file }) => file === MAIN_INSTRUCTION_FILE);
+  if (hasProblemInIndexFile) return [];
   return [[`To list these rules for agents in ${MAIN_INSTRUCTION_FILE}, run "ctx rules update --offline".`]];
 }
 
@@ -195,8 +197,11 @@ async function describeOtherProjects(
   cwd: string,
 ): Promise<string[][]> {
   const enclosingRoots = new Set(outerRules.map(({ project = '' }) => path.join(root, project)));
-  const formatSection = (heading: string, roots: readonly string[]): string[][] =>
-    roots.length === 0 ? [] : [[heading, ...roots.map((project) => `  ${toRelativePath(cwd, project) || '.'}`)]];
+  const formatSection = (heading: string, roots: readonly string[]): string[][] => {
+    if (roots.length === 0) return [];
+    const folders = roots.map((projectRoot) => toRelativePath(cwd, projectRoot) || '.');
+    return [[heading, ...folders.map((folder) => `  ${folder}`)]];
+  };
   return [
     ...formatSection('The rules of these enclosing projects also apply:', [...enclosingRoots]),
     ...formatSection('These nested projects have their own rules:', await listNestedProjects(root)),
@@ -211,15 +216,18 @@ async function findRules(typedArgs: readonly string[], context: CommandContext):
 
   // An argument is a path if such a file or folder exists. Otherwise, it may refer to a rule.
   const args: string[] = [];
-  for (const typed of typedArgs)
-    args.push(fs.existsSync(path.resolve(io.cwd, typed)) ? typed : await toRuleReference(typed, context));
+  for (const typed of typedArgs) {
+    const isPath = fs.existsSync(path.resolve(io.cwd, typed));
+    args.push(isPath ? typed : await toRuleReference(typed, context));
+  }
   const paths = args.map((argument) => toWorkspacePath(root, io.cwd, argument, home));
 
   const projectRules = await loadRulesWithWarnings(root, io.env);
   const { set: ruleSet } = projectRules;
   // Rules apply to files, so each folder among the paths is replaced by its files.
   const files = isOverview ? undefined : await expandFolders(root, paths, args, home);
-  const localRules = addNamedRules(ruleSet, selectRules(ruleSet, files?.filter(isInsideFolder)), args, io.cwd);
+  const rulesForFiles = selectRules(ruleSet, files?.filter(isInsideFolder));
+  const localRules = addNamedRules(ruleSet, rulesForFiles, args, io.cwd);
 
   const otherProjects = await listOtherProjectRules(root, files, io);
   const otherRules = otherProjects.flatMap((otherProject) => otherProject.listedRules);

@@ -39,8 +39,8 @@ export function toWorkspacePath(root: string, cwd: string, argument: string, hom
 }
 
 /**
- * Expands each folder into its existing files plus a placeholder for a new file. A trailing slash in `args` marks a
- * folder that doesn't exist yet.
+ * Expands each folder into its existing files plus `<folder>/*`, which stands for a new file. A trailing slash in
+ * `args` marks a folder that doesn't exist yet.
  */
 export async function expandFolders(
   root: string,
@@ -48,9 +48,13 @@ export async function expandFolders(
   args: readonly string[],
   home: string,
 ): Promise<string[]> {
-  const isFolder = (file: string, index: number): boolean =>
-    ['/', path.sep].includes(args[index]?.at(-1) ?? '') || isReachableDirectory(path.join(root, file));
+  const isFolder = (file: string, index: number): boolean => {
+    const hasTrailingSlash = ['/', path.sep].includes(args[index]?.at(-1) ?? '');
+    return hasTrailingSlash || isReachableDirectory(path.join(root, file));
+  };
   const folders = paths.filter(isFolder);
+
+  // If a folder is outside this project, list the files from the monorepo's root, and then convert their paths back.
   const workspaceRoot = folders.every(isInsideFolder) ? root : (findWorkspaceRoot(root, home) ?? root);
   const existingFiles =
     folders.length === 0

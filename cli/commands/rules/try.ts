@@ -1,4 +1,7 @@
-/** Implements `ctx rules --try`, and the `--dry-run` option of `ctx add rule` and `ctx rules follow`. */
+/**
+ * Implements `ctx rules --try`, and the `--dry-run` option of `ctx add rule` and `ctx rules follow`. A trial shows what
+ * rules would report in today's code and in past commits.
+ */
 
 import path from 'node:path';
 import { HubError } from '../../../core/base/errors';
@@ -48,10 +51,9 @@ const PROGRESS_LOG_INTERVAL_MS = 10_000;
 async function printTrial(projectRules: ProjectRules, request: TrialRequest, context: CommandContext): Promise<void> {
   const { io } = context;
   const { root } = request;
-  const exceptions = [...new Set([...projectRules.set.exceptions.values()].flat())].filter(
-    ({ paths }) => paths.length > 0,
-  );
-  const ruleSet = createRuleSet(request.rules, exceptions, '');
+  const allExceptions = new Set([...projectRules.set.exceptions.values()].flat());
+  const pathExceptions = [...allExceptions].filter(({ paths }) => paths.length > 0);
+  const ruleSet = createRuleSet(request.rules, pathExceptions, '');
   const isRuleFile = (file: string): boolean =>
     projectRules.isRuleFile(file) || ruleSet.rules.some((rule) => rule.file === file);
 
@@ -105,9 +107,8 @@ async function tryNamedRules(names: readonly string[], options: TrialOptions, co
     const projectRules = loadProjectRules(root);
     const rebasePath = createPathRebaser(root, io.cwd);
     const rulesPerName = names.map((name) => {
-      const rules = projectRules.set.rules.filter(
-        (rule) => refersToRule(name.toLowerCase(), rule) || rebasePath(rule.file) === name,
-      );
+      const isNamed = (rule: Rule): boolean => refersToRule(name.toLowerCase(), rule) || rebasePath(rule.file) === name;
+      const rules = projectRules.set.rules.filter(isNamed);
       if (rules.length > 0) unknownNames.delete(name);
       return rules;
     });
@@ -126,7 +127,8 @@ async function tryNamedRules(names: readonly string[], options: TrialOptions, co
     errors.push(...ruleErrors.map((problem) => formatRuleProblem(problem, rebasePath)));
     // Stop if a named rule has an error here. Otherwise, another project's rule of the same name would be tried
     // instead.
-    if (ruleErrors.some(({ file }) => names.includes(getRuleNameFromPath(path.posix.basename(file)) ?? ''))) break;
+    const brokenNames = ruleErrors.map(({ file }) => getRuleNameFromPath(path.posix.basename(file)) ?? '');
+    if (brokenNames.some((name) => names.includes(name))) break;
   }
 
   const [unknownName] = unknownNames;
@@ -143,7 +145,9 @@ export async function tryProjectRules(names: readonly string[], options: TrialOp
   const [root, ...otherRoots] = await listProjectRoots(io);
   const projectRules = loadProjectRules(root);
   const { set: ruleSet } = projectRules;
-  const meansAll = names.join() === 'all' && !ruleSet.rules.some((rule) => refersToRule('all', rule));
+  // `--try all` means every rule, unless a rule has that name.
+  const isOnlyAll = names.length === 1 && names[0] === 'all';
+  const meansAll = isOnlyAll && !ruleSet.rules.some((rule) => refersToRule('all', rule));
   if (names.length > 0 && !meansAll) return tryNamedRules(await toRuleReferences(names, context), options, context);
 
   if (otherRoots.length > 0) {
