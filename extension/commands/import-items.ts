@@ -23,8 +23,13 @@ export const listChangedEntries = ({ entries }: ImportResult): ImportResult['ent
   entries.filter(({ added, updated }) => added || updated);
 
 /** For example, "2 decisions, 5 conventions". */
-export const formatCounts = (entries: ImportResult['entries']): string =>
-  [...groupBy(entries, ({ type }) => type)].map(([type, { length }]) => pluralize(length, type)).join(', ');
+export function formatCounts(entries: ImportResult['entries']): string {
+  const entriesByType = groupBy(entries, ({ type }) => type);
+  return [...entriesByType].map(([type, typeEntries]) => pluralize(typeEntries.length, type)).join(', ');
+}
+
+/** Returns a file's folder, such as `docs/adr/`. A file in the project's root is a group of its own. */
+const getFolder = (source: string): string => source.slice(0, source.lastIndexOf('/') + 1) || source;
 
 /** Builds one quick pick item per folder, with counts of new entries and any import warnings. */
 export function createFolderItems(
@@ -33,10 +38,9 @@ export function createFolderItems(
 ): readonly (vscode.QuickPickItem & { readonly files: readonly string[] })[] {
   const changedEntries = listChangedEntries(result);
   const suggested = new Set(suggestImports(changedEntries, isMirrored));
-  const getFolder = (source: string): string => source.slice(0, source.lastIndexOf('/') + 1) || source;
+  const entriesByFolder = groupBy(changedEntries, ({ source }) => getFolder(source));
 
-  return [...new Set(changedEntries.map(({ source }) => getFolder(source)))].map((folder) => {
-    const folderEntries = changedEntries.filter(({ source }) => getFolder(source) === folder);
+  return [...entriesByFolder].map(([folder, folderEntries]) => {
     const files = [...new Set(folderEntries.map(({ source }) => source))];
     const warnings = result.notes.filter((note) => note.unsure && files.includes(note.source));
     const detail = warnings.map(({ source, text }) => `${source}: ${text}`).join(' · ');

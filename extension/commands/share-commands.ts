@@ -37,7 +37,10 @@ import { type ConnectOptions, ensureConnected } from './connect';
 import { shareFromPrompts } from './share-prompts';
 import { type FieldValues, startDecision, startDocument } from './start-entry';
 
-/** Chooses the project. Closes the list of types first if the list would cover a question about trust, or a message. */
+/**
+ * Chooses the project after the user has picked an entry type. The list of types stays open to catch what the user
+ * types early. Close it first if a question about trust or a message comes next, because the list would cover that.
+ */
 async function chooseProjectAfterPick(app: App, takeEarlyText?: TakeEarlyText): Promise<Project | undefined> {
   if (!vscode.workspace.isTrusted || app.projects.all.length === 0) await takeEarlyText?.();
   return chooseTrustedProject(app);
@@ -58,10 +61,12 @@ export async function newEntry(
   const code = hasHeadingEntries(type) ? readSelectedCode(project) : undefined;
   const hasValue = (name: string): boolean => (values[name] ?? '') !== '';
   if (!hasValue('title')) return shareFromPrompts(app, project, type, { values, code, takeEarlyText });
+
   // The title says what was decided, so the Decision field is optional.
   const isComplete = FIELD_STEPS[type].every(([name]) => name === 'decision' || hasValue(name));
   if (!isComplete && type === 'decision') return startDecision(app, project, { values, code });
   if (!isComplete) return startDocument(app, project, type, { values, code });
+
   const id = await saveNewEntry(project, type, values);
   if (id === undefined) return undefined;
   return shareLocalEntry(app.sharing, project, id, { isAddition: true });
@@ -114,7 +119,8 @@ export async function shareRecord(app: App, { source, entry }: SelectedEntry): P
   const project = app.projects.findOwner(source, entry.origin);
   if (project === undefined || !(await requireTrust())) return undefined;
   await saveEntryFiles(project);
-  return (await ensureConnected(app, project)) ? shareLocalEntry(app.sharing, project, entry.id) : undefined;
+  if (!(await ensureConnected(app, project))) return undefined;
+  return shareLocalEntry(app.sharing, project, entry.id);
 }
 
 const projectsInSetup = new Set<Project>();
@@ -128,10 +134,13 @@ export async function shareDecision(app: App, project: Project, options: Connect
     let onUnattended = (): void => undefined;
     const unattended = new Promise<true>((resolve) => (onUnattended = () => resolve(true)));
     const setup = ensureConnected(app, project, { ...options, onUnattended });
+
     // Ask for the title as soon as connecting needs no question, so that the user can type while the hub starts.
     // Otherwise, wait until it is done, because a question would close the title box.
-    if (!(await Promise.race([unattended, setup]))) return;
-    await Promise.all([setup, shareFromPrompts(app, project, 'decision', { code: readSelectedCode(project), setup })]);
+    const canAskForTitle = await Promise.race([unattended, setup]);
+    if (!canAskForTitle) return;
+    const sharing = shareFromPrompts(app, project, 'decision', { code: readSelectedCode(project), setup });
+    await Promise.all([setup, sharing]);
   } finally {
     projectsInSetup.delete(project);
   }
@@ -152,7 +161,8 @@ function readSelectedParts({ document, selections }: vscode.TextEditor): CodeSel
 /** Returns a file's path within the project. Paths outside the project aren't shared, because they may be private. */
 function toProjectPath({ paths }: Project, uri: vscode.Uri): string | undefined {
   const file = toRelativePath(paths.root, uri.fsPath);
-  return uri.scheme === 'file' && !file.startsWith('../') && !path.isAbsolute(file) ? file : undefined;
+  const isOutside = file.startsWith('../') || path.isAbsolute(file);
+  return uri.scheme === 'file' && !isOutside ? file : undefined;
 }
 
 /** Returns the selection if it is in the project's code, since the new entry is then most likely about it. */
@@ -211,14 +221,17 @@ function getLocation(argument: unknown): { readonly uri: vscode.Uri; readonly of
   return editor && { uri: editor.document.uri, offset: editor.document.offsetAt(editor.selection.active) };
 }
 
+/** Shares the decision record or the entry that is at the cursor, or at the location that a CodeLens passes. */
 export async function shareExisting(app: App, argument: unknown): Promise<unknown> {
   const location = getLocation(argument);
-  // A record that was just written may not be listed yet.
+
+  // A decision record is shared as a whole file. One that was just written may not be listed yet, so refresh the list.
   if (location !== undefined && !classifyContextFile(location.uri.fsPath))
     await app.projects.findByUri(location.uri)?.refreshRecords();
   const record = location && findFileRecord(app.projects, location.uri);
   if (record !== undefined) return shareRecord(app, record);
 
+  // Otherwise, the file must be one of this project's own `.context` files.
   const file = location && classifyContextFile(location.uri.fsPath);
   const project = location && app.projects.findByUri(location.uri);
   if (location === undefined || file?.role !== 'own' || project === undefined)
@@ -227,6 +240,7 @@ export async function shareExisting(app: App, argument: unknown): Promise<unknow
     return showInfo(`This entry doesn't belong to ${project.name}. Open its project folder to share it.`);
   if (!(await requireTrust())) return undefined;
 
+  // Check that the entry is finished.
   const document = await vscode.workspace.openTextDocument(location.uri);
   const unsavedEntry = findEntryAt(file.type, document, location.offset);
   if (unsavedEntry === undefined) return showInfo('There is no entry at the cursor.');
@@ -236,6 +250,7 @@ export async function shareExisting(app: App, argument: unknown): Promise<unknow
     return undefined;
   }
 
+  // Remove what is left of the template, and save the file.
   await vscode.commands.executeCommand('leaveSnippet');
   await applySplices(document, removeUnfilledFields(document.getText(), unsavedEntry));
   const entry = await saveAndFindEntry(file.type, location.uri, unsavedEntry.span.start);
@@ -256,7 +271,9 @@ export function findEntryAt(type: EntryType, document: vscode.TextDocument, offs
   const getEnd = (entry: ContextEntry): number => tails.get(entry)?.sections.at(-1)?.end ?? entry.span.end;
   const entriesAbove = context.entries.filter(({ span }) => span.start <= offset);
   const entry = entriesAbove.find((candidate) => offset <= getEnd(candidate)) ?? entriesAbove.at(-1);
-  return entry && text.slice(getEnd(entry), offset).trim() === '' ? entry : undefined;
+  if (entry === undefined) return undefined;
+  const textBetween = text.slice(getEnd(entry), offset);
+  return textBetween.trim() === '' ? entry : undefined;
 }
 
 const toRange = (document: vscode.TextDocument, { start, end }: Span): vscode.Range =>

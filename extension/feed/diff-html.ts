@@ -11,6 +11,7 @@ const MAX_BRIEF_LINES = 12;
 const BRIEF_CONTEXT_LENGTH = 80;
 const MAX_BRIEF_CHANGE_LENGTH = 600;
 
+/** A line, split around the words that changed. If none are singled out, the whole line is in `start`. */
 type LineParts = readonly [start: string, change: string, end: string];
 
 const toLines = (text: string): string[] => (text === '' ? [] : text.split('\n'));
@@ -35,15 +36,20 @@ function splitAtChange(line: string, otherLine: string): LineParts {
   ];
 }
 
-/** Finds the other version of a line that was edited, if the lines around the two didn't change. */
+/**
+ * Finds the other version of an edited line. A diff shows an edit as one removed line, followed by one added line. If
+ * several lines were removed or added there, it isn't clear which belong together, so none has a counterpart.
+ */
 function findCounterpart(lines: readonly DiffLine[], index: number): DiffLine | undefined {
-  const start = lines[index]?.kind === 'added' ? index - 1 : index;
+  const isAdded = lines[index]?.kind === 'added';
+  const start = isAdded ? index - 1 : index;
   const isEditedLine =
     lines[start]?.kind === 'removed' &&
     lines[start + 1]?.kind === 'added' &&
     lines[start - 1]?.kind !== 'removed' &&
     lines[start + 2]?.kind !== 'added';
-  return isEditedLine ? lines[start === index ? index + 1 : start] : undefined;
+  if (!isEditedLine) return undefined;
+  return isAdded ? lines[index - 1] : lines[index + 1];
 }
 
 /** Keeps tabs, because a change from a tab to spaces can matter, as in a Makefile. */

@@ -54,9 +54,12 @@ export function findLocalAddress(
  */
 export function listCopyTargets(projects: WorkspaceProjects, source: SourceId, origin: string): readonly Project[] {
   const hubId = projects.byId(source)?.connection?.hubId;
-  return projects.all.filter(
-    (project) => project.origin !== origin || (project.id !== source && project.connection?.hubId !== hubId),
-  );
+  return projects.all.filter((project) => {
+    // A project of the same name on another hub is a different project.
+    const isOnSameHub = project.id === source || project.connection?.hubId === hubId;
+    const isOwner = project.origin === origin && isOnSameHub;
+    return !isOwner;
+  });
 }
 
 /** Whether the user raised an entry's flag or owns the entry, and is therefore offered to clear the flag. */
@@ -68,7 +71,8 @@ export function canClearFlag(
 ): boolean {
   const client = projects.byId(source)?.connection?.client;
   if (flag === undefined || client === undefined) return false;
-  return projects.findOwner(source, origin) !== undefined || getPersonName(flag.client) === getPersonName(client);
+  const ownsEntry = projects.findOwner(source, origin) !== undefined;
+  return ownsEntry || getPersonName(flag.client) === getPersonName(client);
 }
 
 export const canWithdraw = ({ draft }: Pick<EntryView, 'draft'>): boolean =>
@@ -83,13 +87,15 @@ export const isPublishedByMirror = ({
   record !== undefined || [author, client].every(isRepositoryClient);
 
 /** Whether there is anything to compare an entry with: an earlier version, its file, or what it proposes to replace. */
-export const hasOtherText = (
+export function hasOtherText(
   { supersedes, stage, content }: Pick<EntryView, 'supersedes' | 'stage' | 'content'>,
   share: SavedShare | undefined,
-): boolean =>
-  supersedes !== undefined ||
-  (share?.state ?? 'shared') !== 'shared' ||
-  (stage === 'proposed' && findReplacedReferences(content).length > 0);
+): boolean {
+  const hasEarlierVersion = supersedes !== undefined;
+  const mayDifferFromFile = share !== undefined && share.state !== 'shared';
+  if (hasEarlierVersion || mayDifferFromFile) return true;
+  return stage === 'proposed' && findReplacedReferences(content).length > 0;
+}
 
 /**
  * Lists the ways in which a project can change the stage of its own entry. Only a draft can be accepted without its
@@ -103,13 +109,15 @@ export function listStageActions(
 ): readonly ('accept' | 'restore' | 'replace' | 'retire')[] {
   if (kind === 'rule' || fields.record !== undefined) return [];
   const canAcceptDraft = fields.mirrored !== true && (stage === 'draft' || hasDraftChange(fields));
-  const canChangeFile = isInFile && (share?.newerVersion === undefined || share.newerVersion.draft !== undefined);
-  const actions = {
+  const needsPull = share?.newerVersion !== undefined && share.newerVersion.draft === undefined;
+  const canChangeFile = isInFile && !needsPull;
+
+  const isPossible = {
     accept: canAcceptDraft || (stage === 'proposed' && canChangeFile),
     restore: stage === 'obsolete' && canChangeFile,
     replace: stage === 'current' && canChangeFile && kind !== 'convention',
     retire: stage !== 'obsolete' && canChangeFile && fields.proposed?.declaredStage !== 'obsolete',
   };
   const names = kind === 'task' ? (['retire'] as const) : (['accept', 'restore', 'replace', 'retire'] as const);
-  return names.filter((action) => actions[action]);
+  return names.filter((action) => isPossible[action]);
 }

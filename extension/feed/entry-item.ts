@@ -46,12 +46,17 @@ export const STAGE_ICONS = {
 /** The length at which a right-to-left title is shortened. A sidebar would cut it off on the right, where it starts. */
 const MAX_RTL_TITLE_LENGTH = 30;
 
+/** Matches a character of a right-to-left script, such as Hebrew or Arabic. */
+const RTL_CHARACTER = /[\u0590-\u08ff]/;
+/** Matches a text in which no other letter comes before the first right-to-left character. */
+const RTL_START = /^\P{L}*[\u0590-\u08ff]/u;
+
 /** Wraps right-to-left titles in bidi isolates, so the description appears next to the title instead of inside it. */
 export function toRowLabel(markdown: string): string {
   const title = toPlainTitle(markdown);
-  if (!/[\u0590-\u08ff]/.test(title)) return title;
-  const startsRightToLeft = /^\P{L}*[\u0590-\u08ff]/u.test(title);
-  return `\u2068${startsRightToLeft ? toSingleLine(title, MAX_RTL_TITLE_LENGTH) : title}\u2069`;
+  if (!RTL_CHARACTER.test(title)) return title;
+  const shownTitle = RTL_START.test(title) ? toSingleLine(title, MAX_RTL_TITLE_LENGTH) : title;
+  return `\u2068${shownTitle}\u2069`;
 }
 
 export const createOpenCommand = (selected: SelectedEntry): vscode.Command =>
@@ -65,7 +70,7 @@ export const createLoadMoreItem = (group: string, description = ''): vscode.Tree
     command: toStableCommand('Load more', 'ctxHub.feed.loadMore', group),
   });
 
-/** Picks the time that a row shows: that of the news in the feed, and that of the current text in the Projects view. */
+/** Picks the time that a row shows: the time of its news in the feed, and of its current text in other views. */
 function describeTime(entry: ReceivedView, isInFeed: boolean): readonly [prefix: string, timestamp: string] {
   if (!isInFeed) return ['', entry.supersedes === undefined ? entry.createdAt : entry.received_at];
   return entry.news === undefined ? ['written ', entry.createdAt] : ['', entry.news.at];
@@ -134,12 +139,21 @@ function listRowLabels(row: EntryRow, projects: WorkspaceProjects, warnings: rea
 
 const CONCERN_ICONS: Readonly<Partial<Record<Concern['kind'], string>>> = { mention: 'mention', answer: 'comment' };
 
+function chooseIconName({ entry, needsUpdate = false, concern }: EntryRow, hasWarnings: boolean): string {
+  const concernIcon = concern && CONCERN_ICONS[concern.kind];
+  if (concernIcon !== undefined) return concernIcon;
+  if (hasWarnings || entry.held !== undefined) return 'warning';
+  if (needsUpdate) return 'sync';
+  const stage = hasDraftChange(entry) ? 'draft' : entry.stage;
+  return STAGE_ICONS[stage] ?? getKindInfo(entry.kind).icon;
+}
+
 /**
  * Builds an entry's row, which is listed under its project. Most titles fill the sidebar, so the rest comes after them.
  * @param isInFeed false if a heading says what stage the entry has
  */
 export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, isInFeed = false): vscode.TreeItem {
-  const { entry, unread, needsUpdate = false, concern, namesProject = false } = row;
+  const { entry, unread, concern, namesProject = false } = row;
   const needsAnswer = concern?.kind === 'flag';
   const { kind, origin, stage, flag } = entry;
   const title = formatLabeledTitle(entry);
@@ -148,6 +162,7 @@ export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, isIn
   const caveat = isInFeed ? findCaveat(entry) : undefined;
   const reason = isInFeed ? findRetirementReason(entry) : undefined;
 
+  // Collect the notes that follow the title. The caveat goes before the title, so they don't repeat it.
   const repeatsCaveat = (label: string): boolean =>
     caveat !== undefined && [caveat, getStateLabel({ ...entry, archived: undefined })].includes(label);
   const notes = labels.filter((label) => !repeatsCaveat(label));
@@ -155,19 +170,21 @@ export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, isIn
   if (isInFeed && caveat === undefined && entry.edited !== undefined) notes.push('updated');
   if (namesProject) notes.push(escapeLine(origin));
 
-  const number = isInFeed && entry.label !== undefined && title !== entry.title ? [escapeLine(entry.label)] : [];
+  // In the feed, a record's number, such as `ADR-007`, goes after the title instead of before it.
+  const movesNumber = isInFeed && title !== entry.title;
+  const number = movesNumber && entry.label !== undefined ? [escapeLine(entry.label)] : [];
   const [prefix, timestamp] = describeTime(entry, isInFeed);
   const timeArguments = [timestamp, Date.now(), vscode.env.language] as const;
   const rowTitle = toRowLabel(isInFeed ? entry.title : title);
 
-  const stateIcon = needsUpdate ? 'sync' : STAGE_ICONS[hasDraftChange(entry) ? 'draft' : stage];
-  const icon = (warnings.length > 0 || entry.held !== undefined ? 'warning' : stateIcon) ?? getKindInfo(kind).icon;
+  // Choose the colors and the badge.
   const stageColor = stage === 'obsolete' ? OBSOLETE_COLOR : undefined;
   const color = unread ? UNREAD_COLOR : stageColor;
   const iconColor = needsAnswer ? ATTENTION_COLOR : color && new vscode.ThemeColor(color);
   const hasBadge = isInFeed && !needsAnswer && color !== undefined;
   const badge = unread ? UNREAD_BADGE : '';
 
+  // Put the same information into words for screen readers.
   const spokenDetails = [prefix + formatRelativeTime(...timeArguments)];
   if (caveat !== undefined) spokenDetails.unshift(caveat);
   if (unread) spokenDetails.push('unread');
@@ -176,7 +193,7 @@ export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, isIn
     id: row.key,
     resourceUri: hasBadge ? getBadgeUri(badge, color) : undefined,
     description: [...notes, ...number, prefix + formatShortAge(...timeArguments)].join(' · '),
-    iconPath: new vscode.ThemeIcon((concern && CONCERN_ICONS[concern.kind]) ?? icon, iconColor),
+    iconPath: new vscode.ThemeIcon(chooseIconName(row, warnings.length > 0), iconColor),
     contextValue: getEntryContextValue(row, projects),
     accessibilityInformation: {
       label: `${kind} from ${escapeLine(origin)}, ${[...spokenDetails, ...notes].join(', ')}: ${toPlainTitle(title)}`,

@@ -56,7 +56,11 @@ export const escapeMarkdown = (text: string): string =>
 /** Wraps text in a code span, where URLs are not auto-linked. */
 export function toCodeSpan(text: string): string {
   const line = text.replaceAll('\n', ' ');
-  const delimiter = '`'.repeat(Math.max(0, ...(line.match(/`+/g) ?? []).map(({ length }) => length)) + 1);
+  // The delimiter must be longer than any run of backticks in the text, or that run could end the span.
+  const backtickRuns = line.match(/`+/g) ?? [];
+  const delimiter = '`'.repeat(Math.max(0, ...backtickRuns.map(({ length }) => length)) + 1);
+  // Padding keeps a backtick at either end apart from the delimiter. Markdown removes one space from each side, so text
+  // that starts and ends with a space needs padding too.
   const padding = /^`|`$|^ .* $/.test(line) ? ' ' : '';
   return line.trim() === '' ? escapeMarkdown(text) : `${delimiter}${padding}${line}${padding}${delimiter}`;
 }
@@ -79,11 +83,13 @@ function renderLink(link: Tokens.Link | Tokens.Image, scope: Scope): string {
 
   const url = toSafeLink(href);
   const isBare = link.text === href && !title;
-  const isRuleImage = type === 'image' && scope.links === undefined;
+  const isRule = scope.links === undefined;
+  const isRuleImage = type === 'image' && isRule;
+  // Show plain text for a link inside another link, an image in a rule, or an unsafe URL.
   if (scope.isInLink === true || isRuleImage || url === undefined)
     return isBare ? toCodeSpan(href) : label + renderDestination(link);
 
-  const showsDestination = scope.links === undefined ? !isBare : hidesDestination(text, url);
+  const showsDestination = isRule ? !isBare : hidesDestination(text, url);
   const destination = showsDestination ? renderDestination({ ...link, href: url.href }) : '';
   return toLink(label, url.href, title ? `${url.href} (${title})` : url.href) + destination;
 }
@@ -192,11 +198,15 @@ function renderReferences({ name, value }: Field, { links }: Scope): string | un
 }
 
 function renderParagraph(paragraph: Tokens.Paragraph, scope: Scope): string {
-  const fields = (scope.depth > 1 ? [] : splitFields(paragraph)).map((field) => {
+  // Only a top-level paragraph has fields. In a list or a quote, a bold label is only text.
+  const fields = scope.depth > 1 ? [] : splitFields(paragraph);
+  if (fields.length === 0) return renderInline(paragraph.tokens, scope);
+
+  const renderedFields = fields.map((field) => {
     const value = renderReferences(field, scope) ?? renderInline(field.tokens, scope).trimEnd();
     return renderField(renderInline(Lexer.lexInline(field.name), nest(scope)), value, scope);
   });
-  return fields.length === 0 ? renderInline(paragraph.tokens, scope) : fields.join('\n\n');
+  return renderedFields.join('\n\n');
 }
 
 function renderBlock(token: Token, scope: Scope): string {

@@ -1,4 +1,7 @@
-/** Loads what an entry's page shows: the team's reading of it, and its text in the files. Does not import `vscode`. */
+/**
+ * Loads what an entry's page shows: its versions on the hub (`shared`), its text in the project's files (`local`), and
+ * how the two compare (`share`). Does not import `vscode`.
+ */
 
 import path from 'node:path';
 import { onHubError } from '../../core/base/errors';
@@ -48,16 +51,23 @@ export async function loadEntryPage(
 ): Promise<EntryPage | undefined> {
   const fileId = owner?.shares.fileIds.get(name.id) ?? name.id;
   const history = await findHistory(catalog, name);
+
+  // Find it in the project's files, as a decision record or as an entry in `.context`.
   const record = owner && findRecord(owner.records, { id: fileId, first_id: history?.entry.first_id });
-  const local =
-    owner && record
-      ? { ...record.entry, file: path.join(owner.paths.root, record.path), line: 1 }
-      : (await owner?.openCatalog().listFiles())?.find(({ id, type }) => id === fileId && type === name.type);
+  let local: FileEntry | undefined;
+  if (owner !== undefined && record !== undefined) {
+    local = { ...record.entry, file: path.join(owner.paths.root, record.path), line: 1 };
+  } else {
+    const fileEntries = await owner?.openCatalog().listFiles();
+    local = fileEntries?.find(({ id, type }) => id === fileId && type === name.type);
+  }
   const share = local && owner?.shares.states[fileId];
-  // The file keeps the ID of the first version, which may have been retracted.
+
+  // The file keeps the ID of the first version. If that version was retracted, look the entry up by its newest one.
   const newestName = { ...name, id: share?.newest?.id ?? record?.entry.id ?? name.id };
   const shared = history ?? (await findHistory(catalog, newestName));
-  return (shared ?? local) && { shared, local, record, share };
+  if (shared === undefined && local === undefined) return undefined;
+  return { shared, local, record, share };
 }
 
 /** Whether the user's text is ahead of the team's. The page then shows it. */
@@ -67,8 +77,9 @@ export const hasUnsentText = ({ share }: EntryPage): boolean =>
 /** Whether the page shows text from `.context` that only waits for the user to share it. */
 export function awaitsShare({ shared, local, record, share }: EntryPage): boolean {
   if (local === undefined || record !== undefined) return false;
-  // A project that isn't connected has no states.
-  return share === undefined ? shared === undefined : share.state === 'local' || share.state === 'edited';
+  // A project that isn't connected has no share states.
+  if (share === undefined) return shared === undefined;
+  return share.state === 'local' || share.state === 'edited';
 }
 
 /** Finds the difference that someone has yet to act on: an edit that isn't shared or pulled, or a proposed change. */
@@ -83,7 +94,10 @@ export function findOpenChange(page: EntryPage): Comparison | undefined {
   return isUndecided && predecessor !== undefined ? { before: predecessor, after: shown } : undefined;
 }
 
-/** Finds what a version has changed. For one that only merges or repeats a text, that is the change that led to it. */
+/**
+ * Finds what a version has changed. A version can repeat an earlier text, for example when a draft is merged. It is
+ * then compared with the last different text, so that the diff isn't empty.
+ */
 export function findVersionChange({ versions }: Pick<EntryHistory, 'versions'>, id: string): Comparison | undefined {
   const index = versions.findIndex((version) => version.id === id);
   const after = versions[index];

@@ -1,4 +1,8 @@
-/** Describes an entry for its page or its hover, with links to the entries and files that it mentions. */
+/**
+ * Gathers what an entry's page, its hover or its card in a list shows: the text, the actions, and links to the entries
+ * and files that it mentions. A "record" is an architecture decision record (ADR). `owner` is the entry's own project,
+ * if that is open in this window, and `reader` is the project through which the user sees the entry.
+ */
 
 import type * as vscode from 'vscode';
 import { blankFencedCode } from '../../core/base/code-fence';
@@ -90,13 +94,14 @@ function listActions(entry: ReadEntry): (keyof typeof ACTION_TITLES)[] {
   if (findOpenChange(entry) !== undefined) actions.push('compare');
   if (local !== undefined) actions.push('edit');
 
-  // A draft is meant to be merged, so only its row's menu offers to accept it without that.
-  const statusActions =
-    record === undefined
-      ? stageActions.filter((action) => action !== 'accept' || facts.stage === 'proposed')
-      : record.actions
-          .filter((action) => action !== 'share')
-          .filter((action) => action !== 'restore' || facts.stage === 'obsolete');
+  if (record === undefined) {
+    // A draft normally takes effect by being merged, so the page offers Accept only for a proposal. To accept a draft
+    // without a merge, the user has the menu of its row.
+    return [...actions, ...stageActions.filter((action) => action !== 'accept' || facts.stage === 'proposed')];
+  }
+  const statusActions = record.actions
+    .filter((action) => action !== 'share')
+    .filter((action) => action !== 'restore' || facts.stage === 'obsolete');
   return [...actions, ...statusActions];
 }
 
@@ -112,15 +117,20 @@ async function findPendingSuccessor({ reader, shared, record }: ReadEntry): Prom
   if (shared === undefined || shared.entry.stage === 'obsolete') return undefined;
   const { origin, draft, proposed } = shared.entry;
   const reference = draft && proposed && findSuccessorReference(proposed.content);
+
+  // Prefer a successor in this checkout. Otherwise, look up the one that the unmerged change refers to.
   const successor =
     record?.unmergedSuccessor ??
     (reference && (await reader.openCatalog().loadReferenced([reference], origin))(reference));
-  return successor && { ...successor, origin: successor.origin ?? origin, title: formatLabeledTitle(successor) };
+  if (successor === undefined) return undefined;
+  return { ...successor, origin: successor.origin ?? origin, title: formatLabeledTitle(successor) };
 }
 
 /** Says why an entry isn't on the hub, which of two texts the page shows, or how a teammate's text will reach the files. */
 function explainText(entry: ReadEntry): string | undefined {
   const { shared, local, owner, share } = entry;
+
+  // The hub doesn't have the entry.
   if (shared === undefined && entry.record?.entry.stage === 'draft')
     return 'Not shared yet. Other projects get this ADR when you share or merge it.';
   if (shared === undefined) {
@@ -128,18 +138,22 @@ function explainText(entry: ReadEntry): string | undefined {
     return isWaiting ? toMessageText(describeShare(share), 400) : undefined;
   }
 
+  // If there are two texts, say which one the page shows.
   if (getEntryKind(shared.newest) === 'rule') return undefined;
   if (hasUnsentText(entry)) return 'This page shows your text.';
   if (shared.entry.draft !== undefined && shared.entry.proposed !== undefined)
     return 'This page shows the text that still applies. Select Compare to see the change.';
   if (share?.state === 'diverged') return 'This page shows the shared text. Select Compare to resolve the conflict.';
+
+  // The user's files lack the entry, or its newest version.
   if (shared.entry.record !== undefined || shared.entry.stage === 'draft') return undefined;
   if (owner !== undefined && local === undefined)
     return "This entry isn't in your files. It arrives through Git, so pull it before you accept or change it.";
   if (share?.newerVersion?.revertedTo !== undefined)
     return 'This page shows the shared text. Select Compare to see yours.';
   if (share?.state !== 'behind' || share.newerVersion?.draft !== undefined) return undefined;
-  return `The new text arrives through Git. Pull${share.newerVersion?.merged === true ? ' to get it' : ' once it is merged'}.`;
+  if (share.newerVersion?.merged === true) return 'The new text arrives through Git. Pull to get it.';
+  return 'The new text arrives through Git. Pull once it is merged.';
 }
 
 /** Picks the text to show, and what is said about it. */
@@ -148,17 +162,18 @@ function describeEntry(entry: ReadEntry) {
   const version = shared?.newest ?? (local && { ...local, origin: owner?.origin ?? reader.origin });
   if (version === undefined) return undefined;
   const { origin, type, id } = version;
-  const fields = shared?.entry;
-  const content = (hasUnsentText(entry) ? local?.content : undefined) ?? fields?.content ?? version.content;
+  const sharedEntry = shared?.entry;
+  const unsentContent = hasUnsentText(entry) ? local?.content : undefined;
+  const content = unsentContent ?? sharedEntry?.content ?? version.content;
 
-  // The note on a draft already says what a newer version did.
-  const isExplained = share?.state === 'behind' && fields?.draft !== undefined;
-  const { doubt, rejection, retired_by } = entry.record?.entry ?? fields ?? {};
   const day = local?.date?.slice(0, 'YYYY-MM-DD'.length);
+  const localFields = day === undefined ? {} : { timestamp: day };
+  const baseFields = shared === undefined ? localFields : { ...shared.entry, timestamp: shared.newest.timestamp };
+  const { doubt, rejection, retired_by } = entry.record?.entry ?? sharedEntry ?? {};
+  // If the hub's newer version is a draft, the note on that draft describes it, so the share state would repeat that.
+  const isExplained = share?.state === 'behind' && sharedEntry?.draft !== undefined;
   return {
-    ...(shared === undefined
-      ? { ...(day !== undefined && { timestamp: day }) }
-      : { ...shared.entry, timestamp: shared.newest.timestamp }),
+    ...baseFields,
     origin,
     type,
     id,
@@ -195,31 +210,38 @@ export async function describeHover(
 async function loadRelations(
   { reader, owner, shared, local, record }: ReadEntry,
   content: string,
-  search: SlowParts['citing'],
+  citingLookup: SlowParts['citing'],
 ) {
   const project = owner ?? reader;
   const catalog = project.openCatalog();
-  const findLocal = async () => (await catalog.get([local?.id ?? ''], { requiresFullId: true }))[0]?.entry;
-  const view = record?.entry ?? shared?.entry ?? (await findLocal().catch(onHubError(() => undefined)));
-  if (view === undefined) return undefined;
+  const findLocal = async () => {
+    const [match] = await catalog.get([local?.id ?? ''], { requiresFullId: true });
+    return match?.entry;
+  };
+  const entry = record?.entry ?? shared?.entry ?? (await findLocal().catch(onHubError(() => undefined)));
+  if (entry === undefined) return undefined;
 
   const toProblem = (error: unknown): CitingFiles => ({ files: [], problem: getErrorMessage(error) });
-  const findCiting = async (): Promise<CitingFiles> =>
-    (await search.get(() => findCitingFiles(catalog, view).catch(toProblem))) ?? { files: [] };
-  const isCitable = view.path !== undefined || view.label !== undefined;
+  const findCiting = async (): Promise<CitingFiles> => {
+    const citingFiles = await citingLookup.get(() => findCitingFiles(catalog, entry).catch(toProblem));
+    return citingFiles ?? { files: [] };
+  };
+  const isCitable = entry.path !== undefined || entry.label !== undefined;
   const [related, citing] = await Promise.all([
     // The project reports files that can't be read.
-    catalog.findRelated({ ...view, content }).catch(onHubError(() => undefined)),
+    catalog.findRelated({ ...entry, content }).catch(onHubError(() => undefined)),
     owner !== undefined && isCitable ? findCiting() : undefined,
   ]);
-  const { forgotten } = await catalog.markForgotten(view).catch(onHubError(() => view));
-  return related && { ...related, citing, forgotten, source: project.id, path: view.path };
+  const { forgotten } = await catalog.markForgotten(entry).catch(onHubError(() => entry));
+  return related && { ...related, citing, forgotten, source: project.id, path: entry.path };
 }
 
 /** Loads a record's images from the hub, unless its project is in this window, whose checkout has them. */
 async function loadImages({ reader, owner }: ReadEntry, project: string, content: string, images: HubImages) {
-  const record = owner === undefined && mayHaveImage(content) ? hashRecordPage(content) : undefined;
-  return record === undefined ? undefined : images.load(await readAccess(reader, 'guide-search'), { project, record });
+  if (owner !== undefined || !mayHaveImage(content)) return undefined;
+  const recordHash = hashRecordPage(content);
+  if (recordHash === undefined) return undefined;
+  return images.load(await readAccess(reader, 'guide-search'), { project, record: recordHash });
 }
 
 async function describePage(entry: ReadEntry, slow: SlowParts): Promise<PageContent | undefined> {
@@ -228,13 +250,18 @@ async function describePage(entry: ReadEntry, slow: SlowParts): Promise<PageCont
   const { reader, owner, shared, local } = entry;
   const { origin, type, id, content } = shown;
 
+  // Find out where the links in the text lead.
   const related = await loadRelations(entry, content, slow.citing);
   const page = { source: reader.id, origin, path: related?.path ?? getSourcePath(content), owner };
+  const findPages = async () => {
+    const pages = await slow.pages.get(() => loadPages(reader, origin, owner).catch(() => NO_PAGES));
+    return pages ?? NO_PAGES;
+  };
   const targets = await loadPathTargets(
     { paths: reader.paths, project: reader.origin, env: process.env },
     shown,
     owner?.id === reader.id ? local?.file : undefined,
-    async () => (await slow.pages.get(() => loadPages(reader, origin, owner).catch(() => NO_PAGES))) ?? NO_PAGES,
+    findPages,
   );
   const getHref: PageLinks['getHref'] = (linked) => buildActionHref('open', { source: reader.id, entry: linked });
   const links: PageLinks = {
@@ -245,6 +272,7 @@ async function describePage(entry: ReadEntry, slow: SlowParts): Promise<PageCont
     findCited: createMentionFinder(related?.mentioned ?? [], page),
   };
 
+  // Collect what surrounds the text: notices, actions, history and related entries.
   const { number, first_id } = shared?.entry ?? {};
   const selected = {
     source: reader.id,
@@ -299,12 +327,14 @@ export async function renderListedEntry(
   const getHref: PageLinks['getHref'] = (linked) => buildActionHref('open', { source, entry: linked });
   const resolve = await loadReferences(reader, shown);
 
+  // Lay the entry out, with the change that the user hasn't read yet, if there is one.
   const change = mark && (await describeListedChange(reader.openCatalog(), entry, mark));
   const changeLink = ['Show change', buildActionHref('compare', { source, entry })] as const;
   const actions = change === undefined ? [] : [changeLink];
   const flagNotes = entry.flag && (await loadNotes(reader, entry));
   const parts = layOutEntry(shown, { resolve, getHref }, { omitsProject, actions, flagNotes });
 
+  // A long text is replaced with a summary, so only a short one needs links to files.
   const { text, isRecord } = parts.body;
   const isLong = isRecord || text.length > MAX_LISTED_LENGTH || text.split('\n').length > MAX_LISTED_LINES;
   const pathReader = { paths: reader.paths, project: reader.origin, env: process.env };
@@ -313,6 +343,7 @@ export async function renderListedEntry(
   const paths = new Map([...pathLinks].map(([path, target]) => [path, withoutImage(target)]));
 
   const summary = isLong ? extractSentences(blankFencedCode(shown.content)) : undefined;
+  // If only a part of the text is shown, quote the line that mentions the user.
   const isPartial = isLong || change?.isEnough === true;
   const quote = isPartial && mentioned !== undefined ? quoteMention(shown.content, mentioned) : undefined;
   return renderListedEntryHtml(

@@ -1,4 +1,4 @@
-/** The editor that shows the page of an entry or a guide. It follows edits, retractions and flags. */
+/** The editor that shows the page of an entry or a guide. It redraws the page after edits, retractions and flags. */
 
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
@@ -55,8 +55,14 @@ new ResizeObserver(() => {
  */
 const NO_PLACE: RequestedPlace = { request: '' };
 
+/** Finds the HTML ID of a heading, which may be given as its text or as its anchor. */
+function findAnchorId(markdown: string, heading: string): string {
+  const section = findSection(listSections(markdown), heading);
+  return toAnchorId(section?.anchor ?? heading);
+}
+
 function renderPlace({ heading, request }: RequestedPlace, { parts }: PageContent): string {
-  const anchor = heading && toAnchorId(findSection(listSections(parts.body.text), heading)?.anchor ?? heading);
+  const anchor = heading && findAnchorId(parts.body.text, heading);
   return `${PLACE_START} data-anchor="${escapeHtml(anchor ?? '')}" data-request="${request}"></data>`;
 }
 
@@ -66,21 +72,28 @@ async function renderPage(page: PageContent | string, place: RequestedPlace | un
   return place === undefined ? html : html.replace('</main>', () => `${renderPlace(place, page)}</main>`);
 }
 
-function showPage(projects: WorkspaceProjects, uri: vscode.Uri, panel: vscode.WebviewPanel, dist: vscode.Uri): void {
-  const show = createPageWriter(panel, (html) => {
-    // A page runs a script only for a diagram or its position, and loads a file only for a diagram.
-    const code = html.includes(PLACE_START) ? REVEAL_PLACE : undefined;
-    const url = panel.webview.asWebviewUri(vscode.Uri.joinPath(dist, 'diagrams.js')).toString();
-    const script = hasDiagram(html) ? { url, code } : code;
-    panel.webview.options = {
-      enableCommandUris: PAGE_COMMANDS,
-      enableScripts: script !== undefined,
-      enableForms: false,
-      localResourceRoots: hasDiagram(html) ? [dist] : [],
-    };
-    return script;
-  });
+/**
+ * Gives a page only the permissions that its HTML needs. It runs a script only for a diagram or its position, and loads
+ * a file only for a diagram.
+ * @returns the page's script, if it needs one
+ */
+function configureWebview(webview: vscode.Webview, html: string, dist: vscode.Uri) {
+  const code = html.includes(PLACE_START) ? REVEAL_PLACE : undefined;
+  const url = webview.asWebviewUri(vscode.Uri.joinPath(dist, 'diagrams.js')).toString();
+  const script = hasDiagram(html) ? { url, code } : code;
+  webview.options = {
+    enableCommandUris: PAGE_COMMANDS,
+    enableScripts: script !== undefined,
+    enableForms: false,
+    localResourceRoots: hasDiagram(html) ? [dist] : [],
+  };
+  return script;
+}
 
+function showPage(projects: WorkspaceProjects, uri: vscode.Uri, panel: vscode.WebviewPanel, dist: vscode.Uri): void {
+  const show = createPageWriter(panel, (html) => configureWebview(panel.webview, html, dist));
+
+  // Each draw loads the page and renders it. `place` is the heading or passage to scroll to.
   const isGuide = uri.scheme === GUIDE_SCHEME;
   const createLoader = isGuide ? createGuideLoader : createEntryLoader;
   const loader = createLoader(projects, uri, () => draws.request());
@@ -97,6 +110,7 @@ function showPage(projects: WorkspaceProjects, uri: vscode.Uri, panel: vscode.We
     show(await loader.load(place).then(render).catch(describeError));
   });
 
+  // Draw again whenever the content may have changed.
   const drawThrottle = throttle(REFRESH_MS, draws.request);
   let wasVisible = panel.visible;
   const loadAgain = (): void => {
@@ -109,8 +123,12 @@ function showPage(projects: WorkspaceProjects, uri: vscode.Uri, panel: vscode.We
     : [projects.onFeedEvent(drawThrottle.changed), projects.onDidChange(drawThrottle.changed)];
   const listeners = [
     ...feedListeners,
-    onDidChangePlace((key) => key === uri.toString() && draws.request()),
-    vscode.workspace.onDidSaveTextDocument(() => panel.visible && loadAgain()),
+    onDidChangePlace((key) => {
+      if (key === uri.toString()) draws.request();
+    }),
+    vscode.workspace.onDidSaveTextDocument(() => {
+      if (panel.visible) loadAgain();
+    }),
     panel.onDidChangeViewState(() => {
       if (panel.visible && !wasVisible) loadAgain();
       wasVisible = panel.visible;

@@ -1,6 +1,7 @@
 /**
- * Runs in the What's New page. It shows the blocks that it is sent, and reports the buttons that the user selects. An
- * entry's text can't have a button or a class, so it can't pass for a part of the page.
+ * The browser script of the What's New page. It draws the blocks of HTML that the extension sends, keeps the keyboard
+ * focus in place, and reports the buttons that the user selects. It finds elements by tag and class. That is safe,
+ * because an entry's untrusted text is rendered without buttons or classes of its own.
  */
 export const WHATS_NEW_SCRIPT = `
 const editor = acquireVsCodeApi();
@@ -32,6 +33,7 @@ page.addEventListener('focusin', ({ target }) => {
 });
 addEventListener('focus', restoreFocus);
 
+/** Replaces an element's content. If one of its controls had the focus, the matching new control gets it. */
 function setHtml(element, html) {
   const focused = document.activeElement;
   const index = listControls(element).indexOf(focused);
@@ -39,10 +41,12 @@ function setHtml(element, html) {
   if (index === -1) return;
   const { action, command } = focused.dataset;
   const controls = listControls(element);
-  const target = action === undefined ? controls[index] : controls.find(({ dataset }) => dataset.action === action && dataset.command === command);
+  const isSameButton = ({ dataset }) => dataset.action === action && dataset.command === command;
+  const target = action === undefined ? controls[index] : controls.find(isSameButton);
   (target ?? controls[0])?.focus({ preventScroll: true });
 }
 
+/** Makes the parent's children match the blocks. It reuses the element with the same key, if there is one. */
 function draw(parent, blocks) {
   const keys = new Set(blocks.map(({ key }) => key));
   for (const element of [...parent.children]) if (!keys.has(getKey(element))) element.remove();
@@ -59,7 +63,7 @@ function draw(parent, blocks) {
   }
 }
 
-/** A card that is dealt with leaves the page, and passes the focus on. */
+/** Draws the page. If that removes the focused card, the next card gets the focus, or else the previous one. */
 function drawAndKeepFocus(blocks) {
   const items = [...page.querySelectorAll('.item')];
   const lastItem = findLastItem();
@@ -76,15 +80,22 @@ addEventListener('message', ({ data: { blocks, state, isNewList, isAnswer } }) =
   drawAndKeepFocus(blocks);
   if (isNewList) scrollTo(0, 0);
   else if (isFirstDraw) scrollTo(0, editor.getState()?.scrollY ?? 0);
-  if (isAnswer) (findNextFocus?.() ?? page.querySelector('.empty h2, .item .open'))?.focus({ preventScroll: true });
+  // isAnswer means that one of the page's buttons caused this update.
+  if (isAnswer) {
+    const nextFocus = findNextFocus?.() ?? page.querySelector('.empty h2, .item .open');
+    nextFocus?.focus({ preventScroll: true });
+  }
   if (isNewList) saveState({ itemKey: undefined });
   else if (isFirstDraw) restoreFocus();
   isFirstDraw = false;
   saveState({ list: state, scrollY });
   requestAnimationFrame(() => editor.postMessage({ action: 'drawn' }));
 });
-addEventListener('scroll', () => isFirstDraw || saveState({ scrollY }));
+addEventListener('scroll', () => {
+  if (!isFirstDraw) saveState({ scrollY });
+});
 
+/** Returns a function that finds the element to focus after the button's action has redrawn the page. */
 function prepareFocus(action, block) {
   const section = block.parentElement;
   if (action === 'loadMore' || action === 'loadMoreForYou') {
@@ -119,6 +130,7 @@ page.addEventListener('click', (event) => {
 
 addEventListener('keydown', (event) => {
   const { key, ctrlKey, metaKey, altKey } = event;
+  // How many cards each key moves by. A key with 0 clicks one of the current card's buttons.
   const step = { j: 1, k: -1, m: 1, f: 0, a: 0, '.': 0 }[key];
   if (step === undefined || ctrlKey || metaKey || altKey) return;
   const items = [...page.querySelectorAll('.item')];

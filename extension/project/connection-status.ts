@@ -9,8 +9,11 @@ export const MAX_UNREAD_COUNT = 10_000;
 
 export const formatCount = (count: number): string => count.toLocaleString('en-US');
 
-export const formatUnreadCount = (count: number): string =>
-  `${count < MAX_UNREAD_COUNT ? formatCount(count) : `${formatCount(MAX_UNREAD_COUNT - 1)}+`} unread`;
+/** For example, "12 unread" or "9,999+ unread". */
+export function formatUnreadCount(count: number): string {
+  if (count < MAX_UNREAD_COUNT) return `${formatCount(count)} unread`;
+  return `${formatCount(MAX_UNREAD_COUNT - 1)}+ unread`;
+}
 
 export interface FeedCounts {
   readonly unreadCount: number;
@@ -42,27 +45,28 @@ export type ProjectStatus =
       readonly isHubShutDown?: boolean;
     };
 
+/** Whether the client is trying to connect, or is waiting to try again. */
+const isReconnecting = ({ phase }: SyncSnapshot): boolean => phase === 'connecting' || phase === 'waiting';
+
 /** Whether the project is offline only because the local hub was stopped. That isn't an error. */
 export const isLocalHubStopped = (status: ProjectStatus): boolean =>
-  status.kind === 'connected' && status.isHubShutDown === true && ['connecting', 'waiting'].includes(status.sync.phase);
+  status.kind === 'connected' && status.isHubShutDown === true && isReconnecting(status.sync);
 
 /**
  * Whether the project is offline because the sign-in has expired. The client keeps trying, because it works again as
  * soon as the user signs in, here or in a terminal.
  */
 export const isSignInExpired = (status: ProjectStatus): boolean =>
-  status.kind === 'connected' &&
-  ['connecting', 'waiting'].includes(status.sync.phase) &&
-  status.sync.lastError?.code === 'sign_in_expired';
+  status.kind === 'connected' && isReconnecting(status.sync) && status.sync.lastError?.code === 'sign_in_expired';
 
 /** Whether the project's pending entries are on their way, so that the user has nothing to do about them. */
 export function isSending(status: ProjectStatus): boolean {
   if (status.kind !== 'connected' || isLocalHubStopped(status)) return false;
   const { phase, lastError, outboxError, isLeaderless } = status.sync;
   if (outboxError !== undefined || isLeaderless === true) return false;
-  return (
-    phase === 'live' || phase === 'replaying' || (['idle', 'connecting'].includes(phase) && lastError === undefined)
-  );
+  if (phase === 'live' || phase === 'replaying') return true;
+  const isStarting = phase === 'idle' || phase === 'connecting';
+  return isStarting && lastError === undefined;
 }
 
 /**
@@ -117,7 +121,8 @@ function getFeedState(status: ProjectStatus): FeedState {
 export function computeFeedState(statuses: readonly ProjectStatus[], trusted: boolean): FeedState {
   const states = statuses.map(getFeedState);
   const healthiestState = FEED_STATES.find((state) => states.includes(state)) ?? 'noFolder';
-  return trusted || healthiestState === 'noContext' || healthiestState === 'noFolder' ? healthiestState : 'untrusted';
+  const hasNoProject = healthiestState === 'noContext' || healthiestState === 'noFolder';
+  return trusted || hasNoProject ? healthiestState : 'untrusted';
 }
 
 interface StatusDisplay {
@@ -167,6 +172,7 @@ function getStatusDisplay(status: ProjectStatus): StatusDisplay {
 export const describePhase = (status: ProjectStatus): string => getStatusDisplay(status).label;
 
 /**
+ * Formats the status bar item, such as `ctx Hub · 2 for you · 12 unread`.
  * @returns `undefined` to hide the item
  */
 export function formatStatusText(

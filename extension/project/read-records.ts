@@ -11,7 +11,9 @@ import type { EntryView } from '../../core/reading/view/entry-view';
 type RecordAction = 'share' | 'accept' | 'restore' | 'replace' | 'retire';
 
 export interface ProjectRecord {
-  /** The one entry that stands for it, which may be an imported copy or the hub's. */
+  /**
+   * The entry that is shown for the record. It comes from the record's file, from an imported copy, or from the hub.
+   */
   readonly entry: EntryView;
   readonly path: string;
   /** The folder or log that it is listed under. */
@@ -22,7 +24,7 @@ export interface ProjectRecord {
 }
 
 export interface ProjectRecords {
-  /** By folder and number. */
+  /** Sorted by folder, and then by number. */
   readonly all: readonly ProjectRecord[];
   /** About the files and folders that were skipped. */
   readonly warnings: readonly string[];
@@ -39,9 +41,12 @@ const ACTIONS_BY_STAGE = {
 /** Lists the actions that change a record's status. They edit its file, so they depend on the status in that file. */
 function listStatusActions(record: DecisionRecord): readonly RecordAction[] {
   const { path, key } = record;
-  // ctx writes only Markdown, and doesn't edit a log.
-  if (key !== '' || !/\.(?:mdx?|markdown)$/i.test(path)) return [];
-  // No status line can undo a folder such as `superseded`.
+  // ctx writes only Markdown, and doesn't edit a decision log, which is one file with several records.
+  const isInLog = key !== '';
+  const isMarkdown = /\.(?:mdx?|markdown)$/i.test(path);
+  if (isInLog || !isMarkdown) return [];
+
+  // A record in a folder such as `superseded` is obsolete whatever its status line says, so an edit would do nothing.
   const folderStatus = getFolderStatus(getName(getParent(path))) ?? '';
   if (!folderStatus.startsWith('archive') && classifyStatusText(folderStatus) === 'obsolete') return [];
   return ACTIONS_BY_STAGE[getRecordStage(record)];
@@ -52,14 +57,17 @@ function listStatusActions(record: DecisionRecord): readonly RecordAction[] {
  * That stage may differ from the file's, if a retirement is still a draft or the file is yet to be pulled.
  */
 const isPossible = (action: RecordAction, { stage }: EntryView): boolean =>
-  (action === 'restore') === (stage === 'obsolete');
+  stage === 'obsolete' ? action === 'restore' : action !== 'restore';
+
+/** The share states in which the hub doesn't have the text of the file. */
+const UNSHARED_STATES = ['edited', 'rejected', 'diverged', 'retracted'];
 
 function listActions(entry: EntryView, file: DecisionRecord, unmergedSuccessor: EntryView | undefined): RecordAction[] {
   const { isRecord, source, archived, dormant, share_state: state = '' } = entry;
   // Sharing the successor shares this record's new status too.
   if (isRecord !== true || unmergedSuccessor?.source === 'record') return [];
-  const isUnshared =
-    source === 'record' || dormant === true || ['edited', 'rejected', 'diverged', 'retracted'].includes(state);
+  // A record is dormant if, for example, all of its shared drafts have expired or been withdrawn.
+  const isUnshared = source === 'record' || dormant === true || UNSHARED_STATES.includes(state);
 
   const actions =
     unmergedSuccessor === undefined ? listStatusActions(file).filter((action) => isPossible(action, entry)) : [];
@@ -72,16 +80,17 @@ const isUnmerged = ({ stage, draft, proposed }: EntryView): boolean =>
   stage === 'draft' || (draft !== undefined && proposed === undefined);
 
 export async function readProjectRecords(catalog: Catalog): Promise<ProjectRecords> {
-  const found = await checkRecords(catalog.paths, catalog.options.env);
-  const warnings = [...found.warnings, ...found.doubts];
+  const check = await checkRecords(catalog.paths, catalog.options.env);
+  const warnings = [...check.warnings, ...check.doubts];
   warnings.forEach(catalog.warn);
-  if (found.count === 0) return NO_RECORDS;
+  if (check.count === 0) return NO_RECORDS;
 
-  const { records, folders } = (await found.read()).collection;
+  const { records, folders } = (await check.read()).collection;
   const files = new Map(records.map((record) => [record.path, record]));
   const entries = await catalog.listRecords();
   const unmerged = entries.filter(isUnmerged);
 
+  // Pair each entry with its file.
   const all: ProjectRecord[] = [];
   for (const entry of entries) {
     const { path = '' } = entry;
@@ -89,10 +98,8 @@ export async function readProjectRecords(catalog: Catalog): Promise<ProjectRecor
     // A record that was renamed on this branch still has the hub's path.
     if (file === undefined && entry.isRecord !== true) continue;
     const folder = folders.findLast((name) => name !== '' && isInFolder(path, name)) ?? getParent(path);
-    const unmergedSuccessor =
-      entry.source === 'record'
-        ? undefined
-        : unmerged.find((other) => file?.replacedBy.some((by) => by.path === other.path));
+    const isSuccessor = (other: EntryView) => file?.replacedBy.some((successor) => successor.path === other.path);
+    const unmergedSuccessor = entry.source === 'record' ? undefined : unmerged.find(isSuccessor);
     const actions = file === undefined ? [] : listActions(entry, file, unmergedSuccessor);
     all.push({ entry, path, folder, actions, unmergedSuccessor });
   }
@@ -106,9 +113,16 @@ export async function readProjectRecords(catalog: Catalog): Promise<ProjectRecor
   return { all, warnings };
 }
 
-/** Finds the record that an entry is read from. An imported copy is an entry like any other. */
-export const findRecord = (
+/**
+ * Finds the record that an entry is read from. An imported copy has none, because it is edited like any other entry.
+ */
+export function findRecord(
   { all }: ProjectRecords,
   { id, first_id: firstId = id }: Pick<EntryView, 'id' | 'first_id'>,
-): ProjectRecord | undefined =>
-  all.find(({ entry }) => entry.isRecord === true && (entry.id === id || (entry.first_id ?? entry.id) === firstId));
+): ProjectRecord | undefined {
+  return all.find(({ entry }) => {
+    if (entry.isRecord !== true) return false;
+    const hasSameFirstVersion = (entry.first_id ?? entry.id) === firstId;
+    return entry.id === id || hasSameFirstVersion;
+  });
+}

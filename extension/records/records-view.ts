@@ -43,6 +43,7 @@ const getRowId = ({ source, entry }: OpenEntry): string => `${source} ${entry.fi
  */
 function createRecordItem(row: RecordRow): vscode.TreeItem {
   const { entry, actions } = row;
+  // `doubt` is set if the record's text contradicts its status, for example by saying that it no longer applies.
   const { stage, flag, held, doubt } = entry;
   const title = formatLabeledTitle(entry);
   const notes = [
@@ -54,7 +55,9 @@ function createRecordItem(row: RecordRow): vscode.TreeItem {
   const capabilities = ['file.editable.record', ...actions];
   if (canWithdraw(entry)) capabilities.push('withdrawable');
 
-  const icon = entry.source === 'record' && stage === 'draft' ? 'cloud-upload' : (STAGE_ICONS[stage] ?? 'law');
+  const isUnsharedDraft = entry.source === 'record' && stage === 'draft';
+  const stageIcon = STAGE_ICONS[stage] ?? 'law';
+  const icon = isUnsharedDraft ? 'cloud-upload' : stageIcon;
   const needsAttention = flag !== undefined || held !== undefined || doubt !== undefined;
   return Object.assign(new vscode.TreeItem(toRowLabel(title)), {
     id: getRowId(row),
@@ -100,8 +103,10 @@ export class RecordsView implements vscode.Disposable {
       this.changeEmitter,
       this.tree.onDidChangeSelection(({ selection }) => feedView.select(selection)),
       projects.onFeedEvent(([, { kind }]) => {
-        const changedNodes = kind === 'loaded' || kind === 'gone' ? this.treeChanges.findChanged() : [];
-        if (changedNodes?.length !== 0) this.changeEmitter.fire(changedNodes);
+        if (kind !== 'loaded' && kind !== 'gone') return;
+        // Firing `undefined` redraws the whole tree.
+        const changedNodes = this.treeChanges.findChanged();
+        if (changedNodes === undefined || changedNodes.length > 0) this.changeEmitter.fire(changedNodes);
       }),
     );
   }
@@ -109,27 +114,30 @@ export class RecordsView implements vscode.Disposable {
   getChildren(node?: RecordsNode): RecordsNode[] {
     if (node !== undefined) return 'rows' in node ? [...node.rows] : [];
 
-    const { all } = this.projects;
-    const folders = all.flatMap((project) =>
-      Array.from(
-        groupBy(project.records.all, ({ folder }) => folder),
-        ([folder, records]): FolderNode => ({
+    const projects = this.projects.all;
+    const folders: FolderNode[] = [];
+    for (const project of projects) {
+      for (const [folder, records] of groupBy(project.records.all, (record) => record.folder)) {
+        const needsProjectName = projects.length > 1 || folder === '';
+        folders.push({
           id: `${project.id} ${folder}`,
-          name: escapeLine(all.length > 1 || folder === '' ? `${project.name}/${folder}` : folder),
+          name: escapeLine(needsProjectName ? `${project.name}/${folder}` : folder),
           rows: records.map((record) => toRecordRow(project, record)),
-        }),
-      ),
-    );
+        });
+      }
+    }
 
-    const warnings = all.flatMap(({ records }) => records.warnings.map((warning) => ({ warning })));
+    const warnings = projects.flatMap(({ records }) => records.warnings.map((warning) => ({ warning })));
+    // If there is only one folder, list its rows without it.
     const topNodes = folders.length > 1 ? folders : folders.flatMap(({ rows }) => rows);
     return [...topNodes, ...warnings];
   }
 
   async select(open: OpenEntry): Promise<boolean> {
-    const found = this.findRow(open);
-    if (found !== undefined) await this.tree.reveal(found.row);
-    return found !== undefined;
+    const row = this.findRow(open)?.row;
+    if (row === undefined) return false;
+    await this.tree.reveal(row);
+    return true;
   }
 
   dispose(): void {
@@ -139,7 +147,8 @@ export class RecordsView implements vscode.Disposable {
   private findRow(open: OpenEntry): { readonly row: RecordsNode; readonly folder: FolderNode | undefined } | undefined {
     for (const node of this.getChildren()) {
       const folder = 'rows' in node ? node : undefined;
-      const row = (folder?.rows ?? [node]).find((child) => 'entry' in child && getRowId(child) === getRowId(open));
+      const candidates = folder?.rows ?? [node];
+      const row = candidates.find((child) => 'entry' in child && getRowId(child) === getRowId(open));
       if (row !== undefined) return { row, folder };
     }
     return undefined;

@@ -1,4 +1,7 @@
-/** Describes an update for review, in plain text. */
+/**
+ * Describes, in plain text, an update of the rules that a project follows, so that the user can review it. Accepting an
+ * update pins it, which copies that version of the rules into `.context/followed/`.
+ */
 
 import { pluralize } from '../../core/base/units';
 import { formatAuthor, formatFlag, toSingleLine } from '../../core/model/entry/untrusted-text';
@@ -17,13 +20,15 @@ const MAX_NOTE_LENGTH = 1_000;
 function summarize({ source: { name }, nextSource, changes }: SourceUpdate, isNewSource: boolean): string {
   if (isNewSource) return `${pluralize(nextSource.rules.length, 'rule')} from ${name}`;
   if (changes.length === 0) return `${name} needs to be pinned again`;
-  const kinds = new Set(changes.map(({ kind }) => kind));
-  const verb = (['added', 'removed'] as const).find((kind) => kinds.size === 1 && kinds.has(kind)) ?? 'updated';
+
+  let verb = 'updated';
+  if (changes.every(({ kind }) => kind === 'added')) verb = 'added';
+  else if (changes.every(({ kind }) => kind === 'removed')) verb = 'removed';
   return `${name} ${verb} ${pluralize(changes.length, 'rule')}`;
 }
 
 function toTextChange({ kind, oldRule, newRule, author, reason = 'deleted' }: RuleChange): RuleTextChange {
-  // Withheld text may contain a secret.
+  // Don't show the old text of a rule that the hub now keeps from readers, because it may contain a secret.
   const shownOldRule = isWithheld(reason) ? undefined : oldRule;
   const name = (newRule ?? oldRule)?.name ?? '';
   const action = kind === 'renamed' ? `renamed from ${oldRule?.name ?? ''}` : kind;

@@ -23,6 +23,7 @@ const LINKING_WORD = /^(?:a|an|and|as|at|by|for|from|in|instead|of|on|or|over|th
 
 /** Uses the title's first clause, so "Use TIMESTAMPTZ, never TIMESTAMP" gives `use-timestamptz`. */
 export function suggestRuleName(title: string): string {
+  // A one-word prefix, as in "SQL: use TIMESTAMPTZ", doesn't end the clause.
   const [clause = ''] = title.replace(/^(\S+):/, '$1').split(/[,;:.]\s/);
   const words = toRuleName(clause.replaceAll(/['’]/g, '')).split(/[-.]/).slice(0, MAX_NAME_WORDS);
   while (words.length > 1 && LINKING_WORD.test(words.at(-1) ?? '')) words.pop();
@@ -45,14 +46,19 @@ export function suggestGlob(file: string): string {
   return extension === '' ? `**/${toLiteralGlob(path.basename(file))}` : `**/*${toLiteralGlob(extension)}`;
 }
 
+const REGEX_SYNTAX = /[\\^$.*+?()[\]{}|]/g;
+
 /** Suggests a pattern that matches the selection's first line as whole words, with any spacing. */
 export function suggestPattern(selection: string): string {
   const [line = ''] = selection.trim().split(/[\r\n]/, 1);
   const literal = line.trim();
   if (literal === '' || literal.length > MAX_LITERAL_LENGTH) return '';
-  const escaped = literal.replaceAll(/[\\^$.*+?()[\]{}|]/g, String.raw`\$&`).replaceAll(/[ \t]+/g, String.raw`\s+`);
-  const getWordBoundary = (edge: RegExp): string => (edge.test(literal) ? String.raw`\b` : '');
-  return getWordBoundary(/^\w/) + escaped + getWordBoundary(/\w$/);
+
+  const escaped = literal.replaceAll(REGEX_SYNTAX, String.raw`\$&`);
+  const withAnySpacing = escaped.replaceAll(/[ \t]+/g, String.raw`\s+`);
+  const startBoundary = /^\w/.test(literal) ? String.raw`\b` : '';
+  const endBoundary = /\w$/.test(literal) ? String.raw`\b` : '';
+  return startBoundary + withAnySpacing + endBoundary;
 }
 
 export interface NewRuleInput {
@@ -73,6 +79,7 @@ export const toRuleDefinition = ({ pattern, ...input }: NewRuleInput): RuleDefin
 
 /** The paragraph in which an imported guideline keeps the globs of its file. */
 const APPLIES_TO = 'Applies to: `';
+const CODE_SPAN = /`([^`]+)`/g;
 
 /** Keeps an entry's text, and drops the parts that describe the entry itself. The paths in its fields become the globs. */
 export function suggestRuleFromEntry(content: string): NewRuleInput {
@@ -82,10 +89,8 @@ export function suggestRuleFromEntry(content: string): NewRuleInput {
   const paragraphs = removeHeadingContext(`\n\n${bodyText}`).trim().split('\n\n');
 
   const appliesTo = paragraphs.find((paragraph) => paragraph.startsWith(APPLIES_TO));
-  const globs = [
-    ...listAboutPaths(text).map((about) => (about.includes('*') ? about : toLiteralGlob(about))),
-    ...[...(appliesTo ?? '').matchAll(/`([^`]+)`/g)].map(([, glob = '']) => glob),
-  ];
+  const globs = listAboutPaths(text).map((about) => (about.includes('*') ? about : toLiteralGlob(about)));
+  for (const [, glob = ''] of appliesTo?.matchAll(CODE_SPAN) ?? []) globs.push(glob);
 
   const body = paragraphs.filter(
     (paragraph) => paragraph !== renderField('decision', title) && paragraph !== appliesTo,

@@ -1,4 +1,4 @@
-/** Adds selected code to an input, along with its language, path and lines. This module has no side effects. */
+/** Adds selected code to a new entry, along with its language, path and lines. This module has no side effects. */
 
 import { findConflicts } from '../../core/model/context-files/conflict-markers';
 import { toLf } from '../../core/model/context-files/fields';
@@ -32,13 +32,19 @@ const FENCE_LANGUAGES: Readonly<Record<string, string>> = {
   typescriptreact: 'tsx',
 };
 
-const toFenceLanguage = (id: string): string => FENCE_LANGUAGES[id] ?? (/^[\w+#-]+$/.test(id) ? id : 'text');
+/** Matches a language ID that can follow a code fence as it is, such as `python` or `c++`. */
+const PLAIN_LANGUAGE_ID = /^[\w+#-]+$/;
+
+const toFenceLanguage = (id: string): string => FENCE_LANGUAGES[id] ?? (PLAIN_LANGUAGE_ID.test(id) ? id : 'text');
 
 /** Removes the indentation that all lines have in common. */
 function dedent(lines: readonly string[]): readonly string[] {
-  const indents = lines.filter((line) => line.trim() !== '').map((line) => /^[ \t]*/.exec(line)?.[0] ?? '');
+  const nonBlankLines = lines.filter((line) => line.trim() !== '');
+  const indents = nonBlankLines.map((line) => /^[ \t]*/.exec(line)?.[0] ?? '');
   let commonIndent = indents[0] ?? '';
-  for (const indent of indents) while (!indent.startsWith(commonIndent)) commonIndent = commonIndent.slice(0, -1);
+  for (const indent of indents) {
+    while (!indent.startsWith(commonIndent)) commonIndent = commonIndent.slice(0, -1);
+  }
   return lines.map((line) => (line.trim() === '' ? '' : line.slice(commonIndent.length)));
 }
 
@@ -62,7 +68,9 @@ export function describeCodeSelection({ file, parts }: CodeSelection): string {
 function renderPart(part: SelectedText, fileSpan: string | undefined, language: string): string {
   const { lines, rangeLabel } = trimPart(part);
   const fencedCode = wrapInFence(dedent(lines).join('\n'), toFenceLanguage(language));
-  // Conflict markers at the start of a line would block sharing from the whole file. Markdown ignores the indentation.
+  // The code may contain conflict markers, such as `<<<<<<<`. At the start of a line, they would make the whole
+  // `.context` file look unmerged and block sharing from it. So indent such a block by two spaces, which Markdown
+  // ignores.
   const block = findConflicts(fencedCode).length === 0 ? fencedCode : fencedCode.replaceAll(/^(?=.)/gm, '  ');
   const place = fileSpan === undefined ? rangeLabel : `${fileSpan}, ${rangeLabel}`;
   return `${place}\n\n${block}`;

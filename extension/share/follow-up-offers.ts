@@ -1,4 +1,8 @@
-/** Offers the next step after a change: clearing a corrected entry's flag, or restoring what a retired one replaced. */
+/**
+ * Offers the next step after a share. If the user has corrected an entry that a reader flagged as wrong or outdated, it
+ * offers to clear the flag. If they have retired an entry that replaced an older one, it offers to restore the older
+ * one.
+ */
 
 import type { ChangeResult, ShareOutcome } from '../../core/client/operations/change';
 import { readVersionIds } from '../../core/client/outbox/outbox-view';
@@ -52,12 +56,13 @@ export async function showRestoreOffer(
 }
 
 export async function showFollowUpOffers(project: Project, { steps, outcomes }: ChangeResult): Promise<void> {
-  const retirements = steps.filter(
-    ({ version, outcome }) =>
-      version !== undefined && outcome?.kind !== 'refused' && isRetiredButNotSuperseded(version),
-  );
-  const versions = retirements.length === 0 ? undefined : await readVersionIds(project.folder);
-  const retiredIds = retirements.flatMap(({ id }) => (versions?.get(id) ?? []).map((version) => version.id));
+  const retirements = steps.filter(({ version, outcome }) => {
+    if (version === undefined || outcome?.kind === 'refused') return false;
+    return isRetiredButNotSuperseded(version);
+  });
+  const versionsById = retirements.length === 0 ? undefined : await readVersionIds(project.folder);
+  const retiredVersions = retirements.flatMap(({ id }) => versionsById?.get(id) ?? []);
+  const retiredIds = retiredVersions.map(({ id }) => id);
 
   if (retiredIds.length > 0) await showRestoreOffer(project, retiredIds, true);
   await showFlagOffers(project, outcomes);

@@ -22,17 +22,29 @@ function isUnfilled(type: ContextEntry['type'], field: Field): boolean {
   return prompt !== undefined && (field.value === '' || field.value === prompt);
 }
 
+/** Returns an edit that removes a range of the text, along with the white space before it. */
+const toRemoval = (text: string, start: number, end: number): Splice => ({
+  span: { start: text.slice(0, start).trimEnd().length, end },
+  text: '',
+});
+
 /** Returns the edits that remove the fields that the user left untouched, and a prompt that the user wrote below. */
-export const removeUnfilledFields = (text: string, { type, fields }: ContextEntry): Splice[] =>
-  omitGroupLabels(type, fields).flatMap((field) => {
+export function removeUnfilledFields(text: string, { type, fields }: ContextEntry): Splice[] {
+  const removals: Splice[] = [];
+  for (const field of omitGroupLabels(type, fields)) {
     const { start, end } = field.span;
-    if (isUnfilled(type, field)) return { span: { start: text.slice(0, start).trimEnd().length, end }, text: '' };
     const prompt = getPrompt(type, field);
-    if (prompt === undefined || !field.value.startsWith(`${prompt}\n`)) return [];
-    const promptStart = text.indexOf(prompt, start);
-    // Without the label, the text below would become part of the field above, which may be the status.
-    return { span: { start: text.slice(0, promptStart).trimEnd().length, end: promptStart + prompt.length }, text: '' };
-  });
+    if (isUnfilled(type, field)) {
+      removals.push(toRemoval(text, start, end));
+    } else if (prompt !== undefined && field.value.startsWith(`${prompt}\n`)) {
+      // Remove only the prompt. Without the label, the user's text would become part of the field above, which may be
+      // the status.
+      const promptStart = text.indexOf(prompt, start);
+      removals.push(toRemoval(text, promptStart, promptStart + prompt.length));
+    }
+  }
+  return removals;
+}
 
 type TypedContent = Pick<ContextEntry, 'type' | 'content'>;
 

@@ -57,17 +57,17 @@ function toUnsharedEntry(item: ProjectItem): UnsharedEntry {
   };
 }
 
+function needsDecision({ state, hasUnsharedEdit }: ProjectItem): boolean {
+  if (state === 'deleted') return !hasUnsharedEdit;
+  return state === 'unmerged' || state === 'diverged';
+}
+
 /** Lists edited entries first. Leaves out obsolete entries and finished tasks that were never shared. Runs Git. */
 export async function findUnsharedEntries(folder: HubFolder, project: string): Promise<UnsharedChanges> {
   const { items, conflicts } = await readProjectStates(folder, project);
   const edits = items.filter(({ hasUnsharedEdit, state }) => hasUnsharedEdit && state !== 'unmerged');
   const additions = items.filter((item) => !item.hasUnsharedEdit && isNewAndCurrent(item));
-  const undecidedItems = items
-    .filter(isOwnBusiness)
-    .filter(
-      ({ state, hasUnsharedEdit }) =>
-        state === 'unmerged' || state === 'diverged' || (state === 'deleted' && !hasUnsharedEdit),
-    );
+  const undecidedItems = items.filter(isOwnBusiness).filter(needsDecision);
 
   return {
     entries: [...edits, ...additions].map(toUnsharedEntry),

@@ -15,7 +15,9 @@ const PROLOG = /^\uFEFF?(?:#!|<\?|#\s*syntax=)/;
 function toCommentText(reason: string, [open]: CommentSyntax): string {
   // Put a space inside anything that could close a comment, such as `-->`, `#}` or `%>`.
   const line = reason.replaceAll(/\s+/g, ' ').replaceAll(/\*(?=\/)|[#-](?=\})|[%?-](?=>)/g, '$& ');
+  // An XML comment can't contain `--`.
   const text = (open === '<!--' ? line.replaceAll(/-(?=-)/g, '- ') : line).trim();
+  // A backslash at the end would continue the comment on the next line.
   return text.endsWith('\\') ? `${text}.` : text;
 }
 
@@ -23,6 +25,17 @@ function formatComment(syntax: CommentSyntax, rule: Rule, reason: string): strin
   const [open, close] = syntax;
   const comment = `${open} ctx-ignore ${rule.id}: ${toCommentText(reason, syntax)}`;
   return close === undefined ? comment : `${comment} ${close}`;
+}
+
+/**
+ * Finds the offset at which an ignore comment's reason ends, or its colon if it has no reason.
+ * @param comment its `end` is the end of its rule names
+ */
+function findReasonEnd(lineText: string, comment: { readonly end: number; readonly reason: string }): number {
+  const { end, reason } = comment;
+  if (reason !== '') return lineText.indexOf(reason, end) + reason.length;
+  const colon = /^[ \t]*: ?/.exec(lineText.slice(end))?.[0] ?? '';
+  return end + colon.length;
 }
 
 /**
@@ -34,15 +47,13 @@ function extendComment(document: TextDocument, line: number, rule: Rule, reason:
   const comments = findIgnoreComments([text]);
   const [firstComment] = comments;
   if (firstComment === undefined) return undefined;
+  // A letter or digit before the comment is code, except for `REM`, which starts a comment in a batch file.
   const followsCode = /[\p{L}\p{N}]/u.test(text.slice(0, firstComment.start).replace('REM', ''));
   if (followsCode) return undefined;
 
   const addedRuleName = comments.some((comment) => refersToRule(comment.rule, rule)) ? '' : `, ${rule.id}`;
-  // Replace from the end of the comment's rule names to the end of its reason, or of its colon if it has no reason.
-  const end =
-    firstComment.reason === ''
-      ? firstComment.end + (/^[ \t]*: ?/.exec(text.slice(firstComment.end))?.[0].length ?? 0)
-      : text.indexOf(firstComment.reason, firstComment.end) + firstComment.reason.length;
+  // Replace everything from the end of the comment's rule names to the end of its reason.
+  const end = findReasonEnd(text, firstComment);
   const reasons = [firstComment.reason, reason].filter((part) => part !== '').join('; ');
   return TextEdit.replace(Range.create(line, firstComment.end, line, end), `${addedRuleName}: ${reasons}`);
 }
@@ -60,6 +71,7 @@ export function createIgnoreEdit(
   line: number | undefined,
   reason: string,
 ): TextEdit | undefined {
+  // Choose the line that the comment goes above. Nothing can go above a prolog.
   const firstLine = getLineText(document, 0);
   const hasFrontMatter = opensFrontMatter(firstLine);
   const topLine = PROLOG.test(firstLine) ? 1 : 0;
@@ -74,8 +86,9 @@ export function createIgnoreEdit(
     return TextEdit.insert(document.positionAt(text.length), (text.endsWith('\n') ? '' : newline) + comment + newline);
   }
 
+  // If the line above ends with a backslash, a comment line would cut that statement in two, except in a Dockerfile. So
+  // put the comment at the end of the line, unless the statement continues or the line already has an ignore comment.
   const text = getLineText(document, targetLine);
-  // Only a Dockerfile allows a comment line in the middle of a continued line.
   const isDockerfile = /dockerfile|containerfile/i.test(document.languageId + (document.uri.split('/').at(-1) ?? ''));
   const isContinuedLine = targetLine > 0 && getLineText(document, targetLine - 1).endsWith('\\');
   if (isContinuedLine && !isDockerfile) {
@@ -83,6 +96,7 @@ export function createIgnoreEdit(
     return hasNoRoom ? undefined : TextEdit.insert(Position.create(targetLine, text.length), ` ${comment}`);
   }
 
+  // Otherwise, extend the ignore comment above the line, or insert a new one. A byte order mark has to stay first.
   const extendingEdit =
     line === undefined ? undefined : extendComment(document, line - 1, rule, toCommentText(reason, syntax));
   const indent = /^[ \t]*/.exec(text)?.[0] ?? '';

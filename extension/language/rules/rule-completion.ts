@@ -111,34 +111,44 @@ const TAB_STOP = /\$\{\d:([^${}]*)\}/g;
 
 const getKey = (line: string): string | undefined => /^(\w+):/.exec(line)?.[1]?.toLowerCase();
 
+/** Finds the setting that a line is nested in: the nearest one above it that is indented less. */
+function findParentKey(linesAbove: readonly string[], indentWidth: number): string | undefined {
+  for (const text of linesAbove.toReversed()) {
+    const [, indent = '', key] = INDENTED_KEY.exec(text) ?? [];
+    if (key !== undefined && indent.length < indentWidth) return key.toLowerCase();
+  }
+  return undefined;
+}
+
 /** @param before the current line up to the word that is being typed */
 function listSuggestions(lines: readonly string[], line: number, before: string): readonly Suggestion[] {
-  if (lines.every((text, index) => index === line || text.trim() === '')) return before === '' ? [TEMPLATE] : [];
+  const isEmptyFile = lines.every((text, index) => index === line || text.trim() === '');
+  if (isEmptyFile) return before === '' ? [TEMPLATE] : [];
 
   const { start = lines.length, end = lines.length } = findFrontMatter(lines) ?? {};
   if (line < start || line >= end) return [];
+
+  // At the start of a line, offer the settings that the rule doesn't have yet.
   if (before === '') {
     const presentKeys = lines.slice(start, end).map(getKey);
     return SETTINGS.filter(([label]) => !presentKeys.includes(label.toLowerCase()));
   }
 
+  // After a key, offer its values.
   const typedKey = KEY_BEFORE_VALUE.exec(before)?.[1];
   if (typedKey !== undefined) return SETTING_VALUES.get(typedKey.toLowerCase()) ?? [];
-  if (!INDENT_ONLY.test(before)) return [];
 
-  // The parent is the nearest setting above that is indented less.
-  const parent = lines
-    .slice(start, line)
-    .map((text) => INDENTED_KEY.exec(text))
-    .findLast((match) => match !== null && (match[1] ?? '').length < before.length)?.[2]
-    ?.toLowerCase();
-  return NESTED_SETTINGS.get(parent ?? '') ?? SETTING_VALUES.get(parent ?? '') ?? [];
+  // On an indented line, offer what can be nested in the setting above.
+  if (!INDENT_ONLY.test(before)) return [];
+  const parentKey = findParentKey(lines.slice(start, line), before.length) ?? '';
+  return NESTED_SETTINGS.get(parentKey) ?? SETTING_VALUES.get(parentKey) ?? [];
 }
 
 export function getRuleCompletions(document: TextDocument, position: Position, hasSnippets: boolean): CompletionItem[] {
   const lines = document.getText().split(/\r\n|[\n\r]/);
   const typedText = (lines[position.line] ?? '').slice(0, position.character);
-  const start = typedText.length - (typedText.split(/\W/).at(-1)?.length ?? 0);
+  const typedWord = typedText.split(/\W/).at(-1) ?? '';
+  const start = typedText.length - typedWord.length;
   const range = Range.create(position.line, start, position.line, position.character);
   return listSuggestions(lines, position.line, typedText.slice(0, start)).map(([label, snippet, documentation]) => ({
     label,
