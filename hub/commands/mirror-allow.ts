@@ -1,4 +1,8 @@
-/** `ctx hub mirror --allow <name>`: releases what a mirror or the share job holds back. */
+/**
+ * `ctx hub mirror --allow <name>`: lets an operator release a "hold", so that the text is published after all. A
+ * mirror, or the CI job that shares a project, holds a text back if it may have a secret or repeats something that was
+ * erased.
+ */
 
 import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
 import { requireProjectName } from '../../core/client/project/project-name';
@@ -38,8 +42,9 @@ type Releasable = Hold & { readonly project: string };
 
 /** Explains why a name matches no hold. This node may not know the holds, if it hasn't read the repository itself. */
 function createNotHeldError(mirrors: readonly MirrorStatus[], name: string): HubError {
-  const named = mirrors.filter(({ project }) => name.startsWith(`${project}/`));
-  const unread = (named.length > 0 ? named : mirrors).find(({ state, lastPass }) => state !== 'archived' && !lastPass);
+  const namedMirrors = mirrors.filter(({ project }) => name.startsWith(`${project}/`));
+  const candidates = namedMirrors.length > 0 ? namedMirrors : mirrors;
+  const unread = candidates.find(({ state, lastPass }) => state !== 'archived' && !lastPass);
   if (unread === undefined)
     return new HubError(
       'usage',
@@ -99,6 +104,7 @@ const JOB_HOLD = /^([^/]+)\/(job-[\da-f]{6,}-[\da-f]+)$/;
 
 /** Releases the named holds. If any name is wrong, nothing is released. */
 export async function runAllow(run: MirrorRun, names: readonly string[]): Promise<void> {
+  // A hold of the share job is released with a request of its own.
   for (const name of names) {
     const [, project = '', id] = JOB_HOLD.exec(name) ?? [];
     if (id === undefined) continue;
@@ -106,6 +112,7 @@ export async function runAllow(run: MirrorRun, names: readonly string[]): Promis
     return allowForJob(run, requireProjectName(project), id);
   }
 
+  // Find all the holds first. Two names may lead to the same one.
   const chosenProject = run.flags.project === undefined ? undefined : requireProjectName(run.flags.project);
   const mirrors = (await requestMirrors(run, 'list')).filter(
     ({ project }) => chosenProject === undefined || project === chosenProject,
@@ -113,18 +120,24 @@ export async function runAllow(run: MirrorRun, names: readonly string[]): Promis
   const listed = names.map((name) => findListed(mirrors, name));
   const released = [...new Map(listed.map((held) => [`${held.project}/${held.id}`, held])).values()];
 
-  // Ask only in a terminal, and only if a name has no fingerprint, which would show that the operator saw the findings.
-  const asks =
-    run.io.stdinIsTty && run.io.stderrIsTty && names.some((name) => splitFingerprint(name).fingerprint === undefined);
-  for (const { project, file, message } of released)
-    run.io.stderr(`${escapeLine(`${asks ? 'To release' : 'Releasing'} ${project}/${file}: ${message}`)}\n`);
+  // A name with a fingerprint was copied from a list of the findings, so the operator has seen them. For any other
+  // name, ask first, if this is a terminal.
+  const isTerminal = run.io.stdinIsTty && run.io.stderrIsTty;
+  const asks = isTerminal && names.some((name) => splitFingerprint(name).fingerprint === undefined);
+  const heading = asks ? 'To release' : 'Releasing';
+  for (const { project, file, message } of released) {
+    const line = escapeLine(`${heading} ${project}/${file}: ${message}`);
+    run.io.stderr(`${line}\n`);
+  }
   if (asks && !(await confirm(run, 'Publish this?', 'release it'))) throw new HubError('usage', 'Nothing was changed.');
 
+  // Release them, and print each mirror's status after its last release.
   const statuses = new Map<string, MirrorStatus>();
   for (const { project, id, key } of released)
     for (const status of await requestMirrors(run, 'allow', { project, id, key })) statuses.set(project, status);
   printMirrors(run, { mirrors: [...statuses.values()] }, true);
 
+  // A release is for one text. If the mirror still holds the file back, its text has changed in the meantime.
   for (const { project, id } of released) {
     const { lastPass, failure } = statuses.get(project) ?? {};
     if (failure || !listReleasable(lastPass).some((held) => held.id === id)) continue;

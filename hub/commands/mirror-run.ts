@@ -1,4 +1,7 @@
-/** What the forms of `ctx hub mirror` share: their options, their requests to the hub, and the list that they print. */
+/**
+ * Helpers for all forms of `ctx hub mirror`: the command's options, its requests to the running hub, its prompts, and
+ * the list of mirrors that it prints.
+ */
 
 import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
 import { DAY_MS, pluralize } from '../../core/base/units';
@@ -11,6 +14,7 @@ import type { CommandFlags, CommandRun } from './command-helpers';
 import { formatMirror, isUneventful, toMirrorJson } from './mirror-text';
 import { formatOrganization, toOrganizationJson } from './organization-text';
 
+/** The parsed options: first those with a value, then the switches, then those that can be repeated. */
 export type MirrorFlags = CommandFlags<
   'project' | 'branch' | 'folder' | 'remove' | 'archive' | 'org' | 'tokenFile',
   'now' | 'resume' | 'reread' | 'yes' | 'dryRun' | 'findRecords' | 'private' | 'guides' | 'images'
@@ -65,13 +69,14 @@ export function printMirrors(
   // An organization's mirrors with nothing to report are listed under it, and get no block of their own.
   const isFolded = (mirror: MirrorList['mirrors'][number]): boolean =>
     followedUrls.has(mirror.settings?.member?.organization ?? '') && isUneventful(mirror);
-  const blocks = [
-    ...organizations.map((status) => {
-      const members = mirrors.filter(({ settings }) => settings?.member?.organization === status.organization.url);
-      return formatOrganization(status, members.filter(isFolded), isUpdate, run.printedLines, chooseWording(run.io));
-    }),
-    ...mirrors.filter((mirror) => !isFolded(mirror)).map((mirror) => formatMirror(mirror, isUpdate, run.printedLines)),
-  ];
+  const organizationBlocks = organizations.map((status) => {
+    const members = mirrors.filter(({ settings }) => settings?.member?.organization === status.organization.url);
+    return formatOrganization(status, members.filter(isFolded), isUpdate, run.printedLines, chooseWording(run.io));
+  });
+  const mirrorBlocks = mirrors
+    .filter((mirror) => !isFolded(mirror))
+    .map((mirror) => formatMirror(mirror, isUpdate, run.printedLines));
+  const blocks = [...organizationBlocks, ...mirrorBlocks];
 
   const json = {
     mirrors: mirrors.map(toMirrorJson),
@@ -79,6 +84,7 @@ export function printMirrors(
   };
   run.printResult('hub_mirrors', json, blocks.join('\n') || `${NO_MIRRORS}\n`);
 
+  // The first failure or problem with an error code decides the exit code.
   const failures = [...organizations, ...mirrors].map(({ failure }) => failure);
   const problems = organizations.flatMap(({ outcome }) => outcome?.problems ?? []);
   const code = [...failures, ...problems].find((problem) => problem?.code !== undefined)?.code;
@@ -103,7 +109,8 @@ export const createOldHubError = (): HubError =>
  * @returns undefined if there is nobody to ask
  */
 async function askToPublish({ io, flags }: MirrorRun, question: string): Promise<boolean | undefined> {
-  if (flags.yes === true || flags.resume === true || flags.reread === true || !io.stdinIsTty) return undefined;
+  const skipsQuestion = flags.yes === true || flags.resume === true || flags.reread === true;
+  if (skipsQuestion || !io.stdinIsTty) return undefined;
   return promptConfirm(`${question} [y/N] `, io.signal);
 }
 

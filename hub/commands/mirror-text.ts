@@ -44,6 +44,9 @@ function formatAddCommand(settings: MirrorSettings, { recordFolders }: PassRepor
   return shellCommand`ctx hub mirror ${hideLogins(url)} --project ${project} ${options}`;
 }
 
+/**
+ * Reports what readers don't get from a pass: ADRs that weren't found, folders left out, and files awaiting a reread.
+ */
 function formatOmissions(report: PassReport, settings: MirrorSettings): string[] {
   const { found, leftOut = [], waiting = [], guides } = report;
   const hasGuides = settings.guides === true && (guides?.count ?? 0) > 0;
@@ -179,8 +182,10 @@ function formatChanges({ publishedIds, rereadCount = 0, retired }: PassReport): 
   return lines;
 }
 
-export const formatReaders = (readers: readonly string[]): string =>
-  `Readers: ${readers.length === 0 ? '' : `${toSingleLine(readers.join(', '), 300)}, and `}anyone invited later without read limits`;
+export function formatReaders(readers: readonly string[]): string {
+  const names = readers.length === 0 ? '' : `${toSingleLine(readers.join(', '), 300)}, and `;
+  return `Readers: ${names}anyone invited later without read limits`;
+}
 
 export const MERGE_NOTICE = 'Anyone who can merge can publish. Everything else becomes a draft.';
 
@@ -237,7 +242,8 @@ export function isUneventful(status: MirrorStatus): boolean {
   const { held = [], problems = [], leftOut = [], waiting = [] } = status.lastPass ?? {};
   const findingCount = held.length + problems.length + leftOut.length + waiting.length + formatNotices(status).length;
   const guides = findGuideReport(status);
-  if (guides !== undefined && formatGuideFindings(guides).length + countHeldImages(guides) > 0) return false;
+  const guideFindingCount = guides === undefined ? 0 : formatGuideFindings(guides).length + countHeldImages(guides);
+  if (guideFindingCount > 0) return false;
   return findingCount === 0 && status.failure === undefined && !status.stale;
 }
 
@@ -245,6 +251,7 @@ export function isUneventful(status: MirrorStatus): boolean {
 export const omitPrinted = (lines: readonly string[], printedLines: ReadonlySet<string>): readonly string[] =>
   lines.every((line) => printedLines.has(escapeLine(line).trim())) ? [] : lines;
 
+/** Says how many guides are published. Their folders are listed too, unless a preview has just shown them. */
 function formatGuideCount(guides: GuideReport, printedLines: ReadonlySet<string>): string {
   const [error = ''] = guides.errors;
   if (printedLines.has(escapeLine(`Publishes ${describeGuides(guides)}`)))
@@ -317,15 +324,15 @@ export function summarizeMirror(status: Omit<MirrorStatus, 'state'>): string {
   return escapeLine(parts.join(', '));
 }
 
+function needsAttention({ stale, lastPass, reachWarning }: Omit<MirrorStatus, 'state'>): boolean {
+  if (stale || reachWarning !== undefined) return true;
+  return lastPass !== undefined && lastPass.held.length + lastPass.problems.length > 0;
+}
+
 /** With many mirrors, only those that need attention get a line. */
 export function summarizeMirrors(mirrors: readonly Omit<MirrorStatus, 'state'>[]): readonly string[] {
   if (mirrors.length <= MAX_LISTED) return mirrors.map(summarizeMirror);
-  const listed = mirrors
-    .filter(
-      ({ stale, lastPass, reachWarning }) =>
-        stale || reachWarning !== undefined || (lastPass && lastPass.held.length + lastPass.problems.length > 0),
-    )
-    .slice(0, MAX_LISTED);
+  const listed = mirrors.filter(needsAttention).slice(0, MAX_LISTED);
   return [...listed.map(summarizeMirror), `${mirrors.length} in all. To list them: ctx hub mirror`];
 }
 
@@ -376,7 +383,8 @@ function toReportJson(report: PassReport) {
 /** Says which node runs a mirror that the nodes don't share. No other node takes such a mirror over. */
 function describeUnsharedRunner(node: RunnerNode | undefined): readonly string[] {
   if (node === undefined) return [];
-  return [`Runs on ${nameRunner(node)}${node.silent ? ", which isn't answering" : ''}. Run its commands there.`];
+  const silence = node.silent ? ", which isn't answering" : '';
+  return [`Runs on ${nameRunner(node)}${silence}. Run its commands there.`];
 }
 
 /** Says which other node runs a mirror or follows an organization, if any does. */
@@ -387,7 +395,8 @@ export function describeRunner(node: RunnerNode | undefined, isStale = false): r
     return [
       `Runs on ${name}, which isn't answering. After three minutes, a node that can fetch it takes over. To do that now: ctx hub mirror --now`,
     ];
-  return [`Runs on ${name}.${isStale ? ' To try it here, and see the cause: ctx hub mirror --now' : ''}`];
+  const advice = isStale ? ' To try it here, and see the cause: ctx hub mirror --now' : '';
+  return [`Runs on ${name}.${advice}`];
 }
 
 export function toMirrorJson(status: MirrorStatus): object {

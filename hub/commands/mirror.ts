@@ -42,8 +42,8 @@ async function requestPreview(run: MirrorRun, source: PreviewRequest): Promise<M
   if (source.guides === true && preview.settings.allGuides !== true) throw createOldHubError();
   if (source.images === true && preview.settings.images !== true) throw createOldHubError();
   if (changesGuidePaths(source) && preview.settings.addedGuides === undefined) throw createOldHubError();
-  if (source.reread !== true || preview.baseline !== undefined) return preview;
-  throw createOldHubError();
+  if (source.reread === true && preview.baseline === undefined) throw createOldHubError();
+  return preview;
 }
 
 /** Builds a request that previews an existing mirror again. The hub keeps the mirror's other options. */
@@ -75,6 +75,7 @@ async function addMirror(run: MirrorRun, source: PreviewRequest): Promise<readon
   const preview = await requestPreview(run, source);
   if (flags.guides === true) await suggestSemanticSearch(run.dataDir, io);
 
+  // Format the preview. A dry run ends there.
   const isReread = source.reread === true;
   // Adding or dropping guides changes one setting, so don't announce that the mirror is replaced.
   const changesOnlyGuides =
@@ -102,11 +103,11 @@ async function addMirror(run: MirrorRun, source: PreviewRequest): Promise<readon
     return giveUp(new HubError('usage', 'Nothing was changed.'));
 
   // Ask about guides, and then about images, unless those are decided already.
-  const { settings, guides: found } = preview;
+  const { settings, guides: guideReport } = preview;
   let { guides, images } = settings;
-  if (guides === undefined && found?.isMoreThanReadme === true)
-    guides = await askAboutGuides(run, pluralize(found.count, 'guide'));
-  if (images === undefined && guides === true) images = await askAboutImages(run, found?.images?.count ?? 0);
+  if (guides === undefined && guideReport?.isMoreThanReadme === true)
+    guides = await askAboutGuides(run, pluralize(guideReport.count, 'guide'));
+  if (images === undefined && guides === true) images = await askAboutImages(run, guideReport?.images?.count ?? 0);
   return requestMirrors(run, 'add', { ...settings, guides, images });
 }
 
@@ -230,8 +231,9 @@ async function runResume(run: MirrorRun): Promise<void> {
   }
   for (const mirror of paused) {
     const keepPaused = ({ code, problem, advice }: HubError) => [{ ...mirror, failure: { code, problem, advice } }];
-    if (mirror.settings)
-      mirrors.push(...(await addMirror(run, toRepeatRequest(mirror.settings)).catch(onHubError(keepPaused))));
+    if (!mirror.settings) continue;
+    const statuses = await addMirror(run, toRepeatRequest(mirror.settings)).catch(onHubError(keepPaused));
+    mirrors.push(...statuses);
   }
 
   const { organizations = [] } = await request<MirrorList>(run, 'list');
@@ -246,23 +248,43 @@ async function listMirrorsToReread(run: MirrorRun): Promise<readonly MirrorStatu
   return mirrors;
 }
 
+/** Returns the request that rereads a mirror. If the mirror is skipped, prints the reason and returns undefined. */
+function prepareReread(run: MirrorRun, mirror: MirrorStatus): PreviewRequest | undefined {
+  const { project, state, settings, lastPass, node } = mirror;
+  if (state === 'archived') {
+    run.io.stderr(`${project} is archived, so it isn't reread.\n`);
+    return undefined;
+  }
+  if (settings === undefined) {
+    run.io.stderr(`${project} is mirrored by another node. Reread it on ${nameRunner(node)}.\n`);
+    return undefined;
+  }
+  if (state === 'paused') {
+    skip(run, project, new HubError('config', 'The mirror is paused. First run: ctx hub mirror --resume'));
+    return undefined;
+  }
+  if (lastPass?.baseline?.keepsText === false) {
+    run.io.stderr(`${project} has nothing to reread.\n`);
+    return undefined;
+  }
+  return { ...toRepeatRequest(settings), reread: true };
+}
+
+/** Handles `--reread`, which publishes the ADRs again that readers still have as an older ctx laid them out. */
 async function runReread(run: MirrorRun): Promise<void> {
   const mirrors: MirrorStatus[] = [];
   const previews: MirrorPreview[] = [];
-  for (const { project, state, settings, lastPass, node } of await listMirrorsToReread(run)) {
+  for (const mirror of await listMirrorsToReread(run)) {
+    const source = prepareReread(run, mirror);
+    if (source === undefined) continue;
+
     // One repository that is gone, or one preview that is declined, must not stop the others.
-    const skipMirror = (error: HubError): [] => skip(run, project, error);
-    const source = settings && { ...toRepeatRequest(settings), reread: true };
-    if (state === 'archived') run.io.stderr(`${project} is archived, so it isn't reread.\n`);
-    else if (source === undefined)
-      run.io.stderr(`${project} is mirrored by another node. Reread it on ${nameRunner(node)}.\n`);
-    else if (state === 'paused')
-      skipMirror(new HubError('config', 'The mirror is paused. First run: ctx hub mirror --resume'));
-    else if (lastPass?.baseline?.keepsText === false) run.io.stderr(`${project} has nothing to reread.\n`);
-    else if (run.flags.dryRun === true)
-      await requestPreview(run, source).then((preview) => previews.push(preview), onHubError(skipMirror));
-    else mirrors.push(...(await addMirror(run, source).catch(onHubError(skipMirror))));
+    const skipMirror = onHubError((error) => skip(run, mirror.project, error));
+    if (run.flags.dryRun === true)
+      await requestPreview(run, source).then((preview) => previews.push(preview), skipMirror);
+    else mirrors.push(...(await addMirror(run, source).catch(skipMirror)));
   }
+
   if (run.flags.dryRun === true) {
     const text = previews.map((preview) => formatPreview(preview, true, chooseWording(run.io))).join('\n');
     run.printResult('hub_mirror_previews', { previews: previews.map(toPreviewJson) }, text);
@@ -311,7 +333,9 @@ async function runNow(run: MirrorRun): Promise<void> {
   const { mirrors, organizations = [], notice } = await request<MirrorList>(run, 'update');
   if (mirrors.length + organizations.length === 0) throw new HubError('usage', NO_MIRRORS);
   printMirrors(run, { mirrors, organizations, notice }, true);
-  if (organizations.length > 0 || mirrors.some(({ state }) => state !== 'elsewhere')) return;
+
+  const isAllElsewhere = organizations.length === 0 && mirrors.every(({ state }) => state === 'elsewhere');
+  if (!isAllElsewhere) return;
   run.io.stderr(`ctx: Nothing was updated. ${adviseOtherNodes(mirrors)}\n`);
   run.exit.code = ERROR_CODE_INFO.config.exit;
 }
@@ -331,11 +355,14 @@ function checkGuidePathFlags(flags: MirrorFlags, address: string | undefined): v
     throw new HubError('usage', `Nothing was changed. Give --no-${stopped} a command of its own.`);
 }
 
+/** Rejects options that can't be combined. The command has many forms, and most options belong to only some. */
 function checkFlags(flags: MirrorFlags, address: string | undefined): void {
   const { org, now, resume, reread, allow, archive, remove, project, branch, folder, records, findRecords, dryRun } =
     flags;
   const changesPaths = changesGuidePaths(flags);
   if (changesPaths) checkGuidePathFlags(flags, address);
+
+  // Options that exclude each other.
   if (count(records, findRecords) > 1) throw new HubError('usage', 'Use only one of --records and --find-records.');
   if (count(address ?? reread, org, now, resume, allow, archive, remove) > 1)
     throw new HubError(
@@ -343,6 +370,7 @@ function checkFlags(flags: MirrorFlags, address: string | undefined): void {
       'Use only one of an address, --org, --now, --allow, --archive, --remove, --reread and --resume.',
     );
 
+  // Options that need a certain form of the command.
   if (org === undefined && count(flags.tokenFile, flags.include, flags.exclude, flags.private) > 0)
     throw new HubError('usage', '--token-file, --include, --exclude and --private need --org.');
   if (dryRun === true && count(address, org, reread) === 0 && !changesPaths)
@@ -351,6 +379,7 @@ function checkFlags(flags: MirrorFlags, address: string | undefined): void {
       '--dry-run works only with an address, --org, --reread, --add-guides or --drop-guides. Nothing was changed.',
     );
 
+  // `--guides`, `--images` and their opposites.
   if (flags.guides === false && flags.images === true) throw new HubError('usage', '--images needs --guides.');
   const extra = flags.guides ?? flags.images;
   const extraName = flags.guides === undefined ? 'images' : 'guides';
@@ -361,6 +390,7 @@ function checkFlags(flags: MirrorFlags, address: string | undefined): void {
       `Use --${extraName} and --no-${extraName} with an address, with --org, or with only --project.`,
     );
 
+  // A mirror's settings need its address. Some forms take `--project` too, but only to name an existing mirror.
   const takesProject = changesPaths || count(allow, reread) > 0 || (extra !== undefined && org === undefined);
   const settings = [takesProject ? undefined : project, branch, folder, records, findRecords];
   if (address === undefined && count(...settings) > 0)

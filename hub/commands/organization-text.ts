@@ -1,4 +1,4 @@
-/** What `ctx hub mirror` prints about an organization. */
+/** Formats what `ctx hub mirror` prints about an organization, which is a group of repositories on a code host. */
 
 import { shellCommand } from '../../core/base/shell-quote';
 import { formatUtcTime, pluralize } from '../../core/base/units';
@@ -32,21 +32,17 @@ const MAX_DETAILS = 3;
 
 type Findings = Pick<OrganizationPlan, 'hiddenCount' | 'leftOut' | 'problems' | 'unusedGlobs'>;
 
-/** Takes `[condition, text]` pairs, and returns the texts whose condition is true. */
-const select = (...items: readonly (readonly [applies: boolean, text: string])[]): string[] =>
-  items.filter(([applies]) => applies).map(([, text]) => text);
+const countRepositories = (count: number): string => pluralize(count, 'repository', 'repositories');
 
 function formatSettings({ include, exclude, includesPrivate, guides, images }: Organization): string {
-  return [
-    includesPrivate ? 'public and private repositories' : 'public repositories',
-    ...select(
-      [include.length > 0, `matching ${include.join(', ')}`],
-      [exclude.length > 0, `except ${exclude.join(', ')}`],
-      [guides === true, images === true ? 'with guides and images' : 'with guides'],
-    ),
-  ].join(', ');
+  const parts = [includesPrivate ? 'public and private repositories' : 'public repositories'];
+  if (include.length > 0) parts.push(`matching ${include.join(', ')}`);
+  if (exclude.length > 0) parts.push(`except ${exclude.join(', ')}`);
+  if (guides === true) parts.push(images === true ? 'with guides and images' : 'with guides');
+  return parts.join(', ');
 }
 
+/** Says which repositories aren't mirrored, and why. */
 function formatFindings({ hiddenCount = 0, leftOut, problems, unusedGlobs }: Findings, { adr }: Wording): string[] {
   const reasons: readonly (readonly [readonly string[], string])[] = [
     [leftOut.empty, `without ${adr}s or .context`],
@@ -56,19 +52,15 @@ function formatFindings({ hiddenCount = 0, leftOut, problems, unusedGlobs }: Fin
     [leftOut.removed, 'removed by an operator (add each by its address)'],
   ];
   const counts = reasons.filter(([names]) => names.length > 0).map(([names, reason]) => `${names.length} ${reason}`);
-  return [
-    ...select([counts.length > 0, `Left out: ${counts.join(', ')}`]),
-    ...select([leftOut.empty.length > 0, `  Without ${adr}s: ${toSingleLine(leftOut.empty.join(', '), 300)}`]),
-    ...select([
-      hiddenCount > 0,
-      `Not listed: ${pluralize(hiddenCount, 'repository', 'repositories')} that the hub can't read`,
-    ]),
-    ...unusedGlobs.map((glob) => `Warning: no repository matches ${glob}.`),
-    ...formatList(
-      'Not mirrored:',
-      problems.map(({ name, message }) => `${name}: ${message}`),
-    ),
-  ];
+
+  const lines: string[] = [];
+  if (counts.length > 0) lines.push(`Left out: ${counts.join(', ')}`);
+  if (leftOut.empty.length > 0) lines.push(`  Without ${adr}s: ${toSingleLine(leftOut.empty.join(', '), 300)}`);
+  if (hiddenCount > 0) lines.push(`Not listed: ${countRepositories(hiddenCount)} that the hub can't read`);
+  for (const glob of unusedGlobs) lines.push(`Warning: no repository matches ${glob}.`);
+
+  const problemLines = problems.map(({ name, message }) => `${name}: ${message}`);
+  return [...lines, ...formatList('Not mirrored:', problemLines)];
 }
 
 const countGuides = ({ guides }: Addition['preview']): number => guides?.count ?? 0;
@@ -83,21 +75,27 @@ export const countImages = ({ additions, guideStarts = [] }: OrganizationPreview
 function formatAddition({ repository: { name, isArchived, isPrivate }, preview }: Addition, wording: Wording): string {
   const { settings, found, retired, held, problems, leftOut = [], replaces } = preview;
   const guideCount = settings.guides === true ? countGuides(preview) : 0;
-  const facts = select(
-    [found.records > 0 || found.entries + found.rules + guideCount === 0, pluralize(found.records, wording.adrInFull)],
-    [found.entries > 0, pluralize(found.entries, 'entry', 'entries')],
-    [found.rules > 0, pluralize(found.rules, 'rule')],
-    [guideCount > 0, pluralize(guideCount, 'guide')],
-    [isPrivate, 'private'],
-    [isArchived, 'archived'],
-    [retired.length > 0, `retires ${retired.length} that the branch doesn't have`],
-    [held.length > 0, `${held.length} held back`],
-    [problems.length > 0, pluralize(problems.length, 'problem')],
-    [leftOut.length > 0, `${pluralize(leftOut.length, 'folder')} left out`],
-    [replaces === 'mirror', "takes over another node's stale mirror"],
-    [replaces === 'token' || replaces === 'link', `revokes the ${replaces} of its share job`],
-  );
-  return `${name}${settings.project === name ? '' : ` as ${settings.project}`}: ${facts.join(', ')}`;
+  const hasOtherContent = found.entries + found.rules + guideCount > 0;
+
+  // What the repository has.
+  const facts: string[] = [];
+  if (found.records > 0 || !hasOtherContent) facts.push(pluralize(found.records, wording.adrInFull));
+  if (found.entries > 0) facts.push(pluralize(found.entries, 'entry', 'entries'));
+  if (found.rules > 0) facts.push(pluralize(found.rules, 'rule'));
+  if (guideCount > 0) facts.push(pluralize(guideCount, 'guide'));
+  if (isPrivate) facts.push('private');
+  if (isArchived) facts.push('archived');
+
+  // What the operator should know before confirming.
+  if (retired.length > 0) facts.push(`retires ${retired.length} that the branch doesn't have`);
+  if (held.length > 0) facts.push(`${held.length} held back`);
+  if (problems.length > 0) facts.push(pluralize(problems.length, 'problem'));
+  if (leftOut.length > 0) facts.push(`${pluralize(leftOut.length, 'folder')} left out`);
+  if (replaces === 'mirror') facts.push("takes over another node's stale mirror");
+  if (replaces === 'token' || replaces === 'link') facts.push(`revokes the ${replaces} of its share job`);
+
+  const heading = settings.project === name ? name : `${name} as ${settings.project}`;
+  return `${heading}: ${facts.join(', ')}`;
 }
 
 function listDetails({ preview }: Addition): string[] {
@@ -108,40 +106,40 @@ function listDetails({ preview }: Addition): string[] {
 function listGuideDetails({ preview: { settings, guides } }: Addition): string[] {
   if (settings.guides !== true || guides === undefined) return [];
   const { isMoreThanReadme, leftOut = [] } = guides;
-  const lines = [
-    ...select(
-      [isMoreThanReadme, describeGuides(guides)],
-      [leftOut.length > 0, `Pages left out: ${formatOmissions(leftOut, MAX_DETAILS)}`],
-    ),
+
+  const lines: string[] = [];
+  if (isMoreThanReadme) lines.push(describeGuides(guides));
+  if (leftOut.length > 0) lines.push(`Pages left out: ${formatOmissions(leftOut, MAX_DETAILS)}`);
+  lines.push(
     ...adviseAddingGuides(guides, settings.project),
     ...formatGuideFindings(guides, MAX_DETAILS),
     ...formatImages(guides, settings, MAX_DETAILS),
-  ];
+  );
   return lines.map((line) => `  ${line}`);
 }
 
 function formatGuideChanges(preview: OrganizationPreview): string[] {
   const { organization, additions, guideStarts = [], guideOptOuts = [], guideOnlyCount = 0 } = preview;
   const count = additions.reduce((sum, addition) => sum + countGuides(addition.preview), 0);
-  const unpublished = select(
-    [organization.guides !== true && count > 0, pluralize(count, 'guide')],
-    [guideOnlyCount > 0, `${pluralize(guideOnlyCount, 'repository', 'repositories')} with only guides`],
-  );
+  const unpublished: string[] = [];
+  if (organization.guides !== true && count > 0) unpublished.push(pluralize(count, 'guide'));
+  if (guideOnlyCount > 0) unpublished.push(`${countRepositories(guideOnlyCount)} with only guides`);
 
   const starts = guideStarts.flatMap((start) => [
     `${start.preview.settings.project}: ${pluralize(countGuides(start.preview), 'guide')}`,
     ...listGuideDetails(start),
   ]);
 
-  return [
+  const lines = [
     ...formatList('Already mirrored, and now with these guides:', starts, Infinity),
     ...formatList(
       'Still without guides (to change that: ctx hub mirror --project <name> --guides):',
       guideOptOuts,
       Infinity,
     ),
-    ...select([unpublished.length > 0, `Not published without --guides: ${unpublished.join(', and ')}`]),
   ];
+  if (unpublished.length > 0) lines.push(`Not published without --guides: ${unpublished.join(', and ')}`);
+  return lines;
 }
 
 function formatChange({ project, kinds, name, member }: MemberChange): string {
@@ -159,40 +157,47 @@ function formatChange({ project, kinds, name, member }: MemberChange): string {
   return `${project}: ${kinds.map((kind) => texts[kind]).join(', ')}`;
 }
 
+/** Says who will be able to read the mirrors, and warns where that may be more than the operator expects. */
+function formatAccessNotes({ organization, additions, guideStarts = [], publicAccess }: OrganizationPreview): string[] {
+  const publishing = [...additions, ...guideStarts];
+  const readers = [...new Set(publishing.flatMap((addition) => addition.preview.readers))].sort();
+
+  const lines: string[] = [];
+  if (publishing.length > 0) lines.push(formatReaders(readers));
+  if (organization.includesPrivate) lines.push('Readers get private repositories too, even without access to them.');
+  if (publicAccess === 'sign_in')
+    lines.push(
+      `This server requires sign-in, so its "public" repositories aren't public. Readers get them even without an account.`,
+    );
+  if (publicAccess === 'unknown')
+    lines.push(
+      `The hub couldn't check whether this server requires sign-in. If it does, its "public" repositories aren't public.`,
+    );
+
+  if (organization.tokenFile === undefined)
+    lines.push("Without --token-file, the host doesn't list private repositories.");
+  else if (organization.url.startsWith('http:'))
+    lines.push('The address starts with http:, so the token travels unencrypted.');
+  return lines;
+}
+
 /** Formats the preview. It lists every repository, because the operator decides about all of them at once. */
 export function formatOrganizationPreview(preview: OrganizationPreview, wording: Wording): string {
-  const { organization, repositoryCount, additions, changes, publicAccess } = preview;
-  const publishing = [...additions, ...(preview.guideStarts ?? [])];
-  const readers = [...new Set(publishing.flatMap((addition) => addition.preview.readers))].sort();
-  const isUnencrypted = organization.tokenFile !== undefined && organization.url.startsWith('http:');
+  const { organization, repositoryCount, additions, changes } = preview;
+  const additionLines = additions.flatMap((addition) => [
+    formatAddition(addition, wording),
+    ...listDetails(addition),
+    ...listGuideDetails(addition),
+  ]);
 
   return formatLines(`Mirror ${organization.url}: ${formatSettings(organization)}`, [
-    `Found: ${pluralize(repositoryCount, 'repository', 'repositories')}`,
+    `Found: ${countRepositories(repositoryCount)}`,
     `To mirror: ${additions.length}`,
-    ...additions
-      .flatMap((addition) => [
-        formatAddition(addition, wording),
-        ...listDetails(addition),
-        ...listGuideDetails(addition),
-      ])
-      .map((line) => `  ${line}`),
+    ...additionLines.map((line) => `  ${line}`),
     ...formatList(`To change: ${changes.length}`, changes.map(formatChange), Infinity),
     ...formatGuideChanges(preview),
     ...formatFindings(preview, wording),
-    ...select(
-      [publishing.length > 0, formatReaders(readers)],
-      [organization.includesPrivate, 'Readers get private repositories too, even without access to them.'],
-      [
-        publicAccess === 'sign_in',
-        `This server requires sign-in, so its "public" repositories aren't public. Readers get them even without an account.`,
-      ],
-      [
-        publicAccess === 'unknown',
-        `The hub couldn't check whether this server requires sign-in. If it does, its "public" repositories aren't public.`,
-      ],
-      [organization.tokenFile === undefined, "Without --token-file, the host doesn't list private repositories."],
-      [isUnencrypted, 'The address starts with http:, so the token travels unencrypted.'],
-    ),
+    ...formatAccessNotes(preview),
     'The hub checks the list about hourly, and adds new repositories without asking.',
     MERGE_NOTICE,
   ]);
@@ -208,15 +213,15 @@ function formatAwaitingGuides(
 ): string[] {
   const pageCount = members.reduce((sum, { lastPass }) => sum + (lastPass?.guides?.awaitingCount ?? 0), 0);
   const repositoryCount = hasFormerGuides(organization) ? (outcome?.guideOnlyCount ?? 0) : 0;
-  const counts = select(
-    [pageCount > 0, `${pluralize(pageCount, 'more page')} of these mirrors`],
-    [repositoryCount > 0, `the pages of ${pluralize(repositoryCount, 'more repository', 'more repositories')}`],
-  );
+
+  const counts: string[] = [];
+  if (pageCount > 0) counts.push(`${pluralize(pageCount, 'more page')} of these mirrors`);
+  if (repositoryCount > 0)
+    counts.push(`the pages of ${pluralize(repositoryCount, 'more repository', 'more repositories')}`);
+  if (counts.length === 0) return [];
+
   const command = shellCommand`ctx hub mirror --org ${organization.url} --guides`;
-  return select([
-    counts.length > 0,
-    `ctx now reads ${counts.join(', and ')} as guides. To preview and publish them: ${command}`,
-  ]);
+  return [`ctx now reads ${counts.join(', and ')} as guides. To preview and publish them: ${command}`];
 }
 
 /**
@@ -232,19 +237,19 @@ export function formatOrganization(
 ): string {
   const { organization, state, failure, outcome } = status;
   const formatMember = (mirror: MirrorStatus): string => {
-    const { publishedIds = [], retired = [] } = isUpdate ? (mirror.lastPass ?? {}) : {};
-    const changes = select(
-      [publishedIds.length > 0, `published ${publishedIds.length}`],
-      [retired.length > 0, `retired ${retired.length}`],
-    );
-    return `  ${[summarizeMirror(mirror), ...changes].join(', ')}`;
+    const parts = [summarizeMirror(mirror)];
+    if (isUpdate) {
+      const { publishedIds = [], retired = [] } = mirror.lastPass ?? {};
+      if (publishedIds.length > 0) parts.push(`published ${publishedIds.length}`);
+      if (retired.length > 0) parts.push(`retired ${retired.length}`);
+    }
+    return `  ${parts.join(', ')}`;
   };
 
   const lines = [`Follows ${formatSettings(organization)}`, ...describeRunner(status.node)];
   if (organization.tokenFile !== undefined) lines.push(`Token file: ${organization.tokenFile}`);
   if (outcome) {
-    const repositories = pluralize(outcome.repositoryCount, 'repository', 'repositories');
-    lines.push(`${repositories}, last listed ${formatUtcTime(outcome.checkedAt)}`);
+    lines.push(`${countRepositories(outcome.repositoryCount)}, last listed ${formatUtcTime(outcome.checkedAt)}`);
   }
   if (failure !== undefined) lines.push(failure.problem);
   if (failure?.advice !== undefined) lines.push(failure.advice);

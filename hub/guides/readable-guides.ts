@@ -1,4 +1,9 @@
-/** The guides that one reader may see. Every route reads through this, so other guides affect no response. */
+/**
+ * Reads guides (pages such as a README) for one reader. Every route goes through this class, so that a guide that the
+ * reader may not see affects no response.
+ *
+ * In a cluster, a node may lack the guides of some projects. A result lists those projects as `unsearched`.
+ */
 
 import { HubError, onHubError } from '../../core/base/errors';
 import { type GuideView, NO_PAGES, type ProjectPages } from '../../core/documents/guides/guide';
@@ -32,14 +37,14 @@ export class ReadableGuides {
     const { types, origins } = this.getFilter();
     // A reader who is limited to some entry types gets no guides, because a guide could repeat any type of entry.
     if (types !== undefined) return [];
-    return this.clients
-      .listMirrors()
-      .filter(
-        ({ project, archived_at }) => archived_at === undefined && (origins === undefined || origins.has(project)),
-      )
-      .filter(({ project, last_pass }) => last_pass?.has_guides === true || this.store.isPublished(project))
-      .map(({ project }) => project)
-      .sort();
+
+    const projects: string[] = [];
+    for (const { project, archived_at, last_pass } of this.clients.listMirrors()) {
+      if (archived_at !== undefined) continue;
+      if (origins !== undefined && !origins.has(project)) continue;
+      if (last_pass?.has_guides === true || this.store.isPublished(project)) projects.push(project);
+    }
+    return projects.sort();
   }
 
   async search(request: GuideSearchRequest): Promise<FoundGuides> {
@@ -48,16 +53,21 @@ export class ReadableGuides {
     const listRequested = (): string[] =>
       this.listProjects().filter((project) => requested === undefined || requested.has(project));
     const projects = listRequested();
-    const here = projects.filter((project) => this.store.isPublished(project));
-    if (here.length === 0) return { ...NO_GUIDES, unsearched: projects };
-    const found = await this.searchHere(here, request).catch(onHubError(() => undefined));
-    // Entries are still searched, even though guides can't be.
-    if (found === undefined || !this.areStillReadable(here)) return { ...NO_GUIDES, unsearched: listRequested() };
-    return { ...found, unsearched: projects.filter((name) => !here.includes(name) || found.unsearched.includes(name)) };
+    const localProjects = projects.filter((project) => this.store.isPublished(project));
+    if (localProjects.length === 0) return { ...NO_GUIDES, unsearched: projects };
+
+    // If the search fails, return no guides instead of an error, so that the reader still gets the entries.
+    const result = await this.searchHere(localProjects, request).catch(onHubError(() => undefined));
+    if (result === undefined || !this.areStillReadable(localProjects))
+      return { ...NO_GUIDES, unsearched: listRequested() };
+
+    const unsearched = projects.filter((name) => !localProjects.includes(name) || result.unsearched.includes(name));
+    return { ...result, unsearched };
   }
 
   /**
-   * @returns undefined unless the request asks for them, and the hub has a model
+   * Runs the semantic search for entries that a guide search may ask for along with it.
+   * @returns undefined if the request doesn't ask for it, or the hub has no model
    * @throws HubError with a reason that any reader may see
    */
   async findSimilarEntries({ query, meaning }: GuideSearchRequest): Promise<SimilarEntries | undefined> {
@@ -66,6 +76,7 @@ export class ReadableGuides {
 
   async read({ project, path }: GuideReadRequest): Promise<ReadGuide> {
     const { result, unsearched } = await this.ask(project, () => this.store.worker.call('read', project, path));
+    // The worker returns null if the project's index has no such guide.
     return { guide: result ?? undefined, unsearched, isHeld: result === null && this.store.isWaiting(project, path) };
   }
 
@@ -77,31 +88,31 @@ export class ReadableGuides {
   /** @param project without it, the guides of all projects on this node are listed */
   async listRecent(project: string | undefined, limit: number): Promise<readonly RecentGuide[]> {
     await this.store.awaitRemovals();
-    const here = this.listProjects()
+    const localProjects = this.listProjects()
       .filter((name) => project === undefined || name === project)
       .filter((name) => this.store.isPublished(name));
-    const guides = here.length === 0 ? [] : await this.store.worker.call('listRecent', here, limit);
-    return this.areStillReadable(here) ? guides : [];
+    const guides = localProjects.length === 0 ? [] : await this.store.worker.call('listRecent', localProjects, limit);
+    return this.areStillReadable(localProjects) ? guides : [];
   }
 
   /** Counts the guides of each project on this node. A project is missing if its guides can't be counted now. */
   async count(): Promise<ReadonlyMap<string, number>> {
     await this.store.awaitRemovals();
-    const here = this.listProjects().filter((project) => this.store.isPublished(project));
-    if (here.length === 0) return new Map();
+    const localProjects = this.listProjects().filter((project) => this.store.isPublished(project));
+    if (localProjects.length === 0) return new Map();
     // Entries are still listed, even though guides can't be counted.
-    const counts = await this.store.worker.call('count', here).catch(onHubError(() => []));
+    const counts = await this.store.worker.call('count', localProjects).catch(onHubError(() => []));
     const readable = new Set(this.listProjects());
     return new Map([...counts].filter(([project]) => readable.has(project)));
   }
 
   private async searchHere(projects: readonly string[], request: GuideSearchRequest): Promise<FoundGuides> {
     const { worker } = this.store;
-    const found = await worker.call('search', projects, request);
-    if (this.model === undefined || request.meaning === undefined) return found;
-    const searchedProjects = projects.filter((project) => !found.unsearched.includes(project));
+    const keywordResults = await worker.call('search', projects, request);
+    if (this.model === undefined || request.meaning === undefined) return keywordResults;
+    const searchedProjects = projects.filter((project) => !keywordResults.unsearched.includes(project));
     const read = ({ project, path }: GuideReadRequest) => worker.call('read', project, path);
-    return addGuideMeaning(found, request, searchedProjects, this.model, read);
+    return addGuideMeaning(keywordResults, request, searchedProjects, this.model, read);
   }
 
   /** Runs a query about one project, and checks before and after it that the reader may see that project's guides. */

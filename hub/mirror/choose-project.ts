@@ -1,4 +1,7 @@
-/** Chooses the project of a new mirror: the one that the repository's clones use, and never another repository's. */
+/**
+ * Chooses the project name for a new mirror, if the operator gave none. It should be the name that the repository's
+ * clones already use. It must never be another repository's, or the mirror would retire that project's entries.
+ */
 
 import { HubError, type HubErrorOptions } from '../../core/base/errors';
 import type { Membership } from '../data-dir/mirror-list';
@@ -6,10 +9,12 @@ import type { ClientDirectory } from '../state/client-directory';
 import type { ClientRecord } from '../state/records';
 import type { ProjectInfo } from './messages';
 
-/** What an organization knows about one of its repositories. */
+/** What an organization (a group of repositories that the hub follows) knows about one that it is about to mirror. */
 export interface Newcomer {
   readonly member: Membership;
-  /** The organization may not be stored yet, or with another token. */
+  /**
+   * The token to fetch with. It is passed along because the organization may not be stored yet, or with an old token.
+   */
   readonly token: string;
   /** Whether a name is another repository's. Copies of a template have the same history, but aren't the same. */
   readonly isReserved: (project: string) => boolean;
@@ -65,14 +70,16 @@ async function requireFreeProject(
   if (recordedName !== undefined && isCopy)
     throw askForProject(`Its .context/project.yml records ${recordedName}, but for another repository or folder.`);
 
-  // Choose a name.
+  // Find the names that the repository's clones are connected as. A record is related if it has the same Git history.
   const isRelated = (record: ClientRecord): boolean => repositories.includes(getRepository(record) ?? '');
   const isFree = (name: string): boolean => name === defaultName || newcomer?.isReserved(name) !== true;
   const records = clients.list().filter(({ id }) => clients.findActive(id) !== undefined);
-  const usedNames = [...new Set(records.filter(isRelated).map(({ project }) => project))].filter(isFree);
+  const relatedProjects = new Set(records.filter(isRelated).map(({ project }) => project));
+  const usedNames = [...relatedProjects].filter(isFree);
   if (recordedName === undefined && usedNames.length > 1 && !usedNames.includes(defaultName))
     throw askForProject(`Its clones are connected as ${usedNames.join(' and ')}.`);
-  // A removed mirror's entries are still there.
+
+  // Choose a name. The name of a removed mirror counts too, because its entries are still on the hub.
   const pastMirrors = clients
     .list()
     .filter((record) => record.mirror && isRelated(record) && !clients.findMirror(record.project));
@@ -81,9 +88,12 @@ async function requireFreeProject(
   const usedName = usedNames.length === 0 ? pastMirror?.project : onlyUsedName;
   const project = recordedName ?? usedName ?? defaultName;
 
-  // Check that it is free. A copy of a template has the history of a repository that the organization may not have.
+  // An organization doesn't take a name from the history alone. The repository may be a copy of a template, and then
+  // has the same history as a repository outside the organization.
   if (newcomer !== undefined && recordedName === undefined && project !== defaultName)
     throw askForProject(`It has the same history as ${project}.`);
+
+  // Check that no other mirror has the name.
   const mirror = clients.findMirror(project);
   if (mirror !== undefined && isRelated(mirror)) {
     const forkArgument = defaultName === project ? 'another name' : `--project ${defaultName}`;
@@ -92,6 +102,8 @@ async function requireFreeProject(
   }
   if (mirror !== undefined || newcomer?.isPlanned(project) === true)
     throw askForProject(`${project} already has another mirror.`);
+
+  // Check that no other repository has the name.
   if (!isFree(project)) throw askForProject(`${project} is the name of another repository.`);
   if (usedNames.includes(project)) return project;
   if (records.some((record) => record.project === project && record.repository !== undefined))

@@ -115,9 +115,11 @@ export class MirrorService {
     if (sharing.nodeId === undefined) await this.finishPending();
     // A preview that was never answered leaves its clone behind.
     await clones.removeAllExcept(mirrors.all);
-    const own = mirrors.all.filter((mirror) => sharing.isRunHere(mirror));
-    for (const [index, { project }] of own.entries()) this.passes.start(project, index * START_GAP_MS);
+    const ownMirrors = mirrors.all.filter((mirror) => sharing.isRunHere(mirror));
+    for (const [index, { project }] of ownMirrors.entries()) this.passes.start(project, index * START_GAP_MS);
     this.isStarted = true;
+
+    // Only a hub with several nodes has other runners to follow and watch.
     if (sharing.nodeId === undefined || this.closing.signal.aborted) return;
     this.follower.start();
     this.nodeTimer = setInterval(() => this.checkNodes(), NODE_CHECK_MS).unref();
@@ -173,7 +175,10 @@ export class MirrorService {
     if (state.nodeId !== undefined) hub.engine.onClients(() => this.followRecords());
   }
 
-  /** Call this before the hub takes requests, so that none finds a guide that must go. {@link start} reports a failure. */
+  /**
+   * Loads the mirrors and holds. Call this before the hub takes requests, or one of them could get a guide that was
+   * hidden while this node was stopped. A failure to load them is ignored here, and {@link start} reports it.
+   */
   async prepare(): Promise<void> {
     await this.sharing.prepare();
     await this.loadLists().catch(() => undefined);
@@ -217,6 +222,7 @@ export class MirrorService {
     const records = this.context.hub.engine.clients.listMirrors();
     const infos = new Map(records.map((record) => [record.project, describeMirror(record, Date.now())]));
 
+    // Describe the mirrors whose settings this node has.
     const statuses = new Map<string, MirrorStatus>();
     const warnAboutReach = createReachWarner(this.context.hub.engine);
     for (const mirror of this.context.mirrors.all) {
@@ -229,9 +235,11 @@ export class MirrorService {
       });
     }
 
-    for (const [project, info] of infos)
-      if (!statuses.has(project))
-        statuses.set(project, info.archived ? { ...info, state: 'archived' } : this.describeElsewhere(info));
+    // The others are known only from the client table.
+    for (const [project, info] of infos) {
+      if (statuses.has(project)) continue;
+      statuses.set(project, info.archived ? { ...info, state: 'archived' } : this.describeElsewhere(info));
+    }
 
     return [...statuses.values()].sort((a, b) => (a.project < b.project ? -1 : 1));
   }
@@ -257,7 +265,8 @@ export class MirrorService {
       await this.discard(request);
       throw error;
     } finally {
-      // It may have fetched a commit that is force-pushed away before the next check.
+      // The preview shares the mirror's clone. It may have fetched a commit that is force-pushed away before the next
+      // check, which would then see no change.
       if (existing !== undefined) {
         this.passes.markOutdated(existing.project);
         this.follower.noteFetch(existing.project);
@@ -282,8 +291,8 @@ export class MirrorService {
       if (previous !== undefined) await context.guides.copyHolds(project, previous.folder, settings.folder);
       const position = context.hub.engine.head();
       const runner = context.sharing.nodeId;
-      const kept = { allowed, keptLines, ...inheritLists(previous, settings.folder) };
-      const mirror = await setPublisher(context, { ...settings, ...kept, position, paused: false, runner });
+      const inherited = { allowed, keptLines, ...inheritLists(previous, settings.folder) };
+      const mirror = await setPublisher(context, { ...settings, ...inherited, position, paused: false, runner });
       this.passes.start(project);
       return [...others, mirror];
     });
@@ -314,6 +323,7 @@ export class MirrorService {
     await this.load();
     const isSelected = ({ project }: { readonly project: string }): boolean =>
       projects === undefined || projects.includes(project);
+
     const claimFailures = new Map<string, CallFailure>();
     const run = async (mirror: StoredMirror): Promise<void> => {
       const { project } = mirror;
@@ -323,6 +333,7 @@ export class MirrorService {
       await this.passes.runNow(project);
     };
     await Promise.all(this.context.mirrors.all.filter(isSelected).map(run));
+
     return (await this.list()).filter(isSelected).map(({ lastPass, ...status }) => ({
       ...status,
       failure: claimFailures.get(status.project) ?? status.failure,
@@ -361,10 +372,9 @@ export class MirrorService {
   /** Changes whether these mirrors publish images, without a pass. */
   async setImages(projects: readonly string[], images: boolean | undefined): Promise<void> {
     await this.load();
+    const isAffected = ({ project, guides }: StoredMirror): boolean => projects.includes(project) && guides === true;
     await this.context.mirrors.update((all) =>
-      all.map((mirror) =>
-        projects.includes(mirror.project) && mirror.guides === true ? { ...mirror, images } : mirror,
-      ),
+      all.map((mirror) => (isAffected(mirror) ? { ...mirror, images } : mirror)),
     );
     for (const project of projects) this.noteImages(project, images);
   }
@@ -410,7 +420,11 @@ export class MirrorService {
     await Promise.all([clones.settled(), mirrors.settled(), this.context.guides.settled()]);
   }
 
-  /** Stores the mirrors that got a publisher before a crash or a failed write, and drops the rest. Never rejects. */
+  /**
+   * Finishes adding the mirrors that a crash or a failed write has interrupted. Adding takes two writes: the project's
+   * publisher in the client table, and then the mirror in the list. A pending mirror that got its publisher is stored
+   * now, and the others are dropped. Never rejects.
+   */
   private async finishPending(): Promise<void> {
     const { context } = this;
     const finish = async (mirror: StoredMirror): Promise<void> => {
@@ -440,11 +454,14 @@ export class MirrorService {
   /** Writes changes to the settings for guides and images to the audit log. */
   private noteGuideChange(previous: MirrorSettings | undefined, settings: MirrorSettings): void {
     const { project, guides = false } = settings;
+    // Under the rules of 0.9.0, a mirror publishes fewer pages, so leaving those rules counts as turning guides on.
     const isWidened = previous !== undefined && hasFormerGuides(previous) && !hasFormerGuides(settings);
-    if (guides !== (previous?.guides === true) || isWidened)
+    const hadGuides = previous?.guides === true;
+    if (guides !== hadGuides || isWidened)
       this.context.hub.audit.note('mirror_guides', { by: 'control', project, guides: guides ? 'on' : 'off' });
     this.noteAddedGuides(project, previous, settings.addedGuides ?? []);
-    if ((settings.images === true) !== (previous?.images === true)) this.noteImages(project, settings.images);
+    const hadImages = previous?.images === true;
+    if ((settings.images === true) !== hadImages) this.noteImages(project, settings.images);
   }
 
   private noteAddedGuides(project: string, previous: MirrorSettings | undefined, paths: readonly string[]): void {
@@ -474,12 +491,17 @@ export class MirrorService {
   private followRecords(): void {
     if (!this.isStarted || this.closing.signal.aborted) return;
     this.follower.reconcile();
+
     const archived = this.context.hub.engine.clients.listArchivedProjects();
     if (archived === this.archivedProjects) return;
     this.archivedProjects = archived;
     void this.context.guides.selectProjects();
-    for (const mirror of this.context.mirrors.all.filter(({ project }) => archived.includes(project)))
-      if (!this.context.sharing.isRunHere(mirror)) this.context.clones.use(mirror, removeClone).catch(() => undefined);
+
+    // Delete this node's clones of the archived mirrors that other nodes run.
+    for (const mirror of this.context.mirrors.all) {
+      if (!archived.includes(mirror.project) || this.context.sharing.isRunHere(mirror)) continue;
+      this.context.clones.use(mirror, removeClone).catch(() => undefined);
+    }
   }
 
   /** Reacts when the nodes start or stop sharing their lists of mirrors. */
@@ -490,7 +512,10 @@ export class MirrorService {
     void this.passes.reportSharing();
   }
 
-  /** Has the follower read again after a hold or a mark has changed. A runner notices that at its next check. */
+  /**
+   * Makes the follower read a project's guides again, after something was hidden, redacted or unhidden. The node that
+   * runs the mirror needs no such call, because it notices the change at its next check.
+   */
   private outdate(project: string): void {
     if (this.context.sharing.isActive && !this.isRunHere(project)) this.follower.reconcile();
   }
@@ -510,6 +535,7 @@ export class MirrorService {
   private async removeUnusedClone(source: CloneSource): Promise<void> {
     const { clones, mirrors } = this.context;
     const isUsed = (): boolean => mirrors.all.some(({ url, folder }) => url === source.url && folder === source.folder);
+    // Check again once it is this call's turn to use the clone, because a mirror may have been added meanwhile.
     if (!isUsed()) await clones.use(source, async (clone) => (isUsed() ? undefined : removeClone(clone)));
   }
 

@@ -1,4 +1,7 @@
-/** Works out a new mirror's settings, and what its first pass would do. It changes nothing but the private clone. */
+/**
+ * Previews a mirror before it is added or changed: works out its settings, and what its first pass (one update from the
+ * repository) would publish. It changes nothing but the hub's private clone of the repository.
+ */
 
 import * as z from 'zod';
 import { HubError } from '../../core/base/errors';
@@ -30,7 +33,10 @@ export const previewRequestSchema = z.object({
   dropGuides: z.array(z.string()).readonly().optional(),
   images: z.boolean().optional(),
   reread: z.boolean().optional(),
-  /** Whether the mirror only continues. An operator hasn't named the address, and so hasn't confirmed a new history. */
+  /**
+   * Set if an existing mirror is only being continued. No operator has typed the address, so none has confirmed that it
+   * may now have an unrelated history, and the preview fails if it does.
+   */
   continues: z.boolean().optional(),
 });
 export type PreviewRequest = Readonly<z.infer<typeof previewRequestSchema>>;
@@ -61,16 +67,21 @@ const listGuideChanges = ({ hashes }: GuideRequest, { changed, removed }: GuideU
 });
 
 function listReaders(clients: ClientDirectory, project: string): readonly string[] {
-  const mayRead = ({ access }: Pick<ReturnType<ClientDirectory['list']>[number], 'access'>): boolean =>
-    access?.pending !== true && (access?.origins === undefined || access.origins.includes(project));
-  const people = clients.table.people.filter((person) => person.removed_at === undefined && mayRead(person));
-  const records = clients
-    .list()
-    .filter((record) => clients.findActive(record.id) !== undefined && !isRepositoryClient(record))
-    .filter((record) => mayRead(record) || (record.project === project && record.is_guest !== true));
-  return [
-    ...new Set([...people.map(({ name }) => name), ...records.map(({ person, client }) => person ?? client)]),
-  ].sort();
+  const mayRead = ({ access }: Pick<ReturnType<ClientDirectory['list']>[number], 'access'>): boolean => {
+    if (access?.pending === true) return false;
+    return access?.origins === undefined || access.origins.includes(project);
+  };
+
+  const names = new Set<string>();
+  for (const person of clients.table.people) {
+    if (person.removed_at === undefined && mayRead(person)) names.add(person.name);
+  }
+  for (const record of clients.list()) {
+    if (clients.findActive(record.id) === undefined || isRepositoryClient(record)) continue;
+    const isProjectMember = record.project === project && record.is_guest !== true;
+    if (mayRead(record) || isProjectMember) names.add(record.person ?? record.client);
+  }
+  return [...names].sort();
 }
 
 interface Origin {
@@ -84,8 +95,10 @@ type BranchInfo = ProjectInfo & BranchTip & Pick<MirrorSettings, 'followsDefault
 
 /** @param previous the project's mirror, of which the hub knows only the branch if it runs on another node */
 function chooseBranch({ branch }: PreviewRequest, previous: BranchChoice | undefined): BranchChoice {
-  if (branch !== undefined) return branch === 'HEAD' ? { followsDefault: true } : { branch, followsDefault: false };
-  return previous?.followsDefault === true ? { followsDefault: true } : (previous ?? {});
+  if (branch === 'HEAD') return { followsDefault: true };
+  if (branch !== undefined) return { branch, followsDefault: false };
+  if (previous?.followsDefault === true) return { followsDefault: true };
+  return previous ?? {};
 }
 
 /** Fetches the chosen branch. Without a choice, that is the one that `project.yml` names, or the host's default. */
@@ -100,11 +113,15 @@ async function fetchBranch(
   const read = async (branch: string | undefined): Promise<ProjectInfo & BranchTip> => {
     const remoteTip = await process.call('check', { ...source, clone, branch }, signal);
     const tip = await process.call('fetch', { ...remoteTip, ...source, clone }, signal);
-    return { ...(await process.call('inspect', { clone, url: source.url, folder: source.folder }, signal)), ...tip };
+    const project = await process.call('inspect', { clone, url: source.url, folder: source.folder }, signal);
+    return { ...project, ...tip };
   };
+
   const info = await retryWithNewClone(clone, () => read(choice.branch));
-  if (choice.branch !== undefined || choice.followsDefault === true)
-    return { ...info, followsDefault: choice.followsDefault };
+  const hasChoice = choice.branch !== undefined || choice.followsDefault === true;
+  if (hasChoice) return { ...info, followsDefault: choice.followsDefault };
+
+  // `info.branch` is now the host's default branch, and `info.defaultBranch` is the one that `project.yml` names.
   if (info.defaultBranch === undefined) return { ...info, followsDefault: true };
   if (info.defaultBranch === info.branch) return info;
   return { ...(await read(parseBranchName(info.defaultBranch))), followsDefault: false };
@@ -116,8 +133,9 @@ function findMembership(
   url: string,
   { existing, newcomer }: Origin,
 ): Membership | undefined {
-  const kept = existing?.url === url && existing.member?.pause === undefined ? existing.member : undefined;
-  return newcomer?.member ?? kept ?? organizations.findMember(url)?.member;
+  const keepsMembership = existing?.url === url && existing.member?.pause === undefined;
+  const existingMember = keepsMembership ? existing.member : undefined;
+  return newcomer?.member ?? existingMember ?? organizations.findMember(url)?.member;
 }
 
 export async function previewMirror(
@@ -133,8 +151,10 @@ export async function previewMirror(
 
   // Fetch the branch.
   const namedProject = request.project ?? existing?.project;
-  const known = clients.findMirror(namedProject ?? '')?.mirror;
-  const previous = existing ?? ((known?.folder ?? '') === folder ? known : undefined);
+  // The client table knows a project's mirror even if another node runs it.
+  const registered = clients.findMirror(namedProject ?? '')?.mirror;
+  const isSameFolder = (registered?.folder ?? '') === folder;
+  const previous = existing ?? (isSameFolder ? registered : undefined);
   const source = { url, folder, member: findMembership(context, url, origin) };
   const remote = { url, folder, token: newcomer?.token ?? (await getRemote(context, source)).token };
   const choice = chooseBranch(request, previous);
@@ -147,19 +167,23 @@ export async function previewMirror(
   const baseline = existing && findBaseline(context, existing);
   const isUnrelated =
     previous?.repository !== undefined && repositories.length > 0 && !repositories.includes(previous.repository);
+
   // If the history is unrelated, the operator's consent to guides and images was for another repository.
-  const guides = request.guides ?? (isUnrelated ? undefined : existing?.guides);
+  const relatedMirror = isUnrelated ? undefined : existing;
+  const guides = request.guides ?? relatedMirror?.guides;
   if (request.images === true && guides !== true)
     throw new HubError('usage', 'Nothing was changed, because --images needs --guides.');
-  const images = request.images ?? (isUnrelated || guides !== true ? undefined : existing?.images);
+  const guideOptions = guides === true ? relatedMirror : undefined;
+  const images = request.images ?? guideOptions?.images;
 
   const repository = repositories.at(-1);
+  // A mirror that got `--guides` under 0.9.0 chooses guides by that version's rules until the option is repeated.
   const keepsFormerGuides =
-    request.guides === undefined && existing !== undefined && !isUnrelated && hasFormerGuides(existing);
-  // The rules of 0.9.0 would let a broad path publish pages about people, which now have to be named.
+    request.guides === undefined && relatedMirror !== undefined && hasFormerGuides(relatedMirror);
+  // Those rules would let a broad path publish pages about people, which now have to be named.
   if (request.addGuides !== undefined && (guides !== true || keepsFormerGuides))
     throw new HubError('usage', 'Nothing was changed, because --add-guides needs --guides.');
-  const keptPaths = isUnrelated || guides !== true ? undefined : existing?.addedGuides;
+  const keptPaths = guideOptions?.addedGuides;
   const addedGuides = changesGuidePaths(request) ? changeGuidePaths(keptPaths ?? [], request) : keptPaths;
 
   const settings = {
@@ -174,13 +198,15 @@ export async function previewMirror(
     allGuides: request.allGuides ?? !keepsFormerGuides,
     addedGuides,
     images,
-    guideCommit: isUnrelated ? undefined : existing?.guideCommit,
-    pinnedPaths: isUnrelated ? undefined : existing?.pinnedPaths,
+    guideCommit: relatedMirror?.guideCommit,
+    pinnedPaths: relatedMirror?.pinnedPaths,
     templateLines: existing?.templateLines,
   };
   if (isUnrelated && request.continues === true) throw createUnrelatedHistoryError(settings);
 
   // Plan the first pass, without storing anything.
+  const changesRecordFolders = records.join('\n') !== (existing?.records ?? records).join('\n');
+  const replacesOtherNodesMirror = previous !== undefined && existing === undefined;
   const planRequest = {
     clone: context.clones.getPath(source),
     settings: { ...settings, ...inheritLists(findMirror(context, project), folder) },
@@ -188,9 +214,9 @@ export async function previewMirror(
     allowed: existing?.allowed ?? [],
     guides: await context.guides.prepare(project, existing?.keptLines, true),
     lastCommit: findLastCommit(context, project),
-    // Other folders would have no effect while their files wait.
-    reread: request.reread === true || records.join('\n') !== (existing?.records ?? records).join('\n'),
-    mayLackRecords: previous !== undefined && existing === undefined && request.records === undefined && !isUnrelated,
+    // A change of `--records` implies `--reread`. Otherwise the files that wait for a reread would ignore the change.
+    reread: request.reread === true || changesRecordFolders,
+    mayLackRecords: replacesOtherNodesMirror && request.records === undefined && !isUnrelated,
   };
   const plan = (): Promise<PassPlan> => process.call('plan', planRequest, signal);
   const fetchAndPlan = (): Promise<PassPlan> => fetchBranch(context, remote, choice, signal).then(plan);

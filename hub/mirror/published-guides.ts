@@ -1,4 +1,10 @@
-/** Keeps the guide store in step with the mirrors, their passes and the holds. Taking a guide away needs no pass. */
+/**
+ * Keeps the guides that readers get (pages such as a README) in step with the mirrors' settings, the results of their
+ * passes, and the "holds". A hold keeps a guide from readers, because an operator has hidden or redacted it, or because
+ * an entry that came from the same file is withheld.
+ *
+ * Adding a guide needs a plan from the mirror's clone (see `apply`). Taking one away doesn't wait for such a plan.
+ */
 
 import { posix } from 'node:path';
 import { getErrorMessage } from '../../core/base/errors';
@@ -28,16 +34,17 @@ import { createHoldKind } from './sharing/list-kinds';
 import type { SharedState } from './sharing/shared-state';
 import { loadOnce, StoredList } from './sharing/stored-list';
 
-/** What a runner tells the other nodes about its guides. */
+/** What the node that runs a mirror tells the other nodes about its guides. */
 type GuideSource = Omit<SharedPass, 'has_findings'>;
 
 export class PublishedGuides {
   readonly holds: StoredList<GuideHold>;
   readonly images: PublishedImages;
-  private hasHolds = false;
+  private hasLoadedHolds = false;
   private hasFailedToLoad = false;
   /** The projects whose guides the store may have. */
   private projects: ReadonlySet<string> = new Set();
+  /** A counter for each project. See `getRevision`. */
   private readonly revisions = new Map<string, number>();
   /**
    * The commit that each project's guides were last read from, or none if they were removed since. It is missing until
@@ -46,6 +53,7 @@ export class PublishedGuides {
   readonly sources = new Map<string, GuideSource>();
   /** The commit that each project's index was last built from in this process. */
   readonly indexedCommits = new Map<string, string>();
+  /** Runs the reactions to new log lines and holds, one at a time. */
   private readonly logEvents = new SerialQueue();
 
   /** @throws HubError if the holds can't be read, in which case nothing is published */
@@ -58,7 +66,7 @@ export class PublishedGuides {
     // since after a pass of 0.10.0, only the index has those lines.
     const rebuilt = this.holds.isCopy ? this.listMirrors().filter(({ keptLines }) => keptLines !== undefined) : [];
     for (const { project } of rebuilt) await this.discard(project).catch(this.onError);
-    this.hasHolds = true;
+    this.hasLoadedHolds = true;
     await this.selectProjects();
     // An entry or a guide may have been marked while this process was stopped.
     for (const project of this.projects) await this.enforce(project);
@@ -85,22 +93,24 @@ export class PublishedGuides {
       listActiveHolds: (project) => this.listActiveHolds(project),
     });
     hub.engine.onCommit((lines) => {
-      for (const line of this.projects.size > 0 ? lines : []) this.follow(line);
+      if (this.projects.size === 0) return;
+      for (const line of lines) this.follow(line);
     });
   }
 
   /** Stops serving, and deletes, the guides of every mirror that may not publish them now. */
   async selectProjects(): Promise<void> {
-    // The mirrors are loaded before the holds, which is no reason to delete their indexes.
-    if (!this.hasHolds && !this.hasFailedToLoad) return;
+    // The mirrors are loaded before the holds. Going on in between would select no project, and delete every index.
+    if (!this.hasLoadedHolds && !this.hasFailedToLoad) return;
 
     const hiddenProjects = this.holds.all.filter(({ path }) => path === ALL_GUIDES).map(({ project }) => project);
     const stopped = new Set([...this.hub.engine.clients.listArchivedProjects(), ...hiddenProjects]);
-    // Without a token, a repository that has turned private looks missing, so every pause counts.
-    const mirrors = (this.hasHolds ? this.listMirrors() : []).filter(
-      ({ project, guides, paused, member }) =>
-        guides === true && !paused && member?.pause === undefined && !stopped.has(project),
-    );
+    const mayPublish = ({ project, guides, paused, member }: StoredMirror): boolean => {
+      // Without a token, a repository that has turned private looks missing, so every reason for a pause counts.
+      const isPaused = paused || member?.pause !== undefined;
+      return guides === true && !isPaused && !stopped.has(project);
+    };
+    const mirrors = this.hasLoadedHolds ? this.listMirrors().filter(mayPublish) : [];
 
     const previous = this.projects;
     this.projects = new Set(mirrors.map(({ project }) => project));
@@ -110,7 +120,11 @@ export class PublishedGuides {
     await selecting.catch(this.onError);
   }
 
-  /** Changes whenever a plan of the project's guides becomes outdated. */
+  /**
+   * Returns a number that changes whenever a plan of the project's guides becomes outdated. If a guide is hidden while
+   * a pass is planning, for example, `apply` sees the new number and drops the plan, which would publish the guide
+   * again.
+   */
   getRevision(project: string): number {
     return this.revisions.get(project) ?? 0;
   }
@@ -128,15 +142,13 @@ export class PublishedGuides {
   }
 
   async lacksIndex({ project, guides }: MirrorSettings): Promise<boolean> {
-    if (guides === true && !this.hasHolds) return true;
+    if (guides === true && !this.hasLoadedHolds) return true;
     return this.projects.has(project) && (await this.store.describe(project)) === undefined;
   }
 
   /** Lists a project's holds. One for an entry's source file counts only while that entry is withheld. */
   listHolds(project: string): readonly GuideHold[] {
-    return this.holds.all.filter(
-      (hold) => hold.project === project && (hold.entry === undefined || this.isWithheld(project, hold.entry)),
-    );
+    return this.holds.all.filter((hold) => hold.project === project && this.isInEffect(hold));
   }
 
   /** Like `listHolds`, but without the redactions that an operator has released. */
@@ -169,9 +181,10 @@ export class PublishedGuides {
    */
   async apply(project: string, update: GuideUpdate, revision: number, signal: AbortSignal): Promise<boolean> {
     const { changed, removed, sources, chapters, waiting, isFirst } = update;
-    await this.note(sources);
+    await this.storeHolds(sources);
     signal.throwIfAborted();
     if (revision !== this.getRevision(project)) return false;
+
     this.store.setWaiting(project, waiting);
     this.images.set(project, update.images);
     if (isFirst || chapters !== undefined || changed.length + removed.length > 0)
@@ -212,7 +225,7 @@ export class PublishedGuides {
     if (oldFolder === newFolder) return;
     await this.load();
     const holds = this.holds.all.filter((hold) => hold.project === project && hold.path !== ALL_GUIDES);
-    await this.note(
+    await this.storeHolds(
       holds.map((hold) => ({ ...hold, path: posix.relative(`/${newFolder}`, `/${oldFolder}/${hold.path}`) })),
     );
   }
@@ -224,25 +237,32 @@ export class PublishedGuides {
 
   /** Applies the holds that an operator has added or removed, on any node. */
   private async applyHolds(changed: readonly GuideHold[]): Promise<void> {
-    if (!this.hasHolds) return;
-    // A pass notes sources as it goes, and they apply only once their entry is withheld.
-    const marks = changed.filter((hold) => hold.entry === undefined || this.isWithheld(hold.project, hold.entry));
-    const projects = new Set(marks.map(({ project }) => project));
+    if (!this.hasLoadedHolds) return;
+    const holds = changed.filter((hold) => this.isInEffect(hold));
+    const projects = new Set(holds.map(({ project }) => project));
     if (projects.size === 0) return;
-    for (const hold of marks) this.rememberMissingLines(hold);
-    for (const { project, entry } of marks) if (entry === undefined) this.outdate(project);
+
+    for (const hold of holds) this.rememberMissingLines(hold);
+    for (const { project, entry } of holds) if (entry === undefined) this.outdate(project);
     await Promise.all([this.selectProjects(), ...[...projects].map((project) => this.enforce(project))]);
     for (const project of projects) this.onOutdated(project);
   }
 
-  /** Adds a guide's lines to a hold that lacks them, because the node that took the command may have had no index. */
+  /**
+   * Adds a guide's lines to a hold that lacks them. The node that took the operator's command may have had no index to
+   * read them from, so the node that runs the mirror does it.
+   */
   private rememberMissingLines(hold: GuideHold): void {
     const { project, path, cause, lines, hasErasedLines } = hold;
     const isRemembered = lines !== undefined || hasErasedLines !== undefined;
     if (cause === 'source' || path === ALL_GUIDES || isRemembered) return;
+
     const mirror = this.listMirrors().find((candidate) => candidate.project === project);
     const isActive = (): boolean => this.listActiveHolds(project).includes(hold);
-    if (!this.sharing.isActive || mirror === undefined || !this.sharing.isRunHere(mirror) || !isActive()) return;
+    const isRunHere = this.sharing.isActive && mirror !== undefined && this.sharing.isRunHere(mirror);
+    if (!isRunHere || !isActive()) return;
+
+    // Start reading now, because the caller is about to take the guide out of the index.
     const reading = this.read(project, path).catch(this.onError);
     const remember = async (): Promise<void> => {
       const guide = await reading;
@@ -255,8 +275,11 @@ export class PublishedGuides {
     this.logEvents.run(remember).catch(this.onError);
   }
 
-  private isWithheld(project: string, id: string): boolean {
-    return this.hub.hiddenEntries.keys.has(entryKey({ origin: project, id }));
+  /**
+   * A pass stores a hold for every entry that came from a guide's file. It applies only while that entry is withheld.
+   */
+  private isInEffect({ project, entry }: GuideHold): boolean {
+    return entry === undefined || this.hub.hiddenEntries.keys.has(entryKey({ origin: project, id: entry }));
   }
 
   private outdate(project: string): void {
@@ -274,7 +297,8 @@ export class PublishedGuides {
     await this.images.remember(project);
   }
 
-  private async note(added: readonly GuideHold[]): Promise<void> {
+  /** Adds holds to the stored list, unless it has them all. */
+  private async storeHolds(added: readonly GuideHold[]): Promise<void> {
     if (added.length > 0 && addHolds(this.holds.all, added).length > this.holds.all.length)
       await this.holds.update((holds) => addHolds(holds, added));
   }
@@ -285,18 +309,28 @@ export class PublishedGuides {
     const { origin: project } = mark ?? line;
     if (!this.projects.has(project)) return;
     if (mark === undefined) {
-      const { id, content } = JSON.parse(Buffer.from(line.bytes).toString()) as StoredEntry;
-      const path = getSourcePath(content);
-      if (path === undefined) return;
-      const noteIfGuide = async (): Promise<void> => {
-        if ((await this.listPaths(project))?.includes(path) === true)
-          await this.note([{ project, path, cause: 'source', entry: id }]);
-      };
-      this.logEvents.run(noteIfGuide).catch(this.onError);
-    } else if (!isFlagKind(mark.kind) && mark.kind !== 'unflagged') {
-      this.outdate(project);
-      this.logEvents.run(() => this.enforce(project, mark.kind === 'shown' ? [] : mark.ids)).catch(this.onError);
-      this.onOutdated(project);
+      this.followEntry(project, line);
+      return;
     }
+
+    // Flags don't change what readers get. Any other mark redacts, hides or unhides entries.
+    if (isFlagKind(mark.kind) || mark.kind === 'unflagged') return;
+    const withheldIds = mark.kind === 'shown' ? [] : mark.ids;
+    this.outdate(project);
+    this.logEvents.run(() => this.enforce(project, withheldIds)).catch(this.onError);
+    this.onOutdated(project);
+  }
+
+  /** If a new entry names a published guide as its source, stores a hold that applies once the entry is withheld. */
+  private followEntry(project: string, line: LogLine): void {
+    const { id, content } = JSON.parse(Buffer.from(line.bytes).toString()) as StoredEntry;
+    const path = getSourcePath(content);
+    if (path === undefined) return;
+
+    const storeIfGuide = async (): Promise<void> => {
+      const guidePaths = await this.listPaths(project);
+      if (guidePaths?.includes(path) === true) await this.storeHolds([{ project, path, cause: 'source', entry: id }]);
+    };
+    this.logEvents.run(storeIfGuide).catch(this.onError);
   }
 }

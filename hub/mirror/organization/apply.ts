@@ -1,4 +1,7 @@
-/** Carries out an organization's plan. One repository that fails doesn't stop the others. */
+/**
+ * Carries out the plan from `plan.ts`: adds, changes and removes the mirrors of an organization's repositories. One
+ * repository that fails doesn't stop the others.
+ */
 
 import { hasFormerGuides, type StoredMirror } from '../../data-dir/mirror-list';
 import type { MirrorService } from '../mirror-service';
@@ -21,7 +24,10 @@ const recordArchived = ({ context }: MirrorService, project: string, archived: b
 const endRestorePause = ({ context }: MirrorService, project: string): Promise<void> =>
   changeMirror(context, project, (mirror) => ({ ...mirror, paused: false, position: context.hub.engine.head() }));
 
-/** Archives a mirror, unless its last pass failed. It then lacks the last commit, so a later listing archives it. */
+/**
+ * Archives a mirror, unless its last pass failed. An archived mirror is no longer fetched, so it would never get the
+ * commit that the pass missed. A later listing of the organization tries again.
+ */
 async function archive(mirrors: MirrorService, project: string): Promise<void> {
   if (mirrors.passes.find(project)?.failure !== undefined) return;
   await mirrors.archive(project);
@@ -45,10 +51,19 @@ async function change(mirrors: MirrorService, { kinds, project, url, folder, mem
   }
 
   await mirrors.relink(project, url, member);
-  const restarts = kinds.includes(isArchived(mirrors.context, project) ? 'unarchive' : 'restart');
-  if (restarts) await mirrors.add((await mirrors.preview({ url, folder, project, continues: true })).settings);
-  else if (kinds.includes('restart')) await endRestorePause(mirrors, project);
-  else await mirrors.update([project]);
+
+  // Adding a mirror again ends both its archiving and its pause after a restore. So an archived mirror is added again
+  // only to unarchive it.
+  const addsAgain = kinds.includes(isArchived(mirrors.context, project) ? 'unarchive' : 'restart');
+  if (addsAgain) {
+    const { settings } = await mirrors.preview({ url, folder, project, continues: true });
+    await mirrors.add(settings);
+  } else if (kinds.includes('restart')) {
+    await endRestorePause(mirrors, project);
+  } else {
+    await mirrors.update([project]);
+  }
+
   if (kinds.includes('unarchive')) await recordArchived(mirrors, project, false);
   if (kinds.includes('archive')) await archive(mirrors, project);
 }
@@ -64,6 +79,7 @@ export async function applyPlan(
   progress: Progress,
   signal: AbortSignal,
 ): Promise<readonly RepositoryProblem[]> {
+  // Another node may take the organization over, or an operator may remove it, while the plan is being carried out.
   const requireCurrent = async (): Promise<void> => {
     await mirrors.load();
     organizations.requireCurrent(organization);
@@ -85,7 +101,8 @@ export async function applyPlan(
   });
 
   await requireCurrent();
-  // An operator may have said no since the preview.
+
+  // Turn on guides and images, except where an operator has passed `--no-guides` since the preview.
   const starting = guideStarts
     .map(({ preview }) => preview.settings.project)
     .filter((project) => findMirror(mirrors.context, project)?.guides !== false);

@@ -1,4 +1,8 @@
-/** Adds and removes organizations, and keeps their mirrors in step with their lists of repositories. */
+/**
+ * Adds and removes organizations, and keeps their mirrors in step with their repositories. An organization is a group
+ * of repositories on a code host. A "listing" asks the host for them, about once an hour. `plan.ts` then works out
+ * which mirrors to add or change, and `apply.ts` does it.
+ */
 
 import { randomUUID } from 'node:crypto';
 import type { Logger } from 'pino';
@@ -49,7 +53,9 @@ export interface OrganizationPreview extends Omit<OrganizationPlan, 'selection'>
 
 /** What has happened to an organization since the hub started. */
 interface Activity extends Pick<OrganizationStatus, 'failure' | 'outcome'> {
+  /** When the next listing is due, on the clock of `performance.now()`. */
   readonly dueAtMs: number;
+  /** The earliest time at which a mirror that starts to fail causes a listing. */
   readonly retryAtMs: number;
   /** The projects that were failing after the last listing. */
   readonly failingProjects: ReadonlySet<string>;
@@ -66,8 +72,9 @@ export class OrganizationService {
   private pending: (OrganizationPlan & { readonly planId: string }) | undefined;
 
   /**
-   * Loads the organizations. One loses its opt-in to guides if none of its mirrors has one. That means a rollback
-   * to 0.8.0, which drops it from every mirror, but rarely rewrites an organization.
+   * Loads the organizations, and repairs what a rollback to 0.8.0 leaves behind. That version drops the `guides`
+   * setting from every mirror, but rarely rewrites an organization. So if none of an organization's mirrors has the
+   * setting, the organization loses it too.
    */
   private readonly load = loadOnce(async () => {
     await this.organizations.load();
@@ -121,7 +128,7 @@ export class OrganizationService {
     return this.enqueue(async () => {
       this.mirrors.context.process.backoff.reset();
       const organization = await resolveSettings(this.organizations, request, this.closing.signal);
-      this.pending = { ...(await this.plan(organization, true)), planId: randomUUID() };
+      this.pending = { ...(await this.plan(organization, { isRequested: true })), planId: randomUUID() };
       const { selection, ...preview } = this.pending;
       const example = selection.find(({ isPrivate }) => !isPrivate);
       if (example === undefined || organization.tokenFile === undefined) return preview;
@@ -153,7 +160,7 @@ export class OrganizationService {
   }
 
   /**
-   * Needs no listing, so it works while the code host is down.
+   * Turns off an organization's guides or images. It needs no listing, so it works while the code host is down.
    * @returns whether the organization is followed
    */
   async stopPublishing(address: string, kind: 'guides' | 'images'): Promise<boolean> {
@@ -161,10 +168,12 @@ export class OrganizationService {
     const stopMembers = (): Promise<void> => {
       const members = this.listMembers(this.organizations.find(address)?.url ?? '');
       const projects = members.filter((member) => member[kind] === true).map(({ project }) => project);
-      return this.mirrors[kind === 'guides' ? 'setGuides' : 'setImages'](projects, undefined);
+      if (kind === 'guides') return this.mirrors.setGuides(projects, undefined);
+      return this.mirrors.setImages(projects, undefined);
     };
 
-    // A listing that is under way can take minutes, and may add more mirrors.
+    // A listing that is under way can take minutes, and may add more mirrors. So stop the present mirrors now, and do
+    // it again once that listing is done.
     await stopMembers();
     return this.enqueue(async () => {
       const organization = this.organizations.find(address);
@@ -193,11 +202,11 @@ export class OrganizationService {
     return this.enqueue(async () => {
       for (const organization of this.organizations.all) {
         if (organization.paused || !isSelected(organization.url)) continue;
-        await this.plan(organization, false)
+        await this.plan(organization, { isRequested: false })
           .then(async (plan) => {
             // This node has just listed it, so it can take over.
-            const own = this.isRunHere(organization) ? organization : await this.organizations.claim(organization);
-            await this.apply({ ...plan, organization: own });
+            const claimed = this.isRunHere(organization) ? organization : await this.organizations.claim(organization);
+            await this.apply({ ...plan, organization: claimed });
           })
           .catch((error: unknown) => this.recordFailure(organization, toHubError(error)));
       }
@@ -214,13 +223,14 @@ export class OrganizationService {
       if (url === undefined) return undefined;
       await this.mirrors.load();
 
-      // Its runner must add no more mirrors.
+      // If another node runs it, stop that node from adding more mirrors.
       await this.organizations.change(url, (stored) => this.withNewEpoch(stored));
       const projects = this.listMembers(url)
         .map(({ project }) => project)
         .filter((project) => !isArchived(this.mirrors.context, project));
       for (const project of projects) await this.mirrors.remove(project);
 
+      // The archived mirrors that remain no longer belong to an organization.
       await this.mirrors.context.mirrors.update((mirrors) =>
         mirrors.map((mirror) => (mirror.member?.organization === url ? { ...mirror, member: undefined } : mirror)),
       );
@@ -264,16 +274,21 @@ export class OrganizationService {
   private isDue(url: string): boolean {
     const activity = this.activities.get(url);
     const organization = this.organizations.find(url);
-    if (organization !== undefined && !this.isRunHere(organization))
-      return (
-        this.mirrors.nodes.isGone(organization.runner) && (!activity?.failure || performance.now() >= activity.dueAtMs)
-      );
+    if (organization !== undefined && !this.isRunHere(organization)) {
+      if (!this.mirrors.nodes.isGone(organization.runner)) return false;
+      // If this node's last attempt to take over has failed, wait until the next one is due.
+      return !activity?.failure || performance.now() >= activity.dueAtMs;
+    }
+
     if (activity === undefined || performance.now() >= activity.dueAtMs) return true;
     const isNew = (project: string): boolean => !activity.failingProjects.has(project);
     return performance.now() >= activity.retryAtMs && this.listFailingProjects(url).some(isNew);
   }
 
-  private plan(organization: Organization, isRequested: boolean): Promise<OrganizationPlan> {
+  private plan(
+    organization: Organization,
+    { isRequested }: { readonly isRequested: boolean },
+  ): Promise<OrganizationPlan> {
     const { findings, progress, closing } = this;
     return planOrganization(this.mirrors, organization, { isRequested, findings, progress, signal: closing.signal });
   }
@@ -294,6 +309,7 @@ export class OrganizationService {
       ...(await applyPlan(this.mirrors, this.organizations, plan, this.progress, this.closing.signal)),
     ];
 
+    // Remember which repositories have had a mirror, so that one that an operator removes isn't added again.
     const excludedIds = new Set(changes.filter(({ kinds }) => kinds.includes('remove')).map(({ member }) => member.id));
     const failedNames = new Set(problems.map(({ name }) => name));
     const addedIds = additions
@@ -304,11 +320,14 @@ export class OrganizationService {
     if (mirroredIds.join() !== organization.mirroredIds.join())
       await this.organizations.change(url, (stored) => ({ ...stored, mirroredIds }));
 
+    // Log the changes, and the problems that are new.
     for (const { project, kinds, member } of changes)
       this.log.info({ project, changes: kinds, pause: member.pause }, "a mirror's repository has changed");
     const knownProblems = new Set(this.activities.get(url)?.outcome?.problems.map(({ name }) => name));
     for (const { name, message } of problems)
       if (!knownProblems.has(name)) this.log.warn({ repository: name }, `repository not mirrored: ${message}`);
+
+    const isRateLimited = problems.some(({ code }) => code === 'rate_limited');
     this.activities.set(url, {
       outcome: {
         repositoryCount,
@@ -319,7 +338,7 @@ export class OrganizationService {
         guideOnlyCount: plan.guideOnlyCount ?? 0,
         checkedAt: new Date().toISOString(),
       },
-      dueAtMs: performance.now() + (problems.some(({ code }) => code === 'rate_limited') ? RETRY_MS : HOUR_MS),
+      dueAtMs: performance.now() + (isRateLimited ? RETRY_MS : HOUR_MS),
       retryAtMs: performance.now() + RETRY_MS,
       failingProjects: new Set(this.listFailingProjects(url)),
     });

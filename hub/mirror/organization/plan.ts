@@ -1,4 +1,7 @@
-/** Works out what following an organization would change. It changes nothing but private clones. */
+/**
+ * Compares an organization's repositories on the code host with the hub's mirrors, and works out which mirrors to add
+ * or change. It changes nothing but the hub's private clones. `apply.ts` carries the plan out.
+ */
 
 import { type ErrorCode, HubError } from '../../../core/base/errors';
 import { shellCommand } from '../../../core/base/shell-quote';
@@ -73,7 +76,7 @@ export interface Finding {
 type Outcome = MirrorPreview | RepositoryProblem | undefined;
 
 export interface PlanOptions {
-  /** Whether an operator confirms the plan. */
+  /** Whether an operator has asked for the plan and will confirm it. Otherwise, the hub applies it unattended. */
   readonly isRequested: boolean;
   /** By clone address. Planning updates them. */
   readonly findings: Map<string, Finding>;
@@ -141,31 +144,43 @@ class Planner {
       empty: [],
       removed: [],
     };
-    const projects = new Set(
-      pairs.filter(({ repository }) => repository !== undefined).map(({ mirror }) => mirror.project),
-    );
+    const mirroredPairs = pairs.filter(({ repository }) => repository !== undefined);
+    const projects = new Set(mirroredPairs.map(({ mirror }) => mirror.project));
     const names = new ProjectNames(organization.url, repositories, projects, await this.listOrphans());
-    const newcomers = repositories.filter((repository) => {
-      if (mirrored.has(repository)) return false;
+
+    const newcomers: Repository[] = [];
+    for (const repository of repositories) {
+      if (mirrored.has(repository)) continue;
       const isRemoved = organization.mirroredIds.includes(repository.id) && names.findOrphan(repository) === undefined;
-      const reason = findOmission(repository) ?? (isRemoved ? 'removed' : undefined);
-      if (reason !== undefined) leftOut[reason].push(repository.name);
-      return reason === undefined;
-    });
+      const omission = findOmission(repository);
+      if (omission !== undefined) leftOut[omission].push(repository.name);
+      else if (isRemoved) leftOut.removed.push(repository.name);
+      else newcomers.push(repository);
+    }
     const outcomes = await this.examineAll(newcomers, names);
     options.signal.throwIfAborted();
 
+    // Sort them by outcome. If two want the same project name, the first gets it.
     const additions = new Map<string, Addition>();
     const problems: RepositoryProblem[] = [];
     for (const repository of newcomers) {
       const outcome = outcomes.get(repository);
-      if (outcome === undefined) leftOut.empty.push(repository.name);
-      else if (!('settings' in outcome)) problems.push(outcome);
-      else if (!additions.has(outcome.settings.project))
-        additions.set(outcome.settings.project, { repository, preview: outcome });
-      else problems.push(describeFailure(organization, repository.name, createTakenError(outcome.settings.project)));
+      if (outcome === undefined) {
+        leftOut.empty.push(repository.name);
+        continue;
+      }
+      if (!('settings' in outcome)) {
+        problems.push(outcome);
+        continue;
+      }
+
+      const { project } = outcome.settings;
+      if (additions.has(project))
+        problems.push(describeFailure(organization, repository.name, createTakenError(project)));
+      else additions.set(project, { repository, preview: outcome });
     }
 
+    // The mirrors that stay may gain guides or images.
     const selection = repositories.filter((repository) => findOmission(repository) === undefined);
     const members: Member[] = [];
     for (const { mirror, repository } of pairs)
@@ -198,10 +213,10 @@ class Planner {
     const allGuides = organization.allGuides === true;
     const gainsImages = ({ guides, images }: StoredMirror): boolean =>
       organization.images === true && guides !== false && images === undefined;
+    const gainsGuides = (mirror: StoredMirror): boolean =>
+      mirror.guides === undefined || (allGuides && hasFormerGuides(mirror));
     const undecided = members
-      .filter(
-        ({ mirror }) => mirror.guides === undefined || (allGuides && hasFormerGuides(mirror)) || gainsImages(mirror),
-      )
+      .filter(({ mirror }) => gainsGuides(mirror) || gainsImages(mirror))
       .filter(({ mirror }) => !isArchived(mirrors.context, mirror.project));
 
     const starts = await options.progress.map(undecided, async ({ mirror, repository }) => {
@@ -217,9 +232,8 @@ class Planner {
       };
       const member = { organization: organization.url, id: repository.id };
       try {
-        return [
-          { repository, preview: await mirrors.preview(request, { member, token, ...names.getChoices(repository) }) },
-        ];
+        const preview = await mirrors.preview(request, { member, token, ...names.getChoices(repository) });
+        return [{ repository, preview }];
       } catch (error) {
         const { message, ...problem } = describeFailure(organization, repository.name, error);
         problems.push({
@@ -257,7 +271,8 @@ class Planner {
   ): Promise<ReadonlyMap<Repository, Outcome>> {
     const { organization } = this;
     const { findings, progress } = this.options;
-    // Those that had no records come last, or a rate limit would stop every listing at the same repository.
+    // A rate limit may end a listing early. If the repositories that had nothing last time came first, they could use
+    // up the limit every time, and the others would never be reached.
     const getRank = ({ name }: Repository): number =>
       Number(findings.get(getCloneUrl(organization, name))?.survey.isProject === false);
     const sorted = [...repositories].sort((a, b) => getRank(a) - getRank(b));
@@ -280,11 +295,12 @@ class Planner {
     const url = getCloneUrl(organization, name);
     const previous = findings.get(url);
     const survey = await surveyRepository(mirrors.context, { url, token }, defaultBranch, previous?.survey, signal);
-    // A preview downloads the history, so it isn't repeated every hour.
+    // A preview downloads the history. So while the commit is the same, an unattended run repeats the last problem.
     if (survey === previous?.survey && previous.problem !== undefined && !isRequested) return previous.problem;
     findings.set(url, { survey });
 
-    // Only a yes is passed on. A no would become the mirror's own, and then outlast a later yes for the organization.
+    // Pass `--guides` on, but never `--no-guides`. That would become the mirror's own setting, and stay in effect if
+    // the operator later turned guides on for the organization.
     const guides = organization.guides === true ? true : undefined;
     const allGuides = !hasFormerGuides(organization);
     const hasGuides = allGuides ? survey.hasGuides : survey.hasFormerGuides;
@@ -295,7 +311,7 @@ class Planner {
     }
 
     try {
-      // The address was another repository's until that was renamed or deleted.
+      // A mirror may still have this address, from another repository that has since been renamed or deleted.
       const namesake = mirrors.context.mirrors.all.find((mirror) => isSameAddress(mirror.url, url));
       if (namesake !== undefined) throw createTakenError(namesake.project);
       const project = names.findOrphan(repository);
@@ -311,6 +327,7 @@ class Planner {
       const preview = await mirrors.preview(request, { member, token, ...names.getChoices(repository) });
       names.planned.add(preview.settings.project);
 
+      // Unattended, add a mirror only if that takes nothing from its project.
       const loss = isRequested ? undefined : describeLoss(preview);
       if (loss === undefined) return preview;
       const problem = {
@@ -321,6 +338,7 @@ class Planner {
       return problem;
     } catch (error) {
       const problem = describeFailure(organization, name, error);
+      // Remember a problem that trying again wouldn't solve.
       if (problem.code === undefined || problem.code === 'too_large') findings.set(url, { survey, problem });
       return problem;
     }

@@ -1,4 +1,7 @@
-/** Turns what an operator asks for into an organization's settings. An option that is omitted keeps its value. */
+/**
+ * Turns an operator's request to mirror an organization (a group of repositories on a code host) into the settings to
+ * store. If the hub already follows the organization, an option that the request omits keeps its value.
+ */
 
 import * as z from 'zod';
 import { HubError } from '../../../core/base/errors';
@@ -10,7 +13,7 @@ import { readTokenFile } from './token-file';
 
 export const organizationRequestSchema = z.object({
   url: z.url({ protocol: /^https?$/ }),
-  /** '' undoes the option. */
+  /** An empty string removes the stored token file. */
   tokenFile: z.string().optional(),
   include: z.array(z.string()).readonly().optional(),
   exclude: z.array(z.string()).readonly().optional(),
@@ -20,12 +23,17 @@ export const organizationRequestSchema = z.object({
 });
 export type OrganizationRequest = Readonly<z.infer<typeof organizationRequestSchema>>;
 
+/** Whether two addresses are the same, or one is inside the other, like a GitLab group and its subgroup. */
+const overlaps = (a: string, b: string): boolean => isSameAddress(a, b) || isBelow(a, b) || isBelow(b, a);
+
 export async function resolveSettings(
   organizations: Organizations,
   request: OrganizationRequest,
   signal: AbortSignal,
 ): Promise<Organization> {
   const existing = organizations.find(request.url);
+
+  // Check the options that depend on each other.
   const { includesPrivate = existing?.includesPrivate ?? false } = request;
   const tokenFile = request.tokenFile === '' ? undefined : (request.tokenFile ?? existing?.tokenFile);
   if (includesPrivate && tokenFile === undefined) throw new HubError('usage', '--private needs --token-file.');
@@ -33,22 +41,16 @@ export async function resolveSettings(
   const guides = request.guides ?? existing?.guides;
   if (request.images === true && guides !== true) throw new HubError('usage', '--images needs --guides.');
 
+  // Ask the code host about a new organization, and make sure that no repository would belong to two.
   const { url, host, serverUrl } =
     existing ?? (await locateOrganization(request.url, await readTokenFile(tokenFile), signal));
-  const overlapping = organizations.all.find(
-    (other) =>
-      other !== existing && (isSameAddress(other.url, url) || isBelow(other.url, url) || isBelow(url, other.url)),
-  );
-  if (overlapping !== undefined)
-    throw new HubError(
-      'config',
-      `The hub already follows ${overlapping.url}, which has some of the same repositories.`,
-      {
-        advice: "Change that one's options, or remove it first.",
-      },
-    );
+  const overlapping = organizations.all.find((other) => other !== existing && overlaps(other.url, url));
+  if (overlapping !== undefined) {
+    const problem = `The hub already follows ${overlapping.url}, which has some of the same repositories.`;
+    throw new HubError('config', problem, { advice: "Change that one's options, or remove it first." });
+  }
 
-  // People also write the organization's name before a repository's.
+  // Globs are relative to the organization, but a user may write `acme/shop-*` for `shop-*`.
   const prefix = url.slice(serverUrl.length + 1);
   const toRelative = (glob: string): string => (isBelow(glob, prefix) ? glob.slice(prefix.length + 1) : glob);
   return {

@@ -1,7 +1,13 @@
 /**
- * Finds the deleted records that readers didn't get. Their chapters must not reach readers because of the deletion. The
- * log knows a record that was withheld, but not one that was never published, so each pass notes those for the next.
- * A record also counts as deleted if its file is no longer a record, or has only a stub such as "This was removed".
+ * Finds the deleted records (ADRs) that readers didn't get, so that their chapters stay unpublished too.
+ *
+ * A record can have "chapters": other pages that belong to it, such as those in its folder. Suppose that
+ * `0002-buy/README.md` is held back, and is then deleted. The pages beside it would now look like records or guides of
+ * their own, and would be published only because of the deletion.
+ *
+ * The hub's log knows a record that was published and then withheld. It doesn't know one that was never published, so
+ * each pass notes those for the next. A record also counts as deleted if its file is no longer a record, or has only a
+ * stub such as "This was removed".
  */
 
 import { onHubError } from '../../../core/base/errors';
@@ -34,6 +40,7 @@ const MIN_DECISION_WORDS = 30;
 
 /** Lists a record's paragraphs, apart from its headings, status and date. */
 function listParagraphs({ document, status, date }: DecisionRecord): string[] {
+  // Split at headings and blank lines.
   const blocks = splitDocument(document).body.split(/^(?:#.*|[ \t]*)$/m);
   const isFact = (block: string): boolean =>
     [status, date].some((fact) => fact !== undefined && block.toLowerCase().endsWith(fact.toLowerCase()));
@@ -49,7 +56,7 @@ function isStub(records: readonly DecisionRecord[]): boolean {
   return others.length === 0 && first.split(/\s+/).length < MIN_DECISION_WORDS;
 }
 
-/** Keeps the paths at which the tip has no record, or only a stub. */
+/** Filters paths down to those at which the tip (the branch's newest commit) has no record, or only a stub. */
 export async function keepDeleted(tip: Tip, paths: readonly string[]): Promise<readonly string[]> {
   if (paths.length === 0) return [];
 
@@ -67,7 +74,10 @@ function isLastTextWithheld({ versions }: Chain): boolean {
   return last?.isWithheld === true && last.type === 'decision';
 }
 
-/** Lists the usual names of each folder's own record, because after a leak the file may be gone from Git's history. */
+/**
+ * Lists the usual names of each folder's own record. They have to be guessed, because a file that leaked something may
+ * have been removed from Git's history.
+ */
 function guessMainFiles(paths: readonly string[]): string[] {
   const folders = new Set(paths.filter(isImportable).map(getParent));
   return [...folders].flatMap((folder) => [`${folder}.md`, `${folder}/README.md`, `${folder}/index.md`]);
@@ -83,10 +93,12 @@ export async function findWithheldRecords(
   chains: ProjectChains,
   items: readonly TipItem[],
 ): Promise<readonly string[]> {
+  // Find the withheld records that match nothing at the tip.
   const lostChains = new Set<Chain | undefined>(chains.all.filter(isLastTextWithheld));
   for (const { id } of items) lostChains.delete(chains.find(id));
   if (lostChains.size === 0) return [];
 
+  // Try every path that is gone, under each of its names, to see whether it gives the ID of one of them.
   const pathsInHistory = (await listVersions()).map(({ path }) => path);
   const paths = new Set([...pathsInHistory, ...guessMainFiles(tip.files.paths)]);
   const missingPaths = await keepDeleted(tip, [...paths]);
@@ -97,7 +109,7 @@ export async function findWithheldRecords(
 
 /**
  * Lists the records with chapters that readers don't get after this pass, including those that were deleted.
- * @param missingRecords those of the last pass that have been deleted
+ * @param missingRecords the records that the last pass listed, and that have been deleted since
  */
 export async function listUnpublishedRecords(
   tip: Tip,
@@ -107,11 +119,12 @@ export async function listUnpublishedRecords(
 ): Promise<readonly string[]> {
   const { files, records } = tip;
   const published = new Set(records.all.map(({ path }) => path).filter((path) => !unpublishedFiles.has(path)));
-  const present = (await listPossibleRecords(tip)).filter((path) => !published.has(path));
+  const existingUnpublished = (await listPossibleRecords(tip)).filter((path) => !published.has(path));
 
+  // A missing record isn't deleted if it was only renamed, and is published under its new name.
   const { formerPaths } = await readHistory(missingRecords.length === 0 ? [] : [...published]);
   const renamed = new Set([...formerPaths.values()].flat());
-  const unpublished = [...present, ...missingRecords.filter((path) => !renamed.has(path))];
+  const unpublished = [...existingUnpublished, ...missingRecords.filter((path) => !renamed.has(path))];
   return unpublished.length === 0 ? [] : keepRecordsWithChapters(unpublished, files.paths.filter(isImportable));
 }
 
@@ -130,12 +143,12 @@ export async function markFormerChapters(
   };
   if (deletedRecords.length === 0 || !items.some(isNewRecord)) return items;
 
+  // Look for records again with the deleted ones put back. A new record that is then no longer found is a chapter.
   const read: FileTree['read'] = async (paths, maxBytes) => {
     const contents = await files.read(paths, maxBytes);
     for (const path of deletedRecords) contents.set(path, () => STAND_IN);
     return contents;
   };
-
   const tree = { paths: [...new Set([...files.paths, ...deletedRecords])], read };
   const recordFiles = new Set((await readRecords(tree, { folders: settings.records })).files.taken);
   const chapters = items.filter((item) => isNewRecord(item) && !recordFiles.has(item.file));

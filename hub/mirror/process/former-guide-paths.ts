@@ -12,20 +12,25 @@ import {
 import { findHome, getName, getParent } from '../../../core/documents/records/paths';
 import { compareStrings } from '../../../core/model/context-files/fields';
 
+/** Builds a pattern that matches a whole name. Most patterns below are tested on the result of `toWords`. */
 const anyOf = (...alternatives: readonly string[]): RegExp => new RegExp(`^(?:${alternatives.join('|')})$`);
 
 const LANGUAGES =
   'ar|bg|bn|cn|cs|da|de|el|es|fa|fi|fr|he|hi|hu|id|it|ja|jp|ko|kr|nb|nl|pl|pt|ro|ru|sk|sv|th|tr|tw|uk|vi|zh';
+/** A language with an optional region or script, such as `de`, `pt-br` or `zh_hans`. */
 const LANGUAGE = `(?:${LANGUAGES})(?:[-_ ](?:[a-z]{2}|han[st]))?`;
 const LANGUAGE_FOLDER = anyOf(LANGUAGE);
+/** Matches the `.de` in `README.de.md`. */
 const LANGUAGE_SUFFIX = new RegExp(`[._-]${LANGUAGE}(?=\\.\\w+$)`, 'i');
 
+/** The top-level folders that hold guides, such as `docs`, `developer docs` or `wiki`. */
 const GUIDE_FOLDER = anyOf(
   '(?:\\w+ |tech|dev)?(?:docs?|documentation|guides?|handbook|runbooks?|manual)(?: (?:src|site|dev|internal))?',
   'wiki|how ?tos?|guidelines|contribut(?:e|ing)|architecture',
 );
 /** The folder names that count below the top level. There, a name such as `guides` is often the product's content. */
 const COMPONENT_GUIDE_FOLDER = anyOf('docs?|documentation|runbooks?');
+/** Matches names such as `private`, `team confidential notes` or `hr`. */
 const PRIVATE_FOLDER =
   /(?:^| )(?:private|confidential)(?: (?:docs?|notes))?$|^(?:hr|personal|personnel|salaries|hiring)$/;
 /** These hold what was true once, copies, or text that isn't the team's advice. */
@@ -44,6 +49,7 @@ const FOREIGN_FOLDER = anyOf(
   // A code host gives this name to a downloaded repository.
   '.+ (?:main|master)',
 );
+/** The pages that aren't guides in any folder, such as a changelog, a license or a template. */
 const SKIPPED_NAME = anyOf(
   '(?:\\w+ )?change ?log(?: .*)?|changes|history|news|releases|release ?notes(?: .*)?',
   '(?:third ?party |mit )?(?:(?:un)?licen[cs]es?|notices?)|licen[cs]e (?:mit|apache|\\w?gpl|bsd).*|copying|copyright|patents|cla|dco',
@@ -57,6 +63,14 @@ const WORKING_NOTE = anyOf('todos?|backlog|(?:.* )?implementation (?:plan|summar
 const DATED_NAME =
   /(?<!\d)(?:(?:19|20)\d\d([-_.]?)[01]\d\1[0-3]\d|\d\d[-_.]\d\d[-_.]20\d\d)|^(?:19|20)\d\d[-_][01]\d\D/;
 const README = /^readme(?:[-_][a-z]{3,})?\.\w+$/i;
+/** Matches `private` or `personal notes`. */
+const PRIVATE_NAME = /^(?:private|confidential|personal)(?: notes)?$/;
+/** Matches `notes.local.md`. */
+const LOCAL_FILE = /^\w+\.local\.md$/i;
+/** Matches a path below `_build` or `_site`. */
+const BUILD_OUTPUT = /(?:^|\/)_(?:build|site)\//;
+/** Matches the `en/` in `docs/en/a.md`, an `en-us/`, or the `.en` in `docs/a.en.md`. */
+const ENGLISH_PART = /(?<=^|\/)en(?:[-_]\w\w)?\/|\.en(?=\.\w+$)/i;
 
 /** `Tech_docs` becomes `tech docs`, and `release-notes.html.md` becomes `release notes`. */
 const toWords = (name: string): string =>
@@ -71,8 +85,7 @@ const listFolders = (file: string): readonly string[] => file.split('/').slice(0
 function listGuardedNames(file: string): readonly string[] {
   const name = getName(file);
   const isOtherKind = name.startsWith('.') || SKIPPED_NAME.test(toWords(name)) || isAgentInstructions(file);
-  const isPrivate =
-    /^(?:private|confidential|personal)(?: notes)?$/.test(toWords(name)) || /^\w+\.local\.md$/i.test(name);
+  const isPrivate = PRIVATE_NAME.test(toWords(name)) || LOCAL_FILE.test(name);
 
   const names = listFolders(file).filter((folder) => folder.startsWith('.') || PRIVATE_FOLDER.test(toWords(folder)));
   if (isOtherKind || isPrivate) names.push(name);
@@ -88,25 +101,35 @@ function findGuidePlace(file: string): GuidePlace | undefined {
   // Code hosts show these as if they were at the root.
   if (/^\.github\/(?:readme|contributing|security)\.md$/i.test(file)) return 'root';
 
+  // Judge the file's name.
   const name = getName(file);
   if (!isImportable(file) || /\.(?:asc|rest)$/i.test(name) || listGuardedNames(file).length > 0) return undefined;
   if (DATED_NAME.test(name) || WORKING_NOTE.test(toWords(name))) return undefined;
 
+  // Judge its folders.
   const folders = listFolders(file);
   if (folders.length === 0) return 'root';
   const folderWords = folders.map(toWords);
-  if (folderWords.some((words) => SKIPPED_FOLDER.test(words)) || /(?:^|\/)_(?:build|site)\//.test(file))
-    return undefined;
+  if (folderWords.some((words) => SKIPPED_FOLDER.test(words)) || BUILD_OUTPUT.test(file)) return undefined;
   // A page in a folder of ADRs is an index, a template or a note on an ADR, and not a guide.
   if (['adr', 'decisions'].includes(findHome(getParent(file))?.kind ?? '')) return undefined;
   if (GUIDE_FOLDER.test(folderWords[0] ?? '')) return 'manual';
 
+  // What remains is a guide only as a component's README or manual, such as `api/README.md` or `api/docs/setup.md`.
   const manualIndex = folderWords.findIndex((words) => COMPONENT_GUIDE_FOLDER.test(words));
   if (manualIndex === -1 && !README.test(name)) return undefined;
   const component = manualIndex === -1 ? folders : folders.slice(0, manualIndex);
   // A test suite's own README says how to run it. Those below it belong to test data.
   const isTeamsOwn = isProjectFolder(`${component.join('/')}/`) || /^(?:tests?|e2e)$/i.test(getParent(file));
-  return isTeamsOwn && !component.some((folder) => FOREIGN_FOLDER.test(toWords(folder))) ? 'component' : undefined;
+  if (!isTeamsOwn) return undefined;
+  return component.some((folder) => FOREIGN_FOLDER.test(toWords(folder))) ? undefined : 'component';
+}
+
+/** Returns a path up to its first folder that is named like a language: `docs/de` for `docs/de/api/a.md`. */
+function findLanguageFolder(file: string): string | undefined {
+  const folders = listFolders(file);
+  const index = folders.findIndex((folder) => LANGUAGE_FOLDER.test(folder.toLowerCase()));
+  return index === -1 ? undefined : folders.slice(0, index + 1).join('/');
 }
 
 /**
@@ -115,13 +138,7 @@ function findGuidePlace(file: string): GuidePlace | undefined {
  */
 function createTranslationTest(files: readonly string[]): (file: string) => boolean {
   // Both `docs/en/a.md` and `docs/a.en.md` become `docs/a.md`.
-  const withoutEnglish = (file: string): string => file.replace(/(?<=^|\/)en(?:[-_]\w\w)?\/|\.en(?=\.\w+$)/i, '');
-  const originals = new Set(files.map(withoutEnglish));
-  const findLanguageFolder = (file: string): string | undefined => {
-    const folders = listFolders(file);
-    const index = folders.findIndex((folder) => LANGUAGE_FOLDER.test(folder.toLowerCase()));
-    return index === -1 ? undefined : folders.slice(0, index + 1).join('/');
-  };
+  const originals = new Set(files.map((file) => file.replace(ENGLISH_PART, '')));
 
   /** How many more of a folder's pages have an original than have none. */
   const balances = new Map<string | undefined, number>();
@@ -133,9 +150,11 @@ function createTranslationTest(files: readonly string[]): (file: string) => bool
     balances.set(folder, (balances.get(folder) ?? 0) + (hasOriginal ? 1 : -1));
   }
 
-  return (file) =>
-    (balances.get(findLanguageFolder(file)) ?? 0) > 0 ||
-    (LANGUAGE_SUFFIX.test(file) && originals.has(file.replace(LANGUAGE_SUFFIX, '')));
+  return (file) => {
+    const isInTranslatedFolder = (balances.get(findLanguageFolder(file)) ?? 0) > 0;
+    if (isInTranslatedFolder) return true;
+    return LANGUAGE_SUFFIX.test(file) && originals.has(file.replace(LANGUAGE_SUFFIX, ''));
+  };
 }
 
 /** @returns the most important first. If there were too many, 0.9.0 dropped those at the end. */

@@ -1,4 +1,8 @@
-/** Finds the guides that are an entry's source, or a held-back file, even under another name. */
+/**
+ * Finds out which guides (pages such as a README) have the same source file as an entry, or as a page that an operator
+ * has hidden or redacted. Without this, a withheld text could reach readers again as a guide, for example after its
+ * file was renamed or copied. A "hold" is a reason to keep a guide from readers.
+ */
 
 import { groupBy } from '../../../core/base/group-by';
 import { deriveRecordId } from '../../../core/documents/records/identity';
@@ -34,6 +38,7 @@ export interface PassFacts {
   readonly deletedRecords: readonly string[];
 }
 
+/** A guide's path, and every name that the same file has or had. */
 interface Aliases {
   readonly path: string;
   readonly names: readonly string[];
@@ -62,7 +67,7 @@ function listStatedSources({ chains, items, tip }: PassFacts): readonly StatedSo
 async function listAliases(
   facts: PassFacts,
   paths: readonly string[],
-  readsHistory: boolean,
+  { readsHistory }: { readonly readsHistory: boolean },
 ): Promise<readonly Aliases[]> {
   const { files } = facts.tip;
   const { formerPaths } = await facts.readHistory(readsHistory ? paths : []);
@@ -125,11 +130,15 @@ export async function traceGuides(
   const { files } = facts.tip;
   const { project } = facts.request.settings;
 
+  // List each guide's names. Git's history is read only if a former name could matter.
   const stated = groupBy(listStatedSources(facts), ({ path }) => path);
   const hasWithheld = chains.versions.some(({ isWithheld }) => isWithheld);
   const readsHistory = hasWithheld || holds.length > 0 || [...stated.keys()].some((path) => !files.exists(path));
-  const aliases = await listAliases(facts, paths, readsHistory);
-  const records = await readAsRecords(files, hasWithheld ? aliases.filter(({ path }) => changedPaths.has(path)) : []);
+  const aliases = await listAliases(facts, paths, { readsHistory });
+
+  // A redacted version no longer names its file, so it can be found only by the ID that the file would give it.
+  const guidesToRead = hasWithheld ? aliases.filter(({ path }) => changedPaths.has(path)) : [];
+  const records = await readAsRecords(files, guidesToRead);
   const recordsByPath = groupBy(records, ({ path }) => path);
 
   /** Lists the IDs of the entries that name a file as their source, and those that it would have as a record. */
@@ -139,11 +148,12 @@ export async function traceGuides(
     return [...statedIds, ...locations.map((location) => deriveRecordId(location, sha256))];
   };
 
+  // A guide is held if any of its names has a hold, or if a version that came from it is withheld.
   const holdsByPath = groupBy(holds, ({ path }) => path);
   const active = new Map<string, readonly GuideHold[]>();
   const sources: GuideHold[] = [];
   for (const { path, names } of aliases) {
-    const applying = names.flatMap((name) => holdsByPath.get(name) ?? []);
+    const guideHolds = names.flatMap((name) => holdsByPath.get(name) ?? []);
     const ids = names.flatMap(listEntryIds);
     const sourceChains = new Set(ids.map((id) => chains.find(id)).filter((chain) => chain !== undefined));
 
@@ -151,10 +161,10 @@ export async function traceGuides(
       for (const { id, isWithheld } of versions) {
         const hold = { project, path, cause: 'source', entry: id } as const;
         sources.push(hold);
-        if (isWithheld) applying.push(hold);
+        if (isWithheld) guideHolds.push(hold);
       }
     }
-    if (applying.length > 0) active.set(path, applying);
+    if (guideHolds.length > 0) active.set(path, guideHolds);
   }
   return { active, sources };
 }

@@ -1,7 +1,10 @@
 /**
- * Decides whether a new or changed guide is held back. `findHolds` lists its secrets and withheld lines. Such a finding
- * is excused if an operator has released it, or if it is a line that the guide has kept (see `kept-lines.ts`). A guide
- * that was redacted also needs a release of its own.
+ * Decides whether a new or changed guide (a page such as a README) is held back from readers.
+ *
+ * A "finding" is a possible secret in the guide, or a line of it that was retracted, redacted or hidden elsewhere. A
+ * finding is excused if an operator has released it with `ctx hub mirror --allow`, or if it is a line that the guide
+ * has kept (see `kept-lines.ts`). A guide that was itself redacted also needs a release of its own. A release is stored
+ * as a "key" in `request.allowed`.
  */
 
 import { type Guide, toSearchableText } from '../../../core/documents/guides/guide';
@@ -34,6 +37,10 @@ export interface ChangedGuide {
 
 const getText = (guide: Guide): string => toSearchableText(guide).content;
 
+/** Whether the hub doesn't know which lines one of these redactions has erased. */
+const hasUnknownRedaction = (redactions: readonly GuideHold[]): boolean =>
+  redactions.some(({ hasErasedLines }) => hasErasedLines !== true);
+
 const tryParse = (path: string, bytes: Buffer, reading?: Reading): Guide | undefined =>
   tryRead(
     () => parseGuide(path, bytes, reading),
@@ -60,8 +67,9 @@ function listFindings({ guide, bytes }: ChangedGuide, { withheld }: PassFacts): 
   const former = withheld.isEmpty ? undefined : tryParse(guide.path, bytes, READING_0_10);
   if (former === undefined || getText(former) === getText(guide)) return findings;
 
-  const found = new Set(findings.map(({ text }) => text));
-  return [...findings, ...find(getText(former)).filter(({ cause, text }) => cause !== 'secret' && !found.has(text))];
+  const knownTexts = new Set(findings.map(({ text }) => text));
+  const formerFindings = find(getText(former)).filter(({ cause, text }) => cause !== 'secret' && !knownTexts.has(text));
+  return [...findings, ...formerFindings];
 }
 
 /**
@@ -89,6 +97,30 @@ function createFormerReleaseTest(
   };
 }
 
+/** Explains a hold to the operator, with the command that releases it if there is one. */
+function describeHold(
+  { guide, redactions }: ChangedGuide,
+  project: string,
+  openFindings: readonly Finding[],
+  redactionKeys: readonly string[],
+): HeldGuide {
+  const file = guide.path;
+  const isRedacted = redactionKeys.length > 0;
+  const reason = isRedacted || openFindings.some(({ cause }) => cause !== 'secret') ? WITHHELD : 'secret';
+  const redactionNote = hasUnknownRedaction(redactions)
+    ? "It was redacted, and the hub can't tell whether it was cleaned."
+    : 'It was redacted.';
+  const problem = [isRedacted ? redactionNote : '', describeFindings(openFindings)].join(' ').trim();
+
+  // No release excuses a final finding, so the hold gets no key.
+  if (openFindings.some(({ isFinal }) => isFinal)) return { file, reason, message: problem, isWaiting: !isRedacted };
+
+  const findingKeys = openFindings.map((finding) => toFindingKey(file, redactions, finding));
+  const key = [...new Set([...redactionKeys, ...findingKeys])].join(' ');
+  const message = addReleaseAdvice(problem, project, file, key);
+  return { file, reason, message, key, isWaiting: !isRedacted };
+}
+
 /**
  * @param kept is told which lines the guide keeps, if it may be published
  * @returns undefined if the guide may be published
@@ -101,43 +133,30 @@ export function findGuideHold(changed: ChangedGuide, facts: PassFacts, kept: Kep
   if (isUncleaned(changed, facts))
     return { file, reason: WITHHELD, message: 'It was redacted. Once it is cleaned, an operator can release it.' };
 
+  // List the findings that nothing excuses.
   const findings = listFindings(changed, facts);
   const allowed = new Set(request.allowed);
-  const toKey = (finding: Finding): string => toFindingKey(file, redactions, finding);
   const unreleased = redactions.filter((hold) => !isReleasedHold(hold, request.allowed));
-  // An operator may have redacted the guide because of a line that it had kept.
+  // Kept lines aren't excused until the redactions are released, because one of those lines may have been the reason.
   const isKept = ({ cause, text: line }: Finding): boolean =>
     cause !== 'secret' && unreleased.length === 0 && kept.has(file, line);
   const wasReleased = createFormerReleaseTest(changed, findings, allowed);
   const isExcused = (finding: Finding): boolean =>
-    allowed.has(toKey(finding)) || wasReleased(finding) || isKept(finding);
-  const open = findings.filter((finding) => finding.isFinal === true || !isExcused(finding));
+    allowed.has(toFindingKey(file, redactions, finding)) || wasReleased(finding) || isKept(finding);
+  const openFindings = findings.filter((finding) => finding.isFinal === true || !isExcused(finding));
 
+  // List the releases that the guide's own redactions still need. If the hub doesn't know what was redacted, it can't
+  // tell whether a version is clean, so each new text needs a release.
   const redactionKeys = unreleased.map(toPathReleaseKey);
-  // If the hub doesn't know what was redacted, every version needs a release.
-  const isUnknown = redactions.some(({ hasErasedLines }) => hasErasedLines !== true);
-  if (isUnknown) {
+  if (hasUnknownRedaction(redactions)) {
     const textKey = toReleaseKey(file, `\0text ${formatRedactionTimes(redactions)}\n${text}`);
     if (!allowed.has(textKey)) redactionKeys.push(textKey);
   }
 
-  if (open.length === 0 && redactionKeys.length === 0) {
-    const keptLines = findings.filter(isKept).map((finding) => finding.text);
-    kept.publish(guide, keptLines);
-    return undefined;
-  }
+  if (openFindings.length > 0 || redactionKeys.length > 0)
+    return describeHold(changed, request.settings.project, openFindings, redactionKeys);
 
-  const isRedacted = redactionKeys.length > 0;
-  const reason = isRedacted || open.some(({ cause }) => cause !== 'secret') ? WITHHELD : 'secret';
-  const redactionNote = isUnknown
-    ? "It was redacted, and the hub can't tell whether it was cleaned."
-    : 'It was redacted.';
-  const problem = [isRedacted ? redactionNote : '', describeFindings(open)].join(' ').trim();
-
-  // No release excuses a final finding, so the hold gets no key.
-  if (open.some(({ isFinal }) => isFinal)) return { file, reason, message: problem, isWaiting: !isRedacted };
-
-  const key = [...new Set([...redactionKeys, ...open.map(toKey)])].join(' ');
-  const message = addReleaseAdvice(problem, request.settings.project, file, key);
-  return { file, reason, message, key, isWaiting: !isRedacted };
+  const keptLines = findings.filter(isKept).map((finding) => finding.text);
+  kept.publish(guide, keptLines);
+  return undefined;
 }

@@ -1,4 +1,7 @@
-/** Finds the guides and ADRs whose images a pass has to know. */
+/**
+ * Lists the pages (guides and ADRs) that have images, with the images that each refers to. `plan-images.ts` needs the
+ * published pages to know which images to serve, and the withheld ones to know which images to hold back.
+ */
 
 import { MAX_GUIDE_BYTES } from '../../../core/documents/guides/limits';
 import { parseGuide } from '../../../core/documents/guides/parse-guide';
@@ -25,16 +28,21 @@ export interface IllustratedPage {
 const IMAGE_MARKUP = /!\[|img|image|figure|\0/i;
 
 async function readGuides({ tip }: PassFacts, paths: readonly string[]): Promise<IllustratedPage[]> {
-  const unread = await tip.files.read(
-    paths.filter((path) => !tip.files.loaded.has(path)),
-    MAX_GUIDE_BYTES,
-  );
+  const { files } = tip;
+  const unloadedPaths = paths.filter((path) => !files.loaded.has(path));
+  const readers = await files.read(unloadedPaths, MAX_GUIDE_BYTES);
+
+  const readDocument = (path: string): string | undefined => {
+    const bytes = files.loaded.get(path) ?? readers.get(path)?.();
+    if (bytes === undefined || !IMAGE_MARKUP.test(bytes.toString('latin1'))) return undefined;
+    return parseGuide(path, bytes)?.document;
+  };
   return paths.map((path) => {
-    const readDocument = (): string | undefined => {
-      const bytes = tip.files.loaded.get(path) ?? unread.get(path)?.();
-      return bytes && IMAGE_MARKUP.test(bytes.toString('latin1')) ? parseGuide(path, bytes)?.document : undefined;
-    };
-    return { key: `guide ${path}`, path, sources: listImages(tryRead(readDocument, () => undefined) ?? '') };
+    const document = tryRead(
+      () => readDocument(path),
+      () => undefined,
+    );
+    return { key: `guide ${path}`, path, sources: listImages(document ?? '') };
   });
 }
 
@@ -45,7 +53,10 @@ function readRecord(id: string, content: string): IllustratedPage[] {
   return [{ key: `entry ${id}`, path: record.path, record: hashRecordPage(content), sources }];
 }
 
-/** Lists the pages that readers have once the pass is done. An ADR counts only if they have the text of the tip. */
+/**
+ * Lists the pages with images that readers have once the pass is done. An ADR counts only if readers get the text that
+ * it has in the newest commit.
+ */
 export async function listPublishedPages(
   facts: PassFacts,
   guidePaths: readonly string[],
@@ -60,7 +71,8 @@ export async function listPublishedPages(
     if (version?.content === content) records.push(...readRecord(version.id, content));
   }
 
-  return [...(await readGuides(facts, guidePaths)), ...records].filter(({ sources }) => sources.length > 0);
+  const guides = await readGuides(facts, guidePaths);
+  return [...guides, ...records].filter(({ sources }) => sources.length > 0);
 }
 
 /**
@@ -82,14 +94,15 @@ export async function listWithheldPages(
   const records: IllustratedPage[] = [];
   for (const { id, hiddenContent = '' } of versions) {
     const key = `entry ${id}` as const;
+    // A hidden version still has its text. An erased one doesn't, so the file's present text stands in for it.
     const content = hiddenContent === '' ? tipContents.get(id) : hiddenContent;
     if (content !== undefined && needsReading(key)) records.push(...readRecord(id, content));
     else records.push({ key, path: '', sources: [] });
   }
 
-  const guides = [...new Set(holds.map(({ path }) => path))].map(
-    (path) => ({ key: `guide ${path}`, path, sources: [] }) as const,
-  );
+  // List every guide with a hold. One whose images have to be read is listed again, with them, at the end.
+  const heldPaths = new Set(holds.map(({ path }) => path));
+  const guides = [...heldPaths].map((path) => ({ key: `guide ${path}`, path, sources: [] }) as const);
   const { allowed } = facts.request;
   const activePaths = new Set(holds.filter((hold) => !isReleasedHold(hold, allowed)).map(({ path }) => path));
   const unknownPaths = [...activePaths].filter((path) => needsReading(`guide ${path}`));

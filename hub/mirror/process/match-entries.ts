@@ -1,4 +1,7 @@
-/** Finds the entry that each record or renamed entry already has, so that it keeps its number. */
+/**
+ * Matches the entries and records (ADRs) in a repository's newest commit with the entries that the hub already has, so
+ * that each keeps its number and history, even after a rename. A "chain" is all versions of one entry on the hub.
+ */
 
 import {
   deriveRecordId,
@@ -36,7 +39,10 @@ interface MatchInput {
   readonly isReadable: (file: string) => boolean;
 }
 
-/** Finds each record's imported copy, and the IDs of all copies that give way to their files. */
+/**
+ * An import copies a record into `.context`, so a repository may have both the record and its copy. The mirror then
+ * publishes only the record. This finds each record's copy, and the IDs of all copies that are left out.
+ */
 function matchCopies({ entries, copyPaths, records, chains, isReadable }: MatchInput) {
   const copies: { id: string; ids: string[]; path: string; title: string }[] = [];
   for (const { id, content } of entries) {
@@ -45,14 +51,16 @@ function matchCopies({ entries, copyPaths, records, chains, isReadable }: MatchI
   }
   const copiesByRecord = matchRecords(records, copies, sha256);
 
+  // A record without a key is a whole file, and not one of several in a decision log.
   const wholeRecords = records.filter(({ key }) => key === '');
   const wholeFiles = new Set(wholeRecords.flatMap(({ path, formerPaths = [] }) => [path, ...formerPaths]));
   // Earlier versions also made copies of a record's parts, and of files that aren't records.
-  const leftovers = copies.filter(
-    ({ id, path }) =>
-      wholeFiles.has(path) || (isReadable(path) && parseMirrorMeta(chains.find(id)?.shown ?? {})?.isRecord),
-  );
-  return { copiesByRecord, replacedIds: new Set([...copiesByRecord.values(), ...leftovers].map(({ id }) => id)) };
+  const leftovers = copies.filter(({ id, path }) => {
+    if (wholeFiles.has(path)) return true;
+    return isReadable(path) && parseMirrorMeta(chains.find(id)?.shown ?? {})?.isRecord === true;
+  });
+  const replacedCopies = [...copiesByRecord.values(), ...leftovers];
+  return { copiesByRecord, replacedIds: new Set(replacedCopies.map(({ id }) => id)) };
 }
 
 export interface Identities {
@@ -76,53 +84,86 @@ function rankEntry({ id, content }: TipItem, chains: ProjectChains): number {
   return rank;
 }
 
-/** Gives each entry and record of the tip its ID. No two get the same chain, and the entries choose first. */
-export function matchEntries(input: MatchInput): Identities {
-  const { entries: tipEntries, records, chains } = input;
-  const { copiesByRecord, replacedIds } = matchCopies(input);
+/** Hands out IDs, so that no two entries or records get the same chain. */
+class IdClaims {
+  /** The chains that are taken, and the IDs that new chains will have. */
+  private readonly claimed = new Set<Chain | string>();
 
-  /** The chains that are spoken for, and the IDs that new ones will have. */
-  const claims = new Set<Chain | string>();
-  const isFree = (id: string): boolean => !claims.has(chains.find(id) ?? id);
-  // Takes an ID, or `id-2` if it is taken. That happens if a draft links two entries of the tip, or if a new record has
-  // the path that another one had first.
-  const claim = (id: string): string => {
-    let freeId = id;
-    for (let count = 2; !isFree(freeId); count++) freeId = `${id}-${count}`;
-    claims.add(chains.find(freeId) ?? freeId);
-    return freeId;
-  };
+  constructor(private readonly chains: ProjectChains) {}
 
-  const ownEntries = tipEntries.filter(({ id }) => !replacedIds.has(id));
-  const entryIds = new Map<TipItem, string>();
-  for (const item of ownEntries.toSorted((a, b) => rankEntry(a, chains) - rankEntry(b, chains))) {
-    const formerIds = chains.find(item.id) === undefined ? item.formerIds : undefined;
-    entryIds.set(item, claim(formerIds?.find((id) => chains.find(id) !== undefined && isFree(id)) ?? item.id));
+  hasChain(chain: Chain): boolean {
+    return this.claimed.has(chain);
   }
 
-  const recordIds = new Map<RecordName, string>();
-  const decisions = chains.all.filter(({ kind, versions }) => kind === 'entry' && versions.at(-1)?.type === 'decision');
-  const continueChains = (isWanted: (chain: Chain) => boolean): void => {
-    const candidates = decisions.filter((chain) => !claims.has(chain) && isWanted(chain)).map(describeChain);
-    const unmatched = records.filter((record) => !recordIds.has(record));
-    for (const [record, { id }] of matchRecords(unmatched, candidates, sha256, records))
-      recordIds.set(record, claim(id));
-  };
+  isFree(id: string): boolean {
+    return !this.claimed.has(this.chains.find(id) ?? id);
+  }
 
-  // A record continues, in this order: a published entry, its imported copy, a retired entry, or a draft.
-  continueChains(({ counting, shown }) => counting !== undefined && !isRemoval(shown?.content));
-  // Other entries refer to a copy by its ID.
-  for (const [record, { id }] of copiesByRecord)
-    if (!recordIds.has(record) && isFree(id)) recordIds.set(record, claim(id));
-  continueChains(({ counting }) => counting !== undefined);
-  continueChains(() => true);
+  /**
+   * Takes an ID, or `id-2` if it is taken. That happens if a draft links two entries of the tip, or if a new record has
+   * the path that another one had first.
+   */
+  claim(id: string): string {
+    let freeId = id;
+    for (let count = 2; !this.isFree(freeId); count++) freeId = `${id}-${count}`;
+    this.claimed.add(this.chains.find(freeId) ?? freeId);
+    return freeId;
+  }
+}
 
-  const entries = ownEntries.map((item) => {
-    const id = entryIds.get(item) ?? item.id;
+/** Gives each entry its ID. If the hub doesn't know an entry's ID, a former ID that it knows is used instead. */
+function assignEntryIds(entries: readonly TipItem[], chains: ProjectChains, claims: IdClaims): readonly TipItem[] {
+  const ids = new Map<TipItem, string>();
+  for (const item of entries.toSorted((a, b) => rankEntry(a, chains) - rankEntry(b, chains))) {
+    const formerIds = chains.find(item.id) === undefined ? item.formerIds : undefined;
+    const knownFormerId = formerIds?.find((id) => chains.find(id) !== undefined && claims.isFree(id));
+    ids.set(item, claims.claim(knownFormerId ?? item.id));
+  }
+
+  return entries.map((item) => {
+    const id = ids.get(item) ?? item.id;
     return id === item.id ? item : { ...item, id, ownId: item.id };
   });
-  return {
-    entries,
-    recordIds: records.map((record) => recordIds.get(record) ?? claim(deriveRecordId(record, sha256))),
+}
+
+/** Returns an ID for each record, in the order of the records. */
+function assignRecordIds(
+  { records, chains }: MatchInput,
+  copiesByRecord: ReadonlyMap<RecordName, { readonly id: string }>,
+  claims: IdClaims,
+): readonly string[] {
+  const ids = new Map<RecordName, string>();
+  const decisions = chains.all.filter(({ kind, versions }) => kind === 'entry' && versions.at(-1)?.type === 'decision');
+  const continueChains = (isWanted: (chain: Chain) => boolean): void => {
+    const candidates = decisions.filter((chain) => !claims.hasChain(chain) && isWanted(chain)).map(describeChain);
+    const unmatched = records.filter((record) => !ids.has(record));
+    for (const [record, { id }] of matchRecords(unmatched, candidates, sha256, records))
+      ids.set(record, claims.claim(id));
   };
+
+  // A record takes the ID of the first of these that it matches.
+  // 1. A published entry that isn't retired.
+  continueChains(({ counting, shown }) => counting !== undefined && !isRemoval(shown?.content));
+  // 2. Its imported copy, because other entries refer to the copy by its ID.
+  for (const [record, { id }] of copiesByRecord) {
+    if (!ids.has(record) && claims.isFree(id)) ids.set(record, claims.claim(id));
+  }
+  // 3. A retired entry.
+  continueChains(({ counting }) => counting !== undefined);
+  // 4. An entry that has only drafts.
+  continueChains(() => true);
+
+  // Any other record is new.
+  return records.map((record) => ids.get(record) ?? claims.claim(deriveRecordId(record, sha256)));
+}
+
+/** Gives each entry and record of the tip its ID. No two get the same chain, and the entries choose first. */
+export function matchEntries(input: MatchInput): Identities {
+  const { copiesByRecord, replacedIds } = matchCopies(input);
+  const claims = new IdClaims(input.chains);
+
+  const remainingEntries = input.entries.filter(({ id }) => !replacedIds.has(id));
+  const entries = assignEntryIds(remainingEntries, input.chains, claims);
+  const recordIds = assignRecordIds(input, copiesByRecord, claims);
+  return { entries, recordIds };
 }

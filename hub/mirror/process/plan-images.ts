@@ -1,4 +1,8 @@
-/** Decides which file each image of a published page stands for. Every pass does that anew, also for unchanged pages. */
+/**
+ * Decides which images readers get with `--images`: finds the file behind each image of a published page, checks its
+ * format, and holds it back if it may leak something. Every pass does that anew, also for unchanged pages, because an
+ * image can change without its page. A "blob" is Git's ID for a file's content.
+ */
 
 import { groupBy } from '../../../core/base/group-by';
 import type { Pages } from '../../../core/documents/guides/find-guides';
@@ -78,7 +82,11 @@ async function readContents(
   known: ImageRequest['files'],
 ): Promise<ReadonlyMap<string, Content>> {
   const contents = new Map<string, Content>(blobs.map((blob) => [blob, { file: known.get(blob) }]));
-  const unread = blobs.filter((blob) => [undefined, 'image/svg+xml'].includes(known.get(blob)?.type));
+  const needsReading = (blob: string): boolean => {
+    const type = known.get(blob)?.type;
+    return type === undefined || type === 'image/svg+xml';
+  };
+  const unread = blobs.filter(needsReading);
   if (unread.length === 0) return contents;
 
   let svgBytes = 0;
@@ -87,6 +95,7 @@ async function readContents(
     if (typeof format === 'string') return { problem: format };
     const file: ImageFile = { ...format, blob, bytes: size };
     if (file.type !== 'image/svg+xml' || request.settings.images !== true) return { file };
+
     svgBytes += size;
     if (svgBytes > MAX_SVG_BYTES) return { problem: TOO_MANY };
     const svg = bytes.toString();
@@ -113,20 +122,21 @@ function findImageHold(
   holds: readonly GuideHold[],
 ): HeldGuide | undefined {
   const blob = image?.blob ?? '';
-  const isOpen = (key: string): boolean => !request.allowed.includes(key);
+  const isUnreleased = (key: string): boolean => !request.allowed.includes(key);
   const toKey = (finding: Finding): string => toFindingKey(file, [], finding);
   const pageKeys = listWithholdingPages(blob, withheldPages, withheld.erased)
     .map((page) => toImageReleaseKey(blob, page, holds))
-    .filter(isOpen);
-  const open = findings.filter((finding) => finding.isFinal === true || isOpen(toKey(finding)));
-  if (pageKeys.length + open.length === 0) return undefined;
+    .filter(isUnreleased);
+  const openFindings = findings.filter((finding) => finding.isFinal === true || isUnreleased(toKey(finding)));
+  if (pageKeys.length + openFindings.length === 0) return undefined;
 
-  const reason = pageKeys.length > 0 || open.some(({ cause }) => cause !== 'secret') ? WITHHELD : 'secret';
+  const reason = pageKeys.length > 0 || openFindings.some(({ cause }) => cause !== 'secret') ? WITHHELD : 'secret';
   const pageNote = pageKeys.length > 0 ? 'A page that showed it was retracted, redacted or hidden.' : '';
-  const message = `${pageNote} ${describeFindings(open)}`.trim();
-  if (open.some(({ isFinal }) => isFinal)) return { file, reason, message };
+  const message = `${pageNote} ${describeFindings(openFindings)}`.trim();
+  // No release excuses a final finding, so the hold gets no key.
+  if (openFindings.some(({ isFinal }) => isFinal)) return { file, reason, message };
 
-  const key = [...new Set([...pageKeys, ...open.map(toKey)])].join(' ');
+  const key = [...new Set([...pageKeys, ...openFindings.map(toKey)])].join(' ');
   return { file, reason, key, message: addReleaseAdvice(message, request.settings.project, file, key) };
 }
 
@@ -145,6 +155,7 @@ export async function planImages(
   const getBlob = (path: string): string => files.getBlob(path) ?? '';
   const finder = new ImageFinder(files.paths, settings.folder);
 
+  // Find the file behind each image. If that file was deleted, another one with its name must not take its place.
   const links: ImageLink[] = [];
   for (const page of await listPublishedPages(facts, choice.paths))
     for (const src of page.sources) links.push({ page, src, path: finder.find(src, page.path) });
@@ -153,12 +164,14 @@ export async function planImages(
   await shadowed.addFromHistory(facts);
   const uses = listUses(facts, choice, shadowed, links);
 
+  // Read the files.
   const paths = [...new Set(listPaths(uses.filter(({ problem }) => problem === undefined)))];
   // While `excludeGuides` is broken, no new image is added, because its folder may be meant to be excluded.
   const isPinned = choice.chosen.pinnedPaths !== undefined;
   const blobs = [...new Set(paths.map(getBlob))].filter((blob) => !isPinned || known.files.has(blob));
   const contents = await readContents(facts, blobs.slice(0, MAX_IMAGES), known.files);
 
+  // Hold back the images that a withheld page showed, and those with a secret or a withheld line.
   const withheldPages = await listWithheldPages(facts, choice.holds, (page) => known.withheld.has(page));
   const withheld: PageBlobs = new Map(
     withheldPages.map(({ key, path, sources }) => {
@@ -173,29 +186,31 @@ export async function planImages(
     if (hold !== undefined) held.push(hold);
   }
 
+  // Give each use its file, or the reason that readers don't get it.
   const heldPaths = new Set(held.map(({ file }) => file));
   const toListed = ({ src, path = '', problem }: Use): ListedImage => {
-    if (problem !== undefined || heldPaths.has(path)) return { src, problem: problem ?? HELD_IMAGE };
-    const content = contents.get(getBlob(path)) ?? { problem: isPinned ? 'waits for "excludeGuides"' : TOO_MANY };
+    if (problem !== undefined) return { src, problem };
+    if (heldPaths.has(path)) return { src, problem: HELD_IMAGE };
+    const content = contents.get(getBlob(path));
+    if (content === undefined) return { src, problem: isPinned ? 'waits for "excludeGuides"' : TOO_MANY };
     return content.file === undefined ? { src, problem: content.problem } : { src, file: content.file };
   };
   const decided = uses.map((use) => ({ ...use, listed: toListed(use) }));
 
+  // Build the operator's report, and the list of each page's images.
   const skipped: FileProblem[] = [];
   for (const { page, src, listed } of decided) {
     if (listed.problem === undefined || listed.problem === HELD_IMAGE) continue;
     skipped.push({ file: page.path, message: `${toSingleLine(src, 200)} (${listed.problem})` });
   }
 
-  const pages = Array.from(
-    groupBy(decided, ({ page }) => page),
-    ([{ key, record }, own]) => ({
-      key,
-      record,
-      images: own.map(({ listed }) => listed),
-      blobs: listPaths(own).map(getBlob),
-    }),
-  );
+  const usesByPage = groupBy(decided, ({ page }) => page);
+  const pages = Array.from(usesByPage, ([{ key, record }, pageUses]) => ({
+    key,
+    record,
+    images: pageUses.map(({ listed }) => listed),
+    blobs: listPaths(pageUses).map(getBlob),
+  }));
   const count = new Set(decided.filter(({ listed }) => listed.file !== undefined).map(({ path }) => path)).size;
   const shadowedImages = shadowed.listKeys();
   return { report: { count, held, skipped }, plan: { pages, withheld }, shadowedImages };

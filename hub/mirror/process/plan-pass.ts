@@ -1,6 +1,11 @@
 /**
- * Decides what a pass publishes, retires and holds back. It compares the "items" at the branch's tip with the "chains"
- * of versions on the hub (see `tip.ts`). The tip always wins, and commit times play no part.
+ * Decides what a pass (one update of a mirror) publishes, retires and holds back. It compares two things:
+ *
+ * - the "items": the entries, records and rules at the tip, which is the branch's newest commit
+ * - the "chains": all versions of each entry on the hub. A chain's `counting` version is its last one that isn't a
+ *   draft, and its `shown` version is the last such one that isn't withheld from readers.
+ *
+ * Where they differ, the tip always wins, and commit times play no part. Start at `planPass`.
  */
 
 import { HubError } from '../../../core/base/errors';
@@ -41,13 +46,14 @@ export interface PassInput extends HoldInput {
   readonly findDoubt: (chain: Chain, shown: LoggedVersion) => Doubt | undefined;
   /** The keys that an operator has released. */
   readonly allowed: ReadonlySet<string>;
-  /** The `meta.via` of entries, and that of rules and adoption reports. */
+  /** Where a version came from (its `meta.via`): `file` is for entries, and `commit` for rules and adoption reports. */
   readonly via: Readonly<Record<'file' | 'commit', string>>;
   readonly now: Date;
   /** Whether an earlier pass has succeeded, even if it found nothing to publish. */
   readonly hasPassed: boolean;
 }
 
+/** What a new version is built from. */
 type Text = Pick<
   TipItem,
   'kind' | 'id' | 'type' | 'content' | 'date' | 'ownId' | 'linkFolder' | 'isReread' | 'isOverdue'
@@ -65,7 +71,8 @@ function identifyVersion(text: Text, chain: Chain | undefined, { chains, now }: 
     return { id, timestamp: toEntryTimestamp(text, now) };
   }
 
-  // After a restore, a rule's draft may follow a version that was lost. Readers don't link that draft to the others.
+  // The new version supersedes the last one that isn't withheld. After a restore, a rule's draft may follow a version
+  // that was lost. Readers don't link that draft to the others, so only the linked versions are candidates.
   const ruleChains = kind === 'rule' ? buildVersionChains(chain.versions) : undefined;
   const linked = ruleChains?.get(chain.counting?.id ?? '') ?? chain.versions;
   let supersedes = (linked.findLast(({ isWithheld }) => !isWithheld) ?? linked.at(-1))?.id ?? id;
@@ -73,12 +80,13 @@ function identifyVersion(text: Text, chain: Chain | undefined, { chains, now }: 
   // Clones look a renamed entry up by this ID, and so does a later pass if the entry's text has been erased.
   if (ownId !== undefined && chains.find(ownId) === undefined) return { id: ownId, supersedes, timestamp };
 
+  // Derive an ID, and keep trying until it is unused. If a version of this chain has it, supersede that version.
   const deriveId = (): string =>
     kind === 'adoption' ? toAdoptionId(id, supersedes, text.content, sha256Hex) : deriveVersionId(text, supersedes);
   let versionId = deriveId();
   for (let count = 2; chains.isUsed(versionId); count++) {
-    const isOwn = chain.versions.some((version) => version.id === versionId);
-    if (isOwn) {
+    const isInChain = chain.versions.some((version) => version.id === versionId);
+    if (isInChain) {
       supersedes = versionId;
       versionId = deriveId();
     } else {
@@ -119,7 +127,8 @@ function isPublished(
   if (counting === undefined || counting.isWithheld || !isReviewedVersion(counting)) return false;
 
   const hasNewHeading = kind === 'entry' && ownId !== undefined && chains.find(ownId) === undefined;
-  // A later draft with the same text needs a new version above it, or 0.6.0 would try to make it count at every sync.
+  // A later draft with the same text needs a new version after it. Otherwise a client of 0.6.0 would see that its draft
+  // is merged, and try to promote it at every sync.
   const hasOpenDraft = versions.slice(versions.indexOf(counting) + 1).some((draft) => draft.content === content);
   const isSameKind = (parseMirrorMeta(counting)?.isRecord === true) === (kind === 'record');
   return counting.type === type && counting.content === content && isSameKind && !hasNewHeading && !hasOpenDraft;
@@ -145,8 +154,8 @@ function findContentProblem({ file, content }: TipItem): FileProblem | undefined
   }
 }
 
-/** The plan while it is being made. */
-interface Steps {
+/** The lists that `planItems` and `planRetirements` fill. See `PassPlan`. */
+interface PlanInProgress {
   readonly versions: PublishedEntry[];
   readonly publishedIds: string[];
   readonly retired: PassPlan['retired'][number][];
@@ -163,12 +172,12 @@ function buildStatusVersion(chain: Chain, shown: LoggedVersion, content: string,
 }
 
 /** Lets a legacy entry wait for a reread. Only its status is updated, if it was replaced or restored. */
-function keepText(file: string, chain: Chain | undefined, input: PassInput, steps: Steps): void {
-  steps.waiting.push(file);
+function keepText(file: string, chain: Chain | undefined, input: PassInput, plan: PlanInProgress): void {
+  plan.waiting.push(file);
   const content = chain && input.upgrade.updateStatus(chain);
   if (content === undefined || chain?.shown === undefined || content === chain.shown.content) return;
-  steps.versions.push(buildStatusVersion(chain, chain.shown, content, input));
-  steps.publishedIds.push(chain.id);
+  plan.versions.push(buildStatusVersion(chain, chain.shown, content, input));
+  plan.publishedIds.push(chain.id);
 }
 
 /**
@@ -189,7 +198,8 @@ function listReaderNotes(item: TipItem, chain: Chain | undefined): readonly Read
   return id === undefined ? [] : [{ id, type: (draft ?? item).type, state: 'unpublished' }];
 }
 
-function planItems(input: PassInput, steps: Steps): void {
+/** Publishes each item that is new or changed, unless it is invalid, is held back, or waits for a reread. */
+function planItems(input: PassInput, plan: PlanInProgress): void {
   const { items, chains, allowed } = input;
   const findHold = createHoldFinder(input);
   // Oldest first, so that entries get their numbers in the order in which they were written.
@@ -200,72 +210,75 @@ function planItems(input: PassInput, steps: Steps): void {
 
     // Readers have this record and keep its text, so the new text needs no checks yet.
     if (item.waits === true && item.kind === 'record' && chain?.counting?.isWithheld === false) {
-      keepText(item.file, chain, input, steps);
+      keepText(item.file, chain, input, plan);
       continue;
     }
 
     const problem = findContentProblem(item);
     if (problem !== undefined) {
-      steps.readerNotes.push(...listReaderNotes(item, chain));
-      steps.problems.push(problem);
+      plan.readerNotes.push(...listReaderNotes(item, chain));
+      plan.problems.push(problem);
       continue;
     }
 
+    // A hold keeps a text from readers, because it may have a secret or repeats something that was withheld.
     const hold = findHold(item, chain);
     if (hold !== undefined && !allowed.has(hold.key)) {
-      steps.readerNotes.push(...listReaderNotes(item, chain));
-      steps.held.push(hold);
+      plan.readerNotes.push(...listReaderNotes(item, chain));
+      plan.held.push(hold);
       continue;
     }
 
     // An item that an operator has released doesn't wait for a reread.
     if (hold === undefined && item.waits === true) {
-      keepText(item.file, chain, input, steps);
+      keepText(item.file, chain, input, plan);
       continue;
     }
 
-    steps.versions.push(buildMirrorVersion(item, chain, input));
-    steps.publishedIds.push(item.id);
+    plan.versions.push(buildMirrorVersion(item, chain, input));
+    plan.publishedIds.push(item.id);
   }
 }
 
 /** Retires the entries that the tip no longer has, unless they wait for a reread or may only be unreadable. */
-function planRetirements(input: PassInput, steps: Steps): void {
+function planRetirements(input: PassInput, plan: PlanInProgress): void {
   const { project, items, chains, upgrade } = input;
   const presentChains = new Set(items.map(({ id, kind }) => chains.find(id, kind)));
-  const unpublishedFiles = new Set([...steps.held, ...steps.problems].map(({ file }) => file));
+  const unpublishedFiles = new Set([...plan.held, ...plan.problems].map(({ file }) => file));
   for (const chain of chains.all) {
     const { id, shown } = chain;
     if (shown === undefined || presentChains.has(chain)) continue;
     const removal = formatRemoval(chain, shown, project);
     if (removal === undefined) continue;
 
+    // A legacy entry, from before an upgrade of ctx, may lack an item although its file is there. See `upgrade.ts`.
     const { file = '', waits = false, wasNeverRecord = false } = upgrade.findLeftover(chain) ?? {};
     if (waits) {
-      keepText(file, chain, input, steps);
+      keepText(file, chain, input, plan);
       continue;
     }
 
     if (wasNeverRecord) {
-      // Readers keep a record's parts until they get the whole.
+      // The entry may be a part of a record that isn't published yet. Readers keep the parts until they get the whole.
       if (unpublishedFiles.has(file)) continue;
       const version = buildStatusVersion(chain, shown, setStatusField(shown.content, NOT_A_RECORD_STATUS), input);
-      steps.versions.push(addBacklogMark({ ...version, timestamp: shown.timestamp }));
-      steps.retired.push({ id, title: getTitle(shown.content), file });
+      plan.versions.push(addBacklogMark({ ...version, timestamp: shown.timestamp }));
+      plan.retired.push({ id, title: getTitle(shown.content), file });
       continue;
     }
 
+    // If the entry may only be out of reach, as when its file can't be read, report that instead of retiring it.
     const doubt = input.findDoubt(chain, shown);
     if (doubt !== undefined) {
       const { isMissing = false, ...problem } = doubt;
-      steps.problems.push(problem);
+      plan.problems.push(problem);
       if (chain.kind !== 'adoption')
-        steps.readerNotes.push({ id: shown.id, type: shown.type, state: isMissing ? 'missing' : 'unreadable' });
+        plan.readerNotes.push({ id: shown.id, type: shown.type, state: isMissing ? 'missing' : 'unreadable' });
       continue;
     }
 
-    steps.versions.push(buildStatusVersion(chain, shown, removal, input));
-    steps.retired.push({ id, title: getTitle(shown.content) });
+    plan.versions.push(buildStatusVersion(chain, shown, removal, input));
+    plan.retired.push({ id, title: getTitle(shown.content) });
   }
 }
 
@@ -275,20 +288,22 @@ function planRetirements(input: PassInput, steps: Steps): void {
  */
 function markArrivals(versions: readonly PublishedEntry[], input: PassInput): readonly PublishedEntry[] {
   const { chains, hasPassed, now } = input;
-  if (!hasPassed && !chains.versions.some((version) => parseMirrorMeta(version))) return versions.map(addBacklogMark);
+  const isFirstPass = !hasPassed && !chains.versions.some((version) => parseMirrorMeta(version));
+  if (isFirstPass) return versions.map(addBacklogMark);
 
   const isNew = ({ supersedes = '' }: PublishedEntry): boolean => chains.find(supersedes)?.counting === undefined;
   // Once a project has records, new ones are news, however many a pass finds after an outage.
   const hasRecords = chains.versions.some((version) => parseMirrorMeta(version)?.isRecord);
   const isLaterRecord = (version: PublishedEntry): boolean => hasRecords && parseMirrorMeta(version)?.isRecord === true;
-  const marked = markImport(versions, (version) => isNew(version) && !isLaterRecord(version)).map((version) =>
+  const withImportMarks = markImport(versions, (version) => isNew(version) && !isLaterRecord(version));
+  const withNewsMarks = withImportMarks.map((version) =>
     isLaterRecord(version) && looksImported(version, now.getTime()) ? addNewsMark(version) : version,
   );
-  return markLateArrivals(marked, now);
+  return markLateArrivals(withNewsMarks, now);
 }
 
-export function planPass(input: PassInput): Pick<PassPlan, keyof Steps> {
-  const steps: Steps = {
+export function planPass(input: PassInput): Pick<PassPlan, keyof PlanInProgress> {
+  const plan: PlanInProgress = {
     versions: [],
     publishedIds: [],
     retired: [],
@@ -298,14 +313,14 @@ export function planPass(input: PassInput): Pick<PassPlan, keyof Steps> {
     waiting: [],
   };
 
-  planItems(input, steps);
-  planRetirements(input, steps);
+  planItems(input, plan);
+  planRetirements(input, plan);
 
-  const untoldCount = steps.readerNotes.splice(MAX_READER_NOTES).length;
+  const untoldCount = plan.readerNotes.splice(MAX_READER_NOTES).length;
   if (untoldCount > 0)
-    steps.problems.push({
+    plan.problems.push({
       file: '.',
       message: `Too many entries are out of date, so readers get no note on ${untoldCount} of them.`,
     });
-  return { ...steps, versions: markArrivals(steps.versions, input), waiting: [...new Set(steps.waiting)].sort() };
+  return { ...plan, versions: markArrivals(plan.versions, input), waiting: [...new Set(plan.waiting)].sort() };
 }

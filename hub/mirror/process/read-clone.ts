@@ -1,4 +1,9 @@
-/** Reads a clone's `HEAD`, and gathers the facts from which a pass is planned. */
+/**
+ * Reads the newest commit (the "tip") of a mirror's private clone, and plans a pass from it: what to publish, retire
+ * and hold back. Start at `planFromClone`, which gathers the facts and hands them to `planPass` and `planGuides`.
+ *
+ * An "item" is an entry, record (ADR) or rule at the tip. A "chain" is all versions of one entry in the hub's log.
+ */
 
 import path from 'node:path';
 import { readCheckoutCommit } from '../../../core/client/history/checkout-commit';
@@ -55,6 +60,10 @@ import { Upgrade } from './upgrade';
 
 const toPrefix = (folder: string): string => (folder === '' ? '' : `${folder}/`);
 
+/** Matches the address of a repository on this machine: `file:///srv/shop`, `/srv/shop` or `C:\shop`. */
+const LOCAL_ADDRESS = /^file:|^\/|^\w:[\\/]/;
+
+/** Reads what a clone says about the project in one of its folders, mostly from `project.yml`. */
 export async function inspectProject({ clone, url, folder }: CallRequest<'inspect'>): Promise<ProjectInfo> {
   const files = await TipFiles.open(clone, folder);
   const readFile = await files.readOne(PROJECT_FILE, MAX_PROJECT_FILE_BYTES);
@@ -63,7 +72,7 @@ export async function inspectProject({ clone, url, folder }: CallRequest<'inspec
   const name = normalizeProjectName(readSetting?.('name') ?? '');
   const origin = readSetting?.('origin');
   // The address of a local repository says nothing about where its clones push to.
-  const isOtherRepository = origin !== undefined && !/^file:|^\/|^\w:[\\/]/.test(url) && !isSameRepository(origin, url);
+  const isOtherRepository = origin !== undefined && !LOCAL_ADDRESS.test(url) && !isSameRepository(origin, url);
   return {
     repositories: await listRepositoryIds(clone, toPrefix(folder)),
     defaultName: toProjectName(transliterate(path.posix.basename(folder || normalizeRemoteUrl(url)))),
@@ -111,6 +120,7 @@ async function readRenames(
   readHistory: HistoryReader,
 ) {
   const { files, entries, records, rules } = tip;
+  // An erased version no longer names its file, so it can only be matched through the IDs of former paths.
   const hasErasedEntry = chains.all.some(
     ({ counting, versions }) => (counting ?? versions.at(-1))?.isWithheld === true,
   );
@@ -128,6 +138,7 @@ async function readRenames(
   ];
   const { formerPaths } = await readHistory(hasErasedEntry || isPathGone ? tipPaths : []);
 
+  // A derived ID depends on the entry's heading, so an ID that the hub doesn't know may only mean a new heading.
   const newEntries = entries.items.filter(({ id }) => chains.all.length > 0 && isDerivedId(id) && !chains.find(id));
   const formerIds = await readFormerIds(clone, toPrefix(settings.folder), settings.project, newEntries);
   return { formerPaths, formerIds };
@@ -140,7 +151,8 @@ function identifyItems(
   formerPaths: FormerPaths,
   formerIds: ReadonlyMap<string, readonly string[]>,
 ): readonly TipItem[] {
-  const named = records.all.map((record) => ({ ...record, formerPaths: formerPaths.get(record.path) }));
+  // Match the entries and records with the chains that they continue.
+  const tipRecords = records.all.map((record) => ({ ...record, formerPaths: formerPaths.get(record.path) }));
   const tipEntries = entries.items.map((item) => ({
     ...item,
     formerIds: formerIds.get(item.id),
@@ -149,15 +161,16 @@ function identifyItems(
   const matches = matchEntries({
     entries: tipEntries,
     copyPaths: entries.copyPaths,
-    records: named,
+    records: tipRecords,
     chains,
     isReadable,
   });
 
-  const recordIds = new Map(named.map((record, index) => [formatLocation(record), matches.recordIds[index]]));
+  // Turn each record into an item. Its content refers to other records by the IDs that were just chosen.
+  const recordIds = new Map(tipRecords.map((record, index) => [formatLocation(record), matches.recordIds[index]]));
   const getId = (location: RecordLocation): string =>
     recordIds.get(formatLocation(location)) ?? deriveRecordId(location, sha256);
-  const recordItems = named.map((record): TipItem => {
+  const recordItems = tipRecords.map((record): TipItem => {
     const { path: file, date } = record;
     const [ownId, ...ids] = listRecordIds(record, sha256);
     const [content, ...formerContents] = listRecordContents(record, getId);
@@ -175,20 +188,21 @@ function identifyItems(
     };
   });
 
-  const ruleItems = rules.items.map((item) => ({
-    ...item,
-    formerIds: formerPaths
-      .get(item.file)
-      ?.map(rules.findRuleId)
-      .filter((id) => id !== undefined),
-  }));
+  const ruleItems = rules.items.map((item) => {
+    const ids = formerPaths.get(item.file)?.map(rules.findRuleId);
+    return { ...item, formerIds: ids?.filter((id) => id !== undefined) };
+  });
   return [...matches.entries, ...recordItems, ...ruleItems];
 }
 
-/** Finds the address for links to files. It must be one that a clone has shared, as only operators see the mirror's. */
+/**
+ * Finds the address under which readers get links to the repository's files. Only operators may see the mirror's own
+ * address, so this looks for a matching one that a published version has already made known.
+ */
 function findFilesUrl({ versions }: ProjectChains, url: string): string | undefined {
   const prefix = `${normalizeRemoteUrl(url)}/`;
-  const vias = new Set(versions.filter(({ meta }) => meta?.draft === undefined).map(({ meta }) => meta?.via));
+  const finalVersions = versions.filter(({ meta }) => meta?.draft === undefined);
+  const vias = new Set(finalVersions.map(({ meta }) => meta?.via));
   return [...vias]
     .map((via) => parseFileVia(via)?.filesUrl)
     .findLast((filesUrl) => filesUrl !== undefined && normalizeRemoteUrl(filesUrl).startsWith(prefix));
@@ -204,8 +218,11 @@ function listBadNames({ files, records }: Tip): readonly FileProblem[] {
   const isDocument = (file: string): boolean =>
     isImportable(file) &&
     (folders.some((folder) => isInFolder(file, folder)) || listCandidates([file], new Set()).length > 0);
+  const hasControlCharacter = (file: string): boolean => /\p{Cc}/u.test(file);
+  const withoutControlCharacters = (file: string): string => file.replaceAll(/\p{Cc}/gu, '');
   return files.paths
-    .filter((file) => /\p{Cc}/u.test(file) && !files.loaded.has(file) && isDocument(file.replaceAll(/\p{Cc}/gu, '')))
+    .filter((file) => hasControlCharacter(file) && !files.loaded.has(file))
+    .filter((file) => isDocument(withoutControlCharacters(file)))
     .map((file) => ({ file, message: "It isn't read, because its path has a control character. Rename it." }));
 }
 
@@ -254,6 +271,7 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
   const prefix = toPrefix(folder);
   await requireRelatedHistory(request, prefix);
 
+  // Read the two sides that are compared: the tip, and the hub's log.
   const readHistory = createHistoryReader(clone, prefix);
   const listVersions = createVersionLister(clone, prefix);
   const tip = await readTip(request, readHistory);
@@ -261,9 +279,11 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
   const chains = parseLog(request.log);
   if (request.mayLackRecords === true) requireSameFolders(tip, listKnownPaths(chains));
 
+  // Give each item its ID, following renames.
   const { formerPaths, formerIds } = await readRenames(request, tip, chains, readHistory);
   const items = identifyItems(tip, chains, formerPaths, formerIds);
 
+  // Prepare to recognize the items that differ only because ctx was upgraded.
   const namedRecords = items.map(({ record }) => record).filter((record) => record !== undefined);
   const facts = await readBaseline(request, files, namedRecords, chains);
   const upgrade = new Upgrade({
@@ -275,6 +295,7 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
     isReadable,
   });
 
+  // Gather the retracted, redacted and hidden texts, which must not be published again.
   const { withheld, templateLines } = await readWithheldText(request, tip, chains, items);
   const readText = (file: string): string | undefined =>
     tryRead(
@@ -282,6 +303,7 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
       () => undefined,
     );
 
+  // If a record that readers didn't get is deleted, its chapters must not be published as records of their own.
   const withheldRecords = await findWithheldRecords({ readHistory, listVersions }, tip, chains, items);
   const missingRecords = await keepDeleted(tip, settings.unpublishedRecords ?? []);
   const goneRecords = [...new Set([...withheldRecords, ...missingRecords])];
@@ -305,11 +327,20 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
     hasPassed: request.lastCommit !== undefined,
   });
 
+  // Complete the plan with the report, and with what the next pass must remember.
   const { versions } = plan;
   const unpublishedFiles = new Set([...plan.held, ...plan.problems].map(({ file }) => file));
   const unpublishedRecords = await listUnpublishedRecords(tip, readHistory, unpublishedFiles, missingRecords);
   const deletedRecords = [...withheldRecords, ...unpublishedRecords.filter((file) => missingRecords.includes(file))];
 
+  const problems = [
+    ...entries.problems,
+    ...rules.ruleProblems,
+    ...rules.adoptionProblems,
+    ...records.problems,
+    ...listBadNames(tip),
+    ...plan.problems,
+  ];
   const entryPlan: PassPlan = {
     ...plan,
     ...describeTip(tip, items, chains, folder),
@@ -317,16 +348,7 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
     templateLines,
     unpublishedRecords,
     rereadCount: plan.versions.filter(isReread).length,
-    problems: omitRepeats(
-      [
-        entries.problems,
-        rules.ruleProblems,
-        rules.adoptionProblems,
-        records.problems,
-        listBadNames(tip),
-        plan.problems,
-      ].flat(),
-    ),
+    problems: omitRepeats(problems),
   };
   if (request.guides === undefined) return entryPlan;
 

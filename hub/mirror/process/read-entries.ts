@@ -1,4 +1,9 @@
-/** Reads the entries in a commit's `.context`, as a clone reads them from its files. */
+/**
+ * Reads the entries in the `.context` folder of a mirrored commit, as a user's checkout reads them from its files.
+ *
+ * A mirror retires an entry that is no longer there. So this also reports "doubts": problems, such as a merge conflict,
+ * that may hide entries which nobody has deleted.
+ */
 
 import path from 'node:path';
 import { createLineCounter, getLineNumberAt } from '../../../core/base/blocks';
@@ -25,10 +30,13 @@ import { LINK_MESSAGE, type TipFiles, tryRead } from './tip-files';
 
 const ENTRIES_DIR = `${CONTEXT_DIR}/entries`;
 
-/** How many loose sections are reported for each file. */
+/** How many loose sections (headings with text that belongs to no entry) are reported for each file. */
 const MAX_REPORTED_SECTIONS = 10;
 
 const MISPLACED_MESSAGE = "It isn't read. An entry file must end in .md, and be in its type's folder.";
+
+/** Matches a text file other than a README. */
+const DOCUMENT_FILE = /(?<!\/readme)\.(?:md|markdown|mdx|txt)$/i;
 
 export const getMainFile = (type: EntryType): string => `${CONTEXT_DIR}/${getTypeInfo(type).file}`;
 export const getEntryFolder = (type: EntryType): string => `${ENTRIES_DIR}/${getTypeInfo(type).plural.toLowerCase()}`;
@@ -68,15 +76,17 @@ function parseEntryFile(type: EntryType, bytes: Buffer, report: (message: string
 
   const problems = findHiddenTextProblems(document, text, outline);
   const problem = problems.find(({ code }) => code !== 'loose-section');
-  // Nobody can be asked about a section, so its entry is published without it.
+
+  // A mirror can't ask anyone what to do with a loose section, so its entry is published without it.
   const sections = problems.filter(({ code }) => code === 'loose-section').slice(0, MAX_REPORTED_SECTIONS);
-  // Ignored text may be an entry whose heading was damaged, and mustn't count as deleted. So if the file has any, the
-  // sections go to `report`. Otherwise, as when each is about the file, no entry is hidden, and they go to `note`.
-  const reportSection = sections.length > 0 && findUnparsedText(document, text, outline).length > 0 ? report : note;
+  // Text that the parser ignores may be an entry whose heading was damaged, which mustn't count as deleted. If the file
+  // has no such text, as when each section is only about the file, no entry can be hidden.
+  const mayHideEntry = sections.length > 0 && findUnparsedText(document, text, outline).length > 0;
+  const reportSection = mayHideEntry ? report : note;
   for (const { span, message } of sections) reportSection(`Line ${getLine(span.start)}: ${message}`);
   if (problem !== undefined) report(`Line ${getLineNumberAt(text, problem.span.start)}: ${problem.message}`);
 
-  // The entry that has an unclosed fence or comment would be published with all the entries below it.
+  // Stop before an entry with an unclosed fence or comment. It would be published with all the entries below it.
   const end = problem?.code.startsWith('unclosed') === true ? problem.span.start : Infinity;
   return document.entries.filter(({ span }) => span.end <= end);
 }
@@ -105,10 +115,12 @@ function findCopyPaths(items: readonly TipItem[], history: ImportHistory): Reado
 }
 
 export async function readTipEntries(files: TipFiles, project: string): Promise<TipEntries> {
+  // Read which entries were imported, and from where.
   const historyFile = await files.readOne(`${CONTEXT_DIR}/imported.jsonl`, MAX_TIP_BYTES);
   const problems: FileProblem[] = [];
   const reportHistory = (message: string): number => problems.push({ file: `${CONTEXT_DIR}/imported.jsonl`, message });
-  const history = parseImportHistory((historyFile && tryRead(historyFile, reportHistory)?.toString()) ?? '');
+  const historyBytes = historyFile && tryRead(historyFile, reportHistory);
+  const history = parseImportHistory(historyBytes?.toString() ?? '');
 
   const doubts = new Map<EntryType, FileProblem>();
   const reportDoubt = (type: EntryType, problem: FileProblem): void => {
@@ -116,6 +128,7 @@ export async function readTipEntries(files: TipFiles, project: string): Promise<
     doubts.set(type, problem);
   };
 
+  // Read each type's main file, and the files in its folder. Hidden files don't count.
   const unreadFiles = new Set(files.paths.filter((file) => isInFolder(file, ENTRIES_DIR) && !file.includes('/.')));
   const allItems: TipItem[] = [];
   for (const type of ENTRY_TYPES) {
@@ -130,25 +143,22 @@ export async function readTipEntries(files: TipFiles, project: string): Promise<
       unreadFiles.delete(file);
       const report = (message: string): void => reportDoubt(type, { file, message });
       const note = (message: string): void => void problems.push({ file, message });
-      for (const entry of tryRead(() => parseEntryFile(type, read(), report, note), report) ?? []) {
+      const fileEntries = tryRead(() => parseEntryFile(type, read(), report, note), report) ?? [];
+      for (const entry of fileEntries) {
         const id = getLocalId(entry, project);
+        if (!isEntryId(id)) {
+          report('An entry has an invalid ID. Remove its ID comment.');
+          continue;
+        }
         const isGuideline = type === 'convention' && history.has(id);
-        if (!isEntryId(id)) report('An entry has an invalid ID. Remove its ID comment.');
-        else
-          allItems.push({
-            kind: 'entry',
-            id,
-            type,
-            content: getSharedContent(entry),
-            file,
-            date: entry.date,
-            isGuideline,
-          });
+        const content = getSharedContent(entry);
+        allItems.push({ kind: 'entry', id, type, content, file, date: entry.date, isGuideline });
       }
     }
   }
 
-  const misplacedFiles = [...unreadFiles].filter((file) => /(?<!\/readme)\.(?:md|markdown|mdx|txt)$/i.test(file));
+  // Report the documents that are left. An entry that seems deleted may have been moved to one of them.
+  const misplacedFiles = [...unreadFiles].filter((file) => DOCUMENT_FILE.test(file));
   for (const file of misplacedFiles) problems.push({ file, message: MISPLACED_MESSAGE });
   const findMove = await createMoveFinder(files, [...misplacedFiles, ...files.paths.filter(isInThemeFolder)]);
 

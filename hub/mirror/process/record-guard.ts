@@ -1,4 +1,7 @@
-/** Keeps a record's text from reaching readers as a guide, if they must not get the record. */
+/**
+ * Keeps a record (an ADR) that readers must not get from reaching them as a guide instead. That also goes for the
+ * record's "chapters": the pages that belong to it, such as `adr/0007-queue/costs.md` for `adr/0007-queue.md`.
+ */
 
 import { groupBy } from '../../../core/base/group-by';
 import { isIndexName, removeExtension } from '../../../core/documents/guides/page-names';
@@ -8,21 +11,29 @@ import { getNameNumber } from '../../../core/documents/records/number';
 import { findHome, getName, getParent, isSerialName, listParents } from '../../../core/documents/records/paths';
 import type { RecordFiles } from '../../../core/documents/records/record';
 
+/** Matches a name that starts with a year and a month, such as `2024-03-15-queue.md`. That isn't a record's number. */
+const DATED_NAME = /^(?:19|20)\d\d[-_.]?\d\d/;
+
 /** Returns the key that a record and its chapters share: `adr/#7` for `adr/0007-notes.md` and `adr/0007-queue`. */
 function toKey(place: string): string {
   const name = getName(place);
-  const number = /^(?:19|20)\d\d[-_.]?\d\d/.test(name) ? undefined : getNameNumber(name);
+  const number = DATED_NAME.test(name) ? undefined : getNameNumber(name);
   return number === undefined ? place : `${getParent(place)}/#${number.value}`;
+}
+
+/** Whether a record's file is in a folder of its own, like `0007-queue/0007-queue.md` or `0007-queue/README.md`. */
+function hasOwnFolder(file: string): boolean {
+  const folder = getParent(file);
+  const name = getName(file);
+  if (isSerialName(name)) return getName(toKey(file)) === getName(toKey(folder));
+  if (isSerialName(getName(folder))) return true;
+  return isIndexName(name) && isAmongRecords(file);
 }
 
 /** Returns the key of a record's own folder if it has one, and otherwise that of its file. */
 function toRecordKey(file: string): string {
   const folder = getParent(file);
-  const name = getName(file);
-  const hasOwnFolder = isSerialName(name)
-    ? getName(toKey(file)) === getName(toKey(folder))
-    : isSerialName(getName(folder)) || (isIndexName(name) && isAmongRecords(file));
-  return toKey(hasOwnFolder && folder !== '' ? folder : file);
+  return toKey(hasOwnFolder(file) && folder !== '' ? folder : file);
 }
 
 /** Whether a page may belong to a record, because it is numbered or in a subfolder of a folder of records. */
@@ -32,6 +43,7 @@ function isAmongRecords(page: string): boolean {
   return home.path !== getParent(page) || isSerialName(getName(page));
 }
 
+/** Lists the keys of a page and of the folders above it. It is a chapter of any record that has one of them. */
 const listPageKeys = (page: string): readonly string[] => [page, ...listParents(page)].map(toKey);
 
 /** Lists the keys of the records that a page may be a note on: `adr/#7` for `adr/notes/0007-pricing.md`. */
@@ -72,7 +84,7 @@ export class RecordGuard {
   private readonly recordsByKey: ReadonlyMap<string, readonly string[]>;
 
   /**
-   * @param readings what discovery has found, with and without `--records`
+   * @param readings what the search for records has found, with and without `--records`
    * @param publishedFiles the records that readers get as they are at the tip
    * @param addedGlobs the globs from `guides` and `--add-guides`
    * @param deletedRecords the unpublished records that the tip no longer has
@@ -94,17 +106,22 @@ export class RecordGuard {
     return records.filter((record) => record !== page);
   }
 
-  /** Whether a page that explains records awaits `--add-guides` with its name. Readers only ever had parts of it. */
+  /**
+   * Whether a page only explains records, and isn't yet named with `--add-guides`. Version 0.11.0 took such a page for
+   * records, so readers only ever had parts of it, and publishing all of it needs an operator's consent.
+   */
   isWaitingExplanation(page: string): boolean {
+    // A glob without a line number comes from `--add-guides`, and not from the project's settings.
     const isAddedByName = ({ text, line, matches }: GuideGlob): boolean =>
       line === undefined && matches(page) && text.toLowerCase().includes(getName(page).toLowerCase());
     return this.explanations.has(page) && !this.addedGlobs.some(isAddedByName);
   }
 
+  /** Returns why a page must not be published as a guide, or undefined if it may be. */
   readonly findReason = (page: string): 'possible_record' | 'chapter' | undefined => {
     if (this.recordFiles.has(page) || this.isWaitingExplanation(page)) return 'possible_record';
     const owners = this.listOwners(page);
-    // Its record may have been redacted, and then removed from Git's history.
+    // A page among records may be the chapter of one that was redacted, and then removed from Git's history.
     if (owners.length === 0) return isAmongRecords(page) ? 'possible_record' : undefined;
     return owners.every((file) => this.publishedFiles.has(file)) ? undefined : 'chapter';
   };

@@ -1,6 +1,12 @@
 /**
- * Decides what becomes of legacy entries: those that an import or a mirror of 0.7.0 made by taking a record apart. They
- * keep their text until their file changes or an operator asks for a reread.
+ * Decides what a mirror does with "legacy entries" after an upgrade of ctx.
+ *
+ * An import or a mirror of 0.7.0 took each record (an ADR) apart into fields, whereas later versions publish it as a
+ * whole document. So that the upgrade alone doesn't publish everything again, a legacy entry "waits": readers keep its
+ * old text until its file changes, or an operator runs `ctx hub mirror --reread`.
+ *
+ * An "item" is an entry, record or rule in the branch's newest commit, and a "chain" is all versions of one entry on
+ * the hub (see `tip.ts`). The "baseline" is the point at which the mirror was upgraded (see `baseline.ts`).
  */
 
 import { groupBy } from '../../../core/base/group-by';
@@ -28,6 +34,7 @@ interface UpgradeInput extends BaselineFacts {
 /** An entry that has no item of its own, although its file may still be there. */
 export interface Leftover {
   readonly file: string;
+  /** Whether readers keep its text until a reread, instead of seeing it retired. */
   readonly waits: boolean;
   /** Set for a template, a note, or a part of a record. */
   readonly wasNeverRecord: boolean;
@@ -40,6 +47,7 @@ export class Upgrade {
   private readonly itemsByChain: ReadonlyMap<Chain | undefined, TipItem>;
   private readonly recordsByPath: ReadonlyMap<string, TipItem>;
   private readonly chainsByPath: ReadonlyMap<string | undefined, readonly Chain[]>;
+  /** The records in folders from which readers have no record yet. See `listNewFolderItems`. */
   private readonly newFolderItems: ReadonlySet<TipItem>;
   /** The withheld versions that belong to no item. An erased text doesn't say which file it was a part of. */
   private readonly orphanIds: readonly string[];
@@ -57,7 +65,7 @@ export class Upgrade {
     this.orphanIds = orphans.flatMap((chain) => this.listWithheldIds(chain));
   }
 
-  /** Says how each item may be published. */
+  /** Returns the items with the flags that say how each may be published, such as `waits`. See `TipItem`. */
   markItems(): readonly TipItem[] {
     const { items, chains, isSameRecord, hadRecord, wasMirrored } = this.input;
     // A record that the first import has left out, such as one that was held back, belongs to it.
@@ -67,20 +75,20 @@ export class Upgrade {
       if (this.mustWait(item, chain)) return { ...item, waits: true };
       if (item.record === undefined) return item;
 
-      const isReread =
-        chain?.shown !== undefined &&
-        (item.formerContents?.includes(chain.shown.content) === true ||
-          (findLegacyPath(chain) === item.file && isSameRecord(item.record)));
+      const isReread = chain !== undefined && this.isShownInOldLayout(item, item.record, chain);
       const isOverdue = chain === undefined && wasMerged(item.record);
-      return { ...item, isReread, isOverdue, withheldParts: this.mayHaveOrphans(item, chain) ? this.orphanIds : [] };
+      const withheldParts = this.mayHaveOrphans(item, chain) ? this.orphanIds : [];
+      return { ...item, isReread, isOverdue, withheldParts };
     });
   }
 
   /** Says what to do with a chain that has no item. Returns undefined if it is an ordinary deletion. */
   findLeftover(chain: Chain): Leftover | undefined {
     const { baseline, isSameFile, isReadable, nonRecords } = this.input;
+
+    // The entry was published as a whole document, but its file is no longer taken for a record. A template could pass
+    // for record 0, and an explanation has no number. A file with a real number may just have been overwritten.
     const published = parseRecordContent(chain.shown?.content ?? '');
-    // A template could pass for record 0, and an explanation has no number. Any other record may have been overwritten.
     if (published !== undefined && nonRecords.has(published.path) && !isOwnNumber(parseLabel(published.label ?? '')))
       return { file: published.path, waits: false, wasNeverRecord: true };
 
@@ -91,13 +99,15 @@ export class Upgrade {
       return { file: file ?? '.context', waits: true, wasNeverRecord: false };
     if (file === undefined) return undefined;
 
+    // The entry's file has no record now. If the file is still readable, the old mirror took it for one by mistake.
     const { record } = this.recordsByPath.get(file) ?? {};
     if (record === undefined) {
       if (meta?.isRecord !== true || !isReadable(file)) return undefined;
       return { file, waits: baseline.keepsText, wasNeverRecord: true };
     }
 
-    // A handwritten entry may name a record as its `Source`.
+    // The entry's file has a record, so the entry may be an old part of it. But a handwritten entry isn't, even if it
+    // names that file as its `Source`.
     if (meta?.isRecord !== true && !isDerivedId(chain.id)) return undefined;
     const isSame = isSameFile(file);
     return { file: record.path, waits: baseline.keepsText && isSame, wasNeverRecord: record.key === '' || isSame };
@@ -109,18 +119,37 @@ export class Upgrade {
     const file = findLegacyPath(chain);
     if (file === undefined || shown === undefined || shown !== counting) return undefined;
 
-    const whole = this.recordsByPath.get(file);
-    const item = this.itemsByChain.get(chain) ?? (whole?.record?.key === '' ? whole : undefined);
+    // Find the entry's record. An entry that is only a part of a file takes the record of the whole file.
+    const itemInFile = this.recordsByPath.get(file);
+    const wholeFileItem = itemInFile?.record?.key === '' ? itemInFile : undefined;
+    const item = this.itemsByChain.get(chain) ?? wholeFileItem;
     if (item?.record === undefined) return undefined;
 
-    const [oldId, newId] = [shown, item].map(({ content }) => findSuccessorReference(content)?.id);
-    // Two IDs may name the same successor, so their chains are compared.
-    const [before, after] = [oldId, newId].map((id) => this.input.chains.find(id ?? '') ?? id);
-    const isReplaced = item.record.replacedBy.slice(0, 1).some(({ path }) => this.hasChanged(path));
-    const oldSuccessor = typeof before === 'object' ? before : undefined;
-    const isRestored = oldSuccessor !== undefined && this.hasChanged(findShownPath(oldSuccessor), oldSuccessor);
-    if (before === after || !(isReplaced || isRestored)) return undefined;
+    const oldSuccessor = this.findSuccessor(shown.content);
+    const newSuccessor = this.findSuccessor(item.content);
+    if (oldSuccessor === newSuccessor) return undefined;
+
+    // The difference counts only if it comes from an edit to the new or the old successor's file.
+    const isReplaced = this.hasChanged(item.record.replacedBy[0]?.path);
+    const isRestored = typeof oldSuccessor === 'object' && this.hasChanged(findShownPath(oldSuccessor), oldSuccessor);
+    if (!isReplaced && !isRestored) return undefined;
     return setStatusField(shown.content, parseRecordContent(item.content)?.fields.get('Status') ?? 'Accepted');
+  }
+
+  /**
+   * Finds the entry that a text names as its replacement. Two IDs may name the same entry, so this returns its chain,
+   * and the ID only if the hub has no such chain.
+   */
+  private findSuccessor(content: string): Chain | string | undefined {
+    const id = findSuccessorReference(content)?.id;
+    return this.input.chains.find(id ?? '') ?? id;
+  }
+
+  /** Whether readers already have this record, unedited, as an earlier version of ctx laid it out. */
+  private isShownInOldLayout(item: TipItem, record: NonNullable<TipItem['record']>, chain: Chain): boolean {
+    if (chain.shown === undefined) return false;
+    if (item.formerContents?.includes(chain.shown.content) === true) return true;
+    return findLegacyPath(chain) === item.file && this.input.isSameRecord(record);
   }
 
   /** Whether a file has changed since the baseline. An edit that was reverted counts if it has converted the entry. */
@@ -140,11 +169,13 @@ export class Upgrade {
     if (item.record !== undefined) {
       if (this.newFolderItems.has(item)) return true;
       if (shown === undefined) return isSameRecord(item.record);
-      const isBack = isRemoval(shown.content) && shown.sequence > baseline.sequence;
-      return !isBack && isSameFile(item.file) && parseRecordContent(shown.content) === undefined;
+      const wasRetiredSinceBaseline = isRemoval(shown.content) && shown.sequence > baseline.sequence;
+      if (wasRetiredSinceBaseline) return false;
+      // A text that doesn't parse as a whole document is a legacy one.
+      return isSameFile(item.file) && parseRecordContent(shown.content) === undefined;
     }
 
-    // This is an entry that 0.7.0 held back, because its scanner took more for a secret.
+    // An untouched entry whose text readers lack is one that 0.7.0 held back, because its scanner saw more secrets.
     const isUntouched = isSameFile(item.file) && versions.every(({ sequence }) => sequence <= baseline.sequence);
     return (
       item.kind === 'entry' &&

@@ -1,4 +1,11 @@
-/** How each list is shared, and how a node's file is merged into it after an upgrade. */
+/**
+ * The nodes of a cluster share three lists: mirrors, organizations, and guide holds (reasons to keep a guide from
+ * readers). This defines how each list is shared, and how a node's own file is merged into it after an upgrade.
+ *
+ * In each `merge`, `shared` is the list that the nodes agree on, `file` is what this node's file has, and `before` is
+ * this node's own items from when the file last was a copy of the shared list. A mirror's "runner" is the node that
+ * runs it.
+ */
 
 import { GUIDE_HOLDS } from '../../data-dir/guide-holds';
 import { MIRROR_LIST, type StoredMirror } from '../../data-dir/mirror-list';
@@ -8,9 +15,11 @@ import type { SharedState } from './shared-state';
 import type { ListKind } from './stored-list';
 
 /**
- * A dummy item in `templateLines` that makes a rollback to 0.10.0 drop `keptLines`, which that version wouldn't keep up
- * to date. It rewrites a shared mirror only if a field that it knows changes. Its first pass removes this item, and so
- * rewrites the mirror without the fields that it doesn't know.
+ * A dummy item in `templateLines` that makes a rollback to 0.10.0 drop `keptLines`.
+ *
+ * That version doesn't know `keptLines`, so it would leave them in the shared mirror while they go out of date. It only
+ * rewrites a shared mirror if a field that it knows changes. Its first pass removes this item from `templateLines`,
+ * which is such a change, and so it writes the mirror again without the fields that it doesn't know.
  */
 const KEPT_LINES_MARK = 'kept-lines';
 /** Makes 0.11.0 drop the added guides in the same way, so that the next upgrade doesn't publish them again. */
@@ -25,6 +34,7 @@ function toSharedMirror({ position: _position, ...mirror }: StoredMirror): objec
 }
 
 export function createMirrorKind({ engine, nodeId }: SharedState): ListKind<StoredMirror> {
+  /** Whether these settings are those of the project's present mirror. A takeover gives a mirror a new publisher. */
   const isCurrent = (mirror: StoredMirror | undefined): boolean =>
     mirror !== undefined && engine.clients.findMirror(mirror.project)?.id === mirror.publisher;
   return {
@@ -39,13 +49,17 @@ export function createMirrorKind({ engine, nodeId }: SharedState): ListKind<Stor
     isOwn: ({ runner }) => runner === nodeId,
     merge(shared, file) {
       const find = (project: string): StoredMirror | undefined => shared.find((mirror) => mirror.project === project);
-      // A former runner has stale settings. A restore may have left a paused mirror without its publisher.
-      const own = file
-        .filter((mirror) => isCurrent(mirror) || (mirror.paused && !isCurrent(find(mirror.project))))
-        .map((mirror) => ({ ...mirror, runner: nodeId }));
-      const isReplaced = (mirror: StoredMirror): boolean =>
-        own.some(({ project }) => project === mirror.project) || (mirror.runner === nodeId && !isCurrent(mirror));
-      return [...shared.filter((mirror) => !isReplaced(mirror)), ...own];
+      // Take a mirror from the file only if it is current, since a former runner has stale settings. But a restore may
+      // have left a paused mirror without its publisher, so that is taken too, unless the shared one is current.
+      const shouldTake = (mirror: StoredMirror): boolean =>
+        isCurrent(mirror) || (mirror.paused && !isCurrent(find(mirror.project)));
+      const ownMirrors = file.filter(shouldTake).map((mirror) => ({ ...mirror, runner: nodeId }));
+
+      const isReplaced = (mirror: StoredMirror): boolean => {
+        if (ownMirrors.some(({ project }) => project === mirror.project)) return true;
+        return mirror.runner === nodeId && !isCurrent(mirror);
+      };
+      return [...shared.filter((mirror) => !isReplaced(mirror)), ...ownMirrors];
     },
   };
 }
@@ -65,15 +79,16 @@ export function createOrganizationKind(
         list.find((organization) => organization.url === url);
       const isOwn = ({ url }: Organization): boolean => {
         const runner = find(shared, url)?.runner;
-        // Another node has taken it over, or removed it, since this node last heard of it.
+        // If it was shared before, the shared list decides. Another node may have taken it over or removed it since.
         if (find(before, url) !== undefined) return runner === nodeId;
         // With 0.9.0, a node that has lost the mirrors to another one still lists the organization.
         return runner === undefined || listOwnMirrors().some(({ member }) => member?.organization === url);
       };
-      const own = file
+      const ownOrganizations = file
         .filter(isOwn)
         .map((organization) => ({ ...organization, runner: nodeId, epoch: find(shared, organization.url)?.epoch }));
-      return [...shared.filter(({ url, runner }) => runner !== nodeId && find(own, url) === undefined), ...own];
+      const others = shared.filter(({ url, runner }) => runner !== nodeId && find(ownOrganizations, url) === undefined);
+      return [...others, ...ownOrganizations];
     },
   };
 }
@@ -100,17 +115,16 @@ export function createHoldKind(listOwnMirrors: () => readonly StoredMirror[]): L
         return old === undefined && !sharedKeys.has(getHoldKey(hold));
       });
 
-      // Only the node that ran a mirror could unhide its guides.
+      // A hide that is gone from the file was undone. That counts only for this node's mirrors, because only the node
+      // that ran a mirror could unhide its guides.
       const projects = new Set(listOwnMirrors().map(({ project }) => project));
       const wasUnhidden = (hold: GuideHold): boolean =>
         hold.cause === 'hidden' &&
         projects.has(hold.project) &&
         oldHolds.has(getHoldKey(hold)) &&
         !fileKeys.has(getHoldKey(hold));
-      return addHolds(
-        shared.filter((hold) => !wasUnhidden(hold)),
-        added,
-      );
+      const remaining = shared.filter((hold) => !wasUnhidden(hold));
+      return addHolds(remaining, added);
     },
   };
 }
