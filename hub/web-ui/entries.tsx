@@ -53,8 +53,8 @@ import * as state from './state';
 function SearchField(): JSX.Element {
   const { all, guide_all: guideCount, incomplete } = state.entryList.value ?? {};
   const project = state.indexedProject.value;
-  const counts =
-    all === undefined ? 'entries' : `${incomplete === true ? 'the newest ' : ''}${formatContents(all, guideCount)}`;
+  const countPrefix = incomplete === true ? 'the newest ' : '';
+  const counts = all === undefined ? 'entries' : countPrefix + formatContents(all, guideCount);
 
   const input = useRef<HTMLInputElement>(null);
   const isStart = state.isStart.value;
@@ -65,8 +65,10 @@ function SearchField(): JSX.Element {
 
   // The first keystroke on an open page or project adds a history entry, so that Back returns there. Other keystrokes
   // replace the current history entry.
-  const search = (q: string): void =>
-    state.navigate(state.searchHref(q), state.filters.value.q !== '' || !(project ?? state.isPageOpen.value));
+  const search = (q: string): void => {
+    const isFirstKeystrokeOnPage = state.filters.value.q === '' && (project ?? state.isPageOpen.value);
+    state.navigate(state.searchHref(q), !isFirstKeystrokeOnPage);
+  };
   return (
     <div class="search" role="search">
       <Icon name="search" />
@@ -99,7 +101,8 @@ function EmptyState({ all: totalCount }: { readonly all: number }): JSX.Element 
   } = state.entryList.value ?? {};
   const guideTotal = state.entryList.value?.guide_total ?? 0;
 
-  if (totalCount === 0 && (guides ?? guideNotice ?? expiredNotice) === undefined) {
+  const isHubEmpty = totalCount === 0 && (guides ?? guideNotice ?? expiredNotice) === undefined;
+  if (isHubEmpty) {
     return (
       <div class="nothing">
         <h2>No shared entries yet</h2>
@@ -125,9 +128,9 @@ function EmptyState({ all: totalCount }: { readonly all: number }): JSX.Element 
 function summarizeSearch({ total, guides = [], guide_total: guideTotal = 0, incomplete, notice }: EntryList): string {
   const guideCount =
     guideTotal > guides.length ? `${guides.length} of ${guideTotal} guides` : formatCount(guides.length, 'guide');
-  let found = formatEntryCount(total);
-  if (guides.length > 0) found = total === 0 ? guideCount : `${found} and ${guideCount}`;
-  const resultCount = total < MAX_SEARCH_RESULTS ? `${found}, most relevant first` : 'Most relevant';
+  let contents = formatEntryCount(total);
+  if (guides.length > 0) contents = total === 0 ? guideCount : `${contents} and ${guideCount}`;
+  const resultCount = total < MAX_SEARCH_RESULTS ? `${contents}, most relevant first` : 'Most relevant';
 
   if (incomplete) return `${resultCount}. The hub is still indexing…`;
   return notice === undefined ? resultCount : `${resultCount}. ${notice}`;
@@ -140,7 +143,8 @@ function Results(): JSX.Element {
   const { total, rows, guides = [], incomplete, all } = list;
   const isStart = state.isStart.value;
   // The first screen omits this list if it shows recent decisions instead, or if the hub has only guides.
-  if (isStart && (state.recentDecisions.value.length > 0 || (all === 0 && list.guide_all !== undefined))) return <></>;
+  const hasOnlyGuides = all === 0 && list.guide_all !== undefined;
+  if (isStart && (state.recentDecisions.value.length > 0 || hasOnlyGuides)) return <></>;
   if (total + guides.length === 0 && !incomplete) return <EmptyState all={all} />;
 
   const isSearch = state.filters.value.q !== '';
@@ -157,6 +161,7 @@ function Results(): JSX.Element {
     .trim();
   const isLoading = state.isListLoading.value;
 
+  // The line above the rows has a heading, and says how many results or new entries there are.
   const newSummary =
     newCount === 0 ? null : (
       <span class="accent">
@@ -242,14 +247,14 @@ function List(): JSX.Element {
   const onScroll = ({ currentTarget: list }: { readonly currentTarget: HTMLElement }): void => {
     if (list.scrollTop + list.clientHeight >= list.scrollHeight - LOAD_MORE_THRESHOLD_PX) void state.loadMore();
   };
+  // A project's index and the first screen's recent decisions have no further rows to load.
+  const loadsOnScroll = project === undefined && !(state.isStart.value && state.recentDecisions.value.length > 0);
 
   return (
     <section
       class={state.isStart.value ? 'list start' : 'list'}
       aria-label="Entries"
-      onScroll={
-        project === undefined && !(state.isStart.value && state.recentDecisions.value.length > 0) ? onScroll : undefined
-      }
+      onScroll={loadsOnScroll ? onScroll : undefined}
     >
       {state.openProject.value === undefined ? <h1 class="unseen">Entries</h1> : null}
       <SearchField />
@@ -370,23 +375,31 @@ function Notices({ entry }: { readonly entry: EntryDetail }): JSX.Element {
 
 function describeOther(entry: EntryLink): string {
   const { stage = 'current' } = entry;
-  return `${stage === 'current' ? '' : `${describeStage(entry)} · `}${formatShortDate(getWrittenTime(entry))}`;
+  const stagePrefix = stage === 'current' ? '' : `${describeStage(entry)} · `;
+  return stagePrefix + formatShortDate(getWrittenTime(entry));
+}
+
+/** Matches a status that adds nothing to the notice on an obsolete entry, such as "Superseded by ADR-7". */
+const STANDARD_STATUS = /^(?:Retired|Deprecated|Obsolete|Superseded|Accepted)/i;
+
+/** Chooses the status to show below an entry's title, if any. */
+function chooseBylineStatus(entry: EntryDetail): string | undefined {
+  const { stage, replaced_by: newerVersion } = entry;
+  // This version's status, such as "Active", would contradict the newer one.
+  if (newerVersion?.stage === 'obsolete') return 'Earlier version';
+  // The entry's own text contradicts its status.
+  if (stage === 'current' && entry.doubt !== undefined) return undefined;
+
+  // If a notice above the title gives the stage, the status is shown only if it is the team's own word, such as
+  // "Rejected", and the entry has no `authors`, which only a record has.
+  const hasStageNotice = newerVersion === undefined && (stage === 'draft' || stage === 'obsolete');
+  const isOwnWord = stage === 'obsolete' && entry.authors === undefined && !STANDARD_STATUS.test(entry.status ?? '');
+  return hasStageNotice && !isOwnWord ? undefined : getShortStatus(entry);
 }
 
 function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
-  const { title, origin, written_at, replaces, others, stage } = entry;
-  // Choose the status for the byline. It is left out if a notice above the title already gives the stage, or if the
-  // entry's own text contradicts it (`doubt`).
-  const hasStageNotice = entry.replaced_by === undefined && (stage === 'draft' || stage === 'obsolete');
-  const isInDoubt = stage === 'current' && entry.doubt !== undefined;
-  // A record's status is still shown if it is the team's own word, such as "Rejected". Only a record has authors.
-  const isOwnWord =
-    stage === 'obsolete' &&
-    entry.authors === undefined &&
-    !/^(?:Retired|Deprecated|Obsolete|Superseded|Accepted)/i.test(entry.status ?? '');
-  const ownStatus = (hasStageNotice && !isOwnWord) || isInDoubt ? undefined : getShortStatus(entry);
-  // This version's status, such as "Active", would contradict the newer one.
-  const status = entry.replaced_by?.stage === 'obsolete' ? 'Earlier version' : ownStatus;
+  const { title, origin, written_at, replaces, others } = entry;
+  const status = chooseBylineStatus(entry);
   // An entry that replaces one with the same title, ignoring Markdown marks, is shown as an edit of it.
   const isEdit = replaces?.title.replaceAll(/[`*]/g, '') === title.replaceAll(/[`*]/g, '');
 
@@ -394,6 +407,7 @@ function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
     <article>
       <Notices entry={entry} />
       <PageTitle>
+        {/* Every second part of the split title was between backticks. */}
         {title.split(/`([^`]+)`/).map((part, index) => (index % 2 === 0 ? part : <code key={index}>{part}</code>))}
       </PageTitle>
       <p class="facts">

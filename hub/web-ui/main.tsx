@@ -130,19 +130,18 @@ function ShortcutsDialog(): JSX.Element {
     if (areShortcutsOff.value) localStorage.setItem(SHORTCUTS_OFF_KEY, 'true');
     else localStorage.removeItem(SHORTCUTS_OFF_KEY);
   };
+  const shortcuts = SHORTCUTS.filter(([key]) => key !== 'g h' || state.currentUser.value?.operator === true);
   return (
     <Dialog title="Keyboard shortcuts">
       <dl>
-        {SHORTCUTS.filter(([key]) => key !== 'g h' || state.currentUser.value?.operator === true).map(
-          ([key, description]) => (
-            <div key={key}>
-              <dt>
-                <kbd>{key}</kbd>
-              </dt>
-              <dd>{description}</dd>
-            </div>
-          ),
-        )}
+        {shortcuts.map(([key, description]) => (
+          <div key={key}>
+            <dt>
+              <kbd>{key}</kbd>
+            </dt>
+            <dd>{description}</dd>
+          </div>
+        ))}
       </dl>
       <label>
         <input type="checkbox" checked={!areShortcutsOff.value} onChange={toggle} /> Enable single-key shortcuts
@@ -215,36 +214,46 @@ function runShortcut(key: string): boolean {
   return action !== undefined;
 }
 
-addEventListener('keydown', (event) => {
-  if (
-    event.metaKey ||
-    event.ctrlKey ||
-    event.altKey ||
-    state.dialog.peek() !== undefined ||
-    state.currentUser.peek() === null
-  )
-    return;
+/** Handles Escape in an input field: clears the search, or else leaves the field. */
+function escapeField(field: HTMLInputElement): void {
+  if (field.value === '' || state.screen.peek() !== 'entries') field.blur();
+  else state.navigate(state.searchHref(''), true);
+}
 
-  const { target, key } = event;
+/** Handles Escape anywhere else: goes from an open page back to its list. */
+function escapePage(): void {
+  const isBesideIndex = state.isPageOpen.peek() && state.indexedProject.peek() !== undefined;
+  if (state.isPageOpen.peek()) state.navigate(state.backHref());
+  // A project's index focuses the row that was open.
+  if (!isBesideIndex) requestAnimationFrame(() => focusOn('#search'));
+}
+
+/** Handles a key, and returns whether it had a meaning. */
+function handleKey({ target, key }: KeyboardEvent): boolean {
   const inField = target instanceof HTMLInputElement;
   const isOnLink = target instanceof Element && target.matches('a, button, summary');
 
-  let isHandled = true;
-  if (inField && key === 'ArrowDown') moveSelection(1);
-  else if (inField && key === 'ArrowUp') moveSelection(-1);
-  else if (key === 'Enter' && !isOnLink && state.screen.peek() === 'entries') {
+  if (inField && (key === 'ArrowDown' || key === 'ArrowUp')) {
+    moveSelection(key === 'ArrowDown' ? 1 : -1);
+    return true;
+  }
+  if (key === 'Enter' && !isOnLink && state.screen.peek() === 'entries') {
     if (inField) state.whenListed(openSelectedEntry);
     else requestAnimationFrame(() => focusOn('#title'));
-  } else if (key === 'Escape') {
-    if (!inField) {
-      const isBesideIndex = state.isPageOpen.peek() && state.indexedProject.peek() !== undefined;
-      if (state.isPageOpen.peek()) state.navigate(state.backHref());
-      // A project's index focuses the row that was open.
-      if (!isBesideIndex) requestAnimationFrame(() => focusOn('#search'));
-    } else if (target.value === '' || state.screen.peek() !== 'entries') target.blur();
-    else state.navigate(state.searchHref(''), true);
-  } else isHandled = !inField && !areShortcutsOff.peek() && runShortcut(key);
-  if (isHandled) event.preventDefault();
+    return true;
+  }
+  if (key === 'Escape') {
+    if (inField) escapeField(target);
+    else escapePage();
+    return true;
+  }
+  return !inField && !areShortcutsOff.peek() && runShortcut(key);
+}
+
+addEventListener('keydown', (event) => {
+  const hasModifier = event.metaKey || event.ctrlKey || event.altKey;
+  if (hasModifier || state.dialog.peek() !== undefined || state.currentUser.peek() === null) return;
+  if (handleKey(event)) event.preventDefault();
 });
 
 /* Start. */
@@ -274,6 +283,7 @@ function takeSignInCode(): string {
   return fragment;
 }
 
+/** The credential that the URL came with, or '' if it had none or it has been used. */
 const linkCode = signal(takeSignInCode());
 /** On the hub's own machine, all of these names lead to the same hub. */
 const LOCAL_NAMES = [WEB_UI_HOST, '127.0.0.1', 'localhost', '[::1]'];

@@ -34,11 +34,11 @@ const isProposal = ({ stage, kind }: IndexRow): boolean =>
  */
 function hasNumbersPerFolder(records: readonly IndexRow[]): boolean {
   const merged = records.filter(({ stage }) => stage !== 'draft');
-  return [...groupBy(merged, ({ label }) => label).values()].some((same) =>
-    same.some(({ folder }) => folder !== same[0]?.folder),
-  );
+  const labelGroups = [...groupBy(merged, ({ label }) => label).values()];
+  return labelGroups.some((group) => group.some(({ folder }) => folder !== group[0]?.folder));
 }
 
+/** Groups the index's rows: first the ADRs, which are the rows with a label, then the other entries by kind. */
 function listSections(rows: readonly IndexRow[], isByFolder: boolean): Section[] {
   const records = rows.filter(({ label }) => label !== undefined);
   const getTitle = ({ folder = '' }: IndexRow): string => (isByFolder && folder !== '' ? `ADRs in ${folder}` : 'ADRs');
@@ -54,12 +54,14 @@ function listSections(rows: readonly IndexRow[], isByFolder: boolean): Section[]
 function StageFilter({ project, home: { rows, mirror } }: HomeProps): JSX.Element {
   const rowsByStage = groupBy(rows, ({ stage }) => stage);
   const stages = STAGES.filter((stage) => rowsByStage.has(stage));
+  const countRows = (stage: Stage | undefined): number =>
+    stage === undefined ? rows.length : (rowsByStage.get(stage) ?? []).length;
   return (
     <nav class="stages" aria-label="Stage">
       {[undefined, ...stages].map((stage) => (
         <Link key={stage} href={state.projectHref(project, stage)} current={stage === getStageFilter()}>
           {stage === undefined ? 'All' : getStageName(stage, mirror?.archived)}{' '}
-          <small>{formatNumber((stage === undefined ? rows : (rowsByStage.get(stage) ?? [])).length)}</small>
+          <small>{formatNumber(countRows(stage))}</small>
         </Link>
       ))}
     </nav>
@@ -89,19 +91,17 @@ function Sections({
 }): JSX.Element {
   const stage = getStageFilter();
   const isArchived = home.mirror?.archived === true;
-  const rows = home.rows.filter((row) => row.stage === (stage ?? row.stage));
+  const rows = home.rows.filter((row) => stage === undefined || row.stage === stage);
   // An archived project decides nothing anymore, so its proposals don't count as open.
   const isOpen = (row: IndexRow): boolean => !isArchived && isProposal(row);
   const isByFolder = hasNumbersPerFolder(home.rows.filter(({ label }) => label !== undefined));
+  const otherRows = rows.filter((row) => !isOpen(row));
 
   return (
     <div class="project-index">
       {rows.length === 0 && stage !== undefined ? <p class="summary">No entries match the filter.</p> : null}
       <EntryIndex title="Open proposals" class="proposals" rows={rows.filter(isOpen)} openNumber={openNumber} />
-      {listSections(
-        rows.filter((row) => !isOpen(row)),
-        isByFolder,
-      ).map(([title, sectionRows]) => (
+      {listSections(otherRows, isByFolder).map(([title, sectionRows]) => (
         <EntryIndex key={title} title={title} rows={sectionRows} openNumber={openNumber} isArchived={isArchived} />
       ))}
     </div>
@@ -136,6 +136,9 @@ export function IndexBesidePage({ project }: { readonly project: string }): JSX.
   );
 }
 
+const isEmpty = (home: ProjectHome): boolean =>
+  home.rows.length === 0 && (home.guides ?? home.guide_notice ?? home.held) === undefined;
+
 /** A project's home page. It fills the screen, unless the project has guides, whose tree is then beside it. */
 export function ProjectHomePane({ project }: { readonly project: string }): JSX.Element {
   const home = state.projectHome.value;
@@ -145,7 +148,7 @@ export function ProjectHomePane({ project }: { readonly project: string }): JSX.
   }, []);
 
   if (home === undefined) return <main class="wide-screen" />;
-  if (home === null || (home.rows.length === 0 && (home.guides ?? home.guide_notice ?? home.held) === undefined))
+  if (home === null || isEmpty(home))
     return (
       <main class="wide-screen">
         <h1>{project}</h1>

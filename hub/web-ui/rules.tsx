@@ -1,4 +1,8 @@
-/** The Rules screen: a summary of each source, with drill-downs into one rule or one project. */
+/**
+ * The Rules screen, which shows how far shared rules are adopted. A "source" is a hub project or a Git repository with
+ * rules, and a "follower" is a project that uses them. The screen has a summary of each source, and a view of one rule
+ * or one project.
+ */
 
 import type { ComponentChildren, JSX } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
@@ -55,14 +59,25 @@ const ProjectName = ({ source, project }: SourceProps & { readonly project: stri
 const describeReport = (follower: Follower): string =>
   describeFollowerReport(follower, formatFullDay(follower.reported_at)).join(' · ');
 
+/** Counts the projects that have turned a rule off, wholly or in part. */
+const countOff = ({ counts, partly_off }: RuleAdoption): number => counts.off + partly_off;
+
+/** Returns the state filters that match a rule. */
+function listRuleStates(rule: RuleAdoption): AdoptionState[] {
+  const states: AdoptionState[] = [];
+  if (countOff(rule) > 0) states.push('off');
+  if (rule.counts.behind > 0) states.push('behind');
+  return states;
+}
+
+/** Lists a source's rules, with those first that the most projects have turned off or are behind on. */
 function listRules(source: SourceAdoption): ListRow[] {
-  const countOff = ({ counts, partly_off }: RuleAdoption): number => counts.off + partly_off;
   return source.rules
     .toSorted((a, b) => countOff(b) - countOff(a) || b.counts.behind - a.counts.behind)
     .map((rule) => ({
       key: rule.rule,
       text: `${rule.rule} ${rule.title ?? ''}`,
-      states: [...(countOff(rule) > 0 ? ['off' as const] : []), ...(rule.counts.behind > 0 ? ['behind' as const] : [])],
+      states: listRuleStates(rule),
       render: () => (
         <>
           <RuleName source={source} rule={rule} />
@@ -251,11 +266,13 @@ const NotFound = (): JSX.Element => (
   </>
 );
 
+/** Chooses the view that the URL asks for. If it names no source, that is the first one. */
 function renderView(sources: readonly SourceAdoption[]): JSX.Element {
   const { source: name, rule: ruleName, follower } = rulesView.value;
-  const source = sources.find((candidate) => (name ?? candidate.source) === candidate.source);
+  const source = sources.find((candidate) => name === undefined || candidate.source === name);
   if (source === undefined) return name === undefined ? <NoRules /> : <NotFound />;
-  if ((ruleName ?? follower) === undefined) return <SourceView source={source} all={sources} />;
+  if (ruleName === undefined && follower === undefined) return <SourceView source={source} all={sources} />;
+
   if ((source.statuses ?? []).length === 0) return <NotFound />;
   const rule = source.rules.find((candidate) => candidate.rule === ruleName);
   return rule ? <RuleView source={source} rule={rule} /> : <ProjectView source={source} project={follower ?? ''} />;

@@ -75,6 +75,7 @@ const guideProject = computed(() => {
   const { pathname, searchParams } = currentUrl.value;
   const isFromList =
     openFolder.value === undefined && ['q', 'type', 'from', 'to'].some((name) => searchParams.has(name));
+  // A guide's URL is `/g/<project>/<path>`.
   return isFromList ? undefined : /^\/g\/([^/]+)\//.exec(pathname)?.[1]?.toLowerCase();
 });
 export const openSection = computed(() => currentUrl.value.searchParams.get(SECTION_PARAM) ?? undefined);
@@ -127,11 +128,12 @@ export const isStart = computed(
 );
 
 /** The project whose index is on screen: on its home page, or beside a page that was opened from there. */
-export const indexedProject = computed(() =>
-  isPageOpen.value && currentUrl.value.searchParams.get('list') === 'index'
-    ? filters.value.project
-    : (openProject.value ?? guideProject.value),
-);
+export const indexedProject = computed(() => {
+  const isOpenedFromIndex = isPageOpen.value && currentUrl.value.searchParams.get('list') === 'index';
+  if (isOpenedFromIndex) return filters.value.project;
+  return openProject.value ?? guideProject.value;
+});
+/** The query parameters that keep a project's index beside a page that is opened from it. */
 const indexParams = computed(() =>
   indexedProject.value === undefined ? {} : { project: indexedProject.value, list: 'index', stage: stageFilter.value },
 );
@@ -214,7 +216,8 @@ export const isSelected = (row: Result): boolean =>
 
 /** The first row of the list if it is a guide. It is shown beside the list until the reader opens a page. */
 const topGuide = computed(() => {
-  const [first] = screen.value !== 'entries' || isPageOpen.value || isStart.value ? [] : results.value;
+  if (screen.value !== 'entries' || isPageOpen.value || isStart.value) return undefined;
+  const [first] = results.value;
   return first === undefined || 'sequence' in first ? undefined : first;
 });
 /** The open guide: the one in the URL, the top search result, or the open project's front page. */
@@ -433,15 +436,15 @@ async function loadList(): Promise<void> {
   const hasMore = list.rows.length < list.total;
   const previousRows = listedQuery === query && hasMore ? (entryList.peek()?.rows ?? []) : [];
   const overlapIndex = previousRows.findIndex(({ sequence }) => sequence === list.rows.at(-1)?.sequence);
-  storeResponse(ENTRIES_PATH, {
-    ...list,
-    rows: [...list.rows, ...(overlapIndex === -1 ? [] : previousRows.slice(overlapIndex + 1))],
-  });
+  const scrolledRows = overlapIndex === -1 ? [] : previousRows.slice(overlapIndex + 1);
+  storeResponse(ENTRIES_PATH, { ...list, rows: [...list.rows, ...scrolledRows] });
 
   listedQuery = query;
   shownQuery.value = query;
   if (pendingAction?.query === query && screen.peek() === 'entries') pendingAction.run();
   pendingAction = undefined;
+
+  // The hub is still indexing, so ask again, unless another request has replaced this one by then.
   if (incomplete || decisions?.incomplete === true) setTimeout(() => signal.aborted || void loadList(), RETRY_MS);
 }
 
@@ -522,9 +525,15 @@ export function refresh(): void {
 function loadScreen(): void {
   loadError.value = undefined;
   if (indexedProject.peek() !== undefined) void loadIndexList(() => getProjectPath(indexedProject.peek()));
-  if (screen.peek() === 'rules') void loadAdoption();
-  else if (screen.peek() !== 'join' && openProject.peek() === undefined)
-    void (screen.peek() === 'entries' ? loadList() : loadResource(`/v1/${screen.peek()}`));
+
+  const name = screen.peek();
+  if (name === 'rules') {
+    void loadAdoption();
+    return;
+  }
+  // The join screen has no data, and a project's home page has only the index that was requested above.
+  if (name === 'join' || openProject.peek() !== undefined) return;
+  void (name === 'entries' ? loadList() : loadResource(`/v1/${name}`));
 }
 
 export async function startApp(): Promise<void> {
@@ -536,6 +545,7 @@ export async function startApp(): Promise<void> {
   ).subscribe(loadScreen);
   isStart.subscribe(loadOverview);
 
+  // Load the page that is open beside the list.
   selectedSequence.subscribe((sequence) => {
     if (sequence > 0 && !responses.peek().has(getEntryPath(sequence))) void loadResource(getEntryPath(sequence));
   });
@@ -547,6 +557,7 @@ export async function startApp(): Promise<void> {
     navigate(entryPage((entry.replaced_by ?? entry).sequence) + query, true);
   });
 
+  // Find out who is signed in. For a visitor, remember the page, so that it can open after they sign in.
   if (currentUser.peek() !== undefined) return;
   const signedInUser = await getJson<page.SignedIn>(SIGN_IN_PATH);
   if (!signedInUser) {
@@ -665,6 +676,24 @@ interface ServerMessage {
 }
 
 /**
+ * Drops the cached entries and projects, because they may contain text that was redacted or hidden, and reloads the
+ * open page.
+ * @param keptEntryPath an entry that stays on screen until it has been reloaded
+ */
+function dropStaleResponses(keptEntryPath: string | undefined): void {
+  // The open project stays until it is reloaded, so that the reader keeps their place.
+  const isOpen = (path: string): boolean => path === keptEntryPath || path === getProjectPath(indexedProject.peek());
+  const mayBeStale = (path: string): boolean => path.startsWith(getEntryPath('')) || path.startsWith(getProjectPath());
+  responses.value = new Map([...responses.value].filter(([path]) => isOpen(path) || !mayBeStale(path)));
+
+  if (selectedSequence.peek() > 0) void loadResource(getEntryPath(selectedSequence.peek()));
+  void loadGuide();
+  listedQuery = undefined;
+  void loadResource(RULES_EXIST_PATH);
+  if (screen.peek() !== 'rules') storeResponse(RULES_PATH, undefined);
+}
+
+/**
  * Handles a WebSocket message: `hello` on connecting, `leader` when the node gains or loses its leader, and `entries`
  * for new entries. A mark is a log entry that hides, unhides or redacts other entries.
  */
@@ -679,20 +708,17 @@ function receive({ kind, head, leaderless = false, entries = [] }: ServerMessage
   const hasMark = entries.some(({ mark }) => mark !== undefined);
   // Cancel a pending list request. Its response has the whole text of its first entry, and could bring that text back.
   if (hasMark) listRequest.abort();
-  // Drop redacted or hidden entries immediately, including any that changed while the tab was disconnected.
-  if (kind === 'hello' || hasMark) {
-    const openEntryPath = kind === 'hello' ? getEntryPath(selectedEntry.peek()?.sequence ?? 0) : undefined;
-    // The open project stays until it is reloaded, so that the reader keeps their place.
-    const isOpen = (path: string): boolean => path === openEntryPath || path === getProjectPath(indexedProject.peek());
-    const mayBeStale = (path: string): boolean =>
-      path.startsWith(getEntryPath('')) || path.startsWith(getProjectPath());
-    responses.value = new Map([...responses.value].filter(([path]) => isOpen(path) || !mayBeStale(path)));
-    if (selectedSequence.peek() > 0) void loadResource(getEntryPath(selectedSequence.peek()));
-    void loadGuide();
-    listedQuery = undefined;
-    void loadResource(RULES_EXIST_PATH);
-    if (screen.peek() !== 'rules') storeResponse(RULES_PATH, undefined);
-  } else if (openProject.peek() !== undefined && entries.every(({ origin }) => origin !== openProject.peek())) return;
+
+  if (kind === 'hello') {
+    // Entries may have been redacted or hidden while the tab was disconnected.
+    dropStaleResponses(getEntryPath(selectedEntry.peek()?.sequence ?? 0));
+  } else if (hasMark) {
+    dropStaleResponses(undefined);
+  } else {
+    // A project's home page doesn't change when other projects get entries.
+    const project = openProject.peek();
+    if (project !== undefined && entries.every(({ origin }) => origin !== project)) return;
+  }
 
   refreshTimer ??= setTimeout(() => {
     refreshTimer = undefined;
