@@ -1,4 +1,8 @@
-/** Decides which options a background start reuses from the last one, and which it saves for the next. */
+/**
+ * Decides which options a hub that starts in the background (`--daemon`) reuses from its last start, and which it saves
+ * for the next. A "protection" is an option that limits who can use the hub or protects their connections, such as
+ * `--approve-registrations`.
+ */
 
 import path from 'node:path';
 import type { Command, Option } from 'commander';
@@ -37,6 +41,7 @@ export interface BackgroundStart {
   readonly isHostReused: boolean;
 }
 
+const isUnsavable = (flag: string): boolean => flag === SECRET_FLAG || ONE_TIME_FLAGS.includes(flag);
 const getFlag = (option: Option): string => option.long ?? '';
 
 /** Returns the options from one source, in their saved form. */
@@ -88,13 +93,15 @@ const filterOptions = (options: SavedStart['options'], keep: (flag: string) => b
 function selectPortableOptions(original: SavedStart, givenFlags: readonly string[], env: ProgramIo['env']) {
   const isSignIn = (flag: string): boolean => flag.startsWith('--sso-');
   // Keep the sign-in options only as a whole. A part of them, or a mix of old and new, could admit the wrong people.
-  const keepsSignIn =
-    !givenFlags.some((flag) => isSignIn(flag) && !original.not_saved.includes(flag)) &&
-    !findMissingFlags(original, env).some((flag) => isSignIn(flag) && !givenFlags.includes(flag));
-  return filterOptions(
-    original.options,
-    (flag) => !givenFlags.includes(flag) && (flag === '--approve-registrations' || (isSignIn(flag) && keepsSignIn)),
-  );
+  const hasNewSignInFlag = givenFlags.some((flag) => isSignIn(flag) && !original.not_saved.includes(flag));
+  const isSignInFlagMissing = (): boolean =>
+    findMissingFlags(original, env).some((flag) => isSignIn(flag) && !givenFlags.includes(flag));
+  const keepsSignIn = !hasNewSignInFlag && !isSignInFlagMissing();
+
+  return filterOptions(original.options, (flag) => {
+    if (givenFlags.includes(flag)) return false;
+    return isSignIn(flag) ? keepsSignIn : flag === '--approve-registrations';
+  });
 }
 
 /** Names the protections of the last start that this one lacks. The audit log also has those of a foreground start. */
@@ -115,6 +122,14 @@ export async function warnAboutLostProtections(
     );
 }
 
+/** Lists the flags that this start uses but can't save: secrets, one-time flags, and those from the environment. */
+function listUnsavedFlags(command: Command, given: SavedStart['options'], fromEnv: SavedStart['options']): string[] {
+  const { engine, engineUrlFile } = command.opts<Partial<Record<'engine' | 'engineUrlFile', string>>>();
+  const flags = [...Object.keys(given).filter(isUnsavable), ...Object.keys(fromEnv)];
+  if (engine !== undefined && engineUrlFile === undefined) flags.push(DATABASE_URL);
+  return flags;
+}
+
 /**
  * Adds the last start's options to `command`. There are three cases:
  * 1. The data directory is a copy: only its portable protections are kept.
@@ -131,11 +146,16 @@ export async function planBackgroundStart(
 ): Promise<BackgroundStart> {
   const given = collectOptions(command, 'cli', cwd);
   const fromEnv = collectOptions(command, 'env', cwd);
+  const isAbsent = (flag: string): boolean => !(flag in given || flag in fromEnv);
+  const isTurnedOff = (flag: string): boolean =>
+    flag.includes('-semantic-') && command.getOptionValue('semanticSearch') === false;
   const noteIgnored = (reason: string): void =>
     note(`warning: ignoring the options saved in ${savedStartPath(dataDir)}, because ${reason}.`);
 
   const { start, isCopy = false } = (await readSavedStartOrCopy(dataDir, noteIgnored)) ?? {};
   const previous = isCopy ? undefined : start;
+
+  // Case 1: carry over what is portable, and tell the user about the rest.
   const carried = start && isCopy ? selectPortableOptions(start, Object.keys({ ...given, ...fromEnv }), env) : {};
   applyOptions(command, carried, dataDir);
   if (Object.keys(carried).length > 0)
@@ -144,22 +164,21 @@ export async function planBackgroundStart(
     );
   else if (isCopy) noteIgnored('the data directory was copied or moved');
 
-  const isAbsent = (flag: string): boolean => !(flag in given || flag in fromEnv);
   // Lost protections get a warning of their own.
   const isDropped = (flag: string): boolean => isCopy && isAbsent(flag) && !isProtection(flag);
   const dropped = toArguments(filterOptions(start?.options ?? {}, isDropped));
   if (dropped.length > 0)
     note(shellCommand`the original also had these options, which you may need to add: ${dropped}`);
 
+  // Cases 2 and 3: reuse the saved options, or replace them.
   const isReusing = previous !== undefined && Object.keys(given).every((flag) => ADJUSTING_FLAGS.has(flag));
-  const isTurnedOff = (flag: string): boolean =>
-    flag.includes('-semantic-') && command.getOptionValue('semanticSearch') === false;
   const reused = isReusing ? filterOptions(previous.options, (flag) => isAbsent(flag) && !isTurnedOff(flag)) : {};
   if (isReusing) {
     requireUnsavedFlags(previous, env);
     applyOptions(command, reused, dataDir);
     const words = toArguments(reused);
     if (words.length > 0) note(shellCommand`reusing the options of the last start: ${words}`);
+
     const unsetFlags = previous.not_saved.filter(
       (flag) => isAbsent(flag) && ![...ONE_TIME_FLAGS, DATABASE_URL].includes(flag),
     );
@@ -167,20 +186,16 @@ export async function planBackgroundStart(
       note(`warning: the last start also had ${unsetFlags.map(flagToEnvName).join(', ')}, which this one doesn't.`);
   } else if (previous !== undefined) {
     const flag = '--semantic-search';
-    if ((flag in previous.options || previous.not_saved.includes(flag)) && isAbsent(flag) && !isTurnedOff(flag))
+    const hadSemanticSearch = flag in previous.options || previous.not_saved.includes(flag);
+    if (hadSemanticSearch && isAbsent(flag) && !isTurnedOff(flag))
       note(`warning: these options replace those of the last start, so the hub now runs without ${flag}.`);
   }
 
-  const isUnsavable = (flag: string): boolean => flag === SECRET_FLAG || ONE_TIME_FLAGS.includes(flag);
-  const { engine, engineUrlFile } = command.opts<Partial<Record<'engine' | 'engineUrlFile', string>>>();
-  const unsavedFlags = [...Object.keys(given).filter(isUnsavable), ...Object.keys(fromEnv)];
-  if (engine !== undefined && engineUrlFile === undefined) unsavedFlags.push(DATABASE_URL);
+  // Choose what to save for the next start.
+  const options = { ...(isReusing && previous.options), ...carried, ...given };
   const saved = {
-    options: filterOptions(
-      { ...(isReusing && previous.options), ...carried, ...given },
-      (flag) => !isUnsavable(flag) && !isTurnedOff(flag),
-    ),
-    not_saved: unsavedFlags,
+    options: filterOptions(options, (flag) => !isUnsavable(flag) && !isTurnedOff(flag)),
+    not_saved: listUnsavedFlags(command, given, fromEnv),
   };
   return { saved, isHostReused: '--host' in reused };
 }

@@ -48,7 +48,10 @@ function recordEndedSessions(engine: LogEngine, audit: AuditLog): void {
   engine.onClients(recordChanges);
 }
 
-/** Records the shared guides' marks, and then each further one, whichever node an operator has used. */
+/**
+ * Records which guides are hidden or redacted, and then each further change. It watches the items that the nodes share,
+ * so it also sees what an operator has done on another node.
+ */
 function recordGuideMarks(engine: LogEngine, audit: AuditLog): void {
   const recorded = new WeakSet<SharedItem>();
   const recordChanges = (): void => {
@@ -79,6 +82,7 @@ function recordClients(engine: LogEngine, audit: AuditLog, keyPin: string): () =
     if (accessHash === lastRecord?.state) return;
     const rows = encodeRows(table);
 
+    // A deleted row is written as ''. The first record has no `previous`, and so is a snapshot of all rows.
     const ids = [...new Set([...(lastRecord?.rows.keys() ?? []), ...rows.keys()])];
     const changedIds = ids.filter((id) => lastRecord?.rows.get(id) !== rows.get(id));
     const { version } = table;
@@ -119,6 +123,7 @@ export async function recordAccess(
   // Other nodes may have marked entries while this node was stopped.
   writeMarks(engine, audit, await engine.marks());
 
+  /** Whether this node failed to catch up after the last command, and so may not have recorded its change yet. */
   let isBehind = false;
   /**
    * Proposes a command and waits until this node has applied it. A follower may receive the result before applying the
@@ -126,19 +131,26 @@ export async function recordAccess(
    */
   const proposeAndCatchUp = async (command: Command): Promise<CommandResult> => {
     const result = await engine.propose(command);
-    isBehind =
-      engine.status().role === 'follower' &&
-      (await engine.catchUp().then(
+    if (engine.status().role === 'follower') {
+      isBehind = await engine.catchUp().then(
         () => false,
         onHubError(() => true),
-      ));
+      );
+    } else {
+      isBehind = false;
+    }
     return result;
   };
-  const propose: LogEngine['propose'] = (command) =>
+  const propose: LogEngine['propose'] = (command) => {
     // Publishing and last-seen times don't change access, so they needn't wait.
-    command.kind === 'publish' || command.kind === 'seen' ? engine.propose(command) : proposeAndCatchUp(command);
+    if (command.kind === 'publish' || command.kind === 'seen') return engine.propose(command);
+    return proposeAndCatchUp(command);
+  };
+
   // `recorded` tells a restore which version of the client table includes the event, so that it needn't replay it.
-  const note: AuditLog['note'] = (event, fields) =>
-    audit.note(event, ACCESS_EVENTS.has(event) && !isBehind ? { ...fields, recorded: getRecordedVersion() } : fields);
+  const note: AuditLog['note'] = (event, fields) => {
+    const isRecorded = ACCESS_EVENTS.has(event) && !isBehind;
+    return audit.note(event, isRecorded ? { ...fields, recorded: getRecordedVersion() } : fields);
+  };
   return { engine: { ...engine, propose }, audit: { ...audit, note } };
 }

@@ -1,4 +1,7 @@
-/** Applies marks to entries: redact, hide, unhide and flag. */
+/**
+ * Redacts, hides, unhides and flags entries. Each is done by appending a "mark", which is a line in the hub's log that
+ * names the entries. A "note" is a flag, or the answer that clears one. Start at `markEntries`.
+ */
 
 import { randomUUID } from 'node:crypto';
 import { HubError } from '../../core/base/errors';
@@ -121,6 +124,7 @@ async function findEntries(context: MarkContext, selection: Selection): Promise<
   await engine.catchUp();
   const isVisibleToAuthor = (entry: SelectedEntry): boolean => isVisible(author, entry);
   if (selection.id === undefined) return scanEntries(engine, selection, isVisibleToAuthor);
+
   const firstVersion = await findEntryById(context, selection.origin, selection.id);
   if (firstVersion === undefined) return [];
   const { origin } = firstVersion;
@@ -189,19 +193,25 @@ const readLabel = (line: LogLine): string | undefined =>
  */
 async function findEntryById(context: MarkContext, origin: string | undefined, reference: string) {
   const { engine, summary, author } = context;
-  const id =
-    origin === undefined && reference.startsWith(ANY_PROJECT) ? reference.slice(ANY_PROJECT.length) : reference;
-  const exactMatch = origin === undefined ? undefined : await engine.find({ origin, id });
-  if (exactMatch !== undefined || author.ownership !== undefined) return exactMatch;
+  const hasAnyProjectPrefix = origin === undefined && reference.startsWith(ANY_PROJECT);
+  const id = hasAnyProjectPrefix ? reference.slice(ANY_PROJECT.length) : reference;
 
+  // 1. The exact ID.
+  const exactMatch = origin === undefined ? undefined : await engine.find({ origin, id });
+  const isOperator = author.ownership === undefined;
+  if (exactMatch !== undefined || !isOperator) return exactMatch;
+
+  // 2. A sequence number.
   const [, digits] = ENTRY_NUMBER.exec(id) ?? [];
   if (digits !== undefined) return findEntryBySequence(context, origin, Number(digits));
 
+  // 3. A rule's name.
   const ruleName = id.toLowerCase().replace(RULE_ID_PREFIX, '');
   const ruleId = isRuleName(ruleName) ? toRuleEntryId(ruleName, sha256Hex) : id;
   const rule = origin === undefined ? undefined : await engine.find({ origin, id: ruleId });
   if (rule !== undefined) return rule;
 
+  // 4. A scan of the log.
   const idPrefix = id.toLowerCase();
   // A label needs a project, because every project numbers its records in the same way.
   const number = origin === undefined ? undefined : parseLabel(id);
@@ -210,17 +220,18 @@ async function findEntryById(context: MarkContext, origin: string | undefined, r
     if (entry.id === id || entry.id === ruleId) return true;
     return id.length >= MIN_ID_PREFIX_LENGTH && entry.id.toLowerCase().startsWith(idPrefix);
   };
-  const matchingEntries = (await scanEntries(engine, { origin }, matchesId)).filter((entry) =>
-    isVisible(author, entry),
-  );
+  const scannedEntries = await scanEntries(engine, { origin }, matchesId);
+  const matchingEntries = scannedEntries.filter((entry) => isVisible(author, entry));
   const firstMatch = matchingEntries.find((entry) => entry.id === id) ?? matchingEntries[0];
-  if (firstMatch === undefined || (firstMatch.id === id && origin !== undefined)) return firstMatch;
+  if (firstMatch === undefined) return undefined;
+  const isExactId = firstMatch.id === id;
+  if (isExactId && origin !== undefined) return firstMatch;
 
   // Other versions of the same entry don't make the reference ambiguous. Neither do prefixes, if an ID matches exactly.
   const versions = await summary.findVersions(entryKey(firstMatch));
-  const otherMatches = matchingEntries.filter(
-    (entry) => !versions.has(entryKey(entry)) && (firstMatch.id !== id || entry.id === id),
-  );
+  const otherMatches = matchingEntries
+    .filter((entry) => !versions.has(entryKey(entry)))
+    .filter((entry) => !isExactId || entry.id === id);
   if (otherMatches.length === 0) return firstMatch;
 
   const entryLabels = [firstMatch, ...otherMatches]
@@ -309,6 +320,7 @@ async function flagEntry(
   const line = await engine.find({ origin, id });
   if (line?.type === type && hiddenSequences.has(line.sequence)) throw createWithheldError(entryKey({ origin, id }));
 
+  // Skip the mark if it repeats the entry's last one, so that a retried request adds nothing.
   const { client, content, mark } = (await summary.findLastMark(entryKey({ origin, id }))) ?? {};
   const isSameMark = mark?.kind === request.mark && mark.type === type && mark.ids.includes(id);
   const isRepeated = isSameMark && client === author.client && content === getMarkContent(request);
@@ -358,6 +370,14 @@ function selectPermitted(entries: readonly SelectedEntry[], { ownership }: MarkA
   });
 }
 
+/** Explains why a user may mark none of an entry's versions. */
+function createNotAuthorError(versions: readonly SelectedEntry[], first: SelectedEntry): HubError {
+  const problem = versions.some(({ client }) => isRepositoryClient(client))
+    ? 'This entry was published from its repository. Ask an operator to run:'
+    : 'This entry was written by another user. Ask them to retract it, or ask an operator to run:';
+  return new HubError('forbidden', `${problem} ${shellCommand`ctx hub redact ${entryKey(first)}`}`);
+}
+
 /**
  * Marks the selected entries. Entries that are already marked are skipped, so requests are idempotent.
  * @throws HubError
@@ -372,12 +392,14 @@ export async function markEntries(
   checkAuthorPermission(author, request);
   const { mark } = request;
   let selection = request.of;
-  if (changesFlag(mark)) return flagEntry({ engine, summary, author }, hiddenSequences, request);
+  const context = { engine, summary, author };
+  if (changesFlag(mark)) return flagEntry(context, hiddenSequences, request);
 
+  // A redaction may name a note instead of an entry.
   const eraser = { engine, summary, client: author.client, content: getMarkContent(request) };
-  const note = mark === 'redacted' ? await findSelectedNote({ engine, summary, author }, selection) : undefined;
+  const note = mark === 'redacted' ? await findSelectedNote(context, selection) : undefined;
   if (note !== undefined) {
-    const otherNotes = await listOtherNotes({ engine, summary, author }, note);
+    const otherNotes = await listOtherNotes(context, note);
     await eraseNote(eraser, note);
     return { count: 0, entries: [], others: [], notes: 1, ...otherNotes };
   }
@@ -389,23 +411,21 @@ export async function markEntries(
     return mark === 'hidden' ? hiddenSequences.has(sequence) : !hiddenSequences.has(sequence);
   };
   let warning: string | undefined;
-  // New versions may be shared while marking is in progress. Limit the number of passes, so that a stream of new
-  // versions can't delay the response forever.
+
+  // New versions may be shared while marking is in progress, so repeat until a round finds nothing left to mark. Limit
+  // the rounds, so that a stream of new versions can't delay the response forever.
   for (let round = 1; ; round++) {
-    const entries = await findEntries({ engine, summary, author }, selection);
+    // Find the entries, and keep those that the author may mark.
+    const entries = await findEntries(context, selection);
     const [first] = entries;
     if (first === undefined) throw createNoEntriesError(selection);
-    // Select by ID in later passes, because the redaction erases the label that may have selected the entry.
+    // Select by ID in later rounds, because the redaction erases the label that may have selected the entry.
     if (selection.id !== undefined) selection = { ...selection, origin: first.origin, id: first.id };
     const permittedEntries = selectPermitted(entries, author);
     const permitted = new Set(permittedEntries);
-    if (permittedEntries.length === 0) {
-      const problem = entries.some(({ client }) => isRepositoryClient(client))
-        ? 'This entry was published from its repository. Ask an operator to run:'
-        : 'This entry was written by another user. Ask them to retract it, or ask an operator to run:';
-      throw new HubError('forbidden', `${problem} ${shellCommand`ctx hub redact ${entryKey(first)}`}`);
-    }
+    if (permittedEntries.length === 0) throw createNotAuthorError(entries, first);
 
+    // If nothing is left, report. A redaction also erases the entries' notes, and lists the copies of their text.
     const unmarkedEntries = permittedEntries.filter((entry) => !isMarked(entry));
     if (unmarkedEntries.length === 0 || round > MAX_ROUNDS) {
       const report = {
@@ -414,12 +434,13 @@ export async function markEntries(
         others: toMarkedEntries(entries.filter((entry) => !permitted.has(entry))),
       };
       if (mark !== 'redacted') return report;
-      const copies = toMarkedEntries(await findCopiesOnHub({ engine, summary, author }, entries));
+      const copies = toMarkedEntries(await findCopiesOnHub(context, entries));
       const { warning: noteWarning, ...noteReport } = await eraseNotesOf(eraser, permittedEntries);
       const warnings = [noteWarning, warning].filter((text) => text !== undefined);
       return { ...report, copies, ...noteReport, ...(warnings.length > 0 && { warning: warnings.join(' ') }) };
     }
 
+    // Do what needs the text before it is gone, and then append the marks.
     if (mark === 'redacted') {
       author.beforeRedact?.(unmarkedEntries.length);
       warning = (await rememberLines(engine, unmarkedEntries, author.ownership ? 'writer' : 'operator')) ?? warning;

@@ -1,4 +1,8 @@
-/** After a restore, redacts or hides any entries that were redacted or hidden after the backup was made, and erases notes again. */
+/**
+ * After a restore, redacts or hides again whatever was redacted or hidden after the backup was made, and erases notes
+ * again. Otherwise, the restore would bring that text back. A "mark" is a line in the hub's log that does such a thing.
+ * The backup lacks the later marks, so they are taken from the audit log, and from the logs that the restore replaced.
+ */
 
 import * as z from 'zod';
 import { onHubError } from '../../core/base/errors';
@@ -37,7 +41,9 @@ function foldMarks(marks: readonly MarkRecord[]): WithheldEntries {
 
   const withheld = new Map<string, 'redacted' | 'hidden' | 'erased_note'>();
   for (const { kind, origin, ids } of uniqueMarks) {
-    for (const key of kind === 'erased_note' ? ids : ids.map((id) => entryKey({ origin, id }))) {
+    const keys = kind === 'erased_note' ? ids : ids.map((id) => entryKey({ origin, id }));
+    for (const key of keys) {
+      // A redaction is final.
       if (withheld.get(key) === 'redacted') continue;
       if (kind === 'shown') withheld.delete(key);
       else withheld.set(key, kind);
@@ -63,7 +69,8 @@ function createRedoItem(mark: keyof typeof COMMANDS, subject: string): RedoItem 
 }
 
 /**
- * Replays a request that has no `mark_state` record. The replay may select more entries than the original request did.
+ * Replays an operator's request from the audit log, for which there is no `mark_state` record with the exact entries.
+ * The replay may select more entries than the original request did.
  */
 async function replayEvent(
   engine: LogEngine,
@@ -84,11 +91,10 @@ async function replayEvent(
   const flags: string[] = [];
   if (origin !== undefined) flags.push(`--project ${origin}`);
   if (person !== undefined) flags.push(`--person ${person}`);
-  const redoItem = createRedoItem(
-    request.mark,
-    id === undefined ? flags.join(' ') : entryKey({ origin: origin ?? '', id }),
-  );
+  const subject = id === undefined ? flags.join(' ') : entryKey({ origin: origin ?? '', id });
+  const redoItem = createRedoItem(request.mark, subject);
 
+  // If fewer entries are found than the original request marked, or none, some are missing from the backup.
   return markEntries(engine, hiddenEntries.sequences, request, OPERATOR).then(
     ({ count }) => (count < Number(line['count']) ? [redoItem] : []),
     onHubError(() => [redoItem], 'invalid'),
@@ -109,12 +115,20 @@ export async function replayMarks(
   const backupMarks = (await engine.marks()).map((line) => toMarkRecord(line)).filter((mark) => mark !== undefined);
   const auditMarks = lines.map((line) => recordSchema.safeParse(line).data).filter((mark) => mark !== undefined);
 
-  const withheld = new Map(foldMarks([...auditMarks.filter(({ hub }) => hub === engine.hubId), ...backupMarks]));
-  for (const [key, mark] of replacedWithheldEntries) if (withheld.get(key) !== 'redacted') withheld.set(key, mark);
-  // The restored log has these marks already.
-  for (const [key, mark] of foldMarks(backupMarks)) if (withheld.get(key) === mark) withheld.delete(key);
+  // Work out what should be withheld now.
+  const ownAuditMarks = auditMarks.filter(({ hub }) => hub === engine.hubId);
+  const withheld = new Map(foldMarks([...ownAuditMarks, ...backupMarks]));
+  for (const [key, mark] of replacedWithheldEntries) {
+    if (withheld.get(key) !== 'redacted') withheld.set(key, mark);
+  }
+
+  // Mark those entries, except the ones that the restored log has marked already.
+  for (const [key, mark] of foldMarks(backupMarks)) {
+    if (withheld.get(key) === mark) withheld.delete(key);
+  }
   const count = withheld.size === 0 ? 0 : await withholdAgain(engine, withheld);
 
+  // Remind the operator of the entries that aren't in the backup, and so couldn't be marked.
   const redoItems: RedoItem[] = [];
   for (const [key, mark] of withheld) {
     // No client resends a note.
@@ -123,6 +137,7 @@ export async function replayMarks(
     if ((await engine.find({ origin, id })) === undefined) redoItems.push(createRedoItem(mark, key));
   }
 
+  // Replay the requests since the backup whose exact marks may be missing from the audit log.
   const hiddenEntries = await HiddenEntries.follow(engine);
   for (const line of lines) {
     const isRecorded = line['recorded'] !== undefined && corruptLines.length === 0;

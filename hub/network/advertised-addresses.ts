@@ -9,13 +9,17 @@ import { CERTIFICATE_AUTHORITY } from '../../core/model/protocol/token';
 /** Matches container and VM interfaces, whose addresses aren't reachable from other machines. */
 const VIRTUAL_INTERFACE = /^(?:docker|br-|veth|virbr|cni|flannel|lxc|podman|vEthernet)/;
 
+/** Matches link-local addresses, such as `fe80::1` or `169.254.0.7`. They are unusable without an interface name. */
+const LINK_LOCAL_ADDRESS = /^(?:fe80:|169\.254\.)/i;
+/** Matches each host name in a certificate's list, such as `DNS:hub.example.com, IP Address:10.0.0.1`. */
+const DNS_NAMES = /(?<=DNS:)[\w.-]+/g;
+
 function listMachineAddresses(): readonly string[] {
   const networks = Object.entries(os.networkInterfaces()).filter(([name]) => !VIRTUAL_INTERFACE.test(name));
   const addresses = networks
     .flatMap(([, interfaceAddresses]) => interfaceAddresses ?? [])
     .filter(({ internal }) => !internal);
-  // Link-local addresses are unusable without an interface name.
-  const usableAddresses = addresses.filter(({ address }) => !/^(?:fe80:|169\.254\.)/i.test(address));
+  const usableAddresses = addresses.filter(({ address }) => !LINK_LOCAL_ADDRESS.test(address));
   const ipv4Addresses = usableAddresses.filter(({ family }) => family === 'IPv4');
   // Prefer IPv4, because the brackets around IPv6 addresses need quoting in a shell.
   return (ipv4Addresses.length > 0 ? ipv4Addresses : usableAddresses).map(({ address }) => address);
@@ -31,7 +35,8 @@ export function findAdvertisedAddresses(
 ): readonly string[] {
   if (announcedAddresses.length > 0) return announcedAddresses;
   const { host, port } = parseHubAddress(listenAddress);
-  if (host !== '0.0.0.0' && host !== '::') return [listenAddress];
+  const isWildcard = host === '0.0.0.0' || host === '::';
+  if (!isWildcard) return [listenAddress];
   const localAddresses = listMachineAddresses().map((address) => createHubAddress(address, port));
   return localAddresses.length === 0 ? [listenAddress] : localAddresses;
 }
@@ -40,16 +45,18 @@ export const isLoopbackOnly = (addresses: readonly string[]): boolean =>
   addresses.every((address) => isLoopbackHost(parseHubAddress(address).host));
 
 /**
- * Returns an address covered by the operator's certificate. Many agents receive that certificate only when they connect
- * by host name, because they don't send SNI otherwise.
+ * Returns an address that the operator's certificate covers. The hub presents that certificate only to a client whose
+ * TLS handshake has a host name (SNI) or offers HTTP/2. Many agents do neither when they connect to an IP address.
  */
 export function findCertifiedAddress(addresses: readonly string[], cert: string): string {
   const certificate = new X509Certificate(cert);
   const certifiedAddress = addresses.find(
     (address) => certificate.checkHost(parseHubAddress(address).host) !== undefined,
   );
-  // If the certificate covers none of them, use one of its own names: a loopback name only for a loopback hub.
-  const names = certificate.subjectAltName?.match(/(?<=DNS:)[\w.-]+/g) ?? [];
+
+  // If the certificate covers none of them, use one of its own names. Prefer a loopback name such as `localhost` if the
+  // hub has only loopback addresses, and another name otherwise.
+  const names = certificate.subjectAltName?.match(DNS_NAMES) ?? [];
   const name = names.find((hostName) => isLoopbackHost(hostName) === isLoopbackOnly(addresses)) ?? names[0];
   const { port, text } = parseHubAddress(addresses[0] ?? '');
   return certifiedAddress ?? (name === undefined ? text : createHubAddress(name, port));

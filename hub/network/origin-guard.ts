@@ -1,5 +1,6 @@
 /**
- * Rejects requests from untrusted origins. Also rejects plain HTTP unless it comes from this machine or the operator's
+ * Decides whether the hub may answer a request, judging by where it comes from. It rejects requests that a web page of
+ * an untrusted origin has made. It also rejects plain HTTP, unless that comes from this machine or the operator's
  * proxy.
  */
 
@@ -21,8 +22,9 @@ export interface ReceivedRequest extends Pick<IncomingMessage, 'headers'> {
 
 /** Converts an IPv4 address in IPv6 form, such as `::ffff:10.0.0.1`, to `10.0.0.1`. */
 const normalizeIp = (address: string): string => address.replace(/^::ffff:(?=\d+\.)/, '');
+/** Matches a loopback IP address, such as `127.0.0.1` or `::1`. */
 const LOOPBACK = /^(127\.|::1$)/;
-/** Matches host names that browsers always resolve to loopback. */
+/** Matches a `Host` header that browsers always resolve to loopback, such as `localhost:9900` or `hub.localhost`. */
 const LOOPBACK_HOST = /^((?:[a-z0-9-]+\.)*localhost|127\.0\.0\.1|\[::1\])(:\d{1,5})?$/i;
 
 const isEncrypted = ({ socket }: ReceivedRequest): boolean => socket instanceof TLSSocket;
@@ -38,6 +40,7 @@ function isFromProxy({ proxies }: OriginGuard, request: ReceivedRequest): boolea
 export function getRemoteAddress(guard: OriginGuard, request: ReceivedRequest): string {
   const socketAddress = normalizeIp(request.socket.remoteAddress ?? '');
   if (!isFromProxy(guard, request)) return socketAddress;
+  // Each proxy appends the address that it saw. Only the last one is from the trusted proxy, and others may be forged.
   const forwardedFor = String(request.headers['x-forwarded-for'] ?? '');
   const lastHop = forwardedFor.slice(forwardedFor.lastIndexOf(',') + 1).trim();
   return net.isIP(lastHop) === 0 ? socketAddress : lastHop;
@@ -46,12 +49,15 @@ export function getRemoteAddress(guard: OriginGuard, request: ReceivedRequest): 
 /** Whether the request is local. If both ends have the same address, the response can't leave this machine. */
 export function isFromThisMachine(guard: OriginGuard, request: ReceivedRequest): boolean {
   const { remoteAddress = '', localAddress } = request.socket;
-  return !isFromProxy(guard, request) && (LOOPBACK.test(normalizeIp(remoteAddress)) || remoteAddress === localAddress);
+  if (isFromProxy(guard, request)) return false;
+  return LOOPBACK.test(normalizeIp(remoteAddress)) || remoteAddress === localAddress;
 }
 
 /** Whether a request comes from the web UI's own origin. The origin guard validates the host separately. */
-export const isSameOrigin = (origin: string, host = ''): boolean =>
-  origin === `https://${host}` || (LOOPBACK_HOST.test(host) && origin === `http://${host}`);
+export function isSameOrigin(origin: string, host = ''): boolean {
+  if (origin === `https://${host}`) return true;
+  return LOOPBACK_HOST.test(host) && origin === `http://${host}`;
+}
 
 /** Whether the `Host` header is a name shared by all local programs, rather than the web UI's dedicated name. */
 export const isSharedHostName = (host: string): boolean =>
@@ -61,9 +67,18 @@ export const isSharedHostName = (host: string): boolean =>
  * Whether the browser needs a tab session instead of a cookie. Safari and other WebKit browsers don't store a `Secure`
  * cookie from a local HTTP server, and can't resolve the web UI's dedicated name before macOS 26.
  */
-export const needsTabSession = ({ host = '', 'user-agent': userAgent = '' }: IncomingHttpHeaders): boolean =>
-  LOOPBACK_HOST.test(host) && userAgent.includes('AppleWebKit/') && !/Chrom(?:e|ium)\//.test(userAgent);
+export function needsTabSession({ host = '', 'user-agent': userAgent = '' }: IncomingHttpHeaders): boolean {
+  if (!LOOPBACK_HOST.test(host)) return false;
+  // Chrome's user agent mentions AppleWebKit too.
+  return userAgent.includes('AppleWebKit/') && !/Chrom(?:e|ium)\//.test(userAgent);
+}
 
+/**
+ * Finds the reason to reject a request, if there is one:
+ * - `origin`: a web page that the hub doesn't trust has made it.
+ * - `plain`: it should have used TLS.
+ * - `host`: it is plain HTTP from this machine, but for a host name that isn't local, as in DNS rebinding.
+ */
 export function findGuardViolation(
   guard: OriginGuard,
   request: ReceivedRequest,

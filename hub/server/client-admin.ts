@@ -1,4 +1,7 @@
-/** Registers, approves and revokes clients on behalf of sessions and local control. Every change is audited. */
+/**
+ * Registers, approves and revokes clients. A client is a user on one machine, registered for a project. The requests
+ * come over the network or from `ctx hub` on the hub's machine. Every change is written to the audit log.
+ */
 
 import { HubError, onHubError } from '../../core/base/errors';
 import { mintToken } from '../../core/machine/mint-token';
@@ -82,8 +85,10 @@ export class ClientAdmin {
    * @param clientId the client previously registered for this folder, which the new client replaces
    */
   async registerFrom({ client, person }: MachineIdentity, registration: Registration, clientId?: string) {
-    const guestFields = (await this.isGuest(person, registration.project)) ? ({ is_guest: true } as const) : {};
-    return this.createClient({ ...registration, client, person, ...guestFields }, person, ({ id }) => id === clientId);
+    const isGuest = await this.isGuest(person, registration.project);
+    const guestFields = isGuest ? ({ is_guest: true } as const) : {};
+    const isPreviousClient = ({ id }: ClientRecord): boolean => id === clientId;
+    return this.createClient({ ...registration, client, person, ...guestFields }, person, isPreviousClient);
   }
 
   /**
@@ -92,8 +97,11 @@ export class ClientAdmin {
    */
   async grant(clientId: string, change: AccessChange, actor: string): Promise<ClientAccess | undefined> {
     const { engine } = this.context;
+    // On an older node, any grant approves all of the user's clients. So one that leaves a client pending needs newer
+    // nodes.
     const minVersion = this.wouldLeavePending(clientId, change) ? PER_CLIENT_APPROVAL_VERSION : undefined;
     const { access } = await executeCommand(engine, { kind: 'grant', clientId, access: change, minVersion }, 'granted');
+
     const limits = 'approve' in change ? undefined : change.limits;
     const limitFields = limits && { limits: formatReadLimits(limits), all: String(limits.all === true) };
     this.context.audit.note(limits === undefined ? 'approve' : 'grant', {
@@ -159,21 +167,27 @@ export class ClientAdmin {
     };
     await this.proposeRegistration(record);
 
+    // Tell the user who else has this project name. A user with the reader role isn't told.
     const isReader = person !== undefined && clients.person(person)?.role === 'reader';
     const otherUsers = isReader ? [] : clients.listProjectUsers(project).filter((name) => name !== (person ?? client));
-    // Find clients that use the same project name for a different repository.
-    const isOtherRepository = (other: ClientRecord): boolean => {
-      if (other.project !== project || repository === undefined || other.repository === undefined) return false;
-      return other.repository !== repository && clients.findActive(other.id) !== undefined;
-    };
-    const conflictingClients = isReader ? [] : clients.list().filter(isOtherRepository);
-    const conflictingUsers = [
-      ...new Set(conflictingClients.map((candidate) => candidate.person ?? candidate.client)),
-    ].sort();
+    const conflictingUsers = isReader ? [] : this.listConflictingUsers({ project, repository });
 
     const otherUserFields = otherUsers.length === 0 ? {} : { also: otherUsers.join(', ') };
     audit.note('register', { by: actor, client_id: id, project, client, ...otherUserFields });
     return { token: newToken.text(id), clientId: id, others: otherUsers, strangers: conflictingUsers };
+  }
+
+  /** Lists the users who have the same project name for a different repository. */
+  private listConflictingUsers({ project, repository }: Registration): string[] {
+    if (repository === undefined) return [];
+
+    const { clients } = this.context.engine;
+    const names = new Set<string>();
+    for (const other of clients.list()) {
+      if (other.project !== project || other.repository === undefined || other.repository === repository) continue;
+      if (clients.findActive(other.id) !== undefined) names.add(other.person ?? other.client);
+    }
+    return [...names].sort();
   }
 
   /**
@@ -200,6 +214,7 @@ export class ClientAdmin {
     await engine.catchUp();
     const origins = engine.clients.person(person)?.access?.origins;
     if (origins === undefined || origins.includes(project)) return false;
+
     const records = engine.clients.list().filter((record) => record.project === project);
     const belongsToUser = (record: ClientRecord): boolean =>
       record.person === person && record.revoked_at === undefined;

@@ -83,6 +83,12 @@ function deriveInvitationRecord(code: string): Pick<InvitationRecord, 'id' | 'to
   return { id, token_digest: sha256Hex(secret) };
 }
 
+/** Chooses the address at which an agent can check the hub's certificate in the usual way, if there is one. */
+function findAgentAddress(addresses: readonly string[], trust: Invitation['trust'], certificate: string | undefined) {
+  if (trust === CERTIFICATE_AUTHORITY) return addresses[0];
+  return certificate && findCertifiedAddress(addresses, certificate);
+}
+
 export class PeopleAdmin {
   constructor(private readonly deps: PeopleAdminDeps) {}
 
@@ -119,6 +125,7 @@ export class PeopleAdmin {
     return { kind: 'joined', client: `${person.name}@${machineName}`, role: person.role } as const;
   }
 
+  /** Creates an invitation for a user's machine, a sign-in link for a browser, or a token for an agent or a CI job. */
   async invite(
     request: RequestOfKind<'person_invite'>,
     caller: Identity,
@@ -133,6 +140,7 @@ export class PeopleAdmin {
     const project = parseRepositoryInvitee(name);
     if (project !== undefined) return this.inviteRepository(project, request, caller);
 
+    // Check the name and the options.
     checkUserName(name);
     if (valid_ms > MAX_INVITATION_TTL_MS)
       throw new HubError('invalid', 'An invitation can be valid for at most 90 days.');
@@ -141,10 +149,12 @@ export class PeopleAdmin {
     const existingPerson = engine.clients.person(name);
     if (this.deps.sso?.isRequired === true && request.machine === undefined) throw this.createSignInRequiredError();
 
-    // An invited machine has no expiry, so it would let this user keep their role after leaving the company.
+    // Check that the caller may invite this user. An invited machine has no expiry, so it would let a user who signs in
+    // with a company account keep their role after leaving the company.
     if (existingPerson?.identity !== undefined) requireHubHost(caller, 'invite a user who signs in with an account');
     // The command states the role that is checked here, so it fails if the user is promoted in the meantime.
-    const role = request.role ?? (caller.kind === 'control' ? undefined : (existingPerson?.role ?? 'writer'));
+    const defaultRole = caller.kind === 'control' ? undefined : (existingPerson?.role ?? 'writer');
+    const role = request.role ?? defaultRole;
     const isSelf = caller.person === name && !reliesOnAdminToken(caller, engine.clients);
     if (role === 'operator' && !isSelf) requireHubHost(caller, 'invite operators');
     // Holding the admin token must not be enough to gain a user's read access.
@@ -153,9 +163,11 @@ export class PeopleAdmin {
     }
     const limits = this.getInheritedLimits(name, caller);
 
+    // Create the secret. The hub stores only a digest of it.
     const code = isLink ? createLinkSecret() : randomBytes(16).toString('base64url');
     const nowMs = Date.now();
     const expires_at = new Date(nowMs + valid_ms).toISOString();
+    // The user takes over the clients that the admin token has registered under their name.
     const adoptedClients = engine.clients
       .list()
       .filter((record) => isActive(record) && record.person === undefined && getPersonName(record.client) === name);
@@ -201,10 +213,7 @@ export class PeopleAdmin {
       only_here: requestedAddresses.length === 0 && this.worksOnlyHere(addresses),
       adopted: adoptedClients.map(({ client, project }) => `${client} (${project})`),
       ...(joinResult && { client: joinResult.client }),
-      agent_address:
-        trust === CERTIFICATE_AUTHORITY
-          ? inviteAddresses[0]
-          : certificate && findCertifiedAddress(inviteAddresses, certificate),
+      agent_address: findAgentAddress(inviteAddresses, trust, certificate),
     };
   }
 
@@ -272,17 +281,19 @@ export class PeopleAdmin {
     if (types === undefined && origins === undefined) return undefined;
 
     const callerLimits = this.getReadLimits(caller.person);
-    const isExistingUser = clients.person(name) !== undefined;
-    const adoptedClients = clients
-      .list()
-      .filter((record) => record.person === undefined && getPersonName(record.client) === name);
-    // Each of the user's clients can also read its own project.
-    const inviteeLimits = isExistingUser
-      ? [this.getReadLimits(name)]
-      : adoptedClients.map(({ access, project }) => ({
-          ...access,
-          origins: access?.origins && [...access.origins, project],
-        }));
+    let inviteeLimits: readonly ReadLimits[];
+    if (clients.person(name) === undefined) {
+      // A new user takes over the clients with their name. Each of those can also read its own project.
+      const adoptedClients = clients
+        .list()
+        .filter((record) => record.person === undefined && getPersonName(record.client) === name);
+      inviteeLimits = adoptedClients.map(({ access, project }) => ({
+        ...access,
+        origins: access?.origins && [...access.origins, project],
+      }));
+    } else {
+      inviteeLimits = [this.getReadLimits(name)];
+    }
 
     if (inviteeLimits.every((limits) => isWithin(limits, callerLimits))) return { types, origins };
     throw new HubError(
@@ -325,8 +336,10 @@ export class PeopleAdmin {
     const listActiveClients = (): readonly ClientRecord[] =>
       engine.clients.list().filter((record) => isActive(record) && isClientOf(record.client, formatTarget(target)));
     checkRevocation(identity, listActiveClients(), engine.clients);
-    // If there is nothing to revoke either, send the command anyway, so that it reports the unknown name.
-    if ((person !== undefined && hasTargetMachine) || listActiveClients().length === 0) {
+
+    // If there is no client to revoke either, send the command anyway, so that it reports the unknown name.
+    const isKnownTarget = person !== undefined && hasTargetMachine;
+    if (isKnownTarget || listActiveClients().length === 0) {
       await executeCommand(engine, { kind: 'remove', name, at: nowAsIso(), machine }, 'person');
     }
     audit.note('remove', { by: actor, person: name, ...(machine === undefined ? {} : { machine }) });
@@ -359,6 +372,7 @@ export class PeopleAdmin {
     const currentTime = nowAsIso();
     const projects = [...new Set(clients.filter(isActive).map(({ project }) => project))];
     const usersByProject = projects.map((project) => {
+      // Take one more than the maximum, because this user may be among them.
       const users = this.deps.engine.clients.listProjectUsers(project).slice(0, MAX_LISTED_USERS + 1);
       return [project, users.filter((user) => getPersonName(user) !== name).slice(0, MAX_LISTED_USERS)] as const;
     });

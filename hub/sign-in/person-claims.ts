@@ -1,4 +1,8 @@
-/** Checks the claims in a person's ID token (OpenID Connect Core, section 3.1.3.7), and the hub's admission rule. */
+/**
+ * Decides whether a person who has signed in with a company account may use the hub. The provider's ID token has
+ * "claims", which are facts such as an email address or a list of groups. This checks them against OpenID Connect Core,
+ * section 3.1.3.7, and against the claims that the operator requires.
+ */
 
 import { toProjectName } from '../../core/model/entry/entry';
 import { isPersonName } from '../../core/model/protocol/roles';
@@ -9,8 +13,9 @@ import { quoteClaim, SignInError } from './sign-in-error';
 
 function checkClientId({ aud, azp }: Claims, clientId: string): void {
   const [audience, ...otherAudiences] = [aud].flat();
+  const isOnlyAudience = audience === clientId && otherAudiences.length === 0;
   // `azp` is the authorized party: the client that asked for the token.
-  if (audience === clientId && otherAudiences.length === 0 && (azp ?? clientId) === clientId) return;
+  if (isOnlyAudience && (azp ?? clientId) === clientId) return;
 
   const wrongClient = azp === clientId ? aud : (azp ?? aud);
   const problem = `The ID token was issued to ${quoteClaim(wrongClient)}, not to the client ${clientId}.`;
@@ -21,11 +26,12 @@ function checkClientId({ aud, azp }: Claims, clientId: string): void {
   );
 }
 
-const listValues = (claims: Claims, claim: string): readonly string[] =>
-  (Object.hasOwn(claims, claim) ? [claims[claim]] : [])
-    .flat()
-    .filter((item) => typeof item !== 'object')
-    .map((item) => (typeof item === 'string' ? item : JSON.stringify(item)));
+/** Lists a claim's values as text. A claim may have one value or a list of them. Objects and null are left out. */
+function listValues(claims: Claims, claim: string): readonly string[] {
+  if (!Object.hasOwn(claims, claim)) return [];
+  const values = [claims[claim]].flat().filter((item) => typeof item !== 'object');
+  return values.map((item) => (typeof item === 'string' ? item : JSON.stringify(item)));
+}
 
 /** Whether a claim can be trusted. An email address must be verified, because some providers accept any address. */
 const isVerified = (claims: Claims, claim: string): boolean => claim !== 'email' || claims['email_verified'] === true;
@@ -39,9 +45,13 @@ function describeClaim(claims: Claims, claim: string, alternatives: readonly Req
   return `${isVerified(claims, claim) ? '' : 'the unverified '}${claim}=${quoteClaim(values)}`;
 }
 
+/** @throws SignInError unless the token has at least one of the alternatives */
 function checkRequiredClaim(claims: VerifiedClaims, alternatives: readonly RequiredClaim[]): void {
-  if (alternatives.some(({ claim, value }) => listValues(claims, claim).includes(value) && isVerified(claims, claim)))
-    return;
+  const isMet = ({ claim, value }: RequiredClaim): boolean =>
+    listValues(claims, claim).includes(value) && isVerified(claims, claim);
+  if (alternatives.some(isMet)) return;
+
+  // Tell the user what is required, what the account has, and whom to ask.
   const account = quoteClaim(claims['preferred_username'] ?? claims['email'] ?? claims.sub);
   const names = [...new Set(alternatives.map(({ claim }) => claim))];
   const required = alternatives.map(({ claim, value }) => `${claim}=${value}`).join(' or ');
@@ -73,9 +83,9 @@ const MAX_NAME_LENGTH = 56;
 
 /** Suggests a name for a new user. The name is only a label. */
 export function suggestUserName(claims: Claims): string {
-  const label = [claims['preferred_username'], claims['email'], claims['name']].find(
-    (claim): claim is string => typeof claim === 'string' && /^[^@]*[a-z0-9]/i.test(claim),
-  );
+  // A claim is usable if it has a letter or digit before any `@`.
+  const isUsable = (claim: unknown): claim is string => typeof claim === 'string' && /^[^@]*[a-z0-9]/i.test(claim);
+  const label = [claims['preferred_username'], claims['email'], claims['name']].find(isUsable);
   const name = toProjectName(label?.split('@')[0] ?? 'user').slice(0, MAX_NAME_LENGTH);
   return isPersonName(name) ? name : 'user';
 }

@@ -1,4 +1,7 @@
-/** The immutable table of registered clients and users. Every change returns a new version. */
+/**
+ * The table of who may connect to the hub: its users, and its clients (a user on one machine, registered for a
+ * project). It is immutable. A function named `with…` returns a new version, or the error that rejects the change.
+ */
 
 import { HubError } from '../../core/base/errors';
 import { normalizeAccess, type ClientAccess } from '../../core/model/protocol/read-access';
@@ -12,8 +15,11 @@ export interface ClientTable {
   readonly version: number;
   readonly records: readonly ClientRecord[];
   readonly people: readonly PersonRecord[];
+  /** Hashes of the lines that redactions have erased, by which the hub recognizes that text if it comes again. */
   readonly erasedLines?: readonly HashGroup[] | undefined;
+  /** The web UI sessions that were signed out. */
   readonly endedSessions?: readonly EndedSession[] | undefined;
+  /** What the nodes of a cluster share beside the log, such as the mirrors' settings. */
   readonly sharedItems?: readonly SharedItem[] | undefined;
   /**
    * In a cluster, the index of the Raft entry that produced this version. Storing the index makes log replay
@@ -61,6 +67,7 @@ export function withSignedOut(table: ClientTable, { session, at }: CommandFields
   };
 }
 
+/** Returns the record with this access. If the access is unlimited, the record has no `access` field. */
 function withAccess<T extends { readonly access?: ClientAccess }>(record: T, access: ClientAccess | undefined): T {
   const limits = normalizeAccess(access ?? {});
   if (limits !== undefined) return { ...record, access: limits };
@@ -81,6 +88,7 @@ function findEvictedRecords(
     (other) =>
       other.id !== id && other.revoked_at === undefined && other.project === project && other.client === client,
   );
+  // A client without a user was registered with the admin token. It replaces every other client with its name.
   const limit = person === undefined ? 1 : MAX_CHECKOUTS;
   const excessCount = Math.max(0, namesakes.length + 1 - limit);
   return new Set(namesakes.slice(0, excessCount));
@@ -150,10 +158,15 @@ export function withGranted(table: ClientTable, id: string, change: AccessChange
     return new HubError('invalid', `Client ${id} is revoked. To register it again, run: ctx connection register`);
   }
 
+  // Work out the new limits. If there is a user, they apply to all of that user's active clients.
   const access = normalizeAccess(applyAccessChange((person ?? client)?.access ?? {}, change));
-  const isAffected = (record: ClientRecord): boolean =>
-    record === client || (person !== undefined && record.person === person.name && record.revoked_at === undefined);
-  // Approval is per client, because the admin token may have registered another client under this user's name.
+  const isAffected = (record: ClientRecord): boolean => {
+    if (record === client) return true;
+    return person !== undefined && record.person === person.name && record.revoked_at === undefined;
+  };
+
+  // Approving a client approves only that one, because the admin token may have registered another client under this
+  // user's name. Approving a user, for whom `client` is undefined, approves them all.
   const isApproved = (record: ClientRecord): boolean =>
     'approve' in change && (record === client || client === undefined);
   const getNewAccess = (record: ClientRecord): ClientAccess => ({

@@ -14,7 +14,10 @@ import type { Account, MachineRecord, PersonRecord } from './records';
 
 /** How long a user has to finish signing in. */
 export const SIGN_IN_WINDOW_MS = 15 * 60_000;
-/** A used nonce is remembered for longer than it is valid, because the nodes' clocks may differ. */
+/**
+ * A nonce is a random value that ties an ID token to one sign-in. A used one is remembered for longer than it is valid,
+ * because the nodes' clocks may differ.
+ */
 const NONCE_RETENTION_MS = 2 * SIGN_IN_WINDOW_MS;
 
 /** Each rebuilt dev container is a new machine, so a user's long-expired machines are removed at their next sign-in. */
@@ -33,7 +36,8 @@ export function findAccountOwner({ people }: ClientTable, account: Account): Per
 
 /** Quotes the subject for a shell, because some providers' subjects contain `|`. */
 function formatIdentityCommand(name: string, { subject }: Account): string {
-  const argument = /^\w[\w.@-]*$/.test(subject) ? subject : `-- ${shellQuote(subject)}`;
+  const isPlainWord = /^\w[\w.@-]*$/.test(subject);
+  const argument = isPlainWord ? subject : `-- ${shellQuote(subject)}`;
   return `ctx hub identity ${name} ${argument}`;
 }
 
@@ -59,6 +63,8 @@ function chooseUserName(table: ClientTable, preferredName: string, account: Acco
     table.people.some((person) => person.name === name) ||
     table.records.some(({ client }) => getPersonName(client) === name);
 
+  // If the name belongs to another account of the same provider, that is another person, and this one gets a number.
+  // Otherwise it may be the same person, who was invited earlier, and only an operator can tell.
   const namesake = table.people.find(({ name }) => name === preferredName);
   if (isTaken(preferredName) && namesake?.identity?.issuer !== account.issuer) {
     return new HubError(
@@ -101,6 +107,8 @@ function makeRoomForBrowser(machines: readonly MachineRecord[], timestamp: strin
 export function withEnrolled(table: ClientTable, command: CommandFields<'enroll'>): ClientTable | HubError {
   const { account, preferredName, nonce, machine } = command;
   const { joined_at: timestamp, expires_at } = machine;
+
+  // For a new account, create the user, and then start again.
   const owner = findAccountOwner(table, account);
   if (owner === undefined) {
     const name = chooseUserName(table, preferredName, account);
@@ -110,6 +118,7 @@ export function withEnrolled(table: ClientTable, command: CommandFields<'enroll'
     return withEnrolled(withPerson(table, person), command);
   }
 
+  // Check that the user may sign in, and that the sign-in and the machine's ID are new.
   const rejection = validateCanSignIn(owner, account);
   if (rejection !== undefined) return rejection;
   const isRetry = owner.machines.some(
@@ -122,6 +131,7 @@ export function withEnrolled(table: ClientTable, command: CommandFields<'enroll'
   if (table.people.some(({ machines }) => machines.some(({ id }) => id === machine.id)))
     return new HubError('forbidden', 'Another machine already has this ID. Sign in again.');
 
+  // Make room for the machine.
   const prunedTable = withoutStaleMachines(table, owner, timestamp);
   const { identity, ...person } = findAccountOwner(prunedTable, account) ?? owner;
   const machines = machine.is_browser === true ? makeRoomForBrowser(person.machines, timestamp) : person.machines;
@@ -133,6 +143,7 @@ export function withEnrolled(table: ClientTable, command: CommandFields<'enroll'
     );
   }
 
+  // Add the machine, and remember the nonce.
   const recentNonces = (identity?.nonces ?? []).filter(
     ({ used_at }) => Date.parse(used_at) + NONCE_RETENTION_MS > Date.parse(timestamp),
   );
@@ -193,6 +204,7 @@ export function withIdentity(table: ClientTable, command: CommandFields<'identit
     return new HubError('forbidden', `${name} was removed, and names cannot be reused. Choose another name.`);
   if (person.role !== role) return new HubError('forbidden', `${name}'s role has just changed. Try again.`);
 
+  // Nothing may expire later than `expires_at`. A machine that had no expiry gets that one.
   const capExpiry = (currentExpiry = expires_at): string => (currentExpiry < expires_at ? currentExpiry : expires_at);
   return withPerson(table, {
     ...person,

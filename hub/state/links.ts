@@ -1,6 +1,9 @@
 /**
- * Operations on repository links and their jobs in the client table. A link is a project's repository client, without
- * a token of its own. These functions are pure, so every node gets the same result.
+ * Operations on repository links and their jobs in the client table.
+ *
+ * A link lets a repository's CI jobs sign in without a stored secret. A job presents the ID token that its code host
+ * gave it, and gets a short-lived token for the hub. The link is stored as the project's repository client, but has no
+ * token of its own. These functions are pure, so every node gets the same result.
  */
 
 import { HubError } from '../../core/base/errors';
@@ -52,7 +55,8 @@ export function withLinked(table: ClientTable, command: CommandFields<'link'>): 
     );
   }
 
-  // Carry over the time of the last restore from any link, even a revoked one. Older ID tokens stay refused.
+  // After a restore, the hub may have forgotten which ID tokens were used, so it refuses all that were issued before
+  // `jobs_after`. The new link takes the latest such time of any link, even a revoked one, so that they stay refused.
   const cutoffs = table.records.map((record) => record.jobs_after).filter((cutoff) => cutoff !== undefined);
   const jobs_after = cutoffs.sort().at(-1);
   const linkRecord: ClientRecord = {
@@ -97,11 +101,12 @@ export function withJob(table: ClientTable, command: CommandFields<'job'>): Clie
   if (linkRecord?.token_digest !== LINK_DIGEST)
     return new HubError('forbidden', 'The link no longer works. Ask a hub operator to link the repository again.');
 
-  // Revoked links count too, so that linking again doesn't make a used ID token work.
+  // Check that the ID token is unused. Jobs of revoked links count too, or linking again would make a used one work.
   const allJobs = records.flatMap(({ jobs = [] }) => jobs);
   const earlierJob = allJobs.find(({ jti_digest }) => jti_digest === job.jti_digest);
-  const isRepeated = earlierJob?.id === job.id && earlierJob.token_digest === job.token_digest;
-  if (isRepeated && earlierJob.purpose === job.purpose && linkRecord.jobs?.includes(earlierJob) === true) return table;
+  const isSameJob = earlierJob?.id === job.id && earlierJob.token_digest === job.token_digest;
+  const isRetry = isSameJob && earlierJob.purpose === job.purpose && linkRecord.jobs?.includes(earlierJob) === true;
+  if (isRetry) return table;
   if (earlierJob !== undefined) return new HubError('forbidden', 'This ID token was already used. Run the job again.');
   if (issued_at < (linkRecord.jobs_after ?? ''))
     return new HubError('forbidden', 'This ID token was issued before the hub was restored. Run the job again.');

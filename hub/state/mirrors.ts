@@ -1,6 +1,8 @@
 /**
- * Operations on mirrors in the client table. A project is mirrored while its repository client has a `mirror` field, so
- * it has only one publisher. These functions are pure, so every node gets the same result.
+ * Operations on mirrors in the client table. A mirror lets the hub itself publish a repository's branch as a project.
+ *
+ * A project has at most one active "repository client", which publishes for its repository: a CI token, a link, or a
+ * mirror, which has a `mirror` field. These functions are pure, so every node gets the same result.
  */
 
 import { HubError } from '../../core/base/errors';
@@ -76,6 +78,7 @@ export function withClaim(table: ClientTable, command: CommandFields<'mirror_cla
   if (mirror?.id !== epoch)
     return new HubError('id_conflict', `Another node has just taken over ${project}. Try again.`);
 
+  // The mirror gets a new ID, which ends the old node's epoch. Its shared settings get that ID and the new node too.
   const moveItem = (item: SharedItem): SharedItem => {
     if (item.key !== `${MIRROR_PREFIX} ${project}` || typeof item.value !== 'object') return item;
     return { ...item, revision: item.revision + 1, by: node, value: { ...item.value, publisher: id, runner: node } };
@@ -112,6 +115,7 @@ export function withPass(table: ClientTable, command: CommandFields<'mirror_pass
 
   const commit = command.commit ?? mirror.last_pass?.commit;
   const { held = [] } = command;
+  // `has_guides`, `held` and `shared` come only from this command, even if the pass has failed.
   const { has_guides: _guides, held: _held, shared: _shared, ...previous } = mirror.last_pass ?? {};
   const result = command.ok ? { succeeded_at: command.at } : { ...previous, has_failed: true as const };
   const last_pass = {

@@ -1,6 +1,7 @@
 /**
- * Operations on users, machines and invitations in the client table. These functions are pure, so every node gets the
- * same result.
+ * Operations on users, machines and invitations in the client table, the hub's list of who may connect. A function
+ * named `with…` returns a changed copy of the table, or the error that rejects the change. These functions are pure, so
+ * every node of a cluster gets the same result.
  */
 
 import { HubError } from '../../core/base/errors';
@@ -21,6 +22,7 @@ const MAX_NEW_PROJECTS = 20;
 
 const createForbiddenError = (message: string): HubError => new HubError('forbidden', message);
 
+/** Adds a user, or replaces the user with the same name. */
 export function withPerson(table: ClientTable, person: PersonRecord, records = table.records): ClientTable {
   const isExistingUser = table.people.some(({ name }) => name === person.name);
   const people = table.people.map((user) => (user.name === person.name ? person : user));
@@ -63,6 +65,7 @@ function isOperator(table: ClientTable, client: string): boolean {
   return isMachineOf(person, client) || table.records.some(belongsToUser);
 }
 
+/** Adds an invitation for a user. If there is no user with that name yet, it creates one. */
 export function withInvited(
   table: ClientTable,
   { name, role, invitation }: CommandFields<'invite'>,
@@ -187,6 +190,7 @@ const matchesTarget = ({ name, machine }: RemovalTarget, clientName = ''): boole
  */
 export function findInvitees({ people }: ClientTable, inviter: RemovalTarget): readonly RemovalTarget[] {
   const targets: RemovalTarget[] = [inviter];
+  // A target without a machine stands for all of the user's machines.
   const isNew = ({ name, machine }: RemovalTarget): boolean =>
     !targets.some((target) => target.name === name && (target.machine === undefined || target.machine === machine));
 
@@ -218,6 +222,7 @@ export function withoutPerson(
   table: ClientTable,
   { name, machine, at: removedAt }: CommandFields<'remove'>,
 ): ClientTable | HubError {
+  // A command may be delivered twice. A removal with the same time is this one, so it succeeds without a change.
   const isAlreadyRemoved = table.people.some((user) => user.name === name && user.removed_at === removedAt);
   if (isAlreadyRemoved && machine === undefined) return table;
 
@@ -231,18 +236,21 @@ export function withoutPerson(
     return new HubError('invalid', `${name} has no machine named ${machine}. Known machines: ${names}.`);
   }
 
+  // Revoke the target's project tokens.
   const isOnTargetMachine = ({ client }: ClientRecord): boolean =>
     machine === undefined || client === `${name}@${machine}`;
   const shouldRevoke = (record: ClientRecord): boolean =>
     record.person === name && record.revoked_at === undefined && isOnTargetMachine(record);
   const records = table.records.map((record) => (shouldRevoke(record) ? { ...record, revoked_at: removedAt } : record));
 
+  // Remove the whole user, or only the machine.
   const changes =
     machine === undefined
       ? { machines: [], invitations: [], removed_at: removedAt }
       : { machines: person.machines.filter((candidate) => candidate.name !== machine) };
   const newTable = withPerson(table, { ...person, ...changes }, records);
 
+  // Cancel the unused invitations that the target has issued to anyone.
   const shouldRetain = ({ by, used }: InvitationRecord): boolean =>
     !matchesTarget({ name, machine }, by) || used !== undefined;
   const people = newTable.people.map((user) =>
@@ -255,8 +263,8 @@ export function withoutPerson(
 export function withSeen(table: ClientTable, ids: readonly string[], day: string): ClientTable {
   const needsUpdate = (record: { readonly id: string; readonly last_seen?: string }): boolean =>
     ids.includes(record.id) && (record.last_seen ?? '') < day;
-  if (!table.records.some(needsUpdate) && !table.people.some(({ machines }) => machines.some(needsUpdate)))
-    return table;
+  const hasUpdates = table.records.some(needsUpdate) || table.people.some(({ machines }) => machines.some(needsUpdate));
+  if (!hasUpdates) return table;
 
   const records = table.records.map((record) => (needsUpdate(record) ? { ...record, last_seen: day } : record));
   const people = table.people.map((person) => ({
@@ -272,7 +280,8 @@ function countNewProjects({ records }: ClientTable, person: string, time: string
   const isOld = (record: ClientRecord): boolean =>
     record.person !== person || Date.parse(record.created_at) <= cutoffMs;
   const oldProjects = new Set(records.filter(isOld).map(({ project }) => project));
-  return new Set(records.map(({ project }) => project).filter((project) => !oldProjects.has(project))).size;
+  const allProjects = new Set(records.map(({ project }) => project));
+  return [...allProjects].filter((project) => !oldProjects.has(project)).length;
 }
 
 /**
@@ -286,6 +295,8 @@ export function validateRegistration(
 ): HubError | undefined {
   const userName = getPersonName(record.client);
   const person = table.people.find(({ name }) => name === (record.person ?? userName));
+
+  // A record without a user is being registered with the admin token.
   if (record.person === undefined) {
     if (person === undefined) return undefined;
     const joinAdvice =

@@ -170,11 +170,15 @@ function findCandidates(view: ReaderView, searchQuery: Query, query: MixedQuery)
   const { sql, reader, meaning } = view;
   const types = (query.types ?? ENTRY_TYPES).filter((type) => reader.types === undefined || reader.types.has(type));
   if (types.length === 0 || reader.origins?.size === 0 || query.isGuidesOnly === true) return NO_ENTRIES;
+
   const filter = { ...toSearchFilter(query), types, origins: reader.origins, limit: countWantedCandidates(query) };
   const cacheView = { localSequences: [], types, archivedProjects: view.entries.getArchivedProjects() };
   const { candidates, corpusStats } = selectSearchCandidates(sql, searchQuery, filter, cacheView);
+
+  // Add the entries that semantic search has found, and the candidates' draft edits and successors.
+  const withSimilar = addSimilarCandidates(sql, candidates, meaning?.similar, cacheView);
   const entries = view.entries.shared
-    .addRelated(addSimilarCandidates(sql, candidates, meaning?.similar, cacheView))
+    .addRelated(withSimilar)
     .filter(({ entry }) => canRead(reader, entry))
     .map(({ entry }) => toShownEntry(view, entry));
   return { entries, corpusStats };
@@ -208,12 +212,14 @@ function parseLogLines(lines: Uint8Array): ReturnType<typeof classifyIncoming> {
   return classifyIncoming(entries, { origin: '', types: ENTRY_TYPES });
 }
 
+/** Reads an entry's version again, if the index still has it. This doesn't check that the reader may see it. */
 const selectStoredEntry = ({ sql, reader }: ReaderView, entry: EntryView | undefined): StoredEntry[] =>
   entry?.sequence === undefined ? [] : selectEntriesWhere(sql, reader, 'sequence = ?', entry.sequence);
 
 /** Adds the project to an ID that would also fit another entry. */
 function toAgentEntry({ sql, reader }: ReaderView, entry: ShownEntry): ShownEntry {
-  return { ...entry, name: selectNamedVersions(sql, entry.id, reader).length > 1 ? entryKey(entry) : entry.id };
+  const isAmbiguous = selectNamedVersions(sql, entry.id, reader).length > 1;
+  return { ...entry, name: isAmbiguous ? entryKey(entry) : entry.id };
 }
 
 /** Returns a function that turns an entry into a row of the list, with the search's terms highlighted. */
@@ -222,11 +228,10 @@ function createRowBuilder(
   searchQuery: Query | undefined,
   hits: readonly Hit<StoredEntry>[],
 ): (entry: StoredEntry) => EntryRow {
+  // Highlight the query's terms, and the corrected spellings that the hits have matched.
   const alternatives = new Set(hits.flatMap(({ corrections = [] }) => corrections));
-  const terms = new Set([
-    ...(searchQuery?.terms ?? []),
-    ...[...alternatives].flatMap((alternative) => alternative.terms),
-  ]);
+  const correctedTerms = [...alternatives].flatMap((alternative) => alternative.terms);
+  const terms = new Set([...(searchQuery?.terms ?? []), ...correctedTerms]);
   const highlight = (text: string): readonly string[] => highlightTerms(text, terms);
   return (version) => {
     const entry = toShownEntry(view, version);
@@ -291,7 +296,7 @@ export class EntryIndex {
 
   /**
    * Clears all entries from the index.
-   * @param lines the marks up to the cursor that readers get
+   * @param lines the log's marks (lines that redact, hide or flag entries) up to the cursor, as readers get them
    */
   async reset(cursor: Cursor, lines: Uint8Array): Promise<void> {
     this.projectIndex.clear();
@@ -355,34 +360,40 @@ export class EntryIndex {
           ? findAnswer(entryQuery).entries.map(({ entry }) => toEntryCount(entry))
           : filterCounts(allCounts, entryQuery);
 
+      // Search. The plain timeline needs no search, and has no `answer`.
       const isGuidesOnly = query.guides === 'only';
       const guideFilters = { isGuidesOnly, limit: MAX_SEARCH_RESULTS };
       const answerFilters = isGuidesOnly ? guideFilters : filters;
       const answer = isGuidesOnly || isSearch ? findAnswer(answerFilters) : undefined;
       const { results = [], entries: hits, notices } = answer ?? {};
 
+      // Take the page's rows and the counts from the answer, or else from the timeline.
       const matchingEntries = hits?.map(({ entry }) => entry);
       const counts = matchingEntries?.map(toEntryCount) ?? getCounts(filters);
       const rows =
         matchingEntries?.slice(after, after + OVERVIEW_ROWS) ??
         selectRecentEntries(sql, filters, reader, this.places.find(sql), after);
+
       // Each filter shows what choosing another value would find, so its own selection is left out of its counts.
       const hasKindFilter = filters.types !== undefined || query.guides !== undefined;
       const anyKindCounts = hasKindFilter ? getCounts(withAnyKind(filters)) : counts;
-      const firstEntry = after === 0 ? rows[0] : undefined;
+      const anyProjectCounts = query.project === undefined ? counts : getCounts(withAnyProject(filters));
 
+      const firstEntry = after === 0 ? rows[0] : undefined;
+      const hasGuides = guides !== undefined && guides.entries > 0;
+      // In a list with entries, guides appear only on the first page.
+      const showsGuideRows = isGuidesOnly || after === 0;
       return {
         total: sumEntryCounts(counts),
         all: sumEntryCounts(allCounts),
         types: sumByType(anyKindCounts),
         kinds: sumByKind(anyKindCounts),
-        projects: sumByKey(query.project === undefined ? counts : getCounts(withAnyProject(filters)), getOrigin),
+        projects: sumByKey(anyProjectCounts, getOrigin),
         rows: rows.map(createRowBuilder(view, isSearch ? searchQuery : undefined, hits ?? [])),
-        ...(guides !== undefined &&
-          guides.entries > 0 && {
-            guides: isGuidesOnly || after === 0 ? toGuideRows(results, after, OVERVIEW_ROWS) : [],
-            ...countGuides(isGuidesOnly ? undefined : guides, results),
-          }),
+        ...(hasGuides && {
+          guides: showsGuideRows ? toGuideRows(results, after, OVERVIEW_ROWS) : [],
+          ...countGuides(isGuidesOnly ? undefined : guides, results),
+        }),
         weak_notice: describeWeakMatch(notices?.missingWords),
         expired_notice: describeExpiredDrafts(notices?.expiredDrafts ?? 0),
         first: firstEntry === undefined ? undefined : this.buildEntryDetail(view, firstEntry),
@@ -467,11 +478,11 @@ export class EntryIndex {
     lookups: readonly GuideLookup[] = [],
   ): Promise<AgentResult> {
     const references = ids.map((id) => parseSectionReference(id) ?? { page: id, heading: undefined });
-    const found = await Promise.all(references.map(({ page }) => this.findRequested(page, reader)));
+    const requestedEntries = await Promise.all(references.map(({ page }) => this.findRequested(page, reader)));
     return this.read((sql) => {
       const view = createReaderView(sql, reader);
       // An entry may have been redacted since the lookup, so its text is read again.
-      const matchesById = found.map((matches) => matches.flatMap((match) => selectStoredEntry(view, match)));
+      const matchesById = requestedEntries.map((matches) => matches.flatMap((match) => selectStoredEntry(view, match)));
       const entries = matchesById.flatMap((versions, index) =>
         versions.map((version) => {
           const entry = toAgentEntry(view, this.projectIndex.markForgotten(view, toShownEntry(view, version)));
@@ -484,11 +495,13 @@ export class EntryIndex {
       );
 
       // An ID that matches no entry may name a guide: one that is published, held back, or on another node.
-      const otherLookups = lookups.filter((_, index) => matchesById[index]?.length === 0);
+      const hasNoEntry = (index: number): boolean => matchesById[index]?.length === 0;
+      const otherLookups = lookups.filter((_, index) => hasNoEntry(index));
       const guides = otherLookups.map(({ guide }) => guide).filter((guide) => guide !== undefined);
       const results = [...entries, ...guides];
 
-      const heldIds = ids.filter((_, index) => matchesById[index]?.length === 0 && lookups[index]?.isHeld === true);
+      // Explain what couldn't be returned, and fail if that is everything.
+      const heldIds = ids.filter((_, index) => hasNoEntry(index) && lookups[index]?.isHeld === true);
       const notices = [
         ...heldIds.map((id) => `${toSingleLine(id, 200)}: ${HELD_GUIDE_NOTICE}`),
         describeUnsearched([...new Set(otherLookups.flatMap(({ unsearched }) => unsearched))]),
@@ -498,7 +511,7 @@ export class EntryIndex {
       if (results.length === 0) throw new HubError('bad_data', [NO_SUCH_ENTRY, notice].filter(Boolean).join(' '));
 
       const missingIds = ids.filter(
-        (id, index) => matchesById[index]?.length === 0 && !lookups[index]?.guide && !heldIds.includes(id),
+        (id, index) => hasNoEntry(index) && !lookups[index]?.guide && !heldIds.includes(id),
       );
       return {
         text: [formatFullEntries(results, missingIds, TELL_USER_HINT), notice].filter(Boolean).join('\n\n'),
@@ -510,20 +523,24 @@ export class EntryIndex {
   /** Finds the entries with an ID. If several projects have that ID, all are returned, as `/mcp` has always done. */
   private async findRequested(id: string, reader: IndexReader): Promise<EntryView[]> {
     const versions = await this.read((sql) => selectNamedVersions(sql, id, reader));
-    const names = versions.length > 1 && versions.every((version) => version.id === id) ? versions.map(entryKey) : [id];
+    const isSharedId = versions.length > 1 && versions.every((version) => version.id === id);
+    const names = isSharedId ? versions.map(entryKey) : [id];
     const matches = await lookUpEntries(this.createSource(reader), names, { requiresFullId: true });
     return matches.filter((match) => match !== undefined).map((match) => getRequestedVersion(id, match));
   }
 
+  /** Lets the lookup functions that the hub shares with clients read this index, as one reader. */
   private createSource(reader: IndexReader): EntrySource {
     const load = (select: (sql: Sqlite) => StoredEntry[]): Promise<EntryView[]> =>
       this.read((sql) => {
         const { entries } = createReaderView(sql, reader);
         return select(sql).map((entry) => ({ ...entries.describeVersion(entry), name: entryKey(entry) }));
       });
+    // `shop/abc` becomes `abc`.
+    const withoutProject = (name: string): string => name.replace(/^.*\//, '');
     return {
       loadEntries: (references) =>
-        load((sql) => references.flatMap((name) => selectNamedVersions(sql, name.replace(/^.*\//, ''), reader))),
+        load((sql) => references.flatMap((name) => selectNamedVersions(sql, withoutProject(name), reader))),
       loadRecords: (reference) =>
         load((sql) =>
           selectReferencedRecords(sql, reference)
@@ -533,6 +550,7 @@ export class EntryIndex {
     };
   }
 
+  /** Runs a query. An index without sync progress was never written, so it fails instead of looking empty. */
   private async read<T>(work: (sql: Sqlite) => T): Promise<T> {
     const outcome = await this.cache.read((sql) => selectSyncProgress(sql) && { result: work(sql) });
     if (outcome === undefined) throw new HubError('io_failed', 'The hub cannot write to its search index.');

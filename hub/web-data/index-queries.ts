@@ -69,10 +69,14 @@ export const INDEX_STATEMENTS = `
   create index if not exists repeats on entries (sequence) where ${REPEAT_CONDITION};
   create index if not exists mistaken on entries (sequence) where ${MISTAKEN_CONDITION};`;
 
-/** The prefix for every query. Its parameters come from {@link toLimitParams}. */
+/**
+ * The prefix for every query. It defines a one-row table `reader` with the entry types and the projects (`origins`)
+ * that the reader may see. Each is a JSON list, or null for no limit. The parameters come from {@link toLimitParams}.
+ */
 export const READER_CTE = 'with recursive reader (types, origins) as (values (?, ?))';
 const buildLimitCondition = (column: string, limit: 'types' | 'origins'): string =>
   `((select ${limit} from reader) is null or ${column} in (select value from json_each((select ${limit} from reader))))`;
+/** Matches the versions whose type and project the reader may see. */
 export const READABLE_CONDITION = `${buildLimitCondition('type', 'types')} and ${buildLimitCondition('origin', 'origins')}`;
 /** Matches each entry's newest version among those visible to the reader. */
 export const CURRENT_CONDITION = `${READABLE_CONDITION} and (newest is null or ((select types from reader) is not null and not exists (
@@ -174,7 +178,10 @@ export function sumByKey<K extends string>(
   getKey: (entryCount: EntryCount) => K,
 ): (readonly [K, number])[] {
   const sums = new Map<K, number>();
-  for (const entryCount of counts) sums.set(getKey(entryCount), (sums.get(getKey(entryCount)) ?? 0) + entryCount.count);
+  for (const entryCount of counts) {
+    const key = getKey(entryCount);
+    sums.set(key, (sums.get(key) ?? 0) + entryCount.count);
+  }
   return [...sums].sort(([a, countA], [b, countB]) => countB - countA || (a < b ? -1 : 1));
 }
 
@@ -252,7 +259,9 @@ export function selectNewestVersion(
  * prefix, which selects that rule's later versions.
  */
 export function selectNamedVersions(sql: Sqlite, id: string, reader: ReadFilter): StoredEntry[] {
-  const lastId = id.endsWith(':') && isRuleEntryId(id.slice(0, -1)) ? `${id}~` : id;
+  const isRulePrefix = id.endsWith(':') && isRuleEntryId(id.slice(0, -1));
+  // The query selects a range of IDs. `~` sorts after the rest of a rule version's ID.
+  const lastId = isRulePrefix ? `${id}~` : id;
   const sequences = 'select ? union select sequence from entries indexed by by_id where id between ? and ?';
   const number = /^\d{1,15}$/.test(id) ? Number(id) : 0;
   return selectEntriesWhere(sql, reader, `sequence in (${sequences}) and ${READABLE_CONDITION}`, number, id, lastId);
@@ -270,6 +279,17 @@ const WEEK_START_MS = 3 * DAY_MS;
 const toWeekNumber = (ms: number): number => Math.floor((ms + WEEK_START_MS) / WEEK_MS);
 const toDay = (ms: number): string => new Date(ms).toISOString().slice(0, 10);
 
+/** Sums counts for each of the last {@link PROJECT_WEEKS} weeks, oldest first. */
+function sumByWeek(counts: readonly EntryCount[], nowMs: number): number[] {
+  const sums = new Array<number>(PROJECT_WEEKS).fill(0);
+  const firstWeek = toWeekNumber(nowMs) - PROJECT_WEEKS + 1;
+  for (const { day, count } of counts) {
+    const index = toWeekNumber(Date.parse(day)) - firstWeek;
+    if (index >= 0) sums[index] = (sums[index] ?? 0) + count;
+  }
+  return sums;
+}
+
 /** Builds the project rows, ordered by their newest entries. */
 export function buildProjectRows(
   sql: Sqlite,
@@ -278,17 +298,12 @@ export function buildProjectRows(
   reader: ReadFilter,
 ): readonly Omit<ProjectRow, 'people'>[] {
   const rows = [...groupBy(counts, getOrigin)].map(([project, projectCounts]) => {
-    const weeklyCounts = new Array<number>(PROJECT_WEEKS).fill(0);
-    for (const { day, count } of projectCounts) {
-      const index = PROJECT_WEEKS - 1 - toWeekNumber(nowMs) + toWeekNumber(Date.parse(day));
-      if (index >= 0) weeklyCounts[index] = (weeklyCounts[index] ?? 0) + count;
-    }
     const last_at = projectCounts.reduce((lastDay, { day }) => (day > lastDay ? day : lastDay), '');
     const lastCondition = `origin = ? and ${READABLE_CONDITION} order by sequence desc limit 1`;
     const [lastReceived] = selectEntriesWhere(sql, reader, lastCondition, project);
     return {
       project,
-      weeks: weeklyCounts,
+      weeks: sumByWeek(projectCounts, nowMs),
       total: sumEntryCounts(projectCounts),
       last_at,
       last_received_at: lastReceived?.received_at ?? last_at,
@@ -326,6 +341,7 @@ function findOpenProposals(
   return { proposals, more_proposals: candidates.length > MAX_SCANNED_ROWS };
 }
 
+/** Builds the first screen's data: weekly activity, open proposals, recent decisions, and entries that need review. */
 export function buildOverview(
   sql: Sqlite,
   allCounts: readonly EntryCount[],
@@ -334,6 +350,7 @@ export function buildOverview(
   entries: EntryReader,
   places: TimelinePlaces,
 ): Overview {
+  // Count each week's entries, by type and by kind.
   const firstWeek = toWeekNumber(nowMs) - OVERVIEW_WEEKS + 1;
   const weeks = Array.from({ length: OVERVIEW_WEEKS }, (_, index) => ({
     day: toDay((firstWeek + index) * WEEK_MS - WEEK_START_MS),
@@ -350,6 +367,7 @@ export function buildOverview(
     week.kinds[kindIndex] = (week.kinds[kindIndex] ?? 0) + count;
   }
 
+  // A decision that is listed for review isn't also listed as recent.
   const reviewRows = findEntriesToReview(sql, nowMs, reader, entries);
   const recentDecisions = selectRecentEntries(sql, { kind: 'decision' }, reader, places)
     .map((entry) => entries.describeVersion(entry))
@@ -406,12 +424,22 @@ export const addReferenceTitles = (
 function describeReplacedEntry(sql: Sqlite, entry: ReceivedView, reader: ReadFilter): string | undefined {
   const { origin, supersedes, content } = entry;
   // The field ends with the ID in parentheses, which is dropped.
-  const replacedTitle = getField(addReferenceTitles(sql, entry, reader), 'replaces')?.replace(/(?:^| )\([^()]*\)$/, '');
+  const replacesField = getField(addReferenceTitles(sql, entry, reader), 'replaces');
+  const replacedTitle = replacesField?.replace(/(?:^| )\([^()]*\)$/, '');
+
+  // Without that field, use the title of the version that this one supersedes.
   const condition = `origin = ? and id = ? and ${READABLE_CONDITION}`;
   const [previousVersion] =
     supersedes === undefined ? [] : selectEntriesWhere(sql, reader, condition, origin, supersedes);
+
   const title = replacedTitle ?? (previousVersion === undefined ? '' : getTitle(previousVersion.content));
   return title === '' || title === getTitle(content) ? undefined : `replaces “${toTitleLine(title)}”`;
+}
+
+/** Returns the end of the day when an entry was written, or when it was last confirmed if that is later. */
+function getConfirmedMs(entry: { readonly createdAt: string; readonly content: string }): number {
+  const [day = ''] = [entry.createdAt, getField(entry.content, 'confirmed') ?? ''].toSorted().toReversed();
+  return Date.parse(`${day.slice(0, 10)}T23:59:59`);
 }
 
 /** Finds entries that need review, using the `ctx review` rules that don't depend on project files. */
@@ -429,20 +457,16 @@ function findEntriesToReview(
     .slice(0, MAX_SCANNED_ROWS);
   const candidates = new Map([...tasks, ...flagged].map((entry) => [entry.sequence, entry]));
 
-  const findings = computeFindings(
-    [...candidates.values()].filter(({ stage, archived }) => stage !== 'obsolete' && archived !== true),
-    {
-      history: undefined,
-      getConfirmedMs: (entry) => {
-        // The later of the day when it was written and the day when someone last confirmed it.
-        const [day = ''] = [entry.createdAt, getField(entry.content, 'confirmed') ?? ''].toSorted().toReversed();
-        return Date.parse(`${day.slice(0, 10)}T23:59:59`);
-      },
-      getReplacements: () => [],
-      includesShareStates: false,
-      now: new Date(nowMs),
-    },
+  const liveCandidates = [...candidates.values()].filter(
+    ({ stage, archived }) => stage !== 'obsolete' && archived !== true,
   );
+  const findings = computeFindings(liveCandidates, {
+    history: undefined,
+    getConfirmedMs,
+    getReplacements: () => [],
+    includesShareStates: false,
+    now: new Date(nowMs),
+  });
 
   return findings.map(({ entry, why: reasons }) => ({
     ...toEntryLink(entry),

@@ -31,11 +31,14 @@ const MAX_MENTION_WORK = 3_000_000;
 const LOAD_BATCH_SIZE = 100;
 
 interface IndexedProject {
+  /** Changes when the project does, and so shows whether this cached copy is still valid. */
   readonly stateKey: string;
   /** In the order of {@link sortForIndex}. */
   readonly entries: readonly ReceivedView[];
   readonly getRows: () => readonly IndexRow[];
+  /** How many entries weren't loaded, because of the limits. */
   readonly omitted: number;
+  /** The characters of text that were loaded. */
   readonly length: number;
 }
 
@@ -46,12 +49,14 @@ interface ProjectReader {
 }
 
 /** Puts numbered records first, by number, and then the other entries, newest first. */
-const sortForIndex = (entries: readonly ReceivedView[]): ReceivedView[] => [
-  ...entries.filter(({ label }) => label !== undefined).sort((a, b) => compareNaturally(a.label ?? '', b.label ?? '')),
-  ...entries
-    .filter(({ label }) => label === undefined)
-    .sort((a, b) => compareNaturally(b.date ?? '', a.date ?? '') || b.number - a.number),
-];
+function sortForIndex(entries: readonly ReceivedView[]): ReceivedView[] {
+  const records = entries.filter(({ label }) => label !== undefined);
+  records.sort((a, b) => compareNaturally(a.label ?? '', b.label ?? ''));
+
+  const others = entries.filter(({ label }) => label === undefined);
+  others.sort((a, b) => compareNaturally(b.date ?? '', a.date ?? '') || b.number - a.number);
+  return [...records, ...others];
+}
 
 /** Returns the folder that a record is listed under. For `adr/0001/README.md` that is `adr`, as for `adr/0001.md`. */
 function getFolder(path = ''): string {
@@ -83,23 +88,28 @@ const toSummarizedRow = (entry: ReceivedView): IndexRow => ({
 });
 
 function loadProject({ sql, reader, entries }: ProjectReader, project: string, stateKey: string): IndexedProject {
+  // List the entries with the decisions first, so that the limits leave out other entries before them.
   const query = `${READER_CTE} select sequence from entries indexed by by_kind
     where origin = ? and ${CURRENT_CONDITION} order by type = 'decision' desc, sequence desc`;
   const sequences = sql.all(query, ...toLimitParams(reader), project).map(({ sequence }) => sequence);
-  const views: ReceivedView[] = [];
+
+  // Load them in batches, until a limit is reached.
+  const loaded: ReceivedView[] = [];
   let length = 0;
-  while (views.length < Math.min(sequences.length, MAX_INDEXED_ENTRIES) && length < MAX_INDEXED_CHARS) {
-    const batch = JSON.stringify(sequences.slice(views.length, views.length + LOAD_BATCH_SIZE));
+  while (loaded.length < Math.min(sequences.length, MAX_INDEXED_ENTRIES) && length < MAX_INDEXED_CHARS) {
+    const batch = JSON.stringify(sequences.slice(loaded.length, loaded.length + LOAD_BATCH_SIZE));
     const rowsQuery = `select ${CACHED_ENTRY_COLUMNS} from entries where sequence in (select value from json_each(?))`;
     for (const row of sql.all(rowsQuery, batch)) {
-      const view = entries.describe(toCachedEntry(row));
-      views.push(view);
-      length += view.content.length;
+      const entry = entries.describe(toCachedEntry(row));
+      loaded.push(entry);
+      length += entry.content.length;
     }
   }
-  const listed = sortForIndex(views.filter(({ dormant }) => dormant !== true));
+
+  // An entry is dormant if all its drafts have expired or been withdrawn, or if it was mistaken for a record.
+  const listed = sortForIndex(loaded.filter(({ dormant }) => dormant !== true));
   const getRows = lazy(() => listed.map(toSummarizedRow));
-  return { stateKey, entries: listed, getRows, omitted: sequences.length - views.length, length };
+  return { stateKey, entries: listed, getRows, omitted: sequences.length - loaded.length, length };
 }
 
 const listHeldFiles = ({ entries }: ProjectReader, project: string): readonly unknown[] =>
@@ -110,7 +120,10 @@ export class ProjectIndex {
   /** The least recently used comes first. */
   private readonly projects = new Map<string, IndexedProject>();
 
-  /** Call this for every mark, so that no retracted text stays in memory. */
+  /**
+   * Empties the cache. Call this whenever the log gets a mark (a line that redacts, hides or flags entries). The cache
+   * has the entries' text, so a retracted text would otherwise stay in memory.
+   */
   clear(): void {
     this.projects.clear();
   }
@@ -135,9 +148,10 @@ export class ProjectIndex {
     const target = entries.find((entry) => entry.number === number);
     const chain = new Set(listChainRows(view.entries, version).map((link) => link.number));
     if (target === undefined) return { rows: [], omitted };
-    const found = new Mentions(entries, parseFileVia(version.meta?.via)).listMentioning(target, MAX_MENTION_WORK);
-    const rows = found.entries.filter((entry) => !chain.has(entry.number)).map(toIndexRow);
-    return { rows, omitted: omitted + found.unchecked };
+
+    const mentioning = new Mentions(entries, parseFileVia(version.meta?.via)).listMentioning(target, MAX_MENTION_WORK);
+    const rows = mentioning.entries.filter((entry) => !chain.has(entry.number)).map(toIndexRow);
+    return { rows, omitted: omitted + mentioning.unchecked };
   }
 
   private load(view: ProjectReader, project: string): IndexedProject {
@@ -148,17 +162,21 @@ export class ProjectIndex {
     const cached = this.projects.get(key);
     const indexed = cached?.stateKey === stateKey ? cached : loadProject(view, project, stateKey);
 
-    // Evict the least recently used of the other projects.
     this.projects.delete(key);
-    let cachedLength = [...this.projects.values()].reduce((sum, { length }) => sum + length, 0);
-    for (const [oldKey, { length }] of this.projects) {
-      if (cachedLength <= MAX_CACHED_CHARS) break;
-      this.projects.delete(oldKey);
-      cachedLength -= length;
-    }
+    this.evictOldest();
     // Don't cache an empty project, because a reader can ask for any name.
     if (indexed.length > 0) this.projects.set(key, indexed);
     return indexed;
+  }
+
+  /** Drops the least recently used projects, until the rest fit in the cache. */
+  private evictOldest(): void {
+    let cachedLength = [...this.projects.values()].reduce((sum, { length }) => sum + length, 0);
+    for (const [key, { length }] of this.projects) {
+      if (cachedLength <= MAX_CACHED_CHARS) break;
+      this.projects.delete(key);
+      cachedLength -= length;
+    }
   }
 }
 
@@ -166,6 +184,7 @@ export class ProjectIndex {
 export function listChainRows({ shared: { lifecycles } }: EntryReader, version: StoredEntry): readonly ChainRow[] {
   const lifecycle = lifecycles.find(version);
   const chain = lifecycle === undefined ? [] : listReplacementChain(lifecycles, lifecycle);
+  // The chain is a straight line if each link is replaced only by the next one.
   const isLine = chain.every(({ successors }, index) => successors.every(({ id }) => id === chain[index + 1]?.id));
   return chain.map(({ project: origin, id, number = 0, label, title, stage, date, successors }) => ({
     number,

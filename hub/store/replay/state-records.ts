@@ -1,4 +1,10 @@
-/** Replays the audit log's `access_state` records, and checks the result against the hash in the newest record. */
+/**
+ * After a restore, brings the backup's client table up to date, so that a token that was revoked since stays revoked.
+ *
+ * The hub writes each change of access to the audit log as an `access_state` record, with the changed rows and the
+ * hashes of the table before and after. This replays those records, and checks the result against the newest hash. If
+ * it can't tell what the access should be, it "fails closed": it disables the tokens in doubt.
+ */
 
 import * as z from 'zod';
 import { ACCESS_STATE } from '../../monitoring/audit-log';
@@ -14,9 +20,11 @@ const lineSchema = z.object({
   hub: z.string(),
   key: z.string(),
   version: z.int().min(0),
+  /** The hash of the state after the change. */
   state: z.string(),
   /** The hash of the state that the rows apply to. Empty for a snapshot. */
   previous: z.string(),
+  /** How many rows the record has. Each is on a line of its own, with an `id` and a `row`. */
   rows: z.int().min(0),
   id: z.string().optional(),
   row: z.string().optional(),
@@ -140,16 +148,19 @@ export function replayRecords(
   { corruptLines }: AuditHistory,
 ): StateReplay {
   const baseHash = hashAccess(base);
+  // The records that describe the backup's own state.
   const baseRecords = records.filter(({ state, version }) => state === baseHash && version <= base.version);
 
   // Order the changes by version rather than by time. Clocks differ between nodes, and a node that was offline records
   // changes late.
+  const baseRecordedAt = baseRecords[0]?.at ?? '';
   const newerRecords = records
-    .filter(({ version, at }) => version > base.version && at >= (baseRecords[0]?.at ?? ''))
+    .filter(({ version, at }) => version > base.version && at >= baseRecordedAt)
     .sort((a, b) => a.version - b.version);
   const replay = replayUpTo(base, newerRecords, records);
   const time = findLatest([baseTime, baseRecords.at(-1)?.at ?? '', newerRecords.at(-1)?.at ?? '']);
 
+  // An unreadable record after the replayed ones could have changed anything.
   const corruptLine = corruptLines.find(({ event, at }) => event === ACCESS_STATE && at > time);
   if (corruptLine !== undefined) {
     return {
@@ -158,14 +169,12 @@ export function replayRecords(
     };
   }
 
-  // A later record with a lower version comes from a hub that was rolled back, or from a node that was behind.
+  // A later record with a lower version comes from a hub that was rolled back, or from a node that was behind. Its
+  // place in the order is unknown, so it is applied only where it restricts access.
   const stateHash = hashAccess(replay.table);
-  const seenStates = new Set(
-    records.filter(({ at }) => at <= time).map((record) => `${record.version} ${record.state}`),
-  );
-  const conflicts = records.filter(
-    (record) => record.state !== stateHash && !seenStates.has(`${record.version} ${record.state}`),
-  );
+  const toStateKey = ({ version, state }: StateRecord): string => `${version} ${state}`;
+  const seenStates = new Set(records.filter(({ at }) => at <= time).map(toStateKey));
+  const conflicts = records.filter((record) => record.state !== stateHash && !seenStates.has(toStateKey(record)));
   if (conflicts.length === 0) return { ...replay, time };
 
   let { table } = replay;
