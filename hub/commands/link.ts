@@ -106,6 +106,7 @@ async function planLinks(run: CommandRun<LinkFlags>, name: string | undefined) {
     if (name === undefined && defaultName === '') throw new HubError('usage', 'Specify the project to link.');
     const project = name === undefined ? toProjectName(normalizeProjectName(defaultName)) : parseProject(name);
 
+    // Two repositories in a list may lead to the same project name, such as `acme/shop` and `other/shop`.
     const plannedLink = plannedLinks.get(project)?.link ?? link;
     if (!isSameRepository(plannedLink, link)) {
       const problem = `${describeRepository(plannedLink)} and ${describeRepository(link)} would both be named ${project}, so nothing was linked.`;
@@ -193,6 +194,7 @@ async function applyLink(
 }
 
 async function linkRepositories(run: CommandRun<LinkFlags>, name: string | undefined): Promise<void> {
+  // Without a name, and with only the options that every command has, list the links.
   const { addr: _addr, tokenFile: _tokenFile, dataDir: _dataDir, json: _json, ...linkFlags } = run.flags;
   if (name === undefined && Object.keys(linkFlags).length === 0) return listLinks(run);
 
@@ -212,6 +214,7 @@ async function linkRepositories(run: CommandRun<LinkFlags>, name: string | undef
         );
       }
     } catch (error) {
+      // One repository that is rejected doesn't stop the others.
       if (!(error instanceof HubError) || error.code !== 'invalid') throw error;
       run.io.stderr(
         `ctx: ${project} ${run.flags.dryRun === true ? 'would not be' : 'was not'} linked: ${error.message}\n`,

@@ -1,4 +1,8 @@
-/** What `ctx hub hide`, `unhide` and `redact` do to guides. A node can mark only those whose mirror it knows. */
+/**
+ * Carries out `ctx hub hide`, `unhide` and `redact` for guides (pages such as a README). Each of these is a "mark".
+ * Hiding or redacting stores a "hold", which keeps the guide from readers, and the mark `shown` undoes a hide. A node
+ * can mark only the guides whose mirror it knows.
+ */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { type ErrorCode, HubError } from '../../core/base/errors';
@@ -77,6 +81,7 @@ export class MirrorGuideMarker implements GuideMarker {
     const place = await this.locate(project);
     if (place === 'elsewhere') throw new HubError('invalid', describeOtherNode(service, project));
 
+    // Check that the path is a guide's: one that has a hold, is published, or was left out by the last pass.
     const name = toSingleLine(`${project}/${path}`, 300);
     const holds = context.guides.listActiveHolds(project).filter((hold) => hold.path === path);
     const guide = await context.guides.read(project, path);
@@ -94,11 +99,13 @@ export class MirrorGuideMarker implements GuideMarker {
         `${name} was redacted, which can't be undone. Once it is cleaned, release it with: ${shellCommand`ctx hub mirror --allow ${name}`}`,
       );
 
+    // Apply the mark. The guide was read above, because a hold takes it out of the index.
     const { engine, listGuideHolds } = context.hub;
     const { details, ...remembered } = await rememberGuide(engine, request, guide, listGuideHolds(project));
     await this.apply(request, actor, details);
     await this.update(request);
 
+    // Add a notice if an unhidden guide isn't back yet, or if the path couldn't be checked.
     const isMissing = mark === 'shown' && (await context.guides.listPaths(project))?.includes(path) !== true;
     if (isMissing)
       return { ...remembered, guides: { path, notice: "Readers don't get it yet. To see why: ctx hub mirror" } };
@@ -111,6 +118,7 @@ export class MirrorGuideMarker implements GuideMarker {
     return { ...remembered, guides: { path, notice } };
   }
 
+  /** Hides or unhides all of a project's guides. Returns undefined if there is nothing to report about guides. */
   async markProject(project: string, mark: 'hidden' | 'shown', actor: string): Promise<GuideMarkReport | undefined> {
     const service = this.getService();
     const { context } = service;
