@@ -90,12 +90,16 @@ async function isDeciding(eraser: NoteEraser, note: NoteLine): Promise<boolean> 
  */
 export async function eraseNote(eraser: NoteEraser, note: NoteLine): Promise<void> {
   if (!note.hasText) return;
-  const { origin, id, sequence, kind, client, at, entry } = note;
+
+  // The note has an origin and an ID of its own, which may differ from those of the entry that it is about.
+  const { sequence, kind, client, at, entry } = note;
   if (await isDeciding(eraser, note)) {
-    const mark = { kind, origin: entry.origin, type: entry.type, ids: [entry.id], restates: { sequence, at } };
-    await propose(eraser.engine, { origin, client, content: kind, mark });
+    const restatement = { kind, origin: entry.origin, type: entry.type, ids: [entry.id], restates: { sequence, at } };
+    await propose(eraser.engine, { origin: note.origin, client, content: kind, mark: restatement });
   }
-  await proposeErasure(eraser, [note], () => ({ origin, id, was: { kind, version: entry.id, client, at } }));
+
+  const erasedNote = { origin: note.origin, id: note.id, was: { kind, version: entry.id, client, at } };
+  await proposeErasure(eraser, [note], () => erasedNote);
 }
 
 /** Lists the notes on some versions that still have text, oldest first. */

@@ -41,28 +41,50 @@ interface Reading {
  */
 type Task = { readonly kind: 'probe' | 'wait' | 'clear' | 'discard' } | Reading;
 
+/** What a check of a mirror was based on. The mirror is checked again as soon as any of it changes. */
+interface Attempt {
+  readonly mirror: StoredMirror;
+  /** The task as JSON, for comparing. */
+  readonly task: string;
+  readonly guideRevision: number;
+}
+
 /** This node's state for one mirror that it follows. */
 interface Following {
   readonly stopping: AbortController;
-  /** What the last attempt was based on. */
-  attempted?: { readonly mirror: StoredMirror; readonly task: string; readonly guideRevision: number };
+  attempted?: Attempt;
+
+  /** The last read of a commit, while its result is still valid. */
+  lastRead?: CompletedRead | undefined;
   /** The address and branch that this node has reached. */
   reached?: string;
-  lastPass?: PassResult | undefined;
-  /** The settings that the last pass started with. They may have changed while it ran. */
-  lastSettings?: StoredMirror;
-  /** Whether the last pass added no guides, because the runner's decisions were about another commit. */
-  isPartial?: boolean;
-  /** Whether the clone has commits that the runner may never see, and so never report as lost. */
+  /**
+   * Whether the clone has commits that the runner hasn't published. If a force-push removes them, the runner never
+   * notices, so this node must keep fetching and pruning by itself.
+   */
   hasUnpublished?: boolean;
+
   failure?: CallFailure | undefined;
   retryDelayMs: number;
   retryAtMs: number;
 }
 
-/** Compares settings, except for the commit. The runner stores that before it reports it, which needs no new read. */
+interface CompletedRead {
+  readonly pass: PassResult;
+  /** The settings that the read started with. They may have changed while it ran. */
+  readonly settings: StoredMirror;
+  /** Whether the read added no guides, because the runner's decisions were about another commit. */
+  readonly isPartial: boolean | undefined;
+}
+
+/**
+ * Compares two mirrors' settings, and ignores their commit. The runner stores a new commit before it reports that
+ * commit, and only the report calls for a new read.
+ */
 const hasSameSettings = (a: StoredMirror, b: StoredMirror): boolean =>
   a === b || isDeepStrictEqual({ ...a, guideCommit: b.guideCommit, position: b.position }, b);
+
+const getAddress = ({ url, branch }: StoredMirror): string => `${url} ${branch}`;
 
 export class Follower {
   private readonly followings = new Map<string, Following>();
@@ -119,7 +141,7 @@ export class Follower {
       following.attempted = attempt;
 
       if (isSameTask && attempted.guideRevision === attempt.guideRevision) continue;
-      if (!isSameTask) following.lastPass = undefined;
+      if (!isSameTask) following.lastRead = undefined;
       void this.runNow(project);
     }
   }
@@ -167,7 +189,7 @@ export class Follower {
     const { last_pass } = this.context.hub.engine.clients.findMirror(project) ?? {};
     if (last_pass === undefined) return { kind: 'wait' };
     const { shared, commit } = last_pass;
-    // Its runner hasn't shared its settings and holds since it last ran an older version.
+    // The last pass came from an older version, which doesn't tell other nodes what it holds back.
     if (shared === undefined) return { kind: 'discard' };
     if (guides === true) {
       if (shared.guide_commit === undefined) return { kind: 'clear' };
@@ -178,23 +200,44 @@ export class Follower {
   }
 
   private async run(mirror: StoredMirror, following: Following, clone: string): Promise<void> {
-    const { context } = this;
-    const { project, url, branch } = mirror;
-    const { signal } = following.stopping;
     const task = this.findTask(mirror);
     if (task.kind === 'read') {
       await this.read(mirror, task, following, clone);
-      following.reached = `${url} ${branch}`;
+      following.reached = getAddress(mirror);
       return;
     }
-    following.lastPass = undefined;
-    if (task.kind === 'discard') await context.guides.discard(project);
-    if (task.kind === 'clear') await context.guides.takeDownAll(project);
-    // Nothing fetches into it now, so it would keep what a force-push removes.
-    if (task.kind !== 'wait') await removeClone(clone);
-    if (task.kind !== 'probe' || following.reached === `${url} ${branch}`) return;
-    await context.process.call('check', { ...(await getRemote(context, mirror)), clone, branch }, signal);
-    following.reached = `${url} ${branch}`;
+
+    following.lastRead = undefined;
+    if (task.kind === 'wait') return;
+
+    const { guides } = this.context;
+    if (task.kind === 'discard') await guides.discard(mirror.project);
+    if (task.kind === 'clear') await guides.takeDownAll(mirror.project);
+    // Nothing fetches into the clone now, so it would keep commits that a force-push removes.
+    await removeClone(clone);
+    if (task.kind === 'probe') await this.probe(mirror, following, clone);
+  }
+
+  /** Checks that this node can reach the repository, unless it already has. */
+  private async probe(mirror: StoredMirror, following: Following, clone: string): Promise<void> {
+    if (following.reached === getAddress(mirror)) return;
+
+    const { context } = this;
+    const request = { ...(await getRemote(context, mirror)), clone, branch: mirror.branch };
+    await context.process.call('check', request, following.stopping.signal);
+    following.reached = getAddress(mirror);
+  }
+
+  /** Whether reading this commit again would give the same guides as the last read. */
+  private async isStillCurrent(
+    lastRead: CompletedRead | undefined,
+    mirror: StoredMirror,
+    commit: string,
+  ): Promise<boolean> {
+    const canAddGuidesNow = lastRead?.isPartial === true && !isDecidedForOtherCommit(mirror, commit);
+    const hasNewSettings = lastRead !== undefined && !hasSameSettings(lastRead.settings, mirror);
+    if (canAddGuidesNow || hasNewSettings) return false;
+    return isCurrentPass(this.context, mirror, commit, lastRead?.pass);
   }
 
   private async read(mirror: StoredMirror, task: Reading, following: Following, clone: string): Promise<void> {
@@ -209,10 +252,7 @@ export class Follower {
     };
     const prune = (): Promise<void> => context.process.call('prune', { clone }, signal);
 
-    const { lastPass, lastSettings = mirror } = following;
-    const canComplete = following.isPartial === true && !isDecidedForOtherCommit(mirror, commit);
-    const mayBeCurrent = !canComplete && hasSameSettings(lastSettings, mirror);
-    if (mayBeCurrent && (await isCurrentPass(context, mirror, commit, lastPass))) {
+    if (await this.isStillCurrent(following.lastRead, mirror, commit)) {
       // The guides are current, so a failure only means another attempt at the next check.
       if (following.hasUnpublished === true)
         await fetchCommit()
@@ -226,9 +266,7 @@ export class Follower {
       const settings = { ...mirror, guideCommit: commit, pinnedPaths: await this.findPinnedPaths(mirror, task) };
       const { report, applied, isPartial } = await planClone(context, settings, commit, signal, false).finally(prune);
       if (applied instanceof HubError) throw applied;
-      following.lastPass = { ...report, publishedIds: [], retired: [] };
-      following.lastSettings = mirror;
-      following.isPartial = isPartial;
+      following.lastRead = { pass: { ...report, publishedIds: [], retired: [] }, settings: mirror, isPartial };
     });
   }
 
@@ -253,7 +291,7 @@ export class Follower {
     following.retryAtMs = performance.now() + following.retryDelayMs;
     if (error === undefined) return;
     // The commit that this node can't get may have deleted a guide.
-    following.lastPass = undefined;
+    following.lastRead = undefined;
     await this.context.guides.discard(project).catch(() => undefined);
   }
 }

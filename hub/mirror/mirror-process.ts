@@ -38,17 +38,33 @@ const PASSED_VARIABLE = new RegExp(
 export const selectGitVariables = (env: Env): Env =>
   Object.fromEntries(Object.entries(env).filter(([name]) => PASSED_VARIABLE.test(name)));
 
-const READ_LIMIT = { timeoutMs: READ_TIMEOUT_MS, problem: 'Reading the repository took longer than' };
-const FETCH_LIMIT = { timeoutMs: FETCH_TIMEOUT_MS, problem: 'Fetching the repository took longer than' };
-const TIME_LIMITS: Readonly<Record<CallName, typeof READ_LIMIT>> = {
-  check: { timeoutMs: CHECK_TIMEOUT_MS, problem: "The repository's server didn't respond within" },
-  fetch: FETCH_LIMIT,
-  peek: FETCH_LIMIT,
-  blob: { timeoutMs: CHECK_TIMEOUT_MS, problem: 'Reading an image took longer than' },
-  prune: READ_LIMIT,
-  survey: READ_LIMIT,
-  inspect: READ_LIMIT,
-  plan: READ_LIMIT,
+interface CallLimits {
+  /** Which slots the call waits for. */
+  readonly pool: 'network' | 'read' | 'blob';
+  readonly timeoutMs: number;
+  /** The start of the error for a timeout. The time follows it. */
+  readonly problem: string;
+}
+
+const READ_LIMITS: CallLimits = {
+  pool: 'read',
+  timeoutMs: READ_TIMEOUT_MS,
+  problem: 'Reading the repository took longer than',
+};
+const FETCH_LIMITS: CallLimits = {
+  pool: 'network',
+  timeoutMs: FETCH_TIMEOUT_MS,
+  problem: 'Fetching the repository took longer than',
+};
+const CALL_LIMITS: Readonly<Record<CallName, CallLimits>> = {
+  check: { pool: 'network', timeoutMs: CHECK_TIMEOUT_MS, problem: "The repository's server didn't respond within" },
+  fetch: FETCH_LIMITS,
+  peek: FETCH_LIMITS,
+  blob: { pool: 'blob', timeoutMs: CHECK_TIMEOUT_MS, problem: 'Reading an image took longer than' },
+  prune: READ_LIMITS,
+  survey: READ_LIMITS,
+  inspect: READ_LIMITS,
+  plan: READ_LIMITS,
 };
 
 interface Child {
@@ -75,13 +91,14 @@ export class MirrorProcess {
    * @throws HubError, or the signal's reason
    */
   call<Name extends CallName>(name: Name, request: CallRequest<Name>, signal: AbortSignal): Promise<CallResult<Name>> {
-    const { timeoutMs, problem } = TIME_LIMITS[name];
+    const { pool, timeoutMs, problem } = CALL_LIMITS[name];
     const createTimeoutError = (): HubError => new HubError('timeout', `${problem} ${formatSeconds(timeoutMs)}.`);
     const send = (limitedSignal: AbortSignal): Promise<unknown> => this.send({ name, request } as Call, limitedSignal);
     const run = (): Promise<CallResult<Name>> =>
       withTimeout(timeoutMs, createTimeoutError, signal, send) as Promise<CallResult<Name>>;
-    if (name === 'blob') return this.blobSlots.run(run);
-    if (TIME_LIMITS[name] === READ_LIMIT) return this.readSlots.run(run);
+
+    if (pool === 'blob') return this.blobSlots.run(run);
+    if (pool === 'read') return this.readSlots.run(run);
     return this.networkSlots.run(() => this.backoff.run(request as Remote, run));
   }
 
@@ -105,7 +122,7 @@ export class MirrorProcess {
     const post = (message: HubMessage): void => void child.process.send(message, () => undefined);
 
     let watchdog: NodeJS.Timeout | undefined;
-    // Wait for the cancellation, so that the next pass has the clone to itself.
+    // Sending only the ID cancels the call. Still wait for its response, so that the next pass has the clone to itself.
     const cancel = (): void => {
       post({ callId });
       watchdog = setTimeout(() => child.process.kill('SIGKILL'), HUNG_AFTER_MS);

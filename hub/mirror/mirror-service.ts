@@ -209,7 +209,8 @@ export class MirrorService {
 
   /** The last pass of the runner, or this node's reading of the same commit. */
   findPass(project: string): PassResult | undefined {
-    return (this.passes.find(project) ?? this.follower.find(project))?.lastPass;
+    const ownRun = this.passes.find(project);
+    return ownRun === undefined ? this.follower.find(project)?.lastRead?.pass : ownRun.lastPass;
   }
 
   /** Runs a pass, or else reads the runner's commit again. Never rejects. */

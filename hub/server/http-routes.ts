@@ -69,30 +69,53 @@ function sendReadiness({ isReady }: Routes, response: ServerResponse): void {
 const isReadinessProbe = ({ method, url, headers }: IncomingMessage): boolean =>
   method === 'GET' && url === '/readyz' && headers.authorization === undefined && headers.origin === undefined;
 
+async function sendMetrics(renderMetrics: () => Promise<string>, response: ServerResponse): Promise<Reply> {
+  sendText(response, 200, 'text/plain; version=0.0.4', await renderMetrics());
+  return undefined;
+}
+
+function handleHello(routes: Routes, identity: Identity, request: IncomingMessage, response: ServerResponse): Reply {
+  if (identity.kind === 'control') return 403;
+  const hello = routes.hello?.(identity);
+  if (hello === undefined) return 503;
+
+  const isUnchanged = request.headers['if-none-match'] === `"${hello.etag ?? ''}"`;
+  if (!isUnchanged) return hello;
+  response.writeHead(304, { 'cache-control': 'no-store' }).end();
+  return undefined;
+}
+
+/** @param action the control action that the path names, if any */
+function isAllowed(
+  { gate }: Routes,
+  identity: Identity,
+  request: IncomingMessage,
+  action: string | undefined,
+): boolean {
+  if (identity.credential === 'node') return action === NODE_ACTION;
+
+  // `/v1/hello` needs the same permission as a session's `status` request. The other paths show the hub's figures.
+  const permission = request.url === '/v1/hello' ? 'status' : 'figures';
+  if (!hasPermission(identity, permission)) return false;
+
+  // Control actions are only for an operator on the hub's own machine.
+  return action === undefined || (identity.credential === 'control' && isFromThisMachine(gate.guard, request));
+}
+
+/** Handles a request for a path that `KNOWN_PATH` matches. */
 async function handleRequest(routes: Routes, request: IncomingMessage, response: ServerResponse): Promise<Reply> {
   const { gate, status, metrics } = routes;
   const path = request.url ?? '';
-  const sendMetrics = async (renderMetrics: () => Promise<string>): Promise<undefined> => {
-    sendText(response, 200, 'text/plain; version=0.0.4', await renderMetrics());
-    return undefined;
-  };
   if (path === '/metrics' && metrics !== undefined && routes.hasMetricsToken?.(request) === true)
-    return sendMetrics(metrics);
+    return sendMetrics(metrics, response);
 
   const identity = await gate.identify(request);
   if (identity === 503) return 503;
   if (identity === undefined) return gate.rejectUnauthenticated(request);
 
   const [, action] = KNOWN_PATH.exec(path) ?? [];
-  const isOperator = identity.credential === 'control' && isFromThisMachine(gate.guard, request);
-  const isNode = identity.credential === 'node';
-  const permission = path === '/v1/hello' ? 'status' : 'figures';
-  const isAllowed = isNode ? action === NODE_ACTION : hasPermission(identity, permission);
-  if (!isAllowed) return 403;
-  if (action !== undefined) {
-    if (!isNode && !isOperator) return 403;
-    return handleControl(routes.control.get(action), request, response);
-  }
+  if (!isAllowed(routes, identity, request, action)) return 403;
+  if (action !== undefined) return handleControl(routes.control.get(action), request, response);
 
   if (request.method !== 'GET') return allowOnly(response, 'GET');
   if (path === '/readyz') {
@@ -102,16 +125,10 @@ async function handleRequest(routes: Routes, request: IncomingMessage, response:
 
   const trustError = routes.findTrustError?.(identity);
   if (trustError !== undefined) throw trustError;
-  if (path === '/v1/hello') {
-    if (identity.kind === 'control') return 403;
-    const hello = routes.hello?.(identity);
-    if (hello === undefined) return 503;
-    const isUnchanged = request.headers['if-none-match'] === `"${hello.etag ?? ''}"`;
-    if (!isUnchanged) return hello;
-    response.writeHead(304, { 'cache-control': 'no-store' }).end();
-    return undefined;
-  }
-  if (path === '/metrics') return metrics === undefined ? 503 : sendMetrics(metrics);
+  if (path === '/v1/hello') return handleHello(routes, identity, request, response);
+  if (path === '/metrics') return metrics === undefined ? 503 : sendMetrics(metrics, response);
+
+  // Only `/v1/status` is left.
   return status === undefined ? 503 : { schemaVersion: 1, kind: 'hub_status', status: status(identity) };
 }
 

@@ -55,9 +55,11 @@ export function createTextLinks(source: PageText): TextLinks {
     },
     findTarget: (href) => {
       const { file, heading } = splitHref(href);
-      const path = paths.get(href);
+      const byPath = paths.get(href);
       // A relative link that leads to no page may name a record that has been renamed, so look for it by its number.
-      const target = typeof path === 'object' || URL.canParse(href) ? path : (citations.get(file) ?? path);
+      const leadsToPage = typeof byPath === 'object';
+      const mayBeRenamed = !leadsToPage && !URL.canParse(href);
+      const target = mayBeRenamed ? (citations.get(file) ?? byPath) : byPath;
       return target === undefined ? undefined : toLinkTarget(target, heading);
     },
   };
