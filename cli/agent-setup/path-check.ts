@@ -89,11 +89,16 @@ function findLoginShellProblem({ title }: Agent, env: Env) {
   };
 }
 
+export interface PathProblem {
+  readonly message: string;
+  readonly advice: string;
+}
+
 /**
  * Explains why agents can't run `ctx` and how to fix the problem. Returns `undefined` if they can run it.
  * @param loginShellAgent an agent that runs hooks in a login shell
  */
-export function findPathProblem(env: Env, loginShellAgent: Agent | undefined) {
+export function findPathProblem(env: Env, loginShellAgent: Agent | undefined): PathProblem | undefined {
   const agentEnv = getAgentEnv(env);
   const command = findCtxOnPath(agentEnv);
   if (command?.isOurs === true)

@@ -1,6 +1,6 @@
 /** Gets the text of a new entry from the user: with questions, or in their editor. */
 
-import { HubError, onHubError } from '../../core/base/errors';
+import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { shellQuote } from '../../core/base/shell-quote';
 import type { NewEntry } from '../../core/client/operations/change';
@@ -56,12 +56,13 @@ export async function addInEditor<T>(
   const { type, fields, source } = entry;
   // A whole ADR is edited as it is, and the options apply afterward.
   const document = isWholeDocument(source) ? source : undefined;
-  const parse = (text: string): EditableEntry => ({
-    type,
-    ...parseNewDocument(type, text),
-    ...(document && { fields, source: { ...document, text } }),
-    ...(document?.hasTitle === false && { title: entry.title }),
-  });
+  const parse = (text: string): EditableEntry => {
+    const parsed = { type, ...parseNewDocument(type, text) };
+    if (document === undefined) return parsed;
+
+    const title = document.hasTitle ? parsed.title : entry.title;
+    return { ...parsed, title, fields, source: { ...document, text } };
+  };
 
   const isComplete = !isPlaceholder(entry.title) && hasExplanation(readInputParts(entry));
   const result = await editText(
@@ -121,6 +122,6 @@ function keepAnswers(entry: EditableEntry, io: ProgramIo): void {
     io.stderr(`${sanitizeLine(describeDraft(entry, writeDraftFile(`${entry.type}.md`, renderWithHelp(entry))))}\n`);
   } catch (error) {
     // The answers are still on the screen, and the first error matters more.
-    onHubError(() => undefined)(error);
+    if (!(error instanceof HubError)) throw error;
   }
 }

@@ -1,7 +1,9 @@
 /** Implements `ctx agent install`, `uninstall` and `config`: selects the agents and reports which files change. */
 
 import path from 'node:path';
+import type { HubError } from '../../core/base/errors';
 import { formatInlineJson } from '../../core/base/inline-json';
+import type { ProgramIo } from '../../core/base/program-io';
 import {
   type AgentName,
   AGENTS,
@@ -16,12 +18,12 @@ import {
   listTextLinks,
 } from '../../core/client/agent-files/instruction-targets';
 import { createConfigEdit, detectAgents, findConfigTargets } from '../../core/client/agent-files/target-files';
-import { projectPaths } from '../../core/client/project/project-directory';
+import { type ProjectPaths, projectPaths } from '../../core/client/project/project-directory';
 import { checkRecords } from '../../core/client/records/load-records';
 import { hasRuleFiles } from '../../core/client/rules/has-rule-files';
 import { listStaleGeneratedFiles } from '../../core/client/rules/instruction-source';
 import type { Env } from '../../core/machine/files/platform';
-import { findPathProblem } from '../agent-setup/path-check';
+import { findPathProblem, type PathProblem } from '../agent-setup/path-check';
 import { formatJsonOutput, type JsonFlag, sanitizeLine } from '../common/output';
 import { warnIfIgnored } from '../common/warn-if-ignored';
 import { requireCurrentProject, type CommandContext } from './command-context';
@@ -90,78 +92,105 @@ async function findUninstallTargets(agentNames: readonly AgentName[], root: stri
   return [...selectedTargets, ...keptBlocks.map((target) => ({ ...target, edit: asUpdateEdit(target.edit) }))];
 }
 
-export async function runAgentSetup(options: SetupOptions, context: CommandContext): Promise<void> {
-  const { io } = context;
-  const paths = requireCurrentProject(context);
+/** What `ctx agent install` or `uninstall` did, or would do in a dry run. */
+interface SetupResult {
+  readonly isInstall: boolean;
+  readonly dryRun: boolean;
+  readonly agentNames: readonly AgentName[];
+  /** Every file that was considered, also those that were already right. */
+  readonly allChanges: readonly ConfigChange[];
+  readonly changes: readonly ConfigChange[];
+  readonly problems: readonly HubError[];
+  readonly hasRefreshedIndex: boolean;
+  /** The files in which the rule index changed, relative to the project. */
+  readonly indexFiles: readonly string[];
+}
+
+async function findInstallTargets(
+  agentNames: readonly AgentName[],
+  detectedAgents: readonly AgentName[],
+  root: string,
+  env: Env,
+) {
+  const agentsInUse = [...new Set([...agentNames, ...detectedAgents])];
+  return [
+    ...findConfigTargets(agentNames, root, env),
+    ...findInstructionTargets(agentsInUse, root, env, await listRecordFolders(root, env)),
+  ];
+}
+
+/** Refreshes the rule index, which lists the project's rules for agents. Returns the files that changed. */
+async function refreshIndex(paths: ProjectPaths, io: ProgramIo): Promise<readonly string[]> {
+  const { changeRules, openRuleCheckout } = await import('../common/open-checkout');
+  const { files } = await changeRules(await openRuleCheckout(paths, io), { kind: 'index' }, io);
+  return files;
+}
+
+/** Chooses the agents, and edits their files. */
+async function applySetup(options: SetupOptions, paths: ProjectPaths, io: ProgramIo): Promise<SetupResult> {
   const { root } = paths;
   const isInstall = options.install === true;
   const dryRun = options.dryRun === true;
 
-  // Choose the agents, and edit their files.
   const detectedAgents = detectAgents(root, io.env);
   const agentNames = options.client ?? (isInstall ? detectedAgents : CLIENT_NAMES);
-  const agentsInUse = [...new Set([...agentNames, ...detectedAgents])];
   const targets = isInstall
-    ? [
-        ...findConfigTargets(agentNames, root, io.env),
-        ...findInstructionTargets(agentsInUse, root, io.env, await listRecordFolders(root, io.env)),
-      ]
+    ? await findInstallTargets(agentNames, detectedAgents, root, io.env)
     : await findUninstallTargets(agentNames, root, io.env);
   const { changes: allChanges, problems } = await applyAgentEdits(targets, { root, env: io.env, isInstall, dryRun });
   const changes = allChanges.filter(({ oldText, newText }) => oldText !== newText);
 
-  // Refresh the rule index, which lists the project's rules for agents. Uninstalling affects it too: that frees up
-  // lines for the index, and may remove an import of AGENTS.md that the index still needs.
+  // Uninstalling affects the rule index too. It frees up lines for the index, and may remove an import of AGENTS.md
+  // that the index still needs.
   const affectsIndex = isInstall || (changes.length > 0 && containsRuleIndex(root));
-  const shouldRefreshIndex = affectsIndex && !dryRun && hasRuleFiles(root);
-  const refreshIndex = async (): Promise<readonly string[]> => {
-    const { changeRules, openRuleCheckout } = await import('../common/open-checkout');
-    return (await changeRules(await openRuleCheckout(paths, io), { kind: 'index' }, io)).files;
-  };
-  const indexFiles = shouldRefreshIndex ? await refreshIndex() : [];
+  const hasRefreshedIndex = affectsIndex && !dryRun && hasRuleFiles(root);
+  const indexFiles = hasRefreshedIndex ? await refreshIndex(paths, io) : [];
 
-  // Report problems and warnings.
+  return { isInstall, dryRun, agentNames, allChanges, changes, problems, hasRefreshedIndex, indexFiles };
+}
+
+async function printWarnings(result: SetupResult, paths: ProjectPaths, io: ProgramIo): Promise<void> {
+  const { isInstall, dryRun, allChanges, problems, hasRefreshedIndex } = result;
   for (const { message } of problems) io.stderr(`ctx: ${sanitizeLine(message)}\n`);
+
   const editWarnings = allChanges.map(({ warning }) => warning).filter((warning) => warning !== undefined);
   // Refreshing the index already reports these files.
-  const staleFileWarnings = dryRun || shouldRefreshIndex ? [] : listStaleGeneratedFiles(root);
-  const linkWarnings = isInstall ? listTextLinks(root) : [];
+  const staleFileWarnings = dryRun || hasRefreshedIndex ? [] : listStaleGeneratedFiles(paths.root);
+  const linkWarnings = isInstall ? listTextLinks(paths.root) : [];
   for (const warning of [...editWarnings, ...staleFileWarnings, ...linkWarnings]) {
     io.stderr(`ctx: warning: ${sanitizeLine(warning)}\n`);
   }
+
   const projectFiles = allChanges
     .filter(({ target, newText }) => target.inProject && newText !== undefined)
     .map(({ target }) => target.file);
   if (isInstall) await warnIfIgnored(paths, projectFiles, io);
-  context.exit.code = problems[0]?.codeInfo.exit ?? 0;
+}
 
-  // Print the result, as JSON or as text.
-  const hasAgents = agentNames.length > 0;
-  const loginShellAgent = agentNames.map((name) => AGENTS[name]).find(({ hasLoginShell }) => hasLoginShell);
-  const pathProblem = isInstall && hasAgents ? findPathProblem(io.env, loginShellAgent) : undefined;
-  if (options.json === true) {
-    const configFiles = changes.map(({ target }) => target.file);
-    const indexPaths = indexFiles.map((file) => path.join(root, file));
-    const changedFiles = [...new Set([...configFiles, ...indexPaths])];
-    const advice = pathProblem?.advice ?? null;
-    io.stdout(
-      formatJsonOutput('agent_setup', {
-        installed: isInstall,
-        dry_run: dryRun,
-        clients: agentNames,
-        changed: changedFiles,
-        next: advice,
-      }),
-    );
-    return;
-  }
+function formatSetupJson(result: SetupResult, root: string, pathProblem: PathProblem | undefined): string {
+  const configFiles = result.changes.map(({ target }) => target.file);
+  const indexPaths = result.indexFiles.map((file) => path.join(root, file));
+  return formatJsonOutput('agent_setup', {
+    installed: result.isInstall,
+    dry_run: result.dryRun,
+    clients: result.agentNames,
+    changed: [...new Set([...configFiles, ...indexPaths])],
+    next: pathProblem?.advice ?? null,
+  });
+}
 
+async function printChanges(result: SetupResult, io: ProgramIo): Promise<void> {
+  const { isInstall, dryRun, changes, hasRefreshedIndex, indexFiles } = result;
   for (const change of changes) io.stdout(await describeChange(change, dryRun, io.cwd));
   if (indexFiles.length > 0) io.stdout(`Updated the rule index in ${indexFiles.join(', ')}\n`);
-  if (!isInstall && shouldRefreshIndex) io.stderr('Kept the rule index, so that agents can still find your rules.\n');
+  if (!isInstall && hasRefreshedIndex) io.stderr('Kept the rule index, so that agents can still find your rules.\n');
+}
 
-  // Tell the user what to do next.
+function printNextStep(result: SetupResult, pathProblem: PathProblem | undefined, io: ProgramIo): void {
+  const { isInstall, dryRun, agentNames, changes, problems, indexFiles } = result;
+  const hasAgents = agentNames.length > 0;
   if (!hasAgents) io.stderr(`No agents were detected. Choose one with --client: ${CLIENT_NAMES.join(', ')}.\n`);
+
   const hasInstalled = isInstall && !dryRun && hasAgents && changes.length > 0;
   if (pathProblem !== undefined) {
     io.stderr(`ctx: warning: ${sanitizeLine(pathProblem.message)}. ${sanitizeLine(pathProblem.advice)}\n`);
@@ -172,6 +201,26 @@ export async function runAgentSetup(options: SetupOptions, context: CommandConte
   const hasChangedFiles = changes.length > 0 || indexFiles.length > 0;
   if (hasChangedFiles || problems.length > 0) return;
   io.stderr(isInstall ? 'Everything is already set up.\n' : 'There was nothing to remove.\n');
+}
+
+export async function runAgentSetup(options: SetupOptions, context: CommandContext): Promise<void> {
+  const { io } = context;
+  const paths = requireCurrentProject(context);
+  const result = await applySetup(options, paths, io);
+  await printWarnings(result, paths, io);
+  context.exit.code = result.problems[0]?.codeInfo.exit ?? 0;
+
+  // The installed files start `ctx` by name, so the agents must find it on their PATH.
+  const { isInstall, agentNames } = result;
+  const loginShellAgent = agentNames.map((name) => AGENTS[name]).find(({ hasLoginShell }) => hasLoginShell);
+  const pathProblem = isInstall && agentNames.length > 0 ? findPathProblem(io.env, loginShellAgent) : undefined;
+
+  if (options.json === true) {
+    io.stdout(formatSetupJson(result, paths.root, pathProblem));
+    return;
+  }
+  await printChanges(result, io);
+  printNextStep(result, pathProblem, io);
 }
 
 function formatConfigSnippet(config: AgentConfigFile): string {

@@ -72,8 +72,11 @@ export class KnowledgeBase {
   private async openProject(paths: ProjectPaths, directory: string): Promise<SyncedCatalog> {
     const { env, sync } = this.options;
     const onWarning = this.warnOnce;
+    // Shared entries come from this project's cache, or from the user's read-only project if this one isn't connected.
     const reader = await resolveReaderProject(paths, env);
     const { isCurrent, failure } = await sync(reader);
+    // A hub without a leader may be behind, but it still answers.
+    const isOffline = !isCurrent && failure !== LEADERLESS_WARNING;
 
     const project = await readProjectName(paths, env, onWarning);
     const connectionProblem = await describeMissingConnection(reader, env);
@@ -83,7 +86,7 @@ export class KnowledgeBase {
     return {
       catalog: new Catalog({ paths, project, reader, cwd: directory, env, onWarning }),
       connectionProblem,
-      isOffline: !isCurrent && failure !== LEADERLESS_WARNING,
+      isOffline,
       freshnessNote:
         connectionProblem ?? (failure === undefined ? ageNote : `${ageNote} Syncing failed: ${escapeLine(failure)}`),
     };

@@ -120,6 +120,7 @@ function toFinding(
 
 /** Runs a rule's checks. Each line is reported at most once, for the first check that it violates. */
 function findRuleViolations(rule: Rule, file: ScannedFile, onSkipped: (reason: SkipReason) => void): Finding[] {
+  // A violation is keyed by its line, or by its check if it concerns the whole file.
   const findings = new Map<number | FileCheck, Finding & RuleViolation>();
   const skipReasons = new Map<number | FileCheck, SkipReason>();
   for (const check of getFileChecks(rule)) {
@@ -143,14 +144,17 @@ function applyIgnores(violations: readonly Finding[], lines: readonly string[]):
   const commentsByLine = groupBy(effectiveComments, ({ line }) => line);
   const usedComments = new Set<IgnoreComment>();
 
-  const violationKeys = new Set(
-    violations.map((finding) => (isIgnore(finding) || finding.detail ? '' : `${finding.line} ${finding.rule.id}`)),
-  );
+  const toKey = (line: number, rule: Rule): string => `${line} ${rule.id}`;
+  const violatedLines = new Set<string>();
+  for (const finding of violations) {
+    if (!isIgnore(finding) && !finding.detail) violatedLines.add(toKey(finding.line, finding.rule));
+  }
+
   // A comment beside a violation allows only that violation, and not one that is later added below it.
+  const isBesideViolation = ({ isBesideCode, line }: IgnoreComment, rule: Rule): boolean =>
+    isBesideCode && violatedLines.has(toKey(line, rule));
   const listCommentsAbove = (line: number, rule: Rule): readonly IgnoreComment[] =>
-    (commentsByLine.get(line - 1) ?? []).filter(
-      ({ isBesideCode }) => !isBesideCode || !violationKeys.has(`${line - 1} ${rule.id}`),
-    );
+    (commentsByLine.get(line - 1) ?? []).filter((comment) => !isBesideViolation(comment, rule));
 
   const markedViolations = violations.map((finding): Finding => {
     if (isIgnore(finding)) return finding;

@@ -37,7 +37,7 @@ export function provideDocumentHints(documents: EntryDocuments, log: vscode.LogO
 
   const draw = async (editor: vscode.TextEditor): Promise<void> => {
     const document = await documents.find(editor.document.uri);
-    // An existing entry may always have been only a title.
+    // Only new entries get hints. An existing entry may have no explanation on purpose.
     if (document === undefined || document.original !== undefined) return;
     editor.setDecorations(hintStyle, listHints(document.type, editor.document));
   };

@@ -72,6 +72,9 @@ const toStop = (error: HubError): BatchOutcome => ({ sharedResults: [], rejected
 
 /**
  * Sends one batch, and records the hub's response in the outbox. The caller holds the lock for sending.
+ *
+ * The order matters. Rebasing edits and unmarking drafts rewrite the queue, so they come before the batch is selected.
+ * The check for outdated versions can change the queue again, so the batch is sent only if it is still queued after it.
  * @returns undefined if the outbox is empty
  */
 async function sendNextBatch(

@@ -26,18 +26,27 @@ export interface GuideFolder<G> {
 const isIndex = ({ path }: TitledPage): boolean => isIndexPage(path);
 const getFolder = (path: string): string => path.slice(0, path.lastIndexOf('/') + 1);
 
-/** Adds the folder to a title that several guides have, or as much of the path as tells them apart. */
+const getFolderName = ({ path }: TitledPage): string => path.split('/').at(-2) ?? '';
+const getFolderPath = ({ path }: TitledPage): string => getFolder(path).slice(0, -1);
+
+/** Chooses what tells guides with the same title apart: the folder's name, or else its path, or else the whole path. */
+function findHints<G extends TitledPage>(namesakes: readonly G[]): [G, string][] {
+  const byFolderName = groupBy(namesakes, getFolderName);
+  const byFolderPath = groupBy(namesakes, getFolderPath);
+
+  return namesakes.map((guide) => {
+    if (byFolderName.get(getFolderName(guide))?.length === 1) return [guide, getFolderName(guide)];
+    if (byFolderPath.get(getFolderPath(guide))?.length === 1) return [guide, getFolderPath(guide)];
+    return [guide, guide.path];
+  });
+}
+
+/** Adds a hint in parentheses to each title that several guides have. */
 function withDistinctTitles<G extends TitledPage>(guides: readonly G[]): G[] {
-  const hints = new Map<G, string>();
-  const folderHints = [(path: string) => path.split('/').at(-2) ?? '', (path: string) => getFolder(path).slice(0, -1)];
-  for (const namesakes of groupBy(guides, ({ title }) => title.toLowerCase()).values()) {
-    if (namesakes.length === 1) continue;
-    const groupings = folderHints.map((getHint) => ({ getHint, groups: groupBy(namesakes, (g) => getHint(g.path)) }));
-    for (const guide of namesakes) {
-      const distinct = groupings.find(({ getHint, groups }) => groups.get(getHint(guide.path))?.length === 1);
-      hints.set(guide, distinct?.getHint(guide.path) ?? guide.path);
-    }
-  }
+  const guidesByTitle = groupBy(guides, ({ title }) => title.toLowerCase());
+  const sharedTitles = [...guidesByTitle.values()].filter((namesakes) => namesakes.length > 1);
+  const hints = new Map(sharedTitles.flatMap(findHints));
+
   return guides.map((guide) => {
     const hint = hints.get(guide) ?? '';
     return hint === '' ? guide : { ...guide, title: `${guide.title} (${hint})` };

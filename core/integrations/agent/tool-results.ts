@@ -142,7 +142,7 @@ function formatSummary(
 function formatHit(hit: Hit<ResultEntry>, name: string, position: number): string {
   const { entry, match, via } = hit;
   const excerpts = findExcerpts(hit, position);
-  // A match in a newer version or a draft has no place in the text that the agent would get.
+  // If the match is in a newer version or a draft, its line number doesn't apply to the text that the agent would get.
   const line = match.content === entry.content ? excerpts.line : undefined;
   const section = line === undefined ? undefined : offerSection(name, getRecordBody(entry.content) ?? '', line);
 
@@ -236,6 +236,10 @@ export function formatSearchAnswer<E extends ResultEntry>(
   });
 }
 
+/** Room for the lines that surround each entry's text, and each of its two texts if it has a newer version. */
+const ENTRY_MARGIN_BYTES = 300;
+const VERSION_MARGIN_BYTES = 200;
+
 function formatEntryText(entry: ResultEntry, maxBytes: number): string {
   const { id, name = id, type, sequence, origin, client, date = 'no date' } = entry;
   const content = removeQuestions(entry.content);
@@ -243,6 +247,8 @@ function formatEntryText(entry: ResultEntry, maxBytes: number): string {
     const heading = entry.rule.isFollowed ? 'A rule that this project follows' : "This project's rule";
     return renderFencedEntry(`${heading} · ${toCodeSpan(entry.rule.file)}`, content, name, maxBytes);
   }
+
+  // Only an entry from the hub has these three.
   if (sequence === undefined || origin === undefined || client === undefined)
     return renderFencedEntry(`This project's ${type} · ${date.slice(0, 10)}`, content, name, maxBytes);
   return renderSharedEntry({ ...entry, kind: undefined, content, sequence, origin, client, timestamp: date }, maxBytes);
@@ -258,7 +264,7 @@ function formatEntrySection(entry: ResultEntry, maxBytes: number): string {
 }
 
 function formatFullEntry(entry: ResultEntry, maxBytes: number): string {
-  const bytesPerText = entry.newer_version === undefined ? maxBytes : Math.floor(maxBytes / 2) - 200;
+  const bytesPerText = entry.newer_version === undefined ? maxBytes : Math.floor(maxBytes / 2) - VERSION_MARGIN_BYTES;
   return addShareNote(formatEntryText(entry, bytesPerText), entry) + renderNewerVersion(entry, bytesPerText);
 }
 
@@ -279,7 +285,7 @@ export function formatFullEntries(
   reportHint = FLAG_HINT,
 ): string {
   const entries = results.filter((result) => result.type !== 'guide');
-  const bytesPerEntry = Math.floor(MAX_ENTRIES_BYTES / Math.max(1, results.length)) - 300;
+  const bytesPerEntry = Math.floor(MAX_ENTRIES_BYTES / Math.max(1, results.length)) - ENTRY_MARGIN_BYTES;
 
   const lines = [describeTrust(entries, reportHint), ''];
   if (missingIds.length > 0)

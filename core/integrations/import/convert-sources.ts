@@ -4,7 +4,7 @@
  */
 
 import { getErrorMessage } from '../../base/errors';
-import type { ParsedEntry } from '../../documents/records/formats/parsed-entries';
+import type { ParsedEntries, ParsedEntry } from '../../documents/records/formats/parsed-entries';
 import { createLinkResolver, type LinkResolver } from '../../documents/records/formats/rewrite-links';
 import { deriveRecordId } from '../../documents/records/identity';
 import { getFileNumber, getLogNumber, type RecordNumber } from '../../documents/records/number';
@@ -50,6 +50,7 @@ export interface InputFromSource {
   readonly previousInput?: EntryInput | undefined;
   /** What 0.7.0 imported from the whole file, if that may differ. See `keepUnchangedCopies`. */
   readonly earlierCopies?: readonly InputFromSource[] | undefined;
+  /** The ID and heading that the entry had before it was moved to a theme folder. */
   readonly former?: ParsedEntry['former'];
   /** The number by which other records refer to this one. */
   readonly number?: RecordNumber | undefined;
@@ -81,12 +82,15 @@ interface SourceEntry {
   readonly legacyBody: string | undefined;
   readonly claims: readonly ReplacementClaim[];
   readonly number: RecordNumber | undefined;
+  /** The file's entries as 0.7.0 read them, if they differ from this one. */
   readonly earlierEntries?: readonly SourceEntry[];
 }
 
 const quote = (text: string): string => `"${toSingleLine(text, 60)}"`;
 
-export interface ParsedSource extends Omit<ParsedSources, 'inputs'> {
+type SourceReport = Omit<ParsedSources, 'inputs'>;
+
+export interface ParsedSource extends SourceReport {
   readonly entries: readonly SourceEntry[];
 }
 
@@ -95,7 +99,7 @@ export interface ParsedSource extends Omit<ParsedSources, 'inputs'> {
  * @param exists whether the project has a file or folder
  */
 export function parseSource(sourceText: SourceText, exists: (file: string) => boolean): ParsedSource {
-  const report: Omit<ParsedSources, 'inputs'> = { skippedSources: [], notices: [] };
+  const report: SourceReport = { skippedSources: [], notices: [] };
   return { entries: parseEntries(sourceText, exists, report), ...report };
 }
 
@@ -113,53 +117,64 @@ function rewriteEntry(entry: ParsedEntry, links: LinkResolver): Omit<SourceEntry
   };
 }
 
-/** Parses one file. What it skips, and what the user should review, is added to the lists in the last argument. */
-function parseEntries(
-  { source, text, isNamed = false, keepsComments = false }: SourceText,
-  exists: (file: string) => boolean,
-  { skippedSources, notices }: Omit<ParsedSources, 'inputs'>,
-): SourceEntry[] {
-  const skipSource = (reason: string, isError = false): number => skippedSources.push({ source, reason, isError });
+/** Reports the parts of a file that yield no entry. */
+function reportSkippedTexts(
+  { source, isNamed = false }: SourceText,
+  { entries, skippedTexts }: ParsedEntries,
+  { skippedSources, notices }: SourceReport,
+): void {
+  const isError = isNamed && entries.length === 0;
+  for (const { description, text, isForTools } of skippedTexts) {
+    if (isForTools === true) notices.push({ source, text: `skipped ${description}`, needsReview: false });
+    else skippedSources.push({ source, reason: `Not imported: ${description} (${quote(text)}).`, isError });
+  }
+
+  const hasReportedSkip = skippedTexts.some(({ isForTools }) => isForTools !== true);
+  if (entries.length === 0 && !hasReportedSkip)
+    skippedSources.push({ source, reason: 'No decision records, learnings or conventions found.', isError });
+}
+
+function reportUnknownStatus({ source, entry, claims }: SourceEntry, { notices }: SourceReport): void {
+  const { status } = entry.fields;
+  if (status === undefined || classifyStatusText(status) !== undefined) return;
+  // A status may only say what the record supersedes.
+  if (claims.some(({ place }) => place === 'status')) return;
+
+  const text = `the status ${quote(status)} was not recognized, so the record counts as current`;
+  notices.push({ source, text, needsReview: true });
+}
+
+/** Parses one file. What it skips, and what the user should review, is added to `report`. */
+function parseEntries(sourceText: SourceText, exists: (file: string) => boolean, report: SourceReport): SourceEntry[] {
+  const { source, text, keepsComments = false } = sourceText;
   try {
+    // Every file is parsed by its text alone. An ADR is then also read as mirrors and search read it, which gives its
+    // real title, number and status: its "facts".
     const visibleText = keepsComments ? text : removeFrontMatterComments(toLf(text));
     const plainFile = parseImportFile(source, visibleText);
-    const copy = copyRecord(source, visibleText, plainFile, exists);
-    const parsedFile = copy ?? plainFile;
-
-    for (const { description, text: skippedText, isForTools } of parsedFile.skippedTexts) {
-      if (isForTools === true) notices.push({ source, text: `skipped ${description}`, needsReview: false });
-      else
-        skipSource(`Not imported: ${description} (${quote(skippedText)}).`, isNamed && parsedFile.entries.length === 0);
-    }
-    const hasReportedSkip = parsedFile.skippedTexts.some(({ isForTools }) => isForTools !== true);
-    if (parsedFile.entries.length === 0 && !hasReportedSkip)
-      skipSource('No decision records, learnings or conventions found.', isNamed);
+    const adrFile = copyRecord(source, visibleText, plainFile, exists);
+    const parsedFile = adrFile ?? plainFile;
+    reportSkippedTexts(sourceText, parsedFile, report);
 
     const links = createLinkResolver(source, text, exists);
     const convert = (entry: ParsedEntry): SourceEntry => ({ source, sourceText: text, ...rewriteEntry(entry, links) });
     return parsedFile.entries.map((entry) => {
-      const { claims, number, ...converted } = convert(entry);
-      const { status } = entry.fields;
-      // A status may only say what the record supersedes.
-      const isUnknownStatus = status !== undefined && classifyStatusText(status) === undefined;
-      if (isUnknownStatus && !claims.some(({ place }) => place === 'status')) {
-        const warning = `the status ${quote(status)} was not recognized, so the record counts as current`;
-        notices.push({ source, text: warning, needsReview: true });
-      }
+      const converted = convert(entry);
+      reportUnknownStatus(converted, report);
 
-      if (copy?.facts === undefined) return { ...converted, claims, number };
-      const { facts } = copy;
-      // Also keep the entries as they are read without the record's facts, which is how earlier versions imported them.
+      const facts = adrFile?.facts;
+      if (facts === undefined) return converted;
+
+      // Version 0.7.0 imported an ADR by its text alone. Keep that reading too, to recognize what it imported.
       const isSame = JSON.stringify([entry]) === JSON.stringify(plainFile.entries);
-      const earlierEntries = isSame
-        ? []
-        : plainFile.entries
-            .map(convert)
-            .map((earlier) => (earlier.entry.key === '' ? { ...earlier, number: facts.number } : earlier));
+      const plainEntries = isSame ? [] : plainFile.entries.map(convert);
+      const earlierEntries = plainEntries.map((plain) =>
+        plain.entry.key === '' ? { ...plain, number: facts.number } : plain,
+      );
       return { ...converted, claims: facts.claims, number: facts.number, earlierEntries };
     });
   } catch (error) {
-    skipSource(getErrorMessage(error), true);
+    report.skippedSources.push({ source, reason: getErrorMessage(error), isError: true });
     return [];
   }
 }
@@ -210,9 +225,25 @@ const deriveImportId = (type: EntryType, source: string, key: string, sha256: Sh
     ? deriveRecordId({ path: source, key }, sha256)
     : deriveId('import', type, `${source}\n${key}`, sha256);
 
-/** Builds an input. Decisions record their source path, because other files refer to ADRs by path. */
+/** Adds an ADR's own status and number, which 0.5.0 didn't import. Returns `input` itself if there are none. */
+function addStatusAndNumber(input: EntryInput, { currentStatus, number }: ParsedEntry, source: string): EntryInput {
+  // Search reads the number from the file's name, if it is there.
+  const needsNumber = number !== undefined && Number(/\d+/.exec(number)?.[0]) !== getFileNumber(source)?.value;
+  if (currentStatus === undefined && !needsNumber) return input;
+
+  const addedFields: Record<string, string> = {};
+  if (currentStatus !== undefined) addedFields['status'] = currentStatus;
+  if (needsNumber) addedFields['record'] = number;
+  return cleanInput({ ...input, fields: { ...addedFields, ...input.fields } });
+}
+
+/**
+ * Builds an input, and the inputs that earlier releases made of the same text. Importing compares with those to
+ * recognize the entries that those releases wrote. Decisions record their source path, because other files refer to
+ * ADRs by path.
+ */
 function buildInput(
-  { source, sourceText, entry, legacyBody, claims, number: recordNumber, earlierEntries = [] }: SourceEntry,
+  { source, sourceText, entry, legacyBody, claims, number, earlierEntries = [] }: SourceEntry,
   date: string,
   sha256: Sha256,
 ): InputFromSource {
@@ -228,18 +259,12 @@ function buildInput(
     type === 'decision' && !isWholeText
       ? { ...otherFields, ...(ownSource !== undefined && { 'original source': ownSource }), source }
       : fields;
+
+  // All three inputs build on this one, so a change to it stops imports by earlier releases from being recognized.
   const previousInput = cleanInput({ type, id, title, date, fields: fieldsWithSource, body, isWholeText, section });
-
-  const { currentStatus: status, number } = entry;
-  // Search reads the number from the file's name, if it is there.
-  const needsNumber = number !== undefined && Number(/\d+/.exec(number)?.[0]) !== getFileNumber(source)?.value;
-  const addedFields = { ...(status !== undefined && { status }), ...(needsNumber && { record: number }) };
-  const isSame = Object.keys(addedFields).length === 0;
-  const input = isSame
-    ? previousInput
-    : cleanInput({ ...previousInput, fields: { ...addedFields, ...previousInput.fields } });
-
+  const input = addStatusAndNumber(previousInput, entry, source);
   const legacyInput = cleanInput({ ...previousInput, body: addHeadingContext({ ...entry, body: legacyBody }).body });
+
   return {
     source,
     sourceText,
@@ -248,7 +273,7 @@ function buildInput(
     previousInput,
     legacyInput: toLegacyInput(legacyInput),
     former: entry.former,
-    number: recordNumber,
+    number,
     earlierCopies: earlierEntries.map((earlier) => buildInput(earlier, date, sha256)),
     claims,
   };
