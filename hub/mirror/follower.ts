@@ -41,7 +41,7 @@ interface Reading {
  */
 type Task = { readonly kind: 'probe' | 'wait' | 'clear' | 'discard' } | Reading;
 
-/** What a check of a mirror was based on. The mirror is checked again as soon as any of it changes. */
+/** What a check of a mirror was based on. If any of it changes (see `hasSameSettings`), it is checked again. */
 interface Attempt {
   readonly mirror: StoredMirror;
   /** The task as JSON, for comparing. */
@@ -54,7 +54,7 @@ interface Following {
   readonly stopping: AbortController;
   attempted?: Attempt;
 
-  /** The last read of a commit, while its result is still valid. */
+  /** The last read of a commit. `isStillCurrent` says whether it still applies. */
   lastRead?: CompletedRead | undefined;
   /** The address and branch that this node has reached. */
   reached?: string;
@@ -189,7 +189,7 @@ export class Follower {
     const { last_pass } = this.context.hub.engine.clients.findMirror(project) ?? {};
     if (last_pass === undefined) return { kind: 'wait' };
     const { shared, commit } = last_pass;
-    // The last pass came from an older version, which doesn't tell other nodes what it holds back.
+    // The last pass doesn't say what is held back: its runner was an older version, or wasn't sharing its mirrors.
     if (shared === undefined) return { kind: 'discard' };
     if (guides === true) {
       if (shared.guide_commit === undefined) return { kind: 'clear' };

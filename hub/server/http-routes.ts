@@ -94,11 +94,11 @@ function isAllowed(
 ): boolean {
   if (identity.credential === 'node') return action === NODE_ACTION;
 
-  // `/v1/hello` needs the same permission as a session's `status` request. The other paths show the hub's figures.
+  // `/v1/hello` needs the same permission as a session's `status` request. The other paths need `figures`.
   const permission = request.url === '/v1/hello' ? 'status' : 'figures';
   if (!hasPermission(identity, permission)) return false;
 
-  // Control actions are only for an operator on the hub's own machine.
+  // Apart from `NODE_ACTION` above, control actions are only for an operator on the hub's own machine.
   return action === undefined || (identity.credential === 'control' && isFromThisMachine(gate.guard, request));
 }
 

@@ -134,7 +134,8 @@ function reportSkippedTexts(
     skippedSources.push({ source, reason: 'No decision records, learnings or conventions found.', isError });
 }
 
-function reportUnknownStatus({ source, entry, claims }: SourceEntry, { notices }: SourceReport): void {
+/** @param entry the entry before its links are rewritten, because a path can contain a status word */
+function reportUnknownStatus(entry: ParsedEntry, { source, claims }: SourceEntry, { notices }: SourceReport): void {
   const { status } = entry.fields;
   if (status === undefined || classifyStatusText(status) !== undefined) return;
   // A status may only say what the record supersedes.
@@ -160,7 +161,7 @@ function parseEntries(sourceText: SourceText, exists: (file: string) => boolean,
     const convert = (entry: ParsedEntry): SourceEntry => ({ source, sourceText: text, ...rewriteEntry(entry, links) });
     return parsedFile.entries.map((entry) => {
       const converted = convert(entry);
-      reportUnknownStatus(converted, report);
+      reportUnknownStatus(entry, converted, report);
 
       const facts = adrFile?.facts;
       if (facts === undefined) return converted;
@@ -260,7 +261,7 @@ function buildInput(
       ? { ...otherFields, ...(ownSource !== undefined && { 'original source': ownSource }), source }
       : fields;
 
-  // All three inputs build on this one, so a change to it stops imports by earlier releases from being recognized.
+  // The other two inputs build on this one. Changing it stops imports by earlier releases from being recognized.
   const previousInput = cleanInput({ type, id, title, date, fields: fieldsWithSource, body, isWholeText, section });
   const input = addStatusAndNumber(previousInput, entry, source);
   const legacyInput = cleanInput({ ...previousInput, body: addHeadingContext({ ...entry, body: legacyBody }).body });

@@ -33,6 +33,14 @@ describe("a record's copy", () => {
     assert.equal(getDeclaredStage({ content }), 'current');
   });
 
+  it('quotes an unknown status as its author wrote it', () => {
+    const { notices } = parseSource({ source, text: adr('A', 'See [notes](notes.md)') }, () => true);
+    assert.deepEqual(
+      notices.map(({ text }) => /"(.*)" was not recognized/.exec(text)?.[1]),
+      ['See [notes](notes.md)'],
+    );
+  });
+
   it('is one entry, even without sections or with a loose fence', () => {
     assert.equal(convert('# Printers\n\n- Desk printers\n- Hall printers\n').length, 1);
     assert.match(
