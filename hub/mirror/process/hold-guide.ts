@@ -2,9 +2,9 @@
  * Decides whether a new or changed guide (a page such as a README) is held back from readers.
  *
  * A "finding" is a possible secret in the guide, or a line of it that was retracted, redacted or hidden elsewhere. A
- * finding is excused if an operator has released it with `ctx hub mirror --allow`, or if it is a line that the guide
- * has kept (see `kept-lines.ts`). A guide that was itself redacted also needs a release of its own. A release is stored
- * as a "key" in `request.allowed`.
+ * finding is excused if an operator has released it with `ctx hub mirror --allow <name>`, or if it is a line that the
+ * guide has kept (see `kept-lines.ts`). A guide that was itself redacted also needs a release of its own. A release is
+ * stored as a "key" in `request.allowed`.
  */
 
 import { type Guide, toSearchableText } from '../../../core/documents/guides/guide';
