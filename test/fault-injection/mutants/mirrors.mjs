@@ -146,7 +146,10 @@ export const mirrorPassMutants = [
     name: 'mirrored guides: a pass that is under way brings a hidden guide back',
     tests: ['test/fault-injection/failure-modes/mirror-guide-holds.test.ts'],
     grep: 'under way',
-    edits: [['PublishedGuides.apply', 'revision !== this.getRevision(project)', 'false']],
+    edits: [
+      ['PublishedGuides.apply', 'revision !== this.getRevision(project)', 'false'],
+      ['planClone', 'guideRevision !== context.guides.getRevision(project)', 'false'],
+    ],
   },
   {
     name: 'kept lines: a guide keeps a line that an edit has removed',

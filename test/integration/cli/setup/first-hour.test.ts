@@ -64,7 +64,10 @@ story("a hub's host", () => {
   it('can do nothing else with the token that it reads with', async () => {
     const { reader_token: token = '', trust = '' } = readHubFile(hub.dataDir) ?? {};
     const session = await openSession({ address: hub.address, token, trust });
-    await assert.rejects(session.register('shop', {}), { code: 'forbidden' });
+    await assert.rejects(session.register('shop', {}), {
+      code: 'forbidden',
+      message: /not allowed to send "register"/,
+    });
     await assert.rejects(session.listClients(), { code: 'forbidden' });
     await session.close();
   });
