@@ -10,7 +10,7 @@ import { ENTRY_TYPES } from '../../model/entry/entry-types';
 import type { Version, Versions } from '../../model/lifecycle/lifecycle';
 import { type ShareFacts, listNumberedVersions, toFileVersion } from '../../reading/view/entry-view';
 import { type IndexedEntry, toFileEntry } from '../local-index/indexed-entry';
-import { isSettled } from '../local-index/local-index';
+import { isSettled } from '../local-index/indexed-versions';
 import { readEntryStates } from '../share-states/entry-states';
 import type { ProjectItem } from '../share-states/project-item';
 import type { HubFolder } from '../state/hub-folder';

@@ -1,9 +1,9 @@
 /** Stores the index of a project's entries or records in `~/.ctx/index`. */
 
 import type { TermTable } from '../../reading/search/term-table';
-import type { EntryVersion } from '../outbox/entry-versions';
 import { saveInIndexFolder } from '../state/index-folder';
 import type { IndexedFile, IndexedEntry } from './indexed-entry';
+import type { IndexedVersions } from './indexed-versions';
 import { encodeTextStore, readTextStore, type TextStore } from './text-store';
 
 export interface IndexData {
@@ -13,14 +13,14 @@ export interface IndexData {
   /** The stamps of the ledger and the outbox. */
   readonly versionsStamp: string;
   /** Undefined if the user has no key, or the ledger can't be read. */
-  readonly versions: readonly EntryVersion[] | undefined;
+  readonly shared: IndexedVersions | undefined;
   /** Has a row for each entry of each file. Undefined until the project is first searched. */
   readonly readTerms: (() => TermTable) | undefined;
 }
 
 type StoredEntryRecord = Omit<IndexedEntry, 'file' | 'type' | 'readText'> & { readonly byteLength: number };
 
-interface Header extends Pick<IndexData, 'project' | 'versionsStamp' | 'versions'> {
+interface Header extends Pick<IndexData, 'project' | 'versionsStamp' | 'shared'> {
   readonly files: readonly (Omit<IndexedFile, 'entries'> & { readonly entries: readonly StoredEntryRecord[] })[];
 }
 

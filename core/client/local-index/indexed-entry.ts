@@ -5,11 +5,12 @@ import { onHubError } from '../../base/errors';
 import { readRegularFile } from '../../machine/files/regular-file';
 import { sha256Hex } from '../../machine/files/sha256';
 import { findHiddenTextProblems } from '../../model/context-files/diagnose';
+import type { FileTop } from '../../model/context-files/file-top';
 import type { EntryType } from '../../model/entry/entry-types';
 import { getDeclaredStage } from '../../model/entry/status';
 import { REPLACES_MARKER } from '../../model/fields/markers';
 import { type FileEntry, describeRecord, type EntryView } from '../../reading/view/entry-view';
-import { type ContextFile, readContextFile } from '../project/context-file';
+import { type ContextFile, parseTopOf, readContextFile } from '../project/context-file';
 import { getTextForms } from '../project/legacy-text';
 import { describeConflict, getLocalId } from '../project/local-entries';
 
@@ -28,6 +29,12 @@ export interface IndexedEntry extends Omit<FileEntry, 'content'>, Pick<EntryView
   readonly readText: () => string;
 }
 
+interface FileWarning {
+  /** Undefined if it is about the whole file. */
+  readonly line?: number;
+  readonly message: string;
+}
+
 export interface IndexedFile {
   readonly file: string;
   readonly type: EntryType;
@@ -36,7 +43,7 @@ export interface IndexedFile {
   /** The hash of the whole file. */
   readonly sha256: string;
   /** Why some or all of its text isn't read. */
-  readonly warning?: string | undefined;
+  readonly warning?: FileWarning | undefined;
   /** Set if it isn't UTF-8. */
   readonly isSkipped?: true | undefined;
   /** The message about its merge conflict. */
@@ -57,36 +64,22 @@ export const getTextKey = ({ type, sha256, length, section = '', tags }: Indexed
   [type, sha256, length, section, ...tags].join(' ');
 
 /** Warns about text that looks like an entry, but doesn't parse as one. */
-function describeHiddenText({ file, text, outline, document }: ContextFile): string | undefined {
+function describeHiddenText({ text, outline, document }: ContextFile): FileWarning | undefined {
   const [first, ...others] = findHiddenTextProblems(document, text, outline);
   const moreNote = others.length === 0 ? '' : ` (and ${others.length} more: run "ctx doctor" or check your editor)`;
-  return first && `${file}:${getLineNumberAt(text, first.span.start)}: ${first.message}${moreNote}`;
+  return first && { line: getLineNumberAt(text, first.span.start), message: first.message + moreNote };
 }
 
-/**
- * @param known the file as it was last read. Only the entries that differ from it are classified again.
- * @throws HubError if the file can't be read. One that isn't UTF-8 is only skipped.
- */
-export async function readIndexedFile(
-  name: Pick<IndexedFile, 'file' | 'type' | 'stamp'>,
-  project: string,
-  known: IndexedFile | undefined,
-): Promise<IndexedFile> {
-  const { file, type } = name;
-  const { bytes = '' } = (known && (await readRegularFile(file))) ?? {};
-  if (known?.sha256 === sha256Hex(bytes) && known.isPartial !== true) return { ...known, ...name };
+export const formatWarning = (file: string, { line, message }: FileWarning): string =>
+  line === undefined ? message : `${file}:${line}: ${message}`;
 
-  const contextFile = await readContextFile(file, type).catch(onHubError(() => 'not UTF-8' as const, 'bad_data'));
-  if (contextFile === undefined) return { ...name, sha256: '', entries: [] };
-  if (contextFile === 'not UTF-8') {
-    const warning = `${file} is not UTF-8 text and was skipped. Save it as UTF-8 in your editor.`;
-    return { ...name, sha256: '', entries: [], warning, isSkipped: true };
-  }
-
-  const knownEntries = new Map(known?.entries.map((entry) => [getTextKey(entry), entry]));
-  const getLineNumber = createLineCounter(contextFile.text);
-  const entries = contextFile.document.entries.map((entry): IndexedEntry => {
-    const { title, date, content, section, state, tags } = entry;
+/** @param knownEntries an entry that has the text of one of these isn't classified again */
+function indexEntries(source: ContextFile, project: string, knownEntries: readonly IndexedEntry[]): IndexedEntry[] {
+  const { file, text, document } = source;
+  const knownByText = new Map(knownEntries.map((entry) => [getTextKey(entry), entry]));
+  const getLineNumber = createLineCounter(text);
+  return document.entries.map((entry): IndexedEntry => {
+    const { type, title, date, content, section, state, tags } = entry;
     const forms = getTextForms(entry);
     const unclassified = {
       id: getLocalId(entry, project),
@@ -107,12 +100,63 @@ export async function readIndexedFile(
       declaredStage: 'current',
     } as const;
 
-    const knownEntry = knownEntries.get(getTextKey(unclassified));
+    const knownEntry = knownByText.get(getTextKey(unclassified));
     const declaredStage = knownEntry?.declaredStage ?? getDeclaredStage({ type, content });
     const { label, path } = knownEntry ?? describeRecord({ type, content }) ?? {};
     return { ...unclassified, declaredStage, label, path };
   });
+}
 
+/** Whether the file is the known one, apart from its first entry. */
+function hasOnlyNewTop(bytes: Buffer, { text, entry }: FileTop, known: IndexedFile): boolean {
+  const introduction = Buffer.from(text.slice(0, entry.span.start));
+  const rest = bytes.subarray(Buffer.byteLength(text));
+  return sha256Hex(Buffer.concat([introduction, rest])) === known.sha256;
+}
+
+/**
+ * Updates what is known of a file without parsing all of it. That is possible if it is unchanged, or only has a new entry
+ * at the top, which moves the others down.
+ */
+async function reuseKnownFile(known: IndexedFile, project: string): Promise<IndexedFile | undefined> {
+  const contents = await readRegularFile(known.file);
+  if (contents === undefined || known.isPartial === true) return undefined;
+  const sha256 = sha256Hex(contents.bytes);
+  if (sha256 === known.sha256) return known;
+
+  const top = parseTopOf(known.file, known.type, contents);
+  if (top === undefined || !hasOnlyNewTop(contents.bytes, top, known) || describeHiddenText(top) !== undefined)
+    return undefined;
+
+  const { text, entry } = top;
+  const addedLineCount = getLineNumberAt(text, text.length) - getLineNumberAt(text, entry.span.start);
+  const movedEntries = known.entries.map((knownEntry) => ({ ...knownEntry, line: knownEntry.line + addedLineCount }));
+  const entries = [...indexEntries(top, project, []), ...movedEntries];
+  const warning = known.warning && { ...known.warning, line: (known.warning.line ?? 0) + addedLineCount };
+  return { ...known, sha256, warning, entries };
+}
+
+/**
+ * @param known the file as it was last read
+ * @throws HubError if the file can't be read. One that isn't UTF-8 is only skipped.
+ */
+export async function readIndexedFile(
+  name: Pick<IndexedFile, 'file' | 'type' | 'stamp'>,
+  project: string,
+  known: IndexedFile | undefined,
+): Promise<IndexedFile> {
+  const { file, type } = name;
+  const reusedFile = known && (await reuseKnownFile(known, project));
+  if (reusedFile !== undefined) return { ...reusedFile, ...name };
+
+  const contextFile = await readContextFile(file, type).catch(onHubError(() => 'not UTF-8' as const, 'bad_data'));
+  if (contextFile === undefined) return { ...name, sha256: '', entries: [] };
+  if (contextFile === 'not UTF-8') {
+    const warning = { message: `${file} is not UTF-8 text and was skipped. Save it as UTF-8 in your editor.` };
+    return { ...name, sha256: '', entries: [], warning, isSkipped: true };
+  }
+
+  const entries = indexEntries(contextFile, project, known?.entries ?? []);
   const conflict = describeConflict(file, contextFile.text, contextFile.document.conflicts)?.message;
   return { ...name, sha256: sha256Hex(contextFile.text), warning: describeHiddenText(contextFile), conflict, entries };
 }

@@ -11,14 +11,22 @@ import { MISSING_STAMP, readTrustedStamp } from '../../machine/files/trusted-sta
 import { ENTRY_TYPES, type EntryType } from '../../model/entry/entry-types';
 import { buildVersionChains } from '../../model/entry/version-chains';
 import { countEntryTerms, type TermTable, TermTableBuilder } from '../../reading/search/term-table';
-import { type EntryVersion, readVersions, type VersionIndex } from '../outbox/entry-versions';
+import { readVersions, type VersionIndex } from '../outbox/entry-versions';
 import { wasRetracted } from '../outbox/share-ledger';
 import { listContextFiles } from '../project/context-file';
 import type { ProjectPaths } from '../project/project-directory';
 import { type HubFolder, getBackupPath, findHubFolder } from '../state/hub-folder';
 import { getIndexPath } from '../state/index-folder';
 import { type IndexData, readIndexFile, writeIndexFile } from './index-file';
-import { type IndexedEntry, type IndexedFile, readIndexedFile, getTextKey, toFileEntry } from './indexed-entry';
+import {
+  formatWarning,
+  type IndexedEntry,
+  type IndexedFile,
+  readIndexedFile,
+  getTextKey,
+  toFileEntry,
+} from './indexed-entry';
+import { updateVersions } from './indexed-versions';
 
 export const listEntries = ({ files }: Pick<IndexData, 'files'>): IndexedEntry[] =>
   files.flatMap(({ entries }) => entries);
@@ -44,34 +52,6 @@ function readVersionsStamp(folder: HubFolder | undefined): string {
   const files = [folder.ledger.file, folder.outbox.file, getBackupPath(folder, folder.outbox)];
   const stamps = files.map(readTrustedStamp);
   return stamps.includes('') ? '' : [folder.signer.id, ...stamps].join();
-}
-
-/** Whether the hub has exactly the file's text as the entry's newest version. */
-export function isSettled({ sha256 }: IndexedEntry, versions: readonly EntryVersion[] | undefined): boolean {
-  const newest = versions?.at(-1);
-  return newest?.sequence !== undefined && newest.redacted !== true && newest.sha256 === sha256;
-}
-
-/** 0.4.0 and earlier could send a commented-out entry along with another. See `mayBeOvershared`. */
-const hasComment = ({ entry }: EntryVersion): boolean => entry?.content.includes('<!--') === true;
-
-/**
- * Reads the versions without the text of settled entries, which is most of a ledger, and which their files have too.
- */
-async function readLeanVersions(folder: HubFolder, entries: readonly IndexedEntry[]): Promise<EntryVersion[]> {
-  const index = await readVersions(folder);
-  const settled = new Set<unknown>();
-  const unsettled = new Set<unknown>();
-  for (const entry of entries) {
-    const chain = index.get(entry.id);
-    if (isSettled(entry, chain)) settled.add(chain);
-    else unsettled.add(chain);
-  }
-
-  return [...new Set(index.values())].flatMap((chain) => {
-    const needsText = !settled.has(chain) || unsettled.has(chain) || chain.some(hasComment);
-    return needsText ? chain : chain.map((version) => ({ ...version, entry: undefined }));
-  });
 }
 
 /** Counts the terms of only those entries that the known table lacks. */
@@ -101,13 +81,13 @@ async function updateIndex(paths: ProjectPaths, project: string, env: Env, known
   const entries = listEntries({ files });
 
   // An unreadable ledger is reported when the cache is read, and when the user shares an entry.
-  const versions =
-    (hasSameVersions ? known.versions : undefined) ??
-    (folder && (await readLeanVersions(folder, entries).catch(onHubError(() => undefined))));
+  const shared =
+    (hasSameVersions ? known.shared : undefined) ??
+    (folder && (await updateVersions(folder, entries, known?.shared).catch(onHubError(() => undefined))));
 
-  if (known?.readTerms === undefined) return { project, files, versionsStamp, versions, readTerms: undefined };
+  if (known?.readTerms === undefined) return { project, files, versionsStamp, shared, readTerms: undefined };
   const table = hasSameTexts && listEntries(known).length === entries.length ? undefined : updateTerms(entries, known);
-  return { project, files, versionsStamp, versions, readTerms: table === undefined ? known.readTerms : () => table };
+  return { project, files, versionsStamp, shared, readTerms: table === undefined ? known.readTerms : () => table };
 }
 
 /** Drops retracted entries before the index is saved. Their files may keep them, but ctx must not keep a copy. */
@@ -145,7 +125,7 @@ export class LocalIndex {
     private hasChanged: boolean,
   ) {
     this.entries = listEntries(data);
-    this.versions = data.versions && buildVersionChains(data.versions);
+    this.versions = data.shared && buildVersionChains(data.shared.versions);
   }
 
   /** @throws HubError if a file or folder can't be read */
@@ -157,7 +137,7 @@ export class LocalIndex {
 
     const data = await updateIndex(paths, project, env, known);
     const hasChanged = needsSaving(data, known);
-    if (last !== undefined && !hasChanged && data.versions === known?.versions) return last;
+    if (last !== undefined && !hasChanged && data.shared === known?.shared) return last;
     const index = new LocalIndex(file, data, hasChanged || last?.hasChanged === true);
     indexesByFile.set(file, index);
     return index;
@@ -168,10 +148,11 @@ export class LocalIndex {
   }
 
   listWarnings(types: readonly EntryType[]): string[] {
-    return this.data.files
-      .filter(({ type }) => types.includes(type))
-      .map(({ warning }) => warning)
-      .filter((warning) => warning !== undefined);
+    const warnings: string[] = [];
+    for (const { file, type, warning } of this.data.files) {
+      if (warning !== undefined && types.includes(type)) warnings.push(formatWarning(file, warning));
+    }
+    return warnings;
   }
 
   /** Returns the terms of {@link entries}, row by row. */
@@ -190,4 +171,12 @@ export class LocalIndex {
     if (this.entries.length > 0 || fs.existsSync(this.file))
       await writeIndexFile(this.file, omitRetracted(this.data, this.versions));
   }
+}
+
+/**
+ * Like `readVersions`, but reads only the ledger's new lines. The versions of a settled entry may lack their text.
+ */
+export async function readIndexedVersions(folder: HubFolder, project: string): Promise<VersionIndex> {
+  const index = await LocalIndex.load(folder.project, project, folder.env);
+  return index.versions ?? readVersions(folder);
 }

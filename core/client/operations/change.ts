@@ -251,6 +251,8 @@ export interface Plan {
   readonly steps: readonly Step[];
   /** Whether the hub may already have the versions, or newer ones. They keep the `meta` that they have. */
   readonly isResend?: boolean;
+  /** Whether it shares an entry that ctx has just added. */
+  readonly isAddition?: boolean | undefined;
   /** How to share an entry once its sections are joined. */
   readonly shareOptions?: Pick<ChangeArguments['share'], 'isDeliberate' | 'shouldReplace' | 'originalText'>;
 }

@@ -9,6 +9,7 @@ import { getRuleEntryId, getRuleKey } from '../../model/entry/rule-id';
 import { getSourcePath } from '../../model/fields/parse';
 import type { EntryReference } from '../../model/lifecycle/references';
 import { Catalog } from '../catalog/catalog';
+import { readIndexedVersions } from '../local-index/local-index';
 import { readVersions, type VersionIndex } from '../outbox/entry-versions';
 import { listUnseenIds } from '../outbox/unseen-versions';
 import { getTextForms } from '../project/legacy-text';
@@ -95,6 +96,12 @@ export class LoadedProject {
     return folder === undefined ? Promise.resolve(new Map()) : readVersions(folder);
   });
 
+  /** Like {@link readVersions}, but the versions may lack their text. It is faster if the local index is up to date. */
+  readonly readIndexedVersions = lazy((): Promise<VersionIndex> => {
+    const folder = findHubFolder(this.paths, this.options.env);
+    return folder === undefined ? Promise.resolve(new Map()) : readIndexedVersions(folder, this.project);
+  });
+
   readonly readUnseenIds = lazy(async () => listUnseenIds((await this.readVersions()).values()));
 
   private readonly readAllEntries = lazy(() => readLocalEntries(this.paths, this.project));
@@ -108,7 +115,7 @@ export class LoadedProject {
 
   private readonly nearbyEntriesById = new Map<string, Promise<readonly LocalEntry[]>>();
 
-  /** Reads only the files that have an entry or refer to it. For a single entry, that is faster than reading all. */
+  /** Reads only the text that has an entry or refers to it. For a single entry, that is faster than reading all. */
   readEntriesAround(id: string): Promise<readonly LocalEntry[]> {
     const entries =
       this.nearbyEntriesById.get(id) ??
@@ -127,13 +134,14 @@ export class LoadedProject {
   readonly readRecords = lazy(async () => {
     const { RecordItems } = await import('../share-states/record-items');
     // A damaged outbox must not block a local write. Sharing reads the versions itself, and fails then.
-    const versions = await this.readVersions().catch(
-      onHubError(({ message }): VersionIndex => {
-        this.options.onNotice?.(message);
-        return new Map();
-      }),
-    );
-    return RecordItems.load(this.paths, this.options.env, versions);
+    const tryReadingVersions = (): Promise<VersionIndex> =>
+      this.readVersions().catch(
+        onHubError(({ message }): VersionIndex => {
+          this.options.onNotice?.(message);
+          return new Map();
+        }),
+      );
+    return RecordItems.load(this.paths, this.options.env, tryReadingVersions);
   });
 
   readonly readRuleStates = lazy(() => addRuleStates(this.getFolder(), NO_STATES));
@@ -206,18 +214,18 @@ export class LoadedProject {
     return (await this.findRecordItem(id)) ?? item;
   }
 
-  /** Like {@link findItem}, but doesn't parse the other entries' files if this entry is new. */
+  /** Like {@link findItem}, but doesn't parse the other entries if this entry is new. */
   async findAddedItem(id: string): Promise<ProjectItem | undefined> {
     const nearbyEntries = await this.readEntriesAround(id);
     const localEntry = nearbyEntries.find((entry) => entry.id === id);
     // An imported copy may stand for a record.
     if (localEntry === undefined || getSourcePath(localEntry.entry.content) !== undefined) return this.findItem(id);
-    return (await this.describeIfNew(localEntry)) ?? this.findItem(id);
+    const index = await this.readIndexedVersions();
+    return this.describeIfNew(localEntry, index) ?? this.findItem(id);
   }
 
   /** Returns the item of an entry that was surely never shared, and so needs no comparison. */
-  private async describeIfNew(localEntry: LocalEntry): Promise<ProjectItem | undefined> {
-    const index = await this.readVersions();
+  private describeIfNew(localEntry: LocalEntry, index: VersionIndex): ProjectItem | undefined {
     // An entry without an ID comment may be a shared one with a new title.
     const hasUnknownId = localEntry.entry.id !== undefined && !index.has(localEntry.id);
     if (index.size > 0 && !hasUnknownId) return undefined;
@@ -243,11 +251,11 @@ export class LoadedProject {
     const ruleId = localEntry === undefined ? getRuleEntryId(id) : undefined;
     if (ruleId !== undefined) return this.findRule(ruleId);
 
-    const newItem = localEntry && (await this.describeIfNew(localEntry));
+    const index = await this.readVersions();
+    const newItem = localEntry && this.describeIfNew(localEntry, index);
     const item = newItem ?? (await this.indexEntryStates()).get(id);
     if (item !== undefined) return item;
 
-    const index = await this.readVersions();
     const versions = index.get(id) ?? [];
     const newest = versions.at(-1);
     if (newest === undefined) return undefined;

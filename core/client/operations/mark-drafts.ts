@@ -240,8 +240,9 @@ async function markUnmerged<P extends Plan>(loaded: LoadedProject, plan: P): Pro
   if (!plan.steps.some(mayBecomeDraft)) return plan;
 
   const folder = loaded.getFolder();
-  const index = await loaded.readVersions();
-  const getVersions = ({ base }: Step) => index.get(base?.id ?? '') ?? [];
+  const hasEdit = plan.steps.some(({ base }) => base !== undefined);
+  const index = hasEdit ? await loaded.readVersions() : undefined;
+  const getVersions = ({ base }: Step) => index?.get(base?.id ?? '') ?? [];
   const marker = new DraftMarker(loaded, await SharedTexts.load(folder, plan.steps.flatMap(getVersions)));
 
   const steps: Step[] = [];

@@ -34,7 +34,7 @@ export async function planShare(loaded: LoadedProject, change: Change<'share'>, 
 
   const { isDeliberate = false, shouldReplace = false, originalText } = change;
   const steps = await addRetirements(loaded, itemSteps, policy);
-  return { steps, shareOptions: { isDeliberate, shouldReplace, originalText } };
+  return { steps, isAddition: change.isAddition, shareOptions: { isDeliberate, shouldReplace, originalText } };
 }
 
 /** @throws HubError `bad_data` if there is nothing to send */

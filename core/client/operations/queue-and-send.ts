@@ -26,7 +26,7 @@ import { describeFileProvenance } from '../history/provenance';
 import { Outbox, toStoredCopy } from '../outbox/outbox';
 import { sendOutbox } from '../outbox/send-outbox';
 import { readLedger } from '../outbox/share-ledger';
-import { readContextFile } from '../project/context-file';
+import { readContextFile, readFileAround } from '../project/context-file';
 import { type ProjectPaths, projectPaths } from '../project/project-directory';
 import { readFolderConnection } from '../state/connection-file';
 import { ensureHubFolder, type HubFolder } from '../state/hub-folder';
@@ -309,7 +309,10 @@ async function describeOmittedFooters(paths: ProjectPaths, entries: readonly Pub
   const types = entries.map((entry) => entry.type).filter(hasHeadingEntries);
   for (const type of new Set(types)) {
     const file = paths.files[type];
-    const contextFile = await readContextFile(file, type).catch(onHubError(() => undefined));
+    const [firstEntry, secondEntry] = entries;
+    const isSingle = firstEntry !== undefined && secondEntry === undefined;
+    const reading = isSingle ? readFileAround(file, type, firstEntry.id) : readContextFile(file, type);
+    const contextFile = await reading.catch(onHubError(() => undefined));
     if (contextFile === undefined) continue;
     const lastEntry = contextFile.document.entries.at(-1);
     if (lastEntry?.footer === undefined) continue;

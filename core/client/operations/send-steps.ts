@@ -61,7 +61,8 @@ export async function sendSteps(
   const warnings = new Set(sendingSteps.map(({ warning }) => warning).filter((warning) => warning !== undefined));
   for (const warning of warnings) onNotice?.(warning);
 
-  const earlierVersions = await loaded.readVersions();
+  // Sending needs no earlier text. Planning an addition has already brought the local index up to date.
+  const earlierVersions = await (plan.isAddition === true ? loaded.readIndexedVersions() : loaded.readVersions());
   const { outcomes, ...totals } = await shareVersions(loaded, plan, sendingSteps, earlierVersions, options);
   const earlierRejections = describeEarlierRejections(outcomes, totals.rejections, earlierVersions);
   if (options.sendsQueued !== true) {

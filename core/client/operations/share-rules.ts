@@ -128,6 +128,7 @@ export async function planWholeText(
 
 async function hasRetractedText(loaded: LoadedProject, item: ItemWithText): Promise<boolean> {
   if (isRevertedToRetracted(item)) return true;
+  if (item.versions.length === 0) return false;
   const versionIndex = await loaded.readVersions();
   return isWithheldText(item, versionIndex);
 }

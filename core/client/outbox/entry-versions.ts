@@ -3,13 +3,14 @@
 import { sha256Hex } from '../../machine/files/sha256';
 import { isRevisionId } from '../../model/context-files/model';
 import { isAdoptionEntry } from '../../model/entry/adoption-id';
+import type { PublishedEntry } from '../../model/entry/entry';
 import { formatEntryName } from '../../model/entry/entry-name';
 import { isRuleEntryId, getRuleEntryId } from '../../model/entry/rule-id';
 import { getFirstNumber } from '../../model/entry/shared-versions';
 import { buildVersionChains } from '../../model/entry/version-chains';
 import type { HubFolder } from '../state/hub-folder';
 import { Outbox } from './outbox';
-import { readLedger, type SharedRecord } from './share-ledger';
+import { type Ledger, readLedger, type SharedRecord } from './share-ledger';
 
 /** A shared or queued version. A queued version has no sequence number yet. */
 export type EntryVersion = Omit<SharedRecord, 'sequence'> & Partial<Pick<SharedRecord, 'sequence'>>;
@@ -17,14 +18,19 @@ export type EntryVersion = Omit<SharedRecord, 'sequence'> & Partial<Pick<SharedR
 /** Each entry's versions, oldest first, indexed by the ID of every version. */
 export type VersionIndex = ReadonlyMap<string, readonly EntryVersion[]>;
 
-export async function readVersions(folder: HubFolder): Promise<VersionIndex> {
-  const sharedRecords = [...(await readLedger(folder)).values()].sort((a, b) => a.sequence - b.sequence);
+export function buildVersionIndex(ledger: Ledger, pendingEntries: readonly PublishedEntry[]): VersionIndex {
+  const sharedRecords = [...ledger.values()].sort((a, b) => a.sequence - b.sequence);
   const versions = new Map<string, EntryVersion>(sharedRecords.map((record) => [record.id, record]));
-  for (const entry of await new Outbox(folder).listPending()) {
+  for (const entry of pendingEntries) {
     const { id, type, supersedes } = entry;
     versions.set(id, { id, type, supersedes, sha256: sha256Hex(entry.content), entry });
   }
   return buildVersionChains(versions.values());
+}
+
+export async function readVersions(folder: HubFolder): Promise<VersionIndex> {
+  const ledger = await readLedger(folder);
+  return buildVersionIndex(ledger, await new Outbox(folder).listPending());
 }
 
 type VersionLink = Pick<EntryVersion, 'id' | 'supersedes'>;

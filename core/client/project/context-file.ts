@@ -13,7 +13,6 @@ import { withLock } from '../../machine/files/file-lock';
 import { syncDirectory } from '../../machine/files/platform';
 import { createParseCache, readRegularFile } from '../../machine/files/regular-file';
 import { requireCheckedOut } from '../../machine/git/sparse-checkout';
-import { addAtTop } from '../../model/context-files/add-at-top';
 import {
   addInputs,
   type AddInputsOptions,
@@ -23,6 +22,8 @@ import {
   parseText,
   type ParsedFile,
 } from '../../model/context-files/add-inputs';
+import { addNewEntry } from '../../model/context-files/add-new-entry';
+import { type FileTop, parseFileTop } from '../../model/context-files/file-top';
 import type { EntryInput } from '../../model/context-files/model';
 import { hasHeadingEntries } from '../../model/context-files/parse';
 import { getFileTemplate } from '../../model/context-files/render';
@@ -74,6 +75,36 @@ export async function readContextFile(
   return { ...parseCached(file, bytes, () => ({ file, ...parseText(type, decodeUtf8(file, bytes)) })), stats };
 }
 
+const parseTopCached = createParseCache<FileTop | undefined>();
+
+/**
+ * Parses only the top of a file (see `file-top.ts`). Never write the result back, because its text lacks the rest.
+ * @returns undefined if the file has to be parsed whole
+ */
+export function parseTopOf(
+  file: string,
+  type: EntryType,
+  { bytes, stats }: { readonly bytes: Buffer; readonly stats: Stats },
+): (ContextFile & FileTop) | undefined {
+  if (!hasHeadingEntries(type) || !isUtf8(bytes)) return undefined;
+  const top = parseTopCached(file, bytes, () => parseFileTop(type, decodeUtf8(file, bytes)));
+  return top && { ...top, file, stats };
+}
+
+/**
+ * Reads as much of a file as is needed to find an entry, and the entries that refer to it. That may be only its top.
+ * @returns undefined if the file is missing, or has nothing to do with the entry
+ * @throws HubError `bad_data` if it isn't UTF-8
+ */
+export async function readFileAround(file: string, type: EntryType, id: string): Promise<ContextFile | undefined> {
+  const contents = await readRegularFile(file);
+  if (contents === undefined || isUnrelated(contents.bytes, id)) return undefined;
+
+  const top = parseTopOf(file, type, contents);
+  const isOnlyInTop = top !== undefined && isUnrelated(contents.bytes.subarray(Buffer.byteLength(top.text)), id);
+  return isOnlyInTop ? top : readContextFile(file, type);
+}
+
 /**
  * Lists every file that can hold entries of a type, in the order of the entries within the main file: decisions and
  * learnings newest first, conventions and tasks oldest first.
@@ -94,6 +125,12 @@ export async function readContextFiles(
   onlyId?: string,
 ): Promise<readonly ContextFile[]> {
   const files = await Promise.all(listContextFiles(paths, type).map((file) => readContextFile(file, type, onlyId)));
+  return files.filter((file) => file !== undefined);
+}
+
+/** Calls {@link readFileAround} for each of a type's files. */
+export async function readFilesAround(paths: ProjectPaths, type: EntryType, id: string): Promise<ContextFile[]> {
+  const files = await Promise.all(listContextFiles(paths, type).map((file) => readFileAround(file, type, id)));
   return files.filter((file) => file !== undefined);
 }
 
@@ -223,17 +260,17 @@ export async function addEntries(
 }
 
 /**
- * Adds a decision or learning to the main file without parsing that file first.
+ * Adds an entry with a generated ID to the main file, without parsing that file first.
  * @returns undefined if that isn't possible. Nothing was written then.
  */
-async function tryAddingAtTop(
+async function tryAddingNewEntry(
   paths: ProjectPaths,
   input: EntryInput,
   options: UpdateFileOptions,
 ): Promise<AddedEntry | undefined> {
   const { type, id } = input;
   const isInOneFile = !usesOneFilePerEntry(paths) && listEntryFiles(paths, type).length === 0;
-  if (!isInOneFile || !hasHeadingEntries(type)) return undefined;
+  if (!isInOneFile) return undefined;
 
   const file = paths.files[type];
   const noUpdate = { files: [], changes: [], result: undefined };
@@ -242,7 +279,7 @@ async function tryAddingAtTop(
     if (contents === undefined || !isUnrelated(contents.bytes, id)) return noUpdate;
 
     const text = decodeUtf8(file, contents.bytes);
-    const addition = addAtTop(file, text, input);
+    const addition = addNewEntry(file, text, input);
     if (addition === undefined) return noUpdate;
     return { files: [{ file, text, stats: contents.stats }], changes: [addition.change], result: addition.added };
   });
@@ -256,8 +293,8 @@ export async function addEntry(
   input: EntryInput,
   options: Pick<UpdateFileOptions, 'timeoutMs' | 'signal'> = {},
 ): Promise<AddedEntry> {
-  const addedAtTop = await tryAddingAtTop(paths, input, options);
-  if (addedAtTop !== undefined) return addedAtTop;
+  const added = await tryAddingNewEntry(paths, input, options);
+  if (added !== undefined) return added;
 
   const getsNewFile = usesOneFilePerEntry(paths) && !fs.existsSync(getNewEntryFile(paths, input));
   const onlyId = getsNewFile ? input.id : undefined;

@@ -7,7 +7,7 @@ import { findConflicts } from '../../model/context-files/conflict-markers';
 import { type ContextEntry, deriveId } from '../../model/context-files/model';
 import { getEntryHeading, getSharedContent } from '../../model/context-files/parse';
 import { ENTRY_TYPES, type EntryType } from '../../model/entry/entry';
-import { type ContextFile, readContextFiles, updateContextFiles } from './context-file';
+import { type ContextFile, readContextFiles, readFilesAround, updateContextFiles } from './context-file';
 import { findClashingIds } from './duplicate-ids';
 import type { ProjectPaths } from './project-directory';
 
@@ -39,7 +39,7 @@ export const getLocalId = (entry: Pick<ContextEntry, 'id' | 'type' | 'title' | '
 interface ReadOptions {
   /** Leaves out a type if one of its files isn't UTF-8, instead of failing. */
   readonly skipsUnreadable?: boolean;
-  /** May leave out the files that neither have this entry nor refer to it. */
+  /** May leave out the text that neither has this entry nor refers to it. */
   readonly onlyId?: string;
 }
 
@@ -50,7 +50,7 @@ export async function readLocalEntries(
 ): Promise<LocalEntry[]> {
   const localEntries: LocalEntry[] = [];
   for (const type of ENTRY_TYPES) {
-    const files = readContextFiles(paths, type, onlyId);
+    const files = onlyId === undefined ? readContextFiles(paths, type) : readFilesAround(paths, type, onlyId);
     for (const source of await (skipsUnreadable ? files.catch(onHubError(() => [], 'bad_data')) : files)) {
       const { file, text, document } = source;
       const blocker = describeConflict(file, text, document.conflicts);

@@ -178,7 +178,7 @@ async function addRecords(query: StateQuery, items: readonly ItemFacts[]): Promi
 
   // Read the text of the changed records, and of those that seemed to be missing, from their own files.
   const { RecordItems } = await import('./record-items');
-  const records = await RecordItems.load(folder.project, folder.env, versions);
+  const records = await RecordItems.load(folder.project, folder.env, () => versions);
   const findFacts = (id: string): ItemFacts | undefined => {
     const record = records.find(id);
     return record && records.toFacts(record);

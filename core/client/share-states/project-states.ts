@@ -82,7 +82,7 @@ async function findNewSuccessorRecords(
   if (ids.length === 0) return [];
 
   const { RecordItems } = await import('./record-items');
-  const records = await RecordItems.load(project, env, versions);
+  const records = await RecordItems.load(project, env, () => versions);
   return ids
     .map((id) => records.find(id))
     .filter((record) => record !== undefined)

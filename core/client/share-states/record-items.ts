@@ -106,10 +106,16 @@ export class RecordItems {
     }
   }
 
-  static async load(paths: ProjectPaths, env: Env, index: VersionIndex): Promise<RecordItems> {
+  /** @param readVersions is called only if the project has records */
+  static async load(
+    paths: ProjectPaths,
+    env: Env,
+    readVersions: () => VersionIndex | Promise<VersionIndex>,
+  ): Promise<RecordItems> {
     const collection = await loadRecords(paths, env);
     const folder = findHubFolder(paths, env);
-    const chains = folder === undefined || collection.records.length === 0 ? [] : await listChains(folder, index);
+    const mayHaveShared = folder !== undefined && collection.records.length > 0;
+    const chains = mayHaveShared ? await listChains(folder, await readVersions()) : [];
     return new RecordItems(paths.root, collection, await matchRenamedRecords(paths, env, collection.records, chains));
   }
 

@@ -2,7 +2,8 @@
 
 import { sha256Hex } from '../../machine/files/sha256';
 import { type IndexedEntry, type IndexedFile, toFileEntry } from '../local-index/indexed-entry';
-import { isSettled, LocalIndex } from '../local-index/local-index';
+import { isSettled } from '../local-index/indexed-versions';
+import { LocalIndex } from '../local-index/local-index';
 import { readVersions, type VersionIndex } from '../outbox/entry-versions';
 import { readContextFile } from '../project/context-file';
 import { findClashingIds } from '../project/duplicate-ids';
@@ -91,13 +92,6 @@ async function readLeftOutText(
   const isUnchanged = (await LocalIndex.load(folder.project, project, folder.env)) === index;
   if (isUnchanged && !isRetracted) await leftOutPart.write(folder.project, folder.env, { key, leftOutById });
   return leftOutById;
-}
-
-/**
- * Like `readVersions`, but it needn't read an unchanged ledger. The versions of a settled entry may lack their text.
- */
-export async function readIndexedVersions(folder: HubFolder, project: string): Promise<VersionIndex> {
-  return (await LocalIndex.load(folder.project, project, folder.env)).versions ?? readVersions(folder);
 }
 
 /**

@@ -1,6 +1,6 @@
 /** A JSON Lines file in which each line is signed with this user's key. Writers must hold the file's lock. */
 
-import { createCipheriv, createDecipheriv, createHmac, randomBytes } from 'node:crypto';
+import { createCipheriv, createDecipheriv, createHash, createHmac, randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
 import { appendLines, splitCompleteLines } from '../../machine/files/append-file';
@@ -22,6 +22,19 @@ export interface SignedLines {
   readonly unverifiedLines: readonly string[];
 }
 
+/** The end of a file's complete lines when it was read. */
+export interface ReadPosition {
+  readonly offset: number;
+  /** The hash of everything before the offset, and of who verified it. */
+  readonly sha256: string;
+}
+
+interface LaterLines extends Pick<SignedLines, 'values'> {
+  /** If false, the earlier lines have changed, and `values` has all of the file's lines. */
+  readonly isContinued: boolean;
+  readonly end: ReadPosition;
+}
+
 const parseCached = createParseCache<SignedLines>();
 
 export class SignedFile {
@@ -35,7 +48,33 @@ export class SignedFile {
   }
 
   async read(): Promise<SignedLines> {
-    const { bytes = Buffer.alloc(0) } = (await readRegularFile(this.file)) ?? {};
+    return this.verifyFile(await this.readBytes());
+  }
+
+  /**
+   * Reads only the lines that were appended since an earlier call, which may have been in another process.
+   * @param start must be stored where the repository can't forge it, because the lines before it aren't verified again
+   */
+  async readAfter(start: ReadPosition | undefined): Promise<LaterLines> {
+    const bytes = await this.readBytes();
+    const endOffset = bytes.lastIndexOf('\n') + 1;
+    const startOffset = Math.min(start?.offset ?? 0, endOffset);
+    const laterBytes = bytes.subarray(startOffset, endOffset);
+
+    const hash = createHash('sha256').update(this.signer.id).update(bytes.subarray(0, startOffset));
+    const isContinued = hash.copy().digest('hex') === start?.sha256;
+    const end = { offset: endOffset, sha256: hash.update(laterBytes).digest('hex') };
+
+    const { values } = isContinued ? this.verifyLines(laterBytes, undefined) : this.verifyFile(bytes);
+    return { values, isContinued, end };
+  }
+
+  private async readBytes(): Promise<Buffer> {
+    const contents = await readRegularFile(this.file);
+    return contents?.bytes ?? Buffer.alloc(0);
+  }
+
+  private verifyFile(bytes: Buffer): SignedLines {
     return parseCached(`${this.signer.id} ${this.file}`, bytes, (previous) => this.verifyLines(bytes, previous));
   }
 

@@ -125,7 +125,7 @@ function replaceEntries(originalFile: ParsedText, inputs: readonly EntryInput[],
   return applyVerifiedSplices(originalFile, splices, inputs, document.entries.length, target);
 }
 
-function catchHubError<T>(action: () => T): T | HubError {
+export function catchHubError<T>(action: () => T): T | HubError {
   try {
     return action();
   } catch (error) {

@@ -74,6 +74,14 @@ export function findLinkDefinitions(text: string, blocks: readonly MarkdownBlock
   return definitions;
 }
 
+const LABEL_AND_COLON = /\[((?:[^[\]\\]|\\.){1,1000})\]:/g;
+
+/** Lists the labels that a text may define, without parsing it. Some may only be in code, or in a sentence. */
+export function listPossibleLabels(text: string): ReadonlySet<string> {
+  const matches = text.includes(']:') ? [...text.matchAll(LABEL_AND_COLON)] : [];
+  return new Set(matches.map(([, label = '']) => normalizeLabel(label)));
+}
+
 /** Escapes and inline comments are matched too, so that the brackets in them are skipped. */
 const REFERENCE = /\\.|<!--[^]*?(?:-->|$)|\[((?:[^[\]\\]|\\.){1,999})\](?:\[((?:[^[\]\\]|\\.){0,999})\]|(\())?/g;
 /** Matches the text between a list marker and a checkbox. */
