@@ -13,14 +13,14 @@ export interface IndexData {
   /** The stamps of the ledger and the outbox. */
   readonly versionsStamp: string;
   /** Undefined if the user has no key, or the ledger can't be read. */
-  readonly shared: IndexedVersions | undefined;
+  readonly versions: IndexedVersions | undefined;
   /** Has a row for each entry of each file. Undefined until the project is first searched. */
   readonly readTerms: (() => TermTable) | undefined;
 }
 
 type StoredEntryRecord = Omit<IndexedEntry, 'file' | 'type' | 'readText'> & { readonly byteLength: number };
 
-interface Header extends Pick<IndexData, 'project' | 'versionsStamp' | 'shared'> {
+interface Header extends Pick<IndexData, 'project' | 'versionsStamp' | 'versions'> {
   readonly files: readonly (Omit<IndexedFile, 'entries'> & { readonly entries: readonly StoredEntryRecord[] })[];
 }
 

@@ -3,19 +3,19 @@
  * and which their files have too. After a share, only the ledger's new lines are verified and added to it.
  */
 
-import { buildVersionIndex, type EntryVersion, type VersionIndex } from '../outbox/entry-versions';
-import { viewOutbox } from '../outbox/outbox-view';
-import { buildLedger } from '../outbox/share-ledger';
+import { buildVersionIndex, type EntryVersion, readQueuedVersions, type VersionIndex } from '../outbox/entry-versions';
+import { buildLedger, type SharedRecord } from '../outbox/share-ledger';
 import type { HubFolder } from '../state/hub-folder';
 import type { ReadPosition } from '../state/signed-file';
 import type { IndexedEntry } from './indexed-entry';
 
 export interface IndexedVersions {
-  readonly versions: readonly EntryVersion[];
-  /** The versions from which nothing was left out. */
-  readonly completeIds: readonly string[];
-  /** How far the ledger was read. Undefined if versions were queued, because those hide the ledger's own. */
-  readonly ledgerEnd: ReadPosition | undefined;
+  /** In the ledger's order. */
+  readonly shared: readonly SharedRecord[];
+  readonly queued: readonly EntryVersion[];
+  /** The versions that keep their text here, if the ledger has any. */
+  readonly idsWithText: readonly string[];
+  readonly ledgerEnd: ReadPosition;
 }
 
 /** Whether the hub has exactly the file's text as the entry's newest version. */
@@ -27,7 +27,8 @@ export function isSettled({ sha256 }: IndexedEntry, versions: readonly EntryVers
 /** 0.4.0 and earlier could send a commented-out entry along with another. See `mayBeOvershared`. */
 const hasComment = ({ entry }: EntryVersion): boolean => entry?.content.includes('<!--') === true;
 
-function omitSettledTexts(index: VersionIndex, entries: readonly IndexedEntry[]): Omit<IndexedVersions, 'ledgerEnd'> {
+/** Lists the versions whose text may be needed to compare an entry with what was shared. */
+function listIdsWithText(index: VersionIndex, entries: readonly IndexedEntry[]): string[] {
   // A chain is in both sets if a file has a changed copy of its entry.
   const settledChains = new Set<unknown>();
   const unsettledChains = new Set<unknown>();
@@ -37,23 +38,16 @@ function omitSettledTexts(index: VersionIndex, entries: readonly IndexedEntry[])
     else unsettledChains.add(chain);
   }
 
-  const versions: EntryVersion[] = [];
-  const completeIds: string[] = [];
-  for (const chain of new Set(index.values())) {
-    const needsText = !settledChains.has(chain) || unsettledChains.has(chain) || chain.some(hasComment);
-    for (const version of chain) {
-      if (needsText) completeIds.push(version.id);
-      versions.push(needsText || version.entry === undefined ? version : { ...version, entry: undefined });
-    }
-  }
-  return { versions, completeIds };
+  const needsText = (chain: readonly EntryVersion[]): boolean =>
+    !settledChains.has(chain) || unsettledChains.has(chain) || chain.some(hasComment);
+  const chainsWithText = [...new Set(index.values())].filter(needsText);
+  return chainsWithText.flat().map(({ id }) => id);
 }
 
-/** Whether a version now needs the text that was left out earlier, for example because its entry was edited. */
-function lacksText({ completeIds }: Pick<IndexedVersions, 'completeIds'>, known: IndexedVersions): boolean {
-  const shortenedIds = new Set(known.versions.map(({ id }) => id));
-  for (const id of known.completeIds) shortenedIds.delete(id);
-  return completeIds.some((id) => shortenedIds.has(id));
+/** Whether a version needs the text that was left out earlier, for example because its entry has been edited. */
+function lacksText(known: IndexedVersions, neededIds: ReadonlySet<string>): boolean {
+  const availableIds = new Set(known.idsWithText);
+  return known.shared.some(({ id }) => neededIds.has(id) && !availableIds.has(id));
 }
 
 /**
@@ -66,11 +60,15 @@ export async function updateVersions(
   known?: IndexedVersions,
 ): Promise<IndexedVersions> {
   const { values, isContinued, end } = await folder.ledger.readAfter(known?.ledgerEnd);
-  const pendingEntries = await viewOutbox(folder).listPending();
   const reused = isContinued ? known : undefined;
+  const records = [...buildLedger([...(reused?.shared ?? []), ...values]).values()];
+  const queued = await readQueuedVersions(folder);
 
-  const ledger = buildLedger([...(reused?.versions ?? []), ...values]);
-  const result = omitSettledTexts(buildVersionIndex(ledger, pendingEntries), entries);
-  if (reused !== undefined && lacksText(result, reused)) return updateVersions(folder, entries);
-  return { ...result, ledgerEnd: pendingEntries.length === 0 ? end : undefined };
+  const idsWithText = listIdsWithText(buildVersionIndex(records, queued), entries);
+  const neededIds = new Set(idsWithText);
+  if (reused !== undefined && lacksText(reused, neededIds)) return updateVersions(folder, entries);
+
+  const hasSpareText = ({ id, entry }: SharedRecord): boolean => entry !== undefined && !neededIds.has(id);
+  const shared = records.map((record) => (hasSpareText(record) ? { ...record, entry: undefined } : record));
+  return { shared, queued, idsWithText, ledgerEnd: end };
 }

@@ -9,9 +9,8 @@ import { lazy } from '../../base/lazy';
 import type { Env } from '../../machine/files/platform';
 import { MISSING_STAMP, readTrustedStamp } from '../../machine/files/trusted-stamp';
 import { ENTRY_TYPES, type EntryType } from '../../model/entry/entry-types';
-import { buildVersionChains } from '../../model/entry/version-chains';
 import { countEntryTerms, type TermTable, TermTableBuilder } from '../../reading/search/term-table';
-import { readVersions, type VersionIndex } from '../outbox/entry-versions';
+import { buildVersionIndex, readVersions, type VersionIndex } from '../outbox/entry-versions';
 import { wasRetracted } from '../outbox/share-ledger';
 import { listContextFiles } from '../project/context-file';
 import type { ProjectPaths } from '../project/project-directory';
@@ -81,13 +80,13 @@ async function updateIndex(paths: ProjectPaths, project: string, env: Env, known
   const entries = listEntries({ files });
 
   // An unreadable ledger is reported when the cache is read, and when the user shares an entry.
-  const shared =
-    (hasSameVersions ? known.shared : undefined) ??
-    (folder && (await updateVersions(folder, entries, known?.shared).catch(onHubError(() => undefined))));
+  const versions =
+    (hasSameVersions ? known.versions : undefined) ??
+    (folder && (await updateVersions(folder, entries, known?.versions).catch(onHubError(() => undefined))));
 
-  if (known?.readTerms === undefined) return { project, files, versionsStamp, shared, readTerms: undefined };
+  if (known?.readTerms === undefined) return { project, files, versionsStamp, versions, readTerms: undefined };
   const table = hasSameTexts && listEntries(known).length === entries.length ? undefined : updateTerms(entries, known);
-  return { project, files, versionsStamp, shared, readTerms: table === undefined ? known.readTerms : () => table };
+  return { project, files, versionsStamp, versions, readTerms: table === undefined ? known.readTerms : () => table };
 }
 
 /** Drops retracted entries before the index is saved. Their files may keep them, but ctx must not keep a copy. */
@@ -125,7 +124,7 @@ export class LocalIndex {
     private hasChanged: boolean,
   ) {
     this.entries = listEntries(data);
-    this.versions = data.shared && buildVersionChains(data.shared.versions);
+    this.versions = data.versions && buildVersionIndex(data.versions.shared, data.versions.queued);
   }
 
   /** @throws HubError if a file or folder can't be read */
@@ -137,7 +136,7 @@ export class LocalIndex {
 
     const data = await updateIndex(paths, project, env, known);
     const hasChanged = needsSaving(data, known);
-    if (last !== undefined && !hasChanged && data.shared === known?.shared) return last;
+    if (last !== undefined && !hasChanged && data.versions === known?.versions) return last;
     const index = new LocalIndex(file, data, hasChanged || last?.hasChanged === true);
     indexesByFile.set(file, index);
     return index;

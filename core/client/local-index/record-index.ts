@@ -52,7 +52,7 @@ function toIndexData(records: readonly IndexedRecord[], stamp: string, known: In
     entries,
   }));
   const table = known?.readTerms && updateTerms(listEntries({ files }), known);
-  return { project: '', files, versionsStamp: '', shared: undefined, readTerms: table && (() => table) };
+  return { project: '', files, versionsStamp: '', versions: undefined, readTerms: table && (() => table) };
 }
 
 const indexesByFile = new Map<string, RecordIndex>();

@@ -3,14 +3,13 @@
 import { sha256Hex } from '../../machine/files/sha256';
 import { isRevisionId } from '../../model/context-files/model';
 import { isAdoptionEntry } from '../../model/entry/adoption-id';
-import type { PublishedEntry } from '../../model/entry/entry';
 import { formatEntryName } from '../../model/entry/entry-name';
 import { isRuleEntryId, getRuleEntryId } from '../../model/entry/rule-id';
 import { getFirstNumber } from '../../model/entry/shared-versions';
 import { buildVersionChains } from '../../model/entry/version-chains';
 import type { HubFolder } from '../state/hub-folder';
 import { Outbox } from './outbox';
-import { type Ledger, readLedger, type SharedRecord } from './share-ledger';
+import { readLedger, type SharedRecord } from './share-ledger';
 
 /** A shared or queued version. A queued version has no sequence number yet. */
 export type EntryVersion = Omit<SharedRecord, 'sequence'> & Partial<Pick<SharedRecord, 'sequence'>>;
@@ -18,19 +17,25 @@ export type EntryVersion = Omit<SharedRecord, 'sequence'> & Partial<Pick<SharedR
 /** Each entry's versions, oldest first, indexed by the ID of every version. */
 export type VersionIndex = ReadonlyMap<string, readonly EntryVersion[]>;
 
-export function buildVersionIndex(ledger: Ledger, pendingEntries: readonly PublishedEntry[]): VersionIndex {
-  const sharedRecords = [...ledger.values()].sort((a, b) => a.sequence - b.sequence);
-  const versions = new Map<string, EntryVersion>(sharedRecords.map((record) => [record.id, record]));
-  for (const entry of pendingEntries) {
+export async function readQueuedVersions(folder: HubFolder): Promise<EntryVersion[]> {
+  const pendingEntries = await new Outbox(folder).listPending();
+  return pendingEntries.map((entry) => {
     const { id, type, supersedes } = entry;
-    versions.set(id, { id, type, supersedes, sha256: sha256Hex(entry.content), entry });
-  }
+    return { id, type, supersedes, sha256: sha256Hex(entry.content), entry };
+  });
+}
+
+/** A queued version takes the place of a shared one with the same ID. */
+export function buildVersionIndex(shared: readonly SharedRecord[], queued: readonly EntryVersion[]): VersionIndex {
+  const versions = new Map<string, EntryVersion>();
+  for (const version of shared.toSorted((a, b) => a.sequence - b.sequence)) versions.set(version.id, version);
+  for (const version of queued) versions.set(version.id, version);
   return buildVersionChains(versions.values());
 }
 
 export async function readVersions(folder: HubFolder): Promise<VersionIndex> {
   const ledger = await readLedger(folder);
-  return buildVersionIndex(ledger, await new Outbox(folder).listPending());
+  return buildVersionIndex([...ledger.values()], await readQueuedVersions(folder));
 }
 
 type VersionLink = Pick<EntryVersion, 'id' | 'supersedes'>;

@@ -94,19 +94,19 @@ describe('updating the local index', () => {
       await share(toEntry('b', 0));
       const forgedLine = fs.readFileSync(folder.ledger.file, 'utf8').split('\n')[0]?.replaceAll('"a"', '"c"');
       fs.appendFileSync(folder.ledger.file, `${forgedLine}\n`);
-      const { versions } = await updateVersions(folder, entries, known);
+      const { shared } = await updateVersions(folder, entries, known);
       assert.deepEqual(
-        versions.map(({ id }) => id),
+        shared.map(({ id }) => id),
         ['a', 'b'],
       );
-      assert.equal(versions[0], known.versions[0]);
+      assert.equal(shared[0], known.shared[0]);
 
       fs.writeFileSync(
         folder.ledger.file,
         fs.readFileSync(folder.ledger.file, 'utf8').replace('Variant 0', 'Variant 9'),
       );
       assert.deepEqual(
-        (await updateVersions(folder, entries, known)).versions.map(({ id }) => id),
+        (await updateVersions(folder, entries, known)).shared.map(({ id }) => id),
         ['b'],
       );
     });
@@ -139,7 +139,7 @@ describe('updating the local index', () => {
           assert.deepEqual(known, store(await updateVersions(folder, entries)));
         }
       });
-      await fc.assert(property, { numRuns: scaled(20, 1_000) });
+      await fc.assert(property, { numRuns: scaled(40, 1_000) });
     });
   });
 });
