@@ -7,6 +7,7 @@ import type { Command } from 'commander';
 import type { ProgramIo } from '../core/base/program-io';
 import { type CommandGroups, printError, createProgram, groupCommands } from '../core/machine/command-line/program';
 import { warnIfHomeIsRelative } from '../core/machine/files/home-warning';
+import { rememberAnswers } from '../core/machine/git/answers';
 import { createProcessIo } from '../core/machine/terminal/process-io';
 import type { CommandContext } from './commands/command-context';
 import { SUMMARIES } from './commands/summaries';
@@ -100,6 +101,16 @@ async function buildProgram(args: readonly string[], context: CommandContext): P
   return program.addHelpText('after', FOOTER);
 }
 
+/**
+ * The commands that ask Git each question once. Those that wait for an editor or run for long are missing, because the
+ * user may switch branches in the meantime.
+ */
+const QUICK_COMMANDS = ['init', 'list', 'show', 'history', 'feed', 'search', 'why', 'projects', 'sync'];
+
+/** Copies the getters instead of their values, because reading some of them slows down startup. */
+const addGitAnswers = (io: ProgramIo): ProgramIo =>
+  Object.defineProperties({ askGit: rememberAnswers() }, Object.getOwnPropertyDescriptors(io)) as ProgramIo;
+
 export async function run(argv: readonly string[], io: ProgramIo = createProcessIo()): Promise<number> {
   const topic = argv[0] === 'help' ? HELP_TOPICS.get(argv[1] ?? '') : undefined;
   if (topic !== undefined) {
@@ -109,7 +120,8 @@ export async function run(argv: readonly string[], io: ProgramIo = createProcess
 
   const args = argv[0] === 'help' ? [...argv.slice(1), '--help'] : [...argv];
   const [commandName = '', ...commandArgs] = args;
-  const context: CommandContext = { io, version: CTX_VERSION, exit: { code: 0 }, run };
+  const commandIo = QUICK_COMMANDS.includes(commandName) ? addGitAnswers(io) : io;
+  const context: CommandContext = { io: commandIo, version: CTX_VERSION, exit: { code: 0 }, run };
 
   try {
     if (commandName === 'hub') return await loadHubBundle().program(commandArgs, io);

@@ -5,12 +5,13 @@ import type { CheckoutOptions } from '../../core/client/operations/checkout';
 import { createNoticePrinter } from './output';
 
 export const toCheckoutOptions = (
-  io: Pick<ProgramIo, 'env' | 'stderr'> & Partial<Pick<ProgramIo, 'signal'>>,
+  io: Pick<ProgramIo, 'env' | 'stderr' | 'askGit'> & Partial<Pick<ProgramIo, 'signal'>>,
   tool: CheckoutOptions['tool'],
 ): CheckoutOptions => ({
   env: io.env,
   tool,
   signal: io.signal,
+  askGit: io.askGit,
   onNotice: createNoticePrinter(io),
   log: (message) => io.stderr(`${message}\n`),
 });

@@ -33,10 +33,10 @@ export function createOncePrinter(io: ProgramIo): (message: string) => void {
 
 export async function openCatalog(
   paths: ProjectPaths,
-  io: Pick<ProgramIo, 'cwd' | 'env' | 'stderr'>,
+  io: Pick<ProgramIo, 'cwd' | 'env' | 'stderr' | 'askGit'>,
   options: OpenOptions = {},
 ): Promise<Catalog> {
-  const { cwd, env } = io;
+  const { cwd, env, askGit } = io;
   const onWarning = createNoticePrinter(io);
   return new Catalog({
     paths,
@@ -44,6 +44,7 @@ export async function openCatalog(
     project: await readProjectName(paths, env, onWarning),
     cwd,
     env,
+    askGit,
     onWarning,
     ...options,
   });

@@ -9,12 +9,11 @@ import {
   openCheckout,
 } from '../../core/client/operations/checkout';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
-import type { AskGit } from '../../core/machine/git/answers';
 import { escapeLine } from '../../core/model/entry/untrusted-text';
 import { toCheckoutOptions } from './checkout-options';
 import { createNoticePrinter } from './output';
 
-export const openCommandCheckout = (paths: ProjectPaths, io: ProgramIo, askGit?: AskGit): Promise<Checkout> =>
+export const openCommandCheckout = (paths: ProjectPaths, io: ProgramIo, askGit = io.askGit): Promise<Checkout> =>
   openCheckout(paths, { ...toCheckoutOptions(io, 'ctx'), cwd: io.cwd, askGit }, PERSON_POLICY);
 
 /** Rules work without a hub, so this reports no problem with the connection. */

@@ -35,7 +35,7 @@ const TIMEOUT_MS = 1_000;
 /** How long to skip syncing after a timeout. */
 const BACKOFF_MS = 30_000;
 
-type Io = Pick<ProgramIo, 'env' | 'stderr'>;
+type Io = Pick<ProgramIo, 'env' | 'stderr' | 'askGit'>;
 
 /** Describes how old the cached entries are. */
 export function describeCacheAge(receivedAt: string | undefined): string {

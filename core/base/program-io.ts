@@ -1,5 +1,7 @@
 /** The interface for running a command-line program from a process, a test or another bundle. */
 
+import type { AskGit } from './ask-git';
+
 export interface ProgramIo {
   readonly stdout: (text: string) => void;
   readonly stderr: (text: string) => void;
@@ -17,6 +19,8 @@ export interface ProgramIo {
   readonly stderrIsTty: boolean;
   /** A signal that is aborted on SIGINT or SIGTERM, so that the program can shut down cleanly. */
   readonly signal: AbortSignal;
+  /** Set for a command that keeps Git's first answers until it ends. */
+  readonly askGit?: AskGit | undefined;
 }
 
 /** When to stop reading from a caller that may leave stdin open. */

@@ -12,6 +12,7 @@ import {
 } from '../../../core/client/share-states/project-states';
 import { requireConnection } from '../../../core/client/state/connection-file';
 import { ensureHubFolder } from '../../../core/client/state/hub-folder';
+import { askAfresh } from '../../../core/machine/git/answers';
 import { getEntryKind } from '../../../core/model/entry/entry-kind';
 import { createNoticePrinter, pluralize } from '../../common/output';
 
@@ -39,7 +40,7 @@ export async function summarizeUnshared(
   includesNew: boolean,
 ): Promise<UnsharedSummary> {
   const readStates = async (): Promise<ProjectStates | undefined> => {
-    const folder = ensureHubFolder(paths, io.env);
+    const folder = { ...ensureHubFolder(paths, io.env), askGit: io.askGit ?? askAfresh };
     const { project, mirrored } = await requireConnection(paths, io.env);
     // In a mirrored project, there is nothing to report, because whatever is merged reaches readers by itself.
     if (mirrored === true) return undefined;

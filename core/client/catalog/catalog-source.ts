@@ -132,7 +132,8 @@ export class CatalogSource {
 
   private readonly loadCacheView = lazy(async () => {
     const cache = await this.findCache();
-    const folder = cache && ensureHubFolder(this.reader, this.options.env);
+    const { env, askGit = askAfresh } = this.options;
+    const folder = cache && { ...ensureHubFolder(this.reader, env), askGit };
     return folder && buildCacheView(folder, cache.connection, cache.entries, 0, true);
   });
 

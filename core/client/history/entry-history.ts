@@ -256,7 +256,7 @@ export async function readBranchIds(
   if (findRepositoryRoot(root) === undefined) return ids;
 
   // The query fails if the repository has no commits yet or Git isn't installed.
-  const repositoryState = await Promise.all([askGit(hasShallowHistory, root), queryHead(root)]).catch(
+  const repositoryState = await Promise.all([askGit(hasShallowHistory, root), askGit(queryHead, root)]).catch(
     onHubError(() => undefined),
   );
   if (repositoryState === undefined) return ids;

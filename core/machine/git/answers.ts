@@ -3,14 +3,7 @@
  * Answers are remembered for one command at most: in an editor or an MCP server, the branch changes between commands.
  */
 
-/**
- * Calls a function that reads from Git, or returns what it returned for the same arguments. They are compared as JSON, so
- * don't pass a `Set`, a `Map` or a function, which would all look alike.
- */
-export type AskGit = <Args extends readonly unknown[], Answer>(
-  question: (...args: Args) => Promise<Answer>,
-  ...args: Args
-) => Promise<Answer>;
+import type { AskGit } from '../../base/ask-git';
 
 /** Remembers nothing. */
 export const askAfresh: AskGit = (question, ...args) => question(...args);
@@ -28,3 +21,5 @@ export function rememberAnswers(askOthers: AskGit = askAfresh): AskGit {
     return answer as ReturnType<typeof question>;
   };
 }
+
+export type { AskGit };

@@ -59,6 +59,25 @@ describe('the questions that ctx asks Git (needs Git and a POSIX shell)', () => 
       assert.deepEqual(await listRepeatedQuestions(ada, ...args), [], args.join(' '));
   });
 
+  it('are not repeated by the first read after a draft has arrived', async () => {
+    const { ada } = await team.setUp();
+    for (const [index, args] of [['list'], ['search', 'queue'], ['show', '1'], ['feed'], ['sync']].entries()) {
+      git(ada, 'switch', '-qc', `idea-${index}`);
+      await output(ada, ...addDecision(`Use queue ${index}`));
+      await output(ada, 'sync');
+      commit(ada);
+      git(ada, 'switch', '-q', 'main');
+      assert.deepEqual(await listRepeatedQuestions(ada, ...args), [], args.join(' '));
+    }
+  });
+
+  it('are not repeated after ctx has written a file', async () => {
+    const { ada } = await team.setUp();
+    await output(ada, 'add', 'task', 'Rotate the key', '--share');
+    commit(ada);
+    assert.deepEqual(await listRepeatedQuestions(ada, 'task', 'done', 'Rotate'), []);
+  });
+
   it('are asked again by the next command of the same process', async () => {
     const { ada } = await team.setUp();
     await output(ada, ...addDecision('On main'));
