@@ -61,8 +61,12 @@ class BatchPublisher {
       const storedLine = await engine.find({ origin: this.identity.project, id });
       if (storedLine !== undefined) this.storedIds.add(id);
     }
-    const stamp = (entry: PublishedEntry): AcceptedEntry => this.checkAndStamp(entry);
-    const entryResults = await proposeEntries(engine, entries, stamp, this.options.epoch);
+    const entryResults = await proposeEntries(
+      engine,
+      entries,
+      (entry) => this.checkAndStamp(entry),
+      this.options.epoch,
+    );
     const results = entryResults.map(toPublishResult);
     this.auditAllowedSecrets(results);
     if (!this.isMirrored) return results;

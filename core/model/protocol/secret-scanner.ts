@@ -283,12 +283,16 @@ const INVITATION_KIND = 'an invitation';
 /** The address and checksum are ignored, because the invitation code alone is enough to join the hub. */
 const INVITATION = new RegExp(`${INVITATION_CODE.source}|${LINK_SECRET.source}`, 'g');
 
+/** `matchAll` copies its pattern for each call, which takes longer than searching a text that has no match. */
+const findMatches = (text: string, pattern: RegExp): Iterable<RegExpExecArray> =>
+  text.search(pattern) === -1 ? [] : text.matchAll(pattern);
+
 function* findCtxTokens(text: string): Generator<Finding> {
-  for (const { index: offset } of text.matchAll(CTX_TOKEN_PREFIX)) {
+  for (const { index: offset } of findMatches(text, CTX_TOKEN_PREFIX)) {
     const end = offset + TOKEN_LENGTH;
     if (parseToken(text.slice(offset, end)) !== undefined) yield { kind: CTX_TOKEN_KIND, offset, end };
   }
-  for (const { index: offset, 0: code } of text.matchAll(INVITATION))
+  for (const { index: offset, 0: code } of findMatches(text, INVITATION))
     yield { kind: INVITATION_KIND, offset, end: offset + code.length };
 }
 
@@ -297,7 +301,7 @@ const PRIVATE_KEY =
   /Private-Lines: \d{1,3}[\s>]{1,12}[\w+/]{16}|---- ?BEGIN [A-Z0-9 ]{0,40}PRIVATE KEY(?: BLOCK)? ?-----?[\s"'\\+,>|]{0,40}(?:[A-Z][\w-]{1,40}: (?:[^\n]{0,100}\n[\s>]{0,24}|\S{1,100}\s{1,20})){0,4}[\w+/\\]{16}/g;
 
 function* findPrivateKeys(text: string): Generator<Finding> {
-  for (const { index: offset, 0: key } of text.matchAll(PRIVATE_KEY)) {
+  for (const { index: offset, 0: key } of findMatches(text, PRIVATE_KEY)) {
     const [firstLine = ''] = key.split('\n', 1);
     yield { kind: 'a private key', offset, end: offset + firstLine.length };
   }
@@ -306,7 +310,7 @@ function* findPrivateKeys(text: string): Generator<Finding> {
 const URL_PASSWORD = /:\/\/([^\s/:@?#"'`<>]{0,200}):([^\s/@"'`<>]{1,200})@/g;
 
 function* findUrlPasswords(text: string): Generator<Finding> {
-  for (const { index: offset, 0: login, 1: user = '', 2: password = '' } of text.matchAll(URL_PASSWORD)) {
+  for (const { index: offset, 0: login, 1: user = '', 2: password = '' } of findMatches(text, URL_PASSWORD)) {
     const end = offset + login.length;
     const host = text.slice(end, end + MAX_CONTEXT_LENGTH);
     if (password === user || isPlaceholder(password) || isSamplePassword(password, host)) continue;
