@@ -14,13 +14,11 @@ import { saveEntryFiles } from './local-entry';
 import { shareLocalEntry } from './share-entry';
 import type { Sharing } from './sharing';
 
-async function findItem(project: Project, id: string): Promise<ProjectItem | undefined> {
-  const checkout = await openEditorCheckout(project.paths);
-  return checkout.findItem(id);
-}
-
 /** Lists the local entries that resemble an entry, unless the entry already says what it replaces. */
-async function listCandidates(project: Project, { id, title, content = '' }: ProjectItem): Promise<EntryView[]> {
+async function listCandidates(
+  project: Project,
+  { id, title, content = '' }: Pick<ProjectItem, 'id' | 'title' | 'content'>,
+): Promise<EntryView[]> {
   if (findReplacedReferences(content).length > 0) return [];
   const similarEntries = await project.openCatalog().findSimilar({ id, title, content });
   return similarEntries.filter(({ source, stage }) => source === 'local' && stage !== 'obsolete');
@@ -60,7 +58,8 @@ export async function shareWithPredecessors(
   project: Project,
   id: string,
 ): Promise<ShareOutcome | undefined> {
-  const item = await findItem(project, id);
+  const checkout = await openEditorCheckout(project.paths);
+  const item = await checkout.findItem(id);
   const isNew = item?.versions.length === 0 && item.blocker === undefined;
   const candidates = isNew ? await listCandidates(project, item) : [];
   if (candidates.length > 0) {
@@ -75,7 +74,8 @@ export async function shareWithPredecessors(
 
 /** Asks in a message what an entry replaces, if the entry was shared without that question. */
 export async function offerPredecessors(sharing: Sharing, project: Project, id: string): Promise<void> {
-  const item = await findItem(project, id);
+  const checkout = await openEditorCheckout(project.paths);
+  const item = await checkout.findText(id);
   if (item === undefined) return;
   const candidates = await listCandidates(project, item);
   const [firstCandidate] = candidates;

@@ -24,6 +24,7 @@
 import { HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { findRepositoryRoot } from '../../machine/git/repository';
+import { getSharedContent } from '../../model/context-files/parse';
 import type { LeftOutSections } from '../../model/context-files/section-notes';
 import type { EntryName, EntryType, FlagChange } from '../../model/entry/entry';
 import { getDeclaredStage } from '../../model/entry/status';
@@ -188,6 +189,13 @@ export class Checkout {
    */
   findItem(id: string): Promise<ProjectItem | undefined> {
     return this.loaded.findItem(id);
+  }
+
+  /** Like {@link findItem}, but returns only the text. For a new entry, it doesn't parse the others. */
+  async findText(id: string): Promise<Pick<ProjectItem, 'id' | 'title' | 'content'> | undefined> {
+    const nearbyEntries = await this.loaded.readEntriesAround(id);
+    const entry = nearbyEntries.find((candidate) => candidate.id === id)?.entry;
+    return entry === undefined ? this.findItem(id) : { id, title: entry.title, content: getSharedContent(entry) };
   }
 
   /**
