@@ -10,7 +10,7 @@ import type { Env } from '../../machine/files/platform';
 import { MISSING_STAMP, readTrustedStamp } from '../../machine/files/trusted-stamp';
 import { ENTRY_TYPES, type EntryType } from '../../model/entry/entry-types';
 import { countEntryTerms, type TermTable, TermTableBuilder } from '../../reading/search/term-table';
-import { buildVersionIndex, readVersions, type VersionIndex } from '../outbox/entry-versions';
+import { buildVersionIndex, type VersionIndex } from '../outbox/entry-versions';
 import { wasRetracted } from '../outbox/share-ledger';
 import { listContextFiles } from '../project/context-file';
 import type { ProjectPaths } from '../project/project-directory';
@@ -170,12 +170,4 @@ export class LocalIndex {
     if (this.entries.length > 0 || fs.existsSync(this.file))
       await writeIndexFile(this.file, omitRetracted(this.data, this.versions));
   }
-}
-
-/**
- * Like `readVersions`, but reads only the ledger's new lines. The versions of a settled entry may lack their text.
- */
-export async function readIndexedVersions(folder: HubFolder, project: string): Promise<VersionIndex> {
-  const index = await LocalIndex.load(folder.project, project, folder.env);
-  return index.versions ?? readVersions(folder);
 }

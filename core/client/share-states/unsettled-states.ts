@@ -95,6 +95,13 @@ async function readLeftOutText(
 }
 
 /**
+ * Like `readVersions`, but verifies only the ledger's new lines. The versions of a settled entry may lack their text.
+ */
+export async function readIndexedVersions(folder: HubFolder, project: string): Promise<VersionIndex> {
+  return (await LocalIndex.load(folder.project, project, folder.env)).versions ?? readVersions(folder);
+}
+
+/**
  * Like `readProjectStates`, but leaves out the entries whose text the hub already has, and the locations of the others.
  * @throws HubError if a file can't be read, or isn't UTF-8
  */
