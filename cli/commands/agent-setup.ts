@@ -99,12 +99,15 @@ interface SetupResult {
   readonly agentNames: readonly AgentName[];
   /** Every file that was considered, also those that were already right. */
   readonly allChanges: readonly ConfigChange[];
-  readonly changes: readonly ConfigChange[];
   readonly problems: readonly HubError[];
   readonly hasRefreshedIndex: boolean;
   /** The files in which the rule index changed, relative to the project. */
   readonly indexFiles: readonly string[];
 }
+
+/** Leaves out the files that were already right. */
+const keepEdits = (allChanges: readonly ConfigChange[]): ConfigChange[] =>
+  allChanges.filter(({ oldText, newText }) => oldText !== newText);
 
 async function findInstallTargets(
   agentNames: readonly AgentName[],
@@ -138,15 +141,14 @@ async function applySetup(options: SetupOptions, paths: ProjectPaths, io: Progra
     ? await findInstallTargets(agentNames, detectedAgents, root, io.env)
     : await findUninstallTargets(agentNames, root, io.env);
   const { changes: allChanges, problems } = await applyAgentEdits(targets, { root, env: io.env, isInstall, dryRun });
-  const changes = allChanges.filter(({ oldText, newText }) => oldText !== newText);
 
   // Uninstalling affects the rule index too. It frees up lines for the index, and may remove an import of AGENTS.md
   // that the index still needs.
-  const affectsIndex = isInstall || (changes.length > 0 && containsRuleIndex(root));
+  const affectsIndex = isInstall || (keepEdits(allChanges).length > 0 && containsRuleIndex(root));
   const hasRefreshedIndex = affectsIndex && !dryRun && hasRuleFiles(root);
   const indexFiles = hasRefreshedIndex ? await refreshIndex(paths, io) : [];
 
-  return { isInstall, dryRun, agentNames, allChanges, changes, problems, hasRefreshedIndex, indexFiles };
+  return { isInstall, dryRun, agentNames, allChanges, problems, hasRefreshedIndex, indexFiles };
 }
 
 async function printWarnings(result: SetupResult, paths: ProjectPaths, io: ProgramIo): Promise<void> {
@@ -168,7 +170,7 @@ async function printWarnings(result: SetupResult, paths: ProjectPaths, io: Progr
 }
 
 function formatSetupJson(result: SetupResult, root: string, pathProblem: PathProblem | undefined): string {
-  const configFiles = result.changes.map(({ target }) => target.file);
+  const configFiles = keepEdits(result.allChanges).map(({ target }) => target.file);
   const indexPaths = result.indexFiles.map((file) => path.join(root, file));
   return formatJsonOutput('agent_setup', {
     installed: result.isInstall,
@@ -180,14 +182,15 @@ function formatSetupJson(result: SetupResult, root: string, pathProblem: PathPro
 }
 
 async function printChanges(result: SetupResult, io: ProgramIo): Promise<void> {
-  const { isInstall, dryRun, changes, hasRefreshedIndex, indexFiles } = result;
-  for (const change of changes) io.stdout(await describeChange(change, dryRun, io.cwd));
+  const { isInstall, dryRun, allChanges, hasRefreshedIndex, indexFiles } = result;
+  for (const change of keepEdits(allChanges)) io.stdout(await describeChange(change, dryRun, io.cwd));
   if (indexFiles.length > 0) io.stdout(`Updated the rule index in ${indexFiles.join(', ')}\n`);
   if (!isInstall && hasRefreshedIndex) io.stderr('Kept the rule index, so that agents can still find your rules.\n');
 }
 
 function printNextStep(result: SetupResult, pathProblem: PathProblem | undefined, io: ProgramIo): void {
-  const { isInstall, dryRun, agentNames, changes, problems, indexFiles } = result;
+  const { isInstall, dryRun, agentNames, allChanges, problems, indexFiles } = result;
+  const changes = keepEdits(allChanges);
   const hasAgents = agentNames.length > 0;
   if (!hasAgents) io.stderr(`No agents were detected. Choose one with --client: ${CLIENT_NAMES.join(', ')}.\n`);
 

@@ -8,7 +8,7 @@ import { RULES_CONFIG_FILE } from '../../../core/rules/formats/model';
 import { toFileLocation } from './positions';
 import type { WatchedProject } from './watched-projects';
 
-/** Stands in for the reason while the edit is built, because an exception without a reason is invalid. */
+/** A placeholder for the reason while the edit is built, because an exception without a reason is invalid. */
 const REASON_PLACEHOLDER = 'ctx-reason-placeholder';
 
 export interface ExceptionScope {
