@@ -67,7 +67,7 @@ export interface ImportRow extends RowIdentity, FeedImport {
 export type FeedRow = EntryRow | ImportRow;
 
 /** An entry that is only counted. Its text isn't loaded, so it has no row. */
-export interface CountedEntry {
+export interface EntryStub {
   /** Identifies the newest version, in all projects that use one hub. */
   readonly key: string;
   readonly source: SourceId;
@@ -148,7 +148,7 @@ function toRowArrival(row: FeedRow): Arrival {
 }
 
 /** Only a loaded entry has a row, and only a row has a `kind`. */
-const isLoaded = (item: EntryRow | CountedEntry): item is EntryRow => 'kind' in item;
+const isLoaded = (item: EntryRow | EntryStub): item is EntryRow => 'kind' in item;
 
 const isImport = (item: ReceivedView | FeedImport): item is FeedImport => 'count' in item;
 
@@ -193,7 +193,7 @@ export class FeedModel {
   private readonly importLimits = new Map<string, number>();
   private readonly groupLimits = new Map<string, number>();
   private readonly unreadTests = new Map<SourceId, (entry: ArrivedEntry) => boolean>();
-  private unreadEntries: readonly CountedEntry[] | undefined;
+  private unreadEntries: readonly EntryStub[] | undefined;
   private concernRows: readonly EntryRow[] | undefined;
   private scanLimit = SCAN_PAGE_SIZE;
   private currentFilter = SHOW_ALL;
@@ -284,8 +284,8 @@ export class FeedModel {
   getQuery(id: SourceId): FeedPageQuery {
     const { mark, reader } = this.getSource(id);
     const { filter, openedKeys, importLimits, scanLimit, layout } = this;
-    const heldAfter = this.hold?.lastSequences.get(id);
-    return { ...layout, mark, reader, filter, openedKeys, importLimits, scanLimit, heldAfter };
+    const frozenAtSequence = this.hold?.lastSequences.get(id);
+    return { ...layout, mark, reader, filter, openedKeys, importLimits, scanLimit, frozenAtSequence };
   }
 
   getPage(id: SourceId): FeedPage {
@@ -360,7 +360,7 @@ export class FeedModel {
   }
 
   /** Lists the unread entries, newest first, including those that are deferred, filtered out or on later pages. */
-  listUnread(): readonly CountedEntry[] {
+  listUnread(): readonly EntryStub[] {
     if (this.unreadEntries !== undefined) return this.unreadEntries;
     const entries = this.listCounted((id, page) => page.unread.filter(this.getUnreadTest(id)));
     entries.sort((a, b) => compareArrivals(toArrival(a.entry), toArrival(b.entry)));
@@ -369,19 +369,19 @@ export class FeedModel {
   }
 
   /** Creates a function that tells whether an entry is under "For you". */
-  createForYouTest(): (entry: CountedEntry) => boolean {
+  createForYouTest(): (entry: EntryStub) => boolean {
     const keys = new Set(
       this.forYouRows.map(({ source, entry }) => `${this.getPage(source).hubId} ${entryKey(entry)}`),
     );
     return ({ key }) => keys.has(key);
   }
 
-  listForYouUnread(): readonly CountedEntry[] {
+  listForYouUnread(): readonly EntryStub[] {
     return this.listUnread().filter(this.createForYouTest());
   }
 
   /** Lists the unread entries that aren't under "For you". */
-  listOtherUnread(): readonly CountedEntry[] {
+  listOtherUnread(): readonly EntryStub[] {
     const isForYou = this.createForYouTest();
     return this.listUnread().filter((entry) => !isForYou(entry));
   }
@@ -493,8 +493,8 @@ export class FeedModel {
   }
 
   /** Collects the selected entries from all projects. An entry that several of them have received is listed once. */
-  private listCounted(select: (id: SourceId, page: FeedPage) => readonly ArrivedEntry[]): CountedEntry[] {
-    const entriesByKey = new Map<string, CountedEntry>();
+  private listCounted(select: (id: SourceId, page: FeedPage) => readonly ArrivedEntry[]): EntryStub[] {
+    const entriesByKey = new Map<string, EntryStub>();
     for (const [source, { page }] of this.sources) {
       for (const entry of select(source, page)) {
         const key = `${page.hubId} ${entryKey(entry)}`;
@@ -512,7 +512,7 @@ export class FeedModel {
     const { layout } = this;
     const rows = this.listEntryRows();
     const unloaded = this.listUnloaded(rows);
-    const getArrival = (item: EntryRow | CountedEntry): Arrival =>
+    const getArrival = (item: EntryRow | EntryStub): Arrival =>
       isLoaded(item) ? this.getArrival(item) : toArrival(item.entry);
     const items = [...rows, ...unloaded].filter(({ entry }) => !layout.isFolded(entry));
     const allGroups = groupArrivals(items, getArrival, layout, now);
@@ -528,14 +528,14 @@ export class FeedModel {
   }
 
   /** Lists the entries that were only counted, unless they have a row elsewhere in the feed. */
-  private listUnloaded(rows: readonly EntryRow[]): CountedEntry[] {
+  private listUnloaded(rows: readonly EntryRow[]): EntryStub[] {
     const listedRows = [...rows, ...this.forYouRows];
     const listedKeys = new Set(listedRows.map(({ entry }) => entryKey(entry)));
     const isUnlisted = (entry: ArrivedEntry): boolean => !listedKeys.has(entryKey(entry));
     return this.listCounted((_, page) => page.unloaded.filter(isUnlisted));
   }
 
-  private toShownGroup(group: ArrivalGroup<EntryRow | CountedEntry>, uncountedPeriods: readonly Period[]): ShownGroup {
+  private toShownGroup(group: ArrivalGroup<EntryRow | EntryStub>, uncountedPeriods: readonly Period[]): ShownGroup {
     const { name, period, place, items } = group;
     const rows = items.filter(isLoaded).slice(0, this.getGroupLimit(name));
     const unreadItems = items.filter(({ source, entry }) => this.isUnreadRow(source, entry));
@@ -595,8 +595,8 @@ export class FeedModel {
     const { hold } = this;
     if (hold === undefined) return false;
     const arrival = toRowArrival(row);
-    const heldAfter = hold.lastSequences.get(row.source);
-    if (heldAfter === undefined || arrival.sequence <= heldAfter) return false;
+    const frozenAtSequence = hold.lastSequences.get(row.source);
+    if (frozenAtSequence === undefined || arrival.sequence <= frozenAtSequence) return false;
     const isEditOfShownRow = row.kind === 'entry' && hold.arrivals.has(row.key);
     return !isEditOfShownRow && !this.isSharedFromThisWindow(arrival);
   }

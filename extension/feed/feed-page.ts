@@ -46,7 +46,7 @@ export interface FeedPageQuery extends GroupLayout {
    * The last sequence number from before the user started to browse. Later arrivals are loaded in addition to the
    * limit, so that they can't push out the rows that the user is reading.
    */
-  readonly heldAfter?: number | undefined;
+  readonly frozenAtSequence?: number | undefined;
 }
 
 export interface FeedPage {
@@ -98,13 +98,13 @@ export async function loadFeedPage(catalog: Catalog, query: FeedPageQuery): Prom
   const counts = await catalog.countEntries();
   const selection = buildSelection(query, counts);
   const firstSequence = query.filter.unreadOnly ? query.mark.upTo : 0;
-  const heldAfter = Math.min(query.heldAfter ?? lastSequence, lastSequence);
+  const frozenAtSequence = Math.min(query.frozenAtSequence ?? lastSequence, lastSequence);
   const now = new Date();
 
   // The entries that have arrived since the user started to browse.
   const laterFeed = await catalog.feed({
     ...selection,
-    afterSequence: Math.max(heldAfter, firstSequence),
+    afterSequence: Math.max(frozenAtSequence, firstSequence),
     upToSequence: lastSequence,
     limit: query.limit,
   });
@@ -112,7 +112,7 @@ export async function loadFeedPage(catalog: Catalog, query: FeedPageQuery): Prom
   const scan = await catalog.scanFeed({
     ...selection,
     afterSequence: Math.max(0, firstSequence),
-    upToSequence: heldAfter,
+    upToSequence: frozenAtSequence,
     limit: query.scanLimit,
     isEnough: (entries) => fillsPage(entries, query, now),
   });

@@ -15,7 +15,7 @@ import { getEntryContextValue } from './entry-item';
 import type { Highlighter } from './entry-page-html';
 import { renderListedEntry } from './entry-renderer';
 import { MISSING_ENTRY_MESSAGE } from './entry-uri';
-import type { Concern, CountedEntry, EntryRow } from './feed-model';
+import type { Concern, EntryStub, EntryRow } from './feed-model';
 import type { FeedView, ForYouRow } from './feed-view';
 import { describeUnshared } from './needs-you-items';
 import { textToHtml } from './page-html';
@@ -95,7 +95,7 @@ function describeOwnRow(row: OwnRow): { readonly reason: string; readonly detail
   }
 }
 
-const listSequences = (entries: readonly CountedEntry[]): number[] => entries.map(({ entry }) => entry.sequence);
+const listSequences = (entries: readonly EntryStub[]): number[] => entries.map(({ entry }) => entry.sequence);
 
 export class WhatsNewCards implements WhatsNewSource {
   constructor(
@@ -103,17 +103,17 @@ export class WhatsNewCards implements WhatsNewSource {
     private readonly highlight: Highlighter,
   ) {}
 
-  listUnread(): readonly CountedEntry[] {
+  listUnread(): readonly EntryStub[] {
     return this.services.view.model.listOtherUnread();
   }
 
-  async render(entries: readonly CountedEntry[]): Promise<ReadonlyMap<string, string>> {
+  async render(entries: readonly EntryStub[]): Promise<ReadonlyMap<string, string>> {
     const rows = await this.loadRows(entries);
     const cards = [...rows].map(async ([key, row]) => [key, await this.renderRow(row)] as const);
     return new Map(await Promise.all(cards));
   }
 
-  async listRemoved(entries: readonly CountedEntry[]): Promise<readonly CountedEntry[]> {
+  async listRemoved(entries: readonly EntryStub[]): Promise<readonly EntryStub[]> {
     const isForYou = this.services.view.model.createForYouTest();
     const batches = [...groupBy(entries, ({ source }) => source)].map(async ([source, batch]) => {
       const catalog = this.services.projects.byId(source)?.openCatalog();
@@ -124,7 +124,7 @@ export class WhatsNewCards implements WhatsNewSource {
   }
 
   /** @returns each entry's row by the entry's key, except for an entry that was removed or has a newer version */
-  async loadRows(entries: readonly CountedEntry[]): Promise<ReadonlyMap<string, EntryRow>> {
+  async loadRows(entries: readonly EntryStub[]): Promise<ReadonlyMap<string, EntryRow>> {
     const { projects, view } = this.services;
     const rows = new Map<string, EntryRow>();
     for (const [source, batch] of groupBy(entries, (counted) => counted.source)) {

@@ -6,7 +6,7 @@
 import { groupBy } from '../../core/base/group-by';
 import { getFeedSequence } from '../../core/model/entry/read-mark';
 import type { SourceId } from './entry-actions';
-import type { CountedEntry } from './feed-model';
+import type { EntryStub } from './feed-model';
 
 export const WHATS_NEW_PAGE_SIZE = 100;
 
@@ -22,11 +22,11 @@ export interface WhatsNewState {
 
 export interface WhatsNewSource {
   /** The entries that are unread now, newest first. */
-  listUnread(): readonly CountedEntry[];
+  listUnread(): readonly EntryStub[];
   /** @returns each entry's HTML by its key, except for an entry that was removed or has a newer version */
-  render(entries: readonly CountedEntry[]): Promise<ReadonlyMap<string, string>>;
+  render(entries: readonly EntryStub[]): Promise<ReadonlyMap<string, string>>;
   /** @returns the entries that were retracted or hidden, or have moved to "For you" */
-  listRemoved(entries: readonly CountedEntry[]): Promise<readonly CountedEntry[]>;
+  listRemoved(entries: readonly EntryStub[]): Promise<readonly EntryStub[]>;
 }
 
 export interface WhatsNewSection {
@@ -62,7 +62,7 @@ function dealPage(sizes: ReadonlyMap<string, number>): ReadonlyMap<string, numbe
 /** The page's list of entries. Wait for each method to finish before calling another. */
 export class WhatsNewList {
   readonly lastSequences: ReadonlyMap<SourceId, number>;
-  private readonly entriesByProject: ReadonlyMap<string, readonly CountedEntry[]>;
+  private readonly entriesByProject: ReadonlyMap<string, readonly EntryStub[]>;
   private readonly listedKeys: ReadonlySet<string>;
   private readonly htmlByKey = new Map<string, string>();
   /** The projects that the user has marked as read here. They keep their headings. */
@@ -131,7 +131,7 @@ export class WhatsNewList {
     await this.load(rest.slice(0, WHATS_NEW_PAGE_SIZE));
   }
 
-  findEntry(key: string): CountedEntry | undefined {
+  findEntry(key: string): EntryStub | undefined {
     return this.listShown().find((shown) => shown.key === key);
   }
 
@@ -155,15 +155,15 @@ export class WhatsNewList {
     return this.load(this.listShown());
   }
 
-  private listUnread(): readonly CountedEntry[] {
+  private listUnread(): readonly EntryStub[] {
     return this.source.listUnread().filter(({ entry }) => this.project === undefined || entry.origin === this.project);
   }
 
-  private listShown(): CountedEntry[] {
+  private listShown(): EntryStub[] {
     return [...this.entriesByProject.values()].flat().filter(({ key }) => this.htmlByKey.has(key));
   }
 
-  private async load(entries: readonly CountedEntry[]): Promise<void> {
+  private async load(entries: readonly EntryStub[]): Promise<void> {
     for (const [key, html] of await this.source.render(entries)) this.htmlByKey.set(key, html);
   }
 }

@@ -1,6 +1,6 @@
 /** Lists the entries and rules on which a project's files and the hub differ. Does not import `vscode`. */
 
-import { isOwnBusiness, type ProjectItem } from '../../core/client/share-states/project-item';
+import { needsUserAction, type ProjectItem } from '../../core/client/share-states/project-item';
 import { isNewAndCurrent, readProjectStates } from '../../core/client/share-states/project-states';
 import type { HubFolder } from '../../core/client/state/hub-folder';
 import { hasHeadingEntries } from '../../core/model/context-files/parse';
@@ -67,7 +67,7 @@ export async function findUnsharedEntries(folder: HubFolder, project: string): P
   const { items, conflicts } = await readProjectStates(folder, project);
   const edits = items.filter(({ hasUnsharedEdit, state }) => hasUnsharedEdit && state !== 'unmerged');
   const additions = items.filter((item) => !item.hasUnsharedEdit && isNewAndCurrent(item));
-  const undecidedItems = items.filter(isOwnBusiness).filter(needsDecision);
+  const undecidedItems = items.filter(needsUserAction).filter(needsDecision);
 
   return {
     entries: [...edits, ...additions].map(toUnsharedEntry),

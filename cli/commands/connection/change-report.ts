@@ -4,7 +4,7 @@ import { groupBy } from '../../../core/base/group-by';
 import { shellCommand } from '../../../core/base/shell-quote';
 import type { OwnDraft } from '../../../core/client/operations/checkout';
 import { describeOversharedEntry } from '../../../core/client/share-states/overshared-text';
-import { getComparedText, isOwnBusiness, type ProjectItem } from '../../../core/client/share-states/project-item';
+import { getComparedText, needsUserAction, type ProjectItem } from '../../../core/client/share-states/project-item';
 import { isCorrectedAfterRetraction, type ProjectStates } from '../../../core/client/share-states/project-states';
 import { removeStaleWarning } from '../../../core/client/share-states/version-base';
 import { formatStaleSource, type StaleSource } from '../../../core/integrations/import/stale-source';
@@ -155,7 +155,7 @@ export function formatChangeLines(
   isCurrent = true,
 ): string[] {
   const select = (state: ProjectItem['state']): ProjectItem[] =>
-    items.filter((item) => item.state === state && isOwnBusiness(item));
+    items.filter((item) => item.state === state && needsUserAction(item));
 
   const incomplete = items.filter(({ leftOutSections }) => leftOutSections !== undefined);
   const edits = items.filter(

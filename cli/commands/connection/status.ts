@@ -13,7 +13,7 @@ import { fetchWithheldRules } from '../../../core/client/follow/withheld-rules';
 import { promoteDrafts } from '../../../core/client/operations/promote-drafts';
 import { mayHaveDropped, readVersionNames, viewOutbox } from '../../../core/client/outbox/outbox-view';
 import { requireHubProject } from '../../../core/client/setup/reader-project';
-import { isLeftToMirror, isOwnBusiness } from '../../../core/client/share-states/project-item';
+import { isLeftToMirror, needsUserAction } from '../../../core/client/share-states/project-item';
 import { type ProjectStates, usesRules } from '../../../core/client/share-states/project-states';
 import { readIndexedVersions, readUnsettledStates } from '../../../core/client/share-states/unsettled-states';
 import { type Connection, getClientId, requireConnection } from '../../../core/client/state/connection-file';
@@ -304,7 +304,7 @@ function formatMirrorLines(mirror: MirrorInfo, heldCount: number): string[] {
 function hasOpenItems(status: ProjectStatus): boolean {
   const { states, drafts, news } = status;
   const unsettledItems = states.items.filter(
-    (item) => !['shared', 'local', 'retracted'].includes(item.state) && isOwnBusiness(item),
+    (item) => !['shared', 'local', 'retracted'].includes(item.state) && needsUserAction(item),
   );
   const staleDrafts = drafts.filter(({ isReworded, abandoned }) => isReworded || abandoned !== undefined);
   const editsWithLeftOutSections = states.items.filter(

@@ -30,7 +30,7 @@ import { type EntryNotes, keepNewestNotes, NO_NOTES } from '../../model/entry/no
 import { isWrittenBy, type ArrivedEntry } from '../../model/entry/read-mark';
 import { isDocument } from '../../model/entry/stage-notes';
 import type { VersionName, Lifecycle } from '../../model/lifecycle/lifecycle';
-import { findCountedNews } from '../../model/lifecycle/news';
+import { findNewsInEffect } from '../../model/lifecycle/news';
 import { type EntryReference, findUntitledReferences, insertReferenceTitles } from '../../model/lifecycle/references';
 import { HELD_GUIDE_NOTICE } from '../../model/protocol/guide-search';
 import type { Cursor } from '../../model/protocol/log-line';
@@ -524,7 +524,7 @@ export class Catalog {
       const rows = sql === undefined ? [] : selectEntriesSince(sql, view, after, limit);
       const { lifecycles } = reader.shared;
       const isNew = (lifecycle: Lifecycle, row?: CachedEntry): boolean => {
-        const newsSequence = findCountedNews(lifecycle);
+        const newsSequence = findNewsInEffect(lifecycle);
         if (newsSequence === undefined) return false;
         return newsSequence === row?.entry.sequence || newsSequence > (after?.sequence ?? 0);
       };

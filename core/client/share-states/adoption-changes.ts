@@ -1,6 +1,9 @@
 /**
- * Determines which adoption entries a checkout publishes. The default branch speaks for the project: through the
- * repository token if there is one, and otherwise through the working copy whose rule files changed last.
+ * Decides which adoption entries a checkout sends. An adoption entry reports how this project follows one source of
+ * rules, including its exceptions, so that the source's owners can see who uses their rules.
+ *
+ * A project has many clones and branches, but only one report per source. So only the default branch reports: the CI
+ * job does if the project has a repository token, and otherwise the clone whose rule files changed last.
  */
 
 import fs from 'node:fs';
@@ -99,7 +102,7 @@ function listDifferences({ contents }: LocalAdoption, log: ProjectLog, isReposit
     if (content === undefined) continue;
 
     const newestVersion = chains.get(key)?.at(-1);
-    // The repository token restates what a working copy reported, so that the report counts as reviewed.
+    // The repository token restates what a working copy reported, so that the report becomes a reviewed one.
     const isReported = newestVersion?.content === content && (!isRepository || isReviewedVersion(newestVersion));
     if (isReported) continue;
 
@@ -120,11 +123,11 @@ function createVersion({ key, content, newestVersion }: Difference, head: Checko
   };
 }
 
-/** Returns the adoption entries to send. An adoption entry tells a rule source how this project follows it. */
+/** Returns the adoption entries to send, or a notice that says why this checkout may not send them. */
 export async function planAdoption(reporter: AdoptionReporter, log: ProjectLog): Promise<AdoptionPlan> {
   const { root, isRepository, isMerged } = reporter;
-  const speaksForProject = isRepository ? isMerged : !log.hasRepositoryToken;
-  if (!speaksForProject) return EMPTY_PLAN;
+  const mayReport = isRepository ? isMerged : !log.hasRepositoryToken;
+  if (!mayReport) return EMPTY_PLAN;
 
   const localAdoption = readLocalAdoption(root, log.project);
   if (localAdoption === undefined) return EMPTY_PLAN;

@@ -1,4 +1,7 @@
-/** Reads a shared decision record's committed texts, as `entry-history.ts` does for the entries in `.context`. */
+/**
+ * Reads the texts that a decision record (an ADR) has had in Git, so that they can be compared with its shared
+ * versions. `VersionHistory` uses this for ADRs, and `entry-history.ts` for the entries in `.context`.
+ */
 
 import path from 'node:path';
 import { onHubError } from '../../base/errors';
@@ -67,26 +70,27 @@ export class CommittedRecords {
   }
 
   /**
+   * Parses the records in a file or folder, once per Git object.
    * @param object the blob or ref that the records are read from
-   * @param place their file or folder
    */
-  private read(object: string, place: string, listBlobs: ListBlobs): Promise<readonly DecisionRecord[]> {
-    const key = `${object}:${place}`;
-    const records = this.trees.get(key) ?? this.load(place, listBlobs);
+  private read(object: string, fileOrFolder: string, listBlobs: ListBlobs): Promise<readonly DecisionRecord[]> {
+    const key = `${object}:${fileOrFolder}`;
+    const records = this.trees.get(key) ?? this.load(fileOrFolder, listBlobs);
     this.trees.set(key, records);
     return records;
   }
 
-  private async load(place: string, listBlobs: ListBlobs): Promise<readonly DecisionRecord[]> {
+  private async load(fileOrFolder: string, listBlobs: ListBlobs): Promise<readonly DecisionRecord[]> {
     const blobsByPath = new Map((await listBlobs()).map((entry) => [entry.path, entry.blob]));
     const read: FileTree['read'] = async (files, maxBytes) => {
       const blobs = files.map((file) => blobsByPath.get(file) ?? '');
       const contents = new Map<string, () => Uint8Array>();
+      // The blobs arrive in the order of `files`, so the number read so far is the index of the next file.
       for await (const { bytes } of readGitBlobs(this.root, blobs, maxBytes))
         contents.set(files[contents.size] ?? '', () => bytes);
       return contents;
     };
-    return (await readRecords({ paths: [...blobsByPath.keys()], read }, { folders: [place] })).records;
+    return (await readRecords({ paths: [...blobsByPath.keys()], read }, { folders: [fileOrFolder] })).records;
   }
 }
 
@@ -95,12 +99,12 @@ export class CommittedRecords {
  * path matches, by title and summary, because it may have been renumbered.
  */
 function selectTexts(records: readonly DecisionRecord[], contents: readonly string[]): string[] {
-  const known = parseRecordContents(contents);
-  const inPlace = records.filter((record) =>
-    known.some(({ path: file, title }) => file === record.path && (record.key === '' || title === record.title)),
+  const expected = parseRecordContents(contents);
+  const atSamePath = records.filter((record) =>
+    expected.some(({ path: file, title }) => file === record.path && (record.key === '' || title === record.title)),
   );
   const isRenumbered = (record: DecisionRecord): boolean =>
-    known.some(({ title, summary }) => title === record.title && summary === record.summary);
-  const matches = inPlace.length > 0 ? inPlace : records.filter(isRenumbered);
+    expected.some(({ title, summary }) => title === record.title && summary === record.summary);
+  const matches = atSamePath.length > 0 ? atSamePath : records.filter(isRenumbered);
   return matches.map((record) => toSharedForm(record, (location) => deriveRecordId(location, sha256), contents));
 }

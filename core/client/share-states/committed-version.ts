@@ -1,4 +1,4 @@
-/** Finds a shared version among an item's committed texts. */
+/** Checks whether a branch has ever had the newest shared version of an entry or rule, by comparing text hashes. */
 
 import type { CommittedText } from '../history/entry-history';
 import type { EntryVersion } from '../outbox/entry-versions';
@@ -6,6 +6,7 @@ import type { EntryVersion } from '../outbox/entry-versions';
 /**
  * Whether any of the commits contains the newest version.
  * @param commits the commits to search, newest first
+ * @param chain the shared versions, oldest first
  */
 export function containsNewestVersion(
   commits: readonly Pick<CommittedText, 'sha256'>[],
@@ -14,7 +15,8 @@ export function containsNewestVersion(
   const hashes = commits.map(({ sha256 }) => sha256);
   const [newestHash = '', previousHash = '', ...olderHashes] = chain.map(({ sha256 }) => sha256).toReversed();
   if (!hashes.includes(newestHash)) return false;
-  // If the newest version is a revert, an old branch has the same text too, so check the order of the commits.
+  // Say the versions are A, B and A again. A branch that has committed only A and then B has the newest text too, but
+  // not the revert. It has the revert only if it committed A after B.
   const isRevert = olderHashes.includes(newestHash) && hashes.includes(previousHash);
   return !isRevert || hashes.indexOf(newestHash) < hashes.lastIndexOf(previousHash);
 }

@@ -1,6 +1,10 @@
 /**
- * Determines whether the imported copy of a decision record is based on the newest shared version. That version may be
- * the record as it was written, or a copy that was never committed, so only the record's own history can tell.
+ * Handles one special case for `VersionHistory.findBase`: whether a "copy" is based on the newest shared version. A
+ * copy is the entry that `ctx import` has written to `.context` from a decision record, such as
+ * `docs/adr/0001-use-sqlite.md`.
+ *
+ * The newest version may have been shared from the record's own file, or from a copy that was never committed. The
+ * history of `.context` has neither, so this looks at the history of the record's file.
  */
 
 import fs from 'node:fs';
@@ -35,7 +39,9 @@ import type { SharedTexts } from './shared-texts';
 
 type Copy = Pick<PublishedEntry, 'id' | 'content'>;
 
-/** Other records can set these, so one file alone doesn't tell their values. */
+/**
+ * Another record can set these fields, by saying that it supersedes this one. So one file doesn't tell their values.
+ */
 const LINKED_FIELDS = ['status', 'replaces'] as const;
 
 /** Lists a file's texts on this branch, newest first. */
@@ -47,7 +53,10 @@ async function listCommittedTexts(root: string, source: string): Promise<string[
   return texts;
 }
 
-/** Creates a test for the shared texts that say what a source file says, as a record or as a copy. */
+/**
+ * Creates a test for whether a shared version was made from this text of the record's file, either directly or through
+ * an imported copy.
+ */
 async function createSourceTest(root: string, source: string, text: string, copy: Copy) {
   const read: FileTree['read'] = () => Promise.resolve(new Map([[source, () => Buffer.from(text)]]));
   const { records } = await readRecords({ paths: [source], read }, { folders: [source] });
@@ -79,6 +88,7 @@ async function createSourceTest(root: string, source: string, text: string, copy
   };
 }
 
+/** Whether the record's file had the newest version's text at some point before the copy was imported from it. */
 export async function isCopyBasedOnNewest(
   paths: ProjectPaths,
   copy: Copy,
@@ -86,14 +96,14 @@ export async function isCopyBasedOnNewest(
   sharedTexts: SharedTexts,
 ): Promise<boolean> {
   const historyText = await readImportHistoryText(paths).catch(onHubError(() => ''));
-  const importRecord = findImportRecord(historyText, copy.id);
-  if (importRecord === undefined) return false;
+  const importLogEntry = findImportRecord(historyText, copy.id);
+  if (importLogEntry === undefined) return false;
 
   // A teammate's copy may have undone an edit that was made in `.context`, which the record's history doesn't show.
   const isNewestRecord = chain.slice(-1).some((version) => sharedTexts.isFromRecord(version));
-  if (!isNewestRecord && !matchesImportRecord(importRecord, copy.content)) return false;
+  if (!isNewestRecord && !matchesImportRecord(importLogEntry, copy.content)) return false;
 
-  const { source } = importRecord;
+  const { source } = importLogEntry;
   const containsNewest = async (texts: readonly string[]): Promise<boolean> => {
     // The copy lacks whatever the record has gained since it was imported.
     const importedIndex = texts.findIndex((text) => historyText.includes(formatSourceLine(source, text).trim()));

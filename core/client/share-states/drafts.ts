@@ -1,6 +1,7 @@
 /**
- * Compares a project's drafts with its default branch. A draft is a version that was shared from an unmerged branch. It
- * starts to count, which means that readers get it as the entry's text, once the default branch has it.
+ * Compares a project's drafts with its default branch, to find those that have been merged. A draft is a version that
+ * was shared from an unmerged branch. It takes effect, which means that readers get it as the entry's text, once the
+ * default branch has it. A "final" version is any that isn't a draft.
  */
 
 import { onHubError } from '../../base/errors';
@@ -27,7 +28,7 @@ type TipReader = (type: EntryType) => Promise<ReadonlyMap<string, TextForms> | u
 const countRuns = (texts: readonly string[], text: string): number =>
   texts.filter((other, index) => other === text && texts[index - 1] !== text).length;
 
-/** What a team has merged. Use one instance per command. */
+/** Reads the entries' texts on the default branch, which are what the team has merged. Use one instance per command. */
 export class MergedTexts {
   private readonly tips = new Map<EntryType, ReturnType<TipReader>>();
   private readonly history: VersionHistory;
@@ -89,7 +90,23 @@ export class MergedTexts {
     const isRevert = finalTexts.slice(0, -1).includes(plainText);
     if (!isRevert) return true;
 
-    // An outdated clone also has the text that a draft goes back to, so the branch must have had the text in between.
+    const [lastSharedAt = ''] = finalVersions.slice(-1).map((version) => texts.get(version)?.received_at);
+    return this.isRevertMerged(item, plainText, finalTexts, lastSharedAt);
+  }
+
+  /**
+   * Whether the branch has merged a return to an earlier text, as in A, B and A again. That the branch has A proves
+   * nothing, because a clone that never fetched B has it too.
+   * @param plainText the text that the draft returns to, without formatting
+   * @param finalTexts the texts of the final versions, oldest first, without formatting
+   */
+  private async isRevertMerged(
+    item: VersionedItem,
+    plainText: string,
+    finalTexts: readonly string[],
+    lastSharedAt: string,
+  ): Promise<boolean> {
+    // The branch must have had the text in between, which is B in the example.
     const commits = await this.history.listCommits(item, item.versions, [this.ref]);
     const lastText = finalTexts.at(-1) ?? '';
     const distinctTexts = new Set(commits.flatMap(listForms));
@@ -99,14 +116,15 @@ export class MergedTexts {
     // The text has changed back and forth several times, so an outdated clone has both texts too. The revert was merged
     // if the branch has returned to this text more often than the shared versions have.
     const mainline = await this.history.listCommits(item, item.versions, ['--first-parent', this.ref]);
-    const lineTexts = mainline.map((commit) => removeFormatting(commit.content));
-    if (countRuns(lineTexts, plainText) > countRuns(finalTexts, plainText)) return true;
+    const mainlineTexts = mainline.map((commit) => removeFormatting(commit.content));
+    if (countRuns(mainlineTexts, plainText) > countRuns(finalTexts, plainText)) return true;
 
     // Some of those changes were squashed or never committed. Check whether the commit that introduced the branch's
-    // current text is newer than the last version that counts.
-    const introduction = mainline[lineTexts.findIndex((text) => text !== lineTexts[0]) - 1];
-    const [sharedAt = ''] = finalVersions.slice(-1).map((version) => texts.get(version)?.received_at);
-    return introduction !== undefined && (await readCommitTime(this.root, introduction.commit)) > Date.parse(sharedAt);
+    // current text is newer than the last final version.
+    const introduction = mainline[mainlineTexts.findIndex((text) => text !== mainlineTexts[0]) - 1];
+    return (
+      introduction !== undefined && (await readCommitTime(this.root, introduction.commit)) > Date.parse(lastSharedAt)
+    );
   }
 }
 
@@ -117,7 +135,7 @@ export interface DraftEntry extends VersionedItem {
   readonly received: Versions;
   /** Whether the newest draft would change nothing, such as a retirement in favor of a deleted entry. */
   readonly isIdle: boolean;
-  /** From any branch, including those that have expired or were withdrawn. */
+  /** The drafts that may still be merged, from any branch. They include those that have expired or were withdrawn. */
   readonly openDrafts: readonly Version[];
   /** The draft whose text the default branch has. */
   readonly merged: Version | undefined;
@@ -161,7 +179,7 @@ export async function listDrafts(
     const last = received.at(-1);
     const newest = openDrafts.at(-1) ?? first;
     const item = { id: first.id, type: newest.type, versions: index.get(newest.id) ?? [] };
-    // The ledger also knows of queued, hidden and retracted versions.
+    // Skip an entry whose newest version isn't in the cache. The ledger also lists queued, hidden and retracted ones.
     if (item.versions.at(-1)?.id !== last?.id) continue;
 
     let merged: Version | undefined;

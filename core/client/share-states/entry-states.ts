@@ -1,6 +1,9 @@
 /**
  * Determines the share state of a project's entries: how each one relates to its newest version on the hub, such as
  * `edited`, `behind` or `deleted`. Edits are only detected here, never shared automatically.
+ *
+ * This file pairs each entry in a file with its "chain", the list of its shared versions, and finds the chains that no
+ * file has. `StateResolver` then decides each state. The callers are `project-states.ts` and the catalog.
  */
 
 import { lazy } from '../../base/lazy';
@@ -34,7 +37,7 @@ export interface ComparedEntry {
   readonly content: string;
   readonly date?: string | undefined;
   readonly state?: TaskState | undefined;
-  /** If this is false, no file has to be parsed to look for that form. See `TextForms`. */
+  /** False if ctx 0.4.0 would share the same text, so that no file has to be parsed to find out. See `TextForms`. */
   readonly hasLegacyForm?: boolean;
 }
 
@@ -45,7 +48,7 @@ export interface StateQuery {
   readonly versions: VersionIndex;
   /** All of the project's entries of these types, except for those in `settledIds`. */
   readonly entries: readonly ComparedEntry[];
-  /** The entries whose files are known to have the newest shared text. They need no comparison, and get no state. */
+  /** The "settled" entries, whose files have the newest shared text. They need no comparison, and get no state. */
   readonly settledIds?: readonly string[];
   readonly types: readonly EntryType[];
 }
@@ -66,10 +69,10 @@ function createComparer(query: StateQuery, history: VersionHistory): ItemCompare
   const tips = new Map<EntryType, ReturnType<typeof readBranchTip>>();
   const checkouts = new Map<string, ReturnType<typeof readLocalEntries>>();
 
-  const readKnownClients = lazy(async () => {
-    const knownVersions = [...entries.map(({ id }) => id), ...settledIds].flatMap((id) => versions.get(id) ?? []);
-    const texts = await SharedTexts.load(folder, knownVersions);
-    return new Set([texts.ownClient, ...knownVersions.map((version) => texts.get(version)?.client)]);
+  const readContributors = lazy(async () => {
+    const checkoutVersions = [...entries.map(({ id }) => id), ...settledIds].flatMap((id) => versions.get(id) ?? []);
+    const texts = await SharedTexts.load(folder, checkoutVersions);
+    return new Set([texts.ownClient, ...checkoutVersions.map((version) => texts.get(version)?.client)]);
   });
 
   const wasCommitted = async (item: ItemFacts): Promise<boolean> => {
@@ -94,7 +97,7 @@ function createComparer(query: StateQuery, history: VersionHistory): ItemCompare
     removeFormatting,
     wasCommitted,
     unseenIds: listUnseenIds(versions.values()),
-    isKnownClient: async (client) => (await readKnownClients()).has(client),
+    isContributor: async (client) => (await readContributors()).has(client),
     async isBasedOnNewest({ content, ...item }) {
       if (content === undefined) return wasDeleted({ ...item, content });
       return (await history.findBase({ ...item, content }, item.versions)) !== 'older';
@@ -133,7 +136,7 @@ function createComparer(query: StateQuery, history: VersionHistory): ItemCompare
 }
 
 /**
- * The minimum title similarity that counts as a rename. An entry without an ID comment gets a new ID when its title
+ * The minimum title similarity that is taken for a rename. An entry without an ID comment gets a new ID when its title
  * changes, which would otherwise look like a deletion.
  */
 const MIN_RENAME_SIMILARITY = 0.5;
@@ -193,7 +196,11 @@ async function addRecords(query: StateQuery, items: readonly ItemFacts[]): Promi
 
 const isRecord = (content = ''): boolean => parseRecordContent(content) !== undefined;
 
-async function listGivenItems(query: StateQuery, history: VersionHistory): Promise<ItemFacts[]> {
+/**
+ * Pairs each of the query's entries with its versions. One that differs from the newest also gets the text that ctx
+ * 0.4.0 would have shared for it, which may be what the hub has.
+ */
+async function listFileItems(query: StateQuery, history: VersionHistory): Promise<ItemFacts[]> {
   const items: ItemFacts[] = [];
   for (const entry of query.entries) {
     const { id, type, title, date } = entry;
@@ -228,7 +235,7 @@ const hasSimilarTitle = ({ title }: ItemFacts, versionTexts: readonly (string | 
  */
 export async function readEntryStates(query: StateQuery): Promise<readonly ProjectItem[]> {
   const history = new VersionHistory(query.folder, query.project);
-  const fileItems = await addRecords(query, await listGivenItems(query, history));
+  const fileItems = await addRecords(query, await listFileItems(query, history));
   const differingItems = new Set(fileItems.filter((item) => !isUnchanged(item)));
   const missingItems = listMissingItems(query, fileItems);
 

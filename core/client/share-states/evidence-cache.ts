@@ -1,6 +1,7 @@
 /**
- * Remembers what Git has shown about each entry, until a ref changes. Reading the history takes far longer than a
- * search, and an entry can differ from its shared version for weeks. The file holds no text of any entry.
+ * Caches the "evidence" for `StateResolver`: what Git has shown about an entry, such as whether its text is based on
+ * the newest shared version. Reading the history takes far longer than a search, and an entry can differ from its
+ * shared version for weeks. The cache is dropped when any Git ref changes. Its file contains no text of any entry.
  */
 
 import path from 'node:path';
@@ -11,7 +12,8 @@ import type { Evidence } from '../../model/entry/share-state';
 import type { HubFolder } from '../state/hub-folder';
 import { SignedFile } from '../state/signed-file';
 
-interface CacheRecord {
+interface CacheContents {
+  /** The state of the Git refs when the results were saved. See `readRefsStamp`. */
   readonly refs: string;
   /** By entry ID. `inputs` is a hash of everything else that the evidence depends on. */
   readonly results: Record<string, { readonly inputs: string; readonly evidence: Evidence } | undefined>;
@@ -22,7 +24,7 @@ const EVIDENCE_VERSION = 4;
 
 export class EvidenceCache {
   private readonly file: SignedFile;
-  private record: Promise<CacheRecord> | undefined;
+  private contents: Promise<CacheContents> | undefined;
   private hasChanged = false;
 
   constructor(
@@ -34,8 +36,8 @@ export class EvidenceCache {
 
   /** Returns the cached evidence for an entry, or calls `gather` if its inputs have changed. */
   async get(id: string, inputValues: readonly unknown[], gather: () => Promise<Evidence>): Promise<Evidence> {
-    this.record ??= this.read();
-    const { results } = await this.record;
+    this.contents ??= this.read();
+    const { results } = await this.contents;
     const inputs = sha256Hex(JSON.stringify([EVIDENCE_VERSION, inputValues]));
     const cachedResult = results[id];
     if (cachedResult?.inputs === inputs) return cachedResult.evidence;
@@ -48,19 +50,19 @@ export class EvidenceCache {
 
   /** Ignores errors, because a read-only checkout must stay readable. */
   async save(): Promise<void> {
-    const record = await this.record;
-    if (record !== undefined && this.hasChanged)
-      await this.file.replace([record], { isLockHeld: false }).catch(() => undefined);
+    const contents = await this.contents;
+    if (contents !== undefined && this.hasChanged)
+      await this.file.replace([contents], { isLockHeld: false }).catch(() => undefined);
   }
 
-  private async read(): Promise<CacheRecord> {
+  private async read(): Promise<CacheContents> {
     const [refs, lines] = await Promise.all([
       this.folder.askGit(readRefsStamp, this.folder.project.root),
       this.file.read().catch(onHubError(() => undefined)),
     ]);
-    const [record] = (lines?.values ?? []) as readonly CacheRecord[];
+    const [contents] = (lines?.values ?? []) as readonly CacheContents[];
     // Use an object without a prototype, so that an ID such as "constructor" is an ordinary key.
-    const results = Object.create(null) as CacheRecord['results'];
-    return { refs, results: Object.assign(results, record?.refs === refs ? record.results : {}) };
+    const results = Object.create(null) as CacheContents['results'];
+    return { refs, results: Object.assign(results, contents?.refs === refs ? contents.results : {}) };
   }
 }

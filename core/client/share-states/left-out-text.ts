@@ -1,6 +1,7 @@
 /**
  * Finds text below an entry that its author probably meant as part of it, such as sections whose headings are at the
- * entry's own level. That text is the entry's "tail". Sharing the entry alone would leave it out.
+ * entry's own level. That text is the entry's "tail". Sharing the entry alone would leave it out. For example, `##
+ * Context` directly below the entry `## Use SQLite` ends that entry, although it reads as a part of it.
  */
 
 import { createLineCounter } from '../../base/blocks';
@@ -35,8 +36,8 @@ interface FileTails {
 const tailsByFile = new WeakMap<ContextFile, FileTails>();
 
 function getFileTails(source: ContextFile): FileTails {
-  const known = tailsByFile.get(source);
-  if (known !== undefined) return known;
+  const cached = tailsByFile.get(source);
+  if (cached !== undefined) return cached;
 
   const getLine = createLineCounter(source.text);
   const tails = new Map<ContextEntry, LocatedTail>();

@@ -1,6 +1,9 @@
 /**
- * Finds out whether a shared version has reached the default branch. It answers only when Git leaves no doubt, because
- * the answer can lead a user to retire an entry.
+ * Finds out for `StateResolver` whether the newest shared version of an item (an entry or a rule) has reached the
+ * default branch. It answers only when Git leaves no doubt, because the answer can lead a user to retire an entry.
+ *
+ * The revisions are in `git log` syntax. An empty list means the current branch, and `[branch.ref, '^HEAD']` means the
+ * "incoming" commits, which the default branch has and the current branch lacks.
  */
 
 import path from 'node:path';
@@ -43,8 +46,8 @@ export interface ItemHistory {
   /** Reads the item in another checkout of the project. */
   readonly readFileText: (item: ItemFacts, root: string) => Promise<string | undefined>;
   readonly removeFormatting: (text: string) => string;
-  /** Whether a client has shared a version of something that is in this checkout. */
-  readonly isKnownClient: (client: string) => Promise<boolean>;
+  /** Whether a client is this folder's, or has shared a version of any item that is in this checkout. */
+  readonly isContributor: (client: string) => Promise<boolean>;
 }
 
 /**
@@ -105,8 +108,8 @@ export class MergeLocator {
     // Text that was never shared may be a later edit of the newest version, as after a squash merge.
     if (!isOlder(tip.text) || !(await this.isFromBranch(item, { isInRepository: true }))) return undefined;
     // If this branch has had the newest version, it has reverted that version, which isn't waiting for a merge.
-    const ownTexts = await this.history.listTexts(item, []);
-    if (ownTexts === undefined || ownTexts.some(isNewest)) return undefined;
+    const branchTexts = await this.history.listTexts(item, []);
+    if (branchTexts === undefined || branchTexts.some(isNewest)) return undefined;
     const deletion = isRemoval ? item.versions.at(-1) : undefined;
     if (deletion && (await isRestoredAfter(this.folder, { ...item, content: tip.text }, deletion, branch.ref)))
       return undefined;
@@ -155,7 +158,7 @@ export class MergeLocator {
    * After a squash or rebase, no merged commit has the version's own text, so this is inferred from the branch that the
    * version came from, or from commit times if that branch is gone.
    */
-  async isReviewed(item: ItemFacts & { readonly content: string }): Promise<boolean> {
+  async isRewordedInReview(item: ItemFacts & { readonly content: string }): Promise<boolean> {
     const { history } = this;
     const newest = item.versions.at(-1);
     const { isNewest, isOlder } = this.createMatchers(item);
@@ -173,9 +176,9 @@ export class MergeLocator {
       !merged.some(({ content }) => isOlder(content)) && (await history.isTruncated?.(item, [branch.ref])) !== true;
 
     const otherCommits = await history.listCommits(item, await this.listOtherRefs());
-    const source = otherCommits.findLast(({ content }) => isNewest(content));
+    const sourceCommit = otherCommits.findLast(({ content }) => isNewest(content));
     // No branch has the newest version anymore. It was reviewed if the item was first merged after it was shared.
-    if (source === undefined) {
+    if (sourceCommit === undefined) {
       const shared = this.texts.get(newest);
       const repository = shared && getProvenance(shared).repository;
       const isFromHere = repository !== undefined && repository === (await readCachedRepositoryId(this.folder));
@@ -189,19 +192,19 @@ export class MergeLocator {
     }
 
     // If the source branch had the file's text before the newest version, the file is simply outdated.
-    const earlier = await history.listCommits(item, [source.commit]);
+    const earlier = await history.listCommits(item, [sourceCommit.commit]);
     if (earlier.some(({ content }) => isFileText(content))) return false;
     const isAddedOnBranch =
       isFirstMerge && !earlier.some(({ commit }) => merged.some((other) => other.commit === commit));
     if (isAddedOnBranch || isFromOwnFile(newest)) return true;
 
     // A teammate's version may be an open pull request, unless their branch went on to this text.
-    const later = await history.listCommits(item, ['--all', '--ancestry-path', `^${source.commit}`]);
+    const later = await history.listCommits(item, ['--all', '--ancestry-path', `^${sourceCommit.commit}`]);
     return later.some(({ content }) => isFileText(content));
   }
 
   /**
-   * Locates a version that no branch seems to have. If the history was cut short, an older commit may still have it.
+   * Locates a version that no branch seems to have. If only part of the history was read, an older commit may have it.
    */
   private async locateUnseen(item: ItemFacts): Promise<Location> {
     return (await this.history.isTruncated?.(item, await this.listOtherRefs())) === true ? 'elsewhere' : 'nowhere';
@@ -288,8 +291,9 @@ export class MergeLocator {
     if (source === 'no file') return false;
     if (isInRepository) return true;
 
+    // Git has never seen the item, so it may come from another repository that shares under the same project name.
     if (getProvenance(first ?? newest).source !== 'file') return false;
     if (repository !== undefined) return repository === (await readCachedRepositoryId(this.folder));
-    return versions.at(-1)?.entry !== undefined || this.history.isKnownClient(newest.client);
+    return versions.at(-1)?.entry !== undefined || this.history.isContributor(newest.client);
   }
 }

@@ -77,6 +77,7 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
   const hubChains = groupRuleVersions(log.versions);
   const isRepository = connection.client === repositoryClientName(connection.project);
 
+  // An old checkout, such as that of a CI job that is run again, must not replace what a later commit has published.
   const head = await readCheckoutCommit(root);
   const lastPublishedCommit = parseCheckoutCommit(log.versions.findLast(isReviewedVersion)?.meta?.via);
   const isOutdated = head !== undefined && (await isOutdatedCheckout(root, head, lastPublishedCommit));
@@ -106,12 +107,13 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
     missingRuleIds.size === 0 ? undefined : await readRuleHistory({ root, folders, ruleIds: missingRuleIds }, ['HEAD']);
   const deletedRuleIds = [...missingRuleIds].filter((ruleId) => {
     const reviewedVersion = hubChains.get(ruleId)?.findLast(isReviewedVersion);
-    // If a rule never existed on this branch, it's a draft from another branch and doesn't count as deleted.
+    // If a rule never existed on this branch, it's a draft from another branch and wasn't deleted.
     if (isRepository && reviewedVersion !== undefined)
       return reviewedVersion.content !== formatDeletedRuleEntry(ruleId);
     return history?.has(ruleId) === true || editedRuleIds.has(ruleId);
   });
 
+  // Build a version for each rule whose text differs from the hub's, or else report why it is skipped.
   const entries: PublishedEntry[] = [];
   const skippedRules: ProjectItem[] = [];
   for (const ruleId of [...localRules.keys(), ...deletedRuleIds]) {

@@ -1,4 +1,8 @@
-/** Tells moved entries from deleted ones. Only a deleted entry may be retired for its readers. */
+/**
+ * Tells moved entries from deleted ones. An entry that was cut from `.context` and pasted into `docs/notes.md` is
+ * missing from the files that ctx reads, just as a deleted one is. But only a deleted entry may be retired for its
+ * readers, so `project-states.ts` blocks a moved one, and says where it is.
+ */
 
 import fsp from 'node:fs/promises';
 import path from 'node:path';

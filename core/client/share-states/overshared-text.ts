@@ -1,4 +1,7 @@
-/** Finds the entries that 0.4.0 or earlier has shared along with text that isn't part of them. */
+/**
+ * Finds the entries that ctx 0.4.0 or earlier has shared along with text that isn't part of them, such as the file's
+ * footer or a commented-out entry below them. The user may not have meant to publish that text, so ctx warns about it.
+ */
 
 import { scanBlocks } from '../../base/blocks';
 import { sha256Hex } from '../../machine/files/sha256';
@@ -42,10 +45,10 @@ function wasSharedWithOtherText(
   const legacyHash = sha256Hex(legacyContent);
   if (!versions.some(({ sha256 }) => sha256 === legacyHash)) return false;
 
-  const ownLines = new Set(entry.content.split('\n'));
+  const entryLines = new Set(entry.content.split('\n'));
   const legacyLines = removeReferenceTitles(entry.legacyContent).split('\n');
-  // Lines with only dashes and spaces are separators, and don't count.
-  return legacyLines.some((line) => !/^[-\s]*$/.test(line) && !ownLines.has(line));
+  // Ignore separators, which are lines with only dashes and spaces.
+  return legacyLines.some((line) => !/^[-\s]*$/.test(line) && !entryLines.has(line));
 }
 
 export function findOversharedEntries(

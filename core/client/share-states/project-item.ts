@@ -1,3 +1,8 @@
+/**
+ * The types that this folder takes and returns. An "item" is an entry or a rule of the current project. `ItemFacts` is
+ * an item before it is compared with its shared versions, and `ProjectItem` adds the result.
+ */
+
 import type { DecisionRecord } from '../../documents/records/record';
 import type { EntryType } from '../../model/entry/entry';
 import type { NewerVersion, ShareState } from '../../model/entry/share-state';
@@ -14,7 +19,7 @@ export interface ItemFacts {
   readonly title: string;
   /** The file's text, in the form that would be shared. Undefined if no file has the item, or the rule is invalid. */
   readonly content: string | undefined;
-  /** See `TextForms`. */
+  /** The text that ctx 0.4.0 would share instead, which may be what the hub has. See `TextForms`. */
   readonly legacyContent?: string | undefined;
   readonly date?: string | undefined;
   /** The shared and queued versions, oldest first. */
@@ -48,7 +53,7 @@ export interface ProjectItem extends ItemFacts, LeftOutText {
   readonly draft?: string | undefined;
   /** Set for a decision record in the working tree, such as an ADR. */
   readonly record?: DecisionRecord | undefined;
-  /** The status of an unshared entry's text, if the index has it. */
+  /** The stage that an unshared entry's status declares, if the index has it. */
   readonly declaredStage?: DeclaredStage | undefined;
   /** Undefined if no file has the item. */
   readonly location?: ItemLocation | undefined;
@@ -66,7 +71,7 @@ export interface ProjectItem extends ItemFacts, LeftOutText {
 export const isQueuedFromElsewhere = ({ newerVersion }: ProjectItem): boolean =>
   newerVersion !== undefined && newerVersion.sequence === undefined;
 
-/** Whether the item differs from the hub's only in a way that the mirror settles after a merge, with nothing to do. */
+/** Whether the user has nothing to share, because the hub's mirror publishes the item once it is merged. */
 export const isLeftToMirror = ({ isMirrored, state }: Pick<ProjectItem, 'isMirrored' | 'state'>): boolean =>
   isMirrored === true && (state === 'local' || state === 'edited' || state === 'retracted');
 
@@ -74,7 +79,7 @@ export const isLeftToMirror = ({ isMirrored, state }: Pick<ProjectItem, 'isMirro
  * Whether the user has to act on an item's state. A draft needs nothing, and `ctx review` lists colleagues' unmerged
  * work.
  */
-export function isOwnBusiness({ state, draft, newerVersion, isColleagues }: ProjectItem): boolean {
+export function needsUserAction({ state, draft, newerVersion, isColleagues }: ProjectItem): boolean {
   if (state === 'unmerged') return draft === undefined && isColleagues !== true;
   if (newerVersion?.revertedTo !== undefined) return true;
   return state !== 'behind' || newerVersion?.draft === undefined || newerVersion.merged === true;

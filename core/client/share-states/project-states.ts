@@ -1,6 +1,7 @@
 /**
- * Determines the share state of all of a project's entries and rules, and what keeps any of them from being shared. The
- * rule engine is loaded only if the project uses rules.
+ * The entry point of this folder. It determines the share state of all of a project's entries and rules, such as
+ * `edited` or `behind`, and what keeps any of them from being shared. `state-resolver.ts` explains how a state is
+ * decided. The rule engine is loaded only if the project uses rules.
  */
 
 import { sha256Hex } from '../../machine/files/sha256';
@@ -150,15 +151,15 @@ export async function compareEntries(
 
 /**
  * Like {@link readProjectStates}, but without the rules.
- * @param known what the caller has already read
+ * @param preloaded what the caller has already read
  */
 export async function readProjectEntryStates(
   folder: HubFolder,
   project: string,
-  known?: { readonly localEntries: readonly LocalEntry[]; readonly versions: VersionIndex },
+  preloaded?: { readonly localEntries: readonly LocalEntry[]; readonly versions: VersionIndex },
 ): Promise<ProjectStates> {
-  const localEntries = known?.localEntries ?? (await readLocalEntries(folder.project, project));
-  const versions = known?.versions ?? (await readVersions(folder));
+  const localEntries = preloaded?.localEntries ?? (await readLocalEntries(folder.project, project));
+  const versions = preloaded?.versions ?? (await readVersions(folder));
   const entries = localEntries.map(({ entry, id, source, location, blocker }) => ({
     ...entry,
     id,

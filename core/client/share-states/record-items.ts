@@ -1,4 +1,8 @@
-/** Matches the working tree's decision records with the versions that the project has shared. */
+/**
+ * Matches the decision records (ADRs) in the working tree with the versions that the project has shared, so that an ADR
+ * can get a share state like any entry. An ADR has no ID comment: its ID is derived from its location. A renamed one is
+ * matched with its versions anyway, and keeps the ID of the first.
+ */
 
 import path from 'node:path';
 import { decodeTextFile } from '../../base/decode';
@@ -33,8 +37,9 @@ export type RecordFacts = ItemFacts &
   Pick<ProjectItem, 'location' | 'awaitedId'> & { readonly content: string; readonly record: DecisionRecord };
 
 /**
- * Returns the shared text that says the same as a record's content, or else that content. Its date and authors may come
- * from Git, so they differ between clones, and change with the first commit.
+ * Returns a record's text for comparing or sharing. If a shared version says the same, this returns that version's
+ * exact text, so that the record doesn't look edited. The two can differ in the date and the authors, which may come
+ * from Git, and so differ between clones and change with the first commit.
  */
 export function toSharedForm(record: DecisionRecord, getId: RecordItems['getId'], shared: readonly string[]): string {
   const getComparableText = (text: string): string => {
@@ -50,7 +55,7 @@ export function toSharedForm(record: DecisionRecord, getId: RecordItems['getId']
 
   const contents = listRecordContents(record, getId);
   const isSame = (text: string): boolean =>
-    contents.some((own) => text === own || getComparableText(text) === getComparableText(own));
+    contents.some((localText) => text === localText || getComparableText(text) === getComparableText(localText));
   return shared.findLast(isSame) ?? contents[0];
 }
 
@@ -60,10 +65,10 @@ async function listChains(folder: HubFolder, index: VersionIndex): Promise<Share
   const texts = await SharedTexts.load(folder, chains.flat());
   return chains.map((versions) => {
     const contents = versions.map((version) => texts.getContent(version)).filter((text) => text !== undefined);
-    const counted = texts.dropLastDrafts(versions).at(-1);
-    const content = (counted && texts.getContent(counted)) ?? contents.at(-1);
+    const versionInEffect = texts.dropLastDrafts(versions).at(-1);
+    const content = (versionInEffect && texts.getContent(versionInEffect)) ?? contents.at(-1);
     const file = content && findRecordPath({ type: 'decision', content });
-    const draft = counted === undefined ? parseRecordContent(content ?? '') : undefined;
+    const draft = versionInEffect === undefined ? parseRecordContent(content ?? '') : undefined;
     const ids = versions.map(({ id }) => id);
     return { versions, contents, ids, draft, path: file, title: content && getTitle(content) };
   });
@@ -77,9 +82,9 @@ async function matchRenamedRecords<Entry extends KnownEntry>(
   entries: readonly Entry[],
 ): Promise<ReadonlyMap<DecisionRecord, Entry>> {
   const files = new Set(records.map(({ path }) => path));
-  const knownFiles = new Set(entries.map(({ path }) => path).filter((file) => file !== undefined));
-  const isFileGone = [...knownFiles].some((file) => !files.has(file));
-  const newFiles = isFileGone ? [...files].filter((file) => !knownFiles.has(file)) : [];
+  const sharedFiles = new Set(entries.map(({ path }) => path).filter((file) => file !== undefined));
+  const isFileGone = [...sharedFiles].some((file) => !files.has(file));
+  const newFiles = isFileGone ? [...files].filter((file) => !sharedFiles.has(file)) : [];
   const formerPaths = newFiles.length > 0 ? await findFormerPaths(paths, env, newFiles) : undefined;
 
   const names = records.map((record) => {
@@ -102,7 +107,7 @@ export class RecordItems {
       const id = deriveRecordId(record, sha256);
       const chain = matches.get(record);
       if (chain !== undefined) this.chains.set(id, chain);
-      for (const knownId of [id, ...(chain?.ids ?? [])]) this.recordsById.set(knownId, record);
+      for (const alias of [id, ...(chain?.ids ?? [])]) this.recordsById.set(alias, record);
     }
   }
 
@@ -113,7 +118,7 @@ export class RecordItems {
     return new RecordItems(paths.root, collection, await matchRenamedRecords(paths, env, collection.records, chains));
   }
 
-  /** @param id the record's own, or that of any of its versions */
+  /** @param id the ID that is derived from the record's location, or that of any of its versions */
   find(id: string): DecisionRecord | undefined {
     return this.recordsById.get(id);
   }
@@ -121,7 +126,10 @@ export class RecordItems {
   readonly getId = (location: RecordLocation): string =>
     this.getChain(location)?.ids[0] ?? deriveRecordId(location, sha256);
 
-  /** Whether readers have it as an import or an earlier mirror has converted it, instead of as a document. */
+  /**
+   * Whether the hub has the record as an ordinary entry, which an import or an earlier mirror has converted it to,
+   * instead of as its original document.
+   */
   isConverted(location: RecordLocation): boolean {
     const content = this.getChain(location)?.contents.at(-1);
     return content !== undefined && parseRecordContent(content) === undefined;
@@ -155,6 +163,7 @@ export class RecordItems {
     const file = path.join(this.root, record.path);
     const location = { file, line: 1, text: decodeTextFile(readSmallFileBytes(file)) ?? '' };
 
+    // If an unshared record replaces this one, the retirement waits for it. Readers would otherwise have neither.
     const [successor] = record.replacedBy;
     const isCurrentForReaders = contents.slice(-1).some((content) => getDeclaredStage({ content }) !== 'obsolete');
     const awaitedId = isCurrentForReaders && successor && !this.getChain(successor) ? this.getId(successor) : undefined;

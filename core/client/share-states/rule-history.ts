@@ -70,6 +70,7 @@ async function readHistory(
   // Git gives a deleted file a blob ID of zeros.
   const blobIds = [...new Set(changes.map(({ blob }) => blob))].filter((blob) => !/^0+$/.test(blob));
   const bytesByBlobId = new Map<string | undefined, Uint8Array | undefined>();
+  // The blobs arrive in the order of `blobIds`, so the size of the map is the index of the next one.
   for await (const content of readGitBlobs(root, blobIds, MAX_RULE_FILE_BYTES)) {
     bytesByBlobId.set(blobIds[bytesByBlobId.size], content.size > MAX_RULE_FILE_BYTES ? undefined : content.bytes);
   }
@@ -102,6 +103,7 @@ export async function readRuleHistory(
 
   // A partial clone lacks old objects, so reading the full history may fail.
   const history = await tryReading(listChanges);
-  if (history !== undefined || refs.join() !== 'HEAD') return history;
+  const isCurrentBranch = refs.length === 1 && refs[0] === 'HEAD';
+  if (history !== undefined || !isCurrentBranch) return history;
   return (await tryReading(listPresentChanges)) ?? tryReading(listTipFiles);
 }

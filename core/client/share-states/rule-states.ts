@@ -1,5 +1,6 @@
 /**
- * Determines the share state of a project's rules, by comparing its rule files with the versions that followers get.
+ * Determines the share state of a project's rules, by comparing its rule files with their versions on the hub. It is
+ * the counterpart of `entry-states.ts`. A "follower" is a project that applies these rules to its own code.
  */
 
 import { sha256Hex } from '../../machine/files/sha256';
@@ -121,7 +122,7 @@ function createComparer(folder: HubFolder, rules: RuleVersions, ruleIds: Readonl
       const rule = loadLocalRules(otherRoot).rules.find(({ name }) => toRuleEntryId(name, sha256Hex) === id);
       return Promise.resolve(rule && formatRuleEntry(rule));
     },
-    async isKnownClient(client) {
+    async isContributor(client) {
       const versions = [...localRules.keys()].flatMap((id) => chains.get(id) ?? []);
       const texts = await SharedTexts.load(folder, versions);
       return client === texts.ownClient || versions.some((version) => texts.get(version)?.client === client);
@@ -167,14 +168,14 @@ function findRenamedItem(deletedRule: Rule, items: Iterable<ProjectItem>, { loca
 }
 
 /**
- * Returns the state of each rule. Unlike the deletion of an entry, that of a rule counts as an edit, because followers
- * must stop applying the rule.
+ * Returns the state of each rule. Unlike the deletion of an entry, that of a rule is shared as an edit, because
+ * followers must stop applying the rule.
  */
 export async function readRuleStates(
   folder: HubFolder,
-  knownRules?: RuleVersions,
+  loadedRules?: RuleVersions,
 ): Promise<{ readonly items: readonly ProjectItem[]; readonly conflicts: readonly string[] }> {
-  const rules = knownRules ?? (await readRuleVersions(folder));
+  const rules = loadedRules ?? (await readRuleVersions(folder));
   const items = listRuleItems(rules);
   const differingItems = items.filter((item) => !isUnchanged(item));
   const comparer = createComparer(folder, rules, new Set(differingItems.map(({ id }) => id)));
@@ -191,12 +192,12 @@ export async function readRuleStates(
 
     // A rule in no file has the state `shared` if it isn't this branch's to delete. If the branch once had it, though,
     // it was deleted here, and sharing that would discard a teammate's newer version.
-    const mayBeContested = state === 'shared' && !resolver.isMirrored;
-    const committedTexts = mayBeContested ? await comparer.listTexts(item, []) : undefined;
-    const isContested = committedTexts !== undefined && committedTexts.length > 0;
+    const mayBeDeletedHere = state === 'shared' && !resolver.isMirrored;
+    const committedTexts = mayBeDeletedHere ? await comparer.listTexts(item, []) : undefined;
+    const wasDeletedHere = committedTexts !== undefined && committedTexts.length > 0;
     const title = getTitle(sharedText ?? id);
-    if (state === 'shared' && !isContested) states.delete(id);
-    else states.set(id, { ...item, state: isContested ? 'deleted' : state, title, hasUnsharedEdit: isDeletion });
+    if (state === 'shared' && !wasDeletedHere) states.delete(id);
+    else states.set(id, { ...item, state: wasDeletedHere ? 'deleted' : state, title, hasUnsharedEdit: isDeletion });
 
     // If the rule was renamed, also share it under its new name. Otherwise, followers would see only the deletion.
     const deletedRule = isDeletion ? parseSharedRule(sharedText ?? '') : undefined;

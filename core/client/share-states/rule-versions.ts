@@ -1,4 +1,6 @@
-/** Reads a project's rule files and the rules' shared versions, and builds the next version to share. */
+/**
+ * Reads a project's rule files and the rules' shared versions, for `rule-states.ts` and `merged-rules.ts` to compare.
+ */
 
 import path from 'node:path';
 import { decodeTextFile } from '../../base/decode';
@@ -25,8 +27,8 @@ export interface RuleVersions {
   /** Each rule's versions, oldest first, including queued versions. */
   readonly chains: ReadonlyMap<string, readonly EntryVersion[]>;
   /**
-   * Errors from reading the rules. While there are errors, no rule counts as deleted, because a missing rule may just
-   * be unreadable.
+   * Errors from reading the rules. While there are errors, no rule is treated as deleted, because a missing rule may
+   * just be unreadable.
    */
   readonly errors: readonly string[];
 }

@@ -1,4 +1,8 @@
-/** Looks up the text and author of a project's shared versions. The ledger has only a hash of a teammate's text. */
+/**
+ * Looks up the text and author of a project's shared versions. The ledger, which lists the versions that the hub has,
+ * stores the text only of those that this folder sent. For a teammate's version it has a hash, so the text comes from
+ * the cache of received entries.
+ */
 
 import { onHubError } from '../../base/errors';
 import { selectLines } from '../../machine/cache-db/queries';
@@ -28,8 +32,8 @@ export class SharedTexts {
       const sequences = versions.map(({ sequence }) => sequence).filter((sequence) => sequence !== undefined);
       const entries = ((await cache?.entries.read((sql) => selectLines(sql, sequences))) ?? []).map(parseStoredEntry);
       // After a restore, a sequence number may belong to another entry.
-      const ownEntries = entries.filter(({ origin }) => origin === cache?.connection.project);
-      return new SharedTexts(new Map(ownEntries.map((entry) => [entry.id, entry])), cache?.connection.client);
+      const projectEntries = entries.filter(({ origin }) => origin === cache?.connection.project);
+      return new SharedTexts(new Map(projectEntries.map((entry) => [entry.id, entry])), cache?.connection.client);
     };
     const texts = versions.length === 0 ? undefined : await readCache().catch(onHubError(() => undefined));
     return texts ?? new SharedTexts(new Map(), undefined);
@@ -44,7 +48,10 @@ export class SharedTexts {
     return this.ownClient ? { ...entry, client: this.ownClient } : { ...entry };
   }
 
-  /** Returns the branch that a version is a draft of, which is empty if it has no name. */
+  /**
+   * Returns the branch that a version is a draft of.
+   * @returns undefined if it isn't a draft, and an empty string if it is one but the branch is unknown
+   */
   getDraft(version: EntryVersion | undefined): string | undefined {
     return version && this.get(version)?.meta?.draft;
   }
@@ -65,7 +72,7 @@ export class SharedTexts {
    * A merged draft is promoted by sharing its text again as a regular version. If the newest version is such a
    * promotion, this returns the index of its draft. Any drafts after that one stay open.
    */
-  findCountedDraft(versions: readonly EntryVersion[]): number | undefined {
+  findPromotedDraftIndex(versions: readonly EntryVersion[]): number | undefined {
     const newest = versions.at(-1);
     if (newest === undefined || this.getDraft(newest) !== undefined) return undefined;
     const start = this.dropLastDrafts(versions.slice(0, -1)).length;

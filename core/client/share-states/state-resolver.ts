@@ -1,16 +1,21 @@
 /**
- * Gathers the facts that decide the share state of an entry or rule. Only text that differs from the newest shared
- * version needs the cache of received entries, or Git.
+ * Gathers the facts that decide the share state of an "item", which is an entry or a rule, and passes them to
+ * `getShareState`. `entry-states.ts` and `rule-states.ts` call it for each item. Only text that differs from the newest
+ * shared version needs the cache of received entries, or Git.
  *
- * A version "counts" once it is in effect for readers, which an unmerged draft isn't. A "withheld" version is one that
- * the hub keeps from readers, because it was retracted or hidden.
+ * Terms:
+ * - The version "in effect" is the one that readers get as the item's text. An unmerged draft isn't in effect.
+ * - A "withheld" version is one that the hub keeps from readers, because it was retracted or hidden.
+ * - An "unseen" version was withheld before this folder could receive it, so the folder doesn't know its text.
+ * - "Evidence" is what Git shows: which version the file's text matches, whether it is based on the newest one, and
+ *   whether that one was merged.
  *
  * The invariants of this folder:
  *
- * 1. Without a mirror, an entry's text counts as an edit only if it is based on the newest version that counts.
- *    Otherwise, an outdated checkout would undo a teammate's correction for every reader. See `version-base.ts`.
- * 2. Retracted or hidden text never counts as an edit, even if this folder never received the version. Files and
- *    commits keep such text, so the next `ctx share --changed` would publish it again.
+ * 1. Without a mirror, an entry's text is an edit only if it is based on the newest version in effect. Otherwise, an
+ *    outdated checkout would undo a teammate's correction for every reader. See `version-base.ts`.
+ * 2. Retracted or hidden text is never an edit, even if this folder never received the version. Files and commits keep
+ *    such text, so the next `ctx share --changed` would publish it again.
  * 3. An item that no file has is deleted only if this branch or folder once had it. It may also be on another branch,
  *    in a file that ctx doesn't read, or behind a merge conflict, and retiring it would take it from its readers.
  * 4. A version is called unmerged only if Git leaves no doubt, because the user may then retire it. See
@@ -47,12 +52,17 @@ export interface ItemComparer extends ItemHistory {
   readonly unseenIds: ReadonlySet<string>;
   /** Whether this branch has ever had the item. */
   readonly wasCommitted: (item: ItemFacts) => Promise<boolean>;
-  /** For an item that is in no file, whether it was deleted here, as opposed to never having been here. */
+  /**
+   * Whether the file's text is based on the newest version. For an item that is in no file, whether it was deleted
+   * here, as opposed to never having been here.
+   * @param isOlderVersion whether the file has the text of an earlier version
+   */
   readonly isBasedOnNewest: (item: ItemFacts, isOlderVersion: boolean) => Promise<boolean>;
   /** Whether the hub already has the version that sharing would create, and withholds it from readers. */
   readonly isWithheld: (item: ItemFacts & { readonly content: string }) => boolean;
 }
 
+/** The evidence for an item whose file has the newest version's text. */
 const IDENTICAL: Evidence = { match: 'newest', isBasedOnNewest: true };
 
 /** Whether the item's text is exactly that of its newest version, or there is no such text to compare it with. */
@@ -160,7 +170,8 @@ export class StateResolver {
     if (isRetractedText && (evidence.isBasedOnNewest || evidence.revertedTo !== undefined))
       evidence = { ...evidence, isBasedOnNewest: false, revertedTo: 'retracted' };
 
-    // A draft that the file lacks doesn't stop an edit from being shared, if the edit is based on what counts.
+    // A draft that the file lacks doesn't stop an edit from being shared, if the edit is based on the version in
+    // effect.
     const mayBeSent = !isRetractedText && evidence.revertedTo !== 'retracted';
     if (mayBeSent && (await this.replacesDraft({ ...item, content }, evidence, inputs)))
       evidence = { match: 'none', isBasedOnNewest: true };
@@ -182,14 +193,14 @@ export class StateResolver {
     return this.cache.save();
   }
 
-  /** In a mirrored project, the version that counts is the default branch's, so Git has nothing to add. */
+  /** In a mirrored project, the version in effect is the default branch's, so Git has nothing to add. */
   private compareWithMirror(item: ItemFacts): Evidence {
     const { content, versions } = item;
     if (content === undefined) return { match: 'none', isBasedOnNewest: false };
     const matchIndex = versions.findLastIndex(this.createMatcher({ ...item, content }));
     if (matchIndex === -1) return { match: 'none', isBasedOnNewest: true };
-    const lastCountingIndex = this.texts.dropLastDrafts(versions).length - 1;
-    const isOlder = matchIndex < lastCountingIndex;
+    const inEffectIndex = this.texts.dropLastDrafts(versions).length - 1;
+    const isOlder = matchIndex < inEffectIndex;
     return { match: isOlder ? 'older' : 'newest', isBasedOnNewest: !isOlder, location: 'default branch' };
   }
 
@@ -233,11 +244,11 @@ export class StateResolver {
     const mayBeReviewed = !isOlderVersion && this.texts.getDraft(versions.at(-1)) === undefined;
     const isBasedOnNewest =
       (await this.comparer.isBasedOnNewest(item, isOlderVersion)) ||
-      (mayBeReviewed && (await this.locator.isReviewed({ ...item, content })));
+      (mayBeReviewed && (await this.locator.isRewordedInReview({ ...item, content })));
 
     // With stacked branches, promoting the lower draft makes it the newest version. The upper draft's text is still
     // shared, and isn't an edit.
-    const draftIndex = isBasedOnNewest ? this.texts.findCountedDraft(versions) : undefined;
+    const draftIndex = isBasedOnNewest ? this.texts.findPromotedDraftIndex(versions) : undefined;
     if (draftIndex !== undefined && versions.slice(draftIndex + 1).some(isMatch)) return IDENTICAL;
 
     // If the file lacks the newest version, where has that been committed, and was it reverted there? A version that
@@ -275,7 +286,7 @@ export class StateResolver {
 
   /**
    * Whether the file's text may be shared over the newest version, because that is only a draft. An edit only has to be
-   * based on the last version that counts. If all versions are drafts, this applies only on the default branch.
+   * based on the version in effect. If all versions are drafts, this applies only on the default branch.
    */
   private async replacesDraft(item: ItemFacts, evidence: Evidence, inputs: readonly unknown[]): Promise<boolean> {
     const { match, isBasedOnNewest, location } = evidence;
@@ -301,23 +312,23 @@ export class StateResolver {
   }
 
   /**
-   * Returns the version that an outdated file is missing. That is the newest one, unless the file also lacks the last
-   * version that counts, which matters more than the drafts after it.
+   * Returns the version that an outdated file is missing. That is the newest one, unless the file also lacks the
+   * version in effect, which matters more than the drafts after it.
    */
   private findNewerVersion(item: ItemFacts, { match }: Evidence): EntryVersion | undefined {
     const { versions, content = '' } = item;
     if (match !== 'older') return versions.at(-1);
-    const lastCountingIndex = this.texts.dropLastDrafts(versions).length - 1;
-    const lastCounting = versions[lastCountingIndex];
-    const endsWithDraft = lastCountingIndex < versions.length - 1;
-    if (!endsWithDraft || lastCounting?.redacted === true) return versions.at(-1);
+    const inEffectIndex = this.texts.dropLastDrafts(versions).length - 1;
+    const versionInEffect = versions[inEffectIndex];
+    const endsWithDraft = inEffectIndex < versions.length - 1;
+    if (!endsWithDraft || versionInEffect?.redacted === true) return versions.at(-1);
 
     const { removeFormatting } = this.comparer;
     const plainTexts = listForms({ ...item, content }).map(removeFormatting);
     const matchIndex = versions.findLastIndex((version) =>
       plainTexts.includes(removeFormatting(this.texts.getContent(version) ?? '')),
     );
-    return matchIndex < lastCountingIndex ? lastCounting : versions.at(-1);
+    return matchIndex < inEffectIndex ? versionInEffect : versions.at(-1);
   }
 
   /** Whether this branch has had a later version, which was withheld before this folder could receive it. */
@@ -356,7 +367,7 @@ export class StateResolver {
     const hasNewerVersion = state === 'behind' || state === 'diverged' || (state === 'unmerged' && isInFile);
     const newestText = evidence === IDENTICAL ? undefined : newest && this.texts.get(newest);
     const { client, meta } = newestText ?? {};
-    // A reverted draft never counted, so readers have lost nothing.
+    // A reverted draft was never in effect, so readers have lost nothing.
     const isRevertedDraft = evidence.revertedTo === 'earlier' && meta?.draft !== undefined;
     const revertedTo = state === 'behind' && !isRevertedDraft ? evidence.revertedTo : undefined;
 
@@ -382,7 +393,7 @@ export class StateResolver {
     const version = this.findNewerVersion(item, evidence);
     if (version === undefined) return undefined;
 
-    // Git was asked only about the newest version. With a mirror, the version that counts is always merged.
+    // Git was asked only about the newest version. With a mirror, the version in effect is always merged.
     const isLocated = version === item.versions.at(-1) || this.isMirrored;
     const newerVersion = toNewerVersion(version, this.texts.get(version), isLocated ? evidence.location : undefined);
     return revertedTo === undefined ? newerVersion : { ...newerVersion, revertedTo };

@@ -1,4 +1,8 @@
-/** Reads the share states that `ctx status` reports from the local index, so that unchanged files aren't parsed. */
+/**
+ * Reads the share states that `ctx status` reports. An entry is "settled" if its file has the text of its newest shared
+ * version, so that there is nothing to report. The local index shows which entries are settled, so their files don't
+ * have to be parsed.
+ */
 
 import { sha256Hex } from '../../machine/files/sha256';
 import { type IndexedEntry, type IndexedFile, toFileEntry } from '../local-index/indexed-entry';
@@ -48,6 +52,9 @@ type LeftOutById = readonly (readonly [id: string, leftOut: LeftOutText])[];
 /** Caches the left-out text, because finding it takes a parse of the whole file, and it may stay there for months. */
 const leftOutPart = new IndexPart<{ readonly key: string; readonly leftOutById: LeftOutById }>('left-out');
 
+/** The key of a cache that has been cleared. Any other key is a hash of what the cached text depends on. */
+const CLEARED_KEY = '';
+
 async function parseLeftOutText(files: readonly IndexedFile[], project: string, versions: VersionIndex) {
   const leftOutById: [string, LeftOutText][] = [];
   for (const { file, type } of files) {
@@ -71,19 +78,18 @@ async function readLeftOutText(
 ): Promise<LeftOutById> {
   // The index has a warning for each file with such a section.
   const files = index.files.filter(({ warning }) => warning !== undefined);
-  const known = leftOutPart.read(folder.project, folder.env);
+  const cached = leftOutPart.read(folder.project, folder.env);
   if (files.length === 0) {
-    // Clear the cached copy, because the user may have deleted a section that was private. An empty key marks a cache
-    // that is already clear.
-    if (known !== undefined && known.key !== '')
-      await leftOutPart.write(folder.project, folder.env, { key: '', leftOutById: [] });
+    // Clear the cached copy, because the user may have deleted a section that was private.
+    if (cached !== undefined && cached.key !== CLEARED_KEY)
+      await leftOutPart.write(folder.project, folder.env, { key: CLEARED_KEY, leftOutById: [] });
     return [];
   }
 
   const key = sha256Hex(
     JSON.stringify([project, files.map(({ file, sha256 }) => [file, sha256]), [...versions.keys()]]),
   );
-  if (known?.key === key) return known.leftOutById;
+  if (cached?.key === key) return cached.leftOutById;
 
   const leftOutById = await parseLeftOutText(files, project, versions);
   // An earlier version of ctx may have shared the sections, and ctx must not keep a copy of retracted text.

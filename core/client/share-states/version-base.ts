@@ -1,9 +1,9 @@
 /**
- * Determines whether an entry's local text is based on the newest shared version. Sharing text that is based on an
- * older version would undo a correction for all readers. `outdated-versions.ts` repeats the check against the hub when
- * the text is sent.
+ * Determines whether an entry's local text is based on the newest shared version. Say that Ada corrects an entry and
+ * shares it, and Bob edits the same entry before he pulls. Sharing his text would undo her correction for all readers.
+ * `outdated-versions.ts` repeats the check against the hub when the text is sent.
  *
- * A `chain` is the list of one entry's shared versions, oldest first.
+ * A `chain` is the list of one entry's shared versions, oldest first. An "own" version is one that this folder shared.
  */
 
 import { onHubError } from '../../base/errors';
@@ -213,7 +213,7 @@ export class VersionHistory {
     const sharedTexts = await this.loadTexts(chain);
     if (isWithdrawal(sharedTexts.get(newestVersion))) return this.findBase(localText, chain.slice(0, -1), originalText);
     // If the newest version only promotes a draft, it is enough that this branch has had that draft.
-    const draftIndex = sharedTexts.findCountedDraft(chain);
+    const draftIndex = sharedTexts.findPromotedDraftIndex(chain);
     if (draftIndex !== undefined && containsNewestVersion(commits, chain.slice(0, draftIndex + 1))) return 'newest';
 
     // An imported copy of a decision record needs its own comparison if the record itself was shared too.
@@ -248,7 +248,7 @@ export class VersionHistory {
     const comparison = { textsByHash, newestText, baseTexts, commits, isOlderVersion };
     if (!isOlderVersion && includesNewestChange(localText.content, comparison)) return 'newest';
 
-    // The texts don't settle it, so go by who shared the newest version.
+    // The texts don't decide it, so go by who shared the newest version.
     const hasGitHistory = (await this.readHistory(localText.type)) !== undefined;
     if (isFromOwnFile(newestVersion))
       return hasGitHistory ? this.findBaseAfterOwnVersion(localText, chain, comparison) : 'newest';
@@ -288,8 +288,8 @@ export class VersionHistory {
 
     // A newer text or the deletion on another branch suggests that the user has switched branches. This branch's remote
     // copy doesn't show that, because it still has the original commit after an amend or a rebase.
-    const ownRemote = isOlderVersion ? [] : await this.excludeOwnRemote();
-    const otherRefs = [...ownRemote, '--all', ...stashes, '^HEAD'];
+    const remoteExclusions = isOlderVersion ? [] : await this.excludeRemoteCopy();
+    const otherRefs = [...remoteExclusions, '--all', ...stashes, '^HEAD'];
     const isOwnRemoval = isRemoval(chain.at(-1)?.entry?.content);
     const localEntry = { ...localText, title: getTitle(localText.content) };
     if (isOwnRemoval && (await isDeletedInCommits(project, localEntry, otherRefs))) return 'older';
@@ -301,7 +301,8 @@ export class VersionHistory {
     return (await this.listCommits(localText, chain, otherRefs)).some(isNewer) ? 'older' : 'newest';
   }
 
-  private async excludeOwnRemote(): Promise<string[]> {
+  /** Returns the `git log` arguments that leave out the current branch's copies on the remotes. */
+  private async excludeRemoteCopy(): Promise<string[]> {
     const branch = (await this.askGit(readCurrentBranch, this.folder.project.root)) ?? 'HEAD';
     return [`--exclude=refs/remotes/*/${branch}`, '--exclude=refs/remotes/*/HEAD'];
   }
@@ -343,7 +344,7 @@ export class VersionHistory {
     async () => new (await import('./committed-records')).CommittedRecords(this.folder.project.root),
   );
 
-  /** Lists the known texts of a decision record, and nothing for any other entry. */
+  /** Lists the local and shared texts of a decision record, and nothing for any other entry. */
   async listRecordTexts(
     { id, type, content }: Pick<LocalText, 'id' | 'type'> & { readonly content?: string | undefined },
     chain: readonly EntryVersion[],

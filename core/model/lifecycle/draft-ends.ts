@@ -1,6 +1,9 @@
 /**
- * Finds the drafts that have expired or were withdrawn. A withdrawal repeats the draft's text and branch as another
- * draft, so no client or hub, of any version, can take it for a change to the text that counts.
+ * Finds the drafts that have ended, so that feeds and searches leave them out. A draft, which is a version shared from
+ * an unmerged branch, ends when it expires or a user withdraws it.
+ *
+ * A withdrawal is sent as another draft with the same text and branch. That way, no client or hub, of any version, can
+ * take it for a change to the text in effect.
  */
 
 import { DAY_MS } from '../../base/units';
@@ -19,7 +22,7 @@ export const isWithdrawal = (version: DraftVersion = {}): boolean =>
   version.meta?.draft !== undefined && endsDraft(version);
 
 /** Identifies the work that a draft belongs to: its branch, or its author if the branch has no name. */
-const getDraftKey = ({ meta, client = '' }: DraftVersion): string =>
+const getWorkName = ({ meta, client = '' }: DraftVersion): string =>
   meta?.draft === '' ? `by ${getPersonName(client)}` : `on ${meta?.draft}`;
 
 /**
@@ -28,9 +31,9 @@ const getDraftKey = ({ meta, client = '' }: DraftVersion): string =>
  */
 export function findDraftEnds<V extends DraftVersion>(versions: readonly V[], nowMs: number): Map<V, DraftEnd> {
   const ends = new Map<V, DraftEnd>();
-  // The loop goes back in time, so these hold what came after the version at hand.
+  // The loop goes back in time, so these contain what came after the version at hand.
   const withdrawalsByText = new Map<string, DraftEnd>();
-  const withdrawalsByKey = new Map<string, DraftEnd>();
+  const withdrawalsByWork = new Map<string, DraftEnd>();
   let deletion: DraftEnd | undefined;
 
   for (const version of versions.toReversed()) {
@@ -42,9 +45,9 @@ export function findDraftEnds<V extends DraftVersion>(versions: readonly V[], no
 
     const text = `${meta.draft}\n${content}`;
     if (isWithdrawal(version)) withdrawalsByText.set(text, { withdrawn: { client, at } });
-    const withdrawal = withdrawalsByText.get(text) ?? withdrawalsByKey.get(getDraftKey(version)) ?? deletion;
+    const withdrawal = withdrawalsByText.get(text) ?? withdrawalsByWork.get(getWorkName(version)) ?? deletion;
     // The branch's earlier drafts must not take the withdrawn one's place.
-    if (withdrawal !== undefined && !isWithdrawal(version)) withdrawalsByKey.set(getDraftKey(version), withdrawal);
+    if (withdrawal !== undefined && !isWithdrawal(version)) withdrawalsByWork.set(getWorkName(version), withdrawal);
 
     if (withdrawal !== undefined) ends.set(version, withdrawal);
     else if (nowMs - Date.parse(at) > DRAFT_LIFETIME_MS) ends.set(version, { expired: true });

@@ -1,4 +1,8 @@
-/** Decides whether an entry is still flagged, from its versions and the marks on them. */
+/**
+ * Decides whether an entry is still flagged. A flag is a reader's report that the entry is outdated or wrong. It is set
+ * or cleared by a "mark", which is a line in the hub's log that refers to one version. A later version can answer it
+ * too.
+ */
 
 import type { Flag, StoredEntry } from '../entry/entry';
 import { getEntryKind } from '../entry/entry-kind';
@@ -36,11 +40,11 @@ function findRuleFlag(
 }
 
 /**
- * Returns an entry's current flag. The last mark on any version counts, and an edit doesn't clear it unless the edit
- * confirms the entry or makes it obsolete. A rule can't be confirmed, so its flag applies only to the flagged text. A
- * version answers a flag only once it counts.
+ * Returns an entry's current flag. The last mark decides, whichever version it is on. An edit doesn't clear the flag
+ * unless it confirms the entry or makes it obsolete, and a draft does so only once it is merged. A rule can't be
+ * confirmed, so its flag applies only to the flagged text.
  * @param versions the entry's versions, oldest first
- * @param isPremature whether a version retires the entry in favor of one that doesn't count yet
+ * @param isPremature whether a version retires the entry in favor of one that isn't in effect yet
  */
 export function resolveFlag<V extends FlaggedVersion>(
   versions: readonly V[],
@@ -48,9 +52,9 @@ export function resolveFlag<V extends FlaggedVersion>(
   isPremature: (version: V) => boolean = () => false,
 ): Flag | undefined {
   const finalVersions = versions.filter((version) => !isDraft(version) && !isPremature(version));
-  // If no version counts, readers get the newest draft.
-  const countedVersions = finalVersions.length > 0 ? finalVersions : versions;
-  const shown = countedVersions.at(-1);
+  // If no version is in effect, readers get the newest draft.
+  const effectiveVersions = finalVersions.length > 0 ? finalVersions : versions;
+  const shown = effectiveVersions.at(-1);
   if (shown === undefined) return undefined;
 
   const marksNewestFirst = marks.toSorted((a, b) => b.sequence - a.sequence);
@@ -60,9 +64,9 @@ export function resolveFlag<V extends FlaggedVersion>(
   const [mark] = marksNewestFirst;
   if (mark?.flag === undefined) return undefined;
   const isBeforeMark = ({ sequence }: V): boolean => sequence <= mark.sequence;
-  const flaggedVersion = countedVersions.findLast(isBeforeMark) ?? versions.findLast(isBeforeMark);
+  const flaggedVersion = effectiveVersions.findLast(isBeforeMark) ?? versions.findLast(isBeforeMark);
 
-  const wasConfirmedSince = countedVersions.some(
+  const wasConfirmedSince = effectiveVersions.some(
     (version) => !isBeforeMark(version) && getConfirmedDate(version) > getConfirmedDate(flaggedVersion),
   );
   const wasRetiredSince = isObsolete(shown) && !isObsolete(flaggedVersion);

@@ -1,4 +1,8 @@
-/** Recognizes imported entries, and marks the versions whose dates don't tell whether they are news. */
+/**
+ * Keeps an import from flooding the feeds. An entry is either "news", which gets its own row in a feed, or "backlog",
+ * which is summarized. Its date usually tells which. Where the date would mislead, the sender labels the version with
+ * these functions. See `entry/backlog.ts`.
+ */
 
 import { isDerivedId } from '../context-files/model';
 import { addBacklogMark, addNewsMark, looksImported, MAX_LISTED_BACKLOG } from '../entry/backlog';
@@ -9,8 +13,8 @@ export const isImported = ({ id, content }: Pick<PublishedEntry, 'id' | 'content
   isDerivedId(id) && getSourcePath(content) !== undefined;
 
 /**
- * Marks the imported entries among versions that are sent together, if there are many. Their dates can't tell, because
- * a record without one gets the day of its import.
+ * Labels the imported entries as backlog, if many of them are sent together. Their dates can't show that they are old,
+ * because an ADR without a date gets the day of its import.
  * @param isArrival whether a version brings its entry to readers, as opposed to editing it
  * @param isFirstShare whether the project has shared nothing yet, so that only a single entry is likely to be new
  */
@@ -19,17 +23,17 @@ export function markImport(
   isArrival: (version: PublishedEntry) => boolean,
   isFirstShare = false,
 ): readonly PublishedEntry[] {
-  const isPart = (version: PublishedEntry): boolean =>
+  const isImportedArrival = (version: PublishedEntry): boolean =>
     isArrival(version) && isImported({ ...version, id: version.supersedes ?? version.id });
-  const parts = new Set(versions.filter(isPart));
+  const importedVersions = new Set(versions.filter(isImportedArrival));
 
   const maxUnmarkedCount = isFirstShare ? 1 : MAX_LISTED_BACKLOG;
-  if (parts.size <= maxUnmarkedCount) return versions;
-  return versions.map((version) => (parts.has(version) ? addBacklogMark(version) : version));
+  if (importedVersions.size <= maxUnmarkedCount) return versions;
+  return versions.map((version) => (importedVersions.has(version) ? addBacklogMark(version) : version));
 }
 
 /**
- * Marks old entries as news, unless they are so many that they are another import. Call this only for a project that
+ * Labels old entries as news, unless they are so many that they are another import. Call this only for a project that
  * has had its first import, where an old date means a slow review.
  */
 export function markLateArrivals(versions: readonly PublishedEntry[], now: Date): readonly PublishedEntry[] {

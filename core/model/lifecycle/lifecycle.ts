@@ -1,18 +1,24 @@
 /**
- * Gives each entry its stage, successor, number and author, from its versions and from the entries that replace it.
- * Every surface shows this result.
+ * Gives each entry its stage, successor, number and author, from its versions and from the entries that replace it. The
+ * CLI, the editor, agents and the web UI all show this result. Start reading at `Lifecycles.describe`.
  *
  * Terms:
- * - A version is "final" if it isn't a draft.
- * - The version that "counts" is the one in effect: the last final one that isn't a premature retirement.
- * - A "claim" is an entry's statement, in its `Replaces` field, that it replaces another entry.
+ * - A version is "final" if it isn't a draft, which is a version shared from an unmerged branch.
+ * - A retirement is "premature" if it names a successor that is still a draft or a proposal.
+ * - The version "in effect" is the last final one that isn't a premature retirement.
+ * - A "claim" is an entry's statement, in its `Replaces` field, that it replaces another entry. The entry that makes it
+ *   is the "claimant".
+ * - A "step" leads from an entry to its successor. It comes from a claim, or from the entry's own "Superseded by"
+ *   status.
  *
  * Invariants of this folder:
- * - Only the versions that the reader may see have a say. Shared entries get the same result in whichever order they are
- *   asked about. Otherwise, a list and a search could disagree.
+ * - The result depends only on the versions that the reader may see. Shared entries get the same result in whichever
+ *   order they are asked about. Otherwise, a list and a search could disagree.
  * - A draft never changes what readers get as current. A retirement waits until its successor is neither a draft nor a
  *   proposal.
- * - A chain of replacements has one end, even if it is a cycle. An entry that was restored beside it names the conflict.
+ * - A chain of replacements has one end, even if it is a cycle. If B replaces A, and later A replaces B, the latest
+ *   step decides, and A "wins" the cycle. If A is only made current again, both are current, and A reports a conflict
+ *   with B.
  * - Another project's replacement applies only in that project.
  */
 
@@ -45,7 +51,7 @@ export interface Version {
   readonly received_at?: string | undefined;
   readonly supersedes?: string | undefined;
   readonly meta?: EntryMeta | undefined;
-  /** The cached status, if known. */
+  /** The stage that the text's status declares, if the cache has it already. */
   readonly declaredStage?: DeclaredStage | undefined;
   /** Set for the text in the reader's own checkout, whose status applies whatever other entries say. */
   readonly isInFile?: boolean | undefined;
@@ -72,7 +78,7 @@ export interface Replacement extends RelatedEntry {
 
 export interface Lifecycle {
   readonly fields: LifecycleFields & { readonly stage: Stage };
-  /** The version whose text readers get: the last that counts, or the newest of a draft. */
+  /** The version whose text readers get: the one in effect, or the newest if the entry has only drafts. */
   readonly shown: Version;
   readonly versions: Versions;
   /** The entries of any project whose `Replaces` field names this one, and is in effect. */
@@ -83,11 +89,11 @@ export interface Lifecycle {
 /** A step from an entry to its successor. */
 interface Step {
   readonly target: Versions;
-  /** The sequence number at which the step started to count. */
+  /** The sequence number at which the step took effect. */
   readonly since: number;
 }
 
-/** Where an entry stands among its successors. */
+/** Where following an entry's successors leads. */
 interface Succession {
   /** The last successor, or the entry itself. */
   readonly end: Versions;
@@ -107,7 +113,7 @@ const isRetiredWithoutReference = (version: Version | undefined): boolean =>
 const listFinal = (versions: Versions): Version[] => versions.filter((version) => !isDraft(version));
 
 /** Whether an entry is or was more than a draft or a proposal. One that was turned down never was. */
-function hasEverCounted(versions: Versions): boolean {
+function wasEverInEffect(versions: Versions): boolean {
   const finalVersions = listFinal(versions);
   const last = finalVersions.at(-1);
   if (last === undefined || isProposed(last)) return false;
@@ -148,15 +154,15 @@ function hasDraftText(version: Version, draft: Version): boolean {
 }
 
 /** Finds the version that introduced a version's text. Merging, repeating or rereading it doesn't make anyone its editor. */
-export function findWritingVersion(versions: readonly Version[], version: Version): Version {
-  let writing = version;
+export function findIntroducingVersion(versions: readonly Version[], version: Version): Version {
+  let introducing = version;
   for (let index = versions.indexOf(version) - 1; index >= 0; index--) {
     const earlier = versions[index] ?? version;
-    const hasSameText = isReread(writing) ? !isDraft(earlier) : hasDraftText(writing, earlier);
-    if (hasSameText) writing = earlier;
+    const hasSameText = isReread(introducing) ? !isDraft(earlier) : hasDraftText(introducing, earlier);
+    if (hasSameText) introducing = earlier;
     else if (!isDraft(earlier)) break;
   }
-  return writing;
+  return introducing;
 }
 
 const toNumber = ([{ sequence }]: Versions): number | undefined => (Number.isFinite(sequence) ? sequence : undefined);
@@ -164,10 +170,10 @@ const toNumber = ([{ sequence }]: Versions): number | undefined => (Number.isFin
 function describeAuthorship(versions: Versions, shown: Version): LifecycleFields {
   const [first] = versions;
   const newest = getNewest(versions);
-  const writing = findWritingVersion(versions, shown);
-  const { client, received_at: at } = writing;
+  const introducing = findIntroducingVersion(versions, shown);
+  const { client, received_at: at } = introducing;
   const hasFirstVersion = first.supersedes === undefined;
-  const isEdit = writing !== first || !hasFirstVersion;
+  const isEdit = introducing !== first || !hasFirstVersion;
   const number = toNumber(versions);
   const author = hasFirstVersion ? first.client : undefined;
 
@@ -180,11 +186,11 @@ function describeAuthorship(versions: Versions, shown: Version): LifecycleFields
   };
 }
 
-/** Whether a version is the first to count with the text of a draft. */
+/** Whether a version is the first final one with the text of a draft. */
 export function isMerge(versions: readonly Version[], version: Version): boolean {
-  const writing = findWritingVersion(versions, version);
-  if (!isDraft(writing)) return false;
-  const laterVersions = versions.slice(versions.indexOf(writing));
+  const introducing = findIntroducingVersion(versions, version);
+  if (!isDraft(introducing)) return false;
+  const laterVersions = versions.slice(versions.indexOf(introducing));
   return laterVersions.find((later) => !isDraft(later)) === version;
 }
 
@@ -195,18 +201,21 @@ export function listOpenDrafts([first, ...later]: Versions): readonly Version[] 
   if (last === undefined) return isRemoval(getNewest(versions).content) ? [] : versions;
 
   const index = versions.indexOf(last);
-  const start = isMerge(versions, last) ? versions.indexOf(findWritingVersion(versions, last)) : index;
+  const start = isMerge(versions, last) ? versions.indexOf(findIntroducingVersion(versions, last)) : index;
   const overtaken = versions.slice(start, index).filter((draft) => !hasDraftText(last, draft));
   const drafts = [...overtaken, ...versions.slice(index + 1)];
   if (parseMirrorMeta(last) === undefined) return drafts;
 
-  // In a mirrored project, going back to the text that counts is a draft too. It ends its author's earlier drafts.
+  // In a mirrored project, going back to the text in effect is a draft too. It ends its author's earlier drafts.
   const undoingDrafts = drafts.filter((draft) => hasDraftText(last, draft));
   const undoneAt = new Map(undoingDrafts.map(({ client, sequence }) => [client, sequence]));
   return drafts.filter(({ client, sequence }) => sequence > (undoneAt.get(client) ?? 0));
 }
 
-/** Describes the newest version, if it doesn't count yet. */
+/**
+ * Describes the newest version, if it isn't in effect yet.
+ * @param isMoot whether a retirement would change nothing, so that it isn't announced as a draft
+ */
 function describePending(newest: Version, shown: Version, isMoot: boolean, end: DraftEnd | undefined): LifecycleFields {
   const { client = '', content, meta } = newest;
   const draft = { client, ...(meta?.draft !== undefined && { branch: meta.draft, url: findBranchUrl(meta) }), ...end };
@@ -258,13 +267,13 @@ export class Lifecycles {
     const draftEnds = findDraftEnds(versions, this.nowMs);
     const newest = findNewestLive(versions, draftEnds);
     const lastAccepted = hasWonCycle ? listFinal(versions).findLast(isAccepted) : undefined;
-    const shown = lastAccepted ?? this.findCounted(versions) ?? newest;
+    const shown = lastAccepted ?? this.findVersionInEffect(versions) ?? newest;
     const stage = this.getStage(versions, shown, succession);
     const isDormant = draftEnds.has(shown);
 
     // There is nothing to announce about a retirement if the entry is obsolete anyway, or its successor was withdrawn.
     const successor = this.findNamedSuccessor(newest);
-    const isAbandoned = successor !== undefined && isRetired(getNewest(successor)) && !hasEverCounted(successor);
+    const isAbandoned = successor !== undefined && isRetired(getNewest(successor)) && !wasEverInEffect(successor);
     const pending = describePending(newest, shown, stage === 'obsolete' || isAbandoned, draftEnds.get(newest));
     // The winner of a cycle shows an earlier text. Its newest version is a draft only if it came from a branch.
     const omitsDraft = hasWonCycle && pending.draft?.branch === undefined;
@@ -301,34 +310,34 @@ export class Lifecycles {
 
   toRelated(versions: Versions): RelatedEntry {
     const { origin: project, id, type } = getNewest(versions);
-    const { content } = this.findCounted(versions) ?? getNewest(versions);
+    const { content } = this.findVersionInEffect(versions) ?? getNewest(versions);
     const label = parseRecordContent(content)?.label;
     return { project, id, type, number: toNumber(versions), title: getTitle(content), ...(label && { label }) };
   }
 
   private findSuccession(versions: Versions): Succession {
-    const counted = this.findCounted(versions);
+    const inEffect = this.findVersionInEffect(versions);
     const end = this.findEnd(versions);
     const isCycleEnd = end === versions && this.findStep(versions) !== undefined;
-    // Winning undoes only a retirement in favor of a successor.
-    return { end, hasWonCycle: isCycleEnd && !isRetiredWithoutReference(counted) };
+    // Winning a cycle undoes a "Superseded by" status, but not a plain "Retired".
+    return { end, hasWonCycle: isCycleEnd && !isRetiredWithoutReference(inEffect) };
   }
 
   /** Names a replaced entry's successor, or the entry with which a restored one conflicts. */
   private describeRelatives(versions: Versions, stage: Stage, { end }: Succession): LifecycleFields {
     if (stage === 'obsolete' && end !== versions) {
-      const isSuccessorRetired = isRetiredWithoutReference(this.findCounted(end));
+      const isSuccessorRetired = isRetiredWithoutReference(this.findVersionInEffect(end));
       return { successor: this.toRelated(end), ...(isSuccessorRetired && { isSuccessorRetired }) };
     }
-    const rival = stage === 'current' ? this.findRival(versions) : undefined;
-    return rival === undefined ? {} : { conflicts_with: this.toRelated(rival) };
+    const conflicting = stage === 'current' ? this.findConflictingEntry(versions) : undefined;
+    return conflicting === undefined ? {} : { conflicts_with: this.toRelated(conflicting) };
   }
 
   private listReplacements(versions: Versions): Replacement[] {
     // A replacement that has since been retired in favor of this entry has no effect.
     const steps = this.listReplacingSteps(versions).filter(({ target }) => this.findEnd(target) !== versions);
     return steps.map(({ target }) => {
-      const { timestamp } = this.findCounted(target) ?? target[0];
+      const { timestamp } = this.findVersionInEffect(target) ?? target[0];
       return { ...this.toRelated(target), date: timestamp.slice(0, 'YYYY-MM-DD'.length) };
     });
   }
@@ -365,13 +374,13 @@ export class Lifecycles {
   /** Whether a version retires its entry in favor of a draft or proposal, as released clients do. */
   isPremature(version: Version): boolean {
     const successor = version.isInFile === true ? undefined : this.findNamedSuccessor(version);
-    // A mirror's retirement is merged, so it stands whether or not a user has shared a draft of the successor.
+    // A mirror's retirement is merged, so it applies whether or not a user has shared a draft of the successor.
     if (successor === undefined || (parseMirrorMeta(version) !== undefined && successor.every(isDraft))) return false;
-    return !hasEverCounted(successor);
+    return !wasEverInEffect(successor);
   }
 
   /** Finds the version that is in effect. Returns undefined if the entry has only drafts. */
-  private readonly findCounted = memoize((versions): Version | undefined => {
+  private readonly findVersionInEffect = memoize((versions): Version | undefined => {
     const finalVersions = listFinal(versions);
     return finalVersions.findLast((version) => !this.isPremature(version)) ?? finalVersions.at(-1);
   });
@@ -382,23 +391,23 @@ export class Lifecycles {
     );
   }
 
-  /** Lists the entries that have counted, and that say in the text that counts that they replace this one. */
+  /** Lists the claims on an entry. A claimant must have been in effect, and its text in effect must make the claim. */
   private readonly listClaims = memoize((versions): readonly Step[] => {
     const claims: Step[] = [];
     for (const target of this.source.listClaimants(versions)) {
-      const counted = this.findCounted(target);
-      if (target === versions || counted === undefined || !hasEverCounted(target)) continue;
-      if (!this.namesAsReplaced(counted, versions)) continue;
+      const inEffect = this.findVersionInEffect(target);
+      if (target === versions || inEffect === undefined || !wasEverInEffect(target)) continue;
+      if (!this.namesAsReplaced(inEffect, versions)) continue;
 
       const isClaim = (version: Version): boolean => !isProposed(version) && this.namesAsReplaced(version, versions);
-      const finalVersions = listFinal(target).filter(({ sequence }) => sequence <= counted.sequence);
+      const finalVersions = listFinal(target).filter(({ sequence }) => sequence <= inEffect.sequence);
       claims.push({ target, since: Math.max(findRunStart(finalVersions, isClaim), findLastRestore(target)) });
     }
     return claims;
   });
 
   private isRetiredAndUnreplaced(versions: Versions): boolean {
-    if (!isRetiredWithoutReference(this.findCounted(versions))) return false;
+    if (!isRetiredWithoutReference(this.findVersionInEffect(versions))) return false;
     return !this.listClaims(versions).some(({ target }) => isSameProject(target, versions));
   }
 
@@ -412,14 +421,14 @@ export class Lifecycles {
 
   /** Finds an entry's direct successor. If several entries have taken its place, the latest is the successor. */
   private readonly findStep = memoize((versions): Step | undefined => {
-    const counted = this.findCounted(versions);
-    if (counted?.isInFile === true && !isRetired(counted)) return undefined;
+    const inEffect = this.findVersionInEffect(versions);
+    if (inEffect?.isInFile === true && !isRetired(inEffect)) return undefined;
 
     // Another project's replacement applies only there.
     const steps = this.listReplacingSteps(versions).filter(({ target }) => isSameProject(target, versions));
-    const target = counted && !this.isPremature(counted) ? this.findNamedSuccessor(counted) : undefined;
-    if (counted !== undefined && target !== undefined && target !== versions) {
-      const finalVersions = listFinal(versions).filter(({ sequence }) => sequence <= counted.sequence);
+    const target = inEffect && !this.isPremature(inEffect) ? this.findNamedSuccessor(inEffect) : undefined;
+    if (inEffect !== undefined && target !== undefined && target !== versions) {
+      const finalVersions = listFinal(versions).filter(({ sequence }) => sequence <= inEffect.sequence);
       const since = findRunStart(finalVersions, (version) => this.findNamedSuccessor(version) === target);
       steps.push({ target, since });
     }
@@ -475,13 +484,16 @@ export class Lifecycles {
     return other.target.some(({ sequence }) => sequence === other.since);
   }
 
-  /** Finds the current entry that an entry's replacement has led to, if restoring the entry left that in place. */
-  private findRival(versions: Versions): Versions | undefined {
+  /**
+   * Finds the entry that a restored one conflicts with. If B replaced A, and A was then made current again, that is B,
+   * or whichever current entry has since replaced B.
+   */
+  private findConflictingEntry(versions: Versions): Versions | undefined {
     if (findLastRestore(versions) === 0) return undefined;
     return this.listClaims(versions)
       .filter(({ target }) => isSameProject(target, versions))
       .map(({ target }) => this.findEnd(target))
-      .find((end) => end !== versions && isAccepted(this.findCounted(end) ?? end[0]));
+      .find((end) => end !== versions && isAccepted(this.findVersionInEffect(end) ?? end[0]));
   }
 }
 
@@ -490,7 +502,10 @@ const NO_OTHER_ENTRIES: VersionSource = { findVersions: () => undefined, listCla
 /** Describes an entry as far as one version tells, if the reader has no others. */
 export const describeVersion = (version: Version): Lifecycle => new Lifecycles(NO_OTHER_ENTRIES).describe([version]);
 
-/** Keeps the replacements that come from other projects. A fork repeats the entries of its original, which count once. */
+/**
+ * Keeps the replacements that come from other projects. A fork repeats its original's entries, so each is kept only
+ * once.
+ */
 export function toProjectReplacements({ replacements, shown }: Lifecycle): readonly ProjectReplacement[] {
   const isFirstCopy = (replacement: Replacement): boolean =>
     replacements.find(({ id, title }) => id === replacement.id && title === replacement.title) === replacement;

@@ -18,7 +18,7 @@ interface NewsFacts {
   readonly versions: Versions;
   /** The version whose text readers get. */
   readonly shown: Version;
-  /** A change that doesn't count yet, unless it only comes with the draft of a replacement. */
+  /** A change that isn't in effect yet, unless it only comes with the draft of a replacement. */
   readonly pending: Version | undefined;
   /** The version with which another entry took this one's place. */
   readonly claim: Version | undefined;
@@ -27,8 +27,8 @@ interface NewsFacts {
 const isNewsVersion = (version: Version | undefined): version is Version =>
   version?.received_at !== undefined && !isBacklog(version);
 
-/** Finds the entry's own version that is news: a pending change, or else the version that brought the current text. */
-function findOwnNews({ versions, shown, pending }: NewsFacts): Version | undefined {
+/** Finds the version that makes the entry news: a pending change, or else the version that brought the current text. */
+function findNewsVersion({ versions, shown, pending }: NewsFacts): Version | undefined {
   if (isNewsVersion(pending)) return pending;
 
   const original = versions.findLast(
@@ -55,19 +55,21 @@ function toNews({ sequence, received_at: at = '', client = '' }: Version, ids: r
  */
 export function findNews(facts: NewsFacts): News | undefined {
   const { versions, shown, claim } = facts;
-  const own = findOwnNews(facts);
-  const start = (own ?? shown).sequence;
+  const newsVersion = findNewsVersion(facts);
+  const start = (newsVersion ?? shown).sequence;
   const ids = versions.filter(({ sequence }) => sequence >= start).map(({ id }) => id);
-  if (!isNewsVersion(claim)) return own && toNews(own, ids);
+  if (!isNewsVersion(claim)) return newsVersion && toNews(newsVersion, ids);
 
   const successor = { origin: claim.origin, id: claim.id };
   if (claim.sequence > start) return { ...toNews(claim, ids), successor };
-  if (own === undefined) return undefined;
-  return startsRetirement(versions, own) ? { ...toNews(own, ids), successor } : toNews(own, ids);
+  if (newsVersion === undefined) return undefined;
+  return startsRetirement(versions, newsVersion)
+    ? { ...toNews(newsVersion, ids), successor }
+    : toNews(newsVersion, ids);
 }
 
 /** Returns the sequence number of an entry's news for a reader who isn't shown the drafts of changes. */
-export function findCountedNews({
+export function findNewsInEffect({
   news,
   shown,
 }: {

@@ -1,4 +1,9 @@
-/** Works out which of an entry's notes still stand, which flags are open, and what answered a user's flag. */
+/**
+ * Works out the conversation about an entry's flags: which flags are open, and what answered a user's flag.
+ *
+ * A "mark" is a line in the hub's log that sets or clears a flag, and a "note" is such a mark as users see it, with its
+ * text. A flag is answered either by a mark that clears it, or by a version that confirms or retires the entry.
+ */
 
 import { type Flag, getPersonName, type StoredEntry } from '../entry/entry';
 import type { Note } from '../entry/notes';
@@ -92,11 +97,13 @@ export class NoteThread<V extends NotedVersion> {
     }
 
     // A writer's new note replaces their own flag, if that is still open.
-    const ownIndex = notes.findLastIndex((other) => isClearing(other) || isSamePerson(other.client, note.client));
-    const own = notes[ownIndex];
+    const writersIndex = notes.findLastIndex((other) => isClearing(other) || isSamePerson(other.client, note.client));
+    const writersNote = notes[writersIndex];
     const hasOpenFlag =
-      own !== undefined && !isClearing(own) && !this.isAnsweredBy(this.listVersionsUpTo(note.sequence), own);
-    if (hasOpenFlag) notes.splice(ownIndex, 1);
+      writersNote !== undefined &&
+      !isClearing(writersNote) &&
+      !this.isAnsweredBy(this.listVersionsUpTo(note.sequence), writersNote);
+    if (hasOpenFlag) notes.splice(writersIndex, 1);
     notes.push(note);
   }
 
@@ -107,6 +114,7 @@ export class NoteThread<V extends NotedVersion> {
   /** Whether these versions answer a flag, by confirming or retiring the entry, or by changing the rule. */
   private isAnsweredBy(versions: readonly V[], { versionId, sequence, client }: StoredNote): boolean {
     if (versions.length === 0) return false;
+    // The kind and the reason of the flag don't matter for this question.
     const mark = { id: versionId, sequence, flag: { kind: 'wrong', client, reason: '' } } as const;
     return resolveFlag(versions, [mark], this.isPremature) === undefined;
   }
@@ -133,11 +141,11 @@ export class NoteThread<V extends NotedVersion> {
   private describeChange(flag: StoredNote, isAnsweredByVersion: boolean): NoteAnswer['answer'] {
     const { versions } = this;
     const flagged = versions.find(({ id }) => id === flag.versionId);
-    const counted = versions.findLast((version) => !isDraft(version)) ?? versions.at(-1);
+    const shown = versions.findLast((version) => !isDraft(version)) ?? versions.at(-1);
 
-    if (counted === undefined) return 'cleared';
-    if (getDeclaredStage(counted) === 'obsolete') return 'retired';
-    if (flagged !== undefined && getWording(counted) !== getWording(flagged)) return 'corrected';
+    if (shown === undefined) return 'cleared';
+    if (getDeclaredStage(shown) === 'obsolete') return 'retired';
+    if (flagged !== undefined && getWording(shown) !== getWording(flagged)) return 'corrected';
     return isAnsweredByVersion ? 'confirmed' : 'cleared';
   }
 }

@@ -26,7 +26,9 @@ const REFERENCE = String.raw`\((?:([a-z0-9][\w.-]*)/)?([\w.:-]+)\)`;
 const ANY_REFERENCE = new RegExp(REFERENCE, 'g');
 /** A reference without a title before it. */
 const BARE_REFERENCE = new RegExp(String.raw`(?<=^|; )${REFERENCE}`, 'g');
+/** A reference with no title on either side. A title after it looks like `"Use SQLite"` or `<!-- "Use SQLite" -->`. */
 const UNTITLED_REFERENCE = new RegExp(`${BARE_REFERENCE.source}(?! (?:<!-- )?["“])`, 'g');
+/** Matches the `shop #12` in `**Copied from**: shop #12`. */
 const COPIED_KEY = new RegExp(String.raw`(?<=${buildLabelPattern('Copied from')} )[a-z0-9][\w.-]* #\d+`, 'g');
 const SUPERSEDED_BY = 'Superseded by ';
 /** The maximum number of lookups for one entry. The limit is needed because the entry's text may be untrusted. */
@@ -56,6 +58,7 @@ export function formatReference({ origin, id, title }: EntryReference): string {
  */
 export function formatSupersededStatus(successor: EntryReference): string {
   const status = SUPERSEDED_BY + formatReference(successor);
+  // Matches dates such as `2024-05`, `2024年5` and `5/2024`.
   const hasDate = /\d{4}[-‑/.年]\d|\d[./-]\d{4}/.test(successor.title ?? '');
   const isTitleHarmless = !hasDate && classifyStatusText(status) === 'obsolete';
   return isTitleHarmless ? status : status.replace(/".*"/, '<!-- $& -->');
@@ -143,7 +146,7 @@ export function splitAtReferences<T extends { readonly title: string }>(
 const getStatusPrefix = (content: string): string =>
   parseRecordContent(content) === undefined ? SUPERSEDED_BY : `^${buildLabelPattern('Status')} ${SUPERSEDED_BY}`;
 
-/** The field values that hold references. */
+/** The field values that contain references. */
 function listReferenceTexts(content: string): readonly string[] {
   const replacesValue = getField(content, 'replaces');
   const statusValues = content.match(new RegExp(`(?<=${getStatusPrefix(content)}).+`, 'gm')) ?? [];
@@ -198,7 +201,7 @@ export function insertReferenceTitles(
 /** {@link findQuotedKeys} finds nothing unless the content contains one of these markers. */
 export const QUOTE_MARKERS: readonly string[] = [REPLACES_MARKER, SUPERSEDED_BY, COPY_MARKER];
 
-/** Returns the keys that {@link findQuotedKeys} uses to identify an entry. */
+/** Returns the forms in which {@link findQuotedKeys} identifies an entry, such as `shop/0198a2` and `shop #12`. */
 export function getQuoteKeys({
   origin = '',
   id,

@@ -1,4 +1,7 @@
-/** Builds the metadata fields that record the outcome of a review, and checks their effect. */
+/**
+ * Builds the fields that store a "verdict", which is the outcome of reviewing an entry: it still applies (confirmed),
+ * or it doesn't (retired). Also recognizes the status with which a deleted entry is retired.
+ */
 
 import { HubError } from '../../base/errors';
 import { shellCommand } from '../../base/shell-quote';
@@ -10,15 +13,19 @@ import { listWrittenLines, parseEntryText } from '../fields/parse';
 import type { DeclaredStage } from '../fields/status';
 import { type EntryReference, formatSupersededStatus } from './references';
 
-/** The status of the version that tells readers that an entry was deleted. */
+/** The status of a removal. See {@link isRemoval}. */
 export const REMOVED_STATUS = 'Retired, because its project has removed it';
 
-/** The status of an entry that an earlier version of ctx took for a record. To those versions, it is a removal. */
+/**
+ * The status of an entry that an earlier version of ctx mistook for a decision record. To those versions, it is a
+ * removal.
+ */
 export const NOT_A_RECORD_STATUS = `${REMOVED_STATUS} (it was never a decision record)`;
 
 const hasStatus = (content: string, status: string): boolean =>
   content.includes(status) && listWrittenLines(content, STATUS_MARKER).some((line) => line.startsWith(status));
 
+/** Whether a text is that of a "removal": the version that tells readers that the entry was deleted. */
 export const isRemoval = (content = ''): boolean => hasStatus(content, REMOVED_STATUS);
 
 export const wasNeverRecord = (content: string): boolean => hasStatus(content, NOT_A_RECORD_STATUS);

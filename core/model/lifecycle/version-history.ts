@@ -8,7 +8,7 @@ import { isRepositoryClient, toSafeName } from '../entry/untrusted-text';
 import { type Wording, WORDING } from '../entry/wording';
 import { parseRecordContent, renderRecordFields, toReadableText } from '../fields/record-content';
 import { isWithdrawal } from './draft-ends';
-import { findWritingVersion, isDraft, isMerge, type Lifecycle, type Lifecycles, type Version } from './lifecycle';
+import { findIntroducingVersion, isDraft, isMerge, type Lifecycle, type Lifecycles, type Version } from './lifecycle';
 
 type Change =
   | 'shared'
@@ -98,7 +98,7 @@ export function listBaseVersions(versions: readonly Version[]): (Version | undef
   });
 }
 
-/** Classifies a version that counts, and has the text of an earlier one. */
+/** Classifies a version that isn't a draft, and has the text of an earlier one. */
 function classifyRepeat(versions: readonly Version[], version: Version): Change {
   if (version.meta?.tool === ACCEPT_TOOL) return 'accepted';
   return isMerge(versions, version) ? 'merged' : 'repeated';
@@ -119,7 +119,7 @@ function listChanges({ versions, fields }: Lifecycle): VersionChange[] {
       return { ...header, change, removed: [], added: splitLines(toWrittenText(content)) };
     }
 
-    if (!isDraft(version) && findWritingVersion(versions, version) !== version) {
+    if (!isDraft(version) && findIntroducingVersion(versions, version) !== version) {
       return { ...header, change: classifyRepeat(versions, version), removed: [], added: [] };
     }
     return { ...header, change: classifyEdit(version, base), ...compareLines(base.content, content) };
@@ -153,6 +153,6 @@ export function describeVersionChange(
   if (change === 'repeated' && isRepositoryClient(client)) return 'published by the repository, unchanged';
   const name = toSafeName(getPersonName(client));
   if (change === 'withdrawn') return `${name} withdrew the draft${formatBranchSuffix(branch ?? '')}`;
-  const draftNote = branch === undefined ? '' : `, as a draft${formatBranchSuffix(branch)}`;
-  return `${name} ${describeAction(change, type, wording)}${draftNote}`;
+  const draftSuffix = branch === undefined ? '' : `, as a draft${formatBranchSuffix(branch)}`;
+  return `${name} ${describeAction(change, type, wording)}${draftSuffix}`;
 }

@@ -38,7 +38,7 @@ class VersionGraph {
   private readonly versionsById: ReadonlyMap<string, Link>;
   private readonly chains: ReadonlyMap<string, readonly Link[]>;
   /** The versions that aren't drafts. */
-  private readonly countedIds: ReadonlySet<string>;
+  private readonly finalIds: ReadonlySet<string>;
 
   constructor(
     queuedEntries: readonly PublishedEntry[],
@@ -50,8 +50,8 @@ class VersionGraph {
     this.versionsById = new Map([...ledger, ...hubVersions, ...queuedEntries].map((version) => [version.id, version]));
     this.chains = buildVersionChains(this.versionsById.values());
 
-    const countedVersions = [...hubVersions, ...queuedEntries].filter((version) => !isDraft(version));
-    this.countedIds = new Set(countedVersions.map(({ id }) => id));
+    const finalVersions = [...hubVersions, ...queuedEntries].filter((version) => !isDraft(version));
+    this.finalIds = new Set(finalVersions.map(({ id }) => id));
   }
 
   /** Returns the same array for all versions of an entry. */
@@ -71,10 +71,11 @@ class VersionGraph {
   findNewerVersion(entry: PublishedEntry): HubVersion | undefined {
     const baseIds = this.collectAncestorIds(entry.id);
     const baseSequence = this.findBaseSequence(entry, baseIds);
-    // A deletion from a branch skips the draft stage only because its sender thought that the entry had never counted.
+    // A deletion from a branch skips the draft stage only because its sender thought that the entry had never been in
+    // effect.
     const isDeletion = entry.meta?.draft === undefined && isRemoval(entry.content);
     // `baseIds` includes the entry itself, so this is also true if the entry isn't a draft.
-    const hasCountedBase = [...baseIds].some((id) => this.countedIds.has(id));
+    const hasFinalBase = [...baseIds].some((id) => this.finalIds.has(id));
 
     let newest: HubVersion | undefined;
     for (const { id } of this.getChain(entry.id)) {
@@ -82,9 +83,9 @@ class VersionGraph {
       if (version === undefined || baseIds.has(id) || version.sequence <= baseSequence) continue;
       // Making a draft count changes no text, so an edit of that draft undoes nothing.
       if (!isDeletion && this.promotesBase(version, entry, baseIds)) continue;
-      // A withdrawal has no text of its own, and a draft blocks neither text that counts nor an edit of such text. After a
-      // restore, both must still follow their own resent predecessor.
-      const isHarmless = isWithdrawal(version) || (isDraft(version) && hasCountedBase);
+      // A withdrawal has no text of its own, and a draft blocks neither text that is in effect nor an edit of such
+      // text. After a restore, both must still follow their own resent predecessor.
+      const isHarmless = isWithdrawal(version) || (isDraft(version) && hasFinalBase);
       if (isHarmless && !this.collectAncestorIds(id).has(entry.id)) continue;
 
       if (newest === undefined || version.sequence > newest.sequence) newest = version;

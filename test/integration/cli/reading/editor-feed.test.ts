@@ -133,7 +133,10 @@ story("the editor's feed and Projects view", () => {
       [items.length - before.items.length, unread.length - before.unread.length, unloaded.length],
       [20, 1_010, 990],
     );
-    assert.deepEqual(listTitles(await load({}, { heldAfter: before.lastSequence })).slice(20), listTitles(before));
+    assert.deepEqual(
+      listTitles(await load({}, { frozenAtSequence: before.lastSequence })).slice(20),
+      listTitles(before),
+    );
     const cut = await load({}, { scanLimit: 100 });
     assert.deepEqual([cut.unloaded.length, cut.uncountedPeriod], [80, 'Today']);
   });

@@ -164,7 +164,7 @@ describe('feed model', () => {
   it('keeps every row in place while the user browses, but counts what arrives', () => {
     const model = createModel(entry(1), entry(2));
     model.setDeferring(true);
-    assert.equal(model.getQuery('a').heldAfter, 2);
+    assert.equal(model.getQuery('a').frozenAtSequence, 2);
     model.setPage('a', page([entry(4), entry(3, { first_id: 'id-1', supersedes: 'id-1' }), entry(2)]));
     assert.deepEqual([listShown(model), model.hasDeferred, model.countUnread()], [[2, 3], true, 3]);
     model.setDeferring(false);
