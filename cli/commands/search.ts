@@ -88,7 +88,7 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
     });
   const answer = await catalog.answer(words, query, { rules, hubGuides, meaning: similar && { text, similar } });
 
-  const meaningNotice = hubGuides === undefined ? notice : hubGuides.describeMeaning(notice);
+  const meaningNotice = hubGuides === undefined ? notice : hubGuides.getSemanticNotice(notice);
   if (meaningNotice !== undefined) io.stderr(`ctx: warning: ${meaningNotice}\n`);
   if (hubGuides?.notice !== undefined) onWarning(hubGuides.notice);
   if (noProjectError !== undefined && (await catalog.countGuides()) === 0) throw noProjectError;

@@ -103,7 +103,7 @@ export async function runSearchTool(
   const notes = [
     describeExpiredDrafts(answer.notices.expiredDrafts),
     pathResult.note + syncNote,
-    hubGuides?.describeMeaning(),
+    hubGuides?.getSemanticNotice(),
   ];
   const note = notes.filter(Boolean).join(' ');
   // This notice goes first, because an agent may stop reading at the first result and must know that the best one may

@@ -114,7 +114,7 @@ export function getEntryContextValue(
 }
 
 /** Says why an entry is listed under "For you", unless its labels do. */
-function listConcernNotes({ concern }: EntryRow): string[] {
+function listConcernLabels({ concern }: EntryRow): string[] {
   if (concern?.kind === 'mention') return ['mentions you'];
   if (concern?.kind !== 'answer') return [];
   const { answer } = concern;
@@ -126,7 +126,7 @@ function listRowLabels(row: EntryRow, projects: WorkspaceProjects, warnings: rea
   const local = findLocalAddress(projects, source, entry);
   const share = local && projects.byId(local.source)?.shares.states[local.id];
 
-  const labels = listConcernNotes(row);
+  const labels = listConcernLabels(row);
   if (needsUpdate) labels.push('update available');
   for (const label of listLabels(entry, getStageNotes(entry))) labels.push(label);
   for (const { label, text } of warnings) labels.push(concern?.kind === 'flag' ? text : label);
@@ -162,13 +162,13 @@ export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, isIn
   const caveat = isInFeed ? findCaveat(entry) : undefined;
   const reason = isInFeed ? findRetirementReason(entry) : undefined;
 
-  // Collect the notes that follow the title. The caveat goes before the title, so they don't repeat it.
+  // Collect the details that follow the title. The caveat goes before the title, so they don't repeat it.
   const repeatsCaveat = (label: string): boolean =>
     caveat !== undefined && [caveat, getStateLabel({ ...entry, archived: undefined })].includes(label);
-  const notes = labels.filter((label) => !repeatsCaveat(label));
-  if (reason !== undefined) notes.unshift(reason);
-  if (isInFeed && caveat === undefined && entry.edited !== undefined) notes.push('updated');
-  if (namesProject) notes.push(escapeLine(origin));
+  const details = labels.filter((label) => !repeatsCaveat(label));
+  if (reason !== undefined) details.unshift(reason);
+  if (isInFeed && caveat === undefined && entry.edited !== undefined) details.push('updated');
+  if (namesProject) details.push(escapeLine(origin));
 
   // In the feed, a record's number, such as `ADR-007`, goes after the title instead of before it.
   const movesNumber = isInFeed && title !== entry.title;
@@ -192,11 +192,11 @@ export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, isIn
   return Object.assign(new vscode.TreeItem(caveat === undefined ? rowTitle : `${capitalize(caveat)} · ${rowTitle}`), {
     id: row.key,
     resourceUri: hasBadge ? getBadgeUri(badge, color) : undefined,
-    description: [...notes, ...number, prefix + formatShortAge(...timeArguments)].join(' · '),
+    description: [...details, ...number, prefix + formatShortAge(...timeArguments)].join(' · '),
     iconPath: new vscode.ThemeIcon(chooseIconName(row, warnings.length > 0), iconColor),
     contextValue: getEntryContextValue(row, projects),
     accessibilityInformation: {
-      label: `${kind} from ${escapeLine(origin)}, ${[...spokenDetails, ...notes].join(', ')}: ${toPlainTitle(title)}`,
+      label: `${kind} from ${escapeLine(origin)}, ${[...spokenDetails, ...details].join(', ')}: ${toPlainTitle(title)}`,
     },
     command: createOpenCommand(row),
   });

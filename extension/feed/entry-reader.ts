@@ -1,4 +1,9 @@
-/** Finds the project through which an entry is read, and loads the entry or the guides through that project. */
+/**
+ * Finds the project through which an entry is read, and loads the entry or the guides through that project.
+ *
+ * Two projects can be involved. The `reader` has received the entry, so its cache and its connection are used. The
+ * `owner` is the checkout of the project that wrote the entry, if the window has it open.
+ */
 
 import * as vscode from 'vscode';
 import { onHubError } from '../../core/base/errors';

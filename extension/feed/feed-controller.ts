@@ -53,8 +53,8 @@ export class FeedController {
   private readonly feeds = new Map<Project, ProjectFeed>();
   private readonly unsharedSearch: UnsharedSearch;
   private readonly loadErrors = new Map<Project, string>();
-  /** The projects whose page was loaded with their read mark. */
-  private readonly countedProjects = new WeakSet<Project>();
+  /** The projects whose page was loaded after their read mark, so that their unread entries are known. */
+  private readonly projectsWithUnreadLoaded = new WeakSet<Project>();
   /** Whether the feed shows an entry that waits in an outbox. */
   private hasPending = false;
   /** Why the feed may lack entries. */
@@ -81,7 +81,7 @@ export class FeedController {
     });
     view.onDidChangeQuery(() => this.reloadPages());
     projects.onDidChange((project) => {
-      if (project !== undefined) this.noticeShares(project);
+      if (project !== undefined) this.checkShareStates(project);
       this.showState();
     });
   }
@@ -119,8 +119,8 @@ export class FeedController {
     const wasUnread = marked.size > 0;
     if (wasUnread) this.model.keepListed(version);
     await Promise.all([
-      this.saveMarks(marked, ({ paths }, entries) => markAsRead(paths, process.env, entries)),
-      this.saveMarks(answers, ({ paths }, read) => markAnswersRead(paths, process.env, read)),
+      this.saveAsRead(marked, ({ paths }, entries) => markAsRead(paths, process.env, entries)),
+      this.saveAsRead(answers, ({ paths }, read) => markAnswersRead(paths, process.env, read)),
     ]);
     return wasUnread;
   }
@@ -136,7 +136,7 @@ export class FeedController {
 
   markGroupRead(unread: readonly ArrivedEntry[]): Promise<void> {
     const marked = this.model.markRead(unread);
-    return this.saveManyMarks(marked);
+    return this.saveManyAsRead(marked);
   }
 
   /** @param lastSequences leaves the entries that have arrived after these positions unread */
@@ -158,29 +158,29 @@ export class FeedController {
     }
 
     this.model.markRead([...marked.values()].flat());
-    await this.saveManyMarks(marked);
+    await this.saveManyAsRead(marked);
   }
 
   /** @param lastSequences leaves the entries that have arrived after these positions unread */
   async markAllRead(lastSequences = this.model.lastSequences): Promise<void> {
     for (const { id } of this.projects.readers) this.model.markReadUpTo(id, lastSequences.get(id) ?? 0);
-    await this.saveMarks(lastSequences, ({ paths }, sequence) => markReadUpTo(paths, process.env, sequence));
+    await this.saveAsRead(lastSequences, ({ paths }, sequence) => markReadUpTo(paths, process.env, sequence));
   }
 
   /**
-   * Runs `mark`, which marks entries as read.
+   * Runs `markEntries`, which marks entries as read.
    * @returns a function that makes those entries unread again, or undefined if all were read already
    */
-  async makeUndoable(mark: () => Promise<unknown>): Promise<(() => Promise<void>) | undefined> {
-    const before = await this.loadMarks();
-    await mark();
-    const after = await this.loadMarks();
+  async makeUndoable(markEntries: () => Promise<unknown>): Promise<(() => Promise<void>) | undefined> {
+    const before = await this.loadReadMarks();
+    await markEntries();
+    const after = await this.loadReadMarks();
     if (isDeepStrictEqual(before, after)) return undefined;
     const undo = ({ id, paths }: Project, oldMark: ReadMark): Promise<void> => {
       const newMark = after.get(id) ?? oldMark;
       return undoMarking(paths, process.env, oldMark, newMark);
     };
-    return () => this.saveMarks(before, undo);
+    return () => this.saveAsRead(before, undo);
   }
 
   /** Call this when the rules change, because a followed rule is unread only if it has an update. */
@@ -206,8 +206,8 @@ export class FeedController {
   }
 
   private getFeed(project: Project): ProjectFeed {
-    const knownFeed = this.feeds.get(project);
-    if (knownFeed !== undefined) return knownFeed;
+    const existingFeed = this.feeds.get(project);
+    if (existingFeed !== undefined) return existingFeed;
     const feed = this.createFeed(project);
     this.feeds.set(project, feed);
     return feed;
@@ -226,13 +226,13 @@ export class FeedController {
     };
     const readTracker = new ReadTracker(project, this.services, showReadState);
 
-    const loadIfUncounted = async (): Promise<void> => {
-      if (!this.countedProjects.has(project)) await this.loadPage(project);
+    const loadIfNeeded = async (): Promise<void> => {
+      if (!this.projectsWithUnreadLoaded.has(project)) await this.loadPage(project);
     };
     const loadOnce = async (): Promise<void> => {
-      if (this.countedProjects.has(project)) return;
+      if (this.projectsWithUnreadLoaded.has(project)) return;
       await readTracker.loadOnce();
-      await loadQueue.run(loadIfUncounted);
+      await loadQueue.run(loadIfNeeded);
     };
 
     const close = (): void => {
@@ -247,18 +247,18 @@ export class FeedController {
     this.loadErrors.delete(project);
     const query = this.model.getQuery(project.id);
     const catalog = project.openCatalog();
-    const page = await loadFeedPage(catalog, query).catch((error: unknown) => this.noteLoadError(project, error));
+    const page = await loadFeedPage(catalog, query).catch((error: unknown) => this.handleLoadError(project, error));
     const wasRemoved = !this.feeds.has(project);
     if (wasRemoved) return;
     this.model.setPage(project.id, page);
     // Until the read mark is loaded, the model treats everything as read.
     const hadReadMark = query.mark.upTo !== EVERYTHING_READ.upTo;
-    if (hadReadMark) this.countedProjects.add(project);
+    if (hadReadMark) this.projectsWithUnreadLoaded.add(project);
     this.showPages();
   }
 
   /** @returns the page to show instead */
-  private noteLoadError(project: Project, error: unknown): FeedPage {
+  private handleLoadError(project: Project, error: unknown): FeedPage {
     const message = getErrorMessage(error);
     // The project's status already explains an unusable connection.
     if (project.connection !== undefined) this.loadErrors.set(project, message);
@@ -275,7 +275,7 @@ export class FeedController {
     this.showPages();
   }
 
-  private noticeShares(project: Project): void {
+  private checkShareStates(project: Project): void {
     const hasChanged = this.unsharedSearch.updateInputs(project);
     if (!hasChanged) return;
     this.view.changed();
@@ -329,7 +329,7 @@ export class FeedController {
     this.view.showUnshared(rows);
   }
 
-  private async loadMarks(): Promise<ReadonlyMap<SourceId, ReadMark>> {
+  private async loadReadMarks(): Promise<ReadonlyMap<SourceId, ReadMark>> {
     const marks = new Map<SourceId, ReadMark>();
     for (const { id, paths } of this.projects.readers) {
       const mark = await loadReadMark(paths, process.env);
@@ -338,12 +338,12 @@ export class FeedController {
     return marks;
   }
 
-  private saveManyMarks(marked: ReadonlyMap<SourceId, readonly ArrivedEntry[]>): Promise<void> {
-    return this.saveMarks(marked, (project, entries) => markManyAsRead(project.openCatalog(), entries));
+  private saveManyAsRead(marked: ReadonlyMap<SourceId, readonly ArrivedEntry[]>): Promise<void> {
+    return this.saveAsRead(marked, (project, entries) => markManyAsRead(project.openCatalog(), entries));
   }
 
-  /** Shows the marks that the model has, and saves each project's change. */
-  private async saveMarks<Change>(
+  /** Redraws the feed with the model's new read state, and saves each project's change to its read mark. */
+  private async saveAsRead<Change>(
     changes: ReadonlyMap<SourceId, Change>,
     save: (project: Project, change: Change) => Promise<void>,
   ): Promise<void> {

@@ -1,4 +1,4 @@
-/** Words what has happened to an entry, for its row and its hover. This module has no side effects. */
+/** Describes what has happened to an entry, for its row and its hover. This module has no side effects. */
 
 import { getStateLabel, type LifecycleFields } from '../../core/model/entry/stage';
 import { getStageNotes } from '../../core/model/entry/stage-notes';
@@ -7,7 +7,9 @@ import type { EntryView } from '../../core/reading/view/entry-view';
 
 type FeedEntry = LifecycleFields & Pick<EntryView, 'type' | 'content' | 'news'>;
 
-/** @returns a word for the start of a row, if the title alone would mislead */
+/**
+ * Returns a word for the start of a row, such as `proposed`, if the title alone would suggest that the entry applies.
+ */
 export function findCaveat(entry: FeedEntry): string | undefined {
   const { stage, draft, proposed } = entry;
   if (stage === 'obsolete') return getStateLabel(entry);

@@ -18,7 +18,7 @@ export interface GroupLayout {
   readonly pageSize: number;
   /** The number of rows in each group in which the user has loaded more, by name. */
   readonly groupLimits: ReadonlyMap<string, number>;
-  /** The place of each group that the user is browsing, by name. A later arrival doesn't move it. */
+  /** The arrival by which each group is sorted while the user browses, by name. A later arrival doesn't move it. */
   readonly groupPlaces: ReadonlyMap<string, Arrival>;
   /** Whether an entry belongs in the one row for other projects' tasks, instead of in a group. */
   readonly isFolded: (entry: Pick<ArrivedEntry, 'kind' | 'origin'>) => boolean;
@@ -27,11 +27,12 @@ export interface GroupLayout {
 export interface ArrivalGroup<Item> {
   readonly name: string;
   readonly period: Period;
+  /** The arrival by which the group is sorted, which is normally its newest. */
   readonly place: Arrival;
   readonly items: readonly Item[];
 }
 
-/** Stands for the folded tasks among the names of the groups. */
+/** The group name of the one row into which other projects' tasks are folded. */
 export const FOLDED_TASKS = 'tasks';
 
 /** A page has room for this many groups, so that a busy project can't crowd out the others. */

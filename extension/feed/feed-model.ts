@@ -1,6 +1,13 @@
 /**
- * Merges the pages of the window's projects into one list, and knows which entries are unread, or deferred while the
- * user browses. This module does no I/O.
+ * The state behind the feed view and the What's New page. It merges the pages of the window's projects into one list,
+ * and knows which entries are unread. `FeedController` loads the pages, and `FeedView` draws the result. This module
+ * does no I/O.
+ *
+ * Terms:
+ * - A "source" is one of the window's projects, through which entries are received. Several can receive the same entry.
+ * - A "page" is what has been loaded from one source. See `feed-page.ts`.
+ * - A `mark` is a source's read mark, which says what the user has read. A `reader` is the user and project it is for.
+ * - While the user browses, the layout is "frozen" and new entries are "deferred", so that rows don't move.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -66,7 +73,7 @@ export interface ImportRow extends RowIdentity, FeedImport {
 
 export type FeedRow = EntryRow | ImportRow;
 
-/** An entry that is only counted. Its text isn't loaded, so it has no row. */
+/** An entry whose text isn't loaded. It has no row, but it is included in counts such as that of the unread entries. */
 export interface EntryStub {
   /** Identifies the newest version, in all projects that use one hub. */
   readonly key: string;
@@ -84,7 +91,7 @@ export interface FeedGroup {
   /** Includes the entries that follow the rows. */
   readonly unread: readonly ArrivedEntry[];
   /** False if there may be more than the counts say. */
-  readonly isCounted: boolean;
+  readonly isCountComplete: boolean;
 }
 
 interface ShownGroup extends FeedGroup {
@@ -118,10 +125,10 @@ interface FeedSource {
 }
 
 /**
- * The feed as it was when the user started to browse it. While there is a hold, rows keep their positions and new
- * entries wait.
+ * The feed as it was when the user started to browse it. Until they stop, rows keep these positions and new entries
+ * wait.
  */
-interface Hold {
+interface FrozenLayout {
   readonly arrivals: Map<string, Arrival>;
   readonly groupPlaces: Map<string, Arrival>;
   readonly lastSequences: ReadonlyMap<SourceId, number>;
@@ -138,7 +145,7 @@ const NEW_SOURCE: FeedSource = {
 /** Counting the groups stops here until the user loads more, because each entry has to be read from the cache. */
 const SCAN_PAGE_SIZE = 10_000;
 const CONCERN_ORDER = ['mention', 'answer', 'flag', 'proposal'] as const;
-/** Stands for the whole feed in {@link FeedModel.addPage}. */
+/** The group name that means the whole feed in {@link FeedModel.addPage}. */
 export const WHOLE_FEED = 'feed';
 
 function toRowArrival(row: FeedRow): Arrival {
@@ -152,7 +159,7 @@ const isLoaded = (item: EntryRow | EntryStub): item is EntryRow => 'kind' in ite
 
 const isImport = (item: ReceivedView | FeedImport): item is FeedImport => 'count' in item;
 
-/** Whether everything that one mark has as read is read in a later one. */
+/** Whether everything that one read mark has as read is read in a later one. */
 function hasOnlyAdvanced(previous: ReadMark, mark: ReadMark): boolean {
   const keys = new Set(mark.beyond);
   return previous.upTo <= mark.upTo && previous.beyond.every((key) => keys.has(key));
@@ -199,7 +206,7 @@ export class FeedModel {
   private currentFilter = SHOW_ALL;
   private pageCount = 1;
   /** Set while the user browses the feed, so that new entries are deferred. */
-  private hold: Hold | undefined;
+  private frozen: FrozenLayout | undefined;
 
   constructor(private readonly pageSize: number) {}
 
@@ -260,7 +267,7 @@ export class FeedModel {
   /** Lists the groups from top to bottom. An arrival takes its group to the top, but not while the user browses. */
   showGroups(now: Date): { readonly groups: readonly FeedGroup[]; readonly hasMore: boolean } {
     const shown = this.layOut(now);
-    for (const { name, place } of shown.groups) this.hold?.groupPlaces.set(name, place);
+    for (const { name, place } of shown.groups) this.frozen?.groupPlaces.set(name, place);
     return shown;
   }
 
@@ -284,7 +291,7 @@ export class FeedModel {
   getQuery(id: SourceId): FeedPageQuery {
     const { mark, reader } = this.getSource(id);
     const { filter, openedKeys, importLimits, scanLimit, layout } = this;
-    const frozenAtSequence = this.hold?.lastSequences.get(id);
+    const frozenAtSequence = this.frozen?.lastSequences.get(id);
     return { ...layout, mark, reader, filter, openedKeys, importLimits, scanLimit, frozenAtSequence };
   }
 
@@ -294,14 +301,14 @@ export class FeedModel {
 
   /** A row keeps its place while the user browses, even if its entry is edited. */
   getArrival(row: FeedRow): Arrival {
-    return this.hold?.arrivals.get(row.key) ?? toRowArrival(row);
+    return this.frozen?.arrivals.get(row.key) ?? toRowArrival(row);
   }
 
   setPage(id: SourceId, page: FeedPage): void {
-    const { hold } = this;
-    if (hold !== undefined) {
-      // These rows may include the user's own shares since the hold began.
-      for (const row of this.rows) hold.arrivals.set(row.key, this.getArrival(row));
+    const { frozen } = this;
+    if (frozen !== undefined) {
+      // These rows may include the user's own shares since the layout was frozen.
+      for (const row of this.rows) frozen.arrivals.set(row.key, this.getArrival(row));
     }
     this.update(id, { page });
   }
@@ -327,7 +334,7 @@ export class FeedModel {
   setFilter(filter: FeedFilter): void {
     this.currentFilter = filter;
     this.pageCount = 1;
-    this.hold = undefined;
+    this.frozen = undefined;
     this.scanLimit = SCAN_PAGE_SIZE;
     this.openedKeys.clear();
     this.groupLimits.clear();
@@ -350,19 +357,19 @@ export class FeedModel {
   /** While entries are deferred, only the counts change. What the user shares in this window appears at once. */
   setDeferring(isDeferring: boolean): void {
     if (!isDeferring) {
-      this.hold = undefined;
+      this.frozen = undefined;
       return;
     }
-    if (this.hold !== undefined) return;
+    if (this.frozen !== undefined) return;
     const arrivals = new Map(this.rows.map((row) => [row.key, toRowArrival(row)]));
     const groupPlaces = new Map(this.layOut(new Date()).groups.map(({ name, place }) => [name, place]));
-    this.hold = { arrivals, groupPlaces, lastSequences: this.lastSequences };
+    this.frozen = { arrivals, groupPlaces, lastSequences: this.lastSequences };
   }
 
   /** Lists the unread entries, newest first, including those that are deferred, filtered out or on later pages. */
   listUnread(): readonly EntryStub[] {
     if (this.unreadEntries !== undefined) return this.unreadEntries;
-    const entries = this.listCounted((id, page) => page.unread.filter(this.getUnreadTest(id)));
+    const entries = this.listStubs((id, page) => page.unread.filter(this.getUnreadTest(id)));
     entries.sort((a, b) => compareArrivals(toArrival(a.entry), toArrival(b.entry)));
     this.unreadEntries = entries;
     return entries;
@@ -402,9 +409,9 @@ export class FeedModel {
     for (const [id, { page, mark, reader, mentions }] of this.sources) {
       const isUnread = createUnreadTest(mark, reader);
       const loaded = page.items.filter((item): item is ReceivedView => !isImport(item));
-      const known = [...loaded, ...page.unloaded, ...page.unread];
-      // Another project's task never counts as unread, but it may mention the user.
-      const candidates = [...known.filter(isUnread), ...mentions.filter(createUnseenTest(mark, reader))];
+      const pageEntries = [...loaded, ...page.unloaded, ...page.unread];
+      // Another project's task is never unread, but it may mention the user.
+      const candidates = [...pageEntries.filter(isUnread), ...mentions.filter(createUnseenTest(mark, reader))];
       const matches = candidates.filter((entry) => keys.has(entryKey(entry)));
       const entries = new Map(matches.map((entry) => [entryKey(entry), entry]));
       if (entries.size === 0) continue;
@@ -434,12 +441,12 @@ export class FeedModel {
   }
 
   private get layout(): GroupLayout {
-    const { pageCount, pageSize, groupLimits, hold, filter } = this;
-    const groupPlaces = hold?.groupPlaces ?? new Map();
-    const ownProjects = new Set([...this.sources.values()].map(({ reader }) => reader.project));
+    const { pageCount, pageSize, groupLimits, frozen, filter } = this;
+    const groupPlaces = frozen?.groupPlaces ?? new Map();
+    const windowProjects = new Set([...this.sources.values()].map(({ reader }) => reader.project));
     const wantsTasks = filter.kinds.includes('task');
     const isFolded: GroupLayout['isFolded'] = ({ kind, origin }) =>
-      kind === 'task' && !wantsTasks && !ownProjects.has(origin);
+      kind === 'task' && !wantsTasks && !windowProjects.has(origin);
     return { limit: pageCount * pageSize, pageSize, groupLimits, groupPlaces, isFolded };
   }
 
@@ -493,7 +500,7 @@ export class FeedModel {
   }
 
   /** Collects the selected entries from all projects. An entry that several of them have received is listed once. */
-  private listCounted(select: (id: SourceId, page: FeedPage) => readonly ArrivedEntry[]): EntryStub[] {
+  private listStubs(select: (id: SourceId, page: FeedPage) => readonly ArrivedEntry[]): EntryStub[] {
     const entriesByKey = new Map<string, EntryStub>();
     for (const [source, { page }] of this.sources) {
       for (const entry of select(source, page)) {
@@ -532,7 +539,7 @@ export class FeedModel {
     const listedRows = [...rows, ...this.forYouRows];
     const listedKeys = new Set(listedRows.map(({ entry }) => entryKey(entry)));
     const isUnlisted = (entry: ArrivedEntry): boolean => !listedKeys.has(entryKey(entry));
-    return this.listCounted((_, page) => page.unloaded.filter(isUnlisted));
+    return this.listStubs((_, page) => page.unloaded.filter(isUnlisted));
   }
 
   private toShownGroup(group: ArrivalGroup<EntryRow | EntryStub>, uncountedPeriods: readonly Period[]): ShownGroup {
@@ -546,7 +553,7 @@ export class FeedModel {
       rows,
       restCount: items.length - rows.length,
       unread: unreadItems.map(({ entry }) => entry),
-      isCounted: !uncountedPeriods.includes(period),
+      isCountComplete: !uncountedPeriods.includes(period),
     };
   }
 
@@ -559,8 +566,8 @@ export class FeedModel {
    * the others.
    */
   private getUnreadTest(id: SourceId): (entry: ArrivedEntry) => boolean {
-    const knownTest = this.unreadTests.get(id);
-    if (knownTest !== undefined) return knownTest;
+    const cachedTest = this.unreadTests.get(id);
+    if (cachedTest !== undefined) return cachedTest;
     const { mark, reader } = this.getSource(id);
     const isUnread = createUnreadTest(mark, reader);
     const test = (entry: ArrivedEntry): boolean => isUnread(entry) && !this.isSharedFromThisWindow(entry);
@@ -592,12 +599,12 @@ export class FeedModel {
 
   /** Whether a row has arrived since the user started to browse, and has to wait so that the list doesn't shift. */
   private isDeferred(row: FeedRow): boolean {
-    const { hold } = this;
-    if (hold === undefined) return false;
+    const { frozen } = this;
+    if (frozen === undefined) return false;
     const arrival = toRowArrival(row);
-    const frozenAtSequence = hold.lastSequences.get(row.source);
+    const frozenAtSequence = frozen.lastSequences.get(row.source);
     if (frozenAtSequence === undefined || arrival.sequence <= frozenAtSequence) return false;
-    const isEditOfShownRow = row.kind === 'entry' && hold.arrivals.has(row.key);
+    const isEditOfShownRow = row.kind === 'entry' && frozen.arrivals.has(row.key);
     return !isEditOfShownRow && !this.isSharedFromThisWindow(arrival);
   }
 

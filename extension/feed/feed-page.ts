@@ -1,4 +1,7 @@
-/** Loads the part of one project's feed that is on the screen, and what is unread. Does not import `vscode`. */
+/**
+ * Loads one project's "page": the part of its feed that is on the screen, and what is unread. `FeedController` calls
+ * this, and gives the page to the model. Does not import `vscode`.
+ */
 
 import type { Catalog, Backlog, Feed } from '../../core/client/catalog/catalog';
 import { entryKey } from '../../core/model/entry/entry';

@@ -92,15 +92,15 @@ const createNoMatchesItem = (): vscode.TreeItem =>
  * Describes a group's unread entries. The count is a badge where possible, because a narrow side bar cuts off a
  * description.
  */
-function describeProjectGroup({ name, unread, isCounted }: ProjectGroupNode): Partial<vscode.TreeItem> {
+function describeProjectGroup({ name, unread, isCountComplete }: ProjectGroupNode): Partial<vscode.TreeItem> {
   const label = escapeLine(name);
   if (unread.length === 0) return { contextValue: 'group', tooltip: label };
-  const countText = `${formatCount(unread.length)}${isCounted ? '' : '+'} unread`;
+  const countText = `${formatCount(unread.length)}${isCountComplete ? '' : '+'} unread`;
   return {
     contextValue: 'group.unread',
     tooltip: `${label}, ${countText}`,
     accessibilityInformation: { label: `${label}, ${countText}` },
-    ...(isCounted && unread.length <= MAX_BADGE_COUNT
+    ...(isCountComplete && unread.length <= MAX_BADGE_COUNT
       ? { resourceUri: getCountUri(unread.length) }
       : { description: countText }),
   };
@@ -307,10 +307,10 @@ export class FeedView implements vscode.Disposable {
     const { model } = this;
     const { groups: feedGroups, hasMore } = model.showGroups(new Date());
     const groups = feedGroups.map(({ rows, ...group }): ProjectGroupNode => {
-      const { name, restCount, isCounted } = group;
-      const description = `${formatCount(rows.length)} of ${formatCount(rows.length + restCount)}${isCounted ? '' : '+'}`;
+      const { name, restCount, isCountComplete } = group;
+      const description = `${formatCount(rows.length)} of ${formatCount(rows.length + restCount)}${isCountComplete ? '' : '+'}`;
       const nodes =
-        restCount === 0 && isCounted ? rows : [...rows, { kind: 'more', group: name, description } as const];
+        restCount === 0 && isCountComplete ? rows : [...rows, { kind: 'more', group: name, description } as const];
       const newestUnread = rows.find(({ unread }) => unread);
       return { ...group, kind: 'group', nodes, unreadTime: newestUnread && model.getArrival(newestUnread).time };
     });
@@ -326,10 +326,10 @@ export class FeedView implements vscode.Disposable {
   /** Defers new entries while the user is browsing the list, so rows don't move under the cursor. */
   private setDeferring(isBrowsing: boolean): void {
     clearTimeout(this.deferTimer);
-    const isReleasing = !isBrowsing && this.model.hasDeferred;
+    const showsDeferred = !isBrowsing && this.model.hasDeferred;
     this.model.setDeferring(isBrowsing);
     // Load the page again, because an import that was arriving has been loaded in two parts.
-    if (isReleasing) this.queryEmitter.fire();
+    if (showsDeferred) this.queryEmitter.fire();
     if (isBrowsing) this.deferTimer = setTimeout(() => this.setDeferring(false), DEFER_MS);
     else this.changed();
   }
@@ -340,8 +340,8 @@ export class FeedView implements vscode.Disposable {
     const filterText = describeFilter(filter);
     const unreadText = unreadCount === 0 ? '' : formatUnreadCount(unreadCount);
     this.tree.badge = unreadCount === 0 ? undefined : { value: unreadCount, tooltip: unreadText };
-    const notes = [filterText, hasDeferred ? 'new entries' : '', unreadText, toSingleLine(this.offlineReason ?? '')];
-    this.tree.description = notes.filter((note) => note !== '').join(' · ');
+    const details = [filterText, hasDeferred ? 'new entries' : '', unreadText, toSingleLine(this.offlineReason ?? '')];
+    this.tree.description = details.filter((detail) => detail !== '').join(' · ');
     this.showCounts({ unreadCount, forYouCount: this.listForYou().length });
     setContext('ctxHub.hasUnread', unreadCount > 0);
     setContext('ctxHub.feedHeld', hasDeferred);

@@ -48,8 +48,8 @@ export class ForYouList {
   async update(rows: readonly ForYouRow[], rendersAll: boolean): Promise<void> {
     const toCard = async (row: ForYouRow): Promise<ForYouCard> => {
       const key = getKey(row);
-      const known = this.find(key);
-      if (!rendersAll && known !== undefined && isDeepStrictEqual(known.row, row)) return known;
+      const existing = this.find(key);
+      if (!rendersAll && existing !== undefined && isDeepStrictEqual(existing.row, row)) return existing;
       return { key, row, html: await this.render(row), isUnread: row.kind === 'entry' && row.unread };
     };
     this.cards = await Promise.all(rows.slice(0, this.limit).map(toCard));

@@ -20,9 +20,9 @@ export class GroupStates {
 
   /** Changes the ID only if it must, because redrawing a whole group loses a click on any of its rows. */
   update({ name, unreadTime = '' }: Group): GroupState {
-    const known = this.states.get(name) ?? { id: name, isOpen: true, seenTime: '' };
-    const mustOpen = !known.isOpen && unreadTime > known.seenTime;
-    const state = mustOpen ? { ...known, id: `${name} ${unreadTime}`, isOpen: true } : known;
+    const previous = this.states.get(name) ?? { id: name, isOpen: true, seenTime: '' };
+    const mustOpen = !previous.isOpen && unreadTime > previous.seenTime;
+    const state = mustOpen ? { ...previous, id: `${name} ${unreadTime}`, isOpen: true } : previous;
     this.states.set(name, state);
     return state;
   }

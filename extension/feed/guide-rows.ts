@@ -121,7 +121,7 @@ export class GuideRows {
 
   /** Makes the next request load again. */
   invalidate(): void {
-    for (const known of this.listings.values()) known.loadedAt = 0;
+    for (const cached of this.listings.values()) cached.loadedAt = 0;
   }
 
   /**
@@ -168,19 +168,19 @@ export class GuideRows {
   /** Returns the last known listing, and loads it again in the background if it is too old. */
   private get(source: SourceId, origin?: string): Listing {
     const key = `${source}\n${origin ?? ''}`;
-    const known = this.listings.get(key) ?? { listing: {}, loadedAt: 0 };
-    this.listings.set(key, known);
+    const cached = this.listings.get(key) ?? { listing: {}, loadedAt: 0 };
+    this.listings.set(key, cached);
     const project = this.projects.byId(source);
-    if (project === undefined || Date.now() - known.loadedAt < MAX_AGE_MS) return known.listing;
-    known.loadedAt = Date.now();
-    known.loading = this.load(project, origin)
+    if (project === undefined || Date.now() - cached.loadedAt < MAX_AGE_MS) return cached.listing;
+    cached.loadedAt = Date.now();
+    cached.loading = this.load(project, origin)
       .catch((error: unknown): Listing => ({ notice: getErrorMessage(error) }))
       .then((listing) => {
-        if (isDeepStrictEqual(listing, known.listing)) return;
-        known.listing = listing;
+        if (isDeepStrictEqual(listing, cached.listing)) return;
+        cached.listing = listing;
         this.onDidLoad();
       });
-    return known.listing;
+    return cached.listing;
   }
 
   private async load(project: Project, origin: string | undefined): Promise<Listing> {

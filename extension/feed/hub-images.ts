@@ -27,17 +27,17 @@ function createBudget(): (bytes: number) => boolean {
   };
 }
 
-/** @param known what the page has already. It stays while the hub is offline. */
-async function loadImages(access: QueryAccess, page: ImagePage, known: readonly LoadedImage[]) {
+/** @param loaded what the page has already. It stays while the hub is offline. */
+async function loadImages(access: QueryAccess, page: ImagePage, loaded: readonly LoadedImage[]) {
   const listed = await listHubImages(access, page);
-  if (listed === undefined) return known;
+  if (listed === undefined) return loaded;
   const fits = createBudget();
   const load = async (image: ListedImage): Promise<LoadedImage> => {
     const { src, file } = image;
     if (file === undefined) return image;
     if (!fits(file.bytes)) return { src, ...TOO_LARGE };
-    const knownData = known.find((other) => other.file?.blob === file.blob)?.data;
-    return { ...image, data: knownData ?? (await readHubImage(access, page, src)) };
+    const loadedData = loaded.find((other) => other.file?.blob === file.blob)?.data;
+    return { ...image, data: loadedData ?? (await readHubImage(access, page, src)) };
   };
   const images: LoadedImage[] = [];
   for (let start = 0; start < listed.length; start += MAX_CONCURRENT_READS)
@@ -61,7 +61,7 @@ function createFinder(images: readonly LoadedImage[]): TextLinks['findImage'] {
 /** The images of one open page. */
 export class HubImages {
   private readonly lookup: SlowLookup<readonly LoadedImage[]>;
-  private known: readonly LoadedImage[] = [];
+  private loaded: readonly LoadedImage[] = [];
 
   constructor(redraw: () => void) {
     this.lookup = new SlowLookup(WAIT_MS, redraw);
@@ -76,8 +76,8 @@ export class HubImages {
   async load(access: QueryAccess | undefined, page: ImagePage): Promise<TextLinks['findImage']> {
     if (access?.state !== 'on') return undefined;
     const lookUp = async (): Promise<readonly LoadedImage[]> => {
-      this.known = await loadImages(access, page, this.known);
-      return this.known;
+      this.loaded = await loadImages(access, page, this.loaded);
+      return this.loaded;
     };
     return createFinder((await this.lookup.get(lookUp)) ?? []);
   }

@@ -26,7 +26,7 @@ export async function describeListedChange(
   const { versions, newest } = history;
   const isRead = (version: Version): boolean =>
     version.sequence <= mark.upTo || mark.beyond.includes(entryKey(version));
-  // An earlier draft may never have counted, and comparing with it would hide what has changed for readers.
+  // An earlier draft may never have been in effect, and comparing with it would hide what has changed for readers.
   const lastRead = versions.findLast((version) => isRead(version) && !isDraft(version));
   const before = lastRead ?? findVersionChange(history, newest.id)?.before;
   if (before === undefined || before === 'file') return undefined;

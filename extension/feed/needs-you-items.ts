@@ -28,7 +28,7 @@ export interface UnsharedRow extends Pick<UnsharedEntry, 'state'> {
   readonly project: string | undefined;
 }
 
-/** Stands for many rows that all need the same. */
+/** One row that replaces many similar ones, such as "12 entries not shared". */
 export interface SummaryRow {
   readonly kind: 'summary';
   readonly state: 'local' | 'pending';

@@ -89,11 +89,11 @@ export class OpenPages implements vscode.Disposable {
   async markRead(uri: vscode.Uri): Promise<void> {
     try {
       const address = parseEntryUri(uri);
-      const { reader, shared } = (address && (await readEntry(this.projects, address))) ?? {};
-      if (reader === undefined || shared === undefined) return;
+      const { reader: readingProject, shared } = (address && (await readEntry(this.projects, address))) ?? {};
+      if (readingProject === undefined || shared === undefined) return;
       // The feed may not have loaded the entry yet, or may be that of another hub.
       if (!(await this.feed.markRead(shared.newest)) && vscode.workspace.isTrusted)
-        await markAsRead(reader.paths, process.env, [shared.newest]);
+        await markAsRead(readingProject.paths, process.env, [shared.newest]);
     } catch (error) {
       this.log.warn(`can't mark an entry as read: ${getErrorMessage(error)}`);
     }
@@ -118,18 +118,18 @@ export class OpenPages implements vscode.Disposable {
       });
       return offeredUris.map(({ path }) => path);
     };
-    const findOwnRecord = (address: EntryAddress) =>
+    const findLocalRecord = (address: EntryAddress) =>
       findRecord(projects.findOwner(address.source, address.origin)?.records ?? NO_RECORDS, address);
 
     setContext(
       'ctxHub.unsharedPages',
-      listPaths((address) => findOwnRecord(address)?.entry.source === 'record'),
+      listPaths((address) => findLocalRecord(address)?.entry.source === 'record'),
     );
     setContext(
       'ctxHub.editablePages',
       listPaths(
         (address) =>
-          findLocalAddress(projects, address.source, address) !== undefined || findOwnRecord(address) !== undefined,
+          findLocalAddress(projects, address.source, address) !== undefined || findLocalRecord(address) !== undefined,
       ),
     );
     setContext(

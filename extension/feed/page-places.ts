@@ -1,4 +1,7 @@
-/** Where a link or a search wants a page to open. That isn't part of the URI, so that a page has only one tab. */
+/**
+ * Stores the line or heading at which a link or a search wants a page to open. That isn't part of the page's URI,
+ * because VS Code would then open another tab for each position.
+ */
 
 import { randomUUID } from 'node:crypto';
 import * as vscode from 'vscode';

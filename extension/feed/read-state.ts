@@ -1,4 +1,7 @@
-/** Loads what `ctx feed` knows about a project's reader and read mark. Does not import `vscode`. */
+/**
+ * Loads what decides which of a project's entries are unread: the read mark that all windows and `ctx feed` share, the
+ * project's followed rules, and the user's unread mentions and answers. Does not import `vscode`.
+ */
 
 import { getReadMarksPath, loadReadMark } from '../../core/client/cache/read-marks';
 import { Catalog } from '../../core/client/catalog/catalog';

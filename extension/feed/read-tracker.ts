@@ -38,14 +38,17 @@ export class ReadTracker {
     this.reloadThrottle.changed();
   }
 
-  /** Resolves once the mark has been loaded, or has failed to load. */
+  /** Resolves once the read mark has been loaded, or has failed to load. */
   async loadOnce(): Promise<void> {
     if (this.hasLoaded) return;
     this.enqueueLoad();
     await this.queue.run(() => Promise.resolve());
   }
 
-  /** Runs a change to the mark that the feed already shows. If it fails, the reload shows the entries as unread again. */
+  /**
+   * Saves a change to the read mark, which the feed already shows. If it fails, the reload shows the entries as unread
+   * again.
+   */
   async write(change: () => Promise<void>): Promise<void> {
     this.pendingWriteCount++;
     await this.queue.run(change).finally(() => {

@@ -32,9 +32,9 @@ function meetsCondition(condition: string, contextValue: string): boolean {
   const negated = /^!\((.+)\)$/.exec(condition)?.[1];
   if (negated !== undefined) return !meetsCondition(negated, contextValue);
 
-  const [, key, operator, operand] = CONDITION.exec(condition) ?? [];
+  const [, variable, operator, operand] = CONDITION.exec(condition) ?? [];
   if (operand === undefined) throw new Error(`Unsupported condition in a row's menu: ${condition}`);
-  const value = key === 'view' ? 'ctxHub.feed' : contextValue;
+  const value = variable === 'view' ? 'ctxHub.feed' : contextValue;
   return operator === '==' ? value === operand : new RegExp(operand.slice(1, -1)).test(value);
 }
 
@@ -57,6 +57,9 @@ export class RowActions {
       .filter(({ group }) => group.startsWith(INLINE_GROUP) === isInline)
       .filter(({ when }) => when.split(' && ').every((condition) => meetsCondition(condition, contextValue)))
       .sort((a, b) => a.group.localeCompare(b.group))
-      .map(({ command }) => ({ command, title: commands.find((known) => known.command === command)?.title ?? '' }));
+      .map(({ command }) => ({
+        command,
+        title: commands.find((declared) => declared.command === command)?.title ?? '',
+      }));
   }
 }

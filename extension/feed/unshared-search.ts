@@ -21,15 +21,16 @@ export interface UnsharedServices {
   readonly findUnshared: (project: Project) => ReturnType<typeof findUnsharedEntries>;
 }
 
-const getKey = ({ source, entry }: UnsharedRow): string => `${source} ${entry.id}`;
+const getRowKey = ({ source, entry }: UnsharedRow): string => `${source} ${entry.id}`;
 
-const getKeptKey = (project: Project, id: string): string => `kept:${project.id}:${id}`;
+/** Returns where the workspace state stores the user's choice to keep an entry local, and not to share it. */
+const getKeepLocalKey = (project: Project, id: string): string => `kept:${project.id}:${id}`;
 
 /**
- * Returns the value that records the user's choice not to share an entry: the hash of its text. So a shared entry is
- * listed again after its next edit. One that was never shared has no hash, and stays off the list.
+ * Returns the value that is stored for that choice: the hash of the entry's text. So a shared entry is listed again
+ * after its next edit. One that was never shared has no hash, and stays off the list.
  */
-const getKeptValue = ({ shares }: Project, id: string): string => shares.states[id]?.sha256 ?? '';
+const getKeepLocalValue = ({ shares }: Project, id: string): string => shares.states[id]?.sha256 ?? '';
 
 export class UnsharedSearch {
   rows: readonly UnsharedRow[] = [];
@@ -37,7 +38,7 @@ export class UnsharedSearch {
   private readonly searchedInputs = new WeakMap<Project, readonly unknown[]>();
   private readonly searcher = coalesce(() => this.search());
   private readonly searchThrottle = throttle(SEARCH_THROTTLE_MS, this.searcher.request);
-  /** The keys of all rows that the last search found, including those that it held back. */
+  /** The keys of all rows that the last search found, including those that aren't shown yet. */
   private foundKeys: ReadonlySet<string> = new Set();
 
   constructor(
@@ -62,7 +63,7 @@ export class UnsharedSearch {
 
   async keep(project: Project, id: string): Promise<void> {
     await project.refreshShares();
-    await this.services.workspaceState.update(getKeptKey(project, id), getKeptValue(project, id));
+    await this.services.workspaceState.update(getKeepLocalKey(project, id), getKeepLocalValue(project, id));
     this.request();
   }
 
@@ -70,7 +71,10 @@ export class UnsharedSearch {
     for (const { source, entry, state } of this.rows) {
       const project = this.projects.byId(source);
       if (project === undefined || (state !== 'local' && state !== 'edited')) continue;
-      await this.services.workspaceState.update(getKeptKey(project, entry.id), getKeptValue(project, entry.id));
+      await this.services.workspaceState.update(
+        getKeepLocalKey(project, entry.id),
+        getKeepLocalValue(project, entry.id),
+      );
     }
     this.request();
   }
@@ -90,7 +94,7 @@ export class UnsharedSearch {
     };
     const searches = connectedProjects.map((project) => this.listRows(project, isOneOfMany).catch(logError));
     const rowsByProject = await Promise.all(searches);
-    this.rows = this.holdBackNewRows(rowsByProject.flat());
+    this.rows = this.delayNewRows(rowsByProject.flat());
     this.onSearched();
   }
 
@@ -114,21 +118,21 @@ export class UnsharedSearch {
   private isMeantToStayLocal(project: Project, { id, state, content = '' }: UnsharedEntry): boolean {
     if (state !== 'local' && state !== 'edited') return false;
     if (state === 'local' && parseEntryText(content).findAll('copied from').length > 0) return true;
-    return this.services.workspaceState.get(getKeptKey(project, id)) === getKeptValue(project, id);
+    return this.services.workspaceState.get(getKeepLocalKey(project, id)) === getKeepLocalValue(project, id);
   }
 
   /**
    * Leaves out the unshared entries that only this search has found. Sharing writes the file before it queues the
    * entry, so a row would otherwise flash up during every share.
    */
-  private holdBackNewRows(rows: readonly UnsharedRow[]): readonly UnsharedRow[] {
+  private delayNewRows(rows: readonly UnsharedRow[]): readonly UnsharedRow[] {
     const previousKeys = this.foundKeys;
-    this.foundKeys = new Set(rows.map(getKey));
-    const settledRows = rows.filter((row) => {
+    this.foundKeys = new Set(rows.map(getRowKey));
+    const shownRows = rows.filter((row) => {
       const mayBeQueuedSoon = row.state === 'local' || row.state === 'edited';
-      return !mayBeQueuedSoon || previousKeys.has(getKey(row));
+      return !mayBeQueuedSoon || previousKeys.has(getRowKey(row));
     });
-    if (settledRows.length < rows.length) this.request();
-    return settledRows;
+    if (shownRows.length < rows.length) this.request();
+    return shownRows;
   }
 }

@@ -30,7 +30,8 @@ export interface CardServices {
   readonly rowActions: RowActions;
 }
 
-type OwnRow = Exclude<ForYouRow, EntryRow>;
+/** A row for the user's own unfinished or unshared work, as opposed to an entry that was received from the hub. */
+type LocalRow = Exclude<ForYouRow, EntryRow>;
 
 const FLAG_COMMAND = 'ctxHub.feed.flag';
 const ANSWER_COMMAND = 'ctxHub.feed.answer';
@@ -38,7 +39,7 @@ const PROMPT_COMMANDS = new Set([FLAG_COMMAND, ANSWER_COMMAND, 'ctxHub.feed.remo
 const MARK_READ_COMMAND = 'ctxHub.feed.markRead';
 
 /** The page's script presses a card's button when the user presses its key. */
-const KEYS: Readonly<Record<string, string>> = { [FLAG_COMMAND]: 'f', [ANSWER_COMMAND]: 'a' };
+const SHORTCUTS: Readonly<Record<string, string>> = { [FLAG_COMMAND]: 'f', [ANSWER_COMMAND]: 'a' };
 
 const REASONS: Readonly<Record<Concern['kind'], string>> = {
   mention: 'Mentions you',
@@ -48,13 +49,13 @@ const REASONS: Readonly<Record<Concern['kind'], string>> = {
 };
 
 /** The Mark as Read button. The page handles it instead of running the row's command, so that it can offer Undo. */
-const MARK_BUTTON =
+const MARK_READ_BUTTON =
   '<button type="button" class="quiet mark" data-action="markEntryRead" aria-keyshortcuts="m">Mark as Read</button>';
 const MENU_BUTTON =
   '<button type="button" class="quiet" data-action="showMenu" aria-keyshortcuts="." aria-label="More Actions…" title="More Actions…">⋯</button>';
 
 function renderButton({ command, title }: RowAction, className: string): string {
-  const key = KEYS[command] === undefined ? '' : ` aria-keyshortcuts="${KEYS[command]}"`;
+  const key = SHORTCUTS[command] === undefined ? '' : ` aria-keyshortcuts="${SHORTCUTS[command]}"`;
   return `<button type="button" class="${className}" data-action="run" data-command="${command}"${key}>${escapeHtml(title)}</button>`;
 }
 
@@ -80,7 +81,10 @@ function renderFailure(row: EntryRow, error: unknown): string {
   return `<h3 class="title"><a class="open" href="${href}">${textToHtml(row.entry.title)}</a></h3><p class="muted">${message}</p>`;
 }
 
-function describeOwnRow(row: OwnRow): { readonly reason: string; readonly details: readonly (string | undefined)[] } {
+function describeLocalRow(row: LocalRow): {
+  readonly reason: string;
+  readonly details: readonly (string | undefined)[];
+} {
   switch (row.kind) {
     case 'document': {
       const details = [getKindInfo(row.type).name, row.project, 'This text is only in its document'];
@@ -118,7 +122,7 @@ export class WhatsNewCards implements WhatsNewSource {
     const batches = [...groupBy(entries, ({ source }) => source)].map(async ([source, batch]) => {
       const catalog = this.services.projects.byId(source)?.openCatalog();
       const stored = new Set(await catalog?.listStoredSequences(listSequences(batch)));
-      return batch.filter((counted) => !stored.has(counted.entry.sequence) || isForYou(counted));
+      return batch.filter((stub) => !stored.has(stub.entry.sequence) || isForYou(stub));
     });
     return (await Promise.all(batches)).flat();
   }
@@ -127,7 +131,7 @@ export class WhatsNewCards implements WhatsNewSource {
   async loadRows(entries: readonly EntryStub[]): Promise<ReadonlyMap<string, EntryRow>> {
     const { projects, view } = this.services;
     const rows = new Map<string, EntryRow>();
-    for (const [source, batch] of groupBy(entries, (counted) => counted.source)) {
+    for (const [source, batch] of groupBy(entries, (stub) => stub.source)) {
       const keys = new Map(batch.map(({ key, entry }) => [entry.sequence, key]));
       const views = await projects.byId(source)?.openCatalog().getShared(listSequences(batch));
       for (const entry of views ?? []) rows.set(keys.get(entry.sequence) ?? '', view.model.toEntryRow(source, entry));
@@ -136,13 +140,13 @@ export class WhatsNewCards implements WhatsNewSource {
   }
 
   async renderRow(row: ForYouRow): Promise<string> {
-    if (row.kind !== 'entry') return this.renderOwnRow(row);
+    if (row.kind !== 'entry') return this.renderLocalRow(row);
     const { concern } = row;
     const text = await this.renderEntry(row).catch((error: unknown) => renderFailure(row, error));
     const flagButtons = this.listMenu(row)
       .filter(({ command }) => command === FLAG_COMMAND)
       .map((action) => renderButton(action, 'quiet'));
-    const tools = `<div class="tools">${MARK_BUTTON}${flagButtons.join('')}${MENU_BUTTON}</div>`;
+    const tools = `<div class="tools">${MARK_READ_BUTTON}${flagButtons.join('')}${MENU_BUTTON}</div>`;
     if (concern === undefined) return text + tools;
 
     const isOnlyToRead = concern.kind === 'mention' || concern.kind === 'answer';
@@ -159,7 +163,8 @@ export class WhatsNewCards implements WhatsNewSource {
 
   /** Runs only a command that the row has now, because the page may be out of date. */
   async run(row: ForYouRow | undefined, command: string | undefined): Promise<void> {
-    const action = row && [...this.listSteps(row), ...this.listMenu(row)].find((known) => known.command === command);
+    const action =
+      row && [...this.listSteps(row), ...this.listMenu(row)].find((offered) => offered.command === command);
     if (action === undefined) return void showInfo(MISSING_ENTRY_MESSAGE);
     await vscode.commands.executeCommand(action.command, row);
   }
@@ -191,8 +196,8 @@ export class WhatsNewCards implements WhatsNewSource {
     });
   }
 
-  private renderOwnRow(row: OwnRow): string {
-    const { reason, details } = describeOwnRow(row);
+  private renderLocalRow(row: LocalRow): string {
+    const { reason, details } = describeLocalRow(row);
     const { label } = this.services.view.getTreeItem(row);
     const title = textToHtml(typeof label === 'string' ? label : '');
     const byline = textToHtml(details.filter((detail) => detail !== undefined).join(' · '));

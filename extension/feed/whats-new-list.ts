@@ -47,8 +47,12 @@ export interface WhatsNewView {
   readonly otherCount: number;
 }
 
-/** Deals one page out to the projects in turn, so that a busy one can't crowd out the others. */
-function dealPage(sizes: ReadonlyMap<string, number>): ReadonlyMap<string, number> {
+/**
+ * Divides one page among the projects, one entry each in turn, so that a busy one can't crowd out the others.
+ * @param sizes how many entries each project has
+ * @returns how many of them each project shows
+ */
+function dividePage(sizes: ReadonlyMap<string, number>): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
   let room = WHATS_NEW_PAGE_SIZE;
   for (let round = 1; round <= WHATS_NEW_PAGE_SIZE; round++) {
@@ -84,7 +88,7 @@ export class WhatsNewList {
   static async open(source: WhatsNewSource, state: WhatsNewState): Promise<WhatsNewList> {
     const list = new WhatsNewList(source, state.project, state.lastSequences);
     const projects = [...list.entriesByProject];
-    const firstCounts = dealPage(new Map(projects.map(([project, entries]) => [project, entries.length])));
+    const firstCounts = dividePage(new Map(projects.map(([project, entries]) => [project, entries.length])));
     const shownCounts = new Map(state.shownCounts);
     const getCount = (project: string): number => shownCounts.get(project) ?? firstCounts.get(project) ?? 0;
     await list.load(projects.flatMap(([project, entries]) => entries.slice(0, getCount(project))));

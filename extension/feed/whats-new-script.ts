@@ -75,13 +75,12 @@ function drawAndKeepFocus(blocks) {
   restoreFocus();
 }
 
-addEventListener('message', ({ data: { blocks, state, isNewList, isAnswer } }) => {
+addEventListener('message', ({ data: { blocks, state, isNewList, isFromButton } }) => {
   if (blocks === undefined) return;
   drawAndKeepFocus(blocks);
   if (isNewList) scrollTo(0, 0);
   else if (isFirstDraw) scrollTo(0, editor.getState()?.scrollY ?? 0);
-  // isAnswer means that one of the page's buttons caused this update.
-  if (isAnswer) {
+  if (isFromButton) {
     const nextFocus = findNextFocus?.() ?? page.querySelector('.empty h2, .item .open');
     nextFocus?.focus({ preventScroll: true });
   }

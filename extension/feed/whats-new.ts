@@ -238,20 +238,20 @@ class WhatsNewPage {
 
   /** @param clear takes the marked entries off the page, and returns a function that puts them back */
   private async markWithUndo(markAsRead: () => Promise<unknown>, clear?: () => () => Promise<void>): Promise<void> {
-    const restoreMarks = await this.services.feed.makeUndoable(markAsRead);
+    const restoreUnread = await this.services.feed.makeUndoable(markAsRead);
     const putBack = clear?.();
     // The second click of a double click marks nothing, and must not replace the first one's undo.
-    if (restoreMarks !== undefined) this.undo = () => restoreMarks().then(putBack);
+    if (restoreUnread !== undefined) this.undo = () => restoreUnread().then(putBack);
   }
 
   /** Does what the user has asked for, and reports a failure. */
-  private run(work: () => Promise<unknown>, isAnswer = false): Promise<void> {
+  private run(work: () => Promise<unknown>, isFromButton = false): Promise<void> {
     const { log } = this.services;
     return this.queue
       .run(async () => {
         await work();
         await this.forYou.update(this.listForYou(), false);
-        this.draw(isAnswer);
+        this.draw(isFromButton);
       })
       .catch((error: unknown) => {
         log.error(`What's New: ${getErrorMessage(error)}`);
@@ -271,8 +271,8 @@ class WhatsNewPage {
     this.draw();
   }
 
-  /** @param isAnswer whether one of the page's buttons has caused the change, so that the focus has to move on */
-  private draw(isAnswer = false): void {
+  /** @param isFromButton whether one of the page's buttons has caused the change, so that the focus has to move on */
+  private draw(isFromButton = false): void {
     const { list, isNewList } = this;
     if (list === undefined || !this.isReady) return;
 
@@ -289,10 +289,10 @@ class WhatsNewPage {
     });
 
     const text = JSON.stringify(blocks);
-    if (text === this.shownBlocks && !isNewList && !isAnswer) return;
+    if (text === this.shownBlocks && !isNewList && !isFromButton) return;
     this.shownBlocks = text;
     this.isNewList = false;
-    void this.panel.webview.postMessage({ blocks, state: list.state, isNewList, isAnswer });
+    void this.panel.webview.postMessage({ blocks, state: list.state, isNewList, isFromButton });
   }
 }
 

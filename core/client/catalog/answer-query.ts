@@ -1,4 +1,8 @@
-/** Gathers the candidates for the search that people and agents ask for: entries and guides, here and on the hub. */
+/**
+ * Gathers the candidates for `Catalog.answer`, the search that people and agents ask for, and has them ranked. The
+ * candidates are entries and guides (pages such as a README), from this machine and from the hub. A `Meaning` is the
+ * result of the hub's semantic search for the query.
+ */
 
 import { findIdentifiedEntry } from '../../machine/lookup/identified-entry';
 import { getRuleEntryId } from '../../model/entry/rule-id';
@@ -21,13 +25,13 @@ import { toEntrySource } from './lookup-source';
 export interface AnswerOptions extends SearchOptions, Pick<SearchRequest, 'order'> {
   /** Adds other projects' guides. Without it, the query stays on this machine. */
   readonly hubGuides?: HubGuideSearch | undefined;
-  /** Ignores what the hub's model has said along with those guides. */
+  /** Ignores the semantic search results that the hub sends along with those guides. */
   readonly isKeywordsOnly?: boolean | undefined;
 }
 
 /**
- * Finds the entry whose identifier the query is. If the rules in effect are wanted, one of them takes the place of its
- * copy on the hub.
+ * Finds the entry that the query identifies, as `#12` or `ADR-7` does. If the rules in effect are wanted, a rule's file
+ * takes the place of its copy on the hub.
  */
 async function findIdentified(
   source: CatalogSource,
@@ -57,9 +61,9 @@ export async function answerQuery(
   const { hubGuides, order, isKeywordsOnly = false } = options;
   const limit = countWantedCandidates(filters);
   const checkout = allowsGuides(filters) ? await source.loadGuides() : undefined;
-  const includesOwnProject = filters.project === undefined || filters.project === checkout?.project;
-  const isOwnWanted = filters.source !== 'hub' && includesOwnProject;
-  const ownGuides = isOwnWanted ? checkout : undefined;
+  const includesThisProject = filters.project === undefined || filters.project === checkout?.project;
+  const wantsLocalGuides = filters.source !== 'hub' && includesThisProject;
+  const localGuides = wantsLocalGuides ? checkout : undefined;
 
   const hasSimilarEntries = options.meaning !== undefined;
   if (allowsGuides(filters) && filters.source !== 'local')
@@ -72,13 +76,14 @@ export async function answerQuery(
   const searchLocally = async () => ({
     found: filters.isGuidesOnly === true ? undefined : await findEntries(),
     identified: await findIdentified(source, query, filters, options),
-    ownMatches: ownGuides?.selectCandidates(query, limit),
+    localMatches: localGuides?.selectCandidates(query, limit),
   });
   // The request must end even if the local search fails.
-  const { found, identified, ownMatches } = await searchLocally().finally(() => hubGuides?.finish(limit));
+  const { found, identified, localMatches } = await searchLocally().finally(() => hubGuides?.finish(limit));
 
-  const ownSelection = ownMatches && ownGuides?.addMeaning(ownMatches, hubGuides?.checkoutSimilarities ?? new Map());
-  const guides = [ownSelection ?? [], hubGuides?.listCandidates(query) ?? []].flat();
+  const localSelection =
+    localMatches && localGuides?.addSemanticMatches(localMatches, hubGuides?.checkoutSimilarities ?? new Map());
+  const guides = [localSelection ?? [], hubGuides?.listCandidates(query) ?? []].flat();
   const answer = answerSearch(
     { query, filters, project: source.options.project, favorsProject: true, order },
     { ...(found ?? NO_ENTRIES), guides, identified, meaning: getMeaning() },
@@ -86,7 +91,8 @@ export async function answerQuery(
 
   const isEmpty = answer.results.length === 0;
   if (isEmpty && found !== undefined) await requireUsableCache(source, filters, found);
-  const unreadNote = ownGuides?.describeUnread();
-  if (unreadNote !== undefined && (isEmpty || answer.notices.missingWords !== undefined)) source.warn(unreadNote);
+  const skippedWarning = localGuides?.describeSkipped();
+  if (skippedWarning !== undefined && (isEmpty || answer.notices.missingWords !== undefined))
+    source.warn(skippedWarning);
   return answer;
 }

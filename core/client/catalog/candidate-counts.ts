@@ -1,4 +1,8 @@
-/** Looks up how often a search's candidates have its terms. A candidate that is left out is scored from its text. */
+/**
+ * Looks up in the term indexes how often each candidate of a search has each of the query's terms, so that ranking
+ * needn't scan the texts. A candidate that is shown with another text than the indexed one is left out of the result,
+ * and is scored from its text.
+ */
 
 import { getAt } from '../../base/get-at';
 import type { CachedEntry } from '../../machine/cache-db/queries';
@@ -53,7 +57,7 @@ export function countLocalTerms(
     const counts = columns.map((column) => column.get(position) ?? 0);
     if (counts.some((count) => count >= MAX_COUNT)) continue;
 
-    // The table has the file's labels, but a record that the hub has too is labeled with its project.
+    // The index has the file's labels, but a record that the hub has too is labeled with its project.
     const inFile = countInLabels(entry);
     const inView = countInLabels(view);
     const viewCounts = counts.map((count, index) => count - getAt(inFile, index) + getAt(inView, index));

@@ -1,4 +1,8 @@
-/** Loads what a catalog reads from: the project's files, their share states and the cache. Each is loaded once. */
+/**
+ * Loads what a `Catalog` reads from: the project's files, their share states, and the cache of entries that were
+ * received from the hub. Each is loaded once, when a query first needs it. The query functions in this folder take a
+ * `CatalogSource`, and most get at the entries through its `read` method.
+ */
 
 import fs from 'node:fs';
 import { onHubError, type HubError } from '../../base/errors';
@@ -43,12 +47,18 @@ export interface CatalogOptions {
   /** The project's name on the hub. */
   readonly project: string;
   readonly env: Env;
-  /** The project whose cache is read, if that is another. See `resolveReaderProject`. */
+  /**
+   * The project whose cache is read, if that is another. A project that isn't connected can read the hub through the
+   * user's read-only project. See `resolveReaderProject`.
+   */
   readonly reader?: ProjectPaths | undefined;
   /** Receives warnings about the project's files and its cache, each of them once. */
   readonly onWarning?: ((message: string) => void) | undefined;
   readonly onProgress?: ProgressListener | undefined;
-  /** Where the user is. A record's path may start there, and of the records with one number, the nearest is meant. */
+  /**
+   * The user's working directory. A typed path of a decision record may start there. If several records have the typed
+   * number, the one nearest to it is meant.
+   */
   readonly cwd?: string | undefined;
   /** The project's records, if the caller has just checked them. */
   readonly records?: RecordSet | undefined;
@@ -155,8 +165,9 @@ export class CatalogSource {
 
     const run = (sql?: Sqlite, cacheView: CacheView = { localSequences: [], types: [] }) => {
       const checkout = this.describeCheckout(files, states);
-      const reader = new EntryReader(sql, { checkout, locate: this.createLocator(sql, cacheView) });
-      return { result: work(createSnapshot(query, { project, files, indexes, states, sql, cacheView, reader })) };
+      const entryReader = new EntryReader(sql, { checkout, locate: this.createLocator(sql, cacheView) });
+      const parts = { project, files, indexes, states, sql, cacheView, entryReader };
+      return { result: work(createSnapshot(query, parts)) };
     };
     const runOnCache = async () => {
       const cache = await this.findCache();
@@ -179,7 +190,7 @@ export class CatalogSource {
    * @returns undefined if nothing was received
    * @throws HubError if the connection or the cache is unusable
    */
-  async readShared<T>(work: (sql: Sqlite, reader: EntryReader) => T): Promise<T | undefined> {
+  async readShared<T>(work: (sql: Sqlite, entryReader: EntryReader) => T): Promise<T | undefined> {
     const cache = await this.findCache();
     // A file that can't be read must not hide what others have shared.
     const index = cache && (await this.loadIndex().catch(onHubError(() => undefined)));
@@ -190,10 +201,10 @@ export class CatalogSource {
   /**
    * Like {@link readShared}, for a list that is usually empty. The project's files are loaded only if it may not be.
    */
-  async listShared<T>(mayHaveAny: (sql: Sqlite) => boolean, list: (reader: EntryReader) => T[]): Promise<T[]> {
+  async listShared<T>(mayHaveAny: (sql: Sqlite) => boolean, list: (entryReader: EntryReader) => T[]): Promise<T[]> {
     const cache = await this.findCache();
     if ((await cache?.entries.read(mayHaveAny)) !== true) return [];
-    return (await this.readShared((_, reader) => list(reader))) ?? [];
+    return (await this.readShared((_, entryReader) => list(entryReader))) ?? [];
   }
 
   /**
@@ -215,7 +226,7 @@ export class CatalogSource {
     return run();
   }
 
-  /** Returns a function that adds the rules in effect to a query's entries, as the mode asks. */
+  /** Returns a function that adds the project's rules to a query's entries. See {@link RuleMode} for which ones. */
   async loadRuleMerger({ source }: EntryQuery, mode: RuleMode = 'shared') {
     const rules = mode === 'shared' ? undefined : await this.loadRules();
     return (entries: readonly EntryView[]): readonly EntryView[] => {
@@ -242,7 +253,7 @@ export class CatalogSource {
       return buildEntryView({
         file,
         lifecycle: describeVersion(toFileVersion(file, origin ?? this.options.project)),
-        // A rule in its file is known by its name, and not by a number.
+        // A rule in its file is shown with its name, so leave out the versions, which would give it a number.
         share: share && { ...share, versions: [] },
         name: origin === undefined ? undefined : entryKey({ origin, id }),
       });

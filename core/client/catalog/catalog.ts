@@ -85,9 +85,9 @@ import { listSequences } from './snapshot';
 export type OpenFlag = FlaggedView & EntryNotes;
 
 /** Lists the project's flagged entries, newest first. A connection without a project gets the user's own instead. */
-function listOpenFlags(reader: EntryReader, { project, client }: Connection): FlaggedView[] {
+function listOpenFlags(entryReader: EntryReader, { project, client }: Connection): FlaggedView[] {
   const hasProject = project !== '';
-  return reader
+  return entryReader
     .listFlagged(hasProject ? project : undefined)
     .filter((entry) => entry.stage !== 'obsolete')
     .filter((entry) => hasProject || isWrittenBy(entry, { client }))
@@ -134,7 +134,7 @@ export class Catalog {
   readonly warn = (message: string): void => this.source.warn(message);
 
   /**
-   * Warns about folders that may hold decision records, but were left out. Only a full list or an empty result needs
+   * Warns about folders that may contain decision records, but were left out. Only a full list or an empty result needs
    * that.
    */
   async warnAboutDoubts({ source, types = ENTRY_TYPES, project }: EntryQuery = {}): Promise<void> {
@@ -177,16 +177,16 @@ export class Catalog {
     const answer = await this.source.withRuleStates(search, listEntriesOf);
     if (answer.entries.length === 0) await this.warnAboutDoubts(query);
 
-    const markIfStale = await this.checkSources(listEntriesOf(answer));
+    const addChangedSource = await this.checkSources(listEntriesOf(answer));
     return {
       ...answer,
-      results: answer.results.map((hit) => (isGuideHit(hit) ? hit : { ...hit, entry: markIfStale(hit.entry) })),
-      entries: answer.entries.map((hit) => ({ ...hit, entry: markIfStale(hit.entry) })),
+      results: answer.results.map((hit) => (isGuideHit(hit) ? hit : { ...hit, entry: addChangedSource(hit.entry) })),
+      entries: answer.entries.map((hit) => ({ ...hit, entry: addChangedSource(hit.entry) })),
     };
   }
 
   /**
-   * Finds a guide by its place, such as `shop/docs/jobs.md:41`.
+   * Finds a guide by a reference such as `shop/docs/jobs.md:41`. A guide is a page such as a README.
    * @param getAccess called if the checkout has no such guide, to find out whether the hub may be asked
    * @throws HubError if that guide was left out, or the hub couldn't be asked
    */
@@ -284,16 +284,16 @@ export class Catalog {
     );
     if (results.includes(undefined)) await this.warnAboutDoubts();
 
-    const markIfStale = await this.checkSources(listEntriesOf(results));
+    const addChangedSource = await this.checkSources(listEntriesOf(results));
     return Promise.all(
       results.map(async (result) => {
         if (result === undefined) return undefined;
-        return { ...result, entry: await this.markForgotten(markIfStale(result.entry)) };
+        return { ...result, entry: await this.markForgotten(addChangedSource(result.entry)) };
       }),
     );
   }
 
-  /** Sets `forgotten` on a proposal that later records have long overtaken, as `get` does. */
+  /** Sets `forgotten` on an old proposal that many accepted ADRs have followed, as `get` does. */
   markForgotten<E extends EntryView>(entry: E): Promise<E> {
     return markForgotten(this.source, this.paths.root, entry);
   }
@@ -333,7 +333,10 @@ export class Catalog {
     return this.source.read({ source: 'hub' }, ({ files }) => new Set(listSequences(files.duplicates)));
   }
 
-  /** Lists the project's decision records by folder and number, each as the one entry that stands for it. */
+  /**
+   * Lists the project's decision records by folder and number, each only once, even if the hub or `.context` has it
+   * too.
+   */
   async listRecords(): Promise<EntryView[]> {
     const { entries } = await this.list({
       project: this.project,
@@ -379,7 +382,7 @@ export class Catalog {
    * @returns undefined if this machine has none of them
    */
   history(name: VersionName): Promise<EntryHistory | undefined> {
-    return this.source.readShared((_, reader) => reader.readHistory(name));
+    return this.source.readShared((_, entryReader) => entryReader.readHistory(name));
   }
 
   feed(query: FeedQuery): Promise<Feed> {
@@ -401,7 +404,7 @@ export class Catalog {
     return listStoredSequences(this.source, sequences);
   }
 
-  /** Loads the first entries of some imports. */
+  /** Loads the first entries of some imports. A `Backlog` summarizes what one project has imported on one day. */
   async getImported(imports: readonly Backlog[], order: ImportOrder, limit: number): Promise<ReceivedView[]> {
     if (imports.length === 0 || limit === 0) return [];
     const sequences = await this.source.readShared((sql) => selectImported(sql, imports, order, limit));
@@ -425,9 +428,9 @@ export class Catalog {
    * @param project limits them to one project
    */
   async listReported(project?: string): Promise<ReceivedView[]> {
-    const listAll = (_: Sqlite, reader: EntryReader): ReceivedView[] => [
-      ...reader.listFlagged(project),
-      ...reader.describeNewest(reader.shared.listClaimed(project === undefined ? undefined : [project])),
+    const listAll = (_: Sqlite, entryReader: EntryReader): ReceivedView[] => [
+      ...entryReader.listFlagged(project),
+      ...entryReader.describeNewest(entryReader.shared.listClaimed(project === undefined ? undefined : [project])),
     ];
     const entries = (await this.source.readShared(listAll)) ?? [];
     return dropRepeats(entries);
@@ -440,11 +443,12 @@ export class Catalog {
     const cache = await this.source.findCache();
     if (cache === undefined) return [];
     const { connection } = cache;
+    const hasProject = connection.project !== '';
     return this.source.listShared(
-      (sql) => hasFlags(sql, connection.project || undefined),
-      (reader) =>
-        listOpenFlags(reader, connection).map((entry) => {
-          const openNotes = reader.listNotes(entry).filter(({ isOpen }) => isOpen);
+      (sql) => hasFlags(sql, hasProject ? connection.project : undefined),
+      (entryReader) =>
+        listOpenFlags(entryReader, connection).map((entry) => {
+          const openNotes = entryReader.listNotes(entry).filter(({ isOpen }) => isOpen);
           return { ...entry, ...keepNewestNotes(openNotes) };
         }),
     );
@@ -477,14 +481,14 @@ export class Catalog {
     const { client = '' } = (await this.source.findCache())?.connection ?? {};
     return this.source.listShared(
       (sql) => selectFlaggedBy(sql, client).length > 0,
-      (reader) => reader.listFlagAnswers(client),
+      (entryReader) => entryReader.listFlagAnswers(client),
     );
   }
 
   /** Lists the project's entries whose newest version is a draft. */
   async listDrafts(): Promise<ReceivedView[]> {
-    const drafts = await this.source.readShared((_, reader) =>
-      reader.describeNewest(reader.shared.listDrafts(this.project)),
+    const drafts = await this.source.readShared((_, entryReader) =>
+      entryReader.describeNewest(entryReader.shared.listDrafts(this.project)),
     );
     return drafts ?? [];
   }
@@ -520,9 +524,9 @@ export class Catalog {
    * @returns them, and the cache's position. Unlike the methods above, it only warns about an unusable cache.
    */
   listNews(after: Cursor | undefined, types: readonly EntryType[], limit: number) {
-    return this.source.read({ source: 'hub', types }, ({ sql, view, reader }) => {
+    return this.source.read({ source: 'hub', types }, ({ sql, view, entryReader }) => {
       const rows = sql === undefined ? [] : selectEntriesSince(sql, view, after, limit);
-      const { lifecycles } = reader.shared;
+      const { lifecycles } = entryReader.shared;
       const isNew = (lifecycle: Lifecycle, row?: CachedEntry): boolean => {
         const newsSequence = findNewsInEffect(lifecycle);
         if (newsSequence === undefined) return false;
@@ -537,7 +541,10 @@ export class Catalog {
         if (lifecycle === undefined || !isNew(lifecycle, row)) continue;
         // An entry can be replaced without getting a new version, and so without a row. Find it through its successor.
         const replaced = lifecycles.listPredecessors(lifecycle).filter(isNewlyReplaced);
-        entries.push(reader.describe(row), ...reader.describeNewest(replaced.map(({ versions }) => versions)));
+        entries.push(
+          entryReader.describe(row),
+          ...entryReader.describeNewest(replaced.map(({ versions }) => versions)),
+        );
       }
 
       return { entries: dropRepeats(entries), head: sql && selectSyncProgress(sql)?.cursor };

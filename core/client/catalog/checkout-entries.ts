@@ -64,7 +64,7 @@ export async function readComparedStates(
   };
 }
 
-export function getFileShare(
+export function getFileShareFacts(
   entry: IndexedEntry,
   files: CheckoutFiles,
   states: ComparedStates | undefined,
@@ -73,6 +73,10 @@ export function getFileShare(
   return states.byEntry.get(entry) ?? { state: 'shared', versions: files.versions?.get(entry.id) ?? [] };
 }
 
+/**
+ * Presents the entries in the files as versions, so that the lifecycle code can follow replacements between them and
+ * the shared entries. Each file's entry becomes a single version.
+ */
 export function createCheckoutEntries(
   { entries, versions: sharedVersions, aliases = new Map() }: CheckoutFiles,
   origin: string,

@@ -1,4 +1,7 @@
-/** The guides of the checkout that the user is in. */
+/**
+ * Searches and looks up the guides of the checkout that the user is in. A guide is a page such as a README, which ctx
+ * searches and shows, but never shares as an entry. `hub-guides.ts` does the same for other projects' guides.
+ */
 
 import path from 'node:path';
 import { HubError } from '../../base/errors';
@@ -58,8 +61,11 @@ export class CheckoutGuides {
     return selectGuideCandidates(corpus, query, limit);
   }
 
-  /** Gives each guide the similarity of the hub's page at its path, and adds the most similar of the other guides. */
-  addMeaning(candidates: GuideCandidates, similarities: ReadonlyMap<string, PageSimilarity>): GuideCandidates {
+  /**
+   * Adds the result of the hub's semantic search, which has compared the query with the hub's copies of these guides.
+   * Each candidate gets its copy's similarity, and the most similar of the other guides become candidates too.
+   */
+  addSemanticMatches(candidates: GuideCandidates, similarities: ReadonlyMap<string, PageSimilarity>): GuideCandidates {
     const selectedPaths = new Set([...candidates.termCounts.keys()].map((guide) => guide.path));
     const others: { guide: IndexedGuide; similar: PageSimilarity }[] = [];
     for (const guide of this.index.guides) {
@@ -80,36 +86,38 @@ export class CheckoutGuides {
    */
   find(name: string, cwd = this.root): GuideView | undefined {
     const { guides, skipped } = this.index;
-    const readings = [cwd, this.root].map((folder) => toRelativePath(this.root, path.resolve(folder, name)));
-    if (foldPath(name).startsWith(`${this.project}/`)) readings.push(name.slice(this.project.length + 1));
+    const candidatePaths = [cwd, this.root].map((folder) => toRelativePath(this.root, path.resolve(folder, name)));
+    if (foldPath(name).startsWith(`${this.project}/`)) candidatePaths.push(name.slice(this.project.length + 1));
 
-    for (const reading of readings) {
-      const problem = skipped.find((file) => file.path === reading);
-      if (problem) throw new HubError('bad_data', escapeLine(`The guide ${reading} was left out. ${problem.message}`));
+    for (const candidatePath of candidatePaths) {
+      const problem = skipped.find((file) => file.path === candidatePath);
+      if (problem)
+        throw new HubError('bad_data', escapeLine(`The guide ${candidatePath} was left out. ${problem.message}`));
       const guide =
-        guides.find((file) => file.path === reading) ??
-        guides.find((file) => foldPath(file.path) === foldPath(reading)) ??
+        guides.find((file) => file.path === candidatePath) ??
+        guides.find((file) => foldPath(file.path) === foldPath(candidatePath)) ??
         // A reference loses a name's backslashes and leading spaces.
-        guides.find((file) => parseGuideReference(file.path).name === reading);
+        guides.find((file) => parseGuideReference(file.path).name === candidatePath);
       if (guide !== undefined) return this.describe(guide);
     }
 
     const reasons = [...readReasons(this.index)];
-    const folded = readings.map(foldPath);
+    const folded = candidatePaths.map(foldPath);
     const [page, reason] = reasons.find(([file]) => folded.includes(foldPath(file))) ?? [];
     if (reason === undefined || reason === 'record') return undefined;
     throw new HubError('bad_data', escapeLine(`${page} is left out. ${explainReason(reason)}`));
   }
 
   /** Says that the answer may be in a page that couldn't be read, or that is left out. */
-  describeUnread(): string | undefined {
+  describeSkipped(): string | undefined {
     const [first, ...others] = this.index.skipped.filter(({ isError }) => isError);
     const more = others.length === 0 ? '' : ` "ctx doctor" lists ${pluralize(others.length, 'more guide')}.`;
     const notices = [
       first && `Skipped the guide ${first.path}. ${first.message}${more}`,
       describeManyOmissions(this.index.guides.length, this.index.omissions),
     ];
-    return notices.filter((notice) => notice !== undefined).join(' ') || undefined;
+    const text = notices.filter((notice) => notice !== undefined).join(' ');
+    return text === '' ? undefined : text;
   }
 
   private describe(guide: IndexedGuide): GuideView {

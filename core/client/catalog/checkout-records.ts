@@ -4,7 +4,7 @@
  *
  * | The project is | With a copy | With a twin                                        | With neither |
  * | -------------- | ----------- | -------------------------------------------------- | ------------ |
- * | mirrored       | the record  | the twin, which says what counts                   | a draft      |
+ * | mirrored       | the record  | the twin, whose text is the one in effect          | a draft      |
  * | connected      | the copy    | a local entry if the record was shared, else below | the record   |
  * | unconnected    | the copy    | the twin while it says the same, else the record   | the record   |
  */
@@ -33,7 +33,7 @@ import { findRepositoryId } from '../records/record-history';
 export interface CheckoutFiles extends Pick<LocalIndex, 'versions'> {
   /** Those in `.context`, and then the records. */
   readonly entries: readonly IndexedEntry[];
-  /** Maps the ID of a record or a copy that is left out to the entry that stands for it. */
+  /** Maps the ID of a record or a copy that is left out to the entry that is shown in its place. */
   readonly aliases?: ReadonlyMap<string, IndexedEntry>;
   readonly twins?: ReadonlyMap<IndexedEntry, CachedChain>;
   /** The twins, and their duplicates in forks of the project. */
@@ -70,7 +70,7 @@ async function listTwinProjects({ paths, project, env }: CheckoutContext, cache:
   return [...names, ...listClones(id)];
 }
 
-function toKnownEntry(chain: CachedChain): CachedChain & KnownEntry {
+function toMatchCandidate(chain: CachedChain): CachedChain & KnownEntry {
   const { entry } = chain.newest;
   const ids = chain.versions.map(({ id }) => id);
   const draft = isDraft(entry) ? { summary: '' } : undefined;
@@ -110,7 +110,7 @@ async function findTwins(
   const isConnected = project === checkout.project;
   for (const origin of new Set(await listTwinProjects(checkout, cache))) {
     const chains = (await cache.entries.read((sql) => selectRecordChains(sql, origin))) ?? [];
-    const entries = chains.toSorted((a, b) => getRank(a) - getRank(b)).map(toKnownEntry);
+    const entries = chains.toSorted((a, b) => getRank(a) - getRank(b)).map(toMatchCandidate);
     for (const [record, chain] of matchRecords(records, entries, sha256)) {
       const { content } = chain.newest.entry;
       const isTwin = isConnected ? origin === project : !twins.has(record);
@@ -137,7 +137,10 @@ async function hasAllDecisions({ connection: { types, days }, entries }: Project
   return (await entries.progress().catch(onHubError(() => undefined)))?.cursor !== undefined;
 }
 
-/** @param cache its errors are reported when the entries are read */
+/**
+ * Adds the checkout's decision records to its entries in `.context`, and finds each record's copy and twin.
+ * @param cache its errors are reported when the entries are read
+ */
 export async function addRecords(
   checkout: CheckoutContext,
   index: LocalIndex,
@@ -164,21 +167,21 @@ export async function addRecords(
 export function describeTwin(
   record: IndexedEntry,
   files: CheckoutFiles,
-  reader: EntryReader,
+  entryReader: EntryReader,
   ambiguousIds?: ReadonlySet<unknown>,
 ): EntryView | undefined {
   const { newest } = files.twins?.get(record) ?? {};
   if (newest === undefined) return undefined;
-  const twin = reader.describe(newest, ambiguousIds, { inCheckout: {} });
+  const twin = entryReader.describe(newest, ambiguousIds, { inCheckout: {} });
   const hasSameStatus = twin.declaredStage === record.declaredStage;
   if (files.isMirrored !== true) {
     const saysTheSame = hasSameStatus && twin.stage !== 'draft' && hasSameText(record, twin.content);
     return saysTheSame ? { ...twin, file: record.file, line: record.line } : undefined;
   }
-  const versions = reader.shared.loadVersions(newest) ?? [];
+  const versions = entryReader.shared.loadVersions(newest) ?? [];
   const isEdited = twin.stage !== 'obsolete' && !versions.some(({ content }) => hasSameText(record, content));
   if (!isEdited) return twin;
-  // Another status doesn't count before it is merged, so such a text would contradict the stage.
+  // A changed status takes effect only when it is merged. Until then, showing that text would contradict the stage.
   const inCheckout = hasSameStatus ? { editedContent: record.readText() } : {};
-  return reader.describe(newest, ambiguousIds, { inCheckout, share: { state: 'edited', versions: [] } });
+  return entryReader.describe(newest, ambiguousIds, { inCheckout, share: { state: 'edited', versions: [] } });
 }

@@ -164,6 +164,6 @@ export async function findFileEntries(catalog: Catalog, code: CodeFile, range?: 
   const codeLinks = await CodeLinks.load(catalog, { isCandidate: createCandidateTest(code.file, citations) });
   const allLinks = await codeLinks.find(code, citations);
   const linked = groupByEntry(range === undefined ? allLinks : keepLinksAt(allLinks, range));
-  const mark = await catalog.checkSources(linked.map(({ entry }) => entry));
-  return { allLinks, linked: linked.map(({ entry, links }) => ({ entry: mark(entry), links })) };
+  const addChangedSource = await catalog.checkSources(linked.map(({ entry }) => entry));
+  return { allLinks, linked: linked.map(({ entry, links }) => ({ entry: addChangedSource(entry), links })) };
 }

@@ -59,7 +59,7 @@ export async function findLinkedProject(
     if (connection !== undefined && isLinkedHub(connection, link)) return paths;
   }
 
-  // A hub with its own certificate has a name that its clients may not use.
+  // A hub's web address can differ from the address that its clients connect to, so ask each hub for it.
   if (link.webAddress !== undefined) {
     for (const paths of preferredProjects) {
       const hub = await loadLinkedHub(paths, env).catch(onHubError(() => undefined));

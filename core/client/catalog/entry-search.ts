@@ -16,6 +16,7 @@ import { selectLocalCandidates } from './local-candidates';
 import type { RuleMode } from './rule-entries';
 
 export interface SearchOptions {
+  /** What the hub's semantic search has found for the query. Without it, the search uses only keywords. */
   readonly meaning?: Meaning | undefined;
   readonly rules?: RuleMode | undefined;
 }
@@ -50,10 +51,10 @@ export async function findCandidates(
   const mergeRules = await source.loadRuleMerger(query, rules);
 
   return source.read(query, (snapshot) => {
-    const { sql, reader } = snapshot;
-    const view = { ...snapshot.view, archivedProjects: reader.getArchivedProjects() };
-    const includesOwnProject = query.project === undefined || query.project === project;
-    const localEntries = includesOwnProject ? snapshot.localEntries : [];
+    const { sql, entryReader } = snapshot;
+    const view = { ...snapshot.view, archivedProjects: entryReader.getArchivedProjects() };
+    const includesThisProject = query.project === undefined || query.project === project;
+    const localEntries = includesThisProject ? snapshot.localEntries : [];
     const local = selectLocalCandidates({ ...snapshot, localEntries }, paths, {
       queries: texts,
       maxCandidates: limit + SPARE_CANDIDATES,
@@ -68,13 +69,13 @@ export async function findCandidates(
     const matches = new Map(selections.flatMap(({ candidates }) => candidates).map((row) => [row.entry.sequence, row]));
     const rows = wasCacheSearched ? addSimilarCandidates(sql, [...matches.values()], meaning?.similar, view) : [];
 
-    const knownWords = texts[0].words?.filter(({ term }) => local.countMatches(term, 1) > 0);
+    const matchedWords = texts[0].words?.filter(({ term }) => local.countMatches(term, 1) > 0);
     const cacheStats = selections[0]?.corpusStats ?? {
       ...EMPTY_CORPUS_STATS,
-      knownTerms: new Set(knownWords?.map(({ term }) => term)),
+      knownTerms: new Set(matchedWords?.map(({ term }) => term)),
     };
 
-    const allRows = reader.inCheckout.addRelated(rows);
+    const allRows = entryReader.inCheckout.addRelated(rows);
     const received = snapshot.describeReceived(allRows);
     const countTerms = (): CandidateCounts =>
       new Map([

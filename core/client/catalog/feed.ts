@@ -1,4 +1,8 @@
-/** Lists the news and the imports, newest first, for `ctx feed` and the editor. */
+/**
+ * Lists the news and the imports, newest first, for `ctx feed` and the editor. It reads the cache backward in steps,
+ * and stops as soon as it has enough. An entry is listed at the log position of its news, which is the last thing that
+ * has happened to it (see `lifecycle/news.ts`). Old entries that were shared in bulk are summarized as an import.
+ */
 
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import {
@@ -36,7 +40,7 @@ export interface FeedQuery {
   /** Selects the entries whose text mentions this client's user. */
   readonly mentioned?: string | undefined;
   readonly listsImports?: boolean | undefined;
-  /** Lists a replaced entry next to its successor. By default, the successor's row stands for both. */
+  /** Lists a replaced entry next to its successor. By default, only the successor gets a row. */
   readonly listsReplaced?: boolean | undefined;
   readonly limit: number;
   /** Ends the scan before the limit. It is called after each step, with the entries so far. */
@@ -59,12 +63,15 @@ function toArrival({ versions, news }: Lifecycle): ArrivedEntry {
   return toArrivedEntry({ ...newest, client, received_at }, news);
 }
 
-/** Lists the entries whose place in the feed is this version: its own entry, and those that it has replaced. */
+/**
+ * Lists the entries that the feed shows at this version's position: the version's entry, and those that it has
+ * replaced.
+ */
 function listPlacedEntries(source: CachedVersions, row: CachedEntry, mentioned?: string): ArrivedEntry[] {
   const versions = source.loadVersions(row);
   if (versions === undefined) return [];
-  const own = source.lifecycles.describe(versions);
-  return [own, ...source.lifecycles.listPredecessors(own)]
+  const lifecycle = source.lifecycles.describe(versions);
+  return [lifecycle, ...source.lifecycles.listPredecessors(lifecycle)]
     .filter(({ news, shown, fields }) => news !== undefined || (isRuleEntryId(shown.id) && fields.dormant !== true))
     .filter(({ shown }) => mentioned === undefined || mentionsUser(shown.content, mentioned))
     .map(toArrival)
@@ -128,7 +135,7 @@ class FeedScan {
     );
   }
 
-  /** Whether the row of an entry's successor stands for the entry too. */
+  /** Whether a replaced entry needs no row, because its successor's row already reports the replacement. */
   private isCovered(source: CachedVersions, { news }: ArrivedEntry): boolean {
     const { kinds, listsReplaced, isSelected } = this.query;
     const lifecycle = news?.successor && source.lifecycles.find(news.successor);
@@ -181,7 +188,9 @@ export async function loadSharedEntries(source: CatalogSource, sequences: readon
   for (let start = 0; start < sequences.length; start += ENTRIES_PER_STEP) {
     const batch = sequences.slice(start, start + ENTRIES_PER_STEP);
     await yieldToEventLoop();
-    const views = await source.readShared((_, reader) => reader.describeNewest(reader.shared.loadBySequence(batch)));
+    const views = await source.readShared((_, entryReader) =>
+      entryReader.describeNewest(entryReader.shared.loadBySequence(batch)),
+    );
     for (const entry of views ?? []) entries.set(entry.sequence, entry);
   }
   return sequences.map((sequence) => entries.get(sequence)).filter((entry) => entry !== undefined);

@@ -1,4 +1,7 @@
-/** Adds a note to a proposal that later records have long overtaken, for places that show it in full. */
+/**
+ * Detects a proposed ADR that its team seems to have forgotten, because it is old and later ADRs have been accepted
+ * since. That takes all of the project's decisions, and maybe Git, so it is done only where an entry is shown in full.
+ */
 
 import { findMergeTimes } from '../../machine/git/merge-times';
 import { countOvertaking, toForgotten } from '../../reading/review/log-findings';
@@ -10,10 +13,10 @@ export async function markForgotten<E extends EntryView>(source: CatalogSource, 
   const { stage, path, date = '', origin: project = source.options.project } = entry;
   if (stage !== 'proposed' || path === undefined) return entry;
   const { entries } = await listEntries(source, { project, types: ['decision'], includesOlder: true });
-  const later = countOvertaking(entry, entries);
-  if (later === undefined) return entry;
-  // A reader elsewhere has no history to ask.
+  const laterAcceptedCount = countOvertaking(entry, entries);
+  if (laterAcceptedCount === undefined) return entry;
+  // Outside the ADR's checkout, there is no Git history, so use the date that it states.
   const sinceMs = isInCheckout(entry) ? (await findMergeTimes(root, [path])).get(path) : Date.parse(date);
-  const forgotten = toForgotten(later, sinceMs, Date.now());
+  const forgotten = toForgotten(laterAcceptedCount, sinceMs, Date.now());
   return forgotten === undefined ? entry : { ...entry, forgotten };
 }

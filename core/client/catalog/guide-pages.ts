@@ -1,6 +1,6 @@
 /**
- * What a page needs to know about guides besides its text: the project's other pages, its source, and the hub's
- * version.
+ * Loads what is needed to show a guide, besides its text: the project's other pages for its links, its address on the
+ * code host, and whether the hub has a later version. Also creates a link to a guide, for sharing.
  */
 
 import { HubError, onHubError } from '../../base/errors';
@@ -33,8 +33,10 @@ export async function loadHubPages(
   return access?.state === 'on' ? listHubGuides(access, project, waitMs) : NO_PAGES;
 }
 
-export const findSourceUrl = ({ path, filesUrl: ownUrl }: GuideView, { filesUrl = ownUrl }: ProjectPages) =>
-  filesUrl && toCodeHostUrl(filesUrl, { path });
+export const findSourceUrl = (
+  { path, filesUrl: guideFilesUrl }: GuideView,
+  { filesUrl = guideFilesUrl }: ProjectPages,
+) => filesUrl && toCodeHostUrl(filesUrl, { path });
 
 /** Drops the path from a code host's URL: "https://host/a/b/blob/main/" -> "https://host/a/b". */
 const toRepository = (filesUrl = ''): string => filesUrl.toLowerCase().replace(/\/(?:-\/)?(?:blob|src)\/.*/, '');
@@ -82,11 +84,11 @@ export async function createGuideLink(
 ): Promise<SharedLink> {
   const mayAsk = access !== undefined && access.state !== 'not_offered';
   let reason = "The hub doesn't publish this guide.";
-  const noteFailure = onHubError(({ message }) => {
+  const saveReason = onHubError(({ message }) => {
     reason = message;
   });
   const isPublished =
-    guide.file === undefined || (mayAsk && (await readMirroredCopy(guide, pages, access).catch(noteFailure)));
+    guide.file === undefined || (mayAsk && (await readMirroredCopy(guide, pages, access).catch(saveReason)));
   if (isPublished) {
     const hub = await loadLinkedHub(catalog.reader, catalog.options.env);
     return { link: buildGuideLink(hub, guide, guide), text: formatGuideLink(hub, guide, guide) };

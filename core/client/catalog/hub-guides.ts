@@ -1,5 +1,7 @@
 /**
- * The guides and images that mirrors publish. Clients keep no copy of them, so each search and each read asks the hub.
+ * Searches, reads and lists the guides and images that the hub's mirrors publish. A guide is a page such as a README,
+ * and a mirror is the hub's copy of a repository. Clients keep no copy of them, so each search and each read asks the
+ * hub.
  */
 
 import { HubError } from '../../base/errors';
@@ -130,7 +132,7 @@ export class HubGuideSearch {
 
   /**
    * Sends the request, unless that has been done.
-   * @param checkout its files beat the mirror's versions of them
+   * @param checkout its guides are used instead of the mirror's versions of them
    * @param hasSimilarEntries whether the caller has asked the hub's model about entries already
    */
   start(query: MixedQuery, checkout: CheckoutGuides | undefined, hasSimilarEntries: boolean): void {
@@ -149,8 +151,9 @@ export class HubGuideSearch {
     }
 
     const subscribed = connection.origins && [...connection.origins, connection.project].filter(isProjectName);
-    const usesMeaning = access.allowsMeaning === true && options.isAllWords !== true && isSemanticQuery(options.text);
-    this.findsEntries = usesMeaning && !hasSimilarEntries && isGuidesOnly !== true;
+    const usesSemanticSearch =
+      access.allowsSemanticSearch === true && options.isAllWords !== true && isSemanticQuery(options.text);
+    this.findsEntries = usesSemanticSearch && !hasSimilarEntries && isGuidesOnly !== true;
     const meaning = { entries: this.findsEntries ? toSubscribedFilter(query, connection) : undefined };
     this.checkoutPaths = checkout?.paths ?? [];
 
@@ -163,7 +166,7 @@ export class HubGuideSearch {
       abridge: true,
       projects,
       checkout: checkout && { project: checkout.project, path_hashes: this.checkoutPaths.map(hashGuidePath) },
-      meaning: usesMeaning ? meaning : undefined,
+      meaning: usesSemanticSearch ? meaning : undefined,
     });
     this.wait = startRequest(
       access,
@@ -199,7 +202,7 @@ export class HubGuideSearch {
    * @param entryNotice what a separate request for similar entries has said. This search may have made up for its
    * failure.
    */
-  describeMeaning(entryNotice?: string): string | undefined {
+  getSemanticNotice(entryNotice?: string): string | undefined {
     const hasEntries = this.responses.some((response) => response.similar_entries !== undefined);
     if (entryNotice !== undefined && !hasEntries) return entryNotice;
     const notice = this.responses.find((response) => response.meaning_notice)?.meaning_notice;
@@ -233,6 +236,7 @@ export async function readHubGuide(
   name: string,
   waitMs = READ_WAIT_MS,
 ): Promise<GuideView | undefined> {
+  // Split at the first slash: "shop/docs/jobs.md" -> "shop" and "docs/jobs.md".
   const [, typedProject = '', path = ''] = /^([^/]+)\/(.+)$/.exec(name) ?? [];
   const project = typedProject.toLowerCase();
   if (access.state === 'not_offered' || !isProjectName(project)) return undefined;

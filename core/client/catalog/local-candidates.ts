@@ -40,7 +40,10 @@ export interface CandidateRequest {
   readonly similarSequences?: ReadonlySet<number> | undefined;
 }
 
-/** One selection. An entry is described only when its turn comes, and is known by its position in `localEntries`. */
+/**
+ * Selects the candidates for one search. An entry is identified by its position in `localEntries`. Building its view is
+ * slow, so that is done only for the entries that are considered. A term's "postings" list the entries that have it.
+ */
 class Selection {
   private readonly views: EntryView[] = [];
   private readonly selected = new Set<number>();
@@ -65,7 +68,7 @@ class Selection {
     for (const query of queries) this.addMatches(query);
     for (const [position, entry] of localEntries.entries()) {
       const { versions } = files.twins?.get(entry) ?? getShare(entry);
-      // The table has only the file's words.
+      // The term index has only the file's words, so it can't find an entry by other text or by semantic search.
       if (hasOtherText(entry) || versions.some(({ sequence = 0 }) => similarSequences?.has(sequence) === true))
         this.selected.add(position);
     }
@@ -73,7 +76,9 @@ class Selection {
 
     const positions = [...this.selected].sort((a, b) => a - b);
     this.describe(positions);
-    const viewsByEntry = new Map(positions.map((at) => [getAt(localEntries, at), getAt(this.views, at)]));
+    const viewsByEntry = new Map(
+      positions.map((position) => [getAt(localEntries, position), getAt(this.views, position)]),
+    );
     const [{ terms }] = queries;
     const isOmitted = (position: number): boolean => !this.selected.has(position);
     return {
@@ -199,7 +204,7 @@ function countInTexts(entries: readonly EntryView[], term: string, limit: number
 
 /** A project with up to this many entries needs no selection, because all of them can be candidates. */
 const MAX_UNINDEXED_ENTRIES = 50;
-/** Up to this many characters in all are scored about as quickly without a table. */
+/** Up to this many characters in all are scored about as quickly without the term index. */
 const MAX_UNCOUNTED_LENGTH = 50_000;
 
 export function selectLocalCandidates(

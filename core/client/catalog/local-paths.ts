@@ -1,4 +1,7 @@
-/** Resolves the paths in an entry or a guide for a reader, who may have its project on this machine. */
+/**
+ * Finds where the paths in an entry or a guide lead, so that they can be shown as links. A path such as `src/pool.ts`
+ * belongs to the project that wrote the text. It gets a local file if the user has a checkout of that project.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';
@@ -29,9 +32,10 @@ export interface LocalPathTarget extends PathTarget {
   readonly file?: string | undefined;
 }
 
+/** The project from which the user is looking at the text. */
 export interface PathReader {
   readonly paths: ProjectPaths;
-  /** The name of the reader's project. */
+  /** The name of that project. */
   readonly project: string;
   /** The project whose cache should be read, if different. */
   readonly reader?: ProjectPaths | undefined;
@@ -68,12 +72,12 @@ export function findInCheckouts(roots: readonly string[], relativePath: string):
 export type LocalPathTargets = ReadonlyMap<string, LocalPathTarget>;
 
 /** @param describe is called with the cache, if the reader has one */
-async function resolveForReader(
-  pathReader: PathReader,
+async function resolveTargets(
+  viewer: PathReader,
   describe: (sql?: Sqlite) => LinkingText,
   pages: ProjectPages,
 ): Promise<LocalPathTargets> {
-  const { paths, reader = paths, env } = pathReader;
+  const { paths, reader = paths, env } = viewer;
   const text = describe();
   const readTargets = async () => {
     const cache = await findProjectCache(reader, env, () => undefined);
@@ -84,7 +88,7 @@ async function resolveForReader(
   // Reading the entry has already reported an unusable cache.
   const targets =
     (await readTargets().catch(onHubError(() => undefined))) ?? resolvePathTargets(undefined, text, pages);
-  const roots = pages.root === undefined ? await listCheckouts(pathReader, text.origin) : [pages.root];
+  const roots = pages.root === undefined ? await listCheckouts(viewer, text.origin) : [pages.root];
   return new Map(
     [...targets].map(([name, target]) => [name, { ...target, file: findInCheckouts(roots, target.path) }]),
   );
@@ -95,12 +99,12 @@ async function resolveForReader(
  * @param loadPages is called only if the entry may link to a guide
  */
 export async function loadPathTargets(
-  pathReader: PathReader,
+  viewer: PathReader,
   entry: Pick<StoredEntry, 'origin' | 'id' | 'content'>,
   entryFile?: string,
   loadPages?: () => Promise<ProjectPages>,
 ): Promise<LocalPathTargets> {
-  const linkFolder = entryFile && findLocalLinkFolder(pathReader.paths, entry.content, entryFile);
+  const linkFolder = entryFile && findLocalLinkFolder(viewer.paths, entry.content, entryFile);
   const text = describeEntryText(entry, linkFolder);
   const needsPages = mayLinkToPage(text);
   // The version may have a folder for a link that leads nowhere without it.
@@ -109,14 +113,10 @@ export async function loadPathTargets(
     const meta = sql && selectVersion(sql, { ...entry, id: selectNewestId(sql, entry) })?.entry.meta;
     return meta === undefined ? text : describeEntryText({ ...entry, meta }, linkFolder);
   };
-  return resolveForReader(pathReader, describe, (needsPages ? await loadPages?.() : undefined) ?? NO_PAGES);
+  return resolveTargets(viewer, describe, (needsPages ? await loadPages?.() : undefined) ?? NO_PAGES);
 }
 
-export function loadGuideTargets(
-  pathReader: PathReader,
-  guide: GuideView,
-  pages: ProjectPages,
-): Promise<LocalPathTargets> {
+export function loadGuideTargets(viewer: PathReader, guide: GuideView, pages: ProjectPages): Promise<LocalPathTargets> {
   const text = describeGuideText(guide.project, guide);
-  return resolveForReader(pathReader, () => text, { ...pages, filesUrl: pages.filesUrl ?? guide.filesUrl });
+  return resolveTargets(viewer, () => text, { ...pages, filesUrl: pages.filesUrl ?? guide.filesUrl });
 }

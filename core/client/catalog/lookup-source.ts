@@ -1,4 +1,7 @@
-/** Gives the resolver a project's files and cache. */
+/**
+ * Loads the entries that an identifier such as `#12`, `ADR-7` or the start of an ID may mean, from a project's files
+ * and its cache. `lookUpEntries` then chooses among them.
+ */
 
 import path from 'node:path';
 import { selectEntriesByReference } from '../../machine/cache-db/queries';
@@ -40,12 +43,12 @@ export function loadByReferences(source: CatalogSource, references: readonly str
 function loadRecords(source: CatalogSource, reference: RecordReference): Promise<EntryView[]> {
   const { project } = source.options;
   return source.read({ project: reference.project }, ({ sql, view, localEntries, describeLocal, describeReceived }) => {
-    const includesOwnProject = reference.project === undefined || reference.project === project;
-    const ownEntries = includesOwnProject ? localEntries : [];
-    const matches = ownEntries.filter((entry) => isReferenced(entry, reference));
+    const includesThisProject = reference.project === undefined || reference.project === project;
+    const projectEntries = includesThisProject ? localEntries : [];
+    const matches = projectEntries.filter((entry) => isReferenced(entry, reference));
     if (matches.length > 0 || sql === undefined || !view.types.includes('decision')) return describeLocal(matches);
 
-    const origin = ownEntries.some(({ label }) => label !== undefined) ? project : reference.project;
+    const origin = projectEntries.some(({ label }) => label !== undefined) ? project : reference.project;
     const localSequences = new Set(view.localSequences);
     const rows = selectReferencedRecords(sql, { ...reference, project: origin });
     const entries = describeReceived(rows.filter(({ entry }) => !localSequences.has(entry.sequence)));

@@ -1,4 +1,7 @@
-/** Reads a file as it was when an entry named some of its lines. */
+/**
+ * Reads a code file as it was when an entry referred to some of its lines. An entry about `src/pool.ts:40-55` means the
+ * lines that had those numbers then. `code-links.ts` compares the old text with the current one to find them again.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';
@@ -31,12 +34,12 @@ export async function readFileAsNamed(
 
   const firstLine = entry.source === 'local' ? entry.line : 1;
   const entryLines = splitLines((await readRegularFile(entryFile))?.bytes.toString() ?? '');
-  const line = entryLines.findIndex((lineText, index) => index + 1 >= firstLine && lineText.includes(text)) + 1;
-  if (line === 0) return undefined;
+  const lineIndex = entryLines.findIndex((lineText, index) => index + 1 >= firstLine && lineText.includes(text));
+  if (lineIndex === -1) return undefined;
 
   const readCommitted = async (commit: string): Promise<string[]> =>
     splitLines(await readCommittedFile(root, commit, file).catch(onHubError(() => '')));
-  const origin = await findLineOrigin(root, entryFile, line);
+  const origin = await findLineOrigin(root, entryFile, lineIndex + 1);
   if (origin !== undefined) return origin.isCutOff ? undefined : readCommitted(origin.commit);
 
   // The line isn't committed yet, so it is about the saved file, unless that may have been edited since.

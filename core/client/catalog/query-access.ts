@@ -1,4 +1,7 @@
-/** Decides whether a search may send its query to the hub, and to which of its addresses. */
+/**
+ * Decides whether a search may send its query to the hub, and to which of its addresses. Entries are normally searched
+ * on this machine. Semantic search and other projects' guides need the hub to see the query, so the user has to agree.
+ */
 
 import { type Env } from '../../machine/files/platform';
 import { hashHostName } from '../../machine/host-name-hash';
@@ -9,6 +12,7 @@ import { type Connection, readConnection } from '../state/connection-file';
 import { forgetConsent, type QueryPurpose, readConsent, saveConsent } from '../state/query-consent';
 
 export interface QueryAccess {
+  /** `not_offered` if the hub lacks the feature, `unanswered` if the user hasn't been asked, or else their answer. */
   readonly state: 'not_offered' | 'unanswered' | 'off' | 'on';
   readonly purpose: QueryPurpose;
   readonly connection: Connection;
@@ -17,9 +21,10 @@ export interface QueryAccess {
   /** How long the user wants to wait for the hub at least, or 0. */
   readonly minWaitMs: number;
   /** Whether the hub has a model, and the user hasn't turned semantic search off. */
-  readonly allowsMeaning?: boolean;
+  readonly allowsSemanticSearch?: boolean;
 }
 
+/** Returns the hash of the hub's host name, which the hub reports only for a feature that it offers. */
 const getMachine = (connection: Connection, purpose: QueryPurpose): string | undefined =>
   purpose === 'semantic-search' ? connection.semantic_machine : connection.guides_machine;
 
@@ -44,10 +49,11 @@ export async function getQueryAccess(connection: Connection, env: Env, purpose: 
   if (getMachine(connection, purpose) === undefined) return { ...access, state: 'not_offered' };
   const consent = await readConsent(env, connection, purpose);
   const hasModel = connection.semantic_machine !== undefined;
-  const allowsMeaning = hasModel && (await readConsent(env, connection, 'semantic-search')) !== false;
-  if (consent === true) return { ...access, state: 'on', allowsMeaning, addresses: [...new Set([hub_addr, ...peers])] };
+  const allowsSemanticSearch = hasModel && (await readConsent(env, connection, 'semantic-search')) !== false;
+  if (consent === true)
+    return { ...access, state: 'on', allowsSemanticSearch, addresses: [...new Set([hub_addr, ...peers])] };
   if (consent === undefined && isOnThisMachine(connection, purpose))
-    return { ...access, state: 'on', allowsMeaning, addresses: [hub_addr] };
+    return { ...access, state: 'on', allowsSemanticSearch, addresses: [hub_addr] };
   return { ...access, state: consent === false ? 'off' : 'unanswered' };
 }
 

@@ -29,11 +29,11 @@ function compareByLabel(a: EntryView, b: EntryView): number {
 const NO_FILE = '\0';
 
 /** Finds the entry's chain of replacements, in the checkout or on the hub, whichever has the longer one. */
-function findReplacementChain(reader: EntryReader, entry: EntryView, origin: string): readonly ChainLink[] {
+function findReplacementChain(entryReader: EntryReader, entry: EntryView, origin: string): readonly ChainLink[] {
   const { id, first_id: firstId = id } = entry;
-  // The checkout has the records that were never shared, but its statuses don't count while they wait for a merge.
+  // The checkout has the records that were never shared, but its statuses aren't in effect until they are merged.
   const needsMerge = entry.mirrored === true || entry.stage === 'draft' || entry.draft !== undefined;
-  const sources = needsMerge ? [reader.shared] : [reader.inCheckout, reader.shared];
+  const sources = needsMerge ? [entryReader.shared] : [entryReader.inCheckout, entryReader.shared];
   const chains = sources.map(({ lifecycles }) => {
     const lifecycle = lifecycles.find({ origin, id }) ?? lifecycles.find({ origin, id: firstId });
     return lifecycle === undefined ? [] : listReplacementChain(lifecycles, lifecycle);
@@ -50,9 +50,9 @@ export async function loadRelatedEntries(source: CatalogSource, entry: EntryView
   const isCandidate = (text: string): boolean => mayMentionEntry(text) || mayBeCited(text);
   const { entries } = await listEntries(source, { project: origin, includesOlder: true, isCandidate });
 
-  const { chain, via } = await source.read({ project: origin }, ({ reader }) => ({
-    chain: findReplacementChain(reader, entry, origin),
-    via: reader.shared.lifecycles.find({ origin, id: firstId })?.shown.meta?.via,
+  const { chain, via } = await source.read({ project: origin }, ({ entryReader }) => ({
+    chain: findReplacementChain(entryReader, entry, origin),
+    via: entryReader.shared.lifecycles.find({ origin, id: firstId })?.shown.meta?.via,
   }));
 
   const shownIds = new Set(chain.map((link) => link.id));

@@ -1,8 +1,10 @@
 /**
- * Gives one query its two sources of entries: the checkout's files, and the cache of what was received from the hub.
- * A shared entry is in both, so the snapshot decides which one it is read from, and the query sees it only once.
+ * Gives one query its two sources of entries: the checkout's files, and the cache of what was received from the hub. A
+ * shared entry is in both, so the snapshot decides which one it is read from, and the query sees it only once.
+ * `CatalogSource.read` creates one for each query.
  *
- * A "twin" is the hub's entry for one of the checkout's decision records. See `checkout-records.ts`.
+ * To "describe" an entry is to build its `EntryView`, which has its text, stage and share state. A "twin" is the hub's
+ * entry for one of the checkout's decision records. See `checkout-records.ts`.
  */
 
 import { groupBy } from '../../base/group-by';
@@ -19,7 +21,7 @@ import type { EntryQuery } from '../../reading/view/entry-query';
 import type { ShareFacts, EntryView, ReceivedView } from '../../reading/view/entry-view';
 import { type IndexedEntry, toFileEntry } from '../local-index/indexed-entry';
 import type { LocalIndex } from '../local-index/local-index';
-import { type ComparedStates, getFileShare } from './checkout-entries';
+import { type ComparedStates, getFileShareFacts } from './checkout-entries';
 import { type CheckoutFiles, describeTwin } from './checkout-records';
 
 /** What one query works with, during one transaction. */
@@ -29,11 +31,11 @@ export interface Snapshot {
   /** Selects the cached entries that aren't read from the project's files. */
   readonly view: CacheView;
   readonly files: CheckoutFiles;
-  /** Searches the terms of `localEntries`. A posting has the position in that list. */
+  /** Searches the terms of `localEntries`. Each posting has an entry's position in that list, and the term's count. */
   readonly findPostings: (groupCount: number, classify: TermClassifier) => Postings[];
   /** The local entries that the query may return. */
   readonly localEntries: readonly IndexedEntry[];
-  readonly reader: EntryReader;
+  readonly entryReader: EntryReader;
   readonly getShare: (entry: IndexedEntry) => ShareFacts;
   /** Whether an entry's view may have other text than its file, so that the file's words can't rule it out. */
   readonly hasOtherText: (entry: IndexedEntry) => boolean;
@@ -70,7 +72,7 @@ interface SnapshotParts {
   readonly states: ComparedStates | undefined;
   readonly sql: Sqlite | undefined;
   readonly cacheView: CacheView;
-  readonly reader: EntryReader;
+  readonly entryReader: EntryReader;
 }
 
 export const listSequences = (chains: Iterable<Pick<CachedChain, 'versions'>> = []): number[] =>
@@ -128,7 +130,7 @@ function createPostingsFinder({ indexes }: SnapshotParts, entries: readonly Inde
  * Creates a function that builds the views of local entries. A record is shown as its twin on the hub, if it has one.
  */
 function createLocalDescriber(query: SnapshotQuery, parts: SnapshotParts): Snapshot['describeLocal'] {
-  const { files, states, sql, cacheView, reader } = parts;
+  const { files, states, sql, cacheView, entryReader } = parts;
   const localSequences = [...cacheView.localSequences, ...listSequences(files.duplicates)];
   const viewWithoutDuplicates = { ...cacheView, localSequences };
   return (entries) => {
@@ -139,7 +141,7 @@ function createLocalDescriber(query: SnapshotQuery, parts: SnapshotParts): Snaps
 
     // First describe the entries that are shown as their twins. The others leave gaps in this list.
     const twins = entries.map((entry) => {
-      const twin = describeTwin(entry, files, reader, ambiguousIds);
+      const twin = describeTwin(entry, files, entryReader, ambiguousIds);
       // An unconnected clone may have another name than its twin's project.
       return query.project === undefined || twin?.origin === query.project ? twin : undefined;
     });
@@ -149,16 +151,16 @@ function createLocalDescriber(query: SnapshotQuery, parts: SnapshotParts): Snaps
       .filter((_, index) => twins[index] === undefined)
       .map((entry) => ({
         file: { ...toFileEntry(entry), isDraft: entry.isRecord && files.hasAllTwins },
-        share: getFileShare(entry, files, states),
+        share: getFileShareFacts(entry, files, states),
       }));
-    const fileViews = reader.describeFiles(facts, ambiguousIds).values();
+    const fileViews = entryReader.describeFiles(facts, ambiguousIds).values();
     return twins.map((twin) => twin ?? fileViews.next().value).filter((entryView) => entryView !== undefined);
   };
 }
 
 export function createSnapshot(query: SnapshotQuery, parts: SnapshotParts): Snapshot {
   const { source, types = ENTRY_TYPES } = query;
-  const { files, states, sql, cacheView, reader } = parts;
+  const { files, states, sql, cacheView, entryReader } = parts;
 
   // A project's own entry is normally read from its file. One that no file has, and a record's twin, are read from the
   // cache instead, like another project's entries.
@@ -178,18 +180,18 @@ export function createSnapshot(query: SnapshotQuery, parts: SnapshotParts): Snap
   return {
     sql,
     files,
-    reader,
+    entryReader,
     localEntries,
     view: {
       localSequences: [...cacheView.localSequences.filter(isInFiles), ...duplicates],
       localRuleSequences: cacheView.localRuleSequences ?? [],
       types: cacheView.types.filter((type) => types.includes(type)),
     },
-    getShare: (entry) => getFileShare(entry, files, states),
+    getShare: (entry) => getFileShareFacts(entry, files, states),
     hasOtherText(entry) {
       const twin = files.isMirrored === true ? files.twins?.get(entry) : undefined;
       if (twin !== undefined) return twin.newest.entry.content !== entry.readText();
-      return getFileShare(entry, files, states).newerVersion !== undefined;
+      return getFileShareFacts(entry, files, states).newerVersion !== undefined;
     },
     findPostings: createPostingsFinder(parts, localEntries),
     describeLocal: createLocalDescriber(query, parts),
@@ -197,7 +199,7 @@ export function createSnapshot(query: SnapshotQuery, parts: SnapshotParts): Snap
       const rows = allRows.filter((row) => !isOmitted(row));
       const versions = rows.map(({ entry }) => entry);
       const ambiguousIds = sql && selectAmbiguousIds(sql, cacheView, [], versions);
-      return dropForkCopies(rows.map((row) => reader.describe(row, ambiguousIds)));
+      return dropForkCopies(rows.map((row) => entryReader.describe(row, ambiguousIds)));
     },
   };
 }

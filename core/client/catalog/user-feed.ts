@@ -1,4 +1,9 @@
-/** Loads the entries that are news to the user, newest first, and marks them as read. */
+/**
+ * Loads the entries that are news to the user, newest first, and marks them as read.
+ *
+ * What the user has read is stored as a "read mark": everything `upTo` a position in the hub's log, plus the keys of
+ * the single entries `beyond` it. See `entry/read-mark.ts`.
+ */
 
 import { HubError } from '../../base/errors';
 import { selectEntryUpTo, selectKeysAfter } from '../../machine/cache-db/feed-queries';
@@ -95,18 +100,18 @@ function listKinds({ connection }: CacheSummary, kind?: EntryKind): EntryKind[] 
  */
 export async function loadUserFeed(catalog: Catalog, query: UserFeedQuery): Promise<UserFeed | undefined> {
   const { since, project, kind, limit, listsImports, listsReplaced, listsMentions } = query;
-  const storedMark = await loadReadMark(catalog.reader, catalog.options.env);
-  const mark = storedMark ?? EVERYTHING_READ;
+  const storedReadMark = await loadReadMark(catalog.reader, catalog.options.env);
+  const readMark = storedReadMark ?? EVERYTHING_READ;
   const reader = await loadFeedReader(catalog);
   const summary = await catalog.readSummary();
   if (summary === undefined) return undefined;
 
-  const isUnread = createUnreadTest(mark, reader);
-  const isUnseen = createUnseenTest(mark, reader);
+  const isUnread = createUnreadTest(readMark, reader);
+  const isUnseen = createUnseenTest(readMark, reader);
   // A time range is also used for digests, which must not depend on who prints them.
   const isSelected = since === undefined ? isUnseen : (entry: ArrivedEntry) => isNews(entry, { ...reader, client: '' });
   const kinds = listKinds(summary, kind);
-  const afterSequence = since === undefined ? mark.upTo : 0;
+  const afterSequence = since === undefined ? readMark.upTo : 0;
   const feed = await catalog.feed({
     afterSequence,
     since,
@@ -122,12 +127,12 @@ export async function loadUserFeed(catalog: Catalog, query: UserFeedQuery): Prom
   const smallImports = imports.filter(isSmallImport);
   const smallImportEntries = await catalog.getBacklogEntries(smallImports, smallImports.length * MAX_LISTED_BACKLOG);
   const backlogEntries = smallImportEntries.filter(
-    (entry) => since !== undefined || !mark.beyond.includes(entryKey(entry)),
+    (entry) => since !== undefined || !readMark.beyond.includes(entryKey(entry)),
   );
   const room = limit - feed.entries.length;
 
   const answers = (await catalog.listFlagAnswers())
-    .filter((answer) => (since === undefined ? isAnswerUnread(answer, mark) : answer.at >= since.toISOString()))
+    .filter((answer) => (since === undefined ? isAnswerUnread(answer, readMark) : answer.at >= since.toISOString()))
     .filter(({ entry }) => createEntryTest({ project, kind }, catalog.project)(entry));
 
   const mentionQuery = { afterSequence, kinds, project, isSelected, mentioned: reader.client, limit: MAX_MENTIONS };
@@ -147,7 +152,7 @@ export async function loadUserFeed(catalog: Catalog, query: UserFeedQuery): Prom
     imports,
     backlogEntries: backlogEntries.slice(0, room),
     flags: await catalog.listOpenFlags(),
-    lookedAt: storedMark?.lookedAt,
+    lookedAt: storedReadMark?.lookedAt,
     lastSequence: summary.progress?.cursor?.sequence ?? 0,
   };
 }
@@ -173,8 +178,10 @@ export async function markAsRead(
   env: Env,
   entries: readonly Pick<ArrivedEntry, 'origin' | 'id' | 'sequence' | 'news'>[],
 ): Promise<void> {
-  await updateReadMark(readerProject, env, (mark) =>
-    mergeReadMarks(mark, { beyond: entries.filter((entry) => getFeedSequence(entry) > mark.upTo).map(entryKey) }),
+  await updateReadMark(readerProject, env, (readMark) =>
+    mergeReadMarks(readMark, {
+      beyond: entries.filter((entry) => getFeedSequence(entry) > readMark.upTo).map(entryKey),
+    }),
   );
 }
 
@@ -185,18 +192,18 @@ export async function markAnswersRead(
   answers: readonly Pick<FlagAnswer, 'sequence'>[],
 ): Promise<void> {
   if (answers.length === 0) return;
-  await updateReadMark(readerProject, env, (mark) =>
-    mergeReadMarks(mark, { beyond: answers.filter(({ sequence }) => sequence > mark.upTo).map(getAnswerKey) }),
+  await updateReadMark(readerProject, env, (readMark) =>
+    mergeReadMarks(readMark, { beyond: answers.filter(({ sequence }) => sequence > readMark.upTo).map(getAnswerKey) }),
   );
 }
 
-/** Beyond this many keys, a mark is compacted, which leaves room for the entries that the user opens later. */
+/** Beyond this many keys, a read mark is compacted, which leaves room for the entries that the user opens later. */
 const MAX_UNCOMPACTED_KEYS = MAX_READ_KEYS / 2;
 const SCAN_STEP_SIZE = 500;
 
 /**
- * Like {@link markAsRead}, for thousands of entries. A mark holds a limited number of keys, so this moves it up to the
- * oldest entry, mention or answer that stays unread.
+ * Like {@link markAsRead}, for thousands of entries. A read mark has room for a limited number of keys, so this moves
+ * its `upTo` forward to the oldest entry, mention or answer that stays unread.
  * @throws HubError `too_large` if the keys still don't fit, because dropping any would make entries unread again
  */
 export async function markManyAsRead(catalog: Catalog, entries: readonly ArrivedEntry[]): Promise<void> {
@@ -207,15 +214,15 @@ export async function markManyAsRead(catalog: Catalog, entries: readonly Arrived
   if (beyond.length + keys.length <= MAX_UNCOMPACTED_KEYS) return markAsRead(readerProject, env, entries);
 
   const upToSequence = entries.reduce((last, entry) => Math.max(last, getFeedSequence(entry)), afterSequence);
-  const newMark = { upTo: afterSequence, beyond: [...beyond, ...keys] };
+  const newReadMark = { upTo: afterSequence, beyond: [...beyond, ...keys] };
   const reader = await loadFeedReader(catalog);
   const range = { afterSequence, upToSequence, limit: Infinity, stepSize: SCAN_STEP_SIZE };
-  const unread = await catalog.scanFeed({ ...range, isSelected: createUnreadTest(newMark, reader) });
+  const unread = await catalog.scanFeed({ ...range, isSelected: createUnreadTest(newReadMark, reader) });
   // Another project's task doesn't count as unread, but it is under "For you" if it mentions the user.
   const tasks = await catalog.scanFeed({
     ...range,
     kinds: ['task'],
-    isSelected: createUnseenTest(newMark, reader),
+    isSelected: createUnseenTest(newReadMark, reader),
     mentioned: reader.client,
   });
   const answers = (await catalog.listFlagAnswers()).filter((answer) =>
@@ -225,9 +232,9 @@ export async function markManyAsRead(catalog: Catalog, entries: readonly Arrived
   const oldestUnread = [...unread.entries.slice(-1), ...tasks.entries.slice(-1), ...answers.slice(-1)];
   const upTo = Math.min(upToSequence, ...oldestUnread.map((item) => getFeedSequence(item) - 1));
   const isLaterKey = await createLaterKeyTest(readerProject, env, upTo);
-  await updateReadMark(readerProject, env, (mark) => {
-    const keptKeys = [...new Set([...mark.beyond, ...keys])].filter(isLaterKey);
-    if (keptKeys.length <= MAX_READ_KEYS) return { upTo: Math.max(mark.upTo, upTo), beyond: keptKeys };
+  await updateReadMark(readerProject, env, (readMark) => {
+    const keptKeys = [...new Set([...readMark.beyond, ...keys])].filter(isLaterKey);
+    if (keptKeys.length <= MAX_READ_KEYS) return { upTo: Math.max(readMark.upTo, upTo), beyond: keptKeys };
     throw new HubError('too_large', "Can't mark this many entries as read while older ones are unread.", {
       advice: 'Use Mark All as Read instead.',
     });
@@ -255,16 +262,16 @@ export async function markVersionRead(readerProject: ProjectPaths, env: Env, seq
 /** Marks everything up to a sequence number as read, which also clears the editor's badge. */
 export async function markReadUpTo(readerProject: ProjectPaths, env: Env, sequence: number): Promise<void> {
   const isLaterKey = await createLaterKeyTest(readerProject, env, sequence);
-  await updateReadMark(readerProject, env, (mark) => {
-    const beyond = mark.beyond.filter(isLaterKey);
+  await updateReadMark(readerProject, env, (readMark) => {
+    const beyond = readMark.beyond.filter(isLaterKey);
     return {
-      ...mergeReadMarks({ ...mark, beyond }, { upTo: sequence }),
+      ...mergeReadMarks({ ...readMark, beyond }, { upTo: sequence }),
       lookedAt: new Date().toISOString(),
     };
   });
 }
 
-/** Returns to the mark from before a change, but keeps what was added to it since. */
+/** Returns to the read mark from before a change, but keeps what was added to it since. */
 export async function undoMarking(
   readerProject: ProjectPaths,
   env: Env,

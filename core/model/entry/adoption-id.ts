@@ -15,12 +15,12 @@ interface Version {
   readonly supersedes?: string | undefined;
 }
 
-/** Returns the part of the ID that all versions for one source have in common. */
+/** Returns the `<key>` in the ID, which all versions for one source have in common. It is usually the source's name. */
 export const toAdoptionKey = (sourceName: string, hash: HexHash): string => getRuleKey(toRuleEntryId(sourceName, hash));
 
 /**
  * Returns the key of an adoption entry, or undefined for any other entry. Older clients create versions with ordinary
- * IDs when they refill a restored hub, so the superseded ID counts too.
+ * IDs when they refill a restored hub, so the superseded ID is checked too.
  */
 export const getAdoptionKey = ({ id, supersedes = '' }: Version): string | undefined =>
   (ADOPTION_ID.exec(id) ?? ADOPTION_ID.exec(supersedes))?.[1];

@@ -2,19 +2,25 @@
 
 import { Lexer, type Token, type Tokens, type TokensList } from 'marked';
 
-/** The lexer reads to the end of a paragraph for each unmatched mark, so 64 KB of them would take minutes. */
-const MAX_INLINE_MARKS = 500;
+/**
+ * The lexer reads to the end of a paragraph for each unmatched delimiter, such as `*`, so 64 KB of them would take
+ * minutes.
+ */
+const MAX_INLINE_DELIMITERS = 500;
 
 /** Short rows are padded to the header's width, and each reference repeats its destination. */
 const MAX_TABLE_CELLS = 50_000;
 const MAX_DESTINATIONS_LENGTH = 1_000_000;
+
+/** Matches the row below a table's header, such as `| --- | :-: |`, also inside a block quote. */
+const DELIMITER_ROW = /^[\s>|:-]+$/;
 
 function countTableCells(source: string): number {
   let cellCount = 0;
   let columnCount = 0;
   for (const line of source.split('\n')) {
     if (line.trim() === '') columnCount = 0;
-    else if (/^[\s>|:-]+$/.test(line)) columnCount = Math.max(columnCount, line.split('|').length - 1);
+    else if (DELIMITER_ROW.test(line)) columnCount = Math.max(columnCount, line.split('|').length - 1);
     cellCount += columnCount;
   }
   return cellCount;
@@ -35,7 +41,7 @@ export class BoundedLexer extends Lexer {
   }
 
   override inlineTokens(source: string, tokens: Token[] = []): Token[] {
-    if ((source.match(/\*+|_+|~+|`+/g)?.length ?? 0) > MAX_INLINE_MARKS) {
+    if ((source.match(/\*+|_+|~+|`+/g)?.length ?? 0) > MAX_INLINE_DELIMITERS) {
       tokens.push({ type: 'text', raw: source, text: source });
       return tokens;
     }

@@ -72,7 +72,10 @@ export function getUtcTimestamp({ timestamp, received_at }: ReceivedTimes): stri
 /** The most by which {@link getCreationTime} is later than {@link getUtcTimestamp}. */
 export const MAX_CREATION_DELAY_MS = DAY_MS / 2;
 
-/** Returns when a shared entry was written. Noon stands for a date without a time, which may be as late as its arrival. */
+/**
+ * Returns when a shared entry was written. A date without a time is shared as noon UTC. If such an entry arrived on
+ * that same day, its arrival is the better estimate.
+ */
 export function getCreationTime(entry: ReceivedTimes): string {
   const written = getUtcTimestamp(entry);
   const received = new Date(entry.received_at).toISOString();

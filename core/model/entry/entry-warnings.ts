@@ -43,7 +43,10 @@ export interface EntryWarning {
 export const formatWarning = ({ text, replacement }: EntryWarning): string =>
   replacement === undefined ? text : `${text}: ${toPlainTitle(replacement.title)}`;
 
-/** Lists the notes on an entry's stage and share state, then its flag, each project's latest replacement, and a wrong clock. */
+/**
+ * Lists the remarks on an entry's stage and share state, then its flag, each project's latest replacement, and a wrong
+ * clock.
+ */
 export function getWarnings(
   entry: EntryReports & ShareFields & { readonly clock_skew_ms?: number | undefined },
   wording = WORDING,
@@ -71,7 +74,7 @@ export function listLabels(entry: StateFields, warnings: readonly EntryWarning[]
   return [...new Set(labels)].filter((label) => label !== undefined);
 }
 
-/** Renders a received entry under its first number and its author: the text that counts, and then any proposed text. */
+/** Renders a received entry under its first number and its author: the text in effect, and then any proposed text. */
 export function renderSharedEntry(entry: UntrustedEntry & StagedEntry & LifecycleFields, maxBytes?: number): string {
   const { number, author = '', imported, edited, proposed, draft } = entry;
   const notes = getStageNotes(entry, RELEASED_WORDING);

@@ -19,8 +19,8 @@ export { ENTRY_TYPES, type EntryType };
 export const META_KEYS = ['display_name', 'host', 'tool', 'via', 'draft'] as const;
 type MetaKey = (typeof META_KEYS)[number];
 /**
- * Client-reported metadata, which is untrusted text. `draft` marks a version that doesn't count until it is merged, and
- * holds the name of its branch, or is empty if that is unknown. The other keys are informational.
+ * Client-reported metadata, which is untrusted text. `draft` marks a version that isn't in effect until it is merged.
+ * Its value is the name of the branch, or is empty if that is unknown. The other keys are informational.
  */
 export type EntryMeta = Readonly<Partial<Record<MetaKey, string>>>;
 
@@ -79,7 +79,8 @@ export interface ErasedNote {
 }
 
 /**
- * A mark applied to entries of a single project and type. The mark is sent only to clients that may read those entries.
+ * A "mark" is a line in the hub's log that changes how earlier entries are shown: it redacts, hides, unhides or flags
+ * them. It applies to entries of a single project and type, and is sent only to clients that may read those entries.
  */
 export interface Mark {
   readonly kind: MarkKind;
@@ -325,7 +326,7 @@ function extractEntry(line: Record<string, unknown>, origin: string, location: s
  * Parses a JSON Lines file of entries.
  * @param file the file name, for error messages
  * @param origin the project that would publish the entries
- * @returns the entries, excluding any that a later line records as removed from the outbox
+ * @returns the entries, excluding any that a later line lists as removed from the outbox
  */
 export function parseEntryLines(text: string, file: string, origin: string): readonly EntryLine[] {
   const entriesByKey = new Map<string, EntryLine>();
@@ -336,6 +337,7 @@ export function parseEntryLines(text: string, file: string, origin: string): rea
       const value = tryParseJson(line);
       if (value === undefined) throw new HubError('bad_data', `${location} is not valid JSON.`);
       if (!isObject(value)) throw new HubError('bad_data', `${location} is not an entry.`);
+      // An outbox line such as `{"settled": "<id>"}` says that the entry has left the queue.
       if (typeof value['settled'] === 'string') entriesByKey.delete(value['settled']);
       // If another machine sent the entry, its ledger line has neither a `content` field nor an `entry` field.
       else if ('content' in value || 'entry' in value) {

@@ -1,10 +1,15 @@
-/** What readers are told when a mirror couldn't publish an entry's file. The reason is only for operators. */
+/**
+ * What readers are told about a "held" file: one that has changed in the repository, but whose change the hub's mirror
+ * couldn't publish. Readers learn only that the entry may be out of date. The reason is only for operators.
+ */
 
 /** `unpublished` means that the file is merged, but readers have at most a draft of it. */
 export const HELD_STATES = ['changed', 'missing', 'unreadable', 'unpublished'] as const;
 export type HeldState = (typeof HELD_STATES)[number];
 
-/** By `<project>/<ID>`. The ID is that of the version that readers have, so a newer one ends the note. */
+/**
+ * By `<project>/<ID>`. The ID is that of the version that readers have, so the warning ends when they get a newer one.
+ */
 export type HeldFiles = Readonly<Record<string, HeldState>>;
 
 export const HELD_LABELS: Readonly<Record<HeldState, string>> = {

@@ -4,7 +4,7 @@
 export const PATH_WORD =
   /(?<=\()[\w.-]{1,100}\/[^()\n]{1,300}\.[a-z]{2,4}(?=\))|[^\s()<>[\]"'`*,;]{0,400}[^\s()<>[\]"'`*,;.:!?]/g;
 
-/** @param targets where each path leads, by the text that stands for it */
+/** @param targets where each path leads, keyed by the path as it is written */
 export function splitAtPaths<T>(
   text: string,
   targets: ReadonlyMap<string, T>,

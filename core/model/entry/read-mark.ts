@@ -1,4 +1,10 @@
-/** Decides which entries are unread. The editor's feed and `ctx feed` both use this module, so they agree. */
+/**
+ * Decides which entries are unread. The editor's feed and `ctx feed` both use this module, so they agree.
+ *
+ * A "read mark" is a bookmark in the hub's log. It is stored on the user's machine, and is unrelated to the log lines
+ * that are called marks. An entry is "unseen" if it is news that the user hasn't opened, and "unread" if it also asks
+ * for their attention.
+ */
 
 import { entryKey, toUserAndMachine, type StoredEntry } from './entry';
 import { type EntryKind, getEntryKind } from './entry-kind';
@@ -88,7 +94,7 @@ export const isOwnShare = (entry: Pick<ArrivedEntry, 'origin' | 'client' | 'news
 /** Whether an entry is news to the reader, whether or not it has been read. */
 export function isNews(entry: ArrivedEntry, reader: FeedReader): boolean {
   if (isOwnShare(entry, reader)) return false;
-  // The user saw the pinned version when they followed or updated it.
+  // A followed rule is news only if it differs from the project's pinned copy, which the user has already seen.
   return isFollowedRule(entry, reader) ? isChangedRule(entry, reader) : entry.news !== undefined;
 }
 
@@ -100,7 +106,7 @@ export function createUnseenTest({ upTo, beyond }: ReadMark, reader: FeedReader)
   return (entry) => getFeedSequence(entry) > upTo && !wasOpened(entry) && isNews(entry, reader);
 }
 
-/** Creates a function that tells whether an entry counts as unread. Another project's task asks nothing of the reader. */
+/** Creates a function that tells whether an entry is unread. Another project's task asks nothing of the reader. */
 export function createUnreadTest(mark: ReadMark, reader: FeedReader): (entry: ArrivedEntry) => boolean {
   const isUnseen = createUnseenTest(mark, reader);
   return (entry) => isUnseen(entry) && (entry.kind !== 'task' || entry.origin === reader.project);

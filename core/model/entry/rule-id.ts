@@ -29,7 +29,7 @@ export const isRuleEntryId = (id: string): boolean => RULE_ENTRY_ID.test(id);
 export const isRuleReference = (reference: string): boolean =>
   isRuleEntryId(reference.slice(reference.lastIndexOf('/') + 1));
 
-/** Whether an entry is a version of a rule. See {@link groupRuleVersions} for why the superseded ID counts. */
+/** Whether an entry is a version of a rule. See {@link groupRuleVersions} for why `supersedes` is checked. */
 export const isRuleVersion = ({
   type,
   id,

@@ -1,4 +1,7 @@
-/** The wording of an entry's share state, for the CLI, agents and the editor. */
+/**
+ * The wording of an entry's share state, for the CLI, agents and the editor. A "share note" is the remark that is shown
+ * with an entry whose file differs from the hub's version, such as "Edited here. The edit is not shared yet."
+ */
 
 import { renderLabel } from '../fields/labels';
 import { getPersonName } from './entry';
@@ -95,7 +98,7 @@ export function getShareNote(
   if (entry.changed_source !== undefined && version === undefined) return describeChangedSource(entry.changed_source);
   if (state === undefined) return undefined;
 
-  // The edit may be merged already, and the note on the held file says that readers lack it.
+  // The edit may be merged already, and the warning about its unpublished file already says that readers lack it.
   if (state === 'edited' && entry.held !== undefined) return undefined;
   if (state === 'edited' && entry.mirrored === true)
     return { label: 'edited here', text: 'Edited here. Other projects get the edit once it is merged.' };

@@ -43,7 +43,10 @@ export interface NewerVersion {
 
 /** What the checkout and Git show about an entry whose text isn't exactly that of the newest version. */
 export interface Evidence {
-  /** The shared version that has the same text as the file, apart from formatting. `withheld` is its base. */
+  /**
+   * The shared version that has the same text as the file, apart from formatting. `withheld` means that the text is
+   * based on a version that was retracted or hidden.
+   */
   readonly match: 'newest' | 'older' | 'withheld' | 'none';
   /** Whether the file's text, or its removal from the file, came after the newest version. */
   readonly isBasedOnNewest: boolean;
@@ -69,7 +72,7 @@ export interface StateFacts extends Evidence {
     | undefined;
 }
 
-/** How long a pull request may take before its entries count as never merged. */
+/** How long a pull request may take before its entries are reported as never merged. */
 export const MERGE_WAIT_MS = 14 * DAY_MS;
 
 /** Whether the newest version was shared from a branch that is gone, or that has waited too long for its merge. */

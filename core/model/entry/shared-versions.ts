@@ -1,18 +1,26 @@
-/** What a folder's record of an entry's versions means for its user. */
+/**
+ * Answers questions about an entry's versions as a folder's ledger lists them, such as how to share the entry again
+ * after a retraction. The ledger is the folder's list of the versions that the hub has.
+ */
 
 /** A shared or queued version. A queued version has no sequence number yet. */
-interface RecordedVersion {
+interface LedgerVersion {
   readonly sequence?: number | undefined;
   readonly sha256: string;
   readonly received_at?: string | undefined;
   readonly redacted?: boolean | undefined;
 }
 
-/** Whether a record only stands for a withheld version that this folder never received. */
-export const isPlaceholder = ({ sha256 }: RecordedVersion): boolean => sha256 === '';
+/**
+ * Whether the ledger only knows that the version exists, because it was withheld before this folder could receive it.
+ */
+export const isPlaceholder = ({ sha256 }: LedgerVersion): boolean => sha256 === '';
 
-/** Whether the newest version was retracted, and has text that this folder shared. Its user knows what has to go. */
-export function isOwnRetraction(chain: readonly RecordedVersion[] = []): boolean {
+/**
+ * Whether the newest version was retracted, and has text that this folder shared. Its user then knows what must not be
+ * shared again.
+ */
+export function isOwnRetraction(chain: readonly LedgerVersion[] = []): boolean {
   const newest = chain.at(-1);
   if (newest?.redacted !== true || isPlaceholder(newest)) return false;
   // The newest version may be another clone's promotion of this folder's draft, so compare the texts.
@@ -20,12 +28,12 @@ export function isOwnRetraction(chain: readonly RecordedVersion[] = []): boolean
 }
 
 /** Returns the command that shares an entry again after its retraction. */
-const formatReshareCommand = (id: string, chain: readonly RecordedVersion[] | undefined): string =>
+const formatReshareCommand = (id: string, chain: readonly LedgerVersion[] | undefined): string =>
   `ctx share --id ${id}${isOwnRetraction(chain) ? '' : ' --replace'}`;
 
-export const formatRetractionAdvice = (id: string, chain: readonly RecordedVersion[] | undefined): string =>
+export const formatRetractionAdvice = (id: string, chain: readonly LedgerVersion[] | undefined): string =>
   `If your text is safe to share, run: ${formatReshareCommand(id, chain)}`;
 
 /** Returns the number by which people know an entry, which is that of the first version that they can read. */
-export const getFirstNumber = (versions: readonly RecordedVersion[] = []): number | undefined =>
+export const getFirstNumber = (versions: readonly LedgerVersion[] = []): number | undefined =>
   versions.find(({ sequence = 0, redacted }) => sequence > 0 && redacted !== true)?.sequence;

@@ -1,4 +1,7 @@
-/** The wording of an entry's lifecycle, for the CLI, agents, the editor and the web UI. */
+/**
+ * The wording of an entry's lifecycle, for the CLI, agents, the editor and the web UI. A "stage note" is a remark that
+ * is shown with an entry, such as "Replaced by #12".
+ */
 
 import { DAY_MS, HOUR_MS, pluralize } from '../../base/units';
 import { getPersonName } from './entry';
@@ -32,7 +35,7 @@ export const formatBranch = (branch: string): string =>
 export const formatBranchSuffix = (branch: string, prefix = ' on'): string =>
   branch === '' ? '' : `${prefix} ${formatBranch(branch)}`;
 
-/** Tells the author of a draft when it will count. */
+/** Tells the author of a draft when it will take effect. */
 export function formatDraftNote(branch: string): string {
   const subject = branch === '' ? 'it' : formatBranch(branch).replace('the branch ', '');
   return `as a draft until ${subject} is merged`;
@@ -91,12 +94,15 @@ export const describeForgotten = ({ days, later }: Forgotten, wording = WORDING)
 
 const ARCHIVED_NOTE: StageNote = { label: 'archived', text: 'Its project is archived, so this may no longer apply.' };
 
-/** Lists what a reader needs to know about an archived project, a held file, a draft or a successor before relying on an entry. */
+/**
+ * Lists what a reader needs to know about an archived project, an unpublished file, a draft or a successor before
+ * relying on an entry.
+ */
 export function getStageNotes(
   entry: LifecycleFields & { readonly source?: string; readonly isRecord?: boolean | undefined },
   wording = WORDING,
 ): readonly StageNote[] {
-  const { held, successor, doubt, retired_by: claimant, conflicts_with: rival } = entry;
+  const { held, successor, doubt, retired_by: claimant, conflicts_with: conflicting } = entry;
   const isElsewhere = entry.source === 'hub' && entry.isRecord !== true;
 
   const notes: StageNote[] = [];
@@ -120,9 +126,9 @@ export function getStageNotes(
 
   if (doubt !== undefined) notes.push({ label: 'check status', text: `The ${wording.adr} says: "${doubt}"` });
   if (entry.forgotten) notes.push({ label: 'proposed', text: describeForgotten(entry.forgotten, wording) });
-  if (rival) {
-    const text = `Restored, but its replacement ${formatName(rival, isElsewhere)} is still current too`;
-    notes.push({ label: 'conflict', text, replacement: rival });
+  if (conflicting) {
+    const text = `Restored, but its replacement ${formatName(conflicting, isElsewhere)} is still current too`;
+    notes.push({ label: 'conflict', text, replacement: conflicting });
   }
   return notes;
 }

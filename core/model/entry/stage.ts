@@ -1,6 +1,6 @@
 /**
  * An entry's lifecycle stage. `core/model/lifecycle/lifecycle.ts` computes these fields, and every surface shows them.
- * A version "counts" once it is in effect for readers, which a draft isn't until it is merged or accepted.
+ * A version is "in effect" if readers get it as the entry's text. A draft isn't, until it is merged or accepted.
  */
 
 import type { DeclaredStage } from '../fields/status';
@@ -11,11 +11,11 @@ import { findFinishedState, getDeclaredStage } from './status';
 export const STAGES = ['draft', 'proposed', 'current', 'obsolete'] as const;
 export type Stage = (typeof STAGES)[number];
 
-/** The `meta.tool` of a version that makes a draft count although it wasn't merged. */
+/** The `meta.tool` of a version that puts a draft into effect although it wasn't merged. */
 export const ACCEPT_TOOL = 'ctx-accept';
 /** The `meta.tool` of a version from `ctx share --merged`, which no person has looked at. */
 export const JOB_TOOL = 'ctx-job';
-/** The `meta.tool` of a version that a sync sends to make a merged draft count. */
+/** The `meta.tool` of a version that a sync sends to put a merged draft into effect. */
 export const MERGE_TOOL = 'ctx-merge';
 /** The `meta.tool` of a version that withdraws a draft. */
 export const WITHDRAW_TOOL = 'ctx-withdraw';
@@ -42,7 +42,7 @@ export interface VersionText {
   readonly declaredStage: DeclaredStage;
 }
 
-/** Why readers are no longer shown a draft. It still counts if it is merged. */
+/** Why readers are no longer shown a draft. It still takes effect if it is merged. */
 export interface DraftEnd {
   readonly expired?: true | undefined;
   readonly withdrawn?: { readonly client: string; readonly at: string } | undefined;
@@ -63,15 +63,17 @@ export interface LifecycleFields {
   /** The people who wrote a record. Untrusted text. */
   readonly authors?: readonly string[] | undefined;
   readonly imported?: true | undefined;
-  /** Who wrote the text that counts, unless that is the first version's text. */
+  /** Who wrote the text in effect, unless that is the first version's text. */
   readonly edited?: { readonly client: string; readonly at: string } | undefined;
-  /** Set if the newest version does nothing but make a draft count. */
+  /** Set if the newest version does nothing but put a draft into effect. */
   readonly merged?: true | undefined;
-  /** Set if the newest version doesn't count yet. It has no branch if it waits only for the successor that it names. */
+  /**
+   * Set if the newest version isn't in effect yet. It has no branch if it waits only for the successor that it names.
+   */
   readonly draft?:
     | (DraftEnd & { readonly client: string; readonly branch?: string | undefined; readonly url?: string | undefined })
     | undefined;
-  /** The text of that version, if the entry has an earlier text that counts. In JSON, see `toReleasedText`. */
+  /** The text of that version, if the entry has an earlier text in effect. In JSON, see `toReleasedText`. */
   readonly proposed?: VersionText | undefined;
   /** For an obsolete entry, the end of its chain of successors. */
   readonly successor?: RelatedEntry | undefined;
@@ -79,7 +81,10 @@ export interface LifecycleFields {
   readonly isSuccessorRetired?: true | undefined;
   /** For a restored entry, the entry that had replaced it, if that is still current too. */
   readonly conflicts_with?: RelatedEntry | undefined;
-  /** The sentence in which a record that isn't obsolete says that it is, or else its opening warning. Untrusted text. */
+  /**
+   * For an ADR whose status isn't obsolete, the sentence in its text that suggests that it is, or else the warning that
+   * it opens with. Untrusted text.
+   */
   readonly doubt?: string | undefined;
   /** The team's word for an obsolete record that never applied, such as `rejected`. */
   readonly rejection?: string | undefined;
@@ -87,7 +92,7 @@ export interface LifecycleFields {
   readonly retired_by?: RelatedEntry | undefined;
   /** Set only where an entry is read in full. */
   readonly forgotten?: Forgotten | undefined;
-  /** Set if a mirror publishes the entry's project, so that only a merge changes what counts. */
+  /** Set if a mirror publishes the entry's project, so that only a merge changes the text in effect. */
   readonly mirrored?: true | undefined;
   /** Set if the entry's project is archived. The stage is then the last one that its team gave it. */
   readonly archived?: true | undefined;

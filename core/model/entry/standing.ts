@@ -1,4 +1,7 @@
-/** `standing` is the released name of a declared stage. It is only for what is stored or sent. */
+/**
+ * Converts between a declared stage, which is what an entry's status means, and its released name in JSON and the
+ * cache. That field is called `standing`, and has other values. Use it only for what is stored or sent.
+ */
 
 import type { DeclaredStage } from '../fields/status';
 

@@ -1,4 +1,7 @@
-/** The status of an entry, from its text and from what is known beside it. */
+/**
+ * Determines an entry's "declared stage": whether its own text says that it is proposed, current or obsolete. The
+ * entry's actual stage also depends on drafts and on other entries. See `lifecycle/lifecycle.ts`.
+ */
 
 import { STATUS_MARKER } from '../fields/markers';
 import { parseEntryText, listWrittenLines, getField } from '../fields/parse';

@@ -24,7 +24,7 @@ export function buildVersionChains<V extends Version>(versions: Iterable<V>): Re
     const { id, supersedes = id } = version;
     // Join the predecessor's chain, or else one that a successor has already started, or else start a new one.
     const [chain = [], laterChain = chain] = [chains.get(supersedes), chains.get(id)].filter(
-      (knownChain) => knownChain !== undefined,
+      (existingChain) => existingChain !== undefined,
     );
     // After a restore, a version can arrive after its successor and connect two chains.
     if (laterChain !== chain) {

@@ -9,7 +9,7 @@ export interface Wording {
   readonly getLabel: (entry: StateFields) => string | undefined;
   readonly queued: string;
   readonly adr: string;
-  /** What a summary counts. */
+  /** The name for an ADR in a summary that says how many there are. */
   readonly adrInFull: string;
   readonly retired: string;
   readonly replaced: string;

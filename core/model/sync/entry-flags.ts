@@ -1,4 +1,7 @@
-/** Tracks the latest flag on each version of an entry. */
+/**
+ * Tracks the latest flag on each version of an entry, as marks arrive. A flag is a reader's report that the entry is
+ * outdated or wrong, and a mark is the log line that sets or clears it. The mark's text is its "note".
+ */
 
 import { MAX_REASON_LENGTH } from '../../base/limits';
 import { changesFlag, entryKey, type Flag, isFlagKind } from '../entry/entry';

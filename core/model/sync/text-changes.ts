@@ -26,6 +26,7 @@ function diffTerms(oldText: string, newText: string): ReadonlyMap<string, number
  */
 export function includesChange(oldText: string, newText: string, text: string): boolean {
   const laterChanges = diffTerms(newText, text);
+  // The product is negative if `text` has moved a term's count in the opposite direction, which undoes the change.
   return [...diffTerms(oldText, newText)].every(
     ([term, countChange]) => countChange * (laterChanges.get(term) ?? 0) >= 0,
   );

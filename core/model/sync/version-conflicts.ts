@@ -1,4 +1,7 @@
-/** Detects conflicts between queued versions and versions on the hub. On the hub, the last version to arrive wins. */
+/**
+ * Detects conflicts between queued versions and versions on the hub, before the outbox is sent. On the hub, the last
+ * version to arrive wins. So an edit that was queued offline would silently overwrite what a teammate has shared since.
+ */
 
 import type { PublishedEntry } from '../entry/entry';
 import { buildVersionChains } from '../entry/version-chains';
@@ -62,7 +65,7 @@ class VersionGraph {
   /** Lists a version and those that it is based on, newest first. */
   collectAncestorIds(id: string): ReadonlySet<string> {
     const ids = new Set([id]);
-    // The set grows during this loop.
+    // Iterating over a set also visits what is added to it, so this follows the links to the first version.
     for (const ancestorId of ids) ids.add(this.versionsById.get(ancestorId)?.supersedes ?? ancestorId);
     return ids;
   }
@@ -81,7 +84,7 @@ class VersionGraph {
     for (const { id } of this.getChain(entry.id)) {
       const version = this.hubVersionsById.get(id);
       if (version === undefined || baseIds.has(id) || version.sequence <= baseSequence) continue;
-      // Making a draft count changes no text, so an edit of that draft undoes nothing.
+      // Promoting a draft changes no text, so an edit of that draft undoes nothing.
       if (!isDeletion && this.promotesBase(version, entry, baseIds)) continue;
       // A withdrawal has no text of its own, and a draft blocks neither text that is in effect nor an edit of such
       // text. After a restore, both must still follow their own resent predecessor.
@@ -97,10 +100,10 @@ class VersionGraph {
   private findBaseSequence(entry: PublishedEntry, baseIds: ReadonlySet<string>): number {
     let baseSequence = this.hubVersionsById.get(entry.supersedes ?? '')?.sequence ?? 0;
     for (const { id } of this.getChain(entry.id)) {
-      const record = this.ledgerById.get(id);
+      const ledgerVersion = this.ledgerById.get(id);
       // A version that follows a retraction references the first version's ID, so retracted versions are bases too.
-      const isBase = baseIds.has(id) || record?.redacted === true;
-      if (isBase && record !== undefined) baseSequence = Math.max(baseSequence, record.sequence);
+      const isBase = baseIds.has(id) || ledgerVersion?.redacted === true;
+      if (isBase && ledgerVersion !== undefined) baseSequence = Math.max(baseSequence, ledgerVersion.sequence);
     }
     return baseSequence;
   }
@@ -128,10 +131,10 @@ export function findVersionConflicts(
   const graph = new VersionGraph(queuedEntries, hubVersions, ledger);
 
   // The hub rejects a queued version whose ID it has with other text, but it would accept an edit of that version.
-  const rivalsById = new Map<string, HubVersion>();
+  const sameIdVersions = new Map<string, HubVersion>();
   for (const { id, content } of queuedEntries) {
     const hubVersion = graph.hubVersionsById.get(id);
-    if (hubVersion !== undefined && hubVersion.content !== content) rivalsById.set(id, hubVersion);
+    if (hubVersion !== undefined && hubVersion.content !== content) sameIdVersions.set(id, hubVersion);
   }
 
   const outdatedById = new Map<string, VersionConflicts['outdatedEntries'][number]>();
@@ -140,13 +143,13 @@ export function findVersionConflicts(
     if (graph.hubVersionsById.has(entry.id)) continue;
     const chain = graph.getChain(entry.id);
     const outdatedParent = outdatedById.get(entry.supersedes ?? '');
-    const rival = rivalsById.get(entry.supersedes ?? '');
+    const sameIdVersion = sameIdVersions.get(entry.supersedes ?? '');
     const newerVersion = graph.findNewerVersion(entry);
 
     if (outdatedParent !== undefined) {
       outdatedById.set(entry.id, { ...outdatedParent, entry });
-    } else if (rival !== undefined) {
-      outdatedById.set(entry.id, { entry, newerVersion: rival, rootId: rival.id });
+    } else if (sameIdVersion !== undefined) {
+      outdatedById.set(entry.id, { entry, newerVersion: sameIdVersion, rootId: sameIdVersion.id });
     } else if (newerVersion === undefined || newerVersion.content === entry.content) {
       gapsByChain.delete(chain);
     } else if (graph.collectAncestorIds(newerVersion.id).has(entry.id)) {

@@ -75,7 +75,7 @@ story('guides by meaning (not run if the model cannot be downloaded)', () => {
     const hits = await new WindowSearch([project as unknown as Project], {}).search(parseQuery(text), () => ({
       hubGuides,
     }));
-    return [...hits.map(({ hit }) => hit.entry.title), hubGuides.describeMeaning()].join('\n');
+    return [...hits.map(({ hit }) => hit.entry.title), hubGuides.getSemanticNotice()].join('\n');
   }
 
   before(requireModel);
