@@ -45,7 +45,8 @@ async function askHubs(
   const notices = windowSearch.projects.flatMap((project) => {
     const guideSearch = guideSearches.get(project);
     const entryNotice = responses.get(project)?.notice;
-    // A guide search uses the hub's model too, so `getSemanticNotice` picks one notice about the model for both requests.
+    // A guide search uses the hub's model too, so `getSemanticNotice` picks one notice about the model for both
+    // requests.
     const texts =
       guideSearch === undefined ? [entryNotice] : [guideSearch.notice, guideSearch.getSemanticNotice(entryNotice)];
     return texts.filter((notice) => notice !== undefined);

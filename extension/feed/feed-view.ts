@@ -308,7 +308,8 @@ export class FeedView implements vscode.Disposable {
     const { groups: feedGroups, hasMore } = model.showGroups(new Date());
     const groups = feedGroups.map(({ rows, ...group }): ProjectGroupNode => {
       const { name, restCount, isCountComplete } = group;
-      const description = `${formatCount(rows.length)} of ${formatCount(rows.length + restCount)}${isCountComplete ? '' : '+'}`;
+      const total = `${formatCount(rows.length + restCount)}${isCountComplete ? '' : '+'}`;
+      const description = `${formatCount(rows.length)} of ${total}`;
       const nodes =
         restCount === 0 && isCountComplete ? rows : [...rows, { kind: 'more', group: name, description } as const];
       const newestUnread = rows.find(({ unread }) => unread);

@@ -1,4 +1,4 @@
-/** Adds and removes the exceptions and sources in `rules.yml`. The caller holds the rules lock. */
+/** Adds and removes the exceptions and sources in `rules.yml`. Call these functions inside `withRulesLock`. */
 
 import { HubError } from '../../base/errors';
 import { toSingleLine } from '../../model/entry/untrusted-text';

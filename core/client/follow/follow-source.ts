@@ -1,4 +1,8 @@
-/** Finds sources to follow, and adds a source to a project. */
+/**
+ * Finds sources to follow, and adds a source to a project. A "source" is a Git repository or a hub project whose rules
+ * this project applies to its own code. Following one lists it in `rules.yml` and "pins" it, which copies one version
+ * of its rules into `.context/followed/`.
+ */
 
 import path from 'node:path';
 import { HubError } from '../../base/errors';
@@ -60,6 +64,7 @@ function resolveGitAddress(address: string, root: string, cwd: string) {
   }
   const folder = path.resolve(cwd, address);
   const relativePath = toRelativePath(root, folder);
+  // A relative path must start with "./" or "../": "standards" -> "./standards".
   const gitAddress =
     path.isAbsolute(address) || path.isAbsolute(relativePath) ? folder : relativePath.replace(/^(?!\.\.)/, './');
   return { git: gitAddress, name: path.basename(folder) };

@@ -1,4 +1,8 @@
-/** Fetches the rules that are committed in a Git repository. */
+/**
+ * Fetches the rules that are committed in a Git repository, for a project that follows it as a source of rules.
+ * `hub-source.ts` does the same for a project on the hub. `update-sources.ts` compares the result with the pinned
+ * rules.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';
@@ -51,14 +55,14 @@ async function readFiles({ commit, run }: SourceRepository, files: readonly stri
  * folder itself is a link or submodule, `links` contains the folder.
  */
 async function listFolder({ commit, run }: SourceRepository, folder: string) {
-  // Each record looks like "100644 blob <id>\t<path>". A regular file's mode starts with 100.
-  const records = (await run(['ls-tree', '-r', '-z', commit, '--', folder])).toString().split('\0').slice(0, -1);
-  const toPath = (record: string): string => record.slice(record.indexOf('\t') + 1);
+  // Each line looks like "100644 blob <id>\t<path>". A regular file's mode starts with 100.
+  const treeLines = (await run(['ls-tree', '-r', '-z', commit, '--', folder])).toString().split('\0').slice(0, -1);
+  const toPath = (line: string): string => line.slice(line.indexOf('\t') + 1);
   return {
-    files: records.map(toPath).filter((file) => file !== folder),
-    isFile: records.some((record) => record.startsWith('100') && toPath(record) === folder),
-    blobs: new Map(records.map((record) => [toPath(record), / blob (\w+)\t/.exec(record)?.[1]])),
-    links: records.filter((record) => !record.startsWith('100')).map(toPath),
+    files: treeLines.map(toPath).filter((file) => file !== folder),
+    isFile: treeLines.some((line) => line.startsWith('100') && toPath(line) === folder),
+    blobs: new Map(treeLines.map((line) => [toPath(line), / blob (\w+)\t/.exec(line)?.[1]])),
+    links: treeLines.filter((line) => !line.startsWith('100')).map(toPath),
   };
 }
 
@@ -69,6 +73,7 @@ async function listFolder({ commit, run }: SourceRepository, folder: string) {
 async function listRuleFolders(repository: SourceRepository): Promise<string[]> {
   const [bytes] = await readFiles(repository, [RULES_CONFIG_FILE]);
   if (bytes === undefined) return [RULES_DIR];
+  // A file that isn't text is parsed as a zero byte, so that it is reported as invalid, and isn't taken for empty.
   const { config, problems } = parseRulesConfig(decodeTextFile(bytes) ?? '\0');
   const [problem] = problems;
   if (problem === undefined) return [RULES_DIR, ...config.folders.map((folder) => folder.path)];
@@ -112,8 +117,9 @@ async function readAuthors(
   ]);
 
   const authorsByRule = new Map<string, string>();
-  for (const record of log.toString().split(/\0{2,}/)) {
-    const [header = '', ...files] = record.split(/\0\n?/);
+  // The format starts each commit with two zero bytes, and a single one separates its files.
+  for (const commitText of log.toString().split(/\0{2,}/)) {
+    const [header = '', ...files] = commitText.split(/\0\n?/);
     // The header is "<parents> <author>", so it starts with a space if the commit has no parents.
     if (isShallow && header.startsWith(' ')) continue;
     const author = toSingleLine(header.replace(/^(?:[0-9a-f]{40,} )+/, ''), 60);
@@ -180,14 +186,18 @@ function omitSkills<File extends { readonly file: string }>(
   return ruleFiles.length > 0 ? ruleFiles : files;
 }
 
-async function readRules(
+/**
+ * Lists all files in the rule folders.
+ * @param notices receives a message for each link that is skipped
+ * @returns each file's blob ID, which is undefined for a submodule
+ */
+async function listFolderFiles(
   repository: SourceRepository,
-  source: SourceSettings,
+  folders: readonly string[],
   isFollowed: boolean,
-): Promise<FetchedSource> {
-  const folders = source.folder === undefined ? await listRuleFolders(repository) : [source.folder];
+  notices: string[],
+): Promise<ReadonlyMap<string, string | undefined>> {
   const blobIdsByFile = new Map<string, string | undefined>();
-  const notices: string[] = [];
   for (const folder of folders) {
     const { files, isFile, blobs, links } = await listFolder(repository, folder);
     if (isFile) throw createNotFolderError(folder);
@@ -204,6 +214,18 @@ async function readRules(
       notices.push(`Skipped ${toSingleLine(link)}: linked folders and submodules can't be followed.`);
     }
   }
+  return blobIdsByFile;
+}
+
+/** @param isFollowed whether the project has already pinned this source, as opposed to starting to follow it */
+async function readRules(
+  repository: SourceRepository,
+  source: SourceSettings,
+  isFollowed: boolean,
+): Promise<FetchedSource> {
+  const folders = source.folder === undefined ? await listRuleFolders(repository) : [source.folder];
+  const notices: string[] = [];
+  const blobIdsByFile = await listFolderFiles(repository, folders, isFollowed, notices);
 
   const markdownFiles = selectRuleFiles(folders, blobIdsByFile.keys());
   const allRuleFiles = omitSkills(markdownFiles, isFollowed, notices);
@@ -231,7 +253,7 @@ async function readRules(
   }));
   const parsedFolders = parseRuleFolders(files, source.name);
 
-  // The parser stops at its size limit, and any files left unparsed must not count as deleted.
+  // The parser stops at its size limit, and any files left unparsed must not be taken for deleted.
   const parsedFiles = new Set(
     [...parsedFolders.rules, ...parsedFolders.skippedFiles, ...parsedFolders.problems].map(({ file }) => file),
   );

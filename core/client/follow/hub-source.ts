@@ -1,4 +1,10 @@
-/** Fetches a project's rules from the hub. */
+/**
+ * Fetches a project's rules from the hub, for a project that follows it as a source of rules.
+ *
+ * A version is "reviewed" if the source's repository token has published it, which happens only after a merge. If the
+ * source has such a token, followers get only reviewed versions. The "pinned" rules are the copy that the follower has
+ * now.
+ */
 
 import { HubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
@@ -54,8 +60,8 @@ export async function withReaderSession<T>(
  * were never deleted.
  */
 function assertHasPinnedVersions(log: ProjectRuleLog, source: SourceSettings, pinnedSource: PinnedSource | undefined) {
-  const knownIds = new Set([...log.versions.map(({ id }) => id), ...log.withheldVersions.keys()]);
-  const lostRule = pinnedSource?.rules.find(({ entryId = '' }) => !knownIds.has(entryId));
+  const hubIds = new Set([...log.versions.map(({ id }) => id), ...log.withheldVersions.keys()]);
+  const lostRule = pinnedSource?.rules.find(({ entryId = '' }) => !hubIds.has(entryId));
   if (lostRule === undefined) return;
   const advice =
     `If the hub was restored or replaced, run "ctx sync" in ${log.project}. ` +

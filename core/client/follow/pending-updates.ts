@@ -1,4 +1,7 @@
-/** Finds followed hub projects whose rules have changed. */
+/**
+ * Finds the followed hub projects whose rules differ from this project's pinned copy in `.context/followed/`, so that
+ * the user can be told that an update is available.
+ */
 
 import { onHubError } from '../../base/errors';
 import { selectRetractions } from '../../machine/cache-db/entry-cache';

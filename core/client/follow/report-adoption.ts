@@ -1,4 +1,7 @@
-/** Tells the hub which rules a working copy follows, after a command has changed them. */
+/**
+ * Tells the hub which rules a working copy follows, after a command has changed them. That report is an "adoption
+ * entry". `share-states/adoption-changes.ts` decides which ones to send.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';
@@ -41,16 +44,16 @@ async function sendReport({ paths, env, signal }: FetchContext): Promise<readonl
       if (error instanceof HubError) throw error;
 
       // The ledger lets "ctx retract" find the entry by its number.
-      const records = sharedResults.map(({ sequence }) => ({ ...entry, sequence }));
-      await new Outbox(ensureHubFolder(paths, env)).recordSeen(records);
+      const sentVersions = sharedResults.map(({ sequence }) => ({ ...entry, sequence }));
+      await new Outbox(ensureHubFolder(paths, env)).recordSeen(sentVersions);
     }
     return notices;
   });
 }
 
 /**
- * Publishes the project's adoption entries, if this working copy speaks for the project. Call this outside the rules
- * lock. A failure isn't thrown, because the local change has succeeded.
+ * Publishes the project's adoption entries, if this working copy is the one that reports for the project. Call this
+ * outside the rules lock. A failure isn't thrown, because the local change has succeeded.
  * @returns notices for the user
  */
 export function reportAdoption(context: FetchContext): Promise<readonly string[]> {

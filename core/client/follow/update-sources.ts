@@ -1,5 +1,6 @@
 /**
- * Plans and writes changes to `rules.yml` and the pinned files. Nothing is written until every source has been fetched.
+ * Plans and writes changes to `rules.yml` and the pinned files. A pinned file, in `.context/followed/`, is the
+ * project's copy of one source's rules. Nothing is written until every source has been fetched.
  */
 
 import fs from 'node:fs';

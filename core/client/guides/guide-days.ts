@@ -1,4 +1,7 @@
-/** When a checkout's guides were last changed. Reading Git's history is slow, so the days are saved. */
+/**
+ * Finds the day on which each of a checkout's guides was last changed, which is shown with the guide. Reading Git's
+ * history is slow, so the days are saved.
+ */
 
 import { onHubError } from '../../base/errors';
 import type { Env } from '../../machine/files/platform';
@@ -7,7 +10,7 @@ import { keepLiteralPaths } from '../../machine/git/committed-files';
 import { readFolderPrefix } from '../../machine/git/file-history';
 import { findRepositoryRoot } from '../../machine/git/repository';
 import type { ProjectPaths } from '../project/project-directory';
-import { readHistoryHead } from '../records/record-history';
+import { NO_HISTORY, readHistoryHead } from '../records/record-history';
 import { IndexPart } from '../state/index-folder';
 
 interface SavedDays {
@@ -28,13 +31,13 @@ async function updateDays(root: string, saved: SavedDays | undefined, head: stri
     for (const file of changed) days.delete(file);
   }
 
-  const unknown = files.filter((file) => !days.has(file));
+  const undatedFiles = files.filter((file) => !days.has(file));
   // Among a few pages, skip the uncommitted ones, because looking for one would make Git read the whole history.
-  const isFew = unknown.length > 0 && unknown.length <= MAX_PATH_ARGUMENTS;
+  const isFew = undatedFiles.length > 0 && undatedFiles.length <= MAX_PATH_ARGUMENTS;
   const found = await readLastChanges(
     repository,
     prefix,
-    isFew ? await keepLiteralPaths(root, 'HEAD', unknown) : unknown,
+    isFew ? await keepLiteralPaths(root, 'HEAD', undatedFiles) : undatedFiles,
   );
   return files.map((file) => [file, days.get(file) ?? found.get(file)?.day ?? ''] as const);
 }
@@ -45,8 +48,8 @@ export async function findGuideDays(
   env: Env,
   files: readonly string[],
 ): Promise<ReadonlyMap<string, string>> {
-  const head = files.length === 0 ? '' : await readHistoryHead(paths.root);
-  if (head === '') return new Map();
+  const head = files.length === 0 ? NO_HISTORY : await readHistoryHead(paths.root);
+  if (head === NO_HISTORY) return new Map();
 
   const saved = SAVED_DAYS.read(paths, env);
   const isCurrent = saved?.head === head && files.every((file, index) => file === saved.days[index]?.[0]);

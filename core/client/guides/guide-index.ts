@@ -1,4 +1,7 @@
-/** A working tree's guides, with their search terms. Like `LocalIndex`, it is disposable. */
+/**
+ * Loads the search index of a working tree's guides, which are pages such as a README. The index is saved between
+ * commands, and is only a cache: if it is missing or out of date, `read-guides.ts` builds it again.
+ */
 
 import path from 'node:path';
 import { SETTINGS_FILE } from '../../documents/records/paths';
@@ -12,7 +15,7 @@ import { getIndexPath, saveInIndexFolder } from '../state/index-folder';
 import type { GuideIndex, IndexedGuide, ProgressListener } from './indexed-guide';
 
 interface SavedIndex extends GuideIndex {
-  /** Identifies what decides which files are guides. */
+  /** A hash of what decides which files are guides: the settings, the list of documents, and which of them are ADRs. */
   readonly key: string;
 }
 
@@ -49,16 +52,17 @@ export async function loadGuideIndex(
 ): Promise<GuideIndex> {
   const file = getIndexPath(paths, env, 'guides');
   const settingsDigest = digestProjectFile(path.join(paths.root, SETTINGS_FILE));
-  const key = sha256Hex(JSON.stringify([settingsDigest, records.documents.files, records.recordFiles]));
+  const selectionHash = sha256Hex(JSON.stringify([settingsDigest, records.documents.files, records.recordFiles]));
 
-  const known = indexesByFile.get(file) ?? readTextStore(file, restore);
-  const files = known?.key === key ? refreshStamps(paths.root, known.files, digestProjectFile) : undefined;
+  const previous = indexesByFile.get(file) ?? readTextStore(file, restore);
+  const files =
+    previous?.key === selectionHash ? refreshStamps(paths.root, previous.files, digestProjectFile) : undefined;
   // The parsers are slow to load.
-  const read = async () => (await import('./read-guides')).readGuides(paths, records, known, onProgress);
-  const index = known && files ? { ...known, files } : { ...(await read()), key };
+  const read = async () => (await import('./read-guides')).readGuides(paths, records, previous, onProgress);
+  const index = previous && files ? { ...previous, files } : { ...(await read()), key: selectionHash };
   indexesByFile.set(file, index);
 
-  if (index.files !== known?.files) {
+  if (index.files !== previous?.files) {
     const isSlow = index.guides.reduce((sum, { length }) => sum + length, 0) >= MIN_SLOW_LENGTH;
     await saveInIndexFolder(file, () => encode(index), isSlow);
   }

@@ -22,7 +22,7 @@ export interface GuideIndex {
   readonly omissions: readonly OmissionCount[];
   /** Pairs of a page and why it is left out. Only `ctx show` needs them, so they are decoded on demand. */
   readonly readReasonsJson: () => string;
-  /** About the settings and the limits. */
+  /** Messages about invalid settings, and about limits that were reached. */
   readonly warnings: readonly string[];
   /** The files that all of this was read from. */
   readonly files: readonly WatchedPath[];

@@ -1,4 +1,7 @@
-/** Reads a working tree's guides, and counts their terms. */
+/**
+ * Builds the search index of a working tree's guides for `guide-index.ts`: it chooses the pages, parses them and counts
+ * their terms. A guide whose file hasn't changed is taken from the previous index.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';
@@ -61,52 +64,52 @@ export function describeLink(root: string, file: string): SkippedFile | undefine
 }
 
 /** Call this before reading the file, so that a change in between is noticed next time. */
-function watchFile(root: string, name: string, known: WatchedPath | undefined): WatchedPath {
+function watchFile(root: string, name: string, previous: WatchedPath | undefined): WatchedPath {
   const stamp = readStamp(path.join(root, name));
-  return stamp !== '' && stamp === known?.[1] ? known : [name, stamp, digestProjectFile(path.join(root, name))];
+  return stamp !== '' && stamp === previous?.[1] ? previous : [name, stamp, digestProjectFile(path.join(root, name))];
 }
 
-/** @param known supplies the guides whose files haven't changed */
+/** @param previous supplies the guides whose files haven't changed */
 export async function readGuides(
   project: ProjectPaths,
   records: RecordSet,
-  known: GuideIndex | undefined,
+  previous: GuideIndex | undefined,
   onProgress?: ProgressListener,
 ): Promise<GuideIndex> {
   const { root } = project;
   const getSize = (file: string): number => readSize(path.join(root, file));
-  const knownFiles = new Map(known?.files.map((watched) => [watched[0], watched]));
+  const previousFiles = new Map(previous?.files.map((watched) => [watched[0], watched]));
   const files: WatchedPath[] = [];
   // The choice depends on every file whose size was needed, including the first that doesn't fit.
   const watchSize = (file: string): number => {
-    files.push(watchFile(root, file, knownFiles.get(file)));
+    files.push(watchFile(root, file, previousFiles.get(file)));
     return getSize(file);
   };
 
   const pages = await listCheckoutPages(project, records);
-  const reader = { read: createReader(root), readSizes: () => Promise.resolve(watchSize) };
-  const { paths, leftOut, notes } = await findGuides(pages, reader);
+  const fileAccess = { read: createReader(root), readSizes: () => Promise.resolve(watchSize) };
+  const { paths, leftOut, notes } = await findGuides(pages, fileAccess);
 
-  const unchangedFiles = files.filter(([name, , digest]) => knownFiles.get(name)?.[2] === digest);
+  const unchangedFiles = files.filter(([name, , digest]) => previousFiles.get(name)?.[2] === digest);
   const unchanged = new Set(unchangedFiles.map(([name]) => name));
-  const knownRows = new Map(known?.guides.map((guide, row) => [guide.path, { guide, row }]));
-  const unread = new Set(paths.filter((file) => !unchanged.has(file) || !knownRows.has(file)));
-  const unreadBytes = [...unread].reduce((sum, file) => sum + Math.min(getSize(file), MAX_GUIDE_BYTES), 0);
-  const report = unread.size >= MIN_SLOW_COUNT || unreadBytes >= MIN_SLOW_BYTES ? onProgress : undefined;
+  const previousRows = new Map(previous?.guides.map((guide, row) => [guide.path, { guide, row }]));
+  const changedFiles = new Set(paths.filter((file) => !unchanged.has(file) || !previousRows.has(file)));
+  const changedBytes = [...changedFiles].reduce((sum, file) => sum + Math.min(getSize(file), MAX_GUIDE_BYTES), 0);
+  const report = changedFiles.size >= MIN_SLOW_COUNT || changedBytes >= MIN_SLOW_BYTES ? onProgress : undefined;
 
   const guides: IndexedGuide[] = [];
   const terms = new TermTableBuilder();
   const skipped: SkippedFile[] = [];
   let readCount = 0;
   for (const file of paths) {
-    const kept = unread.has(file) ? undefined : knownRows.get(file);
-    if (known && kept) {
+    const kept = changedFiles.has(file) ? undefined : previousRows.get(file);
+    if (previous && kept) {
       guides.push(kept.guide);
-      terms.copyRow(known.readTerms(), kept.row);
+      terms.copyRow(previous.readTerms(), kept.row);
       continue;
     }
 
-    report?.(readCount++, unread.size);
+    report?.(readCount++, changedFiles.size);
     // The editor and the MCP server have other work to do.
     await yieldToEvents();
     try {
@@ -127,7 +130,7 @@ export async function readGuides(
       skipped.push(describeLink(root, file) ?? { path: file, message: error.message, isError: true });
     }
   }
-  report?.(readCount, unread.size);
+  report?.(readCount, changedFiles.size);
 
   const table = terms.build();
   return {

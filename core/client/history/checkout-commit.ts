@@ -1,4 +1,4 @@
-/** Records which commit a rule or an adoption entry was shared from, so that an older checkout can't replace it. */
+/** Stores which commit a rule or an adoption entry was shared from, so that an older checkout can't replace it. */
 
 import { onHubError } from '../../base/errors';
 import { isBehindDefaultBranch } from '../../machine/git/default-branch';
@@ -8,7 +8,7 @@ import { isAncestorOfHead } from '../../machine/git/revisions';
 export interface CheckoutCommit {
   readonly hash: string;
   readonly timeSeconds: number;
-  /** The form that is stored in an entry's `meta.via`. */
+  /** The form that is stored in an entry's `meta.via`: `commit <hash> <seconds>`. */
   readonly via: string;
 }
 

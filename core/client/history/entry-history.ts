@@ -1,4 +1,7 @@
-/** Reads entries from the current branch's Git history, to determine which text is newer and what was deleted. */
+/**
+ * Reads the texts that the entries in `.context` have had in Git. The code in `share-states` compares them with the
+ * shared versions, to tell an edit from an outdated checkout, and a deleted entry from one that this branch never had.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';
@@ -208,7 +211,7 @@ async function listAdditionsAndDeletions(
   // Parse the line as an entry. A heading without a date starts one only if a field follows it, so add a field.
   const readTitle = (line: string): string | undefined =>
     parseContext(type, `${line}\n\n${renderField('context', 'Any')}`).entries[0]?.title;
-  const isOwnLine = (line: string): boolean =>
+  const identifiesEntry = (line: string): boolean =>
     isDerivedId(id) ? readTitle(line) === title : parseIdComment(line)?.id === id;
 
   const marker = isDerivedId(id) ? title : ID_PREFIX + id;
@@ -216,7 +219,7 @@ async function listAdditionsAndDeletions(
   return changes
     .map(({ timeMs, addedLines, removedLines }) => ({
       timeMs,
-      growth: addedLines.filter(isOwnLine).length - removedLines.filter(isOwnLine).length,
+      growth: addedLines.filter(identifiesEntry).length - removedLines.filter(identifiesEntry).length,
     }))
     .filter(({ growth }) => growth !== 0)
     .map(({ timeMs, growth }) => ({ timeMs, isDeletion: growth < 0 }));
@@ -246,6 +249,24 @@ export async function readRestoreTime(
   return latest?.isDeletion === false && previous?.isDeletion === true ? latest.timeMs : undefined;
 }
 
+/** Lists the IDs of the entries in the added and removed lines of some patches. */
+function listIdsInPatches(patches: string, type: EntryType, projectNames: readonly string[]): string[] {
+  const ids: string[] = [];
+  // Each hunk starts with a line such as "@@ -1,2 +1,3 @@". Without the leading + and -, it is a piece of the file.
+  for (const hunk of patches.split(/^@@ .*\n/m)) {
+    const text = hunk.replaceAll(/^[+-]/gm, '');
+    const { entries } = parseContext(type, text);
+    for (const entry of entries) for (const name of projectNames) ids.push(getLocalId(entry, name));
+
+    // An ID comment can be in a different hunk from its heading.
+    for (const line of text.split(/\r?\n/)) {
+      const comment = parseIdComment(line);
+      if (comment !== undefined) ids.push(comment.id);
+    }
+  }
+  return ids;
+}
+
 /** Returns the IDs of all entries ever committed to the branch, or `undefined` if the history is unavailable. */
 export async function readBranchIds(
   { project: paths, branchIds, askGit }: HubFolder,
@@ -263,28 +284,19 @@ export async function readBranchIds(
   const [isShallow, head] = repositoryState;
   if (isShallow) return undefined;
 
-  // The last word keeps us from using a list written by version 0.5.0 or earlier, which may be incomplete.
+  // The `v2` keeps us from using a list written by version 0.5.0 or earlier, which may be incomplete.
   const cacheKey = [head, ...projectNames, 'v2'].join(' ');
-  const [cachedRecord] = (await branchIds.read()).values as readonly {
+  const [cached] = (await branchIds.read()).values as readonly {
     readonly key: string;
     readonly ids?: readonly string[];
   }[];
-  if (cachedRecord?.key === cacheKey) return cachedRecord.ids && new Set(cachedRecord.ids);
+  if (cached?.key === cacheKey) return cached.ids && new Set(cached.ids);
 
   const patchesByType = await Promise.all(
     ENTRY_TYPES.map((type) => readPatches(root, getEntryPaths(paths, type))),
   ).catch(onHubError(() => undefined));
   for (const [typeIndex, type] of ENTRY_TYPES.entries()) {
-    for (const hunk of (patchesByType?.[typeIndex] ?? '').split(/^@@ .*\n/m)) {
-      const text = hunk.replaceAll(/^[+-]/gm, '');
-      const { entries } = parseContext(type, text);
-      for (const entry of entries) for (const name of projectNames) ids.add(getLocalId(entry, name));
-      // An ID comment can be in a different hunk from its heading.
-      for (const line of text.split(/\r?\n/)) {
-        const comment = parseIdComment(line);
-        if (comment !== undefined) ids.add(comment.id);
-      }
-    }
+    for (const id of listIdsInPatches(patchesByType?.[typeIndex] ?? '', type, projectNames)) ids.add(id);
   }
 
   // Cache failures too, because Git may take a long time to fail.

@@ -1,6 +1,7 @@
 /**
- * Records in `meta.via` whether a version was shared from a file, and from which repository. Only such a version is
- * expected to reach that repository's default branch.
+ * Writes and reads a version's "provenance" in `meta.via`: whether it was shared from a file, and from which
+ * repository. Only a version from a file is expected to reach that repository's default branch, so only such a version
+ * can be reported as never merged.
  */
 
 import path from 'node:path';
@@ -22,8 +23,8 @@ export const VIA_NO_FILE = 'no file';
 export async function readCachedRepositoryId({ project, dir, signer }: HubFolder): Promise<string | undefined> {
   if (findRepositoryRoot(project.root) === undefined) return undefined;
   const file = new SignedFile(path.join(dir, 'repository.jsonl'), signer);
-  const [record] = ((await file.read().catch(onHubError(() => undefined)))?.values ?? []) as { id: string }[];
-  if (record !== undefined) return record.id;
+  const [saved] = ((await file.read().catch(onHubError(() => undefined)))?.values ?? []) as { id: string }[];
+  if (saved !== undefined) return saved.id;
   const id = await readRepositoryId(project.root);
   if (id !== undefined) await file.replace([{ id }], { isLockHeld: false }).catch(() => undefined);
   return id;

@@ -1,4 +1,7 @@
-/** Finds the project to read from. A repository that has decision records is one without any setup. */
+/**
+ * Finds the project that a reading command or an agent works in. That is normally a folder with `.context`, but a
+ * repository that has decision records (ADRs) can be read without any setup.
+ */
 
 import path from 'node:path';
 import { type Env, userHome } from '../../machine/files/platform';
@@ -8,19 +11,20 @@ import { findProject, projectPaths, type ProjectPaths } from '../project/project
 import { isInsideFolder } from '../rules/rule-projects';
 import { checkRecords, type RecordSet } from './load-records';
 
-const lookupChecks = new WeakMap<ProjectPaths, RecordSet>();
+const recordsByProject = new WeakMap<ProjectPaths, RecordSet>();
 
 /** Returns the records as they were when the project was found, so that a command needn't check them twice. */
-export const getFoundRecords = (paths: ProjectPaths): RecordSet | undefined => lookupChecks.get(paths);
+export const getFoundRecords = (paths: ProjectPaths): RecordSet | undefined => recordsByProject.get(paths);
 
 /**
- * Finds the repository around `cwd`. One that holds the whole home folder doesn't count, because it isn't a project.
+ * Finds the repository around `cwd`. One that contains the whole home folder, such as a dotfiles repository, is
+ * ignored, because it isn't a project.
  */
 export function findRepository(cwd: string, home: string): ProjectPaths | undefined {
   const root = findRepositoryRoot(cwd);
-  const holdsHome = root !== undefined && isInsideFolder(toRelativePath(root, path.resolve(home)));
+  const containsHome = root !== undefined && isInsideFolder(toRelativePath(root, path.resolve(home)));
   const isInHome = isInsideFolder(toRelativePath(path.resolve(home), path.resolve(cwd)));
-  return root === undefined || (holdsHome && isInHome) ? undefined : projectPaths(root);
+  return root === undefined || (containsHome && isInHome) ? undefined : projectPaths(root);
 }
 
 /**
@@ -37,7 +41,7 @@ export async function findReadableProject(
   if (repository === undefined) return project;
 
   const records = await checkRecords(repository, env);
-  lookupChecks.set(repository, records);
+  recordsByProject.set(repository, records);
   if (records.count > 0) return repository;
   for (const warning of [...records.warnings, ...records.doubts]) onWarning?.(warning);
   return undefined;

@@ -43,7 +43,7 @@ const SAVED_LISTS = new IndexPart<SavedList>('documents');
 
 const PROJECT_MARKERS = ['.git', CONTEXT_DIR];
 const SKIPPED_FOLDERS = new Set([...PROJECT_MARKERS, 'node_modules']);
-/** Without Git, nothing says which folders hold dependencies or other projects. */
+/** Without Git, nothing says which folders contain dependencies or other projects. */
 const MAX_DEPTH_WITHOUT_GIT = 4;
 const MAX_DEPTH_IN_HOME = 2;
 /** A smaller tree is quick to list, so it isn't worth creating the user's ctx folder to cache it. */
@@ -110,7 +110,7 @@ async function readIgnoredPaths(root: string): Promise<ReadonlySet<string>> {
 
 /** Walks the project's folders. It reuses the saved names of each folder that hasn't been modified since. */
 async function searchTree(root: string, env: Env, saved: SavedList | undefined): Promise<SavedList> {
-  const knownFolders = new Map(saved?.folders.map((watched) => [watched[0], watched]));
+  const savedFolders = new Map(saved?.folders.map((watched) => [watched[0], watched]));
   const isHome = root === path.resolve(userHome(env));
   const repository = isHome ? undefined : findRepositoryRoot(root);
   const [ignored, ignoreFiles] =
@@ -125,8 +125,8 @@ async function searchTree(root: string, env: Env, saved: SavedList | undefined):
     // Read the folder's names, or take them from the saved list.
     const dir = `${root}/${folder}`;
     const stamp = readStamp(dir);
-    const [, knownStamp, digest = ''] = knownFolders.get(folder) ?? [];
-    const isUnchanged = stamp !== '' && stamp === knownStamp;
+    const [, savedStamp, digest = ''] = savedFolders.get(folder) ?? [];
+    const isUnchanged = stamp !== '' && stamp === savedStamp;
     const names = isUnchanged ? parseDigest(digest) : readNames(dir);
     folders.push([folder, stamp, digestNames(names)]);
     if (names === undefined) unreadableFolders.push(folder);

@@ -1,4 +1,8 @@
-/** Reads a working tree's decision records where they are. It writes only to the user's ctx folder. */
+/**
+ * Reads a working tree's decision records (ADRs) from their own files, without importing them. Parsing is slow, so
+ * `checkRecords` first compares the files with a saved summary, and the records are parsed only if that is out of date
+ * or the caller asks for them. It writes only to the user's ctx folder.
+ */
 
 import { lazy } from '../../base/lazy';
 import type { RecordCollection } from '../../documents/records/record';
@@ -19,6 +23,7 @@ export interface RecordSet extends Pick<TreeSummary, 'count' | 'recordFiles' | '
 
 const SAVED_SUMMARIES = new IndexPart<TreeSummary & { readonly listDigest: string }>('records');
 
+/** Returns the saved summary, unless a file, a linked path or the commit that it was made from has changed. */
 async function findValidSummary(
   paths: ProjectPaths,
   env: Env,
@@ -53,6 +58,7 @@ export async function checkRecords(paths: ProjectPaths, env: Env): Promise<Recor
       read,
     };
 
+  // The summary is valid only for the same list of files.
   const listDigest = sha256Hex([...documents.files, ...documents.unreadableFolders].join('\0'));
   const saved = await findValidSummary(paths, env, documents, listDigest);
   const summary = saved ?? (await read()).summary;

@@ -1,4 +1,8 @@
-/** Finds the latest records of a series, and its next free numbers, for a new record and for the log's checks. */
+/**
+ * Finds the latest decision records of a series, and its next free numbers. A series is the records that share a prefix
+ * and a run of numbers, such as `WEB-001` and `WEB-002`. The numbers are for a new record, and for the suggestion that
+ * comes with a warning about a duplicate number.
+ */
 
 import path from 'node:path';
 import { compareNaturally } from '../../base/compare-naturally';
@@ -25,10 +29,10 @@ export function splitRecordPath(file: string): readonly [folder: string, name: s
     const { digits, date } = parseName(name);
     return digits !== undefined || date !== undefined;
   };
-  const hasOwnFolder =
+  const isFolderPerRecord =
     /\/(?:readme|index)\.\w+$/i.test(file) ||
     (!isNumbered(posix.basename(file)) && isNumbered(`${posix.basename(parent)}.md`));
-  const folder = hasOwnFolder ? posix.dirname(parent) : parent;
+  const folder = isFolderPerRecord ? posix.dirname(parent) : parent;
   return [folder, posix.relative(folder, file)];
 }
 
@@ -84,6 +88,7 @@ export interface Numbering {
  * Lists the documents whose numbers a new record must avoid: its series' files in every worktree and on every branch.
  */
 export async function listTakenNames({ root, folder, series, onNotice }: Numbering): Promise<string[]> {
+  // Without a series, go by where a first record in this folder would belong. The project's root is an empty string.
   const scope = (series?.home ?? getTopic(`${folder}/0001-new.md`)) || '.';
   const localFiles = [root, ...listOtherWorktrees(root)].flatMap((worktree) => listFiles(path.join(worktree, scope)));
 

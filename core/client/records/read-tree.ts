@@ -1,4 +1,7 @@
-/** Gives `readRecords` a working tree, and notes everything that its result depends on. */
+/**
+ * Runs `readRecords`, which does no I/O itself, on a working tree. It also tracks every file, path and commit that the
+ * result depends on, so that `load-records.ts` can tell later whether the result is still valid.
+ */
 
 import { onHubError } from '../../base/errors';
 import { listRecordContents } from '../../documents/records/content';
@@ -23,14 +26,14 @@ import { digestProjectFile, readStamp, type WatchedPath } from './watched-paths'
 export interface TreeSummary {
   readonly count: number;
   readonly recordFiles: RecordFiles;
-  /** About the records and settings that can't be read. */
+  /** Messages about the records and settings that can't be read. */
   readonly warnings: readonly string[];
-  /** About what may be records, but was left out. */
+  /** Messages about files and folders that may be records, but were left out. */
   readonly doubts: readonly string[];
   /** Changes whenever a record does. */
   readonly stamp: string;
   readonly files: readonly WatchedPath[];
-  /** The paths that records refer to. */
+  /** The paths that records refer to, each with whether it existed. */
   readonly lookups: CachedFile['lookups'];
   /** Set if a date or an author comes from Git. See `readHistoryHead`. */
   readonly head: string | undefined;
@@ -46,9 +49,9 @@ export interface TreeReading {
 type SavedFacts = readonly [file: string, { readonly digest: string; readonly facts: CachedFile }];
 
 const SAVED_FACTS = new IndexPart<readonly SavedFacts[]>('record-facts');
-const MAX_NOTES = 5;
+const MAX_LISTED_PROBLEMS = 5;
 
-/** Reads files for `readRecords`, caches what it parses from each, and notes every file and path that it used. */
+/** Reads files for `readRecords`, caches what it parses from each, and tracks every file and path that it used. */
 class WorkingTree implements FileTree, FactsCache {
   readonly paths: readonly string[];
   readonly watched = new Map<string, WatchedPath>();
@@ -108,20 +111,20 @@ class WorkingTree implements FileTree, FactsCache {
   }
 }
 
-function formatNotes(notes: readonly RecordNote[]): string[] {
-  const lines = notes.slice(0, MAX_NOTES).map(({ path, message }) => `Skipped ${path}. ${message}`);
-  const moreCount = notes.length - lines.length;
+function formatProblems(problems: readonly RecordNote[]): string[] {
+  const lines = problems.slice(0, MAX_LISTED_PROBLEMS).map(({ path, message }) => `Skipped ${path}. ${message}`);
+  const moreCount = problems.length - lines.length;
   return moreCount === 0 ? lines : [...lines, `Skipped ${moreCount} more. To see them, run "ctx doctor".`];
 }
 
 function listProblems({ skipped, doubtful }: RecordCollection, { unreadableFolders }: DocumentList) {
   const advice = 'If it holds ADRs, list it under "records" in .context/project.yml.';
   return {
-    warnings: formatNotes([
+    warnings: formatProblems([
       ...unreadableFolders.filter(isDecisionsName).map((path) => ({ path, message: "The folder can't be read." })),
       ...skipped.filter(({ isError }) => isError),
     ]),
-    doubts: formatNotes([
+    doubts: formatProblems([
       ...doubtful.map(({ path }) => ({ path: path === '.' ? 'the top folder (".")' : path, message: advice })),
       ...skipped.filter(
         ({ path, isError }) => !isError && isUnreadableDocument(path) && path.includes('/') && /\d/.test(getName(path)),

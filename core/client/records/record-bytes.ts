@@ -1,4 +1,7 @@
-/** `FileTree.read` for a working tree, so that reading, writing and importing records refuse the same files. */
+/**
+ * Reads the bytes of a decision record or a guide in the working tree. Reading, writing and importing all use this, so
+ * that they reject the same files.
+ */
 
 import { HubError } from '../../base/errors';
 import { readWorkingTreeFile } from '../rules/working-tree';
@@ -11,6 +14,7 @@ export function readRecordBytes(root: string, file: string, maxBytes: number): U
   return content.bytes;
 }
 
+/** Implements `FileTree.read` without reading anything yet: each file gets a function that reads it. */
 export const readOnDemand = (
   files: readonly string[],
   read: (file: string) => Uint8Array,

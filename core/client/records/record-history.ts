@@ -1,4 +1,7 @@
-/** What Git's history says about a checkout's records. Walking it is slow, so the answers are saved. */
+/**
+ * Asks Git's history about a checkout's decision records: when and by whom each was added (its "origin"), and which
+ * paths it had before. Walking the history is slow, so the answers are saved with the commit that they are for.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';
@@ -21,6 +24,9 @@ interface SavedOrigins {
   readonly origins: readonly (readonly [file: string, origin: FileOrigin])[];
 }
 
+/** What {@link readHistoryHead} returns if there is no usable history. It is saved like a commit, so it is a string. */
+export const NO_HISTORY = '';
+
 const MAX_PATH_ARGUMENTS = 50;
 
 const SAVED_ORIGINS = new IndexPart<SavedOrigins>('origins');
@@ -34,7 +40,8 @@ const SAVED_IDS = new IndexPart<{ readonly head: string; readonly id: string | u
 function readLooseHead(repository: string): string | undefined {
   try {
     const commonDir = findGitCommonDir(repository);
-    if (fs.existsSync(path.join(commonDir, 'shallow'))) return '';
+    if (fs.existsSync(path.join(commonDir, 'shallow'))) return NO_HISTORY;
+    // `HEAD` has either a commit ID, or a line such as "ref: refs/heads/main" that names the file with the ID.
     const head = readSmallFile(path.join(findGitDir(repository), 'HEAD'));
     const [, ref] = /^ref: (refs\/.+)/.exec(head) ?? [];
     return /^[\da-f]{40,}/.exec(ref === undefined ? head : readSmallFile(path.join(commonDir, ref)))?.[0];
@@ -44,13 +51,13 @@ function readLooseHead(repository: string): string | undefined {
 }
 
 /**
- * Returns the commit that is checked out, or '' if there is no usable history. That includes a shallow clone, whose
- * first commit seems to add every file.
+ * Returns the commit that is checked out, or {@link NO_HISTORY} if there is no usable history. That includes a shallow
+ * clone, whose first commit seems to add every file.
  */
 export async function readHistoryHead(root: string): Promise<string> {
   const repository = findRepositoryRoot(root);
-  if (repository === undefined || !isGitEnabled()) return '';
-  return readLooseHead(repository) ?? (await findHead(root)) ?? '';
+  if (repository === undefined || !isGitEnabled()) return NO_HISTORY;
+  return readLooseHead(repository) ?? (await findHead(root)) ?? NO_HISTORY;
 }
 
 /** Keeps the origins of the files that no commit between the two heads adds or removes. */
@@ -84,7 +91,7 @@ export async function findFormerPaths(
   const head = await readHistoryHead(paths.root);
   const saved = SAVED_RENAMES.read(paths, env);
   const formerPaths = new Map(saved?.head === head ? saved.paths : []);
-  if (head === '' || files.every((file) => formerPaths.has(file))) return formerPaths;
+  if (head === NO_HISTORY || files.every((file) => formerPaths.has(file))) return formerPaths;
 
   const history = await tryReadHistory(paths.root, await keepCommitted(paths.root, files));
   if (history === undefined) return formerPaths;
@@ -103,7 +110,7 @@ export async function findOrigins(
   head: string,
   files: readonly string[],
 ): Promise<ReadonlyMap<string, FileOrigin>> {
-  if (head === '') return new Map();
+  if (head === NO_HISTORY) return new Map();
   const { root } = paths;
   const saved = SAVED_ORIGINS.read(paths, env);
   const origins = await keepValidOrigins(root, saved, head);

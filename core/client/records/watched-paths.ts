@@ -5,12 +5,16 @@ import { readChecked } from '../../machine/files/regular-file';
 import { sha256Hex } from '../../machine/files/sha256';
 import { readTrustedStamp } from '../../machine/files/trusted-stamp';
 
-/** A stamp is quick to read, but also changes when a file is only saved again. The digest then decides. */
+/**
+ * A file or folder as it was last seen. The stamp comes from its metadata, so it is quick to read, but it also changes
+ * when a file is only saved again. The digest comes from its contents, and then decides.
+ */
 export type WatchedPath = readonly [name: string, stamp: string, digest: string];
 
 /** Nothing that is watched is read if it is larger. */
 const MAX_DIGESTED_BYTES = 16 * 1024 * 1024;
 
+/** @returns an empty string if there is no stamp to rely on, so that the digest has to be compared */
 export function readStamp(file: string): string {
   try {
     return readTrustedStamp(file);

@@ -1,4 +1,7 @@
-/** Finds the project's decisions that a change touches, for reviewers and for agents. */
+/**
+ * Finds the project's decisions that a change touches, for reviewers and for agents. A change touches a decision if it
+ * edits code that the decision's `About` field names, or code that cites it, as a comment such as "see ADR-7" does.
+ */
 
 import path from 'node:path';
 import { HubError, onHubError } from '../../base/errors';
@@ -62,12 +65,12 @@ async function findCitedInLines(
   links: CodeLinks,
   file: string,
   citingLines: readonly NumberedLine[],
-  knownLines: readonly NumberedLine[],
+  contextLines: readonly NumberedLine[],
   changedFiles?: ChangedFiles,
 ): Promise<ChangeLink[]> {
   const lines: string[] = [];
   // Removed lines share a number.
-  for (const { text, line } of knownLines) lines[line - 1] = `${lines[line - 1] ?? ''} ${text}`;
+  for (const { text, line } of contextLines) lines[line - 1] = `${lines[line - 1] ?? ''} ${text}`;
   const citations = citingLines.flatMap(({ text, line }) => findCitations([text], line));
   const citedLinks = await links.findCited(file, citations, { lines, ...(changedFiles && { changedFiles }) });
   return citedLinks.map((link) => ({ ...link, file }));

@@ -1,4 +1,7 @@
-/** Checks a checkout's decision log, as a whole or for what a change adds. It needs no rule and no `.context`. */
+/**
+ * Checks a checkout's "decision log", which here means all of its ADRs, for duplicate numbers, broken links and
+ * forgotten proposals. It checks either the whole log or what a change adds. It needs no rule and no `.context`.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';
@@ -75,7 +78,10 @@ export async function checkLog(catalog: Catalog, entries: readonly EntryView[]):
   return [...duplicates, ...brokenLinks, ...forgottenProposals];
 }
 
-/** Labels another commit's files like the records whose names have the same form, without reading them. */
+/**
+ * Labels another commit's files like the records whose names have the same form, without reading them. If
+ * `0007-cache.md` is `ADR-7`, then `0008-queue.md` becomes `ADR-8`.
+ */
 function labelFiles(files: readonly string[], records: readonly NamedRecord[]): NamedRecord[] {
   const getForm = (file: string): string => JSON.stringify({ ...getFileNumber(file), value: 0 });
   const prefixesByForm = new Map<string, string>();
@@ -93,6 +99,12 @@ function labelFiles(files: readonly string[], records: readonly NamedRecord[]): 
   return labeledFiles;
 }
 
+/** Returns `docs` for a record in `docs/adr`, and `.` for one in the project's root. */
+function getTopFolder(record: NamedRecord): string {
+  const [topFolder = ''] = getTopic(record.path).split('/', 1);
+  return topFolder === '' ? '.' : topFolder;
+}
+
 /**
  * Finds the warnings that the log would gain if a change were merged into its base as that is now.
  * @param diffArgs the result of `buildDiffArgs` for that base
@@ -108,24 +120,26 @@ export async function checkLogChange(
   const changes = await readChange(root, diffArgs);
   if (changes.size === 0) return [];
 
-  const topFolders = [...new Set(records.map((record) => getTopic(record.path).split('/', 1).join() || '.'))];
+  // Work out which records a merge would leave.
+  const topFolders = [...new Set(records.map(getTopFolder))];
   const listFiles = async (commit = ''): Promise<ReadonlySet<string>> =>
     new Set((await listTreeEntries(root, commit, topFolders)).map((entry) => entry.path));
-  const atStart = await listFiles(diffArgs.at(-1));
-  const atBase = await listFiles(base);
+  const filesAtMergeBase = await listFiles(diffArgs.at(-1));
+  const filesAtBase = await listFiles(base);
 
   const isHere = (file: string): boolean => fs.existsSync(path.join(root, file));
   // A merge drops a file that either side deleted, and keeps one that either side added.
   const survivesMerge = (file: string): boolean =>
-    atStart.has(file) ? atBase.has(file) && isHere(file) : atBase.has(file) || isHere(file);
-  const addedOnlyAtBase = [...atBase].filter((file) => !atStart.has(file) && !isHere(file));
-  const theirs = labelFiles(addedOnlyAtBase, records);
-  const merged = [...records.filter((record) => survivesMerge(record.path)), ...theirs];
+    filesAtMergeBase.has(file) ? filesAtBase.has(file) && isHere(file) : filesAtBase.has(file) || isHere(file);
+  const addedOnlyAtBase = [...filesAtBase].filter((file) => !filesAtMergeBase.has(file) && !isHere(file));
+  const recordsAddedAtBase = labelFiles(addedOnlyAtBase, records);
+  const merged = [...records.filter((record) => survivesMerge(record.path)), ...recordsAddedAtBase];
 
   const report = createLinkReporter(
     root,
     merged.map((record) => record.path),
   );
+  // Report a broken link only if the change has written it, or has broken it.
   const brokenLinks: LogFinding[] = [];
   for (const link of await listRecordLinks(catalog, records)) {
     if (link.candidates.some(survivesMerge)) continue;
@@ -133,10 +147,10 @@ export async function checkLogChange(
     const { isUntracked = false, ranges = [] } = changes.get(link.file) ?? {};
     const isWrittenByChange =
       isUntracked || ranges.some((range) => overlaps(range, { start: finding.line, end: finding.line }));
-    const worksAtBase = link.candidates.some((file) => atBase.has(file));
+    const worksAtBase = link.candidates.some((file) => filesAtBase.has(file));
     if (isWrittenByChange || worksAtBase) brokenLinks.push(finding);
   }
 
-  const duplicates = await reportDuplicates(catalog, listSeries(merged), (record) => !atBase.has(record.path));
+  const duplicates = await reportDuplicates(catalog, listSeries(merged), (record) => !filesAtBase.has(record.path));
   return [...duplicates, ...brokenLinks];
 }

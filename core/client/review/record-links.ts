@@ -87,10 +87,12 @@ export function createLinkReporter(root: string, files: readonly string[]): (lin
   // Suggest the only record with the same words in its name, or else the only one with the same number.
   const getWords = (file: string): string => toNameWords(getName(file).replace(/^\D*[\d-]+/, ''));
   const getDigits = (file: string): string | undefined => /^\D*\d[\d-]*\d/.exec(getName(file))?.[0];
-  const listIndexes = lazy(() => [getWords, getDigits].map((getKey) => ({ getKey, byKey: groupBy(files, getKey) })));
+  const listIndexes = lazy(() =>
+    [getWords, getDigits].map((getPart) => ({ getPart, filesByPart: groupBy(files, getPart) })),
+  );
   return ({ file, line, target }) => {
-    const matches = listIndexes().map(({ getKey, byKey }) =>
-      (byKey.get(getKey(target)) ?? []).filter((match) => match !== file),
+    const matches = listIndexes().map(({ getPart, filesByPart }) =>
+      (filesByPart.get(getPart(target)) ?? []).filter((match) => match !== file),
     );
     const findLine = (): number => readLines(root, file).findIndex((text) => text.includes(getName(target))) + 1;
     const suggestion = matches.find(({ length }) => length === 1)?.[0];

@@ -1,4 +1,7 @@
-/** Collects evidence about a project's entries and identifies the entries that need review. */
+/**
+ * Finds the entries that need review, for `ctx review` and for agents. Each result is a "finding": an entry and the
+ * reasons to look at it, such as a flag, or a file that it mentions and that has been deleted.
+ */
 
 import { onHubError } from '../../base/errors';
 import { readCommitMessages } from '../../machine/git/commit-log';
@@ -94,7 +97,64 @@ async function isRemovedFromCode(root: string, name: string): Promise<boolean> {
   return files?.every((file) => TEXT_FILE_PATTERN.test(file)) === true;
 }
 
+/**
+ * Finds the entries that mention a file which a change deletes, or a name which it removes from the code.
+ * @param namesInRemovedLines the mentioned names that the change removes somewhere. Other code may still have them.
+ */
+async function findRemovedMentions(
+  root: string,
+  entries: readonly EntryView[],
+  history: Awaited<ReturnType<typeof findRemovedFiles>>,
+  namesInRemovedLines: ReadonlySet<string>,
+): Promise<ReviewFinding<EntryView>[]> {
+  const findings: ReviewFinding<EntryView>[] = [];
+  for (const entry of entries) {
+    const removedNames = findMissingFiles(entry.content, 0, history)
+      .filter((file) => file.newPath === undefined)
+      .map((file) => file.path);
+    for (const name of extractCodeNames(entry.content)) {
+      if (namesInRemovedLines.has(name) && (await isRemovedFromCode(root, name))) removedNames.push(name);
+    }
+
+    const removedNameList = removedNames.join(', ');
+    if (removedNameList !== '')
+      findings.push({
+        entry,
+        about: removedNameList,
+        why: [`This change removes code that the entry mentions: ${removedNameList}.`],
+      });
+  }
+  return findings;
+}
+
 const MAX_FROM_OTHER_PROJECTS = 3;
+
+/** Finds other projects' decisions and conventions on a change's topic, leaving out those that may not apply. */
+async function findRelatedInOtherProjects(
+  catalog: Catalog,
+  topic: ReturnType<typeof extractDiffTopic>,
+): Promise<ReviewFinding<EntryView>[]> {
+  const types = ['decision', 'convention'] as const;
+  const { entries: candidates, corpusStats } = await catalog.findCandidates([topic], {
+    source: 'hub',
+    types,
+    limit: 100,
+  });
+
+  // The hub may have this checkout's own records under another project name.
+  const twinSequences = await catalog.listTwinSequences();
+  const otherProjectEntries = candidates.filter(
+    (entry) =>
+      entry.origin !== catalog.project &&
+      !twinSequences.has(entry.sequence) &&
+      entry.flag === undefined &&
+      entry.archived !== true &&
+      ['current', 'proposed'].includes(getStage(entry)),
+  );
+
+  const hits = findRelatedEntries(topic, otherProjectEntries, corpusStats).slice(0, MAX_FROM_OTHER_PROJECTS);
+  return hits.map((hit) => ({ entry: hit.entry, about: findBestLine(hit), why: [findBestLine(hit)] }));
+}
 
 /**
  * Finds local entries that mention code removed by a change. Also finds related decisions and conventions from other
@@ -120,47 +180,12 @@ export async function reviewDiff(
     for (const [word] of line.matchAll(/[A-Za-z_][\w-]*/g)) if (mentionedNames.has(word)) namesInRemovedLines.add(word);
   });
 
-  const localFindings: ReviewFinding<EntryView>[] = [];
-  for (const entry of entries) {
-    const removedNames = findMissingFiles(entry.content, 0, history)
-      .filter((file) => file.newPath === undefined)
-      .map((file) => file.path);
-    for (const name of extractCodeNames(entry.content)) {
-      if (namesInRemovedLines.has(name) && (await isRemovedFromCode(paths.root, name))) removedNames.push(name);
-    }
-    const removedNameList = removedNames.join(', ');
-    if (removedNameList !== '')
-      localFindings.push({
-        entry,
-        about: removedNameList,
-        why: [`This change removes code that the entry mentions: ${removedNameList}.`],
-      });
-  }
+  const localFindings = await findRemovedMentions(paths.root, entries, history, namesInRemovedLines);
   if (files.length === 0) return localFindings;
 
   const commitMessages = await readCommitMessages(paths.root, ref);
   const remainingFiles = files.filter((file) => history.has(file) || history.findMissing(file) === undefined);
   const topic = extractDiffTopic(remainingFiles, lines, commitMessages, (await listGitFiles(paths.root)) ?? []);
 
-  const types = ['decision', 'convention'] as const;
-  const { entries: candidates, corpusStats } = await catalog.findCandidates([topic], {
-    source: 'hub',
-    types,
-    limit: 100,
-  });
-  const ownSequences = await catalog.listTwinSequences();
-  const otherProjectEntries = candidates.filter(
-    (entry) =>
-      entry.origin !== catalog.project &&
-      !ownSequences.has(entry.sequence) &&
-      entry.flag === undefined &&
-      entry.archived !== true &&
-      ['current', 'proposed'].includes(getStage(entry)),
-  );
-
-  const hits = findRelatedEntries(topic, otherProjectEntries, corpusStats).slice(0, MAX_FROM_OTHER_PROJECTS);
-  return [
-    ...localFindings,
-    ...hits.map((hit) => ({ entry: hit.entry, about: findBestLine(hit), why: [findBestLine(hit)] })),
-  ];
+  return [...localFindings, ...(await findRelatedInOtherProjects(catalog, topic))];
 }

@@ -1,4 +1,7 @@
-/** Tells a reviewer where the hub and the default branch disagree, and whose branch explains that. */
+/**
+ * Adds to a review the entries on which the hub and the default branch disagree, such as a colleague's draft that was
+ * never merged, and says whose branch explains each.
+ */
 
 import { onHubError } from '../../base/errors';
 import { shellCommand } from '../../base/shell-quote';

@@ -33,9 +33,7 @@ export function filterUsableAddresses(addresses: readonly string[]): readonly st
  */
 const ATTEMPT_WINDOW_MS = 1_000;
 
-/**
- * How long a client that has reached a node without a leader looks for a better one before it settles for that node.
- */
+/** How long a client that has reached a node without a leader looks for a better one before it accepts that node. */
 const LEADER_SEARCH_MS = 750;
 /** On a slow network or machine, the search lasts this many times as long as the first node took to respond. */
 const LEADER_SEARCH_FACTOR = 3;

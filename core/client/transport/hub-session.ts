@@ -44,7 +44,7 @@ interface SessionOptions {
    */
   readonly trust?: Trust | undefined;
   /**
-   * The expected hub ID. A hub with a different ID is rejected even if it has the same key, because it holds different
+   * The expected hub ID. A hub with a different ID is rejected even if it has the same key, because it has different
    * entries.
    */
   readonly hubId?: string | undefined;
@@ -108,8 +108,8 @@ export async function openSession(options: SessionOptions): Promise<HubSession> 
       const message = `Connecting to the hub at ${address.text} was canceled: ${getErrorMessage(error)}.`;
       throw new HubError('unreachable', message, { cause: error });
     }
-    const isKnownHub = hubId !== undefined || parseToken(token)?.kind === 'mac';
-    if (!isKnownHub) throw error;
+    const wasUsedBefore = hubId !== undefined || parseToken(token)?.kind === 'mac';
+    if (!wasUsedBefore) throw error;
     throw addMoveAdvice(error, options.move?.is_local === false);
   }
 }
@@ -153,8 +153,8 @@ export class HubSession {
   isLeaderless = false;
   onLeaderChange: () => void = () => undefined;
   /**
-   * Called while the session is listening, when `archived` or `held` of the `hello` changes. The session pauses until
-   * the promise settles.
+   * Called while the session is listening, when the archived projects change, or the files that a mirror couldn't
+   * publish (`held`). The session pauses until the promise settles.
    */
   onMirrorLabels: ((changes: MirrorLabels) => Promise<void>) | undefined;
   /** Called like `onMirrorLabels`, when the hub starts to offer guides. */
@@ -202,8 +202,8 @@ export class HubSession {
   }
 
   private handleClose(code: number, reason: Buffer): SessionEnd {
-    const knownError = this.failure ?? this.closeReason;
-    const error = knownError ?? createCloseError(this.address, code, reason.toString('utf8'));
+    const earlierError = this.failure ?? this.closeReason;
+    const error = earlierError ?? createCloseError(this.address, code, reason.toString('utf8'));
     // The pending requests may or may not have taken effect.
     const unknownOutcomeError = new HubError(error.code, error.message, { cause: error, outcome: 'unknown' });
     for (const { reject } of this.pendingRequests.values()) reject(unknownOutcomeError);
@@ -355,7 +355,10 @@ export class HubSession {
     return response.head;
   }
 
-  /** @throws HubError `forbidden`, or `invalid` if no entry matches */
+  /**
+   * Adds a mark to the hub's log, which redacts, hides, unhides or flags entries.
+   * @throws HubError `forbidden`, or `invalid` if no entry matches
+   */
   mark(body: MarkRequest): Promise<MarkReport> {
     return this.request({ kind: 'mark', ...body }, 'marked');
   }
@@ -388,7 +391,7 @@ export class HubSession {
 
   /** Closes the session immediately, skipping the closing handshake that an unresponsive hub wouldn't complete. */
   terminate(): void {
-    this.recordClientClose();
+    this.setClosedByClient();
     this.ws.terminate();
   }
 
@@ -397,7 +400,7 @@ export class HubSession {
    * @param graceMs how long to wait for the handshake
    */
   async close(graceMs = CLOSE_GRACE_MS): Promise<void> {
-    this.recordClientClose();
+    this.setClosedByClient();
     this.ws.resume();
     this.ws.close(1000);
     const timer = setTimeout(() => this.ws.terminate(), graceMs);
@@ -405,7 +408,7 @@ export class HubSession {
     clearTimeout(timer);
   }
 
-  private recordClientClose(): void {
+  private setClosedByClient(): void {
     this.closeReason = new HubError('going_away', 'The client closed the session.');
   }
 }

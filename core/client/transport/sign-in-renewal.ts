@@ -108,10 +108,10 @@ async function renewIfDue(env: Env, machine: Machine, { hasExpired = false } = {
 
     const saveState = (change: Partial<SignInState>): Promise<void> =>
       updateKnownHubs(env, (hubs) =>
-        hubs.map((knownHub) =>
-          knownHub.token === hub.token
-            ? { ...knownHub, sign_in: { ...(knownHub.sign_in ?? state), ...change } }
-            : knownHub,
+        hubs.map((savedHub) =>
+          savedHub.token === hub.token
+            ? { ...savedHub, sign_in: { ...(savedHub.sign_in ?? state), ...change } }
+            : savedHub,
         ),
       );
 
