@@ -13,16 +13,19 @@ import { groupByEntry, MAX_CHANGE_DECISIONS } from '../../core/reading/code-link
 import { type EntryView, isReliable } from '../../core/reading/view/entry-view';
 import { isChangedSince } from './changed-since';
 import { type HookContext, openHookCatalog } from './hook-context';
+import { UNKNOWN_START } from './hook-state';
 
 /**
  * Reads what was changed here since the turn began, committed or not. Changes from pulled commits are left out.
- * @param startedAt when the turn began, or 0 if no hook recorded its start
+ * @param startedAt when the turn began, or `UNKNOWN_START`
  */
 async function readTurnChange(root: string, startedAt: number) {
   const head = await readHeadCommit(root);
   // If the turn's start is unknown, all uncommitted changes are treated as the agent's.
   const movedBaselines =
-    startedAt === 0 ? undefined : await findBaselinesSince(root, await findCommitAt(root, startedAt), startedAt);
+    startedAt === UNKNOWN_START
+      ? undefined
+      : await findBaselinesSince(root, await findCommitAt(root, startedAt), startedAt);
   const [base = head, ...otherBases] = movedBaselines?.toReversed() ?? [];
   if (base === undefined) return undefined;
   const read = async (commit: string) => readChange(root, await buildCommitDiffArgs(root, commit));
@@ -38,13 +41,13 @@ export async function remindOfDecisions(context: HookContext, startedAt: number)
   const { paths, state } = context;
   if (!fs.existsSync(paths.contextDir)) return '';
 
-  const reader = await resolveReaderProject(paths, context.io.env);
-  const codeLinks = await CodeLinks.load(await openHookCatalog(context, reader), { isCandidate: mayHaveAbout });
+  const readerPaths = await resolveReaderProject(paths, context.io.env);
+  const codeLinks = await CodeLinks.load(await openHookCatalog(context, readerPaths), { isCandidate: mayHaveAbout });
   const hasDecisions = codeLinks.entries.some(({ kind, source }) => kind === 'decision' && source !== 'record');
   const change = hasDecisions ? await readTurnChange(paths.root, startedAt) : undefined;
   if (change === undefined) return '';
 
-  const getKey = ({ id, first_id: firstId = id }: EntryView): string => firstId;
+  const getFirstId = ({ id, first_id: firstId = id }: EntryView): string => firstId;
   // Sending an agent back costs a turn, so only links to a file or its lines cause a reminder. A folder or glob would
   // match almost any change. ADRs that were never shared are skipped too, because their team may not use ctx at all.
   const links = (await findAboutLinks(codeLinks, paths.root, change.files)).filter(
@@ -52,10 +55,10 @@ export async function remindOfDecisions(context: HookContext, startedAt: number)
       (kind === 'lines' || kind === 'file') &&
       entry.source !== 'record' &&
       isReliable(entry) &&
-      !state.reminded.includes(getKey(entry)),
+      !state.reminded.includes(getFirstId(entry)),
   );
 
   const decisions = groupByEntry(await dropChangedEntries(links, paths.root, change.base, change.files));
-  state.reminded.push(...decisions.slice(0, MAX_CHANGE_DECISIONS).map(({ entry }) => getKey(entry)));
+  state.reminded.push(...decisions.slice(0, MAX_CHANGE_DECISIONS).map(({ entry }) => getFirstId(entry)));
   return formatReminder(decisions);
 }

@@ -14,6 +14,9 @@ const CONVERSATIONS_DIR = 'agent-conversations';
 const RETENTION_MS = 30 * DAY_MS;
 const LOCK_TIMEOUT_MS = 3_000;
 
+/** The `startedAt` of a turn whose start no hook has seen. Every file has changed since then. */
+export const UNKNOWN_START = 0;
+
 /** A violation, identified by a hash of its rule and its text. */
 const findingSchema = z.object({ file: z.string(), key: z.string(), amount: z.number().optional() });
 export type KnownFinding = z.infer<typeof findingSchema>;
@@ -78,8 +81,8 @@ export const hasConversation = async (key: string, env: Env): Promise<boolean> =
   (await readHookState(getHookStateFile(CONVERSATIONS_DIR, key, env))) !== undefined;
 
 /**
- * Runs `updateState` on a conversation's state, then saves the state. The state is locked, because agents run the hooks for an
- * event concurrently. If the state can't be locked or saved, `updateState` still runs.
+ * Runs `updateState` on a conversation's state, then saves the state. The state is locked, because agents run the hooks
+ * for an event concurrently. If the state can't be locked or saved, `updateState` still runs.
  * @param schema must accept an empty object, which is the initial state
  */
 export async function updateConversation<State extends object, Result>(

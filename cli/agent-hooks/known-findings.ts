@@ -1,4 +1,8 @@
-/** Recognizes the violations that a checkout had before the agent's turn, even after the agent has moved them. */
+/**
+ * Recognizes the violations that a checkout had before the agent's turn, even after the agent has moved them. Those are
+ * the "known" findings, which the agent isn't blamed for. Line numbers change with every edit, so a finding is
+ * identified by its `key`, a hash of its rule and its text.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';

@@ -131,10 +131,10 @@ export async function findPromptMatches(query: PromptQuery, context: HookContext
   const catalog = await openHookCatalog(context, await resolveReaderProject(context.paths, context.io.env));
   const matches = await findMatches(query, catalog);
   const toName = ({ key }: Candidate): ShareFields & { readonly id: string } => ({ id: key });
-  const markNewerVersion = await catalog.checkSources(matches.map(toName));
+  const addChangedSource = await catalog.checkSources(matches.map(toName));
   return matches.map((match) => ({
     ...match,
-    title: formatNewerVersionTag(markNewerVersion(toName(match))) + match.title,
+    title: formatNewerVersionTag(addChangedSource(toName(match))) + match.title,
     sentence: isOneWordTitle(match.title) ? parseRecordContent(match.content)?.summary : undefined,
   }));
 }

@@ -18,9 +18,9 @@ export interface RestoredWork {
 
 interface Candidate {
   readonly commit: string;
-  /** Undefined for the commit that holds a stash's untracked files. */
+  /** Undefined for the commit that has a stash's untracked files. */
   readonly parent: string | undefined;
-  /** Whether this is a stash that is still listed. Git doesn't record whether such a stash was applied. */
+  /** Whether this is a stash that is still listed. Git doesn't show whether such a stash was applied. */
   readonly isStillStashed: boolean;
 }
 

@@ -1,6 +1,10 @@
 /**
- * `ctx agent --hook`: agents run this command on certain events and pass its output to the model. A failing hook must
- * never block an agent, so it reports the error on standard error, provides no text and exits with 0.
+ * `ctx agent --hook`: agents run this command on certain events and pass its output to the model. There are four hooks:
+ * when a session starts, when a subagent starts, for each prompt, and before the agent stops. The stop hook can "send
+ * the agent back" to work, by returning a message about the rules that it has violated.
+ *
+ * A failing hook must never block an agent, so it reports the error on standard error, provides no text and exits with
+ * 0.
  */
 
 import path from 'node:path';
@@ -101,7 +105,7 @@ async function getHookText(options: HookOptions, input: HookInput, io: ProgramIo
     forgetMentions(state);
     return '';
   });
-  // Without a record that it was sent back, the agent could be sent back forever.
+  // If the state that says it was sent back couldn't be saved, the agent could be sent back forever.
   return input.kind === 'stop' && !isSaved ? '' : text;
 }
 

@@ -16,7 +16,7 @@ import { isFolderIgnored } from '../../core/machine/git/changes';
 import { findGitDir, findRepositoryRoot } from '../../core/machine/git/repository';
 import { listOtherWorktrees } from '../../core/machine/git/worktrees';
 import type { HookContext } from './hook-context';
-import type { AgentTurn } from './hook-state';
+import { type AgentTurn, UNKNOWN_START } from './hook-state';
 
 /**
  * How many other worktrees get a baseline when a turn starts. Each baseline delays the prompt. In the remaining
@@ -52,7 +52,7 @@ function listRecentWorktrees(root: string): string[] {
     .slice(0, MAX_OTHER_WORKTREES);
 }
 
-/** Records the state of the working trees, so that the agent isn't blamed for the user's uncommitted work. */
+/** Saves the state of the working trees, so that the agent isn't blamed for the user's uncommitted work. */
 export async function startTurn(
   { paths, state, io, warn }: HookContext,
   status: AgentTurn['status'] = 'working',
@@ -64,9 +64,9 @@ export async function startTurn(
     const root = await findCheckoutWithRules(paths.root, home);
     if (root === undefined) return;
     turn.roots.push(root);
-    const { recordBaseline } = await import('./turn-violations');
+    const { readBaseline } = await import('./turn-violations');
     const checkouts = [root, ...listRecentWorktrees(root)];
-    const baselines = await Promise.all(checkouts.map((checkout) => recordBaseline(checkout, home).catch(warn)));
+    const baselines = await Promise.all(checkouts.map((checkout) => readBaseline(checkout, home).catch(warn)));
     turn.baselines = baselines.filter((baseline) => baseline !== undefined);
   } catch (error) {
     warn(error);
@@ -76,8 +76,8 @@ export async function startTurn(
 /** @returns the message that sends the agent back to work, or an empty string to let it stop */
 export async function runStopHook(context: HookContext): Promise<string> {
   const { input, state, warn } = context;
-  // If no other hook has run, all uncommitted changes count as the agent's.
-  state.turn ??= { startedAt: 0, roots: [], baselines: [], status: 'working' };
+  // If no other hook has run, all uncommitted changes are treated as the agent's.
+  state.turn ??= { startedAt: UNKNOWN_START, roots: [], baselines: [], status: 'working' };
   const { turn } = state;
   // Not every agent reports that it was sent back, so the saved status also prevents a loop.
   const mustStop = input.mustStop || turn.status === 'sent-back';
@@ -90,12 +90,12 @@ export async function runStopHook(context: HookContext): Promise<string> {
   return message;
 }
 
-/** Describes what the agent did against the rules, and records that it has been told. */
+/** Describes what the agent did against the rules, and remembers that it has been told. */
 async function checkRules({ paths, io, warn }: HookContext, turn: AgentTurn): Promise<string> {
   const home = userHome(io.env);
   // If there were rules when the turn started, check the checkout even if it has none now: the agent may have deleted
   // them.
-  const hadNoRules = turn.startedAt !== 0 && turn.roots.length === 0;
+  const hadNoRules = turn.startedAt !== UNKNOWN_START && turn.roots.length === 0;
   const currentRoot = hadNoRules ? await findCheckoutWithRules(paths.root, home) : await findCheckout(paths.root, home);
   const roots = new Set(turn.roots);
   if (currentRoot !== undefined) roots.add(currentRoot);

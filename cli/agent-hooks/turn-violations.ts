@@ -1,6 +1,6 @@
 /**
  * Finds the rule violations that an agent added during its turn, whether or not it has committed them. When the turn
- * starts, a baseline records the violations that are already there, so that the agent isn't blamed for them.
+ * starts, a "baseline" lists the violations that are already there, so that the agent isn't blamed for them.
  */
 
 import path from 'node:path';
@@ -17,7 +17,7 @@ import { findBaselinesSince, findCommitAt, listStashes, readHeadCommit } from '.
 import type { CommitViolation, FileViolation } from '../../core/rules/evaluate-change';
 import type { RuleProblem } from '../../core/rules/formats/model';
 import { isChangedSince } from './changed-since';
-import type { AgentTurn, CheckoutBaseline } from './hook-state';
+import { type AgentTurn, type CheckoutBaseline, UNKNOWN_START } from './hook-state';
 import { type FileFinding, listFindings, selectNewFindings, toKnownFindings } from './known-findings';
 import { findRestoredWork } from './restored-work';
 
@@ -32,8 +32,8 @@ const listFindingIds = ({ commitViolations, commitIgnores, weakenedRules }: Repo
   ...weakenedRules.map(toWeakeningId),
 ];
 
-/** Records the violations in a checkout's uncommitted work. */
-export async function recordBaseline(root: string, home: string): Promise<CheckoutBaseline> {
+/** Lists the violations in a checkout's uncommitted work. */
+export async function readBaseline(root: string, home: string): Promise<CheckoutBaseline> {
   const [head, stashes, check] = await Promise.all([
     readHeadCommit(root),
     listStashes(root),
@@ -97,27 +97,27 @@ export interface TurnFindings {
 /**
  * Checks one of the checkouts that the agent worked in. This runs a full check, and then removes what the agent didn't
  * cause:
- * 1. findings that are in the baseline, which was recorded when the turn started,
+ * 1. findings that are in the baseline, which was saved when the turn started,
  * 2. findings that came from a restored stash or a cherry-picked commit,
  * 3. findings in files that weren't modified during the turn, and in the user's commits.
  *
- * A checkout has no recorded baseline if the agent created it.
+ * A checkout has no baseline if the agent created it.
  * @param folder the folder that the result's paths are relative to
  */
 export async function checkTurn(
   root: string,
-  { startedAt, baselines: recordedBaselines }: AgentTurn,
+  { startedAt, baselines: turnBaselines }: AgentTurn,
   { folder, home }: { readonly folder: string; readonly home: string },
 ): Promise<TurnFindings> {
-  const startBaseline = recordedBaselines.find((baseline) => baseline.root === root);
+  const startBaseline = turnBaselines.find((baseline) => baseline.root === root);
   const head = startBaseline === undefined ? await findCommitAt(root, startedAt) : startBaseline.head;
-  const baselines = startedAt === 0 ? undefined : await findBaselinesSince(root, head, startedAt);
+  const baselines = startedAt === UNKNOWN_START ? undefined : await findBaselinesSince(root, head, startedAt);
   const fullCheck = await checkRepository(root, { home, baselines, isComplete: true });
   const findings = listFindings(root, fullCheck);
 
   // Look up what was known before the turn. A new worktree has no baseline, but the agent may have brought the user's
   // uncommitted files along to it, so use the first checkout's baseline there.
-  const nearestBaseline = startBaseline ?? recordedBaselines[0];
+  const nearestBaseline = startBaseline ?? turnBaselines[0];
   const files = new Set(findings.map(({ file }) => file));
   const knownFindings = startBaseline?.known ?? nearestBaseline?.known.filter(({ file }) => files.has(file)) ?? [];
   const knownIds = new Set(nearestBaseline?.knownIds);

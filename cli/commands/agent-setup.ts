@@ -48,7 +48,7 @@ async function describeChange(change: ConfigChange, dryRun: boolean, cwd: string
   const verb = chooseVerb(oldText, newText);
   const pastTense = `${verb.charAt(0).toUpperCase()}${verb.slice(1)}d`;
   const file = sanitizeLine(target.inProject ? path.relative(cwd, target.file) : target.file);
-  const agentTitles = target.readers.length === 0 ? 'all agents' : target.readers.map(({ title }) => title).join(', ');
+  const agentTitles = target.agents.length === 0 ? 'all agents' : target.agents.map(({ title }) => title).join(', ');
   const agentsLabel = target.inProject ? agentTitles : `${agentTitles}, for all your projects`;
   if (!dryRun) return `${pastTense} ${file} (${agentsLabel})\n`;
 
@@ -62,16 +62,16 @@ async function describeChange(change: ConfigChange, dryRun: boolean, cwd: string
  * block is removed when the last agent that reads it is uninstalled.
  */
 async function findUninstallTargets(agentNames: readonly AgentName[], root: string, env: Env) {
-  // A target is a file to edit, and its `readers` are the agents that read it.
+  // A target is a file to edit.
   const allTargets = findConfigTargets(CLIENT_NAMES, root, env);
 
   // Select the named agents, and those that share a config file with them. The skill's file has no config values, so
   // agents that only have that file in common can be uninstalled separately.
   const selectedAgents = allTargets
     .filter(({ config }) => config?.values.length !== 0)
-    .filter(({ readers }) => agentNames.some((name) => readers.includes(AGENTS[name])))
-    .flatMap(({ readers }) => readers);
-  const selectedTargets = allTargets.filter(({ readers }) => readers.some((agent) => selectedAgents.includes(agent)));
+    .filter(({ agents }) => agentNames.some((name) => agents.includes(AGENTS[name])))
+    .flatMap(({ agents }) => agents);
+  const selectedTargets = allTargets.filter(({ agents }) => agents.some((agent) => selectedAgents.includes(agent)));
 
   // A dry run shows what is installed. If only some agents are selected and none is installed, leave the instructions.
   const { changes } = await applyAgentEdits(allTargets, { root, env, isInstall: false, dryRun: true });
@@ -82,7 +82,7 @@ async function findUninstallTargets(agentNames: readonly AgentName[], root: stri
   // If no other agent stays installed, remove the instruction blocks too.
   const otherAgents = installedTargets
     .filter((target) => !selectedTargets.includes(target))
-    .flatMap(({ readers }) => readers);
+    .flatMap(({ agents }) => agents);
   const remainingAgents = CLIENT_NAMES.filter((name) => otherAgents.includes(AGENTS[name]));
   if (remainingAgents.length === 0) return [...selectedTargets, ...findInstructionTargets(agentNames, root, env)];
 

@@ -129,26 +129,26 @@ async function printFeed(
 async function markShownItems(
   page: UserFeed,
   { since, project, kind }: EntryQuery,
-  reader: ProjectPaths,
+  readerPaths: ProjectPaths,
   io: ProgramIo,
 ): Promise<void> {
   const isFiltered = since !== undefined || project !== undefined || kind !== undefined;
   const isComplete = !page.hasMore && !isFiltered;
-  if (isComplete) return markReadUpTo(reader, io.env, page.lastSequence);
-  await markAsRead(reader, io.env, [...page.entries, ...page.mentions, ...page.backlogEntries]);
-  await markAnswersRead(reader, io.env, page.answers);
+  if (isComplete) return markReadUpTo(readerPaths, io.env, page.lastSequence);
+  await markAsRead(readerPaths, io.env, [...page.entries, ...page.mentions, ...page.backlogEntries]);
+  await markAnswersRead(readerPaths, io.env, page.answers);
 }
 
 async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: CommandContext): Promise<void> {
   const { env } = io;
   const paths = await requireHubProject(io.cwd, env);
-  const reader = await resolveReaderProject(paths, env);
-  const missingConnection = await describeMissingConnection(reader, env);
+  const readerPaths = await resolveReaderProject(paths, env);
+  const missingConnection = await describeMissingConnection(readerPaths, env);
   if (missingConnection !== undefined) throw new HubError('config', missingConnection);
 
   // Loading creates the read mark if there is none, as after an upgrade. That must happen before the sync, so that
   // everything it brings is unread.
-  await loadReadMark(reader, env);
+  await loadReadMark(readerPaths, env);
   await syncBeforeRead(paths, io, SYNC_TIMEOUT_MS);
 
   const isText = options.json !== true && options.markdown !== true;
@@ -162,7 +162,7 @@ async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: Command
     listsMentions: isText,
   };
 
-  const catalog = await openCatalog(paths, io, { reader });
+  const catalog = await openCatalog(paths, io, { reader: readerPaths });
   const page = await loadUserFeed(catalog, query);
   if (page === undefined)
     throw new HubError('unreachable', 'There is no feed yet, because nothing was received.', {
@@ -197,7 +197,7 @@ async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: Command
   else io.stderr('Nothing new, so the digest is empty.\n');
 
   if (isForPerson)
-    await markShownItems(page, filter, reader, io).catch(
+    await markShownItems(page, filter, readerPaths, io).catch(
       onHubError(({ message }) => createNoticePrinter(io)(`These entries stay unread. ${message}`)),
     );
 }

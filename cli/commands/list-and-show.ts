@@ -91,8 +91,11 @@ export async function runList(kind: EntryKind | undefined, options: ListOptions,
   const paths = isLocalOnly
     ? ((await findReadableProject(io.cwd, io.env)) ?? requireCurrentProject(context))
     : await requireReadableProject(io.cwd, io.env, createNoticePrinter(context.io));
-  const reader = isLocalOnly ? paths : await syncBeforeRead(paths, context.io);
-  const catalog = await openCatalog(paths, context.io, { reader, needsLineNumbers: options.json === true });
+  const readerPaths = isLocalOnly ? paths : await syncBeforeRead(paths, context.io);
+  const catalog = await openCatalog(paths, context.io, {
+    reader: readerPaths,
+    needsLineNumbers: options.json === true,
+  });
 
   const isFiltered = listActiveFilters(query).some((name) => !['source', 'types', 'kind'].includes(name));
   // The cache can be very large, so only `--all` or a filter reads all of it.

@@ -41,16 +41,16 @@ export async function syncAndFindSimilar(
 
   const knownAccess = await readQueryAccess(await resolveReaderProject(paths, io.env), io.env, 'semantic-search');
   const waitForResponse = knownAccess?.state === 'on' && isSemanticQuery(text) ? await send(knownAccess) : undefined;
-  const reader = await sync();
-  if (waitForResponse !== undefined) return [reader, await waitForResponse()];
+  const readerPaths = await sync();
+  if (waitForResponse !== undefined) return [readerPaths, await waitForResponse()];
 
   // The sync may have learned that the hub now offers semantic search.
-  const { state = 'not_offered' } = (await readQueryAccess(reader, io.env, 'semantic-search')) ?? {};
-  if (state === 'not_offered' || !isSemanticQuery(text)) return [reader, {}];
+  const { state = 'not_offered' } = (await readQueryAccess(readerPaths, io.env, 'semantic-search')) ?? {};
+  if (state === 'not_offered' || !isSemanticQuery(text)) return [readerPaths, {}];
 
-  const access = await requestQueryAccess(reader, 'semantic-search', flags, io);
-  if (access?.state === 'on') return [reader, await (await send(access))()];
-  if (access?.state !== 'unanswered') return [reader, {}];
+  const access = await requestQueryAccess(readerPaths, 'semantic-search', flags, io);
+  if (access?.state === 'on') return [readerPaths, await (await send(access))()];
+  if (access?.state !== 'unanswered') return [readerPaths, {}];
   const hint = `Your hub can also search by meaning, if you let it see your queries: ${CONSENT_COMMANDS[access.purpose]} on`;
-  return [reader, { hint }];
+  return [readerPaths, { hint }];
 }

@@ -61,7 +61,7 @@ async function planAgentFiles({ root }: ProjectPaths, env: Env): Promise<PlanIte
   const blockTargets = AGENT_BLOCK_FILES.flatMap((name) => [
     createBlockTarget(root, name, edit),
     // A generated instruction file has a copy of the block from its source.
-    { readers: [], file: path.join(root, name), inProject: true, edit },
+    { agents: [], file: path.join(root, name), inProject: true, edit },
   ]);
 
   const request = { root, env, isInstall: false };

@@ -63,8 +63,8 @@ async function runWhy(typedPath: string, flags: JsonFlag, { io }: CommandContext
   if (range !== undefined && problem === undefined && range.start > lineCount)
     throw new HubError('usage', `${name} has ${pluralize(lineCount, 'line')}, so there is no line ${range.start}.`);
 
-  const reader = await syncBeforeRead(paths, io);
-  const catalog = await openCatalog(paths, io, { reader, needsLineNumbers: flags.json === true });
+  const readerPaths = await syncBeforeRead(paths, io);
+  const catalog = await openCatalog(paths, io, { reader: readerPaths, needsLineNumbers: flags.json === true });
   const { allLinks, linked } = await findFileEntries(catalog, { file, lines }, range);
   if (flags.json === true) {
     io.stdout(formatJsonOutput('why', { file, entries: linked.map(toLinkedJson) }));

@@ -1,4 +1,7 @@
-/** Keeps text that the user is writing in a temporary file, which stays if the text can't be saved. */
+/**
+ * Lets the user write text in their editor. The text is in a temporary "draft file", which stays if the text can't be
+ * saved. It has nothing to do with a draft on the hub, which is an unmerged version.
+ */
 
 import fs from 'node:fs';
 import os from 'node:os';

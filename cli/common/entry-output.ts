@@ -20,7 +20,7 @@ const TASK_CHECKBOXES = { open: '[ ] ', done: '[x] ', skipped: '[-] ' } as const
 
 export const getCheckbox = ({ state }: EntryView): string => (state === undefined ? '' : TASK_CHECKBOXES[state]);
 
-/** Formats an entry's stage and warnings to stand before its title, as in `[proposed] `. */
+/** Formats an entry's stage and warnings as a prefix for its title, as in `[proposed] `. */
 export function formatLabels(entry: EntryView, wording = WORDING): string {
   const staleLabels = getStaleNote(entry.content) === undefined ? [] : ['not confirmed'];
   // A task's checkbox already shows whether it is finished, so leave out its stage.

@@ -8,19 +8,19 @@ import { toSingleLine, toTitleLine } from '../../core/model/entry/untrusted-text
 import { findCommandName } from './command-names';
 import { type TerminalStyle, wrapBelowRow } from './terminal-style';
 
-function formatReviewAdvice(kind: EntryKind, id: string, record?: string): string {
-  if (record !== undefined)
-    return `If it still applies: ctx review confirm ${id}. If not, change the status in ${toSingleLine(record, 300)}, and merge that.`;
+function formatReviewAdvice(kind: EntryKind, id: string, recordFile?: string): string {
+  if (recordFile !== undefined)
+    return `If it still applies: ctx review confirm ${id}. If not, change the status in ${toSingleLine(recordFile, 300)}, and merge that.`;
   const [problem, command] = kind === 'rule' ? ['To change it:', 'edit'] : ['If not:', 'retire'];
   return `If it still applies: ctx review confirm ${id}. ${problem} ctx ${command} ${id}`;
 }
 
 /**
  * @param id an identifier that is safe to print
- * @param record the file that a mirror reads the entry from, which ctx can't always change
+ * @param recordFile the file that a mirror reads the entry from, which ctx can't always change
  */
-export const formatFlagAnswers = (kind: EntryKind, id: string, record?: string): string[] => [
-  formatReviewAdvice(kind, id, record),
+export const formatFlagAnswers = (kind: EntryKind, id: string, recordFile?: string): string[] => [
+  formatReviewAdvice(kind, id, recordFile),
   `To answer: ctx flag ${id} none "<answer>"`,
 ];
 
@@ -35,13 +35,15 @@ export async function formatOpenFlags(
   const lines: string[] = [];
   for (const entry of flags.slice(0, MAX_LISTED_FLAGS)) {
     const { number, origin, kind, label, title, notes, omitted, record } = entry;
-    const isOwn = origin === catalog.project;
+    const isInThisProject = origin === catalog.project;
     const answers = formatFlagAnswers(kind, await findCommandName(catalog, entry), record);
 
-    lines.push(`  ${formatEntryName({ label, number })}  ${kind}  ${isOwn ? '' : `${origin}  `}${toTitleLine(title)}`);
+    lines.push(
+      `  ${formatEntryName({ label, number })}  ${kind}  ${isInThisProject ? '' : `${origin}  `}${toTitleLine(title)}`,
+    );
     if (omitted !== 0) lines.push(`    ${describeOmittedNotes(omitted)}`);
     for (const note of notes) lines.push(...wrapBelowRow(formatUndatedNote(note), style));
-    for (const answer of answers) lines.push(`    ${answer}${isOwn ? '' : ` (in ${origin})`}`);
+    for (const answer of answers) lines.push(`    ${answer}${isInThisProject ? '' : ` (in ${origin})`}`);
   }
 
   const moreCount = flags.length - MAX_LISTED_FLAGS;

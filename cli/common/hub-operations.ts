@@ -62,7 +62,7 @@ export function keepInSync(
     const log = (message: string): void => stderr(`${message}\n`);
     const onChange = ({ phase }: SyncSnapshot): void => {
       if (phase === 'live') isOffline = false;
-      if (phase === 'live' || phase === 'waiting' || phase === 'stopped') syncEvents.emit('settled');
+      if (phase === 'live' || phase === 'waiting' || phase === 'stopped') syncEvents.emit('attemptEnded');
     };
     const newClient = new SyncClient({ projectDir, env, log, onChange, onEntries: () => undefined });
     newClient.start();
@@ -79,7 +79,7 @@ export function keepInSync(
     }, IDLE_TIMEOUT_MS).unref();
 
     if (!isLive() && !isOffline) {
-      await once(syncEvents, 'settled', { signal: AbortSignal.timeout(timeoutMs) }).catch(() => undefined);
+      await once(syncEvents, 'attemptEnded', { signal: AbortSignal.timeout(timeoutMs) }).catch(() => undefined);
     }
     isOffline = !isLive();
 

@@ -1,4 +1,7 @@
-/** Offers to join the sections that hold an entry back from being shared. */
+/**
+ * Offers to merge sections into the entry above them. A section whose heading is at the entry's own level isn't part of
+ * the entry, so sharing would leave it out, and ctx rejects the share instead. See `left-out-text.ts`.
+ */
 
 import type { ProgramIo } from '../../core/base/program-io';
 import type { Plan } from '../../core/client/operations/change';

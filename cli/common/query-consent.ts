@@ -14,12 +14,12 @@ import { escapeLine } from '../../core/model/entry/untrusted-text';
 
 /** Like `readQueryAccess`, but a user who hasn't decided is asked, if there is a terminal. */
 export async function requestQueryAccess(
-  reader: ProjectPaths,
+  readerPaths: ProjectPaths,
   purpose: QueryPurpose,
   flags: InputFlags,
   io: ProgramIo,
 ): Promise<QueryAccess | undefined> {
-  const access = await readQueryAccess(reader, io.env, purpose);
+  const access = await readQueryAccess(readerPaths, io.env, purpose);
   if (access?.state !== 'unanswered') return access;
   const prompter = (await import('../../core/machine/terminal/prompts')).createPrompter(flags, io);
   if (prompter === undefined) return access;

@@ -26,7 +26,7 @@ const UPDATE_CTX_ADVICE = 'Update the ctx that is on your PATH.';
 
 const formatAgentTitles = (agents: readonly Agent[]): string =>
   [...new Set(agents.map(({ title }) => title))].join(', ');
-const listReaders = (changes: readonly ConfigChange[]): Agent[] => changes.flatMap(({ target }) => target.readers);
+const listAgents = (changes: readonly ConfigChange[]): Agent[] => changes.flatMap(({ target }) => target.agents);
 
 async function checkResponses(
   changes: readonly ConfigChange[],
@@ -35,8 +35,8 @@ async function checkResponses(
 ): Promise<CheckResult | undefined> {
   const agentEnv = getAgentEnv(env);
   const trials = changes.flatMap(({ target }) => {
-    const { readers, config = { values: [] } } = target;
-    return readers.flatMap((agent) => listTrials(config, agent, env).map((trial) => ({ agent, trial })));
+    const { agents, config = { values: [] } } = target;
+    return agents.flatMap((agent) => listTrials(config, agent, env).map((trial) => ({ agent, trial })));
   });
 
   // Agents share most commands, so each command runs only once.
@@ -97,7 +97,7 @@ function checkClaudeSettings(root: string): CheckResult | undefined {
 }
 
 async function checkVersions(changes: readonly ConfigChange[], env: Env): Promise<CheckResult | undefined> {
-  const outdatedAgents = listReaders(changes.filter(lacksHooks));
+  const outdatedAgents = listAgents(changes.filter(lacksHooks));
   if (outdatedAgents.length > 0)
     return warningResult(
       `${formatAgentTitles(outdatedAgents)}: hooks are missing or out of date`,
@@ -129,7 +129,7 @@ export async function checkAgents({ root }: ProjectPaths, { env, cwd }: ProgramI
     return warningResult(problemMessages.map(sanitizeLine).join('\n'), 'Fix the problem, then run: ctx agent install');
 
   const installedConfigs = changes.filter(({ wasSetUp }) => wasSetUp);
-  const agents = listReaders(installedConfigs);
+  const agents = listAgents(installedConfigs);
   if (agents.length === 0)
     return skippedResult('no agents are set up to search shared entries', 'Set them up: ctx agent install');
 

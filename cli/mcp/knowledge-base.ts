@@ -23,7 +23,7 @@ interface KnowledgeOptions {
   readonly env: Env;
   /** Receives warnings about the project's files. Each warning is reported only once. */
   readonly onWarning: (message: string) => void;
-  readonly sync: (reader: ProjectPaths) => Promise<CacheFreshness>;
+  readonly sync: (readerPaths: ProjectPaths) => Promise<CacheFreshness>;
 }
 
 export interface SyncedCatalog {
@@ -73,18 +73,18 @@ export class KnowledgeBase {
     const { env, sync } = this.options;
     const onWarning = this.warnOnce;
     // Shared entries come from this project's cache, or from the user's read-only project if this one isn't connected.
-    const reader = await resolveReaderProject(paths, env);
-    const { isCurrent, failure } = await sync(reader);
+    const readerPaths = await resolveReaderProject(paths, env);
+    const { isCurrent, failure } = await sync(readerPaths);
     // A hub without a leader may be behind, but it still answers.
     const isOffline = !isCurrent && failure !== LEADERLESS_WARNING;
 
     const project = await readProjectName(paths, env, onWarning);
-    const connectionProblem = await describeMissingConnection(reader, env);
-    const readSyncTime = async () => (await readSyncProgress(reader, env).catch(onHubError(() => undefined)))?.at;
+    const connectionProblem = await describeMissingConnection(readerPaths, env);
+    const readSyncTime = async () => (await readSyncProgress(readerPaths, env).catch(onHubError(() => undefined)))?.at;
     const ageNote = describeCacheAge(isCurrent ? new Date().toISOString() : await readSyncTime());
 
     return {
-      catalog: new Catalog({ paths, project, reader, cwd: directory, env, onWarning }),
+      catalog: new Catalog({ paths, project, reader: readerPaths, cwd: directory, env, onWarning }),
       connectionProblem,
       isOffline,
       freshnessNote:

@@ -26,8 +26,8 @@ async function findCitedAt(document: TextDocument | undefined, position: Positio
   const paths = citation && file !== undefined ? await findReadableProject(path.dirname(file), env) : undefined;
   if (citation === undefined || file === undefined || paths === undefined) return undefined;
   const project = await readProjectName(paths, env, () => undefined);
-  const reader = await resolveReaderProject(paths, env);
-  const catalog = new Catalog({ paths, project, reader, env });
+  const readerPaths = await resolveReaderProject(paths, env);
+  const catalog = new Catalog({ paths, project, reader: readerPaths, env });
   const name = toRelativePath(paths.root, file);
   const codeLinks = await CodeLinks.load(catalog, { isCandidate: createCandidateTest(name, [citation]) });
   const links = await codeLinks.findCited(name, [citation], { lines: splitLines(document?.getText() ?? '') });

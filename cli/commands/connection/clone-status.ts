@@ -18,10 +18,10 @@ function describeMirror(mirror: MirrorInfo): string {
 
 /** @returns a line for each of the repository's mirrors, or undefined in a connected project or outside a repository */
 export async function describeClone(paths: ProjectPaths, io: ProgramIo): Promise<readonly string[] | undefined> {
-  const reader = await resolveReaderProject(paths, io.env);
-  const repository = isReadOnlyProject(reader, io.env) ? findRepository(io.cwd, userHome(io.env)) : undefined;
+  const readerPaths = await resolveReaderProject(paths, io.env);
+  const repository = isReadOnlyProject(readerPaths, io.env) ? findRepository(io.cwd, userHome(io.env)) : undefined;
   if (repository === undefined) return undefined;
   // The rest of the status reports a hub that doesn't respond.
-  const mirrors = await fetchMirrors(reader, io.env, io.signal).catch(onHubError(() => []));
+  const mirrors = await fetchMirrors(readerPaths, io.env, io.signal).catch(onHubError(() => []));
   return (await selectCloneMirrors(repository.root, mirrors)).map(describeMirror);
 }

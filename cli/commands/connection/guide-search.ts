@@ -21,8 +21,8 @@ const describe = (subject: string, { state, purpose, connection }: QueryAccess):
 
 async function run(setting: string | undefined, flags: Flags, { io }: CommandContext): Promise<void> {
   const isOn = parseOnOff(setting);
-  const reader = await syncBeforeRead(await requireHubProject(io.cwd, io.env), io);
-  const connection = await requireConnection(reader, io.env);
+  const readerPaths = await syncBeforeRead(await requireHubProject(io.cwd, io.env), io);
+  const connection = await requireConnection(readerPaths, io.env);
 
   if (isOn !== undefined) {
     if (flags.agents !== true) await allowQueries(io.env, connection, 'guide-search', isOn);

@@ -27,8 +27,8 @@ export function parseOnOff(setting: string | undefined): boolean | undefined {
 
 async function run(setting: string | undefined, flags: JsonFlag, { io }: CommandContext): Promise<void> {
   const isOn = parseOnOff(setting);
-  const reader = await syncBeforeRead(await requireHubProject(io.cwd, io.env), io);
-  const connection = await requireConnection(reader, io.env);
+  const readerPaths = await syncBeforeRead(await requireHubProject(io.cwd, io.env), io);
+  const connection = await requireConnection(readerPaths, io.env);
   if (isOn !== undefined) await allowQueries(io.env, connection, 'semantic-search', isOn);
   const { state } = await getQueryAccess(connection, io.env, 'semantic-search');
   const savedNote = setting !== undefined && state === 'not_offered' ? 'Saved your choice for later. ' : '';

@@ -1,4 +1,10 @@
-/** Applies install and uninstall edits to agent configuration files. Each file is written atomically. */
+/**
+ * Applies install and uninstall edits to agent configuration files. Each file is written atomically.
+ *
+ * Uninstalling must remove only what ctx added. A file in the home folder can serve several projects, and the user may
+ * have added the same server or approval by hand. So ctx tracks in an "ownership file" which projects each server was
+ * installed for. An "approval" lets an agent use one of ctx's tools without asking.
+ */
 
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
@@ -94,10 +100,9 @@ interface SetupRequest {
 const SERVER_KEPT_WARNING = 'the MCP server was not removed because it was added manually or for another project';
 
 /**
- * The ownership file lets uninstalling remove only what ctx added. It maps each configuration file that contains our
- * MCP server to the projects that the server was installed for. An empty list marks a server or empty directory that
- * existed before installation and must be preserved. A key that ends in `#approvals` lists the approvals that the file
- * had before installation.
+ * The ownership file maps each configuration file that contains our MCP server to the projects that the server was
+ * installed for. An empty list means a server or an empty directory that existed before installation and must be
+ * preserved. A key that ends in `#approvals` lists the approvals that the file had before installation.
  */
 const ownersSchema = z.record(z.string(), z.array(z.string()));
 
@@ -109,10 +114,10 @@ async function readOwners(env: Env): Promise<z.infer<typeof ownersSchema>> {
 }
 
 /**
- * Records which projects own a path.
- * @param owners `undefined` removes the record
+ * Saves which projects own a path.
+ * @param owners `undefined` removes the path from the ownership file
  */
-async function recordOwners(key: string, owners: readonly string[] | undefined, env: Env): Promise<void> {
+async function saveOwners(key: string, owners: readonly string[] | undefined, env: Env): Promise<void> {
   const text = JSON.stringify({ ...(await readOwners(env)), [key]: owners });
   if (text !== '{}') {
     await createPrivateDir(ctxHome(env));
@@ -124,21 +129,21 @@ async function recordOwners(key: string, owners: readonly string[] | undefined, 
 }
 
 /**
- * Records that an empty directory already exists, so that uninstalling preserves it. Call this before creating anything
- * in `dir`.
+ * Remembers that an empty directory already exists, so that uninstalling preserves it. Call this before creating
+ * anything in `dir`.
  */
-async function recordExistingFolder(dir: string, env: Env): Promise<void> {
+async function rememberExistingFolder(dir: string, env: Env): Promise<void> {
   if (dir === userHome(env)) return;
   const names = await fsp.readdir(dir).catch(() => undefined);
   const parent = path.dirname(dir);
-  if (names === undefined && parent !== dir) return recordExistingFolder(parent, env);
-  if (names?.length === 0) await recordOwners(dir, [], env);
+  if (names === undefined && parent !== dir) return rememberExistingFolder(parent, env);
+  if (names?.length === 0) await saveOwners(dir, [], env);
 }
 
 /** Removes `dir` and any parents that become empty, except for directories that existed before installation. */
 async function removeEmptyFolders(dir: string, env: Env): Promise<void> {
   if (dir === userHome(env) || (await fsp.readdir(dir)).length > 0) return;
-  if (dir in (await readOwners(env))) return recordOwners(dir, undefined, env);
+  if (dir in (await readOwners(env))) return saveOwners(dir, undefined, env);
   await fsp.rmdir(dir).catch(() => undefined);
   if (!fs.existsSync(dir)) await removeEmptyFolders(path.dirname(dir), env);
 }
@@ -193,9 +198,31 @@ async function findUserApprovals(target: TargetFile, key: string, oldText: strin
     const values = target.config?.values.filter(({ value }) => value === approval) ?? [];
     return isInstalled(oldText, createConfigEdit({ values }));
   });
+  // Without ctx's hooks in the file, ctx hasn't added approvals yet, so all of them are the user's.
   if (presentApprovals.length === 0 || !INSTALLED_WITH_APPROVALS.test(oldText ?? '')) return presentApprovals;
-  const recordedApprovals = (await readOwners(env))[key] ?? [];
-  return presentApprovals.filter((approval) => recordedApprovals.includes(approval));
+  const savedApprovals = (await readOwners(env))[key] ?? [];
+  return presentApprovals.filter((approval) => savedApprovals.includes(approval));
+}
+
+interface FileChange extends Pick<ConfigChange, 'oldText' | 'newText'> {
+  /** The file as it was read, so that a change in the meantime isn't overwritten. */
+  readonly stats: fs.Stats | undefined;
+}
+
+/** Creates, changes or removes a file, along with the folders that exist only for it. */
+async function saveFile(realPath: string, { oldText, newText, stats }: FileChange, env: Env): Promise<void> {
+  const dir = path.dirname(realPath);
+  if (oldText === undefined) {
+    await rememberExistingFolder(dir, env);
+    await fsp.mkdir(dir, { recursive: true });
+  }
+
+  if (newText === undefined) {
+    await fsp.rm(realPath);
+    await removeEmptyFolders(dir, env);
+  } else {
+    await writeFileAtomic(realPath, Buffer.from(newText, 'latin1'), { expected: { stats } });
+  }
 }
 
 async function editFile(requestedTarget: TargetFile, realPath: string, request: SetupRequest): Promise<ConfigChange> {
@@ -204,7 +231,6 @@ async function editFile(requestedTarget: TargetFile, realPath: string, request: 
   if (bytes === undefined && isInstall) await requireCheckedOut(realPath);
   // latin1 preserves every byte of a file in any encoding.
   const oldText = bytes?.toString('latin1');
-  const dir = path.dirname(realPath);
 
   try {
     const approvalsKey = `${realPath}#approvals`;
@@ -216,24 +242,13 @@ async function editFile(requestedTarget: TargetFile, realPath: string, request: 
     const warning = target.edit.getWarning?.(newText?.replace(BYTE_ORDER_MARK, '') ?? '') ?? ownership?.warning;
     const wasSetUp = target.inProject ? isInstalled(oldText, target.edit) : ownership?.isOwner === true;
 
-    if (!dryRun && newText !== oldText) {
-      if (oldText === undefined) {
-        await recordExistingFolder(dir, env);
-        await fsp.mkdir(dir, { recursive: true });
-      }
-      if (newText === undefined) {
-        await fsp.rm(realPath);
-        await removeEmptyFolders(dir, env);
-      } else {
-        await writeFileAtomic(realPath, Buffer.from(newText, 'latin1'), { expected: { stats } });
-      }
-    }
+    if (!dryRun && newText !== oldText) await saveFile(realPath, { oldText, newText, stats }, env);
 
     // Setup should still succeed if the ctx home directory is read-only.
-    if (!dryRun && ownership !== undefined) await recordOwners(realPath, ownership.owners, env).catch(() => undefined);
+    if (!dryRun && ownership !== undefined) await saveOwners(realPath, ownership.owners, env).catch(() => undefined);
     if (!dryRun && listApprovals(requestedTarget).length > 0) {
-      const approvalsToRecord = isInstall && userApprovals.length > 0 ? userApprovals : undefined;
-      await recordOwners(approvalsKey, approvalsToRecord, env).catch(() => undefined);
+      const approvalsToSave = isInstall && userApprovals.length > 0 ? userApprovals : undefined;
+      await saveOwners(approvalsKey, approvalsToSave, env).catch(() => undefined);
     }
 
     return {
@@ -277,13 +292,13 @@ export async function applyAgentEdits(targets: readonly TargetFile[], request: S
       seenPaths.add(realPath);
 
       // If the server couldn't be added, the name `ctx` may belong to another server, which we must not approve.
-      const isUnsafe = request.isInstall && target.readers.some((agent) => failedAgents.has(agent));
+      const isUnsafe = request.isInstall && target.agents.some((agent) => failedAgents.has(agent));
       const safeTarget = isUnsafe ? withoutApprovals(target, listApprovals(target)) : target;
       changes.push(await editFile(safeTarget, realPath, request));
     } catch (error) {
       if (!(error instanceof HubError)) throw error;
       if (request.isInstall || mayMentionCtx(target.file)) problems.push(error);
-      for (const agent of target.readers) failedAgents.add(agent);
+      for (const agent of target.agents) failedAgents.add(agent);
     }
   }
   return { changes, problems };

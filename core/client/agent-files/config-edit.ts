@@ -1,5 +1,5 @@
 /**
- * Shared helpers for adding ctx configuration to a user's file and removing it. Strings hold one character per byte,
+ * Shared helpers for adding ctx configuration to a user's file and removing it. Strings have one character per byte,
  * which preserves the file's encoding.
  */
 
@@ -56,7 +56,7 @@ export function isOurValue(existingValue: unknown, ourValue: ConfigValue['value'
 }
 
 /**
- * Creates an edit for a file that holds nothing but our text. If the user changes the file, it is left alone.
+ * Creates an edit for a file that contains nothing but our text. If the user changes the file, it is left alone.
  * @param content `undefined` to do nothing
  */
 export const createWholeFileEdit = (content: string | undefined): ConfigEdit => ({

@@ -1,4 +1,8 @@
-/** The ctx block in an instruction file: its text, and the edits that add and remove it. */
+/**
+ * The "ctx block": the marked section that ctx adds to an agent's instruction file, such as `AGENTS.md`. It has two
+ * parts, the instructions for using ctx and the "rule index", which lists the project's rules. This file has the
+ * instructions' text, and the edits that add and remove the block.
+ */
 
 import {
   type AgentBlock,
@@ -71,10 +75,10 @@ const MAX_NAMED_FOLDERS = 5;
 export function createInstructionEdit(recordFolders: readonly string[]): ConfigEdit {
   const names = recordFolders.filter((folder) => /^[\p{L}\d_./-]+$/u.test(folder)).map((folder) => `\`${folder}\``);
   if (names.length === 0) return instructionEdit;
-  const places =
+  const folderList =
     names.slice(0, MAX_NAMED_FOLDERS).join(', ') + (names.length > MAX_NAMED_FOLDERS ? ' and other folders' : '');
   return createBlockEdit([
-    `This project records its decisions as ADRs in ${places}.`,
+    `This project records its decisions as ADRs in ${folderList}.`,
     'Its learnings, conventions, tasks and any other decisions are in `.context/`. Follow its conventions. Before a design',
     ...INSTRUCTIONS.slice(1),
   ]);

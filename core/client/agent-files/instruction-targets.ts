@@ -1,5 +1,5 @@
 /**
- * Chooses the instruction files that get the ctx block. Only one file holds the full block. Agents that don't read that
+ * Chooses the instruction files that get the ctx block. Only one file has the full block. Agents that don't read that
  * file get a reference to it, so no agent reads the instructions twice.
  */
 
@@ -22,7 +22,7 @@ import {
 } from './instruction-block';
 import { AGENT_BLOCK_FILES, readAgentFile, type TargetFile } from './target-files';
 
-/** Reads the file that holds the block for an instruction file. */
+/** Reads the file in which an instruction file's block belongs, which is another file if it is generated or a link. */
 const readSource = (root: string, name: string): string => readAgentFile(root, findInstructionSource(root, name).file);
 
 export const containsRuleIndex = (root: string): boolean => readSource(root, MAIN).includes(RULE_INDEX_MARKER);
@@ -30,6 +30,9 @@ export const containsRuleIndex = (root: string): boolean => readSource(root, MAI
 /** Matches `@AGENTS.md`, the import syntax of Claude Code and Gemini CLI. */
 const MAIN_FILE_IMPORT = /(?:^|\s)@(?:\.{1,2}\/)?AGENTS\.md\b/;
 export const importsMainFile = (text: string): boolean => MAIN_FILE_IMPORT.test(text);
+/** Matches a ctx block that starts with that import. */
+const IMPORT_BLOCK = /begin -->\s+@AGENTS/;
+
 /** Matches the setting that tells Gemini CLI to read AGENTS.md. */
 const GEMINI_MAIN_FILE_SETTING = /"(?:contextF|f)ileName"\s*:[^\]}]*"AGENTS\.md"/;
 
@@ -54,7 +57,7 @@ const isMainFile = (root: string, name: string): boolean => resolveSource(root, 
 
 /**
  * Whether a CLAUDE.md in `dir` or a parent directory stops Claude Code from reading AGENTS.md. The user-level CLAUDE.md
- * doesn't count.
+ * has no such effect.
  */
 function hidesMainFile(dir: string, home: string): boolean {
   const names = ['CLAUDE.md', 'CLAUDE.local.md'];
@@ -72,7 +75,7 @@ function chooseInstructionFile(agentName: AgentName, root: string): string {
     MAIN;
 
   // Ignore the AGENTS.md import that was added for the rule index. That import is removed along with the rules, so it
-  // must not affect which file holds the instructions.
+  // must not affect which file gets the instructions.
   const text = readAgentFile(root, file).replace(new RegExp(String.raw`${RULE_INDEX_MARKER}\s+@`), '');
   if (MAIN_FILE_IMPORT.test(text) || isMainFile(root, file)) return MAIN;
   if (agentName === 'gemini' && GEMINI_MAIN_FILE_SETTING.test(readAgentFile(root, '.gemini/settings.json')))
@@ -85,7 +88,7 @@ export function createBlockTarget(
   root: string,
   name: string,
   edit: ConfigEdit,
-  readers: readonly Agent[] = [],
+  agents: readonly Agent[] = [],
 ): TargetFile {
   const { file, frontMatter } = findInstructionSource(root, name);
   const dropIfBlank = (text: string | undefined): string | undefined =>
@@ -98,7 +101,7 @@ export function createBlockTarget(
     throw new HubError('bad_data', "it links to a file that isn't Markdown");
   };
   return {
-    readers,
+    agents,
     file: path.join(root, file),
     inProject: true,
     edit: { insert, remove: (text) => dropIfBlank(edit.remove(text)) },
@@ -116,7 +119,7 @@ function findMisplacedBlocks(root: string): readonly TargetFile[] {
     if (!mentionsAgentBlock(readAgentFile(root, name)) || lstatIfExists(root, name)?.isFile() !== true) continue;
     const { file, isTextLink } = findInstructionSource(root, name);
     const isMisplaced = isTextLink === true || (file !== name && !mentionsAgentBlock(readAgentFile(root, file)));
-    if (isMisplaced) targets.push({ readers: [], file: path.join(root, name), inProject: true, edit });
+    if (isMisplaced) targets.push({ agents: [], file: path.join(root, name), inProject: true, edit });
   }
   return targets;
 }
@@ -146,7 +149,7 @@ export function findInstructionTargets(
 
   const hasClaudeFile = ['CLAUDE.md', '.claude/CLAUDE.md'].some((name) => lstatIfExists(root, name));
   const needsImport = hasClaudeFile
-    ? /begin -->\s+@AGENTS/.test(readSource(root, 'CLAUDE.md'))
+    ? IMPORT_BLOCK.test(readSource(root, 'CLAUDE.md'))
     : hidesMainFile(root, userHome(env));
   if (needsImport && agentNames.includes('claude') && !isMainFile(root, 'CLAUDE.md')) files.add('CLAUDE.md');
 
@@ -158,10 +161,10 @@ export function findInstructionTargets(
 
     const referenceEdit = needsImport && name === 'CLAUDE.md' ? importBlockEdit : referenceBlockEdit;
     const blockEdit = name !== MAIN && files.has(MAIN) ? referenceEdit : createInstructionEdit(recordFolders);
-    const readers = agentNames
+    const agents = agentNames
       .map((agentName) => AGENTS[agentName])
       .filter(({ instructionFiles }) => name !== MAIN && instructionFiles.includes(name));
-    targets.push(createBlockTarget(root, name, needsBlock ? blockEdit : emptyBlockEdit, readers));
+    targets.push(createBlockTarget(root, name, needsBlock ? blockEdit : emptyBlockEdit, agents));
   }
   return [...targets, ...findMisplacedBlocks(root)];
 }

@@ -166,21 +166,21 @@ function removeItem(text: string, container: Node, item: Node): string {
   // Preserve any user comment between an item and its comma.
   const hasNoComment = !hasTrailingComma || nextTokenOffset === end;
   const lineStart = item.offset - getIndentation(text, item.offset).length;
-  const isOnOwnLine =
+  const isAloneOnLine =
     hasNoComment && text[lineStart - 1] === '\n' && /^\r?\n/.test(text.slice(removalEnd, removalEnd + 2));
   // If other items share the line, also remove one space: after the comma if there is one, otherwise before the item.
   const removesLeadingSpace =
-    !isOnOwnLine &&
+    !isAloneOnLine &&
     !hasTrailingComma &&
     text[item.offset - 1] === ' ' &&
     (previousSibling !== undefined || isArrayNode(container));
   let start = item.offset;
-  if (isOnOwnLine) start = lineStart - (text[lineStart - 2] === '\r' ? 2 : 1);
+  if (isAloneOnLine) start = lineStart - (text[lineStart - 2] === '\r' ? 2 : 1);
   else if (removesLeadingSpace) start -= 1;
 
   // Remove the comma after the item. A last item has none, so remove the comma before it instead.
   if (hasTrailingComma) {
-    const spaceLength = !isOnOwnLine && text[removalEnd] === ' ' ? 1 : 0;
+    const spaceLength = !isAloneOnLine && text[removalEnd] === ' ' ? 1 : 0;
     return text.slice(0, start) + text.slice(end, nextTokenOffset) + text.slice(removalEnd + spaceLength);
   }
   if (previousSibling === undefined) return spliceText(text, start, end);
@@ -189,17 +189,21 @@ function removeItem(text: string, container: Node, item: Node): string {
 }
 
 /**
- * Returns the index of the outermost node that contains only our value, or -1 if that node is the root. A hook group
- * with no hooks counts as empty, even if it has other properties.
+ * Returns the index of the outermost node that contains only our value, or `'root'` if the whole document does. A hook
+ * group with no hooks is considered empty, even if it has other properties.
  */
-function findOutermostEmptiedNode(root: Node, nodePath: readonly ChildNode[], path: readonly JsonPathStep[]): number {
+function findOutermostEmptiedNode(
+  root: Node,
+  nodePath: readonly ChildNode[],
+  path: readonly JsonPathStep[],
+): number | 'root' {
   let depth = nodePath.length - 1;
   while (depth > 0) {
     const container = nodePath[depth - 1]?.value;
     if (container?.children?.length !== 1 && path[depth - 1] !== ANY_ELEMENT) break;
     depth--;
   }
-  return depth === 0 && root.children?.length === 1 ? -1 : depth;
+  return depth === 0 && root.children?.length === 1 ? 'root' : depth;
 }
 
 /**
@@ -276,8 +280,9 @@ function removeValue(text: string, ourValue: ConfigValue): string | undefined {
 
   // The file was edited after installation. Remove our value and any parents that become empty.
   const depth = findOutermostEmptiedNode(root, nodePath, ourValue.path);
-  const isNothingLeft = depth === -1 && (textBefore + textAfter).trim() === '';
-  return isNothingLeft ? undefined : removeAtDepth(Math.max(depth, 0));
+  if (depth !== 'root') return removeAtDepth(depth);
+  const hasCommentsAround = (textBefore + textAfter).trim() !== '';
+  return hasCommentsAround ? removeAtDepth(0) : undefined;
 }
 
 /**

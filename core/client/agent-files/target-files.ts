@@ -58,7 +58,7 @@ export function detectAgents(root: string, env: Env): readonly AgentName[] {
 /** A file to edit. */
 export interface TargetFile {
   /** The agents that read the file. An empty list means all agents. */
-  readonly readers: readonly Agent[];
+  readonly agents: readonly Agent[];
   readonly file: string;
   /** False for a file in the home directory, which applies to all projects. */
   readonly inProject: boolean;
@@ -80,14 +80,14 @@ export function findConfigTargets(agentNames: readonly AgentName[], root: string
   const hasHook = ({ files }: Agent): boolean =>
     Object.keys(files).some((name) => HOOK_PATTERN.test(readAgentFile(root, name)));
   return [...new Map(agents.flatMap(({ files }) => Object.entries(files)))].map(([name, config]) => {
-    const readers = agents.filter(({ files }) => name in files);
+    const readingAgents = agents.filter(({ files }) => name in files);
     const location = { file: resolveConfigPath(name, root, env), inProject: !name.startsWith('~/') };
     return {
-      readers,
+      agents: readingAgents,
       ...location,
       edit: createConfigEdit(config),
       config,
-      looksInstalled: hasLegacyBlock || readers.some(hasHook),
+      looksInstalled: hasLegacyBlock || readingAgents.some(hasHook),
     };
   });
 }

@@ -1,6 +1,6 @@
 /**
- * Writes the rule index into our block in `AGENTS.md`. Also adds an import of `AGENTS.md` for agents that wouldn't
- * otherwise read it.
+ * Writes the "rule index", the list of a project's rules that agents read, into the ctx block in `AGENTS.md`. Also adds
+ * an import of `AGENTS.md` for agents that wouldn't otherwise read it.
  */
 
 import fs from 'node:fs';

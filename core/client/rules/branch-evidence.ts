@@ -1,4 +1,8 @@
-/** Reads what the rules about changes and commits need from Git. Paths are relative to the repository. */
+/**
+ * Reads the current branch's commits and changed files from Git, for the checks that judge a change or a commit as a
+ * whole, such as one that requires a changelog entry. A "baseline" is a commit that the change is compared with. Paths
+ * are relative to the repository.
+ */
 
 import { HubError, onHubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
@@ -21,7 +25,7 @@ export interface BranchEvidence {
   readonly readBranch: () => Promise<Branch | undefined>;
 }
 
-/** The refs under which code hosts keep the merges that they make for a pull request or a merge queue. */
+/** The refs under which code hosts keep their test merges, such as `refs/pull/12/merge` or a merge queue's branch. */
 const TEST_MERGE_REF = /\/(?:pull|pull-requests|merge-requests)\/\d+\/(?:merge|train)$|\/gh-readonly-queue\//;
 
 /**

@@ -1,4 +1,10 @@
-/** Applies the rules about changes and commits to a project. It gathers the evidence that `evaluateChange` judges. */
+/**
+ * Applies the checks that judge a change or a commit as a whole, as opposed to a file's text. It gathers the changed
+ * paths and the commits, and `evaluateChange` judges them.
+ *
+ * Some violations are excused by the rest of the branch. For example, a rule may forbid editing a migration, but the
+ * branch may have added that migration itself. A "notice" is a finding that doesn't fail the check.
+ */
 
 import { groupBy } from '../../base/group-by';
 import type { ChangedFile } from '../../machine/git/changes';

@@ -1,4 +1,8 @@
-/** Checks a project's files against its rules. */
+/**
+ * Checks one project's changed files against its rules. It matches the files with the rules' globs, scans their texts,
+ * and then runs the checks about the change as a whole (`check-branch.ts`). Only new violations are reported, which are
+ * those that the previous version of the file didn't have.
+ */
 
 import fs from 'node:fs';
 import { HubError } from '../../base/errors';
@@ -113,8 +117,8 @@ const listPaths = (files: readonly ChangedFile[]): string[] => [
 ];
 
 /**
- * Finds the part of a change that has no commit yet, and who would be its author.
- * The author is the one that Git would record now, so a bot passes its own pre-commit hook.
+ * Finds the part of a change that has no commit yet, and who would be its author. The author is the one that Git would
+ * use now, so a bot passes its own pre-commit hook.
  * @returns undefined if there can be no such work, or if no rule for the changed files exempts an author
  */
 async function readUncommittedWork(
@@ -140,27 +144,17 @@ async function readUncommittedWork(
 const PROGRESS_PARTS = 4;
 const SCAN_PARTS = 3;
 
-/** Checks a project's changes against a set of rules. */
-async function checkChanges(
+/**
+ * Runs the rules' patterns over the text of each file, and collects the new findings.
+ * @param ruleVersions the current rules, and those from before the change
+ */
+async function scanFiles(
   changes: ProjectChanges,
-  checkedRules: CheckedRules,
-  options: ProjectCheckOptions & { readonly history: BranchEvidence },
-): Promise<ProjectCheck> {
-  const { isRuleFile } = checkedRules;
-  const ruleSet = {
-    ...checkedRules.set,
-    rules: checkedRules.set.rules.filter((rule) => isNamedRule(rule, options.ruleNames)),
-  };
-  const isSelected = createPathFilter(options.paths ?? []);
-  const selectedFiles = selectFilesWithContent(changes.files, options.paths);
-  const matchedFiles =
-    options.matchedFiles ??
-    matchFilesToRules(selectedFiles, { set: ruleSet, isRuleFile }, (completedCount, totalCount) =>
-      options.onProgress?.(completedCount, PROGRESS_PARTS * totalCount),
-    );
-  const uncheckedRules = findUncheckedRules(changes, { set: ruleSet, isRuleFile }, options.paths, matchedFiles);
-  const filesToScan = matchedFiles.filter(({ rules }) => rules.some(hasPatterns));
-
+  ruleSet: RuleSet,
+  filesToScan: readonly MatchedFile[],
+  ruleVersions: readonly CheckedRules[],
+  onProgress: ProjectCheckOptions['onProgress'],
+) {
   const violations: ProjectCheck['violations'][number][] = [];
   const ignores: ProjectCheck['ignores'][number][] = [];
   const problems: RuleProblem[] = [];
@@ -179,7 +173,7 @@ async function checkChanges(
       break;
     }
 
-    options.onProgress?.(filesToScan.length + SCAN_PARTS * visitedFileCount++, PROGRESS_PARTS * filesToScan.length);
+    onProgress?.(filesToScan.length + SCAN_PARTS * visitedFileCount++, PROGRESS_PARTS * filesToScan.length);
     if (content.kind === 'unreadable') reportUnchecked(content.severity, content.reason);
     if (content.kind !== 'text') continue;
 
@@ -205,10 +199,7 @@ async function checkChanges(
       }
 
       textPaths.push(file);
-      const newlyAppliedRules = findNewlyAppliedRules(matchedFile, rules, [
-        checkedRules,
-        ...(options.previousRules ?? []),
-      ]);
+      const newlyAppliedRules = findNewlyAppliedRules(matchedFile, rules, ruleVersions);
       skipCounts = addSkipCounts(skipCounts, textCheck.skipped);
       const fileViolations = textCheck.violations.map((violation) =>
         newlyAppliedRules.has(violation.rule) ? { ...violation, isNew: true } : violation,
@@ -220,7 +211,38 @@ async function checkChanges(
       reportUnchecked('error', error.message);
     }
   }
+  return { violations, ignores, problems, textPaths, skipCounts };
+}
 
+/** Checks a project's changes against a set of rules. */
+async function checkChanges(
+  changes: ProjectChanges,
+  checkedRules: CheckedRules,
+  options: ProjectCheckOptions & { readonly history: BranchEvidence },
+): Promise<ProjectCheck> {
+  const { isRuleFile } = checkedRules;
+  const ruleSet = {
+    ...checkedRules.set,
+    rules: checkedRules.set.rules.filter((rule) => isNamedRule(rule, options.ruleNames)),
+  };
+
+  // Find the rules for each selected file.
+  const isSelected = createPathFilter(options.paths ?? []);
+  const selectedFiles = selectFilesWithContent(changes.files, options.paths);
+  const matchedFiles =
+    options.matchedFiles ??
+    matchFilesToRules(selectedFiles, { set: ruleSet, isRuleFile }, (completedCount, totalCount) =>
+      options.onProgress?.(completedCount, PROGRESS_PARTS * totalCount),
+    );
+  const uncheckedRules = findUncheckedRules(changes, { set: ruleSet, isRuleFile }, options.paths, matchedFiles);
+
+  // Check the files' texts.
+  const filesToScan = matchedFiles.filter(({ rules }) => rules.some(hasPatterns));
+  const ruleVersions = [checkedRules, ...(options.previousRules ?? [])];
+  const scan = await scanFiles(changes, ruleSet, filesToScan, ruleVersions, options.onProgress);
+  const { violations, ignores, problems, textPaths, skipCounts } = scan;
+
+  // Check the change as a whole, and its commits.
   const { isWholeFiles } = changes;
   const { triggeringLines, problems: lineProblems } = await readTriggeringLines(ruleSet, changes);
   const reportedFiles = new Set(problems.map(({ file }) => file));
@@ -236,10 +258,10 @@ async function checkChanges(
   });
 
   const checkedPaths = [...new Set([...textPaths, ...branchCheck.checkedPaths])];
-  const counts = { selectedFileCount: selectedFiles.length, checkedFileCount: checkedPaths.length };
   return {
     ...branchCheck,
-    ...counts,
+    selectedFileCount: selectedFiles.length,
+    checkedFileCount: checkedPaths.length,
     isWholeFiles,
     checkedPaths,
     ignores,

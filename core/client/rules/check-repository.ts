@@ -39,9 +39,9 @@ function assertRulesExist(names: readonly string[], projects: readonly ProjectRu
   if (unknownName === undefined) return;
 
   const errors = projects.flatMap(({ problems }) => problems.filter(({ severity }) => severity === 'error'));
-  const ownErrors = errors.filter(({ file }) => `-${getRuleNameFromPath(file)}`.endsWith(`-${unknownName}`));
-  if (ownErrors.length > 0) {
-    const reasons = ownErrors.map(({ file, line, message }) =>
+  const namedRuleErrors = errors.filter(({ file }) => `-${getRuleNameFromPath(file)}`.endsWith(`-${unknownName}`));
+  if (namedRuleErrors.length > 0) {
+    const reasons = namedRuleErrors.map(({ file, line, message }) =>
       toSingleLine(`${file}:${line}: ${message}`, MAX_REASON_LENGTH),
     );
     throw new HubError('usage', `The rule "${toSingleLine(unknownName)}" is invalid.`, { advice: reasons.join(' ') });

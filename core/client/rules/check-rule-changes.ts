@@ -1,6 +1,9 @@
 /**
- * Checks a change, and reports how it weakens the rules that judge it. The rules from before the change are run on it
- * too, which finds the hidden violations for any kind of check.
+ * Checks a change, and reports how it weakens the rules that judge it. Otherwise, a change could pass by deleting a
+ * rule, or by adding an exception, along with the code that violates it. Such an edit is a "weakening".
+ *
+ * The rules from before the change are run on it too. What they report, and the current rules don't, are its "hidden"
+ * violations.
  */
 
 import fs from 'node:fs';
@@ -75,7 +78,7 @@ async function findHiddenViolations(
   options: ProjectCheckOptions,
 ): Promise<Findings> {
   // Rule files aren't checked, because they may quote what other rules forbid. That includes new ones, but only in
-  // folders that held rules before. Otherwise, a change could hide code by declaring its folder a rule folder.
+  // folders that had rules before. Otherwise, a change could hide code by declaring its folder a rule folder.
   const folders = ['.context', ...listRuleFolders(previousRules)];
   const isRuleFile = (file: string): boolean =>
     previousRules.isRuleFile(file) ||
@@ -119,7 +122,7 @@ function attachHiddenViolations(
   { violations, commitViolations }: Findings,
 ): WeakenedRule[] {
   const explainedIds = new Set(weakenings.map(({ id }) => id));
-  // These rules are the same as before, but something else has changed, such as which files count as rule files.
+  // These rules are the same as before, but something else has changed, such as which files are rule files.
   const unexplainedWeakenings = [...new Set(violations.map(({ rule }) => rule))]
     .filter(({ id }) => !explainedIds.has(id))
     .map(({ id, file, line }): Weakening => {

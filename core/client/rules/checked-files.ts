@@ -39,7 +39,7 @@ export function resolveInstructionFile(root: string): string | undefined {
   return fs.existsSync(file) ? toRelativePath(root, fs.realpathSync.native(file)) : undefined;
 }
 
-/** Whether an update of followed rules may write a file: a pinned file, or one that holds a project's rule index. */
+/** Whether an update of followed rules may write a file: a pinned file, or one that contains a project's rule index. */
 export function isUpdateFile(root: string, file: string): boolean {
   if (FOLLOWED_FILE.test(file) || isInstructionFile(file)) return true;
   const folders = file.split('/').map((_, depth, names) => path.join(root, ...names.slice(0, depth)));

@@ -1,4 +1,7 @@
-/** Loads a project's rules as they are in a commit. */
+/**
+ * Loads a project's rules as they are in a commit. A check compares them with the current ones to find weakened rules,
+ * and uses them if a sparse checkout lacks the rule files.
+ */
 
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';

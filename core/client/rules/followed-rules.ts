@@ -1,4 +1,7 @@
-/** Reads the pinned rules in `.context/followed`, and checks that the generated files match `rules.yml`. */
+/**
+ * Reads the "pinned" rules in `.context/followed`, which are the project's copies of the rules that it follows from
+ * other sources. Also checks that the generated files match `rules.yml`.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';

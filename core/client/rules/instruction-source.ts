@@ -1,5 +1,5 @@
 /**
- * Finds the file that should hold the ctx block in place of an instruction file such as `AGENTS.md`. The instruction
+ * Finds the file that should get the ctx block in place of an instruction file such as `AGENTS.md`. The instruction
  * file itself must not be edited if another tool generates it, or if it is a symlink that Git checked out as text.
  */
 

@@ -1,4 +1,7 @@
-/** Combines the checks of several projects whose files overlap. */
+/**
+ * Combines the checks of several projects whose files overlap, as in a monorepo. To "rebase" a check is to make its
+ * paths relative to another folder, and has nothing to do with `git rebase`.
+ */
 
 import { groupBy } from '../../base/group-by';
 import type { RuleIgnore } from '../../rules/check';

@@ -141,8 +141,8 @@ function findDeclaredEncoding(file: string, text: string): string | undefined {
 }
 
 /**
- * Objects if a fix adds the first non-ASCII text to a file that declares another encoding. The result would be saved as
- * UTF-8, whatever its readers expect.
+ * Returns a reason not to fix the file if the fix adds the first non-ASCII text to a file that declares another
+ * encoding. The result would be saved as UTF-8, whatever its readers expect.
  */
 function findEncodingObstacle(
   { file, content, git }: Request,
@@ -156,7 +156,10 @@ function findEncodingObstacle(
   return `The fix isn't ASCII, and the file's declared encoding is ${toSingleLine(encoding, 40)}.`;
 }
 
-/** Objects if the fixed text has a fixable violation again, so that each run would change the file. */
+/**
+ * Returns a reason not to fix the file if the fixed text has a fixable violation again, so that each run would change
+ * the file.
+ */
 function findRepeatedFix({ file, projects, isSelected }: Request, fix: TextFix<RuleViolation>): string | undefined {
   const fixedLines = new Set(fix.fixedViolations.map(({ line }) => line));
   const repeatedViolation = projects

@@ -1,6 +1,6 @@
 /**
- * Finds the violations in a history replay that don't count, because the commit is older than the file that the rule
- * requires it to change. For example, a commit can't update a changelog that didn't exist yet.
+ * Finds the violations in a history replay that aren't reported, because the commit is older than the file that the
+ * rule requires it to change. For example, a commit can't update a changelog that didn't exist yet.
  */
 
 import { onHubError } from '../../base/errors';
@@ -66,7 +66,7 @@ export async function findPrematureViolations(
     const parent = commits[firstChangeAge]?.commit.parents[0];
     const older = checkViolations.filter(({ age }) => age > firstChangeAge).map(({ violation }) => violation);
     if (parent === undefined || older[0] === undefined) continue;
-    // If a partial clone lacks the older history, the violations stand.
+    // If a partial clone lacks the older history, the violations are kept.
     if (await hasEverHadFile(repository, parent, isRequired).catch(onHubError(() => true))) continue;
 
     for (const violation of older) violations.add(violation);

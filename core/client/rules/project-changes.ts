@@ -20,7 +20,7 @@ import { collectParentFolders } from './parent-folders';
 import { listFilesWithoutGit } from './working-tree';
 
 export interface SelectionOptions extends ChangeSelection {
-  /** Check whole files instead of changes. Every file then counts as added. */
+  /** Check whole files instead of changes. Every file is then treated as added. */
   readonly all?: boolean | undefined;
 }
 
@@ -42,7 +42,7 @@ export interface ProjectChanges extends Omit<FileSelection, 'topFolder'> {
   readonly hasChangedAttributes: boolean;
   /**
    * Paths are relative to the project. The previous path of a file that came from another folder starts with `../`. A
-   * file that left the project counts as deleted.
+   * file that left the project is listed as deleted.
    */
   readonly files: readonly ChangedFile[];
 }
@@ -88,6 +88,7 @@ const isOutside = (file: string): boolean => file.startsWith('../');
 /** Finds where a project was before the change. It has moved if every changed rule file came from one other project. */
 function findPreviousFolder(folder: string, files: readonly ChangedFile[]): string {
   const rulesFolder = path.posix.join(folder, CONTEXT_DIR, 'rules');
+  // The project folder of each rule file's previous path: "pay/.context/rules/a.md" -> "pay".
   const previousFolders = files
     .filter(({ path: file, status }) => file.startsWith(rulesFolder) && status !== 'added')
     .map(({ previousVersions }) => /^(?:(.*)\/)?\.context\/rules/.exec(previousVersions[0]?.path ?? ''))

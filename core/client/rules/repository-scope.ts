@@ -114,7 +114,9 @@ async function loadOmittedRules(root: string, checkedOutRules: ProjectRules): Pr
   });
 }
 
-/** Finds the projects that hold a selected file. That includes a project whose rules are deleted or not checked out. */
+/**
+ * Finds the projects that contain a selected file. That includes a project whose rules are deleted or not checked out.
+ */
 async function findChangedProjects(selection: FileSelection, targetPaths: readonly string[]): Promise<string[]> {
   const { topFolder, repository, files } = selection;
   const isSelected = createPathFilter(targetPaths.map((targetPath) => toRelativePath(topFolder, targetPath)));

@@ -70,7 +70,7 @@ export async function readRuleLogs(session: HubSession, project?: string): Promi
     const withheldVersions = findWithheldVersions(marksByProject.get(name) ?? []);
     return {
       project: name,
-      // The mark that withdraws a version can arrive on a later page than the version itself.
+      // The mark that hides or retracts a version can arrive on a later page than the version itself.
       versions: (versionsByProject.get(name) ?? []).filter(({ id }) => !withheldVersions.has(id)),
       adoptions: adoptions.filter(({ id }) => !withheldVersions.has(id)),
       withheldVersions,

@@ -40,8 +40,8 @@ function readFaultyRuleText(root: string, { file, message }: RuleProblem): strin
   if (name === undefined) return undefined;
   try {
     const text = decodeTextFile(readSmallFileBytes(resolveExistingPart(path.join(root, file)))) ?? '';
-    const isOwnProblem = parseRuleFile(text, { file, name }).problems.some((problem) => problem.message === message);
-    return isOwnProblem ? normalizeNewlines(text) : undefined;
+    const isInRuleText = parseRuleFile(text, { file, name }).problems.some((problem) => problem.message === message);
+    return isInRuleText ? normalizeNewlines(text) : undefined;
   } catch (error) {
     if (error instanceof HubError) return undefined;
     throw error;
@@ -61,12 +61,12 @@ function judgeProblem(root: string, rules: readonly Rule[], problem: RuleProblem
   }
 
   const faultyLine = text?.split('\n')[problem.line - 1] ?? '';
-  const key = /^[\w-]+/.exec(faultyLine)?.[0] ?? '';
-  if (resembles(key, REPORTING_KEYS)) return () => false;
+  const settingName = /^[\w-]+/.exec(faultyLine)?.[0] ?? '';
+  if (resembles(settingName, REPORTING_KEYS)) return () => false;
 
   // A glob that matches nothing makes a fix reach fewer files, unless it was meant to exclude some.
   const isNegatedGlob = problem.message.includes('!');
-  const onlyNarrows = GLOB_KEYS.includes(key) && !isNegatedGlob;
+  const onlyNarrows = GLOB_KEYS.includes(settingName) && !isNegatedGlob;
   const faultyRules = rules.filter(({ file }) => file === problem.file);
   return (file, fixingRules) =>
     faultyRules.some((rule) => {
@@ -99,11 +99,11 @@ export function findRuleMistake(
   if (problem !== undefined)
     return `First correct the ${problem.severity} in ${problem.file}:${problem.line}, which may affect what is fixed.`;
 
-  const isKnownRule = (name: string): boolean =>
+  const isExistingRule = (name: string): boolean =>
     set.rules.some((rule) => refersToRule(name, rule)) ||
     set.shadowed.some(({ rule }) => refersToRule(name, rule)) ||
     problems.some((other) => getRuleName(other.file) === name);
-  const strayException = config.exceptions.find(({ rule, matchesPath }) => matchesPath(file) && !isKnownRule(rule));
+  const strayException = config.exceptions.find(({ rule, matchesPath }) => matchesPath(file) && !isExistingRule(rule));
   if (strayException === undefined) return undefined;
   return `The exception in ${RULES_CONFIG_FILE}:${strayException.line} covers it, but names no existing rule. Correct or remove it.`;
 }

@@ -53,7 +53,7 @@ export async function requireRuleRoot(cwd: string, home: string): Promise<string
 
 /**
  * Returns the outermost folder whose files the projects around `folder` share: the repository's root, or else the
- * outermost project. A repository that holds the whole home folder is too large to count.
+ * outermost project. A repository that contains the whole home folder is ignored, because it is too large.
  */
 export function findWorkspaceRoot(folder: string, home: string): string | undefined {
   const repository = findRepositoryRoot(folder);

@@ -1,4 +1,8 @@
-/** Reads the changed files for the rules about changes that depend on a changed line. */
+/**
+ * Finds the "triggering lines" of a change. A rule about changes can have a line condition, so that it applies only if
+ * a line that matches a pattern was changed. This reads the changed files that such rules cover, and compares their
+ * matching lines before and after.
+ */
 
 import type { ChangedFile } from '../../machine/git/changes';
 import type { TriggeringLines } from '../../rules/checks/change-check';

@@ -1008,7 +1008,7 @@ export const mutants = [
     name: "dates a shallow clone's guides by its first commit",
     tests: ['test/integration/cli/reading/guides.test.ts'],
     edits: [
-      ['readLooseHead', "if (fs.existsSync(path.join(commonDir, 'shallow'))) return '';", ''],
+      ['readLooseHead', "if (fs.existsSync(path.join(commonDir, 'shallow'))) return NO_HISTORY;", ''],
       ['readLastChanges', "!== 'false'", '=== undefined'],
     ],
   },
