@@ -146,7 +146,7 @@ function formatEntry(entry: EntryView, requestedEntry: EntryView, cwd: string): 
   const location = `${path.relative(cwd, entry.file)}:${entry.line}`;
 
   if (entry.source !== 'hub') {
-    const tagList = tags.map((tag) => `#${tag}`).join(' ') || undefined;
+    const tagList = tags.length === 0 ? undefined : tags.map((tag) => `#${tag}`).join(' ');
     const noteTexts = getStageNotes(entry, RELEASED_WORDING).map(formatWarning);
     if (note !== '') noteTexts.push(note);
     const fields = {

@@ -1,4 +1,7 @@
-/** Finds the entry or rule that a command changes, and explains why it can't if that belongs to another project. */
+/**
+ * Finds the entry or rule that a command changes. Only the current project's own entries can be changed, so if the
+ * identifier names another project's, the error says where to run the command, or how to tell the owner.
+ */
 
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';

@@ -24,12 +24,12 @@ function formatStep(label: string, step: StepResult, io: ProgramIo): string {
   const { title, location, outcome, clearsFlag } = step;
   const place =
     location === undefined ? '' : ` (${sanitizeLine(`${path.relative(io.cwd, location.file)}:${location.line}`)})`;
-  const notes = [
+  const remarks = [
     describeOutcome(outcome),
     hasSentEdits(step) ? " It includes your earlier edits, which weren't shared yet." : '',
     clearsFlag === undefined ? '' : ' The flag is cleared.',
   ];
-  return `${label}: ${sanitizeLine(title)}${place}.${notes.join('')}\n`;
+  return `${label}: ${sanitizeLine(title)}${place}.${remarks.join('')}\n`;
 }
 
 function toJson({ id, type, title, location, isChanged, outcome, clearsFlag }: StepResult): object {
@@ -41,7 +41,7 @@ function toJson({ id, type, title, location, isChanged, outcome, clearsFlag }: S
 }
 
 /** Confirms local entries, or retires them if `retirement` is set. */
-export async function recordVerdicts(
+export async function applyVerdicts(
   references: readonly string[],
   retirement: { readonly reason: string | undefined; readonly by?: string } | undefined,
   flags: JsonFlag,

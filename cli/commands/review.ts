@@ -51,8 +51,8 @@ function addRetireCommand(parent: Command, context: CommandContext): void {
     .option('--by <id>', 'The entry that replaces the retired one')
     .option('--json', 'Print the result as JSON')
     .action(async (id: string, reason: string | undefined, options: { readonly by?: string }, command: Command) => {
-      const { recordVerdicts } = await import('./review-verdicts');
-      await recordVerdicts([id], { reason, ...options }, getJsonFlag(command), context);
+      const { applyVerdicts } = await import('./review-verdicts');
+      await applyVerdicts([id], { reason, ...options }, getJsonFlag(command), context);
     });
 }
 
@@ -71,8 +71,8 @@ export function addReviewCommand(program: Command, context: CommandContext): voi
     .argument('<id...>', 'Entry numbers, IDs, ID prefixes or rule names')
     .option('--json', 'Print the result as JSON')
     .action(async (ids: readonly string[], _options: object, command: Command) => {
-      const { recordVerdicts } = await import('./review-verdicts');
-      await recordVerdicts(ids, undefined, getJsonFlag(command), context);
+      const { applyVerdicts } = await import('./review-verdicts');
+      await applyVerdicts(ids, undefined, getJsonFlag(command), context);
     });
 
   addRetireCommand(reviewCommand, context);

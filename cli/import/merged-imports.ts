@@ -1,4 +1,7 @@
-/** The part of `ctx share --merged` that shares changes to imported files, even if nobody has imported them again. */
+/**
+ * The part of the after-merge CI job that handles imported files. If a merge has changed `AGENTS.md` or an ADR that was
+ * imported earlier, the job imports it again and shares the result, even if no user has run the import.
+ */
 
 import { onHubError } from '../../core/base/errors';
 import { groupBy } from '../../core/base/group-by';

@@ -1,4 +1,7 @@
-/** Finds imported entries whose source files have changed since the last import. */
+/**
+ * Finds "stale" imports: entries whose source file, such as `AGENTS.md` or an ADR, has changed since the last import.
+ * It finds them with a dry run of the import.
+ */
 
 import { groupBy } from '../../core/base/group-by';
 import type { Checkout } from '../../core/client/operations/checkout';

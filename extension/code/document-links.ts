@@ -67,8 +67,8 @@ export class DocumentLinks implements vscode.Disposable {
 
   /** @returns undefined for a document that isn't a project's code */
   get(document: vscode.TextDocument): Promise<LinkedDocument | undefined> {
-    const known = this.results.get(document);
-    if (known?.version === document.version) return known.result;
+    const cached = this.results.get(document);
+    if (cached?.version === document.version) return cached.result;
     // Ignore entries that can't be read, because the project already reports them.
     const result = this.find(document).catch(onHubError(() => undefined));
     this.results.set(document, { version: document.version, result });

@@ -7,7 +7,7 @@ import type { EntryView } from '../../core/reading/view/entry-view';
 const isCitation = ({ kind }: FileLink): boolean => kind === 'citation';
 
 /**
- * A citation counts for the whole file, because its own line already shows the title. The record that the file cites
+ * A citation is listed for the whole file, because its own line already shows the title. The record that the file cites
  * most comes first.
  * @returns the entries by 1-based line
  */

@@ -15,7 +15,7 @@ import { showIgnoredWarning } from '../project/ignored-warning';
 import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';
 import { confirmOverwritingFile } from '../share/changed-entry';
-import { type EntryDocument, hasOwnText } from '../share/document-store';
+import { type EntryDocument, hasUserText } from '../share/document-store';
 import { addLocally, saveEntryFiles } from '../share/local-entry';
 import { describeGap } from '../share/unfinished-entry';
 import { type App, ensureContextFolder, requireTrust } from './app';
@@ -208,6 +208,6 @@ export async function discardDocument(app: App, args: readonly unknown[]): Promi
   const { title } = parseNewDocument(type, text);
   const name = title === '' ? `this ${type}` : `"${toPlainTitle(title, 60)}"`;
   const question = original === undefined ? `Discard ${name}?` : `Discard your changes to ${name}?`;
-  if (hasOwnText(document, text) && !(await showConfirmation(question, "This can't be undone.", 'Discard'))) return;
+  if (hasUserText(document, text) && !(await showConfirmation(question, "This can't be undone.", 'Discard'))) return;
   await app.documents.remove(document);
 }

@@ -66,11 +66,12 @@ async function sendNote(project: Project, request: NoteRequest): Promise<void> {
  */
 async function findFlaggingProject(app: App, source: string): Promise<Project | undefined> {
   const { projects } = app;
-  const reader = projects.byId(source);
-  if (reader !== undefined && reader !== projects.hubReader) return (await requireTrust()) ? reader : undefined;
+  const readingProject = projects.byId(source);
+  if (readingProject !== undefined && readingProject !== projects.hubReader)
+    return (await requireTrust()) ? readingProject : undefined;
 
-  const hubId = reader?.connection?.hubId;
-  if (reader !== undefined && projects.all.length > 0) {
+  const hubId = readingProject?.connection?.hubId;
+  if (readingProject !== undefined && projects.all.length > 0) {
     const project = await chooseTrustedProject(app);
     if (project === undefined) return undefined;
     const options = { placeHolder: 'To flag an entry, connect a project to its hub', ignoreFocusOut: true };

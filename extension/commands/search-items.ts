@@ -55,7 +55,8 @@ export function describeResults(items: readonly HitItem[]): string | undefined {
   // A title has room for about 80 characters.
   if (missingWords !== undefined)
     return `Only weak matches. The best one lacks: ${toSingleLine(missingWords.join(', '), 40)}`;
-  return describeCorrections(hits) || undefined;
+  const text = describeCorrections(hits);
+  return text === '' ? undefined : text;
 }
 
 /** A row has room for one short excerpt. */

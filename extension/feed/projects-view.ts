@@ -332,8 +332,8 @@ export class ProjectsView implements vscode.Disposable {
         const id = this.getProjectId(source, origin);
         const isOwn = this.projects.findOwner(source, origin) !== undefined;
         const isArchived = archivedProjects.includes(origin);
-        const known = nodes.get(id);
-        if (count + guideCount > (known === undefined ? 0 : known.count + known.guideCount))
+        const existing = nodes.get(id);
+        if (count + guideCount > (existing === undefined ? 0 : existing.count + existing.guideCount))
           nodes.set(id, { kind: 'project', id, source, origin, count, guideCount, isOwn, isArchived });
       }
     }
@@ -394,8 +394,8 @@ export class ProjectsView implements vscode.Disposable {
 
   private async loadCategories(catalog: Catalog, { id, source, origin }: ProjectNode): Promise<CategoryNode[]> {
     const position = JSON.stringify([source, (await catalog.readSummary())?.progress?.cursor]);
-    const known = this.contents.get(id);
-    if (known?.position === position) return known.nodes;
+    const existing = this.contents.get(id);
+    if (existing?.position === position) return existing.nodes;
     const nodes = (await catalog.listContents(origin)).map(([category, sequences]): CategoryNode => ({
       kind: 'category',
       id: `${id} ${category}`,

@@ -70,7 +70,9 @@ export function isSending(status: ProjectStatus): boolean {
 }
 
 /**
- * The feed states, from most to least healthy. Each state maps to the reason, if any, that new entries can't arrive.
+ * The feed states, from most to least healthy. The manifest chooses a welcome view by these names. Each state maps to
+ * the reason, if any, that new entries can't arrive. `filling` means that the feed has rows or a message, and `foreign`
+ * that the project's connection file isn't trusted.
  */
 const OFFLINE_REASONS = {
   filling: undefined,
@@ -92,7 +94,7 @@ const OFFLINE_REASONS = {
 export type FeedState = keyof typeof OFFLINE_REASONS;
 export const FEED_STATES = Object.keys(OFFLINE_REASONS) as readonly FeedState[];
 
-/** The note shown above cached entries while syncing is stopped. */
+/** The notice shown above cached entries while syncing is stopped. */
 export const getCachedNotice = (state: FeedState): string | undefined =>
   OFFLINE_REASONS[state] && `${OFFLINE_REASONS[state]}. Showing cached entries.`;
 

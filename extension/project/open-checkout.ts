@@ -1,11 +1,11 @@
-/** Opens the operation layer for the editor. Does not import `vscode`. */
+/** Opens a `Checkout`, through which the editor makes every change to a project. Does not import `vscode`. */
 
 import { PERSON_POLICY, type Policy } from '../../core/client/operations/change';
 import { type Checkout, openCheckout } from '../../core/client/operations/checkout';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import type { Env } from '../../core/machine/files/platform';
 
-/** A task's row is what its readers see, so Done tells them too. */
+/** In the editor, a task's row shows what its readers see, so marking it as done also shares that. */
 const EDITOR_POLICY: Policy = { ...PERSON_POLICY, sharesTaskState: true };
 
 /** Open one for each command, because a checkout doesn't notice what other programs change. */

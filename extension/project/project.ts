@@ -1,4 +1,9 @@
-/** A workspace project: its `.context` folder, decision records, hub connection and share state. */
+/**
+ * One of the window's projects: its `.context` folder, decision records, hub connection and share state. It watches the
+ * project's files, runs its sync client, and notifies the views through `WorkspaceProjects`.
+ *
+ * The "reports" are the flags on the project's shared entries, and their replacements by other entries.
+ */
 
 import fs from 'node:fs';
 import * as vscode from 'vscode';
@@ -52,7 +57,10 @@ export type FeedEvent =
   /** Anything in the cache or in the decision records may have changed. */
   | { readonly kind: 'loaded' }
   | { readonly kind: 'received'; readonly entries: readonly StoredEntry[] }
-  /** Entries were hidden or retracted, or their flags or replacements may have changed. */
+  /**
+   * Entries were hidden or retracted, or their flags or replacements may have changed. `marks` has the log lines that
+   * say so, if any.
+   */
   | { readonly kind: 'marked'; readonly marks: readonly SequencedMark[] }
   /** The project was removed from the workspace. */
   | { readonly kind: 'gone' };
@@ -352,7 +360,7 @@ export class OpenProject {
     return new SyncClient({
       projectDir: this.paths.root,
       env,
-      onChange: (sync) => this.noteSyncChange(connection, sync, progress),
+      onChange: (sync) => this.handleSyncChange(connection, sync, progress),
       onEntries: (entries) => this.emit({ kind: 'received', entries }),
       onMarks: (marks) => {
         this.emit({ kind: 'marked', marks });
@@ -369,7 +377,7 @@ export class OpenProject {
     });
   }
 
-  private noteSyncChange(connection: ConnectionInfo, sync: SyncSnapshot, progress: SyncProgress): void {
+  private handleSyncChange(connection: ConnectionInfo, sync: SyncSnapshot, progress: SyncProgress): void {
     const isHubShutDown = connection.isLocal && this.services.hub.isShutDown;
     this.setStatus({ kind: 'connected', connection, sync, isHubShutDown });
 

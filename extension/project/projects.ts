@@ -36,7 +36,10 @@ export class WorkspaceProjects implements vscode.Disposable {
   /** How many updates are still loading their projects. Until they have loaded, none of them looks connected. */
   private loadingCount = 0;
   private isClosed = false;
-  /** Reads a hub that the user has joined while no project in the window is connected. It has no files, and can't write. */
+  /**
+   * The user's read-only project. It is set while no project in the window is connected, so that the feed can still
+   * show a hub that the user has joined. It has no files, and can't write.
+   */
   hubReader: Project | undefined;
   /** Fires with the project that changed, or with `undefined` when a project is added or removed. */
   readonly onDidChange = this.changeEmitter.event;
@@ -51,7 +54,7 @@ export class WorkspaceProjects implements vscode.Disposable {
     return [...this.byRoot.values()];
   }
 
-  /** The projects whose entries the feed shows. */
+  /** The projects through which the feed receives entries: the window's own, and {@link hubReader} if there is one. */
   get readers(): readonly Project[] {
     return this.hubReader === undefined ? this.all : [...this.all, this.hubReader];
   }

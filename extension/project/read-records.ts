@@ -1,4 +1,7 @@
-/** Reads a project's decision records, and decides what the user can do with each. Does not import `vscode`. */
+/**
+ * Reads a project's decision records (ADRs) for the views, and decides what the user can do with each, such as accept
+ * or retire it. Does not import `vscode`.
+ */
 
 import { compareNaturally } from '../../core/base/compare-naturally';
 import type { Catalog } from '../../core/client/catalog/catalog';
@@ -26,7 +29,7 @@ export interface ProjectRecord {
 export interface ProjectRecords {
   /** Sorted by folder, and then by number. */
   readonly all: readonly ProjectRecord[];
-  /** About the files and folders that were skipped. */
+  /** Messages about the files and folders that were skipped. */
   readonly warnings: readonly string[];
 }
 

@@ -1,4 +1,4 @@
-/** Finds the decision record that a file holds. */
+/** Finds the decision record (ADR) that a file contains. */
 
 import type * as vscode from 'vscode';
 import { toRelativePath } from '../../core/machine/files/relative-path';

@@ -9,7 +9,7 @@ import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';
 
 /** @param draft the branch, if the change is a draft */
-async function nameReaders(
+async function nameAudience(
   hub: HubService,
   { address, isLocal }: ConnectionInfo,
   draft: string | undefined,
@@ -20,16 +20,16 @@ async function nameReaders(
 }
 
 /** @returns undefined if the project isn't connected */
-export async function nameNewReaders(
+export async function nameNewAudience(
   hub: HubService,
   { connection, paths }: Project,
   type: EntryType,
 ): Promise<string | undefined> {
-  return connection && nameReaders(hub, connection, await (await openEditorCheckout(paths)).predictDraft(type));
+  return connection && nameAudience(hub, connection, await (await openEditorCheckout(paths)).predictDraft(type));
 }
 
 export async function describeNewAudience(hub: HubService, project: Project, type: EntryType): Promise<string> {
-  const readers = await nameNewReaders(hub, project, type);
+  const readers = await nameNewAudience(hub, project, type);
   return readers === undefined
     ? "This project isn't connected yet. You will be asked before other users can read the entry."
     : `It will be shared with ${readers}.`;
@@ -39,5 +39,5 @@ export async function describePlanAudience(hub: HubService, { connection }: Proj
   const versions = steps.map(({ version }) => version).filter((version) => version !== undefined);
   if (connection === undefined || versions.length === 0) return 'This changes only your files.';
   const draft = versions.map(({ meta }) => meta?.draft).find((branch) => branch !== undefined);
-  return `The change will be shared with ${await nameReaders(hub, connection, draft)}.`;
+  return `The change will be shared with ${await nameAudience(hub, connection, draft)}.`;
 }

@@ -1,4 +1,4 @@
-/** Shows the actions above an entry's own document. The first says who will get the entry. */
+/** Shows the actions above the document in which an entry is being written. The first says who will get the entry. */
 
 import * as vscode from 'vscode';
 import { onHubError } from '../../core/base/errors';
@@ -7,7 +7,7 @@ import { withoutIcons } from '../common/safe-text';
 import { toStableCommand } from '../common/stable-command';
 import type { HubService } from '../hub/hub-service';
 import type { WorkspaceProjects } from '../project/projects';
-import { nameNewReaders } from './audience';
+import { nameNewAudience } from './audience';
 import type { EntryDocuments } from './entry-documents';
 
 export function provideDocumentLenses(
@@ -21,8 +21,8 @@ export function provideDocumentLenses(
 
     const { file, root, type, replaces } = document;
     const project = projects.byId(root);
-    const readers = project && (await nameNewReaders(hub, project, type).catch(onHubError(() => undefined)));
-    const share = readers === undefined ? 'Share…' : `Share with ${withoutIcons(readers)}`;
+    const audience = project && (await nameNewAudience(hub, project, type).catch(onHubError(() => undefined)));
+    const share = audience === undefined ? 'Share…' : `Share with ${withoutIcons(audience)}`;
     const replacedTitle = replaces && withoutIcons(toPlainTitle(replaces.title, 60));
     const commands: vscode.Command[] = [
       // A lens drops an ordinary space after an icon.

@@ -1,6 +1,7 @@
 /**
  * Keeps each entry that is being written in a Markdown file of its own, outside the project. So saving it changes
- * nothing that Git, an agent or the hub can see. Does not import `vscode`.
+ * nothing that Git, an agent or the hub can see. That file is the entry's "document". Its "purpose", stored beside it,
+ * says which project it is for, and whether it adds, edits or replaces an entry. Does not import `vscode`.
  */
 
 import fs from 'node:fs';
@@ -47,7 +48,7 @@ export interface SavedDocument extends EntryDocument {
 }
 
 /** Whether the user would lose something if the document were deleted. */
-export function hasOwnText({ untouchedText }: DocumentPurpose, text: string): boolean {
+export function hasUserText({ untouchedText }: DocumentPurpose, text: string): boolean {
   const trimmedText = toLf(text).trim();
   return trimmedText !== '' && trimmedText !== untouchedText.trim();
 }

@@ -1,4 +1,7 @@
-/** Opens and closes entries' own documents, and knows which of them are unfinished. */
+/**
+ * Opens and closes the temporary documents in which entries are written (see `document-store.ts`), and knows which of
+ * them are unfinished.
+ */
 
 import path from 'node:path';
 import * as vscode from 'vscode';
@@ -7,7 +10,7 @@ import { parseNewDocument } from '../../core/documents/authoring/entry-document'
 import { saveDocument } from '../common/save-document';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
-import { type DocumentPurpose, DocumentStore, type EntryDocument, hasOwnText } from './document-store';
+import { type DocumentPurpose, DocumentStore, type EntryDocument, hasUserText } from './document-store';
 
 export interface UnfinishedDocument extends EntryDocument {
   readonly project: Project;
@@ -62,7 +65,7 @@ export class EntryDocuments implements vscode.Disposable {
     return uri.fsPath.startsWith(this.store.folder);
   }
 
-  /** @returns undefined unless the URI is an entry's own document */
+  /** @returns undefined unless the URI is an entry's document */
   async find(uri: vscode.Uri | undefined): Promise<EntryDocument | undefined> {
     return uri?.scheme === 'file' ? this.store.find(uri.fsPath) : undefined;
   }
@@ -82,14 +85,14 @@ export class EntryDocuments implements vscode.Disposable {
     const edits = (await this.store.list()).filter((saved) => saved.root === root && saved.original?.id === id);
     // Skip an untouched document that has no tab here. It is either left from a closed window, and would show an
     // outdated text, or open in another window.
-    return edits.find((edit) => hasOwnText(edit, edit.text) || listTabs(edit.file).length > 0);
+    return edits.find((edit) => hasUserText(edit, edit.text) || listTabs(edit.file).length > 0);
   }
 
-  /** Lists the documents of the window's projects that have text of their own. */
+  /** Lists the documents of the window's projects in which the user has written something. */
   async listUnfinished(): Promise<UnfinishedDocument[]> {
     return (await this.store.list()).flatMap(({ text, ...document }) => {
       const project = this.projects.byId(document.root);
-      if (project === undefined || !hasOwnText(document, text)) return [];
+      if (project === undefined || !hasUserText(document, text)) return [];
       return {
         ...document,
         project,
@@ -114,7 +117,7 @@ export class EntryDocuments implements vscode.Disposable {
 
   private async removeIfUnused(file: string): Promise<void> {
     const document = await this.store.read(file);
-    if (document !== undefined && !hasOwnText(document, document.text) && listTabs(file).length === 0)
+    if (document !== undefined && !hasUserText(document, document.text) && listTabs(file).length === 0)
       this.store.remove(document);
   }
 }

@@ -118,7 +118,9 @@ export class Sharing {
     return result.steps[0]?.outcome;
   }
 
-  /** Records that the user chose this hub explicitly, so that sharing the first entry doesn't require confirmation. */
+  /**
+   * Remembers that the user chose this hub explicitly, so that sharing the first entry doesn't require confirmation.
+   */
   async trustHub(project: Project, { address, trust }: Pick<ConnectionInfo, 'address' | 'trust'>): Promise<void> {
     const trustedHubs = { ...this.readTrustedHubs(), [project.id]: identifyHub(trust, address) };
     await this.workspaceState.update(TRUSTED_HUBS_KEY, trustedHubs);

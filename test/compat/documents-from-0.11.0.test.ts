@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { DocumentStore, hasOwnText, type SavedDocument } from '../../extension/share/document-store';
+import { DocumentStore, hasUserText, type SavedDocument } from '../../extension/share/document-store';
 import { removeTempDirs, tempDir, userEnv } from '../support/processes';
 import { unpackReleased } from '../support/released';
 import { runCommand } from '../support/run-command';
@@ -36,7 +36,7 @@ describe("the editor's unfinished documents of 0.11.0", () => {
         ['Edit - Bill in cents.md', ROOT, 'decision', EDITED_ID],
       ],
     );
-    for (const document of documents) assert.ok(hasOwnText(document, document.text), document.file);
+    for (const document of documents) assert.ok(hasUserText(document, document.text), document.file);
   });
 
   it('become a new entry with all of their text', async () => {

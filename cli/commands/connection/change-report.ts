@@ -34,7 +34,7 @@ type ListedEntry = Pick<ProjectItem, 'id' | 'type'> & {
   /** Shown in place of the ID. By default, it is that of the first of the versions. */
   readonly number?: number | undefined;
   readonly versions?: ProjectItem['versions'];
-  /** If it is a record's, the label is shown in place of the number. */
+  /** If it is an ADR's, the label is shown in place of the number. */
   readonly content?: string | undefined;
   /** Follows the title. */
   readonly suffix?: string;
@@ -71,7 +71,7 @@ export const toEditRow = (
   },
 });
 
-/** Names an entry by its record's label, its number or the start of its ID, whichever it has first. */
+/** Names an entry by its ADR label, its number or the start of its ID, whichever it has first. */
 function formatRowName({ id, content = '', versions = [], number = getFirstNumber(versions) }: ListedEntry): string {
   const name = formatEntryName({ label: parseRecordContent(content)?.label, number });
   return name === '' ? id.slice(0, SHORT_ID_LENGTH) : name.padEnd(SHORT_ID_LENGTH);
@@ -130,7 +130,7 @@ function withLeftOutSections(item: ProjectItem): ListedEntry | [] {
   };
 }
 
-function withAnswers(item: ProjectItem, wording: Wording): ListedEntry {
+function withUnmergedAdvice(item: ProjectItem, wording: Wording): ListedEntry {
   const { details = [] } = withNewerVersion(item, wording);
   const entry = { id: item.id, number: getFirstNumber(item.versions), isInFile: item.content !== undefined };
   const answers = formatUnmergedAnswers(entry);
@@ -162,13 +162,15 @@ export function formatChangeLines(
     ({ hasUnsharedEdit, state }) => hasUnsharedEdit && !['unmerged', 'shared'].includes(state),
   );
   const diverged = select('diverged');
-  const waiting = items.filter(({ awaitedId, newerVersion }) => awaitedId !== undefined && newerVersion === undefined);
+  const awaitingSuccessor = items.filter(
+    ({ awaitedId, newerVersion }) => awaitedId !== undefined && newerVersion === undefined,
+  );
   const deleted = select('deleted').filter(({ hasUnsharedEdit }) => !hasUnsharedEdit);
   const neverShared = select('local').filter(({ isLocalGuideline }) => isLocalGuideline !== true);
 
   const corrected = items.filter(isCorrectedAfterRetraction);
-  const ownCorrected = corrected.filter(({ versions }) => isOwnRetraction(versions));
-  const otherCorrected = corrected.filter(({ versions }) => !isOwnRetraction(versions));
+  const correctedAfterOwnRetraction = corrected.filter(({ versions }) => isOwnRetraction(versions));
+  const correctedAfterOtherRetraction = corrected.filter(({ versions }) => !isOwnRetraction(versions));
 
   const unconfirmed = select('behind').filter(lacksOnlyWarning);
   const selectBehind = (revertedTo: RevertedText | undefined): ProjectItem[] =>
@@ -197,7 +199,7 @@ export function formatChangeLines(
     ),
     ...formatSection(
       'Replaced here, but still current for readers. To share both, share the replacement:',
-      waiting.map((item) => ({ ...item, details: [shellCommand`ctx share --id ${item.awaitedId ?? ''}`] })),
+      awaitingSuccessor.map((item) => ({ ...item, details: [shellCommand`ctx share --id ${item.awaitedId ?? ''}`] })),
     ),
     ...formatSection(
       `Not shared, because a newer version exists. Merge or rebase first, or overwrite: ctx share --id ${formatId(diverged)} --replace`,
@@ -209,15 +211,18 @@ export function formatChangeLines(
     ),
     ...formatSection(
       "Shared, but never merged into the default branch, as of this clone's last fetch:",
-      select('unmerged').map((item) => withAnswers(item, wording)),
+      select('unmerged').map((item) => withUnmergedAdvice(item, wording)),
     ),
     ...formatSection(
-      formatHeading('Retracted. To share a corrected version:', `ctx share --id ${formatId(ownCorrected)}`),
-      ownCorrected.map((item) => toRetractedRow(item, wording)),
+      formatHeading(
+        'Retracted. To share a corrected version:',
+        `ctx share --id ${formatId(correctedAfterOwnRetraction)}`,
+      ),
+      correctedAfterOwnRetraction.map((item) => toRetractedRow(item, wording)),
     ),
     ...formatSection(
-      `Retracted on another machine. If your text is safe to share: ctx share --id ${formatId(otherCorrected)} --replace`,
-      otherCorrected.map((item) => toRetractedRow(item, wording)),
+      `Retracted on another machine. If your text is safe to share: ctx share --id ${formatId(correctedAfterOtherRetraction)} --replace`,
+      correctedAfterOtherRetraction.map((item) => toRetractedRow(item, wording)),
     ),
     ...formatSection(
       `Reverted in Git, but readers still have the newer version. To share your text: ctx share --id ${formatId(reverted)} --replace`,

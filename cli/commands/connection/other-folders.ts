@@ -24,9 +24,9 @@ const getProjectKey = ({ hub_id, project }: Connection): string => `${hub_id} ${
 
 /** Reads only local files. A project's flags are counted once, however many clones and worktrees it has. */
 export async function findWaitingFolders(paths: ProjectPaths, env: Env): Promise<readonly WaitingFolder[]> {
-  const ownFolder = findHubFolder(paths, env);
-  const ownConnection = await readConnection(paths, env);
-  const countedProjects = new Set(ownConnection && [getProjectKey(ownConnection)]);
+  const currentFolder = findHubFolder(paths, env);
+  const currentConnection = await readConnection(paths, env);
+  const countedProjects = new Set(currentConnection && [getProjectKey(currentConnection)]);
   // Sort the main checkouts before their linked worktrees.
   const projects = (await listConnectedProjects(env)).toSorted(
     (a, b) => Number(a.link !== undefined) - Number(b.link !== undefined),
@@ -35,7 +35,7 @@ export async function findWaitingFolders(paths: ProjectPaths, env: Env): Promise
   const waitingByRoot = new Map<string, WaitingFolder>();
   for (const { connection, link, folder, backup } of projects) {
     const root = folder?.realRoot ?? link?.main;
-    if (root === undefined || connection.project === '' || backup.dir === ownFolder?.backupDir) continue;
+    if (root === undefined || connection.project === '' || backup.dir === currentFolder?.backupDir) continue;
 
     const isCounted = countedProjects.has(getProjectKey(connection));
     countedProjects.add(getProjectKey(connection));

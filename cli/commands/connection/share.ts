@@ -206,7 +206,8 @@ function explainLeftOut(items: readonly ProjectItem[], io: ProgramIo): void {
   if (lines.length > 0) io.stderr(`${lines.join('\n')}\n`);
 }
 
-function previewHeldEntries({ steps }: Plan, io: ProgramIo): void {
+/** Warns about the entries that aren't sent, because sections below them would be left out. */
+function previewIncompleteEntries({ steps }: Plan, io: ProgramIo): void {
   for (const { refusal, held, leftOutSections } of steps) {
     if (leftOutSections === undefined) continue;
     if (refusal !== undefined) io.stderr(`Would hold back an entry: ${sanitizeLine(toError(refusal).message)}\n`);
@@ -243,12 +244,12 @@ async function sendEdits(context: ShareContext, kinds: readonly EntryKind[] | un
   const isOnlyRules = kinds?.every((kind) => kind === 'rule') === true;
   if (!isOnlyRules) await addWarnings(context);
 
-  // Plan what to send. An entry is held back if some of its sections would be left out.
+  // Plan what to send. An entry isn't sent if some of its sections would be left out.
   const editsPlan = await checkout.plan({ kind: 'share edits', kinds });
   const { leftOutItems, states } = editsPlan;
   const plan = flags.dryRun === true ? editsPlan : await offerToJoin(checkout, editsPlan, flags, io);
-  const heldIds = new Set(plan.steps.filter((step) => step.leftOutSections !== undefined).map(({ id }) => id));
-  const sentItems = editsPlan.items.filter(({ id }) => !heldIds.has(id));
+  const incompleteIds = new Set(plan.steps.filter((step) => step.leftOutSections !== undefined).map(({ id }) => id));
+  const sentItems = editsPlan.items.filter(({ id }) => !incompleteIds.has(id));
   if (kinds !== undefined) await warnAboutUncommittedRules(sentItems, context);
 
   const rows = sentItems.map((item) => toEditRow(item, chooseWording(io)));
@@ -270,7 +271,7 @@ async function sendEdits(context: ShareContext, kinds: readonly EntryKind[] | un
   const skippedItems = states.items.filter((item) => isSkippedChange(item, plan));
   printSkipped({ conflicts: states.conflicts, items: skippedItems }, io);
   explainLeftOut(leftOutItems, io);
-  if (!shouldSend) previewHeldEntries(plan, io);
+  if (!shouldSend) previewIncompleteEntries(plan, io);
   describeHiddenEntries(states).forEach(createNoticePrinter(io));
 
   if (!shouldSend && flags.dryRun !== true) await sendQueuedEntries(context);
@@ -315,7 +316,7 @@ async function shareMergedBranch(context: ShareContext): Promise<number> {
     return sendExitCode === 0 ? exitCode : sendExitCode;
   }
 
-  previewHeldEntries(plan, io);
+  previewIncompleteEntries(plan, io);
   const entries = plan.steps.map(({ version }) => version).filter((version) => version !== undefined);
   const jsonEntries = entries.map((entry) => ({
     id: entry.id,
@@ -411,10 +412,10 @@ async function shareById(reference: string, context: ShareContext): Promise<numb
 
 /**
  * Answers the questions that come up while sending. Sharing a retracted entry again is allowed, because the command has
- * already asked about that.
+ * already asked about that. Any other question is left unanswered.
  */
 const createAnswers = ({ allowSecret }: ShareFlags): SendOptions => ({
-  ask: (question) => question === 'reshare' || undefined,
+  ask: (question) => (question === 'reshare' ? true : undefined),
   allowsSecret: allowSecret,
 });
 

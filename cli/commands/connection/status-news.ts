@@ -1,4 +1,7 @@
-/** The part of `ctx status` that is about other people: flags, mentions, answers, followed rules that are behind, and unread entries. */
+/**
+ * The part of `ctx status` that is about other people: flags, mentions, answers, followed rules that are behind, and
+ * unread entries.
+ */
 
 import { onHubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';
@@ -28,7 +31,7 @@ const MAX_COUNTED_ENTRIES = 1_000;
  * Finds the followed sources that have updates. Git sources are only listed, because fetching them can be slow or ask
  * for a password.
  */
-async function checkSources(paths: ProjectPaths, isOnline: boolean, { env, signal }: ProgramIo) {
+async function checkFollowedSources(paths: ProjectPaths, isOnline: boolean, { env, signal }: ProgramIo) {
   const sources = hasRuleFiles(paths.root) ? loadRulesConfig(paths.root, []).sources : [];
   // A source either names a project on the hub or is a Git repository.
   const gitSources = sources.filter(({ project }) => project === undefined).map(({ name }) => name);
@@ -73,7 +76,7 @@ export async function collectNews(
     flagLines: await formatOpenFlags(flags, catalog, getTerminalStyle(io)),
     dropped: mayHaveDropped ? await findDroppedEntries(paths, io.env) : [],
     otherFolders: await findWaitingFolders(paths, io.env),
-    ...(await checkSources(paths, isOnline, io)),
+    ...(await checkFollowedSources(paths, isOnline, io)),
   };
 }
 
@@ -122,9 +125,9 @@ export function formatNews(news: News, wording: Wording): string[] {
     [formatHeading('Unread:', 'ctx feed'), summarizeUnread(news)],
   ];
 
-  const ownLines = sections
+  const sectionLines = sections
     .filter(([, lines]) => lines.length > 0)
     .flatMap(([heading, lines]) => ['', heading, ...lines]);
   const droppedLines = news.dropped.length === 0 ? [] : ['', ...formatDroppedEntries(news.dropped)];
-  return [...droppedLines, ...ownLines, ...formatWaitingFolders(news.otherFolders, wording)];
+  return [...droppedLines, ...sectionLines, ...formatWaitingFolders(news.otherFolders, wording)];
 }

@@ -66,7 +66,7 @@ import { formatSubscription } from './subscription';
 
 const SYNC_TIMEOUT_MS = 1_000;
 
-/** Leaves out the changes that the hub's mirror settles after a merge, unless some sections would be left out. */
+/** Leaves out the changes that the hub's mirror publishes after a merge, unless some sections would be left out. */
 const omitLeftToMirror = (states: ProjectStates): ProjectStates => ({
   ...states,
   items: states.items.filter((item) => !isLeftToMirror(item) || item.leftOutSections !== undefined),
@@ -74,7 +74,7 @@ const omitLeftToMirror = (states: ProjectStates): ProjectStates => ({
 
 /**
  * Syncs, unless neither the hub nor the project's files have changed since the last sync. A sync is worth skipping,
- * because it reads the whole ledger (this machine's record of which of the project's entries are on the hub).
+ * because it reads the whole ledger (this machine's list of which of the project's entries are on the hub).
  */
 async function receiveUnlessCurrent(
   folder: HubFolder,
@@ -151,7 +151,7 @@ async function collectStatus(
   return {
     wording: chooseWording(io),
     names: needsNames ? await readVersionNames(folder) : undefined,
-    heldCount: Object.keys(held).filter((key) => key.startsWith(`${connection.project}/`)).length,
+    unpublishedCount: Object.keys(held).filter((key) => key.startsWith(`${connection.project}/`)).length,
     drafts: await (await openCommandCheckout(paths, io, askGit)).listOwnDrafts(),
     connection,
     cursor,
@@ -246,25 +246,25 @@ function formatHubLines({ connection, cursor, hub }: ProjectStatus): string[] {
   if (hub instanceof HubError) return [`Hub:      unreachable (${hub.step ?? hub.code}): ${hub.message}`];
   const { role, hub: id, head, access = {} } = hub.hello;
   const limits = formatReadLimits(access);
-  const limitsNote = limits === '' ? '' : `limited by the operator to ${sanitizeLine(limits)}`;
-  const accessNote = access.pending === true ? formatPendingApproval(getClientId(connection)) : limitsNote;
-  const lastSyncNote = `last synced with hub ${connection.hub_id} at ${formatPosition(cursor)}`;
+  const limitsText = limits === '' ? '' : `limited by the operator to ${sanitizeLine(limits)}`;
+  const accessText = access.pending === true ? formatPendingApproval(getClientId(connection)) : limitsText;
+  const lastSyncText = `last synced with hub ${connection.hub_id} at ${formatPosition(cursor)}`;
 
   const lines = [
     `Hub:      ${hub.address}, ${role}, id ${sanitizeLine(id)}`,
     `Hub at:   ${formatPosition(head)}`,
     `Lag:      ${getLag(hub, cursor)}`,
   ];
-  if (accessNote !== '') lines.push(`Access:   ${accessNote}`);
+  if (accessText !== '') lines.push(`Access:   ${accessText}`);
   for (const problem of getHubProblems(hub)) lines.push(`Problem:  the hub reports: ${sanitizeLine(problem)}`);
   if (isRestored(hub))
-    lines.push(`History:  the hub was restored (${lastSyncNote}). Run "ctx sync" to download its entries again.`);
+    lines.push(`History:  the hub was restored (${lastSyncText}). Run "ctx sync" to download its entries again.`);
   return lines;
 }
 
 function formatDetails(status: ProjectStatus): string[] {
   const { connection, cursor, pendingEntries, states, unverifiedCount, rejections, wording, names } = status;
-  const unverifiedNote =
+  const unverifiedText =
     unverifiedCount === 0 ? '' : `, plus ${pluralize(unverifiedCount, 'unverified line')} that ctx won't send`;
 
   const lines = [
@@ -280,7 +280,7 @@ function formatDetails(status: ProjectStatus): string[] {
   return [
     ...lines,
     `Local at: ${formatPosition(cursor)}`,
-    `Outbox:   ${outboxText}${unverifiedNote}`,
+    `Outbox:   ${outboxText}${unverifiedText}`,
     ...rejections.map(
       ({ entry, error }) => `Rejected: ${names?.getName(entry) ?? entry.id} (${error.code}): ${error.message}`,
     ),
@@ -289,12 +289,12 @@ function formatDetails(status: ProjectStatus): string[] {
   ];
 }
 
-function formatMirrorLines(mirror: MirrorInfo, heldCount: number): string[] {
+function formatMirrorLines(mirror: MirrorInfo, unpublishedCount: number): string[] {
   const lines = [`This project is ${describeMirrorState(mirror)}.`];
   if (mirror.stale) lines.push('Readers may lack what was merged. An operator can see why: ctx hub mirror');
-  if (heldCount > 0) {
+  if (unpublishedCount > 0) {
     lines.push(
-      `The hub hasn't published what was merged for ${pluralize(heldCount, 'entry', 'entries')}. An operator can see why: ctx hub mirror`,
+      `The hub hasn't published what was merged for ${pluralize(unpublishedCount, 'entry', 'entries')}. An operator can see why: ctx hub mirror`,
     );
   }
   return lines;
@@ -303,7 +303,7 @@ function formatMirrorLines(mirror: MirrorInfo, heldCount: number): string[] {
 /** Whether anything keeps the project from being called up to date. */
 function hasOpenItems(status: ProjectStatus): boolean {
   const { states, drafts, news } = status;
-  const unsettledItems = states.items.filter(
+  const itemsNeedingAction = states.items.filter(
     (item) => !['shared', 'local', 'retracted'].includes(item.state) && needsUserAction(item),
   );
   const staleDrafts = drafts.filter(({ isReworded, abandoned }) => isReworded || abandoned !== undefined);
@@ -314,7 +314,7 @@ function hasOpenItems(status: ProjectStatus): boolean {
   const lists = [
     status.pendingEntries,
     status.rejections,
-    unsettledItems,
+    itemsNeedingAction,
     staleDrafts,
     states.conflicts,
     editsWithLeftOutSections,
@@ -323,7 +323,7 @@ function hasOpenItems(status: ProjectStatus): boolean {
     news.dropped,
     news.outdatedSources,
   ];
-  const hasMirrorProblem = status.mirror?.stale === true || status.heldCount > 0;
+  const hasMirrorProblem = status.mirror?.stale === true || status.unpublishedCount > 0;
   return lists.some((items) => items.length > 0) || hasMirrorProblem;
 }
 
@@ -331,7 +331,7 @@ function hasOpenItems(status: ProjectStatus): boolean {
  * Formats a summary in the style of `git status`: the client, the connection state and the entries that need attention.
  */
 function formatSummary(status: ProjectStatus, cloneLines: readonly string[] | undefined): string[] {
-  const { connection, hub, isSyncIncomplete, mirror, heldCount, wording, names } = status;
+  const { connection, hub, isSyncIncomplete, mirror, unpublishedCount, wording, names } = status;
   const { drafts, states, staleImports, pendingEntries, rejections, news } = status;
   const { project, client, hub_addr } = connection;
   const isOffline = hub instanceof HubError;
@@ -357,7 +357,7 @@ function formatSummary(status: ProjectStatus, cloneLines: readonly string[] | un
     ...explanationLines,
     ...(cloneLines ?? []),
   ];
-  if (mirror !== undefined) headerLines.push(...formatMirrorLines(mirror, heldCount));
+  if (mirror !== undefined) headerLines.push(...formatMirrorLines(mirror, unpublishedCount));
   if (isLeaderless) headerLines.push(LEADERLESS_WARNING);
 
   const pendingRows = pendingEntries.map(({ type, id, content }) => ({

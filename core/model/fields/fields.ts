@@ -24,7 +24,7 @@ const LABELS = new RegExp(String.raw`^([ \t]*)${buildLabelPattern()}[ \t]*`, 'gm
 /**
  * Finds the fields in a span of the text. Each runs from its label to the next label, or to the end of the span.
  * @param skippedBlocks sorted blocks, such as code, in which a label is only text
- * @param mayBeIndented whether a label inside a list item counts too
+ * @param mayBeIndented whether a label inside a list item is accepted too
  */
 export function findFields(text: string, span: Span, skippedBlocks: readonly Span[], mayBeIndented = false): Field[] {
   let blockIndex = 0;

@@ -1,6 +1,6 @@
 /** The substrings by which SQL and fast paths narrow their candidates, and those that stored indexes depend on. */
 
-/** The cache has a released index on this, so no other spelling of the label counts. */
+/** The cache has a released index on this, so no other spelling of the label is recognized. */
 export const REPLACES_MARKER = '**Replaces';
 
 // These find only what ctx itself has written.

@@ -15,7 +15,7 @@ export interface EntryText {
   readonly fields: readonly Field[];
   /** Where the options that the entry compares start, if they have statuses of their own. */
   readonly optionsStart: number | undefined;
-  /** Finds a key's fields, of which the first counts. Each ends with its first paragraph, because prose may follow. */
+  /** Finds a key's fields, of which the first applies. Each ends with its first paragraph, because prose may follow. */
   readonly findAll: (key: string) => readonly Field[];
   readonly getStage: () => DeclaredStage;
 }

@@ -37,8 +37,8 @@ export function foldText(text: string): string {
 }
 
 /**
- * Words that mean an entry is obsolete or was rejected. "Replaced" counts only in certain phrases, because a current
- * entry may say that it replaced something else.
+ * Words that mean an entry is obsolete or was rejected. "Replaced" means that only in certain phrases, because a
+ * current entry may say that it replaced something else.
  */
 export const OBSOLETE_WORDS = `
   superseded, superceded, superseeded, supersceded, replaced(?= by), replaced(?= with), replaced~, replaced(?= in), obsolete, obsoleted, outdated,

@@ -251,7 +251,7 @@ interface NoteRow {
 export interface EntryDetail extends EntryLink, LifecycleFields, TextTargets, Pick<EntryRow, 'reason'> {
   /** By this, the hub finds a record's images. It isn't sent. */
   readonly record_hash?: string | undefined;
-  /** The text of a draft edit. All other fields have the text that counts. */
+  /** The text of a draft edit. All other fields have the text in effect. */
   readonly proposed_text?: string | undefined;
   readonly history: EntryHistory;
   /** The newest flags and answers, oldest first, and the number of earlier ones. */

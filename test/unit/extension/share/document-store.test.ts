@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { DocumentStore, hasOwnText } from '../../../../extension/share/document-store';
+import { DocumentStore, hasUserText } from '../../../../extension/share/document-store';
 import { removeTempDirs, tempDir } from '../../../support/processes';
 
 const NEW = { root: '/shop', type: 'decision', untouchedText: '' } as const;
@@ -66,7 +66,7 @@ describe("the store of entries' documents", () => {
   it("tells the user's text from an untouched or emptied document, with either line end", () => {
     const texts = [EDIT.untouchedText.replaceAll('\n', '\r\n'), ' \n', `${EDIT.untouchedText}More.`];
     assert.deepEqual(
-      texts.map((text) => hasOwnText(EDIT, text)),
+      texts.map((text) => hasUserText(EDIT, text)),
       [false, false, true],
     );
   });
