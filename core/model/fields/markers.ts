@@ -1,4 +1,7 @@
-/** The substrings by which SQL and fast paths narrow their candidates, and those that stored indexes depend on. */
+/**
+ * Pieces of field labels, such as `**Replaces`. Looking for one is a cheap way to rule out an entry without parsing it,
+ * in SQL or in code. Indexes and vectors on users' disks were built with some of these, so those can't change.
+ */
 
 /** The cache has a released index on this, so no other spelling of the label is recognized. */
 export const REPLACES_MARKER = '**Replaces';
@@ -10,8 +13,10 @@ export const RECORD_MARKER = '**Record**: ';
 export const COPY_MARKER = '**Copied from';
 
 /** A status can have many names, so only parsing rules it out. */
-export const mayHaveField = (text: string, key: string): boolean =>
-  key === 'replaces' ? text.includes(REPLACES_MARKER) : key === 'status' || new RegExp(`\\*\\*${key}`, 'i').test(text);
+export const mayHaveField = (text: string, fieldName: string): boolean =>
+  fieldName === 'replaces'
+    ? text.includes(REPLACES_MARKER)
+    : fieldName === 'status' || new RegExp(`\\*\\*${fieldName}`, 'i').test(text);
 
 export const mayHaveAbout = (text: string): boolean => mayHaveField(text, 'about');
 

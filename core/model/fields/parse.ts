@@ -1,4 +1,7 @@
-/** An entry's text, parsed. Readers and writers both find its fields here, so that they agree. */
+/**
+ * Parses an entry's text into its fields, such as `**Status**: Accepted`. Code that reads a field and code that edits
+ * one both find it here, so that they agree on where it is.
+ */
 
 import { lazy } from '../../base/lazy';
 import { type Field, findFields } from './fields';

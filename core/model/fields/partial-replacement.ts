@@ -5,18 +5,19 @@ export const REPLACED = String.raw`(?:super[sc]{1,2}ee?ded|replaced|obsoleted?|d
 const GAP = '[ *_,:(–—-]{1,6}';
 /** A limit after the successor: "(in part)", "(section 3 only)", "for uploads only". */
 const TRAILING_LIMIT = String.raw`(?:(?<!ed)[ ,]${IN_PART}[ *_.|]*$|\((?:${IN_PART}|partial|only [^()]{1,80}|[^()]{1,80} only)(?:\)|[:;,] )| for [^()]{1,80} only[ *_.|]*$)`;
+/** Matches "superseded in part", or "replaced by ADR 7 (section 3 only)". */
 const PARTIAL_REPLACEMENT = new RegExp(
   String.raw`${REPLACED}(?:${GAP}(?:only )?(?:${IN_PART}|partial(?=\)))(?!\p{L}| because| due)|[ *_:|]{1,6}(?:by|durch|par|por|door)(?!\p{L})[^;\n]{1,400}?${TRAILING_LIMIT})`,
   'giu',
 );
-/** What ctx writes is always a whole replacement, whatever reason follows. */
-const OWN_STATUS = /^\W*superseded by \([^\s()]+\)/i;
+/** Matches "Superseded by (<ID>)". That is always a whole replacement, whatever reason follows. */
+const STATUS_WRITTEN_BY_CTX = /^\W*superseded by \([^\s()]+\)/i;
 
 export const isPartialReplacement = (line: string): boolean => markPartialReplacement(line) !== line;
 
 /** Replaces the words of a partial replacement in a line with "amended". */
 export const markPartialReplacement = (line: string): string =>
-  OWN_STATUS.test(line) ? line : line.replaceAll(PARTIAL_REPLACEMENT, 'amended');
+  STATUS_WRITTEN_BY_CTX.test(line) ? line : line.replaceAll(PARTIAL_REPLACEMENT, 'amended');
 
 const AMENDED = new RegExp(
   String.raw`^\W*(?:amended|extended|refined|clarified|${IN_PART}[ -]${REPLACED})(?!\p{L})`,

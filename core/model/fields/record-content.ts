@@ -1,7 +1,8 @@
 /**
- * Reads the content in which a decision record travels (docs/reference/protocol/entries.md#decision-records).
- * `formatRecordContent` writes it. Each fact is a field of one line, and the document is quoted, so that none of its
- * lines is a field.
+ * Reads the text of an entry that was made from a record, which is an ADR or an RFC. `formatRecordContent` writes that
+ * text (docs/reference/protocol/entries.md#decision-records). It has a title, then facts such as `**Status**:
+ * Accepted`, each a field of one line, and then the document: the text of the record's file. Each line of the document
+ * starts with `>`, so that none of them is taken for a field.
  */
 
 import type { Span } from './fields';
@@ -34,7 +35,8 @@ export interface RecordContent {
 
 function parse(content: string): RecordContent | undefined {
   const start = content.indexOf(DOCUMENT_START);
-  const end = start === -1 ? -1 : content.lastIndexOf('\n\n**Source**: ');
+  if (start === -1) return undefined;
+  const end = content.lastIndexOf('\n\n**Source**: ');
   if (end <= start) return undefined;
 
   const [title = '', ...paragraphs] = (content.slice(0, start) + content.slice(end)).split('\n\n');
@@ -77,6 +79,7 @@ export function parseRecordContent(content: string): RecordContent | undefined {
 export const renderRecordFields = ({ fields }: RecordContent, names: readonly string[]): string[] =>
   names.filter((name) => fields.has(name)).map((name) => `**${name}**: ${fields.get(name) ?? ''}`);
 
+/** The fields that say whether a record still applies. */
 const LIFECYCLE_FIELDS = ['Status', 'Replaces', 'Confirmed', 'Not confirmed'];
 
 /** Returns any entry as plain text for a reader. For a record, that is its facts and then its document as written. */
@@ -89,13 +92,17 @@ export function toReadableText(content: string): string {
 
 /** Lists the fields that a page shows beside the document. A status that the document states isn't repeated. */
 export function listPageFields({ fields }: RecordContent): string[] {
+  // Matches a status that ctx wrote, which starts with "Retired", or with "Superseded by" and an ID in parentheses.
   const isSetByCtx = /^(?:Retired\b|Superseded by .*\))/.test(fields.get('Status') ?? '');
   return [...LIFECYCLE_FIELDS, 'Source'].filter((name) => fields.has(name) && (name !== 'Status' || isSetByCtx));
 }
 
+/** Matches YAML front matter between `---` lines, or TOML between `+++` lines. The second group is what they enclose. */
+const FRONT_MATTER = /^(---|\+\+\+)[ \t]*\n(?!\n)([^]*?)\n\1[ \t]*(?:\n|$)/;
+
 /** Splits a document into its front matter, without the lines around that, and the rest. */
 export function splitDocument(document: string): { readonly frontMatter: string; readonly body: string } {
-  const [block = '', , frontMatter = ''] = /^(---|\+\+\+)[ \t]*\n(?!\n)([^]*?)\n\1[ \t]*(?:\n|$)/.exec(document) ?? [];
+  const [block = '', , frontMatter = ''] = FRONT_MATTER.exec(document) ?? [];
   return { frontMatter, body: document.slice(block.length) };
 }
 
@@ -113,10 +120,9 @@ export function getRecordBody(content: string): string | undefined {
 
 /** Returns a record with another text in place of its document, for display. */
 export function replaceDocument(content: string, document: string): string {
-  const { start = 0, end = 0 } = parseRecordContent(content)?.documentSpan ?? {};
-  return start === 0
-    ? content
-    : `${content.slice(0, start)}> ${document.replaceAll('\n', '\n> ')}${content.slice(end)}`;
+  const span = parseRecordContent(content)?.documentSpan;
+  if (span === undefined) return content;
+  return `${content.slice(0, span.start)}> ${document.replaceAll('\n', '\n> ')}${content.slice(span.end)}`;
 }
 
 /** Returns any entry's title and text. A record's text has neither its facts nor its front matter. */

@@ -58,7 +58,8 @@ export function listOpeningParagraphs(document: string): string[] {
     const [, heading = '', text = ''] = /^(#{1,6} .*)([^]*)/.exec(section) ?? [];
     if (startsOption(heading)) break;
     if (text.trim() === '' || STATUS_HEADING.test(heading) || NAVIGATION_HEADING.test(heading)) continue;
-    paragraphs.push(text.trim().split('\n\n', 1).join());
+    const [firstParagraph = ''] = text.trim().split('\n\n', 1);
+    paragraphs.push(firstParagraph);
   }
   return paragraphs;
 }

@@ -1,4 +1,7 @@
-/** Finds the warning that a record opens with. Every row of a list gets here, and the lexer is slow to load. */
+/**
+ * Finds the warning that an ADR opens with, such as "**Warning:** we no longer do this". It runs for every row of a
+ * list, so it uses patterns instead of the Markdown lexer, which is slow to load.
+ */
 
 import { toPlainText } from './plain';
 import { getRecordHead } from './record-head';
@@ -14,7 +17,7 @@ const LABEL = new RegExp(
   ].join('|'),
   'gimu',
 );
-/** Most notes are only remarks. */
+/** Text under "Note" or "Important" is a warning only if it also matches `NO_LONGER`. */
 const REMARK_KIND = /^(?:note|important)$/i;
 const NO_LONGER = /\b(?:we|this(?: \w+)?) (?:(?:is|are) )?no longer\b/i;
 

@@ -1,6 +1,7 @@
 /**
- * Finds the replacements that the rest of their sentence limits, as in "Supersedes ADR 94, but only for uploads", and
- * marks them with "(in part)", which the readers of statuses and claims understand.
+ * Finds where an ADR replaces only a part of another, as in "Supersedes ADR 94, but only for uploads", and inserts "(in
+ * part)". The code that reads statuses and claims then has only that one form to recognize. A claim is a phrase that
+ * says which record replaces which, such as "Supersedes ADR 94" or "Replaced by ADR 96".
  */
 
 import { lazy } from '../../base/lazy';
@@ -66,35 +67,38 @@ function toLine(text: string): string {
 
 /**
  * Whether the words after a reference limit the replacement to a part of the record.
- * @param isReplaced whether the words follow the older record. After its successor, "section 2" is a part of that.
+ * @param isAfterOlderRecord whether the reference is to the replaced record. In "Superseded by ADR 96, section 2", it
+ * is to the successor, and "section 2" limits nothing.
  */
-function isLimit(words: string, isReplaced: boolean): boolean {
+function isLimit(words: string, isAfterOlderRecord: boolean): boolean {
   const { limit, partName } = getPatterns();
   return (
     REST_APPLIES.test(words) ||
     limit.test(words) ||
-    (isReplaced && (partName.test(words) || LIMITING_WORDS.test(words)))
+    (isAfterOlderRecord && (partName.test(words) || LIMITING_WORDS.test(words)))
   );
 }
 
 /** Adds "(in part)" to each of a claim's references that is limited. */
-function markClaim({ 0: claim, 1: activeVerb, 2: gap = '', 3: list = '', index, input }: RegExpExecArray): string {
+function addInPart({ 0: claim, 1: activeVerb, 2: gap = '', 3: list = '', index, input }: RegExpExecArray): string {
   const { reference, limitBefore, partInLink } = getPatterns();
-  const isReplaced = activeVerb !== undefined;
+  const isAfterOlderRecord = activeVerb !== undefined;
   const end = index + claim.length;
   const isAllLimited =
     limitBefore.test(input.slice(Math.max(0, index - 30), index)) ||
-    isLimit(toLine(input.slice(end, end + MAX_SCANNED_LENGTH)), isReplaced);
-  const markedList = list.replaceAll(reference, (text, name: string, remark: string | undefined) => {
+    isLimit(toLine(input.slice(end, end + MAX_SCANNED_LENGTH)), isAfterOlderRecord);
+  const rewrittenList = list.replaceAll(reference, (text, name: string, remark: string | undefined) => {
     // A limit in parentheses concerns only the reference before it.
     const isLimited =
-      isAllLimited || (isReplaced && partInLink.test(name)) || isLimit(toLine(` ${remark ?? ''}`), isReplaced);
+      isAllLimited ||
+      (isAfterOlderRecord && partInLink.test(name)) ||
+      isLimit(toLine(` ${remark ?? ''}`), isAfterOlderRecord);
     return isLimited ? `${name} (in part)` : text;
   });
-  if (markedList === list) return claim;
-  // A status is read line by line.
-  const joinedGap = isReplaced || /[-+]/.test(gap) ? gap : gap.replaceAll(/\s+/g, ' ');
-  return claim.slice(0, -gap.length - list.length) + joinedGap + markedList;
+  if (rewrittenList === list) return claim;
+  // A status is read line by line, so "Superseded by" and a reference on the next line are joined.
+  const joinedGap = isAfterOlderRecord || /[-+]/.test(gap) ? gap : gap.replaceAll(/\s+/g, ' ');
+  return claim.slice(0, -gap.length - list.length) + joinedGap + rewrittenList;
 }
 
 /**
@@ -106,7 +110,7 @@ export function markReplacementLimits(markdown: string): string {
   let result = '';
   let offset = 0;
   for (const match of text.matchAll(getPatterns().claim)) {
-    result += text.slice(offset, match.index) + markClaim(match);
+    result += text.slice(offset, match.index) + addInPart(match);
     offset = match.index + match[0].length;
   }
   return result + text.slice(offset);

@@ -1,6 +1,7 @@
 /**
- * Compares a record's words with the stage that it was given. Readers do this themselves, because released clients
- * reject a record with an unknown field.
+ * Finds words in an ADR that cast doubt on its stage. For example, its status may be "Accepted", while its first
+ * paragraph says "This decision was superseded by ADR 12". Whoever shows the ADR works this out. It can't be sent as a
+ * field, because released clients reject an ADR with an unknown field.
  */
 
 import { lazy } from '../../base/lazy';
@@ -27,6 +28,7 @@ const OTHER_RECORD = String.raw`(?:\[?\b(?:adr|rfc)[- #]?\d|\[[^[\]\n]{1,200}\]\
 const getPatterns = lazy(() => ({
   word: new RegExp(`${RETIRED}|(?:super[sc]edes|replaces) this`, 'i'),
   rejection: new RegExp(`^(?:${REJECTED})`, 'i'),
+  /** Matches a line such as "Superseded by ADR 12". */
   successorLine: new RegExp(
     String.raw`^[^a-z\n]{0,9}(?:${SELF}[a-z ]{1,20})?${REPLACED}[-_ ]by(?:\W{1,9}\S{0,9} ?\d|[ :*_]{1,9}\[[^[\]\n]{1,200}\]\()`,
     'im',
@@ -41,7 +43,7 @@ const getPatterns = lazy(() => ({
     ].join('|'),
     'i',
   ),
-  /** In a section, most sentences are about the record's subject. */
+  /** Stricter than `aboutItself`, for a section, where most sentences are about the record's topic. */
   notice: new RegExp(
     [
       String.raw`^[^a-z]*(?:\w+: )?${WHOLE_RECORD} ${HAS_BEEN}${RETIRED}`,
@@ -50,12 +52,15 @@ const getPatterns = lazy(() => ({
     'i',
   ),
   otherRecord: new RegExp(OTHER_RECORD, 'i'),
-  /** A summary is about the record's own decision, whatever it calls that. */
+  /** Matches "… has since been superseded by ", with any subject, because a summary is about the record itself. */
   summary: new RegExp(
     String.raw`\b(?:${HAS_BEEN}|(?:now|later|since) )${REPLACED} (?:by|with|in favou?r of) (?:the )?(?:(?:decision|approach|one) in )?$`,
     'i',
   ),
-  /** An introduction may first say what the record is about. A number on the way turns to another record. */
+  /**
+   * Matches a sentence that may first say what the record is about: "This ADR describes the old queue, which was
+   * superseded". A number in between means that the subject has changed to another record.
+   */
   introduction: new RegExp(
     [
       String.raw`^[^a-z]*(?:\w+: )?(?:${SELF} ${HAS_BEEN}${RETIRED}|super[sc]eded by )`,
@@ -82,7 +87,8 @@ const listSentences = (markdown: string): readonly string[] =>
     .filter((block) => getPatterns().word.test(block) && !isStatusMenu(block.trim()))
     .flatMap((block) => splitSentences(toPlainText(block)));
 
-const isOwnClaim = (sentence: string): boolean => !EMPTY_CLAIM.test(sentence) && !OTHER_SUBJECT.test(sentence);
+/** Rules out a sentence that has a word such as "superseded", but doesn't say that this record is. */
+const isClaimAboutRecord = (sentence: string): boolean => !EMPTY_CLAIM.test(sentence) && !OTHER_SUBJECT.test(sentence);
 
 /** Finds the sentence in which a summary says that the first record it mentions is a successor. */
 function findSuccessorInSummary(document: string): string | undefined {
@@ -93,7 +99,7 @@ function findSuccessorInSummary(document: string): string | undefined {
   const index = listSentences(text.slice(0, start)).length - 1;
   return listSentences(text)
     .slice(index, index + 1)
-    .find(isOwnClaim);
+    .find(isClaimAboutRecord);
 }
 
 /** Finds the sentence in which a record's head, status or opening says that it is superseded, rejected or deprecated. */
@@ -102,14 +108,17 @@ export function findRetiringSentence({ document }: RecordContent): string | unde
   // Try the head first, then the first sentence of the introduction, then each section's opening, and last the summary.
   const head = getRecordHead(document);
   const inHead = (word.test(head) ? listSentences(head) : []).find(
-    (sentence) => [aboutItself, notice, introduction].some((pattern) => pattern.test(sentence)) && isOwnClaim(sentence),
+    (sentence) =>
+      [aboutItself, notice, introduction].some((pattern) => pattern.test(sentence)) && isClaimAboutRecord(sentence),
   );
   if (inHead !== undefined || !word.test(getRecordStart(document))) return inHead;
   const paragraphs = listOpeningParagraphs(document);
   const [first] = listSentences(paragraphs[0] ?? '');
   // Even for an empty text, the pattern would take 20 ms to compile.
-  if (first !== undefined && introduction.test(first) && isOwnClaim(first)) return first;
-  const opening = paragraphs.flatMap(listSentences).find((sentence) => notice.test(sentence) && isOwnClaim(sentence));
+  if (first !== undefined && introduction.test(first) && isClaimAboutRecord(first)) return first;
+  const opening = paragraphs
+    .flatMap(listSentences)
+    .find((sentence) => notice.test(sentence) && isClaimAboutRecord(sentence));
   return opening ?? findSuccessorInSummary(document);
 }
 

@@ -101,6 +101,9 @@ function classifyClause(clause: string): DeclaredStage | undefined {
 }
 
 const ARROW = /[→⇒➡]|[-=]>/u;
+/**
+ * Matches punctuation that ends a clause, or a dash between spaces. Punctuation before a digit, as in "1.2", ends none.
+ */
 const CLAUSE_SEPARATOR = /[,;:.!?()[\]{}|/–—。、,;:()【】](?=\D|$)|\s-{1,3}\s/u;
 
 /**
@@ -114,8 +117,8 @@ const REMOVAL_TITLE =
  * Classifies the text between two arrows, as in "Proposed → Accepted". The last status word wins, except that
  * "proposed" never overrides another status.
  */
-function classifyStage(stage: string): DeclaredStage | undefined {
-  for (const part of stage.split(/[::](?=\s)/)) {
+function classifyArrowPart(text: string): DeclaredStage | undefined {
+  for (const part of text.split(/[::](?=\s)/)) {
     const statuses = part
       .split(CLAUSE_SEPARATOR)
       .map((clause) => classifyClause(clause))
@@ -127,6 +130,10 @@ function classifyStage(stage: string): DeclaredStage | undefined {
   return undefined;
 }
 
+/**
+ * Matches "2024-03-01" or "1.3.2024", with a word such as "on" before it. The groups are the year, month and day of the
+ * first form, and then the day, month and year of the second.
+ */
 const DATE =
   /(?:(?<!\p{L})(?:on|am|vom|le|el|em|il|op|dnia|per) )?(?:(\d{4})[-‑/.年](\d{1,2})[-‑/.月](\d{1,2})日?|(\d{1,2})[./-](\d{1,2})[./-](\d{4}))/u;
 
@@ -136,11 +143,11 @@ function parseStatusStep(line: string) {
     DATE.exec(line) ?? [];
   const dateParts = year === undefined ? [trailingYear, middleMonth, leadingDay] : [year, month, dayOfMonth];
   const day = dateParts.map((part) => part.padStart(2, '0')).join('');
-  const stages = line.replace(new RegExp(DATE, 'gu'), ' ').split(ARROW);
-  const statuses = stages.map(classifyStage);
-  const status = statuses.findLast((stageStatus) => stageStatus !== undefined);
+  const arrowParts = line.replace(new RegExp(DATE, 'gu'), ' ').split(ARROW);
+  const statuses = arrowParts.map(classifyArrowPart);
+  const status = statuses.findLast((partStatus) => partStatus !== undefined);
   // An unfilled template lists every possible status.
-  const isTemplate = stages.length === 1 && /[|/].*[|/]/.test(line) && !/\d/.test(line);
+  const isTemplate = arrowParts.length === 1 && /[|/].*[|/]/.test(line) && !/\d/.test(line);
   const listedStatuses = isTemplate ? new Set(line.split(/[|/]/).map(classifyClause)) : undefined;
   return status === undefined || (listedStatuses?.has('proposed') === true && listedStatuses.has('obsolete'))
     ? []
@@ -180,7 +187,9 @@ const readStatusCached = memoize(readStatus);
 export const classifyStatusText = (statusText: string): DeclaredStage | undefined =>
   readStatusCached(statusText.slice(0, MAX_SCAN_LENGTH));
 
+/** Matches `~~Accepted~~` or `<del>Accepted</del>`. */
 const STRIKETHROUGH = /~~([^~]+)~~|<(?:del|s|strike)>([^<]+)<\/(?:del|s|strike)>/g;
+/** Matches an image such as `![](https://img.shields.io/badge/status-accepted-green)`, and captures "accepted". */
 const BADGE = /!\[[^[\]]*\]\([^()\s]*\/badge\/\w+-([\w%]+)-[^()]*\)/g;
 
 /** Matches a link definition, and a table row that names no successor, such as `| Superseded by | N/A |`. */
@@ -196,6 +205,7 @@ const MIN_WRAPPED_LENGTH = 50;
 export const unwrapLines = (text: string): string =>
   text.replaceAll(/^(.+)\n(?=[ \t>]*([\p{L}*_`]\S))/gmu, (match, line: string, nextStart: string) => {
     const isWrapped = line.length >= MIN_WRAPPED_LENGTH && /[\p{L},`]$/u.test(line) && /^\p{Ll}/u.test(nextStart);
+    // A line such as "Accepted on Monday …" is a step in a status history, and the next line is another step.
     const isStep =
       /^\P{L}*\p{L}+ (?:on|by|in) /u.test(line) && classifyWords(line.split(' ', 2).join(' ')) !== undefined;
     return UNFINISHED_LINE.test(line) || (isWrapped && !isStep) ? `${line} ` : match;
@@ -309,15 +319,16 @@ function getProse(text: string, { valueStart, span }: Field): string {
 }
 
 /**
- * Marks partial replacements, but only if the status may name a successor, because those patterns are slow to compile.
+ * Adds "(in part)" after a successor that replaces only a part. The patterns for that are slow to compile, so they run
+ * only if the status may name a successor, as "Superseded by ADR 7" does.
  */
-const markLimits = (status: string): string =>
+const addReplacementLimits = (status: string): string =>
   /\d|\]\(/.test(status) && / (?:by|durch|par|por|door)\b(?! \()/i.test(status)
     ? markReplacementLimits(status)
     : status;
 
 export const classifyField = (text: string, field: Field): DeclaredStage | undefined =>
-  classifyStatusText(markLimits(getTextBeforeOptions(getProse(text, field))));
+  classifyStatusText(addReplacementLimits(getTextBeforeOptions(getProse(text, field))));
 
 const isSuccessorField = (text: string, field: Field): boolean =>
   SUCCESSOR_FIELD_NAME.test(field.name) &&
