@@ -124,7 +124,8 @@ export class Checkout {
   /** Lists the changed and untracked files, relative to the repository root. */
   async listDirtyFiles(): Promise<string[]> {
     const output = await this.git(['status', '--porcelain', '-z', '--no-renames', '--untracked-files=all']);
-    const records = output.split('\0').filter((record) => record !== '');
-    return records.map((record) => record.slice('XY '.length));
+    // Each line has two status letters and a space before the path, as in "?? notes.md".
+    const statusLines = output.split('\0').filter((line) => line !== '');
+    return statusLines.map((line) => line.slice('XY '.length));
   }
 }

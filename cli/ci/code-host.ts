@@ -50,7 +50,7 @@ export interface CodeHost {
   readonly summaryFile: string | undefined;
   /** Formats a line of safe text as a warning in the job's log. */
   readonly formatWarning: (line: string) => string;
-  /** Returns the environment variable that holds the repository token, given the name of its secret. */
+  /** Returns the environment variable that contains the repository token, given the name of its secret. */
   readonly getShareVariable: (secret: string) => string;
   /** Gets the job's ID token. Absent if the host issues none. */
   readonly getIdToken?: (audience: string) => Promise<string> | string;

@@ -45,7 +45,7 @@ const toPullRequest = (mergeRequest: MergeRequest): PullRequest => ({
   hasAutoMerge: mergeRequest.merge_when_pipeline_succeeds === true,
 });
 
-/** @param tokenVariable the variable that holds this job's access token. The job token can't write to the API. */
+/** @param tokenVariable the variable that contains this job's access token. The job token can't write to the API. */
 export function createGitLabHost({ env, signal }: Pick<ProgramIo, 'env' | 'signal'>, tokenVariable: string): CodeHost {
   const apiUrl = requireCiVariable(env, 'CI_API_V4_URL');
   const token = readCiVariable(env, tokenVariable, 'GITLAB_TOKEN') ?? '';

@@ -1,4 +1,8 @@
-/** Creates and recognizes the single commit on an update branch. */
+/**
+ * Creates and recognizes the single commit on an update branch, which is where the CI job proposes newer versions of
+ * the rules that a project follows. The commit's message ends with a fingerprint, a hash of the updated files, by which
+ * a later run can tell whether it has anything new to push.
+ */
 
 import fs from 'node:fs';
 import os from 'node:os';

@@ -28,6 +28,7 @@ const formatAgentTitles = (agents: readonly Agent[]): string =>
   [...new Set(agents.map(({ title }) => title))].join(', ');
 const listAgents = (changes: readonly ConfigChange[]): Agent[] => changes.flatMap(({ target }) => target.agents);
 
+/** Runs the commands that each agent is configured to run ("trials"), and warns about the first that fails. */
 async function checkResponses(
   changes: readonly ConfigChange[],
   root: string,

@@ -103,6 +103,22 @@ interface DoctorContext {
 
 type DoctorFlags = JsonFlag & { readonly hub?: string };
 
+type NamedResult = CheckResult & { readonly name: string };
+
+/** Formats a line for each check, and then what to do about the first problem. */
+function formatReport(checks: readonly NamedResult[], firstProblem: NamedResult | undefined): string {
+  const lines = checks.map(({ name, status, message, next }) => {
+    const text = next === undefined ? message : `${message}\n${next}`;
+    return `${STATUS_LABELS[status]}  ${name.padEnd(13)}  ${text.replaceAll('\n', INDENT)}\n`;
+  });
+
+  const outcomeText = firstProblem?.status === 'failed' ? 'failed' : 'needs attention';
+  const verdict = firstProblem
+    ? `The ${firstProblem.name} check ${outcomeText}. ${firstProblem.next ?? ''}`
+    : 'No problems found.';
+  return `${lines.join('')}\n${verdict}\n`;
+}
+
 async function runDoctor(flags: DoctorFlags, { io, version, exit }: DoctorContext): Promise<void> {
   const requestedHub = flags.hub === undefined ? undefined : requirePublicAddress(flags.hub, '--hub');
   const checks = Object.entries(await runChecks(version, requestedHub, io)).map(([name, result]) => ({
@@ -111,15 +127,6 @@ async function runDoctor(flags: DoctorFlags, { io, version, exit }: DoctorContex
   }));
   const failure = checks.find(({ status }) => status === 'failed');
   const firstProblem = failure ?? checks.find(({ status }) => status === 'warning');
-
-  const lines = checks.map(({ name, status, message, next }) => {
-    const text = next === undefined ? message : `${message}\n${next}`;
-    return `${STATUS_LABELS[status]}  ${name.padEnd(13)}  ${text.replaceAll('\n', INDENT)}\n`;
-  });
-  const outcomeText = firstProblem?.status === 'failed' ? 'failed' : 'needs attention';
-  const verdict = firstProblem
-    ? `The ${firstProblem.name} check ${outcomeText}. ${firstProblem.next ?? ''}`
-    : 'No problems found.';
 
   const results = checks.map(({ name, status, message, next }) => ({ name, status, message, next: next ?? null }));
   const fields = {
@@ -132,7 +139,7 @@ async function runDoctor(flags: DoctorFlags, { io, version, exit }: DoctorContex
     guides: results.find(({ name }) => name === 'guides') ?? null,
   };
 
-  printResult(flags, io, 'doctor', fields, `${lines.join('')}\n${verdict}\n`);
+  printResult(flags, io, 'doctor', fields, formatReport(checks, firstProblem));
   exit.code = failure?.exitCode ?? 0;
 }
 

@@ -59,8 +59,8 @@ export async function checkConnection(
     return warningResult(`not connected to a hub. ${LOST_KEY_REASON}`, advice);
   }
   if (previousFolder === undefined) return skippedResult('not connected to a hub', 'Connect: ctx init --share');
-  const moveNote = `since it was moved or copied from ${sanitizeLine(previousFolder.realRoot)}`;
-  return skippedResult(`not connected to a hub ${moveNote}`, 'Restore the connection: ctx connection move');
+  const moveReason = `since it was moved or copied from ${sanitizeLine(previousFolder.realRoot)}`;
+  return skippedResult(`not connected to a hub ${moveReason}`, 'Restore the connection: ctx connection move');
 }
 
 /** Returns the project's hub, or else a joined hub, or else the hub on this machine. */
@@ -162,7 +162,9 @@ async function reachHub(connection: Connection, { env, signal }: ProgramIo): Pro
     const session = await attempt;
     if (!(session instanceof HubError)) {
       for (const laterAttempt of attempts.slice(index + 1))
-        void laterAttempt.then((otherSession) => otherSession instanceof HubError || otherSession.terminate());
+        void laterAttempt.then((otherSession) => {
+          if (!(otherSession instanceof HubError)) otherSession.terminate();
+        });
       return { session, addressErrors };
     }
     addressErrors.push(session);

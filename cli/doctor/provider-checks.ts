@@ -75,6 +75,7 @@ function checkRedirect({ status, headers }: Response, settings: ProviderSettings
   if (location.startsWith(`${redirectUri}?`)) {
     const parameters = new URL(location).searchParams;
     const code = parameters.get('error') ?? 'login_required';
+    // The request forbids a sign-in page, so an error such as `login_required` means that it was otherwise fine.
     if (code.endsWith('_required')) return okResult(`the provider accepts ${registeredUri}`);
     const reason = sanitizeLine(`${code}: ${parameters.get('error_description') ?? ''}`);
     return failedResult(

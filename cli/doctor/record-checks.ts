@@ -1,4 +1,4 @@
-/** Checks a project's decision records, and the settings in `project.yml`. */
+/** The `ctx doctor` checks of a project's ADRs ("records"), and of the settings in `project.yml`. */
 
 import path from 'node:path';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
@@ -33,10 +33,10 @@ export async function checkRecords(paths: ProjectPaths, env: Env): Promise<Check
     .flatMap((series) => findDuplicateNumbers(series))
     .map(({ label, other, file }) => `duplicate number ${label}: ${other}, ${file}`);
   const otherFormats = skipped.filter((file) => !file.isError && isUnreadableDocument(file.path));
-  const formatNote = (note: { readonly path: string; readonly message: string }): string =>
-    `${note.path}: ${note.message}`;
-  const errors = skipped.filter(({ isError }) => isError).map(formatNote);
-  const doubts = [...doubtful, ...otherFormats].map(formatNote);
+  const formatFileMessage = (file: { readonly path: string; readonly message: string }): string =>
+    `${file.path}: ${file.message}`;
+  const errors = skipped.filter(({ isError }) => isError).map(formatFileMessage);
+  const doubts = [...doubtful, ...otherFormats].map(formatFileMessage);
 
   const shownDuplicates = duplicates.slice(0, MAX_DUPLICATES);
   if (duplicates.length > MAX_DUPLICATES) shownDuplicates.push(`and ${duplicates.length - MAX_DUPLICATES} more`);

@@ -1,4 +1,7 @@
-/** Opens the catalog for each of an agent's requests, after a sync. */
+/**
+ * Gives each of the MCP server's tool calls a `Catalog`, the object that lists and searches entries. It syncs with the
+ * hub first, and reports how current the entries from other projects are.
+ */
 
 import { onHubError } from '../../core/base/errors';
 import { readSyncProgress } from '../../core/client/cache/project-cache';
@@ -32,7 +35,7 @@ export interface SyncedCatalog {
   readonly connectionProblem: string | undefined;
   readonly isOffline: boolean;
   /** Tells the agent how current the entries from other projects are, or why there are none. */
-  readonly freshnessNote: string;
+  readonly freshnessNotice: string;
 }
 
 export class KnowledgeBase {
@@ -81,14 +84,15 @@ export class KnowledgeBase {
     const project = await readProjectName(paths, env, onWarning);
     const connectionProblem = await describeMissingConnection(readerPaths, env);
     const readSyncTime = async () => (await readSyncProgress(readerPaths, env).catch(onHubError(() => undefined)))?.at;
-    const ageNote = describeCacheAge(isCurrent ? new Date().toISOString() : await readSyncTime());
+    const ageNotice = describeCacheAge(isCurrent ? new Date().toISOString() : await readSyncTime());
 
     return {
       catalog: new Catalog({ paths, project, reader: readerPaths, cwd: directory, env, onWarning }),
       connectionProblem,
       isOffline,
-      freshnessNote:
-        connectionProblem ?? (failure === undefined ? ageNote : `${ageNote} Syncing failed: ${escapeLine(failure)}`),
+      freshnessNotice:
+        connectionProblem ??
+        (failure === undefined ? ageNotice : `${ageNotice} Syncing failed: ${escapeLine(failure)}`),
     };
   }
 

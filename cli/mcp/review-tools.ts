@@ -225,8 +225,9 @@ export function describeRejection({ code, message }: HubError, content = ''): st
 }
 
 /**
- * Tells an agent why readers won't get a change. The step's `held` message may suggest a command that shares the user's
- * private edit, so the agent is told not to run one unasked.
+ * Tells an agent why a change wasn't sent to the hub. The step's `held` message, which says why ctx kept the change
+ * back, may suggest a command that shares the user's private edit. So the agent is told not to run one unasked.
+ * @returns a sentence that starts with a space, or '' if nothing kept the change back
  */
 export function describeUnsent({ outcome, held, version }: StepResult): string {
   if (outcome?.kind === 'refused') return ` Not shared: ${describeRejection(outcome.error, version?.content)}`;
@@ -236,14 +237,14 @@ export function describeUnsent({ outcome, held, version }: StepResult): string {
 export function describeDraft({ version, warning }: StepResult): string {
   // A draft is marked with its branch, or with an empty string if the branch has no name that can be shared.
   const branch = version?.meta?.draft;
-  const warningNote = warning === undefined ? '' : ` ${warning}`;
-  if (branch === undefined || warning === NO_DRAFTS_NOTICE) return warningNote;
-  return ` It is a draft until ${branch === '' ? 'it' : formatBranch(branch)} is merged.${warningNote}`;
+  const warningText = warning === undefined ? '' : ` ${warning}`;
+  if (branch === undefined || warning === NO_DRAFTS_NOTICE) return warningText;
+  return ` It is a draft until ${branch === '' ? 'it' : formatBranch(branch)} is merged.${warningText}`;
 }
 
 function describeSharing(step: StepResult): string {
-  const unsentNote = describeUnsent(step);
-  if (unsentNote !== '') return unsentNote;
+  const unsentText = describeUnsent(step);
+  if (unsentText !== '') return unsentText;
   return step.outcome === undefined ? '' : ` Readers will receive the change.${describeDraft(step)}`;
 }
 
@@ -252,10 +253,10 @@ export async function updateAndDescribe(checkout: Checkout, update: EntryUpdate)
   const { steps } = await checkout.change({ kind: 'update', updates: [update] });
   const step = requireMatch(steps[0]);
   const { id, type, location, contents, isChanged } = step;
-  const sharingNote = describeSharing(step);
-  if (location === undefined || contents === undefined) return `Confirmed.${sharingNote}`;
+  const sharingText = describeSharing(step);
+  if (location === undefined || contents === undefined) return `Confirmed.${sharingText}`;
   const place = `${location.file}:${location.line}`;
-  if (!isChanged) return `${place} is already up to date.${sharingNote}`;
+  if (!isChanged) return `${place} is already up to date.${sharingText}`;
 
   const { formatLineDiff } = await import('../common/line-diff');
   const diff = formatLineDiff(`${contents.before}\n`, `${contents.after}\n`).trimEnd();
@@ -263,9 +264,9 @@ export async function updateAndDescribe(checkout: Checkout, update: EntryUpdate)
   const replacedEntries = isRetiredButNotSuperseded({ type, content: contents.after })
     ? await checkout.listSuperseded([id])
     : [];
-  const restoreNotes = replacedEntries.map(
+  const restoreHints = replacedEntries.map(
     (replaced) =>
       `\n\nIt replaced entry ${replaced.id}, which is still superseded. If that applies again, update it with holds = true.`,
   );
-  return `Updated: ${place}, id ${id}.${sharingNote}\n\n${wrapInFence(diff, 'diff')}${restoreNotes.join('')}`;
+  return `Updated: ${place}, id ${id}.${sharingText}\n\n${wrapInFence(diff, 'diff')}${restoreHints.join('')}`;
 }

@@ -45,11 +45,11 @@ const readAccess = ({ reader, options }: Catalog): Promise<QueryAccess | undefin
 /** Matches text in double quotes or backticks, such as `"src/app.ts"`, and captures the quote and the text. */
 const QUOTED_TEXT = /^(["`])(.*)\1$/;
 
-const NO_RESULT = { hits: [], note: '' };
+const NO_RESULT = { hits: [], notice: '' };
 
 /**
  * Gives an agent the answer of `ctx why` when its query is a file's path.
- * @returns no hits unless the query names a file or folder of this project, and a note if it couldn't be read
+ * @returns no hits unless the query names a file or folder of this project, and a notice if it couldn't be read
  */
 async function searchByPath(catalog: Catalog, text: string, query: EntryQuery) {
   const { paths, env } = catalog.options;
@@ -68,7 +68,7 @@ async function searchByPath(catalog: Catalog, text: string, query: EntryQuery) {
     const hits = linked
       .filter(({ entry }) => isMatch(entry))
       .map(({ entry, links }) => ({ entry, line: `(${describeLinks(links)}) ${extractSentences(entry.content)}` }));
-    return { hits, note: problem === undefined ? '' : `The file ${problem}, so it wasn't searched for citations. ` };
+    return { hits, notice: problem === undefined ? '' : `The file ${problem}, so it wasn't searched for citations. ` };
   } catch (error) {
     if (error instanceof HubError && error.code === 'usage') return NO_RESULT;
     throw error;
@@ -79,7 +79,7 @@ export async function runSearchTool(
   { folder, ...args }: ToolArgs<typeof SEARCH_INPUT>,
   knowledgeBase: KnowledgeBase,
 ): Promise<string> {
-  const { catalog, freshnessNote: syncNote, isOffline } = await knowledgeBase.openWithGuides(folder);
+  const { catalog, freshnessNotice, isOffline } = await knowledgeBase.openWithGuides(folder);
   const { query, ...filters } = parseAgentSearch(args);
   const { project, limit, isGuidesOnly = false } = filters;
 
@@ -100,19 +100,19 @@ export async function runSearchTool(
   const room = Math.max(0, (limit ?? SHORT_ANSWER_RESULTS) - fileHits.length);
   const results = fileHits.length === 0 ? answer.results : answer.results.filter(isNew).slice(0, room);
 
-  const notes = [
+  const closingNotices = [
     describeExpiredDrafts(answer.notices.expiredDrafts),
-    pathResult.note + syncNote,
+    pathResult.notice + freshnessNotice,
     hubGuides?.getSemanticNotice(),
   ];
-  const note = notes.filter(Boolean).join(' ');
+  const footer = closingNotices.filter(Boolean).join(' ');
   // This notice goes first, because an agent may stop reading at the first result and must know that the best one may
   // be missing.
   const gapNotice = hubGuides?.notice === undefined ? '' : `${hubGuides.notice}\n\n`;
   if (fileHits.length + results.length === 0) {
     const mayBeUnknownProject = project !== undefined && hubGuides?.mayHaveGuides !== true;
     const projectWarning = mayBeUnknownProject ? await checkProjectName(catalog, project) : undefined;
-    return `${gapNotice}${formatNothingFound(projectWarning)} ${note}`;
+    return `${gapNotice}${formatNothingFound(projectWarning)} ${footer}`;
   }
 
   const shortIds = await catalog.findShortIds(
@@ -120,7 +120,7 @@ export async function runSearchTool(
   );
   const hasMore = answer.hasMore || pathResult.hits.length > fileHits.length;
   const resultText = formatSearchAnswer({ ...answer, results, hasMore }, { shortIds, fileHits });
-  return `${gapNotice}${resultText}\n\n${note}`;
+  return `${gapNotice}${resultText}\n\n${footer}`;
 }
 
 /** @returns for each ID, its entry, with the heading that the ID asks for */

@@ -76,11 +76,13 @@ const RECENT_INPUT = {
 /** How many recent entries are checked for a newer version. About this many entries fit in a result. */
 const MAX_CHECKED_SOURCES = 100;
 
-const OLDER_ENTRIES_NOTE = 'Older entries from other projects were not checked. Find them with search_team_knowledge.';
+const OLDER_ENTRIES_NOTICE =
+  'Older entries from other projects were not checked. Find them with search_team_knowledge.';
 
 /**
- * Selects the entries that are new since a time, newest first. An entry's time is that of its news on the hub or, for
- * an entry in the project's own files, when it was written.
+ * Selects the entries that are new since a time, newest first. An entry's time is when it last changed on the hub in a
+ * way that the feed reports (`news`). Without that, an entry in the project's files has the time when it was written,
+ * and an entry from the hub is left out.
  */
 function selectRecent(entries: readonly EntryView[], sinceMs: number): EntryView[] {
   const getTime = ({ news, source, createdAt = '' }: EntryView): number =>
@@ -92,13 +94,13 @@ async function runRecentTool(
   { days, type, folder }: ToolArgs<typeof RECENT_INPUT>,
   knowledgeBase: KnowledgeBase,
 ): Promise<string> {
-  const { catalog, freshnessNote: syncNote } = await knowledgeBase.open(folder);
+  const { catalog, freshnessNotice } = await knowledgeBase.open(folder);
   const { entries, isPartial } = await catalog.list({ types: type && [type] }, 'in effect');
   const recentEntries = selectRecent(entries, Date.now() - days * DAY_MS);
-  const freshnessNote = syncNote + (isPartial ? ` ${OLDER_ENTRIES_NOTE}` : '');
-  if (recentEntries.length === 0) return `Nothing new in ${days} days. ${freshnessNote}`;
-  const markNewerVersion = await catalog.checkSources(recentEntries.slice(0, MAX_CHECKED_SOURCES));
-  return `${formatRecentEntries(recentEntries.map(markNewerVersion))}\n\n${freshnessNote}`;
+  const footer = freshnessNotice + (isPartial ? ` ${OLDER_ENTRIES_NOTICE}` : '');
+  if (recentEntries.length === 0) return `Nothing new in ${days} days. ${footer}`;
+  const addChangedSource = await catalog.checkSources(recentEntries.slice(0, MAX_CHECKED_SOURCES));
+  return `${formatRecentEntries(recentEntries.map(addChangedSource))}\n\n${footer}`;
 }
 
 const ADD_TOOL = {
@@ -138,9 +140,9 @@ async function describeSimilarEntries(
 
 /** Says what readers get of a new entry, and of the entries that it replaces. */
 function describeSharing({ steps: [step, ...retirements] }: ChangeResult): string {
-  const notes = retirements.map((retirement) => {
-    const note = describeUnsent(retirement);
-    return note === '' ? '' : ` The new status of ${retirement.id} was not shared.${note}`;
+  const retirementWarnings = retirements.map((retirement) => {
+    const reason = describeUnsent(retirement);
+    return reason === '' ? '' : ` The new status of ${retirement.id} was not shared.${reason}`;
   });
   const describeNewEntry = (): string => {
     if (step?.outcome?.kind === 'shared') return ` Shared with the team.${describeDraft(step)}`;
@@ -148,7 +150,7 @@ function describeSharing({ steps: [step, ...retirements] }: ChangeResult): strin
     const { codeInfo, message } = step.outcome.reason;
     return codeInfo.retry ? ' The hub is unreachable, so ctx will share it later.' : ` Not shared yet: ${message}`;
   };
-  return notes.join('') + describeNewEntry();
+  return retirementWarnings.join('') + describeNewEntry();
 }
 
 /** @returns the folder if the entry is to be an ADR, or else a hint if it perhaps should have been one */
@@ -167,6 +169,18 @@ async function choosePlace(
   throw new HubError('usage', `This project has ADRs in several folders: ${escapeLine(folders.join(', '))}.`, {
     advice: 'Add the right one to "about", or ask the user.',
   });
+}
+
+/** Lists what else the agent should know about an entry that it has added, such as which ADRs it superseded. */
+function listRemarks(entry: NewEntry, result: ChangeResult, placeHint: string | undefined): string[] {
+  const remarks = placeHint === undefined ? [] : [placeHint];
+  // The first step adds the entry, and the others change the entries that it replaces.
+  for (const { edit } of result.steps.slice(1)) {
+    if (edit?.kind === 'record') remarks.push(`Marked ${edit.path} as superseded.`);
+  }
+  remarks.push(...(requireAddedEntry(result).record?.notes ?? []));
+  if (losesColorCodes(entry)) remarks.push(COLOR_CODES_NOTICE);
+  return remarks;
 }
 
 /** Adds an entry. It is saved locally first, so a sharing failure can't lose it. */
@@ -197,25 +211,19 @@ async function runAddTool(
 
   const addedEntry = requireAddedEntry(result);
   const { id, file, line, record } = addedEntry;
-  const noteTexts = hint === undefined ? [] : [hint];
-  for (const { edit } of result.steps.slice(1)) {
-    if (edit?.kind === 'record') noteTexts.push(`Marked ${edit.path} as superseded.`);
-  }
-  noteTexts.push(...(record?.notes ?? []));
-  if (losesColorCodes(entry)) noteTexts.push(COLOR_CODES_NOTICE);
-  const notes = noteTexts.map((note) => ` ${escapeLine(note)}`);
 
+  const remarks = listRemarks(entry, result, hint).map((remark) => ` ${escapeLine(remark)}`);
   const ignoreWarning = await findIgnoredFiles(checkout.paths, [file]);
   const warning = ignoreWarning === undefined ? '' : ` ${ignoreWarning.problem}. Tell the user.`;
-  const similarNote = replaces.length > 0 ? '' : await describeSimilarEntries(addedEntry, checkout);
-  const savedMessage = `Written to ${file}:${line} as ${record?.label ?? id}.${notes.join('')}${warning}${similarNote}`;
+  const similarText = replaces.length > 0 ? '' : await describeSimilarEntries(addedEntry, checkout);
+  const savedMessage = `Written to ${file}:${line} as ${record?.label ?? id}.${remarks.join('')}${warning}${similarText}`;
   if (!args.share) return `${savedMessage} Not shared with other projects.${result.steps.map(describeUnsent).join('')}`;
 
   // Report that the entry was saved even if sharing fails. Otherwise, the agent would add the entry again.
-  const sharingNote = await checkout
+  const sharingText = await checkout
     .change({ kind: 'share', ids: [id], isAddition: true })
     .then(describeSharing, (error: unknown) => ` Not shared: ${asHubError(error).message}`);
-  return savedMessage + sharingNote;
+  return savedMessage + sharingText;
 }
 
 const FLAG_TOOL = {

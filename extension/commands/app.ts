@@ -1,4 +1,4 @@
-/** Services used by all commands, and helpers for choosing which project a command applies to. */
+/** `App` has the services that all commands use. The helpers choose which project a command applies to. */
 
 import * as vscode from 'vscode';
 import { createContextFiles } from '../../core/client/project/context-file';

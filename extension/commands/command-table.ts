@@ -1,4 +1,7 @@
-/** Maps each command ID to its handler and preconditions. */
+/**
+ * Maps each command ID to its handler. Wrappers such as `inConnectedProject` and `withEntry` find what a handler needs,
+ * and ask the user if necessary.
+ */
 
 import * as vscode from 'vscode';
 import type { EntryType } from '../../core/model/entry/entry';

@@ -19,13 +19,16 @@ import { NOT_SHARED_MESSAGE } from './feed-commands';
 
 async function readShared({ projects }: App, { source, entry }: SelectedEntry) {
   const page = await readEntry(projects, { ...entry, source });
-  // The copy's type says that `shared` is set.
+  // Copy the page, so that its type says that `shared` is set.
   if (page?.shared !== undefined) return { ...page, shared: page.shared } satisfies ReadEntry;
   void showInfo(page === undefined ? MISSING_ENTRY_MESSAGE : NOT_SHARED_MESSAGE);
   return undefined;
 }
 
-/** Shows an entry's open change, such as a proposal or an unshared edit. If there is none, shows its latest change. */
+/**
+ * Shows the change that someone has yet to act on, such as a proposal or an unshared edit. If there is none, shows its
+ * latest change.
+ */
 export async function compareEntry(app: App, selected: SelectedEntry): Promise<void> {
   const page = await readShared(app, selected);
   if (page === undefined) return;
@@ -33,7 +36,8 @@ export async function compareEntry(app: App, selected: SelectedEntry): Promise<v
   if (comparison === undefined) return void showInfo('This entry has only one text, so there is nothing to compare.');
   await showComparison(page, comparison);
 
-  // The notice appears only while the entry is in conflict. The command's title completes its sentence.
+  // The notice appears only while the entry is in conflict. It reads "Keep what you need on the right, and then
+  // Share…", with the last word as a link.
   const { owner, local } = page;
   const isInConflict = (): boolean => owner?.shares.states[local?.id ?? '']?.state === 'diverged';
   void showPassingNotice(

@@ -1,4 +1,9 @@
-/** Connects a project to the local hub, or to a remote hub using an invitation or the admin token. */
+/**
+ * Connects a project to the local hub, or to a remote hub using an invitation or the admin token.
+ *
+ * A machine "joins" a hub once, and can then connect any of its projects without a token. A "departed" hub is a local
+ * hub that has moved to another address.
+ */
 
 import path from 'node:path';
 import * as vscode from 'vscode';
@@ -226,6 +231,33 @@ async function offerTeamHub(app: App, project: Project): Promise<void> {
   await choice?.run();
 }
 
+interface AvailableHubs {
+  readonly joinedHubs: readonly JoinedHub[];
+  readonly departedHub: DepartedHub | undefined;
+  /** Whether this machine has neither joined a hub nor ever started one. */
+  readonly hasNoHub: boolean;
+  /** Whether other users can reach the local hub. */
+  readonly isShared: boolean;
+}
+
+/** Lists a button for each hub that the user has joined, and one for the local hub, or for where that has moved. */
+function listHubChoices(app: App, project: Project, { joinedHubs, departedHub, hasNoHub, isShared }: AvailableHubs) {
+  const getAddress = ({ addresses }: JoinedHub): string => toMessageText(addresses[0] ?? '');
+  const choices = joinedHubs.map((hub) => ({
+    title: `Connect to ${getAddress(hub)}`,
+    run: () => connectToJoinedHub(app, project, hub),
+  }));
+  if (departedHub === undefined) {
+    const otherTitle = isShared ? 'Connect to Your Local Hub' : 'Use This Machine Only';
+    const title = hasNoHub ? 'Start Sharing' : otherTitle;
+    choices.push({ title, run: () => registerWithLocalHub(app, project) });
+  } else if (!joinedHubs.some(({ addresses }) => addresses.includes(departedHub.address))) {
+    const title = `Connect to ${toMessageText(departedHub.address)}`;
+    choices.push({ title, run: () => connectToDepartedHub(app, project, departedHub) });
+  }
+  return choices;
+}
+
 export interface ConnectOptions {
   /** Whether the user has just been told that a local hub will start, which then needs no confirmation. */
   readonly isSetupExplained?: boolean;
@@ -269,20 +301,7 @@ export async function ensureConnected(
     return project.status.kind === 'connected';
   }
 
-  const getAddress = ({ addresses }: JoinedHub): string => toMessageText(addresses[0] ?? '');
-  const choices = joinedHubs.map((hub) => ({
-    title: `Connect to ${getAddress(hub)}`,
-    run: () => connectToJoinedHub(app, project, hub),
-  }));
-  if (departedHub === undefined) {
-    const otherTitle = isShared ? 'Connect to Your Local Hub' : 'Use This Machine Only';
-    const title = hasNoHub ? 'Start Sharing' : otherTitle;
-    choices.push({ title, run: () => registerWithLocalHub(app, project) });
-  } else if (!joinedHubs.some(({ addresses }) => addresses.includes(departedHub.address))) {
-    const title = `Connect to ${toMessageText(departedHub.address)}`;
-    choices.push({ title, run: () => connectToDepartedHub(app, project, departedHub) });
-  }
-
+  const choices = listHubChoices(app, project, { joinedHubs, departedHub, hasNoHub, isShared });
   const [question, detail] = isPrivate
     ? ['your other projects', 'This starts a local hub. Nothing leaves your machine.']
     : ['your team', isShared ? `Other users can reach your local hub. ${TEAM_AUDIENCE}` : TEAM_AUDIENCE];
@@ -349,7 +368,7 @@ export async function signInAgain(app: App, projectId: unknown): Promise<void> {
   const connection = await requireConnection(project.paths, env);
   const hub = await signInToHub({ addresses: listAddresses(connection), trust: connection.trust });
   if (hub === undefined) return;
-  // The project's token works again, unless it belonged to another machine record or to none.
+  // The project's token works again, unless the sign-in is for another client than the project's.
   if (hub.client !== connection.client) await connectToJoinedHub(app, project, hub);
   for (const openProject of projects.all) openProject.syncNow();
 }
@@ -368,20 +387,26 @@ export async function connectToRemoteHub(app: App, project: Project): Promise<vo
   });
   if (input === undefined) return;
 
-  // The address is empty if the user has entered an invitation instead.
-  const address = isInvitation(input) ? '' : parseHubAddress(input).text;
+  if (isInvitation(input)) {
+    const hub = await joinHub(input);
+    return hub && connectToJoinedHub(app, project, hub);
+  }
+
+  const address = parseHubAddress(input).text;
   const joinedHub = joinedHubs.find(({ addresses }) => addresses.includes(address));
+  if (joinedHub !== undefined) return connectToJoinedHub(app, project, joinedHub);
+
   const { connection } = project;
-  if (connection !== undefined && joinedHub === undefined && address !== '' && address !== connection.address) {
+  if (connection !== undefined && address !== connection.address) {
     // If this isn't the project's hub at a new address, the admin token can still connect to it.
     const logError = ({ message }: HubError): void => app.log.info(message);
     if ((await followMovedHub({ addresses: [address] }).catch(onHubError(logError))) === connection.hubId) return;
   }
+  await askForNameAndToken(app, project, address);
+}
 
-  const hub = address === '' ? await joinHub(input) : joinedHub;
-  if (hub !== undefined) return connectToJoinedHub(app, project, hub);
-  if (address === '') return;
-
+/** The second and third prompts of {@link connectToRemoteHub}. */
+async function askForNameAndToken(app: App, project: Project, address: string): Promise<void> {
   const names = await getConnectionNames(project);
   const defaultName =
     project.connection?.project ??

@@ -87,6 +87,7 @@ async function openGuideLink(app: App, link: ParsedGuideLink): Promise<void> {
 export async function openSentLink(app: App, uri: vscode.Uri): Promise<void> {
   // Encode the path and the query again, because VS Code has decoded them.
   const path = uri.path.split('/').map(encodeLinkPart).join('/');
+  // The query has one parameter, whose value is everything after the first `=`.
   const query = uri.query.replace(/(?<==).*/, encodeLinkPart);
   const guideLink = parseGuideLink(`${uri.scheme}://${uri.authority}${path}?${query}`);
   if (guideLink !== undefined) return openGuideLink(app, guideLink);

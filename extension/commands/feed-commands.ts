@@ -34,7 +34,10 @@ export async function resolveEntryArgument(app: App, argument: unknown): Promise
   return { source, entry: { ...name, id: shared?.newest.id ?? name.id, title } };
 }
 
-/** Finds the update that a project has fetched from a hub project. There is none offline or in Restricted Mode. */
+/**
+ * Finds the rule update that the project at `root` has fetched from the hub project `origin`, which it follows. There
+ * is none offline or in Restricted Mode.
+ */
 function findFetchedUpdate({ rules }: App, root: string, origin: string): RuleTarget | undefined {
   const state = rules.workspace.byRoot(root);
   const source = state?.snapshot.sources.find(
@@ -149,8 +152,10 @@ export async function retractFromFeed(app: App, { source, entry }: SelectedEntry
   await project.refreshShares();
 
   const hasDocument = (await app.documents.findEdit(project.id, local.id)) !== undefined;
-  const documentNote = hasDocument ? ' Your unfinished edit still has the text. Discard it, or correct it there.' : '';
-  const message = describeRetraction(report) + documentNote;
+  const documentWarning = hasDocument
+    ? ' Your unfinished edit still has the text. Discard it, or correct it there.'
+    : '';
+  const message = describeRetraction(report) + documentWarning;
   if (!hasSecret) {
     void showInfo(message);
     return;

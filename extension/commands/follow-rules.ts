@@ -1,4 +1,7 @@
-/** Commands for following sources, reviewing their updates and unfollowing them. */
+/**
+ * Commands for following a source, which is a Git repository or a hub project whose rules this project copies, for
+ * reviewing its updates, and for unfollowing it.
+ */
 
 import * as vscode from 'vscode';
 import { getErrorMessage, HubError } from '../../core/base/errors';
@@ -99,7 +102,9 @@ async function followGitRepository(app: App, project: Project): Promise<void> {
     prompt: 'Which folder has the rules? Leave empty if the repository uses ctx.',
     placeHolder: '.cursor/rules',
   });
-  if (folder !== undefined) await followAddress(app, project, address.trim(), folder.trim() || undefined);
+  if (folder === undefined) return;
+  const usesCtx = folder.trim() === '';
+  await followAddress(app, project, address.trim(), usesCtx ? undefined : folder.trim());
 }
 
 interface SourceItem extends vscode.QuickPickItem {
@@ -109,12 +114,12 @@ interface SourceItem extends vscode.QuickPickItem {
 /** Lists the hub's projects as they load. Git stays available while the hub is slow, down or missing. */
 export async function followRules(app: App, project: Project): Promise<unknown> {
   const toItem = ({ project: name, rules, reviewed, followed }: RuleOffer): SourceItem => {
-    const notes = [pluralize(rules, 'rule')];
-    if (reviewed) notes.push('reviewed');
-    if (followed) notes.push('followed');
+    const details = [pluralize(rules, 'rule')];
+    if (reviewed) details.push('reviewed');
+    if (followed) details.push('followed');
     return {
       label: `$(broadcast) ${name}`,
-      description: notes.join(' · '),
+      description: details.join(' · '),
       run: () => followAddress(app, project, name),
     };
   };

@@ -45,12 +45,11 @@ export function createFolderItems(
     const warnings = result.notes.filter((note) => note.unsure && files.includes(note.source));
     const detail = warnings.map(({ source, text }) => `${source}: ${text}`).join(' · ');
     const label = files.length === 1 ? (files[0] ?? folder) : folder;
-    const notes = [formatCounts(folderEntries)];
-    if (isMirrored && folderEntries.every(isRecord)) notes.push('already mirrored');
-
+    const descriptionParts = [formatCounts(folderEntries)];
+    if (isMirrored && folderEntries.every(isRecord)) descriptionParts.push('already mirrored');
     return {
       label,
-      description: notes.join(' · '),
+      description: descriptionParts.join(' · '),
       files,
       picked: folderEntries.some((entry) => suggested.has(entry)),
       ...(detail === '' ? {} : { detail }),

@@ -80,7 +80,7 @@ export async function inviteTeammate(app: App, project: Project): Promise<void> 
 
   const copied = `Copied an invitation for ${name}.`;
   const copyAction = { title: 'Copy Again', run: copy };
-  // Don't wait in the queue, because the user is waiting for this message.
+  // Show this at once, because the user is waiting for it. Queue it too, so that the next offer comes after it.
   const shown = only_here
     ? showWarning(`${copied} It works only on the hub's machine, because the hub is private.`, copyAction)
     : showInfo(`${copied} Paste it into a private message, because anyone who has it can join.`, copyAction);

@@ -19,7 +19,10 @@ import { completeWalkthroughStep } from './walkthrough';
 
 const MAX_LISTED = 3;
 
-/** A pass in the output of `ctx hub mirror --json`. */
+/**
+ * The result of one update of the mirror, called a pass, in the JSON output of the CLI. `held` lists what the hub
+ * didn't publish, for example because it may have a secret.
+ */
 interface Pass {
   readonly found: Readonly<Record<'entries' | 'records' | 'rules', number>>;
   readonly published: number;
@@ -86,7 +89,7 @@ function describePreview(
     .join(' ');
 }
 
-/** @returns the options that record the answer, or undefined if the user cancels */
+/** @returns the command-line options that save the answer, or undefined if the user cancels */
 async function askAboutGuides({ enabled, count = 0, more_than_readme }: Guides = {}): Promise<
   readonly string[] | undefined
 > {
@@ -99,7 +102,7 @@ async function askAboutGuides({ enabled, count = 0, more_than_readme }: Guides =
   return (await vscode.window.showWarningMessage(question, { modal: true, detail }, publish, decline))?.options;
 }
 
-/** Whether the user's hub is one that this editor can't give a mirror. */
+/** Whether the user's hub is on another machine, where this editor can't add a mirror. */
 async function usesRemoteHub({ hub }: App, { connection }: Project): Promise<boolean> {
   if (connection !== undefined) return !connection.isLocal;
   if ((await hub.localId()) !== undefined) return false;
@@ -154,8 +157,8 @@ async function addMirror(app: App, clone: Project, url: string, folder: string):
       hub.runJsonCommand<T>(root, ['hub', 'mirror', ...target, ...args], HOUR_MS, args.includes('--yes')),
     );
 
-  const knownProject = connection === undefined ? [] : ['--project', connection.project];
-  const preview = await run<Preview>('Fetching the repository', [...knownProject, '--dry-run']);
+  const projectOptions = connection === undefined ? [] : ['--project', connection.project];
+  const preview = await run<Preview>('Fetching the repository', [...projectOptions, '--dry-run']);
   const { project } = preview;
   const detail = describePreview(preview, await app.hub.isShared());
   if (!(await showConfirmation(`Mirror this repository as ${project}?`, detail, 'Mirror'))) return;

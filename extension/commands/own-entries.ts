@@ -129,7 +129,7 @@ export async function finishTask({ projects, sharing }: App, { source, entry }: 
   await reportChange(sharing, project, result, `Done: "${toPlainTitle(entry.title, 60)}"`);
 }
 
-/** Marks an entry or a record as obsolete. Its readers get the new status, and any unshared edit if the user agrees. */
+/** Marks an entry or an ADR as obsolete. Its readers get the new status, and any unshared edit if the user agrees. */
 export async function retireEntry(
   { projects, context, hub, sharing }: App,
   { source, entry }: SelectedEntry,
@@ -155,7 +155,7 @@ export async function retireEntry(
 
   await saveEntryFiles(project);
   checkout.reload();
-  const result = await checkout.change(toChange(answer.text || undefined), {
+  const result = await checkout.change(answer.text === '' ? toChange() : toChange(answer.text), {
     ask: (question, step) => confirmStep(project, question, step),
   });
   saved.value = '';
@@ -187,7 +187,7 @@ export async function deleteEntry({ projects, sharing }: App, { source, entry }:
   await saveEntryFiles(project);
   const checkout = await openEditorCheckout(project.paths);
   const { id } = (await checkout.findItem(entry.id)) ?? {};
-  // For a record, planning fails with the name of its file.
+  // For an ADR, planning fails with the name of its file.
   const plan = id === undefined ? undefined : await checkout.plan({ kind: 'delete', id });
   const location = plan?.item.location;
   if (id === undefined || plan === undefined || location === undefined) return void showInfo(GONE_MESSAGE);

@@ -1,4 +1,4 @@
-/** Asks the user whether a hub may see their queries. */
+/** Asks the user whether a hub may see their queries, which semantic search and the search of guides need. */
 
 import { allowQueries, type QueryAccess } from '../../core/client/catalog/query-access';
 import { explainConsent } from '../../core/client/state/query-consent';
@@ -15,6 +15,7 @@ export async function toggleConsent(
       ? await showConfirmation(offQuestion, offDetail, 'Turn Off')
       : await showConfirmation('Send your search queries to this hub?', explainConsent(connection, purpose), 'Turn On');
   // Canceling the first question counts as no, so that it isn't asked again.
-  await allowQueries(process.env, connection, purpose, isConfirmed ? state !== 'on' : state === 'on');
+  const wasOn = state === 'on';
+  await allowQueries(process.env, connection, purpose, isConfirmed ? !wasOn : wasOn);
   return isConfirmed;
 }

@@ -1,4 +1,4 @@
-/** Remove, which offers each way to remove one of the project's entries that applies, with its effect. */
+/** The Remove command. It lists the ways in which one of the project's entries can be removed, with what each does. */
 
 import * as vscode from 'vscode';
 import { getEntryKind } from '../../core/model/entry/entry-kind';

@@ -15,11 +15,11 @@ export function toSearchText(selectedText: string): string {
 /**
  * Yields ranked hits, followed by substring matches in case the user hasn't finished typing the last word. The second
  * batch reuses the first batch's items, because a quick pick identifies the highlighted row by its item.
- * @param search returns the hits that aren't in `knownHits`
+ * @param search returns the hits that aren't in `shownHits`
  */
 export async function* searchAsTyped<Hit, Item>(
   text: string,
-  search: (query: Query, knownHits: readonly Hit[]) => Promise<readonly Hit[]>,
+  search: (query: Query, shownHits: readonly Hit[]) => Promise<readonly Hit[]>,
   toItem: (hit: Hit, position: number) => Item,
 ): AsyncGenerator<readonly Item[]> {
   const rankedHits = await search(parseQuery(text), []);

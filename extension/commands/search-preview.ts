@@ -13,7 +13,7 @@ const shows = (tab: vscode.Tab | undefined, uri: vscode.Uri | undefined): boolea
 
 /**
  * Previews the highlighted result, and leaves the tabs as they were if the user cancels. It opens a tab of its own and
- * closes it again, because VS Code's preview tab may hold what the user is reading.
+ * closes it again, because VS Code's preview tab may show what the user is reading.
  */
 export class Preview {
   private timer: NodeJS.Timeout | undefined;
@@ -44,11 +44,11 @@ export class Preview {
     const { viewColumn, activeTab } = vscode.window.tabGroups.activeTabGroup;
     this.start ??= { column: viewColumn, tab: activeTab };
     const tab = this.tabs.find((candidate) => shows(candidate, page.uri));
-    const isOwnTab = tab !== undefined && tab === this.temporaryTab;
+    const isTemporaryTab = tab !== undefined && tab === this.temporaryTab;
     // A page that the user has open stays where they were reading.
-    if (isOwnTab || findTab(page.uri) === undefined) setPlace(page.uri, page);
+    if (isTemporaryTab || findTab(page.uri) === undefined) setPlace(page.uri, page);
     await this.open(page, { preview: tab?.isPreview ?? false, preserveFocus: true });
-    this.shown = { uri: page.uri, isTemporary: isOwnTab || tab === undefined };
+    this.shown = { uri: page.uri, isTemporary: isTemporaryTab || tab === undefined };
   }
 
   /** Closes the last preview only afterward, so that the tab behind it doesn't flash. */

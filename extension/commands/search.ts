@@ -31,7 +31,7 @@ async function updateResults(
     if (isEmpty) pick.items = [];
     const batches = searchAsTyped<ProjectHit, HitItem>(
       text,
-      async (query, knownHits) => dropDuplicates(await windowSearch.search(query), knownHits),
+      async (query, shownHits) => dropDuplicates(await windowSearch.search(query), shownHits),
       toHitItem,
     );
     for await (const items of isEmpty ? [] : batches) {
@@ -95,10 +95,10 @@ async function pickResult(app: App, query: string): Promise<vscode.Uri | undefin
       const search = async (): Promise<void> => {
         await updateResults(windowSearch, quickPick, onHits);
         const { signal } = hubRequests;
-        const expiredNote =
+        const expiredNotice =
           quickPick.value.trim() === '' ? undefined : describeExpiredDrafts(windowSearch.expiredCount);
         const notices = await addHubResults(app, windowSearch, quickPick, signal);
-        if (!signal.aborted) status.setNotices(notices.concat(expiredNote ?? []));
+        if (!signal.aborted) status.setNotices(notices.concat(expiredNotice ?? []));
       };
       // The quick pick is already open, so that nothing that the user types during the indexing is lost.
       const start = async (): Promise<void> => {

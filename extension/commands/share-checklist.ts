@@ -136,7 +136,7 @@ export async function showShareChecklist(app: App, projects: readonly Project[],
     void showWarning(`These entries lack a sentence or have a placeholder, so they can't be shared yet: ${titles}.`);
   }
 
-  const contestedEntries = projectChanges
+  const divergedEntries = projectChanges
     .flatMap(({ undecided }) => undecided)
     .filter(({ id, state }) => state === 'diverged' && includes({ id, state: 'edited' }));
   const [conflict, ...otherConflicts] = projectChanges.flatMap(({ conflicts }) => conflicts);
@@ -145,8 +145,8 @@ export async function showShareChecklist(app: App, projects: readonly Project[],
       otherConflicts.length === 0 ? conflict : `${conflict} Run "ctx status" to see ${otherConflicts.length} more.`,
     );
   }
-  if (contestedEntries.length > 0) {
-    const titles = listTitles(contestedEntries);
+  if (divergedEntries.length > 0) {
+    const titles = listTitles(divergedEntries);
     void showWarning(
       `These edits aren't based on the newest shared version, so they won't be shared: ${titles}. To compare the texts, see "For you" in the feed.`,
     );

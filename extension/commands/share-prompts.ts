@@ -179,7 +179,7 @@ class EntryPrompts {
   ): Promise<PromptAnswer | undefined> {
     const audience = await describeNewAudience(this.app.hub, this.project, this.type);
     const hasShiftEnter = await canBindShiftEnter();
-    const moreNote = hasShiftEnter ? ' To write more, press Shift+Enter.' : '';
+    const moreHint = hasShiftEnter ? ' To write more, press Shift+Enter.' : '';
     if (typing.isCanceled) {
       const earlyText = await typing.stop();
       options.saved.value = earlyText === '' ? options.saved.value : earlyText;
@@ -190,7 +190,7 @@ class EntryPrompts {
       const buttons = [...(options.buttons ?? [])];
       if (this.code !== undefined) buttons.push(OMIT_CODE_BUTTON);
       buttons.push(EDITOR_BUTTON);
-      const prompt = `${audience}${this.describeCode()}${moreNote}`;
+      const prompt = `${audience}${this.describeCode()}${moreHint}`;
       return askText({ ...options, prompt, buttons, shiftEnterButton: EDITOR_BUTTON, takeEarlyText });
     };
 

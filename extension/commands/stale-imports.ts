@@ -32,7 +32,7 @@ export async function updateImports(app: App, project: Project): Promise<void> {
   else if (manualChanges.length === 0) showSuccess('Imported entries are up to date');
 }
 
-/** Watches one project's imported files, and marks those that have changed. */
+/** Watches one project's imported files, and shows a diagnostic for those that have changed. */
 class ProjectWatcher implements vscode.Disposable {
   private readonly diagnostics = vscode.languages.createDiagnosticCollection('ctx imports');
   private readonly statusItem: vscode.StatusBarItem;

@@ -108,7 +108,8 @@ async function createDocument(
   const { text, cursor } = layOutDocument(type, options);
   const { values = {}, replaces } = options;
   const { title = '', section, priority } = values;
-  // A title is the user's own text, so a document that starts with one never counts as untouched.
+  // `untouchedText` tells later whether the user has written anything. A title is already the user's writing, so then
+  // it is empty.
   const untouchedText = title === '' ? text : '';
   const purpose = { root: project.id, type, untouchedText, replaces, section, priority };
   const { file } = await app.documents.create(purpose, text);

@@ -16,14 +16,15 @@ export interface ProjectHit {
   readonly hit: MixedHit<EntryView>;
 }
 
+/** Returns a string that is the same for an entry or a guide, whichever of the window's projects has found it. */
 export const getHitKey = ({ project, hit }: ProjectHit): string =>
   isGuideHit(hit)
     ? (hit.entry.file ?? `${project.connection?.hubId ?? ''} ${hit.entry.id}`)
     : entryKey({ id: hit.entry.first_id ?? hit.entry.id, origin: hit.entry.origin ?? project.origin });
 
-/** Drops repeated hits, and those in `knownHits`. Several projects often receive the same entries. */
-export function dropDuplicates(hits: readonly ProjectHit[], knownHits: readonly ProjectHit[]): readonly ProjectHit[] {
-  const seenKeys = new Set(knownHits.map(getHitKey));
+/** Drops repeated hits, and those in `shownHits`. Several projects often receive the same entries. */
+export function dropDuplicates(hits: readonly ProjectHit[], shownHits: readonly ProjectHit[]): readonly ProjectHit[] {
+  const seenKeys = new Set(shownHits.map(getHitKey));
   return hits.filter((result) => {
     const key = getHitKey(result);
     const isNew = !seenKeys.has(key);

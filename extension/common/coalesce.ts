@@ -9,6 +9,7 @@ export function coalesce(task: () => Promise<void>): { readonly request: () => v
   let isClosed = false;
   return {
     request: () => {
+      // One run is in progress and another is waiting, which will cover this request too.
       if (queue.size > 1) return;
       void queue.run(async () => {
         if (!isClosed) await task();

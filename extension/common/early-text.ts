@@ -94,8 +94,8 @@ export async function pickAndContinue<Item extends vscode.QuickPickItem>(
     quickPick.onDidAccept(() => {
       const [item] = quickPick.selectedItems;
       if (item === undefined) return;
-      const isAnswer = item.alwaysShow === true && matchesNoItem(quickPick.value, [item]);
-      resolve({ item, filter: isAnswer ? '' : quickPick.value });
+      const isTypedTitle = item.alwaysShow === true && matchesNoItem(quickPick.value, [item]);
+      resolve({ item, filter: isTypedTitle ? '' : quickPick.value });
     }),
   );
   quickPick.onDidChangeValue((text) => {

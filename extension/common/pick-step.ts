@@ -4,8 +4,8 @@ import * as vscode from 'vscode';
 
 export interface StepItem extends vscode.QuickPickItem {
   /**
-   * Keeps the list open until the next prompt replaces it. In between, the focus would return to a page, which takes it
-   * only after a delay, and so from that prompt.
+   * Keeps the list open until the next prompt replaces it. If it closed first, VS Code would give the focus back to the
+   * open page. A page takes the focus only after a delay, and by then it would take it from the next prompt.
    */
   readonly opensPrompt?: boolean;
 }

@@ -7,7 +7,8 @@ const SCHEME = 'ctx-hub-badge';
 export const MAX_BADGE_COUNT = 99;
 
 /**
- * Returns the resource that gives a row its badge. It says everything, so a decoration never has to be refreshed.
+ * Returns the resource that gives a row its badge. The URI contains the badge and its color, so a decoration never has
+ * to be refreshed.
  * @param color the ID of a theme color for the whole row
  */
 export const getBadgeUri = (badge: string, color = ''): vscode.Uri =>
@@ -18,13 +19,11 @@ export const UNSHARED_URI = getBadgeUri('↑');
 
 export function provideRowBadges(): vscode.Disposable {
   return vscode.window.registerFileDecorationProvider({
-    provideFileDecoration: ({ scheme, path, query }) =>
-      scheme === SCHEME
-        ? new vscode.FileDecoration(
-            path.slice(1) || undefined,
-            undefined,
-            query === '' ? undefined : new vscode.ThemeColor(query),
-          )
-        : undefined,
+    provideFileDecoration({ scheme, path, query }) {
+      if (scheme !== SCHEME) return undefined;
+      const badge = path === '/' ? undefined : path.slice(1);
+      const color = query === '' ? undefined : new vscode.ThemeColor(query);
+      return new vscode.FileDecoration(badge, undefined, color);
+    },
   });
 }

@@ -2,7 +2,7 @@
 
 import * as vscode from 'vscode';
 
-/** They stay registered, because an old row may be on the screen. There is one for each target that was ever shown. */
+/** The internal commands' IDs. They stay registered, because an old row may still be on the screen. */
 const idsByCall = new Map<string, string>();
 
 /**
@@ -12,8 +12,8 @@ const idsByCall = new Map<string, string>();
  */
 export function toStableCommand(title: string, command: `ctxHub.${string}`, ...args: unknown[]): vscode.Command {
   const call = JSON.stringify([command, args]);
-  const knownId = idsByCall.get(call);
-  if (knownId !== undefined) return { title, command: knownId };
+  const registeredId = idsByCall.get(call);
+  if (registeredId !== undefined) return { title, command: registeredId };
   const id = `_ctxHub.call.${idsByCall.size}`;
   idsByCall.set(call, id);
   vscode.commands.registerCommand(id, () => vscode.commands.executeCommand(command, ...args));

@@ -36,8 +36,8 @@ interface Scope {
   readonly isInLink?: boolean;
   /** Whether the entry has headings, which are then ranked below the names of its fields. */
   readonly hasHeadings?: boolean;
-  /** A record keeps its own outline, and a bold label in it is only text. */
-  readonly isRecord?: boolean;
+  /** A whole document, such as an ADR, keeps its own outline, and a bold label in it is only text. */
+  readonly isDocument?: boolean;
 }
 
 const nest = (scope: Scope): Scope => ({ ...scope, depth: scope.depth + 1 });
@@ -184,8 +184,8 @@ export function renderTitleLink(entry: LinkedEntry, { getHref }: EntryLinks): st
 }
 
 /** Puts a field's name on its own line above the value. */
-function renderField(name: string, value: string, { hasHeadings = false, isRecord = false }: Scope): string {
-  if (isRecord) return `${renderLabel(name)} ${value}`;
+function renderField(name: string, value: string, { hasHeadings = false, isDocument = false }: Scope): string {
+  if (isDocument) return `${renderLabel(name)} ${value}`;
   if (hasHeadings) return `### ${name.replaceAll('\n', ' ')}\n\n${value}`.trimEnd();
   return `**${name}**${value === '' ? '' : `\\\n${value}`}`;
 }
@@ -217,7 +217,7 @@ function renderBlock(token: Token, scope: Scope): string {
     case 'checkbox':
       return '';
     case 'heading': {
-      const level = scope.isRecord === true ? Math.max(2, (token as Tokens.Heading).depth) : 4;
+      const level = scope.isDocument === true ? Math.max(2, (token as Tokens.Heading).depth) : 4;
       return `${'#'.repeat(level)} ${renderInline(tokens, nest(scope)).replaceAll('\n', ' ')}`;
     }
     case 'paragraph':
@@ -259,13 +259,13 @@ const renderBlocks = (tokens: readonly Token[], scope: Scope): string =>
 export const sanitizeInlineMarkdown = (line: string): string =>
   renderInline(Lexer.lexInline(line), { depth: 0, links: undefined }).replaceAll('\n', ' ');
 
-export function sanitizeMarkdown(text: string, links?: EntryLinks, isRecord = false): string {
+export function sanitizeMarkdown(text: string, links?: EntryLinks, isDocument = false): string {
   // People review a rule for agents to follow, so none of its markup is hidden.
   const tokens = lexPage(text, { hasDialects: links !== undefined });
   return renderBlocks(tokens, {
     depth: 0,
     links,
-    isRecord,
+    isDocument,
     hasHeadings: tokens.some(({ type }) => type === 'heading'),
   });
 }

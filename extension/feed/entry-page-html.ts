@@ -70,7 +70,7 @@ function renderByline({ lead, byline, sections }: PageParts): string {
 }
 
 async function buildBody({ body }: PageParts, links: PageLinks, highlight: Highlighter) {
-  const form = body.isRecord ? 'document' : 'fields';
+  const form = body.isDocument ? 'document' : 'fields';
   const page = buildPage({ ...body, form, buildReferences: (...field) => buildReferences(...field, links) }, links);
   const blocks = page.codeBlocks.slice(0, MAX_HIGHLIGHTED_BLOCKS);
   const highlighted = await Promise.all(blocks.map((block) => highlightBlock(block, highlight)));

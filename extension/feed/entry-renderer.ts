@@ -59,6 +59,7 @@ const PAGES_WAIT_MS = 1_000;
 const MAX_LISTED_LENGTH = 1_200;
 const MAX_LISTED_LINES = 24;
 
+/** What takes a while to load. The page appears without it, and is drawn again when it arrives. */
 interface SlowParts {
   readonly citing: SlowLookup<CitingFiles>;
   readonly pages: SlowLookup<ProjectPages>;
@@ -170,8 +171,8 @@ function describeEntry(entry: ReadEntry) {
   const localFields = day === undefined ? {} : { timestamp: day };
   const baseFields = shared === undefined ? localFields : { ...shared.entry, timestamp: shared.newest.timestamp };
   const { doubt, rejection, retired_by } = entry.record?.entry ?? sharedEntry ?? {};
-  // If the hub's newer version is a draft, the note on that draft describes it, so the share state would repeat that.
-  const isExplained = share?.state === 'behind' && sharedEntry?.draft !== undefined;
+  // If the hub's newer version is a draft, the banner already says what the share state would.
+  const isShareStateRedundant = share?.state === 'behind' && sharedEntry?.draft !== undefined;
   return {
     ...baseFields,
     origin,
@@ -181,7 +182,7 @@ function describeEntry(entry: ReadEntry) {
     doubt,
     rejection,
     retired_by,
-    ...(!isExplained && { share_state: share?.state, newer_version: share?.newerVersion }),
+    ...(!isShareStateRedundant && { share_state: share?.state, newer_version: share?.newerVersion }),
   };
 }
 
@@ -306,7 +307,7 @@ function quoteMention(content: string, client: string): string | undefined {
 
 interface ListOptions {
   readonly highlight: Highlighter;
-  /** Says which of the entry's versions the user has read. Without it, an edit is shown only as its result. */
+  /** Says which of the entry's versions the user has read, so that the card can show what changed since then. */
   readonly mark: ReadMark | undefined;
   /** HTML to show above the text. */
   readonly note: string | undefined;
@@ -335,8 +336,8 @@ export async function renderListedEntry(
   const parts = layOutEntry(shown, { resolve, getHref }, { omitsProject, actions, flagNotes });
 
   // A long text is replaced with a summary, so only a short one needs links to files.
-  const { text, isRecord } = parts.body;
-  const isLong = isRecord || text.length > MAX_LISTED_LENGTH || text.split('\n').length > MAX_LISTED_LINES;
+  const { text, isDocument } = parts.body;
+  const isLong = isDocument || text.length > MAX_LISTED_LENGTH || text.split('\n').length > MAX_LISTED_LINES;
   const pathReader = { paths: reader.paths, project: reader.origin, env: process.env };
   const targets = isLong ? new Map() : await loadPathTargets(pathReader, shown);
   const pathLinks = toPathLinks(targets, { source, origin, path: entry.path, owner: undefined });

@@ -1,4 +1,8 @@
-/** Lays out the page of an entry or a guide, and an entry's hover, so that each says everything once. This module has no side effects. */
+/**
+ * Lays out the page of an entry or a guide, and an entry's hover, as parts such as the byline, the banner of warnings
+ * and the body. What the banner says is left out of the body, so that nothing is said twice. In this file, a "record"
+ * is an ADR, and a "note" is the text of a flag or of its answer. This module has no side effects.
+ */
 
 import { pluralize } from '../../core/base/units';
 import { describeLaterVersion, type GuideView, listGuideDetails } from '../../core/documents/guides/guide';
@@ -51,8 +55,9 @@ import { formatDay, listRelatedSections, type PageRelations, type PageSection } 
 
 /** The author's text, with its invisible characters escaped. It isn't sanitized. */
 interface EntryBody {
-  readonly isRecord: boolean;
-  /** What ctx knows beside a record's document, such as its source. */
+  /** Whether the text is a whole Markdown document, as for an ADR or a guide, rather than an entry's fields. */
+  readonly isDocument: boolean;
+  /** What ctx knows about a record that isn't in its text, such as its source. */
   readonly fields: readonly (readonly [name: string, value: string])[];
   readonly frontMatter: string;
   readonly text: string;
@@ -170,7 +175,7 @@ function describeStage(entry: ShownEntry, links: EntryLinks): string | undefined
 }
 
 function describeDraft({ stage, draft, proposed }: ShownEntry, successorLink: string | undefined): string | undefined {
-  const [note] = getStageNotes({ stage, draft, proposed });
+  const [draftNotice] = getStageNotes({ stage, draft, proposed });
   const url = draft?.url;
   const link = url === undefined ? '' : ` ${toLink('Open the branch', url, url)} on ${toCodeSpan(new URL(url).host)}`;
   // A retirement in favor of a proposal has no branch, and waits for acceptance instead.
@@ -181,7 +186,7 @@ function describeDraft({ stage, draft, proposed }: ShownEntry, successorLink: st
         : ` It is ${escapeMarkdown(formatDraftName({ ...draft, branch: draft.branch }))}.`;
     return `**${successorLink}** will replace this once it is merged.${source}${link}`;
   }
-  return note && escapeMarkdown(note.text).replace(/^Draft(?: edit| retirement)?/, '**$&**') + link;
+  return draftNotice && escapeMarkdown(draftNotice.text).replace(/^Draft(?: edit| retirement)?/, '**$&**') + link;
 }
 
 function renderNote(note: Note): string {
@@ -202,21 +207,23 @@ function renderClosedNotes({ flagNotes }: PageExtras): string {
 function renderBanner(
   entry: ShownEntry,
   links: EntryLinks,
-  notes: PageExtras & { readonly reason: string | undefined },
+  extras: PageExtras & { readonly reason: string | undefined },
 ): string {
-  const { flag, replaced_for, archived, held, forgotten, doubt, retired_by, conflicts_with: rival } = entry;
-  const shareText = [getShareNote(entry)?.text, notes.notice].filter((text) => text !== undefined).join(' ');
-  const openNotes = notes.flagNotes?.notes.filter(({ isOpen }) => isOpen) ?? [];
-  // An entry's own flag has only the start of the last note.
+  const { flag, replaced_for, archived, held, forgotten, doubt, retired_by, conflicts_with: conflictingEntry } = entry;
+  const shareText = [getShareNote(entry)?.text, extras.notice].filter((text) => text !== undefined).join(' ');
+  const openNotes = extras.flagNotes?.notes.filter(({ isOpen }) => isOpen) ?? [];
+  // The entry's `flag` field has only the start of the last note, so the full notes are shown instead if they are
+  // loaded.
   const briefFlag = openNotes.length === 0 ? flag : undefined;
 
   const paragraphs = [
     describeStage(entry, links),
     held === 'unpublished'
       ? undefined
-      : describeDraft(entry, notes.pendingSuccessor && renderTitleLink(notes.pendingSuccessor, links)),
-    notes.reason && escapeMarkdown(`Reason: ${escapeLine(notes.reason)}`),
-    rival && `Restored, but its replacement is still current too: ${renderTitleLink(toLinked(rival), links)}`,
+      : describeDraft(entry, extras.pendingSuccessor && renderTitleLink(extras.pendingSuccessor, links)),
+    extras.reason && escapeMarkdown(`Reason: ${escapeLine(extras.reason)}`),
+    conflictingEntry &&
+      `Restored, but its replacement is still current too: ${renderTitleLink(toLinked(conflictingEntry), links)}`,
     escapeMarkdown(shareText),
     ...openNotes.map(renderNote),
     ...getWarnings({ archived, held, forgotten, doubt, retired_by, flag: briefFlag, replaced_for }).map((warning) =>
@@ -235,9 +242,9 @@ function renderByline(entry: ShownEntry, namesEditor: boolean, { omitsProject = 
 
   const details = [formatKindAndName(getEntryKind(entry), { label, number })];
   if (!omitsProject) details.push(escapeLine(origin));
-  // A mirror knows the authors only of records.
-  const knownAuthor = author === repositoryClientName(origin) ? undefined : author;
-  for (const credit of listCredits({ authors, imported, author: knownAuthor })) details.push(credit);
+  // What the hub publishes from Git has the repository as its author, which isn't worth naming.
+  const personalAuthor = author === repositoryClientName(origin) ? undefined : author;
+  for (const credit of listCredits({ authors, imported, author: personalAuthor })) details.push(credit);
   if (date !== undefined) details.push(formatDay(date));
   if (namesEditor) {
     for (const credit of listCredits({ edited }, new Date())) details.push(credit);
@@ -297,14 +304,14 @@ function readBody(entry: ShownEntry, status: string | undefined): EntryBody {
   if (record === undefined) {
     const text = getDisplayedBody(entry.content, getTitle(entry.content));
     const shownText = omitFields(text, listRedundantFields(text, status));
-    return { isRecord: false, fields: [], frontMatter: '', text: escapeInvisible(shownText) };
+    return { isDocument: false, fields: [], frontMatter: '', text: escapeInvisible(shownText) };
   }
 
   const { frontMatter, body: text } = splitDocument(escapeInvisible(record.document));
   const fields = listPageFields(record)
     .filter((name) => name !== 'Status' || status === undefined)
     .map((name) => [name, escapeLine(record.fields.get(name) ?? '')] as const);
-  return { isRecord: true, fields, frontMatter, text };
+  return { isDocument: true, fields, frontMatter, text };
 }
 
 export function layOutEntry(entry: ShownEntry, links = NO_LINKS, extras: PageExtras = {}): PageParts {
@@ -316,7 +323,7 @@ export function layOutEntry(entry: ShownEntry, links = NO_LINKS, extras: PageExt
     byline: renderByline(entry, history === '', extras),
     banner: renderBanner(entry, links, { ...extras, reason }),
     actions: (extras.actions ?? []).map(([label, href]) => toLink(label, href, label)).join(' '),
-    lead: body.isRecord ? describeLead(entry, links) : undefined,
+    lead: body.isDocument ? describeLead(entry, links) : undefined,
     body,
     sections: [
       { title: 'Flags and answers', list: renderClosedNotes(extras) },
@@ -327,7 +334,7 @@ export function layOutEntry(entry: ShownEntry, links = NO_LINKS, extras: PageExt
 }
 
 interface GuideExtras {
-  /** The line of its file to mark. */
+  /** The line of its file to highlight. */
   readonly line?: number | undefined;
   readonly sourceUrl?: string | undefined;
   readonly editHref?: string | undefined;
@@ -353,7 +360,7 @@ export function layOutGuide(guide: GuideView, { line, sourceUrl, editHref, later
     byline: escapeMarkdown(escapeLine(details.join(' · '))),
     banner: warnings.filter(Boolean).join(' '),
     actions: actions.filter(Boolean).join(' '),
-    body: { isRecord: true, fields: [], frontMatter: '', text: escapeInvisible(document), passageLine },
+    body: { isDocument: true, fields: [], frontMatter: '', text: escapeInvisible(document), passageLine },
     sections: [],
   };
 }
@@ -362,6 +369,6 @@ export function layOutGuide(guide: GuideView, { line, sourceUrl, editHref, later
 export function toHoverMarkdown({ title, byline, banner, body }: PageParts, links = NO_LINKS, event = ''): string {
   const quotedBanner = banner === '' ? '' : `⚠ ${banner}`.replaceAll(/^/gm, '> ');
   const fields = body.fields.map(([name, value]) => `${renderLabel(name)} ${value}\n\n`).join('');
-  const text = sanitizeMarkdown(fields + body.text, links, body.isRecord);
+  const text = sanitizeMarkdown(fields + body.text, links, body.isDocument);
   return [`### ${title}`, byline, escapeMarkdown(event), quotedBanner, text].filter((part) => part !== '').join('\n\n');
 }

@@ -30,9 +30,10 @@ export function toPathLinks(targets: LocalPathTargets, page: LinkingPage): Reado
   const readImage = createImageReader();
   for (const [text, target] of targets) {
     const { path, url, file, guide, guideFolder, line, heading } = target;
-    const [own, other] = (owner?.records.all ?? []).filter((candidate) => candidate.path === path);
-    const isOtherRecord = own !== undefined && other === undefined && path !== page.path;
-    const record = isOtherRecord ? { ...own.entry, origin } : target.record;
+    // A decision log is one file with many ADRs, so its path doesn't name any one of them.
+    const [fileRecord, secondRecord] = (owner?.records.all ?? []).filter((candidate) => candidate.path === path);
+    const isOtherRecord = fileRecord !== undefined && secondRecord === undefined && path !== page.path;
+    const record = isOtherRecord ? { ...fileRecord.entry, origin } : target.record;
     const fileHref = buildFileHref(source, origin, target);
 
     if (record !== undefined) {

@@ -6,7 +6,7 @@ import fs from 'node:fs/promises';
 import path from 'node:path';
 import { quoteForPosixShell } from '../../core/base/shell-quote';
 import { createPrivateDir, replaceFile } from '../../core/machine/files/platform';
-import { getEditorRecordPath } from './other-editors';
+import { getEditorFilePath } from './other-editors';
 import { findStandaloneNode } from './standalone-node';
 import { buildWindowsLauncher } from './windows-launcher';
 
@@ -94,7 +94,7 @@ export async function copyBundles(distDir: string, home: string, version: string
 
   // Keep another editor's uninstall hook from removing the copies.
   const extensionsDir = path.resolve(distDir, '..', '..');
-  await writeIfChanged(getEditorRecordPath(home, extensionsDir), Buffer.from(extensionsDir), 0o600);
+  await writeIfChanged(getEditorFilePath(home, extensionsDir), Buffer.from(extensionsDir), 0o600);
   // Mark the folder as in use, so `removeOldCopies` skips it.
   await fs.utimes(binDir, new Date(), new Date());
   return { script, binDir };
@@ -122,7 +122,7 @@ interface StartedHub {
 
 const getStartedHubPath = (home: string): string => path.join(home, 'bin', 'started.json');
 
-export const recordStartedHub = (home: string, { dataDir, nonce }: StartedHub): Promise<void> =>
+export const saveStartedHub = (home: string, { dataDir, nonce }: StartedHub): Promise<void> =>
   writeIfChanged(getStartedHubPath(home), Buffer.from(JSON.stringify({ dataDir, nonce })), 0o600);
 
 export function readStartedHub(home: string): StartedHub | undefined {

@@ -264,6 +264,7 @@ export class HubService {
     return (await this.find())?.isPrivate === false || isTeamHub(this.dataDir);
   }
 
+  /** Finds out where the local hub has gone, if the data directory has only an old copy of it. */
   findDeparted(): Promise<DepartedHub | undefined> {
     return findDepartedHub(process.env, this.dataDir);
   }

@@ -26,7 +26,7 @@ import {
 import { findMissingFlags, readSavedStart, type SavedStart } from '../../core/machine/local-hub/saved-start';
 import { getEditorProxyVariables } from '../../core/machine/proxy-settings';
 import { parseHubAddress } from '../../core/model/protocol/hub-address';
-import { copyBundles, recordStartedHub } from './bundle-copy';
+import { copyBundles, saveStartedHub } from './bundle-copy';
 import { findStandaloneNode } from './standalone-node';
 
 export interface LocalHubInfo extends HubFile {
@@ -96,7 +96,7 @@ async function startOnce(
   // Another window may have started the hub first, and that hub may not be ready yet.
   const isStarting = code === 0 || code === ERROR_CODE_INFO.locked.exit;
   const runningHub = await findRunningHub(dataDir, isStarting ? RESPONSE_TIMEOUT_MS : 0);
-  if (runningHub !== undefined) await recordStartedHub(home, { dataDir, nonce: runningHub.nonce });
+  if (runningHub !== undefined) await saveStartedHub(home, { dataDir, nonce: runningHub.nonce });
   if (runningHub !== undefined || (code !== 0 && !(await isPortFree(port)))) return runningHub;
 
   const fallbackReason = code === 0 ? 'it is not responding' : `it exited with code ${code}`;

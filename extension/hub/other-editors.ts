@@ -1,23 +1,29 @@
-/** Finds out whether another editor, such as Cursor beside VS Code, shares the CLI's copies and the local hub. */
+/**
+ * Finds out whether another editor, such as Cursor beside VS Code, also has the extension. Editors share the CLI's
+ * copies and the local hub, so the uninstall hook asks before it removes them. Each editor leaves a small file that
+ * says where its extensions are.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';
 import { listDirectory } from '../../core/machine/files/regular-file';
 import { sha256Hex } from '../../core/machine/files/sha256';
 
-const RECORD_PREFIX = 'editor-';
+const EDITOR_FILE_PREFIX = 'editor-';
 
-/** Returns the file that holds the path of an editor's extensions folder. It stays the same across updates. */
-export const getEditorRecordPath = (home: string, extensionsDir: string): string =>
-  path.join(home, 'bin', RECORD_PREFIX + sha256Hex(extensionsDir).slice(0, 16));
+/** Returns the file that contains the path of an editor's extensions folder. It stays the same across updates. */
+export const getEditorFilePath = (home: string, extensionsDir: string): string =>
+  path.join(home, 'bin', EDITOR_FILE_PREFIX + sha256Hex(extensionsDir).slice(0, 16));
 
-function listRecordedFolders(home: string): string[] {
+function listSavedFolders(home: string): string[] {
   const binDir = path.join(home, 'bin');
-  const records = listDirectory(binDir).filter((name) => name.startsWith(RECORD_PREFIX) && !name.endsWith('.tmp'));
-  return records.map((name) => fs.readFileSync(path.join(binDir, name), 'utf8'));
+  const editorFiles = listDirectory(binDir).filter(
+    (name) => name.startsWith(EDITOR_FILE_PREFIX) && !name.endsWith('.tmp'),
+  );
+  return editorFiles.map((name) => fs.readFileSync(path.join(binDir, name), 'utf8'));
 }
 
-/** Lists folders such as `~/.cursor/extensions`, because versions before 0.12.0 leave no record. */
+/** Lists folders such as `~/.cursor/extensions`, because versions before 0.12.0 leave no such file. */
 const listUsualFolders = (userDir: string): string[] =>
   listDirectory(userDir)
     .filter((name) => name.startsWith('.'))
@@ -32,8 +38,8 @@ const toExtensionId = (folderName: string): string => folderName.replace(/-\d+\.
  */
 export function isInOtherEditor(extensionDir: string, home: string, userDir: string): boolean {
   const id = toExtensionId(path.basename(extensionDir));
-  const ownFolder = fs.realpathSync.native(path.dirname(extensionDir));
+  const thisEditorFolder = fs.realpathSync.native(path.dirname(extensionDir));
   const hasExtension = (folder: string): boolean => listDirectory(folder).some((name) => toExtensionId(name) === id);
-  const folders = [...listRecordedFolders(home), ...listUsualFolders(userDir)];
-  return folders.filter(hasExtension).some((folder) => fs.realpathSync.native(folder) !== ownFolder);
+  const folders = [...listSavedFolders(home), ...listUsualFolders(userDir)];
+  return folders.filter(hasExtension).some((folder) => fs.realpathSync.native(folder) !== thisEditorFolder);
 }

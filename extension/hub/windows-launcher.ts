@@ -2,7 +2,7 @@
 
 import type { Env } from '../../core/machine/files/platform';
 
-/** The variables that hold paths with the user's name in them, most specific first. */
+/** The variables whose paths have the user's name in them, most specific first. */
 const FOLDER_VARIABLES = ['LOCALAPPDATA', 'APPDATA', 'USERPROFILE'];
 
 const isAscii = (text: string): boolean => /^[ -~]*$/.test(text);

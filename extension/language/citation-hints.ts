@@ -1,4 +1,7 @@
-/** What a citation in code shows on hover, and where it leads. VS Code and the language server share this. */
+/**
+ * What a citation in code, such as "ADR-12" in a comment, shows on hover, and where it leads. VS Code and the language
+ * server share this.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';
@@ -45,13 +48,13 @@ export const isAtCitation = (
 ): boolean => line === position.line + 1 && column <= position.character && position.character <= column + text.length;
 
 /**
- * Prefers the record that the entry came from.
+ * Finds where an entry is written: in its ADR's file if it has one, or else in `.context`.
  * @returns undefined if the checkout has no file with the entry
  */
 export function findDefinition(entry: EntryView, { paths, project }: Pick<Catalog, 'paths' | 'project'>) {
   if (entry.origin !== undefined && entry.origin !== project) return undefined;
-  const record = path.resolve(paths.root, entry.path ?? '');
-  const isFile = record.startsWith(paths.root + path.sep) && fs.existsSync(record) && fs.statSync(record).isFile();
-  if (isFile) return { file: record, line: 1 };
+  const adrFile = path.resolve(paths.root, entry.path ?? '');
+  const isFile = adrFile.startsWith(paths.root + path.sep) && fs.existsSync(adrFile) && fs.statSync(adrFile).isFile();
+  if (isFile) return { file: adrFile, line: 1 };
   return entry.source === 'local' ? { file: entry.file, line: entry.line } : undefined;
 }

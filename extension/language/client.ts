@@ -130,7 +130,10 @@ export class LanguageService implements vscode.Disposable {
   private startPromise: Promise<void> | undefined;
   private isClosed = false;
   private readonly rulesEmitter = new vscode.EventEmitter<string | undefined>();
-  /** Has a project's root, or undefined if the server has started and knows no projects. */
+  /**
+   * Fires with a project's root, or undefined if the server has just started, so that every project's rules need
+   * loading.
+   */
   readonly onDidChangeRules = this.rulesEmitter.event;
 
   constructor(

@@ -10,7 +10,10 @@ export interface ContextFileKind {
   readonly root: string;
   readonly type: EntryType;
   /**
-   * `own` means one of the project's own files. `mirror` means a generated file that holds other projects' entries.
+   * - `own`: a file that the project's users write, such as `.context/DECISIONS.md`.
+   * - `mirror`: a generated file with other projects' entries, such as `.context/hub/decisions.md`. It has nothing to
+   *   do with a hub's mirror of a repository.
+   * - `archive`: a file in another subfolder of `.context`.
    */
   readonly role: 'own' | 'mirror' | 'archive';
 }

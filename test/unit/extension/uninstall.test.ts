@@ -5,7 +5,7 @@ import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { CERTIFICATE_AUTHORITY } from '../../../core/model/protocol/token';
-import { copyBundles, recordStartedHub } from '../../../extension/hub/bundle-copy';
+import { copyBundles, saveStartedHub } from '../../../extension/hub/bundle-copy';
 import { CTX, removeTempDirs, tempDir, userEnv } from '../../support/processes';
 
 const HUB_FILE = {
@@ -40,7 +40,7 @@ describe('uninstalling the extension', () => {
     const dataDir = path.join(home, 'data');
     fs.mkdirSync(dataDir, { recursive: true });
     fs.writeFileSync(path.join(dataDir, 'hub.json'), JSON.stringify(HUB_FILE));
-    await recordStartedHub(getCtxHome(), { dataDir, nonce: HUB_FILE.nonce });
+    await saveStartedHub(getCtxHome(), { dataDir, nonce: HUB_FILE.nonce });
     return dist;
   }
 
