@@ -164,7 +164,7 @@ connection.onInitialized(() => {
 // Stop waiting for the network, and let a write finish.
 connection.onShutdown(async () => {
   shutdown.abort(new HubError('going_away', 'The window was closed.'));
-  await Promise.all([operations.settled(), waitUntilSafeToExit()]);
+  await Promise.all([operations.waitUntilIdle(), waitUntilSafeToExit()]);
 });
 
 connection.onDocumentSymbol(({ textDocument }) => {

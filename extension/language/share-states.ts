@@ -1,4 +1,7 @@
-/** The share state of local entries, which the extension sends to the language server after each change. */
+/**
+ * Describes how each entry in a project's files compares with the hub, such as "Shared as #41" or "Queued", for the
+ * lens above it. The extension sends these share states to the language server after each change.
+ */
 
 import type { EntryType } from '../../core/model/entry/entry';
 import { formatEntryName } from '../../core/model/entry/entry-name';
@@ -20,9 +23,9 @@ export interface SavedShare {
     /** Its branch, if this folder shared it as a draft. */
     readonly draft?: string | undefined;
   };
-  /** The number of the first version, by which people know the entry. */
+  /** The number of the first version, which people use as the entry's name. */
   readonly number?: number | undefined;
-  /** An imported record goes by its label instead, such as `ADR-41`. */
+  /** An imported ADR goes by its label instead, such as `ADR-41`. */
   readonly label?: string | undefined;
   readonly newerVersion?: Omit<NewerVersion, 'content'> | undefined;
   readonly rejection?: string | undefined;
@@ -58,9 +61,13 @@ export function describeShare(share: SavedShare, state = share.state): string {
   if (state === 'local') return 'Never shared';
   if (state === 'pending') return 'Queued: will be sent when the hub is reachable';
   if (state === 'rejected') return `Not shared: ${rejection}`;
-  const note = getShareNote({ type, share_state: state, newer_version: state === 'edited' ? undefined : newerVersion });
-  const draftNote = newest?.draft === undefined ? '' : `, ${formatDraftNote(newest.draft)}`;
-  return note?.text ?? `Shared as ${formatShareName(share)}${draftNote}`;
+  const notice = getShareNote({
+    type,
+    share_state: state,
+    newer_version: state === 'edited' ? undefined : newerVersion,
+  });
+  const draftSuffix = newest?.draft === undefined ? '' : `, ${formatDraftNote(newest.draft)}`;
+  return notice?.text ?? `Shared as ${formatShareName(share)}${draftSuffix}`;
 }
 
 /** @param sha256 see {@link getCurrentState} */

@@ -1,4 +1,7 @@
-/** Shows in the Problems view the duplicate numbers and broken links that the user's branch adds to the decision log. */
+/**
+ * Shows in the Problems view the duplicate numbers and broken links that the user's branch adds to the project's ADRs,
+ * which together are its decision log.
+ */
 
 import path from 'node:path';
 import * as vscode from 'vscode';
@@ -52,7 +55,9 @@ export function watchDecisionLogs(projects: WorkspaceProjects, log: vscode.LogOu
   };
 
   // Don't queue another update if one is already waiting, because that one will see this change too.
-  const updates = throttle(THROTTLE_MS, () => void (queue.size <= 1 && queue.run(update)));
+  const updates = throttle(THROTTLE_MS, () => {
+    if (queue.size <= 1) void queue.run(update);
+  });
   return vscode.Disposable.from(
     projects.onDidChange(() => updates.changed()),
     vscode.workspace.onDidSaveTextDocument(() => updates.changed()),

@@ -1,4 +1,4 @@
-/** Writes a decision as a project's next ADR, and opens it. */
+/** Writes a decision as a project's next ADR (a "record" in the code), and opens it. */
 
 import fs from 'node:fs';
 import * as vscode from 'vscode';
@@ -82,11 +82,13 @@ function findFirstGap(text: string): number {
   const index = sections.findIndex(
     (section) => !holdsFields(section) && section.lines.every((line) => line.text.trim() === ''),
   );
-  return text.slice(0, index === -1 ? undefined : sections[index + 1]?.heading.start).trimEnd().length;
+  // If there is no such section, or it is the last one, use the end of the text.
+  const nextSection = index === -1 ? undefined : sections[index + 1];
+  return text.slice(0, nextSection?.heading.start).trimEnd().length;
 }
 
 /** Lets the empty feed offer to share the record instead of starting another one, until it is saved or left. */
-function trackDraft(document: vscode.TextDocument): void {
+function trackUnsavedRecord(document: vscode.TextDocument): void {
   const stop = (): void => {
     setContext('ctxHub.isDrafting', false);
     listeners.dispose();
@@ -106,6 +108,6 @@ export async function openNewRecord(file: string, typing: EarlyTyping): Promise<
   const gap = document.positionAt(findFirstGap(document.getText()));
   const options = { undoStopBefore: true, undoStopAfter: true, keepWhitespace: true };
   await editor.insertSnippet(new vscode.SnippetString('\n\n$0'), gap, options);
-  trackDraft(document);
+  trackUnsavedRecord(document);
   await takeEarlyText(document, new vscode.Position(gap.line + 2, 0), typing);
 }

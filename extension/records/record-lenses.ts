@@ -1,4 +1,4 @@
-/** Shows a record's state and actions above its first line. */
+/** Shows an ADR's state and actions, such as "Not shared · Share", above the first line of its file. */
 
 import * as vscode from 'vscode';
 import { withoutIcons } from '../common/safe-text';
@@ -11,7 +11,10 @@ import { findRecordInFile } from '../project/record-in-file';
 import { describeRecordState, type RecordState } from './record-state';
 import { toRecordRow } from './records-view';
 
-/** @returns undefined unless the file is exactly one record, which is read in place */
+/**
+ * @returns undefined unless the file is exactly one record, which ctx reads from this file rather than from an imported
+ * copy
+ */
 export function findFileRecord(projects: WorkspaceProjects, uri: vscode.Uri) {
   const found = findRecordInFile(projects, uri);
   return found?.record.entry.isRecord === true ? toRecordRow(found.project, found.record) : undefined;

@@ -1,4 +1,7 @@
-/** Describes whether a record is unshared, a draft, shared or merged. This module has no side effects. */
+/**
+ * Describes whether an ADR (a "record") is unshared, a draft, shared or merged, for the lens above it. This module has
+ * no side effects.
+ */
 
 import { HELD_LABELS } from '../../core/model/entry/held-files';
 import type { ShareState } from '../../core/model/entry/share-state';
@@ -29,13 +32,15 @@ export function describeRecordState(record: ProjectRecord, shared: LifecycleFiel
   const { draft, proposed, mirrored, merged } = shared;
   const action = actions.find((name) => name === 'share');
   const published = (mirrored ?? merged) ? 'Merged' : 'Shared';
+  // `held` says why the hub doesn't show the merged text, for example because it may have a secret.
   if (entry.held !== undefined) return { text: `Merged · ${capitalize(HELD_LABELS[entry.held])}` };
+  // The ADR was found only in its file, and not on the hub.
   if (entry.source === 'record') return { text: 'Not shared', action };
 
   const unsent = entry.share_state && UNSENT_TEXTS[entry.share_state];
   // A replacement is the reason for an edited status, so it is shown instead. It must not hide a share that has failed.
-  const isExplained = unsent === undefined || entry.share_state === 'edited';
-  if (successor !== undefined && shared.stage !== 'draft' && isExplained) {
+  const mayShowReplacement = unsent === undefined || entry.share_state === 'edited';
+  if (successor !== undefined && shared.stage !== 'draft' && mayShowReplacement) {
     const name = successor.label ?? toPlainTitle(successor.title, MAX_NAME_LENGTH);
     const isUnshared = successor.source === 'record' || successor.dormant === true;
     return { text: `${published} · ${isUnshared ? 'Unshared' : 'Draft'} replacement: ${name}`, action };

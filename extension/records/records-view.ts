@@ -1,4 +1,7 @@
-/** Lists the decision records in the window's repositories by number. It needs no `.context` folder and no hub. */
+/**
+ * The view that lists the ADRs ("records") in the window's repositories by number. It needs no `.context` folder and no
+ * hub.
+ */
 
 import * as vscode from 'vscode';
 import { groupBy } from '../../core/base/group-by';
@@ -46,12 +49,12 @@ function createRecordItem(row: RecordRow): vscode.TreeItem {
   // `doubt` is set if the record's text contradicts its status, for example by saying that it no longer applies.
   const { stage, flag, held, doubt } = entry;
   const title = formatLabeledTitle(entry);
-  const notes = [
+  const stateLabels = [
     getStateLabel(entry),
     held && HELD_LABELS[held],
     doubt === undefined ? undefined : 'check status',
     flag?.kind,
-  ].filter((note) => note !== undefined);
+  ].filter((label) => label !== undefined);
   const capabilities = ['file.editable.record', ...actions];
   if (canWithdraw(entry)) capabilities.push('withdrawable');
 
@@ -61,11 +64,11 @@ function createRecordItem(row: RecordRow): vscode.TreeItem {
   const needsAttention = flag !== undefined || held !== undefined || doubt !== undefined;
   return Object.assign(new vscode.TreeItem(toRowLabel(title)), {
     id: getRowId(row),
-    description: notes.join(' · '),
+    description: stateLabels.join(' · '),
     resourceUri: stage === 'obsolete' ? getBadgeUri('', OBSOLETE_COLOR) : undefined,
     iconPath: new vscode.ThemeIcon(needsAttention ? 'warning' : icon),
     contextValue: capabilities.join('.'),
-    accessibilityInformation: { label: [toPlainTitle(title), ...notes].join(', ') },
+    accessibilityInformation: { label: [toPlainTitle(title), ...stateLabels].join(', ') },
     command: createOpenCommand(row),
   });
 }

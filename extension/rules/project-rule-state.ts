@@ -16,7 +16,8 @@ import { SourceChecks } from './source-checks';
 
 const NO_RULES: RulesSnapshot = { rules: [], sources: [], folders: [], problems: [], retracted: [] };
 
-const hashOwnRules = ({ rules }: RulesSnapshot): string =>
+/** Returns a text that changes whenever a rule that this project defines does. It is '' if there is no such rule. */
+const hashLocalRules = ({ rules }: RulesSnapshot): string =>
   rules
     .map(({ entry }) => entry?.sha256)
     .filter((hash) => hash !== undefined)
@@ -37,7 +38,7 @@ export class ProjectRuleState implements vscode.Disposable {
   constructor(
     readonly project: RuleProject,
     private readonly operations: RuleOperationsClient,
-    private readonly listeners: { readonly changed: () => void; readonly ownRulesChanged: () => void },
+    private readonly listeners: { readonly changed: () => void; readonly localRulesChanged: () => void },
   ) {
     const { paths } = project;
     this.sources = new SourceChecks({
@@ -118,7 +119,7 @@ export class ProjectRuleState implements vscode.Disposable {
   /** Reads run in order, so that a slow one can't overwrite a later one. */
   private loadShares(snapshot: RulesSnapshot): Promise<void> {
     return this.shareQueue.run(async () => {
-      const mayBeShared = this.project.shares !== NO_SHARES && hashOwnRules(snapshot) !== '';
+      const mayBeShared = this.project.shares !== NO_SHARES && hashLocalRules(snapshot) !== '';
       this.shares = mayBeShared ? await this.operations.call('readShares', this.project.id).catch(() => ({})) : {};
     });
   }
@@ -127,7 +128,7 @@ export class ProjectRuleState implements vscode.Disposable {
     const snapshot = await this.readSnapshot();
     await this.loadShares(snapshot);
     if (this.isDisposed) return;
-    if (hashOwnRules(snapshot) !== hashOwnRules(this.snapshot)) this.listeners.ownRulesChanged();
+    if (hashLocalRules(snapshot) !== hashLocalRules(this.snapshot)) this.listeners.localRulesChanged();
     this.snapshot = snapshot;
     // Nothing is fetched in Restricted Mode.
     this.sources.track(vscode.workspace.isTrusted ? snapshot.sources : []);

@@ -5,7 +5,10 @@ import { MAX_RULE_TITLE_LENGTH } from '../../core/rules/base/limits';
 import { sanitizeMarkdown } from '../feed/entry-markdown';
 import type { RuleDetails } from './rule-info';
 
-/** A rule without a heading takes its title from a line of its text. */
+/**
+ * Removes the line that has the title. That needn't be a heading, because a rule without one takes its title from a
+ * line of its text.
+ */
 function removeTitle(text: string, title: string): string {
   const toComparable = (line: string): string =>
     toPlainTitle(line.trim().replace(/^(?:#{1,6}|[-*>])\s/, ''), MAX_RULE_TITLE_LENGTH);
@@ -18,18 +21,18 @@ function removeTitle(text: string, title: string): string {
 }
 
 /**
- * The diagnostic above already has the title.
+ * Formats the rule's text without its title, which the diagnostic above it already shows.
  * @param isNew false if the violation is already in `HEAD`
  */
 export function formatRuleHover(
   { title, excerpt, source }: Pick<RuleDetails, 'title' | 'excerpt' | 'source'>,
   isNew: boolean,
 ): string {
-  const notes: string[] = [];
-  if (source !== undefined) notes.push(`Rule from ${source}.`);
-  if (!isNew) notes.push("This violation isn't new.");
+  const sentences: string[] = [];
+  if (source !== undefined) sentences.push(`Rule from ${source}.`);
+  if (!isNew) sentences.push("This violation isn't new.");
 
-  return [removeTitle(excerpt, title), notes.join(' ')]
+  return [removeTitle(excerpt, title), sentences.join(' ')]
     .map((text) => sanitizeMarkdown(escapeInvisible(text)))
     .filter((text) => text !== '')
     .join('\n\n');

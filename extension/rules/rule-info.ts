@@ -1,4 +1,8 @@
-/** The plain data that the language server sends to the extension host. */
+/**
+ * The plain data about rules that the language server sends to the extension. A source is a Git repository or a hub
+ * project whose rules this project follows. Its rules are "pinned": one version of them is copied into
+ * `.context/followed/`.
+ */
 
 import type { Rule, RuleProblem, RuleSeverity } from '../../core/rules/formats/model';
 import type { SummarizedRule } from '../../core/rules/formats/rule-summary';

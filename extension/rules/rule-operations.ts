@@ -407,16 +407,16 @@ export class RuleOperations {
     config: RulesConfig,
     source: SourceSettings,
   ): Promise<PendingUpdate | undefined> {
-    const key = path.join(root, getFollowedFile(source.name));
+    const pinnedFile = path.join(root, getFollowedFile(source.name));
     const fingerprint = computeFingerprint(root, config, source.name);
     const update = await prepareUpdate(source, this.getContext(root));
     const isNewSource = !config.sources.some(({ name }) => name === source.name);
     if (update.text === undefined && !isNewSource) {
-      this.fetchedUpdates.delete(key);
+      this.fetchedUpdates.delete(pinnedFile);
       return undefined;
     }
     const id = sha256Hex(`${fingerprint}\n${update.text ?? ''}`);
-    this.fetchedUpdates.set(key, { id, fingerprint, update });
+    this.fetchedUpdates.set(pinnedFile, { id, fingerprint, update });
     return { id, ...describeRuleUpdate(update, isNewSource) };
   }
 }

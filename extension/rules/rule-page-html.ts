@@ -69,12 +69,12 @@ export function renderMatches(root: string, matches: MatchList): string {
   });
 
   const unlistedCount = matches.count - matches.listed.length;
-  const unlistedNote =
+  const unlistedHtml =
     unlistedCount > 0
       ? `<p class="muted">${unlistedCount} more. To list them all, run <code>ctx check --all</code>.</p>`
       : '';
   const totalText = formatMatchTotal(matches).replace(/^./, (letter) => letter.toUpperCase());
-  return `<h2>${totalText} in this project</h2>${groups.join('')}${unlistedNote}`;
+  return `<h2>${totalText} in this project</h2>${groups.join('')}${unlistedHtml}`;
 }
 
 export interface RulePageContent {
@@ -93,12 +93,12 @@ export const renderNotes = (notes: readonly string[]): string =>
 
 function renderActions({ root, rule, details }: RulePageContent): string {
   if (details === undefined) return '';
-  const isOwn = details.source === undefined;
+  const isLocalRule = details.source === undefined;
   const actions: (readonly [label: string, command: string])[] = [];
-  if (isOwn) actions.push(ACTIONS.edit);
+  if (isLocalRule) actions.push(ACTIONS.edit);
   if (details.off === undefined) actions.push(ACTIONS.turnOff);
   if (details.hasException) actions.push(ACTIONS.turnOn);
-  if (isOwn) actions.push(ACTIONS.delete);
+  if (isLocalRule) actions.push(ACTIONS.delete);
 
   const links = actions.map(([label, command]) => {
     const href = toCommandHref(command, { target: { root, ruleId: rule.id } });

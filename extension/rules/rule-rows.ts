@@ -38,12 +38,12 @@ export function createOpenCommand(file: string, line: number): vscode.Command {
  * Builds a rule's tooltip. All of the rule's text is added as plain text, because a followed rule could contain images
  * and links.
  */
-function buildTooltip(rule: RuleDetails, notes: readonly string[]): vscode.MarkdownString {
+function buildTooltip(rule: RuleDetails, notices: readonly string[]): vscode.MarkdownString {
   const tooltip = new vscode.MarkdownString();
   const addLine = (text: string): void =>
     void tooltip.appendText(toSingleLine(text, MAX_DETAIL_LENGTH)).appendMarkdown('\n\n');
   tooltip.appendMarkdown('**').appendText(toPlainTitle(rule.title, MAX_DETAIL_LENGTH)).appendMarkdown('**\n\n');
-  for (const note of notes) addLine(note);
+  for (const notice of notices) addLine(notice);
   if (rule.excerpt !== '') tooltip.appendMarkdown(`${wrapInFence(escapeInvisible(rule.excerpt))}\n\n`);
   tooltip.appendMarkdown('---\n\n');
   addLine(`${rule.id} · ${rule.severity ?? 'no check'} · ${rule.scope}`);
@@ -55,7 +55,7 @@ function buildTooltip(rule: RuleDetails, notes: readonly string[]): vscode.Markd
 function chooseIcon({ off, severity }: RuleDetails, isWithheld: boolean, violationCount: number): vscode.ThemeIcon {
   if (isWithheld) return new vscode.ThemeIcon('report', new vscode.ThemeColor('problemsWarningIcon.foreground'));
   if (off !== undefined) return new vscode.ThemeIcon('circle-slash', new vscode.ThemeColor('disabledForeground'));
-  // Violations get a colored dot, because a triangle would look like the feed's mark for an outdated entry.
+  // Violations get a colored dot, because a triangle would look like the feed's icon for an outdated entry.
   const color = new vscode.ThemeColor(
     severity === 'error' ? 'problemsErrorIcon.foreground' : 'problemsWarningIcon.foreground',
   );
@@ -65,18 +65,23 @@ function chooseIcon({ off, severity }: RuleDetails, isWithheld: boolean, violati
 }
 
 /**
- * @param note shown before the rule's severity
+ * @param extraDetail shown before the rule's severity
  * @param violationCount how often the active file breaks the rule
  */
-export function createRuleRow(rule: RuleDetails, isWithheld: boolean, note?: string, violationCount = 0): RuleRow {
+export function createRuleRow(
+  rule: RuleDetails,
+  isWithheld: boolean,
+  extraDetail?: string,
+  violationCount = 0,
+): RuleRow {
   const { id, root, source, path, line, off, severity = 'no check' } = rule;
   const label = toPlainTitle(rule.title);
   const violationText = violationCount > 0 ? pluralize(violationCount, 'violation') : undefined;
-  const details = [isWithheld ? 'held back' : undefined, note, off ?? severity].filter(Boolean);
+  const details = [isWithheld ? 'held back' : undefined, extraDetail, off ?? severity].filter(Boolean);
   const description = toSingleLine(details.join(' · '), MAX_DETAIL_LENGTH);
   // The count is a badge, which a screen reader doesn't announce.
   const spokenDetails = violationText === undefined ? description : `${violationText}, ${description}`;
-  const tooltipNotes = [isWithheld ? WITHHELD_NOTE : undefined, off, note, violationText];
+  const tooltipNotices = [isWithheld ? WITHHELD_NOTE : undefined, off, extraDetail, violationText];
 
   const contextWords = ['rule', source === undefined ? 'own' : 'followed'];
   if (off === undefined) contextWords.push('on');
@@ -91,7 +96,7 @@ export function createRuleRow(rule: RuleDetails, isWithheld: boolean, note?: str
     getTooltip: () =>
       buildTooltip(
         rule,
-        tooltipNotes.filter((text) => text !== undefined),
+        tooltipNotices.filter((text) => text !== undefined),
       ),
     contextValue: contextWords.join('.'),
     accessibilityInformation: { label: `Rule from ${source ?? 'this project'}, ${spokenDetails}: ${label}` },

@@ -82,10 +82,10 @@ function createSourceRow(state: ProjectRuleState, { name, git, project }: Source
 }
 
 /**
- * @param ownLabel names the group of the project's own rules
+ * @param localLabel names the group of the project's own rules
  * @param fileRows go below the updates and problems, which need attention first
  */
-function buildProjectRows(state: ProjectRuleState, ownLabel: string, fileRows: readonly RuleRow[] = []): RuleRow[] {
+function buildProjectRows(state: ProjectRuleState, localLabel: string, fileRows: readonly RuleRow[] = []): RuleRow[] {
   const { project, snapshot, sources } = state;
   const localRows = snapshot.rules
     .filter(({ source }) => source === undefined)
@@ -97,7 +97,7 @@ function buildProjectRows(state: ProjectRuleState, ownLabel: string, fileRows: r
       };
     });
   const localGroup = {
-    ...createGroupRow(`own:${project.id}`, ownLabel, localRows, snapshot.sources.length === 0),
+    ...createGroupRow(`own:${project.id}`, localLabel, localRows, snapshot.sources.length === 0),
     iconPath: new vscode.ThemeIcon('home'),
   };
 

@@ -13,12 +13,12 @@ import type { ServerState } from '../language/rules/rule-features';
 import type { WatchedProjects } from '../language/rules/watched-projects';
 import type { RuleOperations } from './rule-operations';
 
-/** @returns `settled`, which resolves once the operations in progress have ended */
+/** @returns `waitUntilIdle`, which resolves once the operations in progress have ended */
 export function serveRuleOperations(
   connection: Connection,
   projects: WatchedProjects,
   { getEditor, isBusy, signal }: ServerState,
-): { readonly settled: () => Promise<void> } {
+): { readonly waitUntilIdle: () => Promise<void> } {
   // Other editors never need these modules.
   const loadOperations = lazy(async () => {
     const { RuleOperations: Operations } = await import('./rule-operations');
@@ -45,5 +45,5 @@ export function serveRuleOperations(
     runningOperations.add(response);
     return response.finally(() => runningOperations.delete(response));
   });
-  return { settled: () => Promise.all(runningOperations).then(() => undefined) };
+  return { waitUntilIdle: () => Promise.all(runningOperations).then(() => undefined) };
 }

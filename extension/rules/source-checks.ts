@@ -1,4 +1,8 @@
-/** Checks a project's sources for updates, and never writes them. This module does not import `vscode`. */
+/**
+ * Checks whether the sources whose rules a project follows have updates. A hub source is checked when the hub announces
+ * a change, and a Git source when the caller asks. Nothing is written until the user accepts an update. This module
+ * does not import `vscode`.
+ */
 
 import { getErrorMessage } from '../../core/base/errors';
 import { SerialQueue } from '../../core/base/serial-queue';
@@ -32,7 +36,7 @@ interface SourceCheckOptions {
 
 export class SourceChecks {
   private trackedSources = new Map<string, TrackedSource>();
-  private hubWatch: { readonly key: string; readonly controller: AbortController } | undefined;
+  private hubWatch: { readonly sourceList: string; readonly controller: AbortController } | undefined;
 
   constructor(private readonly options: SourceCheckOptions) {}
 
@@ -104,14 +108,14 @@ export class SourceChecks {
   private watchHub(force: boolean): boolean {
     const listHubSources = (): TrackedSource[] =>
       [...this.trackedSources.values()].filter(({ info }) => info.project !== undefined);
-    const key = listHubSources()
+    const sourceList = listHubSources()
       .map(({ info }) => `${info.name} ${info.project ?? ''}`)
       .join('\n');
-    if (!force && key === (this.hubWatch?.key ?? '')) return false;
+    if (!force && sourceList === (this.hubWatch?.sourceList ?? '')) return false;
 
     this.hubWatch?.controller.abort();
-    this.hubWatch = { key, controller: new AbortController() };
-    if (key === '') return true;
+    this.hubWatch = { sourceList, controller: new AbortController() };
+    if (sourceList === '') return true;
 
     const { paths, env, onChange } = this.options;
     const { signal } = this.hubWatch.controller;

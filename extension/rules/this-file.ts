@@ -12,8 +12,8 @@ import { createGroupRow, createRuleRow, type RuleRow } from './rule-rows';
 import type { WorkspaceRules } from './workspace-rules';
 
 /**
- * How long to wait before updating the counts. Redrawing hundreds of rows at once would hold up the underline that
- * changed them.
+ * How long to wait before updating the counts. Redrawing hundreds of rows at once would delay the underline of the
+ * violation that the user has just typed.
  */
 const COUNT_DELAY_MS = 400;
 const SEVERITY_ORDER = ['error', 'warning', undefined];

@@ -10,7 +10,7 @@ import { DISMISS_ACTION, showWarning } from '../common/vscode-helpers';
 import type { ProjectUpdate, WorkspaceRules } from './workspace-rules';
 
 /** How long a source must stay unchanged before a warning, so that a batch of retractions causes only one. */
-const SETTLE_MS = 1_500;
+const WARNING_DELAY_MS = 1_500;
 
 export class UpdateNotices implements vscode.Disposable {
   private readonly statusItem = vscode.window.createStatusBarItem(
@@ -58,7 +58,7 @@ export class UpdateNotices implements vscode.Disposable {
 
     this.warningTimer = setTimeout(() => {
       for (const pending of this.workspaceRules.updates) this.warnIfWithheld(pending);
-    }, SETTLE_MS);
+    }, WARNING_DELAY_MS);
   }
 
   /** Warns once per update, because withheld text may contain a secret. */

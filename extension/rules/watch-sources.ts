@@ -15,6 +15,7 @@ export interface SourceListener {
   readonly onError: (message: string) => void;
 }
 
+/** Whether a line of the hub's log is a version of a rule, or a mark that redacts, hides or flags one. */
 const affectsRules = ({ id, supersedes = '', mark }: StoredEntry): boolean =>
   [id, supersedes, ...(mark?.ids ?? [])].some(isRuleEntryId);
 

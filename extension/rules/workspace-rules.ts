@@ -118,7 +118,7 @@ export class WorkspaceRules implements vscode.Disposable {
       const state = new ProjectRuleState(project, this.operations, {
         changed: () => this.changeEmitter.fire(),
         // The project watches only its entry files, but its unshared entries include rules from any folder.
-        ownRulesChanged: () => void this.projects.byId(project.id)?.refreshShares(),
+        localRulesChanged: () => void this.projects.byId(project.id)?.refreshShares(),
       });
       this.states.set(project, state);
       void state.reload();

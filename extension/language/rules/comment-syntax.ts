@@ -1,4 +1,4 @@
-/** Chooses the comment syntax for a line of a file. */
+/** Chooses the comment syntax for a line of a file, so that a quick fix can insert a `ctx-ignore` comment there. */
 
 import { Position } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';

@@ -1,4 +1,7 @@
-/** Reads the versions that `ctx check` compares a single file with, for an editor that has the file open. */
+/**
+ * Reads an open file's baseline: its committed versions, which `ctx check` compares it with. A violation that the
+ * baseline already has isn't new, and the editor shows it only as a hint.
+ */
 
 import { isUtf8 } from 'node:buffer';
 import fs from 'node:fs';
@@ -61,6 +64,7 @@ export async function readFileBaseline(root: string, file: string): Promise<File
   ]);
   const isMarkedGenerated = attributes.get(repositoryPath)?.['linguist-generated'] !== undefined;
   if (previousBlobs.length === 0) return { previous: [], hasGeneratedAttribute: isMarkedGenerated };
+  // With a Git filter, the committed text isn't the text in the editor, so the two can't be compared.
   const filter = attributes.get(repositoryPath)?.filter;
   if (filter !== undefined && filter !== 'lfs') return undefined;
 

@@ -37,15 +37,15 @@ function listValues(line: string): { readonly written: string; readonly value: s
  * Finds the range to underline for a problem. That is the value that the message quotes, if one of the setting's lines
  * has it, or else the setting's first line.
  */
-function locateProblem(document: TextDocument, { line: lineNumber, message, exampleList: kind }: RuleProblem): Range {
+function locateProblem(document: TextDocument, { line: lineNumber, message, exampleList }: RuleProblem): Range {
   const firstLine = Math.min(lineNumber, document.lineCount) - 1;
   // For a problem with an example, search only from its `pass:` or `fail:` key on, because both lists can have the same
   // text.
-  let isInList = kind === undefined;
+  let isInList = exampleList === undefined;
   for (let line = firstLine; line < Math.min(document.lineCount, firstLine + MAX_SETTING_LINES); line++) {
     const text = getLineText(document, line).slice(0, MAX_SETTING_LINE_LENGTH);
     if (line > firstLine && SETTING_END.test(text)) break;
-    const keyIndex = kind === undefined ? -1 : text.toLowerCase().indexOf(`${kind}:`);
+    const keyIndex = exampleList === undefined ? -1 : text.toLowerCase().indexOf(`${exampleList}:`);
     isInList ||= keyIndex !== -1;
     const start = Math.max(0, keyIndex);
     const quotedValue = listValues(text.slice(start)).find(({ value }) =>

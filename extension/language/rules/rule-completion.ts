@@ -109,10 +109,10 @@ const INDENTED_KEY = /^([\s-]*)(\w+):/;
 /** Matches a snippet's tab stop, such as `${1:error}`, and captures its default text. */
 const TAB_STOP = /\$\{\d:([^${}]*)\}/g;
 
-const getKey = (line: string): string | undefined => /^(\w+):/.exec(line)?.[1]?.toLowerCase();
+const getSettingName = (line: string): string | undefined => /^(\w+):/.exec(line)?.[1]?.toLowerCase();
 
 /** Finds the setting that a line is nested in: the nearest one above it that is indented less. */
-function findParentKey(linesAbove: readonly string[], indentWidth: number): string | undefined {
+function findParentSetting(linesAbove: readonly string[], indentWidth: number): string | undefined {
   for (const text of linesAbove.toReversed()) {
     const [, indent = '', key] = INDENTED_KEY.exec(text) ?? [];
     if (key !== undefined && indent.length < indentWidth) return key.toLowerCase();
@@ -130,8 +130,8 @@ function listSuggestions(lines: readonly string[], line: number, before: string)
 
   // At the start of a line, offer the settings that the rule doesn't have yet.
   if (before === '') {
-    const presentKeys = lines.slice(start, end).map(getKey);
-    return SETTINGS.filter(([label]) => !presentKeys.includes(label.toLowerCase()));
+    const presentSettings = lines.slice(start, end).map(getSettingName);
+    return SETTINGS.filter(([label]) => !presentSettings.includes(label.toLowerCase()));
   }
 
   // After a key, offer its values.
@@ -140,8 +140,8 @@ function listSuggestions(lines: readonly string[], line: number, before: string)
 
   // On an indented line, offer what can be nested in the setting above.
   if (!INDENT_ONLY.test(before)) return [];
-  const parentKey = findParentKey(lines.slice(start, line), before.length) ?? '';
-  return NESTED_SETTINGS.get(parentKey) ?? SETTING_VALUES.get(parentKey) ?? [];
+  const parentSetting = findParentSetting(lines.slice(start, line), before.length) ?? '';
+  return NESTED_SETTINGS.get(parentSetting) ?? SETTING_VALUES.get(parentSetting) ?? [];
 }
 
 export function getRuleCompletions(document: TextDocument, position: Position, hasSnippets: boolean): CompletionItem[] {

@@ -137,7 +137,7 @@ export async function findRuleMatches(
 export function formatMatchCount(rule: Rule, { count, isComplete }: MatchList): string {
   if (!hasPatterns(rule)) return `Applies to ${pluralize(count, 'file')}`;
   const atLeast = isComplete ? '' : 'at least ';
-  const isOnlyRequired = rule.checks.map(({ kind }) => kind).join() === 'require';
+  const isOnlyRequired = rule.checks.length === 1 && rule.checks[0]?.kind === 'require';
   return isOnlyRequired
     ? `Missing in ${atLeast}${pluralize(count, 'file')}`
     : `Matches ${atLeast}${pluralize(count, 'place')}`;

@@ -73,13 +73,15 @@ function listWatchedPaths(rootFolder: string): string[] {
 
 /** Lists the files that change when HEAD moves, a merge starts or ends, or other files become ignored. */
 function listGitStatePaths(repository: string, root: string): string[] {
+  /** Returns what the pattern captures in a file, or '' if the file is missing, is a folder or doesn't match. */
   const readPointer = (file: string, pattern: RegExp): string =>
     readOr('', () => (fs.statSync(file).isFile() ? (pattern.exec(fs.readFileSync(file, 'utf8'))?.[1] ?? '') : ''));
+  // In a worktree or a submodule, `.git` is a file with a line such as "gitdir: ../main/.git/worktrees/fix".
   const dotGitPath = path.join(repository, '.git');
   const gitDir = path.resolve(repository, readPointer(dotGitPath, /^gitdir: (.*)/) || dotGitPath);
-  const commonDir = readOr(gitDir, () =>
-    readPointer(dotGitPath, /^(gitdir)/) === '' ? gitDir : findGitCommonDir(repository),
-  );
+  const isDotGitFile = readPointer(dotGitPath, /^(gitdir)/) !== '';
+  const commonDir = isDotGitFile ? readOr(gitDir, () => findGitCommonDir(repository)) : gitDir;
+  // `HEAD` has a line such as "ref: refs/heads/main", unless it is detached.
   const branch = readPointer(path.join(gitDir, 'HEAD'), /^ref: (.*)/) || 'HEAD';
   return [
     ...['HEAD', 'MERGE_HEAD', 'reftable/tables.list'].map((name) => path.join(gitDir, name)),
