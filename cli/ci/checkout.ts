@@ -105,13 +105,18 @@ export class Checkout {
 
   /**
    * Replaces a branch on the server, unless someone has pushed to it since it was read.
-   * @param commit '' deletes the branch
    * @param expectedCommit the branch's current commit, or '' if the branch must not exist
    */
   async pushBranch(branch: string, commit: string, expectedCommit: string): Promise<void> {
     const ref = `refs/heads/${branch}`;
     const leaseOption = `--force-with-lease=${ref}:${expectedCommit}`;
     await this.runRemote(this.host.token, ['push', '--quiet', leaseOption, this.host.gitUrl, `${commit}:${ref}`]);
+  }
+
+  /** Deletes a branch on the server, unless someone has pushed to it since it was read. */
+  async deleteBranch(branch: string, expectedCommit: string): Promise<void> {
+    // Git deletes a branch when nothing is pushed to it.
+    await this.pushBranch(branch, '', expectedCommit);
   }
 
   async isAncestor(ancestor: string, descendant: string): Promise<boolean> {

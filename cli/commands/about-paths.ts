@@ -1,4 +1,7 @@
-/** Resolves the paths that `--about` gets, which an entry stores from the project's root. */
+/**
+ * Resolves the paths in `--about`, which name the files that an entry is about. An entry stores them relative to the
+ * project's root, so `db.ts`, typed in `src`, becomes `src/db.ts`.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';

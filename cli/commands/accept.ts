@@ -25,15 +25,15 @@ async function runAccept(reference: string, flags: JsonFlag, context: CommandCon
   const { id, title, was, note } = plan;
   const result = await checkout.apply(plan);
 
-  const ownStep = result.steps.find((step) => step.id === id);
-  const retirements = result.steps.filter((step) => step !== ownStep);
+  const acceptanceStep = result.steps.find((step) => step.id === id);
+  const retirements = result.steps.filter((step) => step !== acceptanceStep);
   const replacedLabel = capitalize(chooseWording(io).replacementVerb);
   const lines = [
-    `${ACCEPTANCE_LABELS[was]}: ${sanitizeTitle(title)}.${describeOutcome(ownStep?.outcome)}`,
+    `${ACCEPTANCE_LABELS[was]}: ${sanitizeTitle(title)}.${describeOutcome(acceptanceStep?.outcome)}`,
     ...retirements.map((step) => `${replacedLabel}: ${sanitizeTitle(step.title)}.${describeOutcome(step.outcome)}`),
   ];
   if (note !== undefined) lines.push(note);
-  const fields = { id, title, was, ...(ownStep && toJson(ownStep)), retired: retirements.map(toJson) };
+  const fields = { id, title, was, ...(acceptanceStep && toJson(acceptanceStep)), retired: retirements.map(toJson) };
   printResult(flags, io, 'accepted', fields, `${lines.join('\n')}\n`);
 
   context.exit.code = reportShares(

@@ -1,4 +1,7 @@
-/** Runs `ctx agent`: collects the known entries, selects those that fit the budget, and prints them. */
+/**
+ * Runs `ctx agent`, which prints a "packet": the entries that an AI agent should know, as Markdown that fits a budget
+ * of tokens. This file chooses and ranks the candidates, and `buildAgentPacket` fits them in.
+ */
 
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
@@ -199,7 +202,7 @@ export async function printAgentPacket(options: PacketOptions, context: CommandC
   const request = { project, ...selection, budgetBytes: budgetTokens * BYTES_PER_TOKEN };
 
   // Build the packet once to see which entries fit, and compare only those with their sources. If a source has changed,
-  // build it again, because the note about that needs room too.
+  // build it again, because the warning about that needs room too.
   const unchecked = buildAgentPacket(request);
   const local = request.local.map(await catalog.checkSources(unchecked.local));
   const packet = local.some(({ changed_source }) => changed_source !== undefined)

@@ -43,29 +43,29 @@ Examples:
 const UNINSTALL_HELP = '\nExample:\n  $ ctx agent uninstall';
 const CONFIG_HELP = '\nExample:\n  $ ctx agent config kiro';
 
-function assertKnownAgents(names: readonly string[], knownNames: readonly string[]): void {
-  const unknownName = names.find((name) => !knownNames.includes(name));
+function assertSupportedAgents(names: readonly string[], supportedNames: readonly string[]): void {
+  const unknownName = names.find((name) => !supportedNames.includes(name));
   if (unknownName !== undefined)
     throw new HubError(
       'usage',
-      `"${unknownName}" is not a supported agent. Allowed choices are ${knownNames.join(', ')}.`,
+      `"${unknownName}" is not a supported agent. Allowed choices are ${supportedNames.join(', ')}.`,
     );
 }
 
 /** Also accepts an agent's title, such as "Claude Code" or claude-code. */
 function toAgentName(text: string): AgentName {
-  const toKey = (name: string): string => name.toLowerCase().replaceAll(/[^a-z]/g, '');
-  const agentName = CLIENT_NAMES.find((name) => [name, AGENTS[name].title].map(toKey).includes(toKey(text)));
+  const toLetters = (name: string): string => name.toLowerCase().replaceAll(/[^a-z]/g, '');
+  const agentName = CLIENT_NAMES.find((name) => [name, AGENTS[name].title].map(toLetters).includes(toLetters(text)));
   // An unknown name is rejected together with those from --client.
   return agentName ?? (text as AgentName);
 }
 
 async function runAgent(options: AgentOptions, context: CommandContext): Promise<void> {
-  assertKnownAgents(options.client ?? [], CLIENT_NAMES);
+  assertSupportedAgents(options.client ?? [], CLIENT_NAMES);
   if (options.install === true || options.uninstall === true)
     return (await import('./agent-setup')).runAgentSetup(options, context);
   if (options.print !== undefined) {
-    assertKnownAgents([options.print], AGENT_NAMES);
+    assertSupportedAgents([options.print], AGENT_NAMES);
     (await import('./agent-setup')).printAgentConfig(options.print, context);
     return;
   }

@@ -32,7 +32,8 @@ export function createUnknownIdError(id: string): HubError {
     const search = shellCommand`ctx search ${path.posix.basename(id)} --type guide`;
     return new HubError('bad_data', sanitizeLine(`"${id}" names a folder. To find its guides: ${search}`));
   }
-  // Text that has only the letters a to f could be part of an ID.
+  // Words such as "rate limit" were probably meant as a search. Text with only the letters a to f could be part of an
+  // ID.
   const isWords = /^\p{L}[\p{L} ]*$/u.test(id) && /[^a-f]/.test(id);
   const idAdvice = /^#?\d+$/.test(id)
     ? 'It may have been retracted, you may not have access to it, or this project\'s subscription may leave it out. See "ctx connection status".'
@@ -42,8 +43,8 @@ export function createUnknownIdError(id: string): HubError {
 }
 
 /**
- * Throws a more helpful error if `12` may mean `ADR-12`. People call a record by its bare number, but ctx takes that
- * for a number on the hub.
+ * Throws a more helpful error if `12` may mean `ADR-12`. People call an ADR by its bare number, but ctx takes that for
+ * a number on the hub.
  */
 async function rejectRecordNumber(catalog: Catalog, reference: string): Promise<void> {
   if (!/^\d+$/.test(reference)) return;
@@ -71,7 +72,7 @@ export async function resolveEntry(reference: string, { io }: IoContext): Promis
   return found === undefined ? rejectUnknownId(catalog, reference, { io }) : { ...found, catalog };
 }
 
-/** Continues in a project that is connected to a link's hub. */
+/** Returns a context whose current folder is a project that is connected to the link's hub. */
 async function enterLinkedProject(link: Partial<LinkedHub>, { io }: IoContext): Promise<IoContext> {
   const { findLinkedProject } = await import('../../core/client/catalog/entry-links');
   const currentProject = findProject(io.cwd, userHome(io.env));

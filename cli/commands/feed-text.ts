@@ -52,7 +52,7 @@ function listLabels(item: ReceivedView, reader: FeedReader): string[] {
 
 const MAX_REPLACED_NUMBERS = 3;
 
-function formatNote(item: ReceivedView, reader: FeedReader): string {
+function formatTitleSuffix(item: ReceivedView, reader: FeedReader): string {
   const { predecessors, successor } = item;
   if (isChangedRule(item, reader)) return ' (run "ctx rules update")';
   if (successor?.number !== undefined) return ` (replaced by ${formatEntryName(successor)})`;
@@ -117,11 +117,11 @@ function formatItems(
     const mentionLabels = mentionsUser(item.content, reader.client) ? ['mentions you'] : [];
     const labels = [...mentionLabels, ...listLabels(item, reader)].map((label) => `[${label}] `).join('');
 
-    const note = formatNote(item, reader);
-    const titleWidth = Math.max(MIN_TITLE_WIDTH, style.width - measureWidth(name + kind + origin + labels + note));
+    const suffix = formatTitleSuffix(item, reader);
+    const titleWidth = Math.max(MIN_TITLE_WIDTH, style.width - measureWidth(name + kind + origin + labels + suffix));
     const title = fitToWidth(toPlainTitle(item.title), titleWidth);
     const line = formatRow(
-      [[name, 'yellow'], [kind, 'dim'], [origin, 'cyan'], [labels, 'yellow'], [title], [note, 'dim']],
+      [[name, 'yellow'], [kind, 'dim'], [origin, 'cyan'], [labels, 'yellow'], [title], [suffix, 'dim']],
       style,
     );
 

@@ -1,4 +1,7 @@
-/** Implements `ctx retract` and `ctx flag`. */
+/**
+ * Implements `ctx retract`, which erases an entry's text from the hub, and `ctx flag`, which reports an entry as
+ * outdated or wrong. A "note" is the text of a flag or of its answer.
+ */
 
 import path from 'node:path';
 import type { Command } from 'commander';
@@ -31,7 +34,7 @@ const FOLLOWERS_NOTICE =
 
 async function runRetract(idArgument: string, flags: JsonFlag, io: ProgramIo): Promise<void> {
   const checkout = await openCurrentCheckout({ io }, true);
-  // If the ID isn't known here, pass it on as it is: the hub may have an entry that this machine can't read.
+  // If no entry here has the ID, pass it on as it is: the hub may have an entry that this machine can't read.
   const id = (await findOwnId(checkout, idArgument, 'retract')) ?? parseIdentifier(idArgument).id;
   const ruleId = getRuleEntryId(id);
   // A broken file must not keep anyone from retracting a secret.
@@ -168,7 +171,8 @@ async function runFlag(
   const flagChange = kind === 'none' ? 'unflagged' : kind;
   if (flagChange !== 'unflagged' && !isFlagKind(flagChange)) throw createFlagKindError(idArgument, kindArgument);
   const checkout = await openCurrentCheckout({ io }, true).catch(onHubError(explainNeedForProject, 'config'));
-  // If the hub is unreachable, the lookup warns with the same message as the error that follows. So its warnings wait.
+  // If the hub is unreachable, the lookup warns with the same message as the error that follows. So its warnings are
+  // printed only if the flag is sent, or if the lookup itself fails.
   const warnings: string[] = [];
   const printWarnings = (): void => warnings.forEach((text) => io.stderr(text));
   const lookupIo = { ...io, stderr: (text: string) => void warnings.push(text) };

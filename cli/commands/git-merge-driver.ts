@@ -33,6 +33,30 @@ function repeatsEntry(type: EntryType, mergedText: string, sideFiles: readonly s
   return repeatedIds.some((id) => !earlierIds.includes(id));
 }
 
+/** Merges a file entry by entry. Git merges the lines within an entry, and needs temporary files for that. */
+function mergeByEntries(
+  gitProgram: string,
+  type: EntryType,
+  { baseFile, oursFile, theirsFile }: Readonly<Record<'baseFile' | 'oursFile' | 'theirsFile', string>>,
+): ReturnType<typeof mergeContext> {
+  const tempFolder = fs.mkdtempSync(path.join(os.tmpdir(), 'ctx-merge-'));
+  const mergeLines: MergeLines = (...texts) => {
+    const [baseCopy, oursCopy, theirsCopy] = texts.map((text, index) => {
+      const file = path.join(tempFolder, String(index));
+      fs.writeFileSync(file, `${text}\n`);
+      return file;
+    }) as [string, string, string];
+    const mergeResult = mergeByLines(gitProgram, oursCopy, baseCopy, theirsCopy);
+    return { ...mergeResult, text: mergeResult.text.replace(/\n$/, '') };
+  };
+  try {
+    const texts = { base: readText(baseFile), ours: readText(oursFile), theirs: readText(theirsFile) };
+    return mergeContext(type, texts, mergeLines);
+  } finally {
+    fs.rmSync(tempFolder, { recursive: true, force: true });
+  }
+}
+
 /**
  * Runs the `merge=ctx` driver. If Git's line merge is sound, its result is used unchanged.
  * @returns the exit code
@@ -49,24 +73,8 @@ export function runMergeDriver(args: readonly string[], cwd: string): number {
 
   let result = lineMerge;
   if (type !== undefined && (!lineMerge.isClean || repeatsEntry(type, lineMerge.text, [oursFile, theirsFile]))) {
-    const tempFolder = fs.mkdtempSync(path.join(os.tmpdir(), 'ctx-merge-'));
-    const mergeLines: MergeLines = (...texts) => {
-      const files = texts.map((text, index) => {
-        const file = path.join(tempFolder, String(index));
-        fs.writeFileSync(file, `${text}\n`);
-        return file;
-      }) as [string, string, string];
-      const mergeResult = mergeByLines(gitProgram, files[1], files[0], files[2]);
-      return { ...mergeResult, text: mergeResult.text.replace(/\n$/, '') };
-    };
-    try {
-      const texts = { base: readText(baseFile), ours: readText(oursFile), theirs: readText(theirsFile) };
-      result = mergeContext(type, texts, mergeLines) ?? lineMerge;
-    } finally {
-      fs.rmSync(tempFolder, { recursive: true, force: true });
-    }
+    result = mergeByEntries(gitProgram, type, { baseFile, oursFile, theirsFile }) ?? lineMerge;
   }
-
   fs.writeFileSync(oursFile, result.text);
   return result.isClean ? 0 : CONFLICT_EXIT_CODE;
 }

@@ -45,7 +45,7 @@ function formatChange(version: VersionChange, type: EntryType, io: ProgramIo): s
   return row + formatLines(removed, '-') + formatLines(added, '+');
 }
 
-/** Shows a record's references as `ctx show` does, because their IDs are only hashes. */
+/** Shows an ADR's references by title, as `ctx show` does, because their IDs are only hashes that start with `h1-`. */
 async function nameReferences(version: VersionChange, entry: EntryView, catalog: Catalog): Promise<VersionChange> {
   const nameLine = async (line: string): Promise<string> => {
     if (!isDocument(entry) || !line.includes('(h1-')) return line;

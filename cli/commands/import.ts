@@ -144,11 +144,11 @@ function buildPreviewRows(entries: readonly ImportedEntry[]): string[][] {
 }
 
 /** The maximum number of remarks in the preview. `--json` includes all of them. */
-const MAX_PREVIEW_NOTES = 20;
+const MAX_PREVIEW_REMARKS = 20;
 
 /** Formats the preview: files, entry counts and items that need review. */
 function formatPreview({ entries, skippedSources, notices, quietItems }: ImportResult): string {
-  const reviewNotes = [
+  const reviewRemarks = [
     ...notices
       .filter((notice) => notice.needsReview && !quietItems.has(notice))
       .map(({ source, text }) => `${source}: ${text}`),
@@ -168,14 +168,14 @@ function formatPreview({ entries, skippedSources, notices, quietItems }: ImportR
       'To import from another location: ctx import <file or folder>',
     );
 
-  if (reviewNotes.length > 0)
+  if (reviewRemarks.length > 0)
     lines.push(
       '',
       'Needs review:',
-      ...reviewNotes.slice(0, MAX_PREVIEW_NOTES).map((line) => `  ${sanitizeLine(line)}`),
+      ...reviewRemarks.slice(0, MAX_PREVIEW_REMARKS).map((line) => `  ${sanitizeLine(line)}`),
     );
-  if (reviewNotes.length > MAX_PREVIEW_NOTES)
-    lines.push(`  … and ${reviewNotes.length - MAX_PREVIEW_NOTES} more: ctx import --dry-run --json`);
+  if (reviewRemarks.length > MAX_PREVIEW_REMARKS)
+    lines.push(`  … and ${reviewRemarks.length - MAX_PREVIEW_REMARKS} more: ctx import --dry-run --json`);
   return `${lines.join('\n')}\n${rows.length === 0 ? '' : '\n'}`;
 }
 
@@ -215,8 +215,8 @@ function printWarnings({ quietItems, ...result }: ImportResult, showsOnlyNew: bo
     ({ text }) => text,
   );
   for (const [text, [firstNotice, ...otherNotices]] of noticesByText) {
-    const otherFilesNote = otherNotices.length === 0 ? '' : ` and ${pluralize(otherNotices.length, 'other file')}`;
-    printWarning(`note: ${sanitizeLine(firstNotice?.source ?? '')}${otherFilesNote}`, text);
+    const otherFilesText = otherNotices.length === 0 ? '' : ` and ${pluralize(otherNotices.length, 'other file')}`;
+    printWarning(`note: ${sanitizeLine(firstNotice?.source ?? '')}${otherFilesText}`, text);
   }
 }
 
@@ -264,7 +264,8 @@ async function confirmImport(
   if (changeCount === 0) {
     // With --share, previously imported entries may still need to be shared.
     if (flags.share !== true && preview.entries.length > 0) printText('Nothing new to import.\n');
-    // A conflict keeps being reported until an import has recorded it, so --yes imports even if nothing else is new.
+    // A conflict keeps being reported until an import has saved it in the history, so --yes imports even if nothing
+    // else is new.
     return flags.share === true || (flags.yes === true && preview.conflicts.length > 0);
   }
 

@@ -51,8 +51,8 @@ export async function moveProjects(target: MoveTarget, flags: MoveFlags, io: Pro
 
 export function formatMovedProjects({ projects }: MoveResult): string {
   const lines = projects.map(({ dir, sentCount }) => {
-    const note = sentCount === 0 ? '' : ` (sent ${pluralize(sentCount, 'entry', 'entries')})`;
-    return `  ${sanitizeLine(dir)}${note}\n`;
+    const sentText = sentCount === 0 ? '' : ` (sent ${pluralize(sentCount, 'entry', 'entries')})`;
+    return `  ${sanitizeLine(dir)}${sentText}\n`;
   });
   return lines.length === 0 ? '' : `These projects now use the new address:\n${lines.join('')}`;
 }

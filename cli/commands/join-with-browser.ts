@@ -34,7 +34,7 @@ async function readPastedAddresses(
 
 /**
  * Returns a function that sends the user to the browser. A sign-in may call it twice, but standard input can be read
- * only once, so both calls share one reader, which runs until `signal` is aborted.
+ * only once, so both calls share one loop, which reads it until `signal` is aborted.
  */
 function createBrowserPrompt(
   flags: BrowserFlags,

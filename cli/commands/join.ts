@@ -59,18 +59,18 @@ async function followAddress(text: string, flags: JoinFlags, io: ProgramIo): Pro
 }
 
 /**
- * Moves the projects if the target is a hub that this machine knows. An invitation or a public address may just as well
- * belong to a new hub, so a refusal is only a warning.
+ * Moves the projects if the target is a hub that this machine already uses, at a new address. An invitation or a public
+ * address may just as well belong to a new hub, so a refusal is only a warning.
  */
-async function followIfKnown(target: MoveTarget, flags: JoinFlags, io: ProgramIo) {
+async function followIfMoved(target: MoveTarget, flags: JoinFlags, io: ProgramIo) {
   const { move, refusal } = await moveProjects(target, flags, io);
   if (refusal !== undefined) createNoticePrinter(io)(refusal.message);
   return move;
 }
 
-/** Like {@link followIfKnown}, after joining. The machine has joined either way, so a failure is only a warning. */
+/** Like {@link followIfMoved}, after joining. The machine has joined either way, so a failure is only a warning. */
 const followJoinedHub = (target: MoveTarget, flags: JoinFlags, io: ProgramIo): Promise<MoveResult | undefined> =>
-  followIfKnown(target, flags, io).catch(
+  followIfMoved(target, flags, io).catch(
     onHubError(({ message }): undefined => {
       createNoticePrinter(io)(`Your existing projects were not moved. ${message}`);
     }),
@@ -94,7 +94,7 @@ export async function runJoin(words: readonly string[], flags: JoinFlags, io: Pr
     move = await followJoinedHub(hub, flags, io);
   } else {
     // Ignore a token that the hub rejects, because signing in below replaces it.
-    move = await followIfKnown(publicAddress, flags, io).catch(onHubError(() => undefined, 'unauthenticated'));
+    move = await followIfMoved(publicAddress, flags, io).catch(onHubError(() => undefined, 'unauthenticated'));
     const { hasSignIn, joinWithBrowser } = await import('./join-with-browser');
     const isDone =
       (move?.hasMoved === true && move.isSignedIn) || (move !== undefined && !(await hasSignIn(publicAddress, io)));

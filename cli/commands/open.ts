@@ -24,7 +24,7 @@ Examples:
   $ ctx open 12
   $ ctx open --no-browser`;
 
-/** @returns the project to sign in with, and the page to open */
+/** @returns the project to sign in with, and the path of the page to open, which is '' for the start page */
 async function findPage(id: string | undefined, io: ProgramIo) {
   if (id === undefined)
     return { paths: await resolveReaderProject(await requireReadableProject(io.cwd, io.env), io.env), page: '' };
@@ -44,7 +44,7 @@ export function addTo(program: Command, { io }: CommandContext): void {
     .action(async (id: string | undefined, { browser: shouldOpenBrowser }: { readonly browser: boolean }) => {
       const { paths, page } = await findPage(id, io);
       const webUi = await createWebUiLink(paths, io.env, io.signal);
-      const link = buildSignInLink(webUi, page || undefined);
+      const link = buildSignInLink(webUi, page === '' ? undefined : page);
       await openInBrowser({ ...webUi, address: webUi.address + page, link }, shouldOpenBrowser, io);
       if (webUi.close === undefined) return;
       io.stderr('ctx: proxying the web UI through this machine. Press Ctrl-C to stop.\n');

@@ -1,4 +1,4 @@
-/** Picks the part of a guide or a record that `ctx show` prints for a `#heading` or a `:line`. */
+/** Picks the part of a guide or an ADR that `ctx show` prints for a `#heading` or a `:line`. */
 
 import { shellCommand } from '../../core/base/shell-quote';
 import type { PagePlace } from '../../core/documents/guides/guide';
@@ -29,7 +29,7 @@ function describeMissing(heading: string, sections: readonly Section[]): string 
 
 /**
  * @param id what `ctx show` calls the whole page
- * @param place its line is one of the document
+ * @param place its line is counted in `document`, and not in the file
  */
 export function selectPagePart(id: string, title: string, document: string, { heading, line }: PagePlace): PagePart {
   const sections = listSections(document);

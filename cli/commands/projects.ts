@@ -23,6 +23,11 @@ function formatLastActivity(time: ListedProject['last_activity'], guideCount: nu
   return guideCount > 0 ? '-' : 'none';
 }
 
+function describeState(mirror: MirrorInfo | undefined, archived: ListedProject['archived']): string {
+  if (mirror !== undefined) return describeMirrorState(mirror);
+  return archived === undefined ? '' : 'archived';
+}
+
 function formatTable(projects: readonly ListedProject[], currentName: string): string {
   const rows = [
     ['Project', 'Entries', 'Rules', 'Guides', 'Last activity', ''] as const,
@@ -34,18 +39,18 @@ function formatTable(projects: readonly ListedProject[], currentName: string): s
           String(rules),
           String(guides),
           formatLastActivity(time, guides),
-          mirror === undefined ? ((archived && 'archived') ?? '') : describeMirrorState(mirror),
+          describeState(mirror, archived),
         ] as const,
     ),
   ];
 
   const width = rows.reduce((maxLength, [name]) => Math.max(maxLength, name.length), 0);
   const hasGuides = projects.some(({ guides = 0 }) => guides > 0);
-  const formatRow = ([name, entries, rules, guides, day, note]: (typeof rows)[number]): string => {
+  const formatRow = ([name, entries, rules, guides, day, state]: (typeof rows)[number]): string => {
     const cells = [name.padEnd(width), entries.padStart(7), rules.padStart(5)];
     if (hasGuides) cells.push(guides.padStart(6));
-    if (note === '') cells.push(day);
-    else cells.push(day.padEnd(13), note);
+    if (state === '') cells.push(day);
+    else cells.push(day.padEnd(13), state);
     return `${cells.join('  ')}\n`;
   };
   return rows.map(formatRow).join('');
@@ -71,9 +76,12 @@ async function runProjects(flags: JsonFlag, { io }: CommandContext): Promise<voi
   const guides = mirrors.size === 0 ? undefined : await listMirroredGuides(paths, io.env);
   if (guides?.notice !== undefined) createNoticePrinter(io)(guides.notice);
 
-  // Outside a connected project, the name is empty.
-  const knownNames = new Set(['', ...totals.map(({ name }) => name)]);
-  const emptyNames = [...new Set([currentName, ...mirrors.keys()])].filter((name) => !knownNames.has(name));
+  // This project and the mirrored ones are listed even if they have no entries. Outside a connected project,
+  // `currentName` is empty.
+  const namesWithEntries = new Set(totals.map(({ name }) => name));
+  const emptyNames = [...new Set([currentName, ...mirrors.keys()])].filter(
+    (name) => name !== '' && !namesWithEntries.has(name),
+  );
   const projects = [
     ...totals,
     ...emptyNames.map((name) => ({

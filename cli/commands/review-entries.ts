@@ -1,4 +1,7 @@
-/** Implements `ctx review`: lists local entries that may be out of date, and records search questions. */
+/**
+ * Implements `ctx review`: lists local entries that may be out of date, and saves search questions, which are other
+ * ways to ask for an entry.
+ */
 
 import fsp from 'node:fs/promises';
 import path from 'node:path';
@@ -72,7 +75,7 @@ export interface ReviewOptions extends JsonFlag {
 /** The sync timeout for `--diff`. It is long because CI jobs start with an empty cache. */
 const DIFF_SYNC_TIMEOUT_MS = 60_000;
 
-const INCOMPLETE_NOTE = "This review is incomplete, because the hub's entries couldn't be read.";
+const INCOMPLETE_NOTICE = "This review is incomplete, because the hub's entries couldn't be read.";
 
 type EntryLocation = Pick<EntryView, 'file' | 'line' | 'sequence' | 'number' | 'isRecord' | 'path'>;
 
@@ -139,8 +142,11 @@ async function reviewEverything(catalog: Catalog, begin: StepProgress['begin'], 
   begin("Comparing the entries with Git's history");
   const localFindings = await reviewProject(catalog, new Date(), true, links.entries);
   begin('Finding flags and unmerged entries');
-  const ownFindings = [...(await findUnmergedFindings(catalog)), ...localFindings];
-  const findings = await addFlagFindings(catalog, await addUnmergedWork(catalog, ownFindings, links.entries, wording));
+  const projectFindings = [...(await findUnmergedFindings(catalog)), ...localFindings];
+  const findings = await addFlagFindings(
+    catalog,
+    await addUnmergedWork(catalog, projectFindings, links.entries, wording),
+  );
   begin('Searching the code for citations');
   const decisions = await findObsoleteCitations(catalog, links);
   begin('Checking the decision log');
@@ -161,7 +167,7 @@ export async function formatDiffAsMarkdown(base: string, context: CommandContext
         location: formatLocation(entry, context),
       })),
     ),
-    catalog.cacheError === undefined ? '' : `${INCOMPLETE_NOTE}\n`,
+    catalog.cacheError === undefined ? '' : `${INCOMPLETE_NOTICE}\n`,
   ];
   return sections.filter((section) => section !== '').join('\n');
 }
@@ -227,25 +233,27 @@ function printLog(log: readonly LogFinding[], limit: number, io: ProgramIo): voi
   if (log.length > limit) io.stderr(`${log.length - limit} more. Raise --limit to see them.\n`);
 }
 
+function reviewToJson({ findings, decisions, log, isDiff, catalog }: Review, limit: number): object {
+  const entries = findings.slice(0, limit).map(({ entry, why: reasons }) => ({ ...toEntryJson(entry), why: reasons }));
+  const linked = decisions.length > 0 && { [isDiff ? 'decisions' : 'cited']: decisions.map(toLinkedJson) };
+  return {
+    entries,
+    left: findings.length - entries.length,
+    ...linked,
+    ...(log.length > 0 && { log }),
+    incomplete: catalog.cacheError && true,
+  };
+}
+
 async function printFindings(review: Review, limit: number, flags: JsonFlag, context: CommandContext): Promise<void> {
   const { io } = context;
-  const { findings, decisions, log, isDiff, catalog } = review;
+  const { findings, decisions, log, catalog } = review;
   const { cacheError } = catalog;
-  if (cacheError !== undefined) io.stderr(`${INCOMPLETE_NOTE}\n`);
+  if (cacheError !== undefined) io.stderr(`${INCOMPLETE_NOTICE}\n`);
 
   const shownFindings = findings.slice(0, limit);
   if (flags.json === true) {
-    const entries = shownFindings.map(({ entry, why: reasons }) => ({ ...toEntryJson(entry), why: reasons }));
-    const linked = decisions.length > 0 && { [isDiff ? 'decisions' : 'cited']: decisions.map(toLinkedJson) };
-    io.stdout(
-      formatJsonOutput('review', {
-        entries,
-        left: findings.length - shownFindings.length,
-        ...linked,
-        ...(log.length > 0 && { log }),
-        incomplete: cacheError && true,
-      }),
-    );
+    io.stdout(formatJsonOutput('review', reviewToJson(review, limit)));
     return;
   }
 
@@ -321,12 +329,12 @@ async function readAnswersFile(source: string, io: ProgramIo): Promise<readonly 
     source === '-'
       ? ['Standard input', await readFileOrStdin(source, io)]
       : [source, decodeSpreadsheet(await fsp.readFile(file).catch(rethrowFileError('read', file)))];
-  const records = parseSpreadsheet(text, sourceLabel, ANSWERS_LAYOUT);
-  const incompleteRecord = records.find(({ key, values }) => key === '' || values.length === 0);
-  if (incompleteRecord === undefined) return records;
+  const rows = parseSpreadsheet(text, sourceLabel, ANSWERS_LAYOUT);
+  const incompleteRow = rows.find(({ key, values }) => key === '' || values.length === 0);
+  if (incompleteRow === undefined) return rows;
   throw new HubError(
     'bad_data',
-    `${sourceLabel}, line ${incompleteRecord.line}, has no ${incompleteRecord.key === '' ? 'ID' : 'question'}. ` +
+    `${sourceLabel}, line ${incompleteRow.line}, has no ${incompleteRow.key === '' ? 'ID' : 'question'}. ` +
       'Each line needs an ID and its questions, separated by tabs, commas or semicolons.',
   );
 }
@@ -334,12 +342,12 @@ async function readAnswersFile(source: string, io: ProgramIo): Promise<readonly 
 /** Adds search questions from a file. Checks every row before changing any entry. */
 async function addQuestionsFromFile(source: string, flags: JsonFlag, context: CommandContext): Promise<void> {
   const { io } = context;
-  const records = await readAnswersFile(source, io);
+  const rows = await readAnswersFile(source, io);
   const checkout = await openCurrentCheckout(context);
 
   // An entry's questions may be spread over several rows.
   const questionsById = new Map<string, ReadonlySet<string>>();
-  for (const { key, values } of records) {
+  for (const { key, values } of rows) {
     const id = await requireOwnId(checkout, key, 'edit', io);
     questionsById.set(id, new Set([...(questionsById.get(id) ?? []), ...values]));
   }

@@ -39,8 +39,8 @@ export async function syncAndFindSimilar(
     };
   };
 
-  const knownAccess = await readQueryAccess(await resolveReaderProject(paths, io.env), io.env, 'semantic-search');
-  const waitForResponse = knownAccess?.state === 'on' && isSemanticQuery(text) ? await send(knownAccess) : undefined;
+  const savedAccess = await readQueryAccess(await resolveReaderProject(paths, io.env), io.env, 'semantic-search');
+  const waitForResponse = savedAccess?.state === 'on' && isSemanticQuery(text) ? await send(savedAccess) : undefined;
   const readerPaths = await sync();
   if (waitForResponse !== undefined) return [readerPaths, await waitForResponse()];
 

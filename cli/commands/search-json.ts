@@ -16,15 +16,15 @@ type Answer = SearchAnswer<EntryView>;
 const isKeywordMatch = ({ via }: Hit<EntryView>): boolean => via === undefined;
 
 /**
- * Returns the keyword matches that other results have pushed off the list. A program that reads only `entries` still
- * needs them.
+ * Returns the keyword matches that related results, such as those of semantic search, have pushed off the list. A
+ * program that reads only `entries` still needs them.
  */
 async function findDisplacedHits({ entries, hasMore }: Answer, searchKeywords: () => Promise<Answer>) {
   const displacedCount = entries.length - entries.filter(isKeywordMatch).length;
   if (!hasMore || displacedCount === 0) return [];
-  const getKey = ({ entry }: Hit<EntryView>): string => entryKey({ origin: entry.origin ?? '', id: entry.id });
-  const shownKeys = new Set(entries.map(getKey));
-  return (await searchKeywords()).entries.filter((hit) => !shownKeys.has(getKey(hit))).slice(0, displacedCount);
+  const getEntryKey = ({ entry }: Hit<EntryView>): string => entryKey({ origin: entry.origin ?? '', id: entry.id });
+  const shownKeys = new Set(entries.map(getEntryKey));
+  return (await searchKeywords()).entries.filter((hit) => !shownKeys.has(getEntryKey(hit))).slice(0, displacedCount);
 }
 
 const toGuidesJson = ({ results }: Answer) =>

@@ -136,16 +136,16 @@ function formatForTerminal(
   for (const [position, result] of results.entries()) {
     const id = isGuideHit(result) ? '' : (ids[entryCount++] ?? '');
     const separator = position === 0 ? '' : '\n';
-    const format = (detail: number): string => {
-      if (isGuideHit(result)) return separator + formatTerminalGuide(result, detail, style);
-      return separator + formatTerminalEntry(result, id, detail, style);
+    const formatAtRank = (rank: number): string => {
+      if (isGuideHit(result)) return separator + formatTerminalGuide(result, rank, style);
+      return separator + formatTerminalEntry(result, id, rank, style);
     };
 
     // On a small screen, a few brief results help more than one long passage.
-    const share = position === 0 ? freeRows - 2 * MIN_RESULT_ROWS : freeRows / 2;
-    let text = format(position);
-    for (let detail = position + 1; detail <= DETAILED_RESULTS && countRows(text, style) > share; detail++)
-      text = format(detail);
+    const maxRows = position === 0 ? freeRows - 2 * MIN_RESULT_ROWS : freeRows / 2;
+    let text = formatAtRank(position);
+    for (let rank = position + 1; rank <= DETAILED_RESULTS && countRows(text, style) > maxRows; rank++)
+      text = formatAtRank(rank);
 
     freeRows -= countRows(text, style);
     if (freeRows < 0 && position > 0) break;

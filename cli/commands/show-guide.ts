@@ -50,7 +50,7 @@ export async function showGuide({ guide, catalog }: ResolvedGuide, options: Json
   const access = await readQueryAccess(catalog.reader, io.env, 'guide-search');
   const checkout = origin === undefined ? await loadCheckoutPages(catalog) : NO_PAGES;
   const later = await findLaterVersion(guide, checkout, access);
-  const note = later && describeLaterVersion(later);
+  const laterVersionNotice = later && describeLaterVersion(later);
   const sourceUrl = findSourceUrl(guide, checkout);
 
   const part = await selectGuidePart(guide);
@@ -59,10 +59,11 @@ export async function showGuide({ guide, catalog }: ResolvedGuide, options: Json
   if (io.stdoutIsTty && options.json !== true) {
     const pages = origin === undefined ? checkout : await loadHubPages(access, origin);
     const { showGuideInTerminal } = await import('./show-in-terminal');
-    const notes = [facts?.deprecated && DEPRECATED_NOTICE, note].filter(Boolean).join(' ');
-    await showGuideInTerminal(shown, { catalog, pages, sourceUrl, note: notes || undefined }, io);
+    const warning = [facts?.deprecated && DEPRECATED_NOTICE, laterVersionNotice].filter(Boolean).join(' ');
+    const warnings = warning === '' ? [] : [warning];
+    await showGuideInTerminal(shown, { catalog, pages, sourceUrl, warnings }, io);
   } else {
-    const fields = formatFieldLines({ changed, source: sourceUrl, note });
+    const fields = formatFieldLines({ changed, source: sourceUrl, note: laterVersionNotice });
     const text =
       origin === undefined
         ? `${formatFieldLines({ type: 'guide', file: path, ...toFactFields(facts) })}${fields}\n${sanitizeBlock(shown.content)}\n`

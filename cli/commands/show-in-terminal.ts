@@ -50,7 +50,7 @@ const joinDetails = (details: readonly (string | false | undefined)[]): string =
 function renderVersion(
   content: string,
   header: string,
-  notes: readonly string[],
+  warnings: readonly string[],
   style: TerminalStyle,
   isDocument = parseRecordContent(content) !== undefined,
 ): string[] {
@@ -62,7 +62,9 @@ function renderVersion(
 
   return [
     ...wrapParts([[header, 'dim']], style),
-    ...notes.flatMap((note) => indentLines(wrapParts([[sanitizeLine(note), 'yellow']], innerStyle), '! ', INDENT)),
+    ...warnings.flatMap((warning) =>
+      indentLines(wrapParts([[sanitizeLine(warning), 'yellow']], innerStyle), '! ', INDENT),
+    ),
     '',
     ...indentLines(textLines, INDENT),
     '',
@@ -136,7 +138,7 @@ async function createRecordDescriber(targets: LocalPathTargets, catalog: Catalog
   };
 }
 
-/** @param project that of the guides, unless they are in the checkout */
+/** @param project the project that the linked guides belong to, or undefined if they are in the checkout */
 function describeDestination(target: LocalPathTarget, project: string | undefined, cwd: string): string | undefined {
   const { line, guide, file, url } = target;
   const localPath = file && path.relative(cwd, file);
@@ -180,11 +182,11 @@ interface GuideDetails {
   readonly catalog: Catalog;
   readonly pages: ProjectPages;
   readonly sourceUrl: string | undefined;
-  readonly note: string | undefined;
+  readonly warnings: readonly string[];
 }
 
 export async function showGuideInTerminal(guide: GuideView, details: GuideDetails, io: ProgramIo): Promise<void> {
-  const { catalog, pages, sourceUrl, note } = details;
+  const { catalog, pages, sourceUrl, warnings } = details;
   const style = getPageStyle(io);
   const header = joinDetails([`Guide from ${guide.project}`, guide.path, ...listGuideDetails(guide)]);
   const footer = [`Link: ${shellCommand`ctx show ${guide.id} --link`}`];
@@ -193,7 +195,7 @@ export async function showGuideInTerminal(guide: GuideView, details: GuideDetail
   const targets = await loadGuideTargets(catalog.options, guide, pages);
   const linkLines = await renderLinks(targets, guide.origin, catalog, io);
   const lines = [
-    ...renderVersion(guide.content, header, note === undefined ? [] : [note], style, true),
+    ...renderVersion(guide.content, header, warnings, style, true),
     ...linkLines,
     ...footer.map((line) => paint(sanitizeLine(line), 'dim', style)),
   ];
@@ -212,8 +214,8 @@ export async function showInTerminal(
 ): Promise<void> {
   const style = getPageStyle(io);
   const { source, id, file, line, newer_version: newerVersion } = entry;
-  const render = (version: EntryView, notes: readonly string[]): string[] =>
-    renderVersion(version.content, formatHeader(version, catalog.project), notes, style);
+  const render = (version: EntryView, warnings: readonly string[]): string[] =>
+    renderVersion(version.content, formatHeader(version, catalog.project), warnings, style);
 
   const number = getEntryNumber(entry) ?? newerVersion?.sequence;
   const commandName = getEntryNumber(entry) === undefined ? number : await findCommandName(catalog, entry);

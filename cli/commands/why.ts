@@ -32,9 +32,9 @@ import { SUMMARIES } from './summaries';
  * IETF's, and a path may be any document.
  */
 function formatUnknownCitations({ file, lines }: CodeFile, links: readonly FileLink[]): string {
-  const knownTexts = new Set(links.map(({ citation }) => citation?.text));
+  const linkedTexts = new Set(links.map(({ citation }) => citation?.text));
   const unknown = findCitations(isCode(file) ? lines : []).filter(
-    ({ text, target }) => target.kind === 'number' && target.number.series === 'adr' && !knownTexts.has(text),
+    ({ text, target }) => target.kind === 'number' && target.number.series === 'adr' && !linkedTexts.has(text),
   );
   const names = [...new Set(unknown.map(({ text }) => text))];
   return names.slice(0, 3).join(', ') + (names.length > 3 ? ` and ${names.length - 3} more` : '');

@@ -39,7 +39,7 @@ async function withdrawDraft(reference: string, flags: WithdrawFlags, { io }: Co
 
 async function dropRejected(reference: string, flags: WithdrawFlags, { io }: CommandContext): Promise<void> {
   const checkout = await openCurrentCheckout({ io });
-  // Try the reference as it is first, because a rejected edit has an ID that only the rejected list knows.
+  // Try the reference as it is first, because a rejected edit has an ID that is only in the list of rejected versions.
   let count = await checkout.dropRejected(reference);
   if (count === 0) count = await checkout.dropRejected(await requireOwnId(checkout, reference, 'withdraw', io));
   if (count === 0)

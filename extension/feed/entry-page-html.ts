@@ -93,7 +93,7 @@ export interface ListedChange {
 interface ListedEntryOptions {
   /** Leads to the entry's page. */
   readonly href: string;
-  /** Plain text that stands for a long text. */
+  /** Plain text to show instead of a long text. */
   readonly summary: string | undefined;
   readonly change?: ListedChange | undefined;
   /** HTML to show above the text. */

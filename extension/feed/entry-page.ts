@@ -23,7 +23,7 @@ export interface EntryPage {
   readonly share: SavedShare | undefined;
 }
 
-/** Two texts for the diff editor. `file` stands for the entry in the project's files. */
+/** Two texts for the diff editor. `file` means the entry's text in the project's files. */
 export interface Comparison {
   /** Absent for an entry's first text. */
   readonly before?: Version | 'file';

@@ -178,15 +178,15 @@ export class ProjectsView implements vscode.Disposable {
   ) {
     this.model = feedView.model;
     this.guides = new GuideRows(projects, this.loader.request);
-    const knownShares = new WeakSet<Project['shares']>();
+    const seenShares = new WeakSet<Project['shares']>();
     this.subscriptions = vscode.Disposable.from(
       this.tree,
       this.changeEmitter,
       feed.onDidLoad(this.reloadThrottle.changed),
       vscode.workspace.onDidSaveTextDocument(({ uri }) => isPage(uri.path) && this.refreshGuides()),
       projects.onDidChange((project) => {
-        if (project === undefined || knownShares.has(project.shares)) return;
-        knownShares.add(project.shares);
+        if (project === undefined || seenShares.has(project.shares)) return;
+        seenShares.add(project.shares);
         this.reloadThrottle.changed();
       }),
       this.tree.onDidChangeVisibility(() => this.refreshGuides()),

@@ -70,8 +70,8 @@ function formatFindings(report: CheckReport, rebasePath: (file: string) => strin
 function formatChecklist({ uncheckedRules }: CheckReport, rebasePath: (file: string) => string): string {
   const items = [...uncheckedRules].map(([{ id, title }, files]) => {
     const shownFiles = files.slice(0, MAX_CHECKLIST_FILES).map((file) => quoteForHost(rebasePath(file)));
-    const overflowNote = files.length > shownFiles.length ? ` and ${files.length - shownFiles.length} more` : '';
-    return `[ ] ${quoteForHost(title)} (${quoteForHost(id)}): ${shownFiles.join(', ')}${overflowNote}`;
+    const overflowText = files.length > shownFiles.length ? ` and ${files.length - shownFiles.length} more` : '';
+    return `[ ] ${quoteForHost(title)} (${quoteForHost(id)}): ${shownFiles.join(', ')}${overflowText}`;
   });
   return items.length === 0 ? '' : `**Rules to review by hand**\n\n${formatHostList(items, MAX_RULES)}`;
 }

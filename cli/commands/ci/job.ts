@@ -157,7 +157,7 @@ function parseHubToken(text: string, purpose: JobPurpose): AccessString {
 
 /**
  * Signs in to the hub for the rest of the job, with the host's ID token if the job has the hub's address.
- * @param tokenVariable the variable that otherwise holds a hub token
+ * @param tokenVariable the variable that otherwise contains a hub token
  * @returns false if the job has neither
  */
 export async function joinHubForJob(job: CiJob, purpose: JobPurpose, tokenVariable = 'CTX_JOIN'): Promise<boolean> {

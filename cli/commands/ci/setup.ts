@@ -200,12 +200,37 @@ function listNextSteps(host: HostKind, root: string, workflow: WorkflowOptions, 
   return lines;
 }
 
+/**
+ * Runs the commands that create `.context`, connect the project and follow the sources, as far as they are needed.
+ * Stops at the first that fails, and leaves its exit code in the context.
+ */
+async function runSetupCommands(
+  root: string,
+  isConnected: boolean,
+  options: CiSetupOptions,
+  { io, exit, run }: CommandContext,
+): Promise<void> {
+  const stdout = options.json === true ? io.stderr : io.stdout;
+  // A relative path to a source is relative to the current folder, but the steps run in the project.
+  const sources = (options.follow ?? []).map((source) =>
+    source.startsWith('.') ? `./${path.relative(root, path.resolve(io.cwd, source))}` : source,
+  );
+  const steps = sources.map((source) => ['rules', 'follow', '--', source]);
+  if (sources.length === 0) steps.push(['rules', 'update', '--offline']);
+  if (options.connect === true && !isConnected) steps.unshift(['connection', 'register', '--no-input']);
+
+  const layoutArgs = options.oneFilePerEntry === true ? ['--one-file-per-entry'] : [];
+  if (layoutArgs.length > 0 || !fs.existsSync(projectPaths(root).contextDir))
+    exit.code = await run(['init', ...layoutArgs, root], { ...io, stdout });
+  for (const step of steps) if (exit.code === 0) exit.code = await run(step, { ...io, stdout, cwd: root });
+}
+
 export async function setUpCi(
   folderArgument: string | undefined,
   options: CiSetupOptions,
   context: CommandContext,
 ): Promise<void> {
-  const { io, exit, run } = context;
+  const { io, exit } = context;
   const startDir = path.resolve(io.cwd, folderArgument ?? '.');
   const repositoryRoot = findRepositoryRoot(startDir);
   if (repositoryRoot === undefined) throw new HubError('config', 'Run this command in a Git repository.');
@@ -240,19 +265,7 @@ export async function setUpCi(
   const plannedFiles = planFiles(repositoryRoot, host, workflow, options.force === true);
   for (const { file } of plannedFiles) await requireCheckedOut(path.join(repositoryRoot, file));
 
-  const stdout = options.json === true ? io.stderr : io.stdout;
-  // A relative path to a source is relative to the current folder, but the steps run in the project.
-  const sources = (options.follow ?? []).map((source) =>
-    source.startsWith('.') ? `./${path.relative(root, path.resolve(io.cwd, source))}` : source,
-  );
-  const steps = sources.map((source) => ['rules', 'follow', '--', source]);
-  if (sources.length === 0) steps.push(['rules', 'update', '--offline']);
-  if (options.connect === true && !isConnected) steps.unshift(['connection', 'register', '--no-input']);
-
-  const layoutArgs = options.oneFilePerEntry === true ? ['--one-file-per-entry'] : [];
-  if (layoutArgs.length > 0 || !fs.existsSync(projectPaths(root).contextDir))
-    exit.code = await run(['init', ...layoutArgs, root], { ...io, stdout });
-  for (const step of steps) if (exit.code === 0) exit.code = await run(step, { ...io, stdout, cwd: root });
+  await runSetupCommands(root, isConnected, options, context);
   if (exit.code !== 0) {
     io.stderr('Setup stopped before writing the CI configuration. Fix the problem, then run this command again.\n');
     return;

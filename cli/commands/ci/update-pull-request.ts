@@ -1,4 +1,7 @@
-/** Brings the update branch and its pull request in line with a proposed rule update. */
+/**
+ * Makes the update branch and its pull request match a proposed update of the rules that a project follows. The CI job
+ * that updates rules calls this on every run, so it opens, changes or closes the pull request only as needed.
+ */
 
 import { HubError, onHubError } from '../../../core/base/errors';
 import {
@@ -30,6 +33,12 @@ interface UpdateRequest {
 }
 
 export interface UpdateOutcome {
+  /**
+   * - `current`: no update is needed, and no pull request is open.
+   * - `closed`: no update is needed any more, so the pull request was closed.
+   * - `declined`: someone has closed a pull request with this same update, so it isn't proposed again.
+   * - `edited`: someone else has added commits to the branch, so it is left alone.
+   */
   readonly state: 'current' | 'opened' | 'updated' | 'unchanged' | 'merged' | 'closed' | 'declined' | 'edited';
   readonly pullRequest?: PullRequest;
 }
@@ -72,7 +81,7 @@ async function withdrawUpdate(
       openPullRequest.number,
       hasUpdateMarker(openPullRequest.body) ? WITHDRAWN_MESSAGE : openPullRequest.body,
     );
-  if (tip?.fingerprint !== undefined) await checkout.pushBranch(branch, '', tip.commit);
+  if (tip?.fingerprint !== undefined) await checkout.deleteBranch(branch, tip.commit);
 }
 
 /** @returns whether the description changed */

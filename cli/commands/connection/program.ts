@@ -54,8 +54,8 @@ async function runSync(flags: JsonFlag, context: CommandContext): Promise<void> 
   await requireConnection(paths, io.env);
 
   const worktrees = await sendFromWorktrees(await openCommandCheckout(paths, io), io);
-  const { received: receivedCount, shared: ownSharedCount, snapshot } = await syncOnce(paths.root, io);
-  const sharedCount = ownSharedCount + worktrees.sharedCount;
+  const { received: receivedCount, shared: sharedFromHereCount, snapshot } = await syncOnce(paths.root, io);
+  const sharedCount = sharedFromHereCount + worktrees.sharedCount;
   // The sync has already sent the pending entries and explained why this client can't receive entries yet.
   if (snapshot.isAwaitingApproval === true) {
     const message = `Nothing received, ${sharedCount} sent. An operator has not approved this client yet.`;
@@ -140,9 +140,11 @@ function createPhaseReporter(printMessage: (message: string) => void): (snapshot
   return ({ phase, address, cursor, retryInMs, lastError, isAwaitingApproval, isLeaderless = false }) => {
     const state = `${address ?? ''} ${isLeaderless}`;
     if (phase === 'live' && state !== liveState) {
-      const positionNote = isAwaitingApproval === true ? '' : `, up to date at #${cursor?.sequence ?? 0}`;
-      const note = isLeaderless ? ', which has no leader or has fallen behind. Looking for another node' : positionNote;
-      printMessage(`Connected to ${address ?? '?'}${note}.`);
+      const positionText = isAwaitingApproval === true ? '' : `, up to date at #${cursor?.sequence ?? 0}`;
+      const detail = isLeaderless
+        ? ', which has no leader or has fallen behind. Looking for another node'
+        : positionText;
+      printMessage(`Connected to ${address ?? '?'}${detail}.`);
     }
     if (phase === 'waiting')
       printMessage(`${lastError?.message ?? 'The connection was lost.'} Next attempt in ${retryInMs ?? 0} ms.`);
@@ -154,9 +156,9 @@ function formatEntryLine(entry: StoredEntry): string {
   const { sequence, type, origin, client, content } = entry;
   const skewMs = getClockSkewMs(entry);
   const skewMinutes = Math.round(Math.abs(skewMs) / 60_000);
-  const skewNote =
+  const skewText =
     skewMs === 0 ? '' : ` [timestamp ${skewMinutes} min ${skewMs > 0 ? 'after' : 'before'} the hub's clock]`;
-  return `#${sequence} ${type} from ${origin} (${formatAuthor(client)})${skewNote}: ${toTitleLine(getTitle(content))}\n`;
+  return `#${sequence} ${type} from ${origin} (${formatAuthor(client)})${skewText}: ${toTitleLine(getTitle(content))}\n`;
 }
 
 function formatEntryJson(entry: StoredEntry): string {

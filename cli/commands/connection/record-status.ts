@@ -1,4 +1,4 @@
-/** `ctx status` in a repository that has decision records, and no `.context`. */
+/** `ctx status` in a repository that has ADRs ("records"), and no `.context`. */
 
 import type { ProgramIo } from '../../../core/base/program-io';
 import { findReadableProject, getFoundRecords } from '../../../core/client/records/find-project';
@@ -8,7 +8,7 @@ import { isImportable } from '../../../core/documents/records/formats/source-loc
 import { chooseWording } from '../../../core/model/entry/wording';
 import { formatJsonOutput, pluralize, sanitizeLine } from '../../common/output';
 
-/** @returns whether the status is complete, which it is for a user without a hub */
+/** @returns whether the status is complete. For a user with a hub it isn't, and the caller adds the hub's part. */
 export async function showRecordStatus(isJson: boolean, io: ProgramIo): Promise<boolean> {
   const paths = await findReadableProject(io.cwd, io.env);
   const found = paths && getFoundRecords(paths);

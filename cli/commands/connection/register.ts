@@ -9,6 +9,7 @@ import type { Command } from 'commander';
 import { HubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';
 import { shellQuote } from '../../../core/base/shell-quote';
+import type { ProjectPaths } from '../../../core/client/project/project-directory';
 import { isProjectFileCommitted } from '../../../core/client/project/project-file';
 import { requireProjectName } from '../../../core/client/project/project-name';
 import { findOrphanedOutboxes } from '../../../core/client/setup/moved-project';
@@ -80,20 +81,20 @@ interface OperatedHub {
 /**
  * Finds a hub that this user operates: either the default local hub or a hub whose admin token file was used before.
  * Operators can read the token file, so they don't have to pass the token.
- * @param knownConnection this project's connection, or its main worktree's connection
+ * @param earlierConnection this project's connection, or its main worktree's connection
  */
 async function findOperatedHub(
   env: Env,
   requestedAddress: string | undefined,
-  knownConnection: Connection | undefined,
+  earlierConnection: Connection | undefined,
 ): Promise<OperatedHub | undefined> {
-  for (const file of [knownConnection?.admin_token_file ?? '', path.join(defaultDataDir(env), 'admin.token')]) {
+  for (const file of [earlierConnection?.admin_token_file ?? '', path.join(defaultDataDir(env), 'admin.token')]) {
     if (!fs.existsSync(file)) continue;
     const departedHub = await findDepartedHub(env, path.dirname(file));
     const { address = '', adminToken: text = '' } = departedHub ?? {};
     if (departedHub !== undefined && parseHubAddress(requestedAddress ?? address).text === address)
       return { address, text, sourceLabel: `The content of ${file}`, file, departedHub };
-    const hub = await findHubByTokenFile(file, requestedAddress, knownConnection);
+    const hub = await findHubByTokenFile(file, requestedAddress, earlierConnection);
     if (hub !== undefined) return hub;
   }
   return undefined;
@@ -102,14 +103,14 @@ async function findOperatedHub(
 async function findHubByTokenFile(
   file: string,
   requestedAddress: string | undefined,
-  knownConnection: Connection | undefined,
+  earlierConnection: Connection | undefined,
 ) {
   const hub = await findLocalHub(path.dirname(file));
   // If the hub isn't running, the connection error explains how to start it.
-  const knownAddress = requestedAddress === undefined ? knownConnection?.hub_addr : undefined;
-  const address = hub.kind === 'running' ? localAddress(hub.file) : knownAddress;
+  const earlierAddress = requestedAddress === undefined ? earlierConnection?.hub_addr : undefined;
+  const address = hub.kind === 'running' ? localAddress(hub.file) : earlierAddress;
   if (address === undefined) return undefined;
-  if (file !== knownConnection?.admin_token_file && !isLoopbackHost(parseHubAddress(address).host)) return undefined;
+  if (file !== earlierConnection?.admin_token_file && !isLoopbackHost(parseHubAddress(address).host)) return undefined;
   if (
     requestedAddress !== undefined &&
     parseHubAddress(requestedAddress).text.replace(/^localhost:/, '127.0.0.1:') !== address
@@ -149,7 +150,7 @@ async function runRegister(
 
   const previousConnection = await readPreviousConnection(paths, env);
   // A linked worktree uses the same hub as its main worktree.
-  const knownConnection =
+  const earlierConnection =
     previousConnection ?? (await readPreviousConnection(findMainProject(paths, env) ?? paths, env));
   const defaultNames = await getDefaultNames(paths, env);
   const project = flags.project === undefined ? undefined : requireProjectName(flags.project);
@@ -164,7 +165,8 @@ async function runRegister(
   };
 
   const adminToken = await readAdminToken(flags, stdinArgument, io);
-  const joinedHub = adminToken === undefined ? await findJoinedHub(env, address, knownConnection?.hub_addr) : undefined;
+  const joinedHub =
+    adminToken === undefined ? await findJoinedHub(env, address, earlierConnection?.hub_addr) : undefined;
   if (joinedHub !== undefined && flags.client !== undefined) {
     throw new HubError(
       'usage',
@@ -173,8 +175,8 @@ async function runRegister(
   }
 
   const registerAsAdmin = async (): Promise<RegistrationResult> => {
-    const operatedHub = adminToken === undefined ? await findOperatedHub(env, address, knownConnection) : undefined;
-    const hubAddress = operatedHub?.address ?? requireAddress(address ?? knownConnection?.hub_addr);
+    const operatedHub = adminToken === undefined ? await findOperatedHub(env, address, earlierConnection) : undefined;
+    const hubAddress = operatedHub?.address ?? requireAddress(address ?? earlierConnection?.hub_addr);
     const { text, sourceLabel, file } = adminToken ?? operatedHub ?? (await promptForToken(flags, io));
     requireToken(text, 'adm', sourceLabel);
 
@@ -204,8 +206,12 @@ async function runRegister(
   const nameWarning = explainWorktreeName(paths, result.connection.project);
   if (nameWarning !== undefined) createNoticePrinter(io)(`${nameWarning.problem} ${nameWarning.advice}`);
 
-  // A rebuilt container has a new key, but entries signed with the old key may still be pending.
-  for (const { file, entries } of await findOrphanedOutboxes(ensureHubFolder(paths, env), result.connection.project)) {
+  await warnAboutOrphanedEntries(paths, result.connection.project, io);
+}
+
+/** A rebuilt container has a new user key, but entries that were signed with the old key may still be queued. */
+async function warnAboutOrphanedEntries(paths: ProjectPaths, project: string, io: ProgramIo): Promise<void> {
+  for (const { file, entries } of await findOrphanedOutboxes(ensureHubFolder(paths, io.env), project)) {
     const pendingNotice = `${pluralize(entries.length, 'entry is', 'entries are')} queued in ${file}, which belongs to another user or a previous connection`;
     createNoticePrinter(io)(
       `${pendingNotice}. To send them: ctx share --from ${shellQuote(file)} (add --dry-run to preview).`,

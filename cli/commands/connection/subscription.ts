@@ -88,8 +88,8 @@ async function changeSubscription(
 
   const { origins = 'all', days = 'all' } = newConnection;
   const droppedTypes = previousTypes.filter((type) => types !== undefined && !types.includes(type));
-  const droppedNote = droppedTypes.length === 0 ? '' : ` (unsubscribed from ${droppedTypes.join(', ')})`;
-  const text = `Subscribed to ${formatSubscription(newConnection)}${droppedNote}\n`;
+  const droppedText = droppedTypes.length === 0 ? '' : ` (unsubscribed from ${droppedTypes.join(', ')})`;
+  const text = `Subscribed to ${formatSubscription(newConnection)}${droppedText}\n`;
   printResult(flags, io, 'subscription', { types: types ?? ENTRY_TYPES, from: origins, days }, text);
 }
 

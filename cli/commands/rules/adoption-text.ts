@@ -100,10 +100,10 @@ function formatStatuses(source: SourceAdoption, query: AdoptionQuery): string[] 
 
 export function formatAdoption(sources: readonly SourceAdoption[], query: AdoptionQuery): string[] {
   if (sources.length === 0) return [NO_SOURCES];
-  const note = sources.some(({ kind }) => kind === 'git') ? ['', GIT_SOURCE_NOTE] : [];
+  const footnote = sources.some(({ kind }) => kind === 'git') ? ['', GIT_SOURCE_NOTE] : [];
   if (query.source === undefined && query.project === undefined) {
-    return [...sources.map(formatSummary), ...note, '', 'For details, run "ctx rules adoption <source>".'];
+    return [...sources.map(formatSummary), ...footnote, '', 'For details, run "ctx rules adoption <source>".'];
   }
   const sections = sources.map((source) => (source.statuses ? formatStatuses(source, query) : formatSource(source)));
-  return [...sections.flatMap((lines, index) => (index === 0 ? lines : ['', ...lines])), ...note];
+  return [...sections.flatMap((lines, index) => (index === 0 ? lines : ['', ...lines])), ...footnote];
 }

@@ -48,7 +48,7 @@ const MAX_EXCERPT_LENGTH = 120;
 const MAX_ANNOTATION_BODY_LENGTH = 1000;
 const PRE_COMMIT_ADVICE = `A pre-commit hook can't see the message, so skip the hook with "git commit --no-verify".`;
 const UNSTAGE_ADVICE = 'To leave a file out of the commit, run "git reset -- <file>".';
-const WHOLE_FILES_NOTE = 'A check of whole files skips any rules about changes and commits.';
+const WHOLE_FILES_NOTICE = 'A check of whole files skips any rules about changes and commits.';
 /** The ANSI codes of the text styles. */
 const COLORS = { error: 31, warning: 33, notice: 36, dim: 2 };
 
@@ -122,7 +122,10 @@ export function countCheckFindings(report: CheckReport): { errors: number; warni
   return { errors: errorCount, warnings: severities.length - errorCount + invalidIgnores.length };
 }
 
-/** Explains exceptions if a violation has no line for an ignore comment, because the way to make one isn't obvious. */
+/**
+ * Explains how to make an exception to a rule about changes or commits. Its violation has no line of code that an
+ * ignore comment could go beside.
+ */
 export function listExceptionAdvice(
   { violations, commitViolations }: CheckReport,
   quote: '"' | '`',
@@ -198,7 +201,7 @@ function formatSummary(report: CheckReport, base?: string): string {
   else if (!hasRules) summary = 'This project has no rules. Add one with "ctx add rule".';
   else if (checkedCountTexts.length === 0 && selectedFileCount > 0)
     summary = isWholeFiles
-      ? `No checks apply to the ${pluralize(selectedFileCount, 'file')}. ${WHOLE_FILES_NOTE}`
+      ? `No checks apply to the ${pluralize(selectedFileCount, 'file')}. ${WHOLE_FILES_NOTICE}`
       : `No checks apply to the ${pluralize(selectedFileCount, 'changed file')}.`;
   else if (isWholeFiles) summary = `No violations in ${pluralize(checkedFileCount, 'file')}.`;
   else if (checkedCountTexts.length > 0) summary = `No new violations in ${checkedCountTexts.join(' and ')}.`;

@@ -1,4 +1,7 @@
-/** Tells an update of followed rules from a change that imitates one. Only the source itself can't be imitated. */
+/**
+ * Checks whether a change to `.context/followed/` that weakens a rule really came from the rule's source, for `ctx
+ * check`. Anyone can edit those files so that they look like an update, so this fetches the source and compares.
+ */
 
 import { decodeTextFile, normalizeNewlines } from '../../../core/base/decode';
 import type { ProgramIo } from '../../../core/base/program-io';
@@ -26,8 +29,8 @@ function agreesWithSource(
 }
 
 /**
- * Fetches the source to see whether it made the changes. Nothing else counts as evidence, because anyone who can push
- * can forge a commit's author.
+ * Fetches the source to see whether it made the changes. There is no other evidence, because anyone who can push can
+ * forge a commit's author.
  */
 export async function confirmUpdate(update: ApparentUpdate, io: ProgramIo): Promise<UpdateVerdict> {
   const signal = AbortSignal.any([io.signal, AbortSignal.timeout(FETCH_TIMEOUT_MS)]);

@@ -36,9 +36,9 @@ export async function turnRuleOff(argument: string, reason: string, options: Off
   const change = { kind: 'turn off', rule: reference, reason, paths, until } as const;
   const { rule: ruleId = reference, files } = await changeRules(checkout, change, context.io);
 
-  const pathNote = paths.length === 0 ? '' : ` for ${paths.join(', ')}`;
-  const untilNote = until === undefined ? '' : ` until ${until}`;
-  const lines = [`Turned off ${ruleId}${pathNote}${untilNote}`, `Updated ${files.join(', ')}`];
+  const pathText = paths.length === 0 ? '' : ` for ${paths.join(', ')}`;
+  const untilText = until === undefined ? '' : ` until ${until}`;
+  const lines = [`Turned off ${ruleId}${pathText}${untilText}`, `Updated ${files.join(', ')}`];
   const fields = { rule: ruleId, reason, paths, until: until ?? null, files };
   printResult(options, context.io, 'rule_off', fields, toSafeLines(lines));
   printWarnings(context.io, await checkout.reportAdoption());

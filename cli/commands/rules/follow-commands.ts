@@ -1,4 +1,4 @@
-/** Declares the commands that follow rule sources and record exceptions. Their implementations load on demand. */
+/** Declares the commands that follow rule sources and save exceptions. Their implementations load on demand. */
 
 import type { Command } from 'commander';
 import { addCommand, collectValues, type JsonFlag } from '../../common/output';

@@ -80,10 +80,10 @@ export async function listOfferedSources(options: FollowOptions, context: Comman
   const projects = await listRuleOffers(toFetchContext(context));
   const width = Math.max(0, ...projects.map(({ project }) => project.length));
   const rows = projects.map(({ project, rules: ruleCount, reviewed: isReviewed, followed: isFollowed }) => {
-    const notes = [pluralize(ruleCount, 'rule')];
-    if (isReviewed) notes.push('reviewed');
-    if (isFollowed) notes.push('followed');
-    return `${project.padEnd(width)}  ${notes.join(', ')}`;
+    const details = [pluralize(ruleCount, 'rule')];
+    if (isReviewed) details.push('reviewed');
+    if (isFollowed) details.push('followed');
+    return `${project.padEnd(width)}  ${details.join(', ')}`;
   });
 
   const emptyMessage = 'No project on the hub shares rules yet. To share yours, run "ctx share --rules".';

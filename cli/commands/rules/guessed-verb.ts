@@ -1,4 +1,7 @@
-/** Tells a guessed subcommand of `ctx rules` from a path, which doesn't have to exist. */
+/**
+ * Handles a word after `ctx rules` that looks like a subcommand, but isn't one, such as "list" or "folow". It may also
+ * be a path, because a path doesn't have to exist yet.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';
@@ -11,7 +14,7 @@ import { userHome } from '../../../core/machine/files/platform';
 import { findTypoOf } from '../../../core/rules/base/misspellings';
 
 const SUBCOMMANDS = ['follow', 'unfollow', 'update', 'adoption', 'off'];
-/** These say what `ctx rules` does anyway. */
+/** These words are dropped, because they say what `ctx rules` does anyway. */
 const READING_VERBS = new Set(['list', 'ls', 'show', 'view', 'get', 'cat', 'describe', 'explain', 'info']);
 
 /**

@@ -39,8 +39,8 @@ export function toWorkspacePath(root: string, cwd: string, argument: string, hom
 }
 
 /**
- * Expands each folder into its existing files plus `<folder>/*`, which stands for a new file. A trailing slash in
- * `args` marks a folder that doesn't exist yet.
+ * Expands each folder into its existing files plus `<folder>/*`, which represents any new file in it. A trailing slash
+ * in `args` marks a folder that doesn't exist yet.
  */
 export async function expandFolders(
   root: string,

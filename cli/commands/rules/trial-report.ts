@@ -1,4 +1,7 @@
-/** Formats the result of trying rules. The lines contain untrusted text, which the caller sanitizes. */
+/**
+ * Formats the result of a trial, which shows what rules would report in today's code and in past commits. The lines
+ * contain untrusted text, which the caller sanitizes.
+ */
 
 import path from 'node:path';
 import { groupBy } from '../../../core/base/group-by';
@@ -104,10 +107,10 @@ function describeCurrentMatches({ rule, matches, fileCount }: RuleTrial): string
 
 function describeHistory({ reportedCommits, skippedCommits }: RuleTrial, commitCount: number): string {
   if (commitCount === 0) return 'no commits to try';
-  const notes = skippedCommits.map(
+  const skipRemarks = skippedCommits.map(
     ({ count, requiredFiles }) => ` (skipped ${count} from before ${requiredFiles} existed)`,
   );
-  return `would have flagged ${reportedCommits.length} of the last ${pluralize(commitCount, 'commit')}${[...new Set(notes)].join('')}`;
+  return `would have flagged ${reportedCommits.length} of the last ${pluralize(commitCount, 'commit')}${[...new Set(skipRemarks)].join('')}`;
 }
 
 function formatFlaggedCommit(

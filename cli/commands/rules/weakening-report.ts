@@ -1,4 +1,7 @@
-/** The parts of a check's report that say how a change weakens the rules. They never affect the exit code. */
+/**
+ * The parts of a check's report that say how a change weakens the rules, for example by deleting one. A "hidden"
+ * violation is one that the rule would have reported without that change. None of this affects the exit code.
+ */
 
 import { pluralize } from '../../../core/base/units';
 import { countHiddenViolations, type WeakenedRule } from '../../../core/client/rules/check-rule-changes';

@@ -11,7 +11,7 @@ export const MAX_GUIDE_QUERY_LENGTH = 1_000;
 export const MAX_GUIDE_RESULTS = 100;
 /** A hub leaves out the weakest candidates to stay within this size. */
 export const MAX_GUIDE_RESPONSE_BYTES = 4 * 1024 * 1024;
-/** How many hex digits of a path's SHA-256 stand for it. */
+/** How many hex digits of a path's SHA-256 are used to identify it. */
 export const PATH_HASH_LENGTH = 10;
 
 export interface GuideSearchRequest {

@@ -25,7 +25,7 @@ export interface ImageFile {
   readonly height?: number | undefined;
 }
 
-/** What stands for one of a page's images. */
+/** One of a page's images, with its file or the reason why it has none. */
 export interface ListedImage {
   /** Its destination, as the page has it. */
   readonly src: string;

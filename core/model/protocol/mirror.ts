@@ -31,7 +31,10 @@ export const mirrorInfoSchema = mirrorSourceSchema.extend({
 });
 export type MirrorInfo = Readonly<z.infer<typeof mirrorInfoSchema>>;
 
-/** Says that an entry isn't what the mirrored branch has. See `HeldFiles`. */
+/**
+ * Tells readers that an entry's file has changed on the mirrored branch, but that the hub hasn't published the change.
+ * See `HeldFiles`.
+ */
 export const readerNoteSchema = z.object({ id: z.string(), type: z.enum(ENTRY_TYPES), state: z.enum(HELD_STATES) });
 export type ReaderNote = Readonly<z.infer<typeof readerNoteSchema>>;
 

@@ -80,7 +80,10 @@ function intersectLists<T>(lists: readonly (readonly T[] | undefined)[]): readon
   return intersection?.length === 0 ? firstList : intersection;
 }
 
-/** Combines several sets of limits into one that satisfies all of them. */
+/**
+ * Combines several sets of limits into what all of them allow. If they have no type or no project in common, the first
+ * list of those applies.
+ */
 export function intersectLimits(limitSets: readonly ReadLimits[]): ClientAccess | undefined {
   return normalizeAccess({
     types: intersectLists(limitSets.map(({ types }) => types)),

@@ -425,7 +425,7 @@ const messageSchemas = {
   leader: () => z.object({ kind: z.literal('leader'), leaderless: z.boolean() }),
   /** Replaces `archived` of the `hello`. Sent only to listeners that asked for it. */
   archived: () => z.object({ kind: z.literal('archived'), projects: z.array(z.string()) }),
-  /** Likewise for `held`. */
+  /** Replaces `held` of the `hello`, in the same way. See `HeldFiles`. */
   held: () => z.object({ kind: z.literal('held'), held: heldFilesSchema }),
   /** Adds `guide_search` to a `hello` that lacked it. Sent only to listeners that asked for it. */
   guide_search: () => z.object({ kind: z.literal('guide_search'), machine: z.string().max(64) }),

@@ -28,7 +28,7 @@ export const RESERVED_NAMES: ReadonlySet<string> = new Set(['admin', 'control', 
  */
 export const repositoryClientName = (project: string): string => REPOSITORY_CLIENT_PREFIX + project;
 
-/** Whether a client holds its project's repository token. */
+/** Whether a client has its project's repository token. */
 export const isRepositoryClient = ({ client, project }: Readonly<Record<'client' | 'project', string>>): boolean =>
   client === repositoryClientName(project);
 

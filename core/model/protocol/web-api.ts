@@ -221,7 +221,7 @@ export interface GuideDetail
   readonly guides?: readonly GuideLink[] | undefined;
 }
 
-/** Where the links in an entry or a guide lead, each by the text that stands for it. */
+/** Where the links in an entry or a guide lead, each looked up by how the text writes it. */
 export interface TextTargets {
   /** To an entry, or to a page on the project's code host. */
   readonly paths: readonly (readonly [text: string, target: EntryLink | string])[];
