@@ -216,7 +216,8 @@ async function runAddTool(
   const ignoreWarning = await findIgnoredFiles(checkout.paths, [file]);
   const warning = ignoreWarning === undefined ? '' : ` ${ignoreWarning.problem}. Tell the user.`;
   const similarText = replaces.length > 0 ? '' : await describeSimilarEntries(addedEntry, checkout);
-  const savedMessage = `Written to ${file}:${line} as ${record?.label ?? id}.${remarks.join('')}${warning}${similarText}`;
+  const name = record?.label ?? id;
+  const savedMessage = `Written to ${file}:${line} as ${name}.${remarks.join('')}${warning}${similarText}`;
   if (!args.share) return `${savedMessage} Not shared with other projects.${result.steps.map(describeUnsent).join('')}`;
 
   // Report that the entry was saved even if sharing fails. Otherwise, the agent would add the entry again.

@@ -158,7 +158,8 @@ function formatEntryLine(entry: StoredEntry): string {
   const skewMinutes = Math.round(Math.abs(skewMs) / 60_000);
   const skewText =
     skewMs === 0 ? '' : ` [timestamp ${skewMinutes} min ${skewMs > 0 ? 'after' : 'before'} the hub's clock]`;
-  return `#${sequence} ${type} from ${origin} (${formatAuthor(client)})${skewText}: ${toTitleLine(getTitle(content))}\n`;
+  const title = toTitleLine(getTitle(content));
+  return `#${sequence} ${type} from ${origin} (${formatAuthor(client)})${skewText}: ${title}\n`;
 }
 
 function formatEntryJson(entry: StoredEntry): string {

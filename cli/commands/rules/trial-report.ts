@@ -110,7 +110,8 @@ function describeHistory({ reportedCommits, skippedCommits }: RuleTrial, commitC
   const skipRemarks = skippedCommits.map(
     ({ count, requiredFiles }) => ` (skipped ${count} from before ${requiredFiles} existed)`,
   );
-  return `would have flagged ${reportedCommits.length} of the last ${pluralize(commitCount, 'commit')}${[...new Set(skipRemarks)].join('')}`;
+  const skipText = [...new Set(skipRemarks)].join('');
+  return `would have flagged ${reportedCommits.length} of the last ${pluralize(commitCount, 'commit')}${skipText}`;
 }
 
 function formatFlaggedCommit(

@@ -97,7 +97,7 @@ export function listPageFields({ fields }: RecordContent): string[] {
   return [...LIFECYCLE_FIELDS, 'Source'].filter((name) => fields.has(name) && (name !== 'Status' || isSetByCtx));
 }
 
-/** Matches YAML front matter between `---` lines, or TOML between `+++` lines. The second group is what they enclose. */
+/** Matches YAML front matter between `---` lines, or TOML between `+++` lines. The second group is its text. */
 const FRONT_MATTER = /^(---|\+\+\+)[ \t]*\n(?!\n)([^]*?)\n\1[ \t]*(?:\n|$)/;
 
 /** Splits a document into its front matter, without the lines around that, and the rest. */
