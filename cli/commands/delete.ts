@@ -81,10 +81,9 @@ async function runDelete(reference: string, flags: DeleteFlags, context: Command
   // Retire it for other projects. If the hub mirrors the repository, merging the deletion does that, so ask only about
   // a draft.
   const needsMerge = isMirrored && !isDraft;
-  const retirementPrompter = needsMerge ? undefined : prompter;
+  const asker = needsMerge ? undefined : prompter;
   const shouldRetire =
-    canRetire &&
-    (flags.share === true || (await retirementPrompter?.confirm('Retire it for other projects too?')) === true);
+    canRetire && (flags.share === true || (await asker?.confirm('Retire it for other projects too?')) === true);
   const outcome = shouldRetire
     ? await checkout.apply(retirement).then(
         ({ outcomes }) => outcomes[0],
