@@ -1,5 +1,5 @@
 /**
- * The "ctx block": the marked section that ctx adds to an agent's instruction file, such as `AGENTS.md`. It has two
+ * The ctx block: the marked section that ctx adds to an agent's instruction file, such as `AGENTS.md`. It has two
  * parts, the instructions for using ctx and the "rule index", which lists the project's rules. This file has the
  * instructions' text, and the edits that add and remove the block.
  */
