@@ -32,9 +32,9 @@ import { SUMMARIES } from './summaries';
  * IETF's, and a path may be any document.
  */
 function formatUnknownCitations({ file, lines }: CodeFile, links: readonly FileLink[]): string {
-  const knownTexts = new Set(links.map(({ citation }) => citation?.text));
+  const linkedTexts = new Set(links.map(({ citation }) => citation?.text));
   const unknown = findCitations(isCode(file) ? lines : []).filter(
-    ({ text, target }) => target.kind === 'number' && target.number.series === 'adr' && !knownTexts.has(text),
+    ({ text, target }) => target.kind === 'number' && target.number.series === 'adr' && !linkedTexts.has(text),
   );
   const names = [...new Set(unknown.map(({ text }) => text))];
   return names.slice(0, 3).join(', ') + (names.length > 3 ? ` and ${names.length - 3} more` : '');
@@ -63,8 +63,8 @@ async function runWhy(typedPath: string, flags: JsonFlag, { io }: CommandContext
   if (range !== undefined && problem === undefined && range.start > lineCount)
     throw new HubError('usage', `${name} has ${pluralize(lineCount, 'line')}, so there is no line ${range.start}.`);
 
-  const reader = await syncBeforeRead(paths, io);
-  const catalog = await openCatalog(paths, io, { reader, needsLineNumbers: flags.json === true });
+  const readerPaths = await syncBeforeRead(paths, io);
+  const catalog = await openCatalog(paths, io, { reader: readerPaths, needsLineNumbers: flags.json === true });
   const { allLinks, linked } = await findFileEntries(catalog, { file, lines }, range);
   if (flags.json === true) {
     io.stdout(formatJsonOutput('why', { file, entries: linked.map(toLinkedJson) }));

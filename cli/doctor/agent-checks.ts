@@ -26,8 +26,9 @@ const UPDATE_CTX_ADVICE = 'Update the ctx that is on your PATH.';
 
 const formatAgentTitles = (agents: readonly Agent[]): string =>
   [...new Set(agents.map(({ title }) => title))].join(', ');
-const listReaders = (changes: readonly ConfigChange[]): Agent[] => changes.flatMap(({ target }) => target.readers);
+const listAgents = (changes: readonly ConfigChange[]): Agent[] => changes.flatMap(({ target }) => target.agents);
 
+/** Runs the commands that each agent is configured to run ("trials"), and warns about the first that fails. */
 async function checkResponses(
   changes: readonly ConfigChange[],
   root: string,
@@ -35,8 +36,8 @@ async function checkResponses(
 ): Promise<CheckResult | undefined> {
   const agentEnv = getAgentEnv(env);
   const trials = changes.flatMap(({ target }) => {
-    const { readers, config = { values: [] } } = target;
-    return readers.flatMap((agent) => listTrials(config, agent, env).map((trial) => ({ agent, trial })));
+    const { agents, config = { values: [] } } = target;
+    return agents.flatMap((agent) => listTrials(config, agent, env).map((trial) => ({ agent, trial })));
   });
 
   // Agents share most commands, so each command runs only once.
@@ -97,7 +98,7 @@ function checkClaudeSettings(root: string): CheckResult | undefined {
 }
 
 async function checkVersions(changes: readonly ConfigChange[], env: Env): Promise<CheckResult | undefined> {
-  const outdatedAgents = listReaders(changes.filter(lacksHooks));
+  const outdatedAgents = listAgents(changes.filter(lacksHooks));
   if (outdatedAgents.length > 0)
     return warningResult(
       `${formatAgentTitles(outdatedAgents)}: hooks are missing or out of date`,
@@ -129,7 +130,7 @@ export async function checkAgents({ root }: ProjectPaths, { env, cwd }: ProgramI
     return warningResult(problemMessages.map(sanitizeLine).join('\n'), 'Fix the problem, then run: ctx agent install');
 
   const installedConfigs = changes.filter(({ wasSetUp }) => wasSetUp);
-  const agents = listReaders(installedConfigs);
+  const agents = listAgents(installedConfigs);
   if (agents.length === 0)
     return skippedResult('no agents are set up to search shared entries', 'Set them up: ctx agent install');
 

@@ -1,4 +1,7 @@
-/** Opens the catalog for each of an agent's requests, after a sync. */
+/**
+ * Gives each of the MCP server's tool calls a `Catalog`, the object that lists and searches entries. It syncs with the
+ * hub first, and reports how current the entries from other projects are.
+ */
 
 import { onHubError } from '../../core/base/errors';
 import { readSyncProgress } from '../../core/client/cache/project-cache';
@@ -23,7 +26,7 @@ interface KnowledgeOptions {
   readonly env: Env;
   /** Receives warnings about the project's files. Each warning is reported only once. */
   readonly onWarning: (message: string) => void;
-  readonly sync: (reader: ProjectPaths) => Promise<CacheFreshness>;
+  readonly sync: (readerPaths: ProjectPaths) => Promise<CacheFreshness>;
 }
 
 export interface SyncedCatalog {
@@ -32,7 +35,7 @@ export interface SyncedCatalog {
   readonly connectionProblem: string | undefined;
   readonly isOffline: boolean;
   /** Tells the agent how current the entries from other projects are, or why there are none. */
-  readonly freshnessNote: string;
+  readonly freshnessNotice: string;
 }
 
 export class KnowledgeBase {
@@ -73,22 +76,23 @@ export class KnowledgeBase {
     const { env, sync } = this.options;
     const onWarning = this.warnOnce;
     // Shared entries come from this project's cache, or from the user's read-only project if this one isn't connected.
-    const reader = await resolveReaderProject(paths, env);
-    const { isCurrent, failure } = await sync(reader);
+    const readerPaths = await resolveReaderProject(paths, env);
+    const { isCurrent, failure } = await sync(readerPaths);
     // A hub without a leader may be behind, but it still answers.
     const isOffline = !isCurrent && failure !== LEADERLESS_WARNING;
 
     const project = await readProjectName(paths, env, onWarning);
-    const connectionProblem = await describeMissingConnection(reader, env);
-    const readSyncTime = async () => (await readSyncProgress(reader, env).catch(onHubError(() => undefined)))?.at;
-    const ageNote = describeCacheAge(isCurrent ? new Date().toISOString() : await readSyncTime());
+    const connectionProblem = await describeMissingConnection(readerPaths, env);
+    const readSyncTime = async () => (await readSyncProgress(readerPaths, env).catch(onHubError(() => undefined)))?.at;
+    const ageNotice = describeCacheAge(isCurrent ? new Date().toISOString() : await readSyncTime());
 
     return {
-      catalog: new Catalog({ paths, project, reader, cwd: directory, env, onWarning }),
+      catalog: new Catalog({ paths, project, reader: readerPaths, cwd: directory, env, onWarning }),
       connectionProblem,
       isOffline,
-      freshnessNote:
-        connectionProblem ?? (failure === undefined ? ageNote : `${ageNote} Syncing failed: ${escapeLine(failure)}`),
+      freshnessNotice:
+        connectionProblem ??
+        (failure === undefined ? ageNotice : `${ageNotice} Syncing failed: ${escapeLine(failure)}`),
     };
   }
 

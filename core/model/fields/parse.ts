@@ -1,4 +1,7 @@
-/** An entry's text, parsed. Readers and writers both find its fields here, so that they agree. */
+/**
+ * Parses an entry's text into its fields, such as `**Status**: Accepted`. Code that reads a field and code that edits
+ * one both find it here, so that they agree on where it is.
+ */
 
 import { lazy } from '../../base/lazy';
 import { type Field, findFields } from './fields';
@@ -15,7 +18,7 @@ export interface EntryText {
   readonly fields: readonly Field[];
   /** Where the options that the entry compares start, if they have statuses of their own. */
   readonly optionsStart: number | undefined;
-  /** Finds a key's fields, of which the first counts. Each ends with its first paragraph, because prose may follow. */
+  /** Finds a key's fields, of which the first applies. Each ends with its first paragraph, because prose may follow. */
   readonly findAll: (key: string) => readonly Field[];
   readonly getStage: () => DeclaredStage;
 }

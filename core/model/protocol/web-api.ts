@@ -221,7 +221,7 @@ export interface GuideDetail
   readonly guides?: readonly GuideLink[] | undefined;
 }
 
-/** Where the links in an entry or a guide lead, each by the text that stands for it. */
+/** Where the links in an entry or a guide lead, each looked up by how the text writes it. */
 export interface TextTargets {
   /** To an entry, or to a page on the project's code host. */
   readonly paths: readonly (readonly [text: string, target: EntryLink | string])[];
@@ -251,7 +251,7 @@ interface NoteRow {
 export interface EntryDetail extends EntryLink, LifecycleFields, TextTargets, Pick<EntryRow, 'reason'> {
   /** By this, the hub finds a record's images. It isn't sent. */
   readonly record_hash?: string | undefined;
-  /** The text of a draft edit. All other fields have the text that counts. */
+  /** The text of a draft edit. All other fields have the text in effect. */
   readonly proposed_text?: string | undefined;
   readonly history: EntryHistory;
   /** The newest flags and answers, oldest first, and the number of earlier ones. */
