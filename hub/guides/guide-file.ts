@@ -10,7 +10,7 @@ import type { TermTable } from '../../core/reading/search/term-table';
 
 /**
  * Increase this when the layout changes. Other formats then fail the checksum, and are rebuilt. For new search terms,
- * increase `READER_VERSION` instead, because an upgrade from 0.10.0 reads the kept lines from this file.
+ * increase `PARSER_VERSION` instead, because an upgrade from 0.10.0 reads the kept lines from this file.
  */
 const FORMAT = 1;
 const CHECKSUM_BYTES = 32;

@@ -15,16 +15,19 @@ export const changesGuidePaths = ({ addGuides, dropGuides }: Omit<GuidePathChang
   addGuides !== undefined || dropGuides !== undefined;
 
 /** Letter case is ignored, as it is when a page is matched. */
-const toKey = (path: string): string => path.replace(/^\//, '').toLowerCase();
+const normalizePath = (path: string): string => path.replace(/^\//, '').toLowerCase();
 
 const includesPath = (paths: readonly string[], path: string): boolean =>
-  paths.some((other) => toKey(other) === toKey(path));
+  paths.some((other) => normalizePath(other) === normalizePath(path));
+
+/** Matches `./contracts` and `docs/api`, but not `contracts` or `contracts/`. */
+const SEPARATOR_BEFORE_END = /[/\\]./;
 
 /** Parses a path for `--add-guides`. `./contracts` becomes `/contracts`, because a bare name matches at any depth. */
 function parseAddedPath(text: string, folder: string): string {
   const path = parseProjectPath(text, folder, '--add-guides');
   if (path === '') throw new HubError('usage', '--add-guides takes a folder, a file or a glob in the project.');
-  const isAnchored = /[/\\]./.test(text.trim());
+  const isAnchored = SEPARATOR_BEFORE_END.test(text.trim());
   return isAnchored && !path.includes('/') ? `/${path}` : path;
 }
 
@@ -46,6 +49,6 @@ export function changeGuidePaths(
   const keptPaths = addedPaths.filter((path) => !includesPath(droppedPaths, path));
   const newPaths = addGuides.map((text) => parseAddedPath(text, folder));
   // A path that is given again takes the place of its earlier spelling.
-  const pathsByKey = new Map([...keptPaths, ...newPaths].map((path) => [toKey(path), path]));
-  return [...pathsByKey.values()];
+  const byNormalizedPath = new Map([...keptPaths, ...newPaths].map((path) => [normalizePath(path), path]));
+  return [...byNormalizedPath.values()];
 }

@@ -1,4 +1,4 @@
-/** The folder of private clones. A clone has one user at a time. */
+/** Manages the folder with the mirrors' private Git clones. Only one job at a time may use each clone. */
 
 import fsp from 'node:fs/promises';
 import path from 'node:path';

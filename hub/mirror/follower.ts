@@ -25,7 +25,7 @@ import {
 import { isCurrentPass, isDecidedForOtherCommit, type PassResult, planClone } from './run-pass';
 import { reportUnreachable } from './sharing/reach';
 
-interface Reading {
+interface ReadTask {
   readonly kind: 'read';
   readonly commit: string;
   readonly areExclusionsIntact?: true | undefined;
@@ -39,7 +39,7 @@ interface Reading {
  * - `discard` its own index, because the runner hasn't shared what is held back;
  * - `read` a commit.
  */
-type Task = { readonly kind: 'probe' | 'wait' | 'clear' | 'discard' } | Reading;
+type Task = { readonly kind: 'probe' | 'wait' | 'clear' | 'discard' } | ReadTask;
 
 /** What a check of a mirror was based on. If any of it changes (see `hasSameSettings`), it is checked again. */
 interface Attempt {
@@ -85,6 +85,12 @@ const hasSameSettings = (a: StoredMirror, b: StoredMirror): boolean =>
   a === b || isDeepStrictEqual({ ...a, guideCommit: b.guideCommit, position: b.position }, b);
 
 const getAddress = ({ url, branch }: StoredMirror): string => `${url} ${branch}`;
+
+/** @param lastDelayMs 0 if the last attempt succeeded */
+function getNextRetryDelayMs(lastDelayMs: number): number {
+  const delayMs = lastDelayMs === 0 ? CHECK_INTERVAL_MS / 2 : 2 * lastDelayMs;
+  return Math.min(HOUR_MS, delayMs);
+}
 
 export class Follower {
   private readonly followings = new Map<string, Following>();
@@ -146,7 +152,7 @@ export class Follower {
     }
   }
 
-  /** Does the mirror's present task, and records the outcome. Never rejects. */
+  /** Does the mirror's present task, and saves the outcome. Never rejects. */
   async runNow(project: string): Promise<void> {
     const source = findMirror(this.context, project);
     const following = this.followings.get(project);
@@ -156,12 +162,12 @@ export class Follower {
       const mirror = findMirror(this.context, project);
       if (mirror === undefined || signal.aborted) return;
       const error = await this.run(mirror, following, clone).then(() => undefined, toHubError);
-      if (!following.stopping.signal.aborted) await this.record(project, following, error);
+      if (!following.stopping.signal.aborted) await this.saveOutcome(project, following, error);
     });
   }
 
   /** Call this if something else has fetched into the mirror's clone. */
-  noteFetch(project: string): void {
+  onOtherFetch(project: string): void {
     const following = this.followings.get(project);
     if (following !== undefined) following.hasUnpublished = true;
   }
@@ -240,7 +246,7 @@ export class Follower {
     return isCurrentPass(this.context, mirror, commit, lastRead?.pass);
   }
 
-  private async read(mirror: StoredMirror, task: Reading, following: Following, clone: string): Promise<void> {
+  private async read(mirror: StoredMirror, task: ReadTask, following: Following, clone: string): Promise<void> {
     const { context } = this;
     const { commit } = task;
     const { signal } = following.stopping;
@@ -274,20 +280,19 @@ export class Follower {
    * Returns the only paths that may be published, or undefined for no limit. New pages are added only if the runner has
    * reported that `excludeGuides` is intact at this commit, because its settings may be for another one.
    */
-  private async findPinnedPaths(mirror: StoredMirror, task: Reading): Promise<readonly string[] | undefined> {
+  private async findPinnedPaths(mirror: StoredMirror, task: ReadTask): Promise<readonly string[] | undefined> {
     if (task.areExclusionsIntact === true) return undefined;
     return mirror.pinnedPaths ?? (await this.context.guides.listPaths(mirror.project)) ?? [];
   }
 
-  /** Notes an attempt's outcome. A failure doubles the wait before the next one, and discards the project's guides. */
-  private async record(project: string, following: Following, error: HubError | undefined): Promise<void> {
+  /** Saves an attempt's outcome. A failure doubles the wait before the next one, and discards the project's guides. */
+  private async saveOutcome(project: string, following: Following, error: HubError | undefined): Promise<void> {
     // Without a leader, nothing says whether the commit is still the right one, and the repository isn't the problem.
     if (error?.code === 'no_leader') return;
     if (error !== undefined && error.problem !== following.failure?.problem)
       this.log.warn({ project }, `cannot follow another node's mirror: ${error.problem}`);
     following.failure = error && toCallFailure(error);
-    following.retryDelayMs =
-      error === undefined ? 0 : Math.min(HOUR_MS, 2 * following.retryDelayMs || CHECK_INTERVAL_MS / 2);
+    following.retryDelayMs = error === undefined ? 0 : getNextRetryDelayMs(following.retryDelayMs);
     following.retryAtMs = performance.now() + following.retryDelayMs;
     if (error === undefined) return;
     // The commit that this node can't get may have deleted a guide.

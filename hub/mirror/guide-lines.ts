@@ -1,4 +1,9 @@
-/** Remembers the lines of a hidden or redacted guide. */
+/**
+ * Stores hashes of a guide's lines when an operator hides or redacts it, so that a mirror doesn't publish the same
+ * lines in another page or entry. `mark-guides.ts` and `published-guides.ts` call this.
+ *
+ * A "hold" is the stored fact that a guide is hidden or redacted (see `GuideHold`).
+ */
 
 import type { GuideView } from '../../core/documents/guides/guide';
 import type { LogEngine } from '../engine/log-engine';
@@ -30,25 +35,28 @@ export async function rememberGuide(
   const lines = guide === undefined ? [] : listErasedLines(guide.content);
 
   // Reuse a hashing key where possible, because every further key makes each lookup slower.
-  const sharedKey = holds.find((hold) => hold.lines)?.lines?.key;
+  const hiddenGuidesKey = holds.find((hold) => hold.lines)?.lines?.key;
   const groupKey = getGroupKey(engine.clients.table, project, 'operator');
-  const key = mark === 'hidden' ? (sharedKey ?? groupKey) : groupKey;
+  const key = mark === 'hidden' ? (hiddenGuidesKey ?? groupKey) : groupKey;
   const texts = new Set(lines.map((line) => `line ${line}` as const));
   const hashed = guide && { key, hashes: hashAll(key, [...texts, `page ${toCheckedText(guide)}`]) };
   if (mark === 'hidden') return { details: hashed ? { lines: hashed } : {}, lines };
 
+  // The guide is being redacted. If it was hidden before, readers don't have it, but its hold has the hashes.
   const at = new Date().toISOString();
-  const ownHolds = holds.filter((hold) => hold.path === path);
-  const known = hashed ?? ownHolds.find((hold) => hold.lines)?.lines;
-  if (known === undefined) {
+  const pathHolds = holds.filter((hold) => hold.path === path);
+  const linesToErase = hashed ?? pathHolds.find((hold) => hold.lines)?.lines;
+  if (linesToErase === undefined) {
     // Repeating a redaction changes nothing, unless it ends a release.
-    if (ownHolds.some(({ hasErasedLines }) => hasErasedLines)) return { details: { at }, lines };
+    if (pathHolds.some(({ hasErasedLines }) => hasErasedLines)) return { details: { at }, lines };
     const warning =
       "The hub remembers only the guide's path, because it doesn't have its text. Check other pages for copies.";
     return { details: { at }, lines, warning };
   }
 
-  const hashes = encloseHashes(known.key, toGuideErasureId({ path, at }), known.hashes);
-  const warning = await tryToRemember(() => storeGroup(engine, { project, by: 'operator', key: known.key, hashes }));
+  const hashes = encloseHashes(linesToErase.key, toGuideErasureId({ path, at }), linesToErase.hashes);
+  const warning = await tryToRemember(() =>
+    storeGroup(engine, { project, by: 'operator', key: linesToErase.key, hashes }),
+  );
   return { details: { at, hasErasedLines: warning === undefined }, lines, warning };
 }

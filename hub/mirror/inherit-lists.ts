@@ -1,4 +1,7 @@
-/** What a deletion must not publish stays unpublished when a project's mirror is replaced. */
+/**
+ * Carries two lists over when a project's mirror is replaced, as after its address or folder has changed. Both name
+ * what must stay unpublished after a file was deleted: see `deleted-records.ts` and `shadowed-images.ts`.
+ */
 
 import { posix } from 'node:path';
 import type { MirrorSettings } from '../data-dir/mirror-list';
@@ -6,8 +9,10 @@ import type { MirrorSettings } from '../data-dir/mirror-list';
 type Lists = Pick<MirrorSettings, 'unpublishedRecords' | 'shadowedImages'>;
 
 /**
- * A record's path starts at the mirror's folder. Both paths count, because either the mirror has another part of the
- * same tree now, or the folder was renamed with all its files.
+ * Returns the lists for the new mirror.
+ *
+ * A record's path is relative to the mirror's folder, so it is listed in two forms: unchanged, in case the folder was
+ * renamed with all its files, and relative to the new folder, in case the mirror now has another part of the same tree.
  */
 export function inheritLists(previous: MirrorSettings | undefined, folder: string): Lists {
   if (previous === undefined) return {};

@@ -31,9 +31,11 @@ const describeOtherNode = (service: MirrorService, project: string): string =>
 const WRITE_FAILURES: readonly ErrorCode[] = ['no_leader', 'timeout', 'disk_full', 'io_failed', 'store_failed'];
 
 /**
- * Finds the published guides that have any of these lines. Each keeps those, even if the index is lost before a pass.
- * An index that is behind the runner's may have a line that readers have lost since, and a revert could publish that
- * line again if it counted as kept. Such a node leaves the decision to the runner's next pass.
+ * Finds the published guides that have any of these newly withheld lines, and stores the lines as "kept" (see
+ * `kept-lines.ts`). Those guides then stay published, even if the index is lost before the next pass.
+ *
+ * A node whose index is behind that of the node which runs the mirror stores nothing, and leaves that to the next pass.
+ * Its index may have a line that an edit has since removed, and a revert could publish that line again if it were kept.
  */
 async function keepGuideLines(
   context: PassContext,
@@ -41,7 +43,7 @@ async function keepGuideLines(
   lines: ReadonlySet<string>,
 ): Promise<readonly Match[]> {
   // This is undefined if the index was built before the hub started. Only a single hub keeps such an index, and it has
-  // no other node to be behind, so its lines count as kept.
+  // no other node to be behind, so its lines can be stored as kept.
   const indexedCommit = context.guides.indexedCommits.get(project);
   const found: (SharedLines & { readonly path: string })[] = [];
   for (const path of (await context.guides.listPaths(project)) ?? []) {
@@ -78,8 +80,8 @@ export class MirrorGuideMarker implements GuideMarker {
     const { project, path, mark } = request;
     const service = this.getService();
     const { context } = service;
-    const place = await this.locate(project);
-    if (place === 'elsewhere') throw new HubError('invalid', describeOtherNode(service, project));
+    const mirrorLocation = await this.locate(project);
+    if (mirrorLocation === 'elsewhere') throw new HubError('invalid', describeOtherNode(service, project));
 
     // Check that the path is a guide's: one that has a hold, is published, or was left out by the last pass.
     const name = toSingleLine(`${project}/${path}`, 300);
@@ -87,11 +89,11 @@ export class MirrorGuideMarker implements GuideMarker {
     const guide = await context.guides.read(project, path);
     const paths = await context.guides.listPaths(project);
     const { held = [], skipped = [] } = service.findPass(project)?.guides ?? {};
-    const isKnown =
+    const isGuidePath =
       holds.length > 0 || paths?.includes(path) === true || [...held, ...skipped].some(({ file }) => file === path);
 
     // Without an index, any path will do, because an operator repeats redactions before resuming a restored mirror.
-    if (!isKnown && (paths !== undefined || place === 'nowhere'))
+    if (!isGuidePath && (paths !== undefined || mirrorLocation === 'nowhere'))
       throw new HubError('invalid', `This hub has no guide ${name}. For an ADR or another entry, give its number.`);
     if (mark === 'shown' && holds.some(({ cause }) => cause === 'redacted'))
       throw new HubError(
@@ -109,7 +111,7 @@ export class MirrorGuideMarker implements GuideMarker {
     const isMissing = mark === 'shown' && (await context.guides.listPaths(project))?.includes(path) !== true;
     if (isMissing)
       return { ...remembered, guides: { path, notice: "Readers don't get it yet. To see why: ctx hub mirror" } };
-    if (isKnown || mark === 'shown') return { ...remembered, guides: { path } };
+    if (isGuidePath || mark === 'shown') return { ...remembered, guides: { path } };
 
     const cause = service.isRunHere(project)
       ? `${project} publishes no guides now`
@@ -126,10 +128,10 @@ export class MirrorGuideMarker implements GuideMarker {
     const hasGuides = context.hub.engine.clients.findMirror(project)?.last_pass?.has_guides === true;
 
     const markHere = async (): Promise<GuideMarkReport | undefined> => {
-      const place = await this.locate(project);
+      const mirrorLocation = await this.locate(project);
       const isHidden = context.guides.listActiveHolds(project).some(({ path }) => path === ALL_GUIDES);
-      if (place === 'here' || isHidden) await this.apply({ project, path: ALL_GUIDES, mark }, actor);
-      if (place !== 'elsewhere') return findMirror(context, project)?.guides === true ? {} : undefined;
+      if (mirrorLocation === 'here' || isHidden) await this.apply({ project, path: ALL_GUIDES, mark }, actor);
+      if (mirrorLocation !== 'elsewhere') return findMirror(context, project)?.guides === true ? {} : undefined;
 
       if (mark === 'hidden')
         return hasGuides ? { unchanged: true, notice: describeOtherNode(service, project) } : undefined;
@@ -152,8 +154,8 @@ export class MirrorGuideMarker implements GuideMarker {
     const { code, outcome, retryAfterMs, message } = error;
     if (mark === 'shown' || !WRITE_FAILURES.includes(code) || !(await this.isServed(project, path))) return error;
     const name = path === ALL_GUIDES ? `the guides of ${project}` : toSingleLine(`${project}/${path}`, 300);
-    const place = this.getService().context.sharing.nodeId === undefined ? '' : ' on every running node';
-    const advice = `Readers still get ${name}. To stop that now, run "ctx hub stop"${place}. A start brings that back, so once the cause is fixed, block readers with a firewall or your proxy, start the hub, and repeat this command.`;
+    const onEveryNode = this.getService().context.sharing.nodeId === undefined ? '' : ' on every running node';
+    const advice = `Readers still get ${name}. To stop that now, run "ctx hub stop"${onEveryNode}. A start brings that back, so once the cause is fixed, block readers with a firewall or your proxy, start the hub, and repeat this command.`;
     return new HubError(code, message, {
       advice,
       outcome,

@@ -1,4 +1,10 @@
-/** The calls that the hub makes to the mirror process, and their results. */
+/**
+ * The calls that the hub makes to the mirror process, and their results. That child process runs Git, and parses the
+ * repositories' files (see `process/main.ts`). `MirrorCalls` lists the calls.
+ *
+ * A "pass" is one update of a mirror, and the "tip" is the branch's newest commit. A text is "held" (held back) if it
+ * must wait for an operator. The "index" is the hub's store of the published guides.
+ */
 
 import type { ErrorCode } from '../../core/base/errors';
 import type { FolderCount, OmissionCount } from '../../core/documents/guides/page-summary';
@@ -55,7 +61,10 @@ export interface FileProblem {
   readonly message: string;
 }
 
-/** The reason for holding text that repeats something retracted, redacted or hidden. Released clients expect it. */
+/**
+ * The reason for holding back text that repeats something retracted, redacted or hidden. Released clients expect this
+ * value.
+ */
 export const WITHHELD = 'withdrawn';
 
 export interface HeldEntry {
@@ -63,12 +72,15 @@ export interface HeldEntry {
   readonly file: string;
   readonly reason: 'secret' | typeof WITHHELD;
   readonly message: string;
-  /** Identifies this text, and the retractions that it is held back for. */
+  /**
+   * The release key, which identifies this text and the withheld versions that it is held back for. Releasing the entry
+   * adds the key to the mirror's `allowed` list.
+   */
   readonly key: string;
 }
 
 export interface HeldGuide extends FileProblem, Pick<HeldEntry, 'reason'> {
-  /** Identifies what is listed, if an operator may release it. Several keys are separated by spaces. */
+  /** The release keys of the reasons in `message`, separated by spaces. Missing if an operator can't release it. */
   readonly key?: string;
   /** Whether readers may know that it exists. A hidden or redacted guide is simply absent. */
   readonly isWaiting?: boolean;
@@ -128,7 +140,7 @@ export interface GuideReport {
 }
 
 export interface GuideRequest {
-  /** What the index has, by path. */
+  /** The hash of each guide in the index, by path. See `getHash` in `plan-guides.ts`. */
   readonly hashes: ReadonlyMap<string, string>;
   /** The chapters that the index has. */
   readonly chapters: readonly Chapter[];
@@ -159,7 +171,7 @@ export interface PassReport {
   /** What the tip has. */
   readonly found: Readonly<Record<'entries' | 'records' | 'rules', number>>;
   readonly recordFolders: readonly string[];
-  /** The folders that may hold records, but aren't read. */
+  /** The folders that may contain records, but aren't read. */
   readonly leftOut?: readonly FileProblem[];
   readonly publishedIds: readonly string[];
   /** How many of them are unchanged records that readers had in the legacy layout. */
@@ -197,6 +209,7 @@ interface InClone {
 export interface PlanRequest extends InClone {
   readonly settings: MirrorSettings;
   readonly log: ProjectLog;
+  /** The release keys of the held-back texts that an operator has released. */
   readonly allowed: readonly string[];
   /** The last commit that any mirror of the project has published in full. */
   readonly lastCommit?: string | undefined;

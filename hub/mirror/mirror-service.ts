@@ -115,8 +115,8 @@ export class MirrorService {
     if (sharing.nodeId === undefined) await this.finishPending();
     // A preview that was never answered leaves its clone behind.
     await clones.removeAllExcept(mirrors.all);
-    const ownMirrors = mirrors.all.filter((mirror) => sharing.isRunHere(mirror));
-    for (const [index, { project }] of ownMirrors.entries()) this.passes.start(project, index * START_GAP_MS);
+    const mirrorsRunHere = mirrors.all.filter((mirror) => sharing.isRunHere(mirror));
+    for (const [index, { project }] of mirrorsRunHere.entries()) this.passes.start(project, index * START_GAP_MS);
     this.isStarted = true;
 
     // Only a hub with several nodes has other runners to follow and watch.
@@ -172,7 +172,7 @@ export class MirrorService {
     this.follower = new Follower(this.context, log);
     this.nodes = new SilentNodes(hub.engine);
     this.takeover = new Takeover(this.context, this.nodes, log, this.closing.signal);
-    if (state.nodeId !== undefined) hub.engine.onClients(() => this.followRecords());
+    if (state.nodeId !== undefined) hub.engine.onClients(() => this.followClientTable());
   }
 
   /**
@@ -209,8 +209,8 @@ export class MirrorService {
 
   /** The last pass of the runner, or this node's reading of the same commit. */
   findPass(project: string): PassResult | undefined {
-    const ownRun = this.passes.find(project);
-    return ownRun === undefined ? this.follower.find(project)?.lastRead?.pass : ownRun.lastPass;
+    const localActivity = this.passes.find(project);
+    return localActivity === undefined ? this.follower.find(project)?.lastRead?.pass : localActivity.lastPass;
   }
 
   /** Runs a pass, or else reads the runner's commit again. Never rejects. */
@@ -220,8 +220,8 @@ export class MirrorService {
 
   async list(): Promise<readonly MirrorStatus[]> {
     await this.load();
-    const records = this.context.hub.engine.clients.listMirrors();
-    const infos = new Map(records.map((record) => [record.project, describeMirror(record, Date.now())]));
+    const storedInfos = this.context.hub.engine.clients.listMirrors();
+    const infos = new Map(storedInfos.map((stored) => [stored.project, describeMirror(stored, Date.now())]));
 
     // Describe the mirrors whose settings this node has.
     const statuses = new Map<string, MirrorStatus>();
@@ -270,7 +270,7 @@ export class MirrorService {
       // check, which would then see no change.
       if (existing !== undefined) {
         this.passes.markOutdated(existing.project);
-        this.follower.noteFetch(existing.project);
+        this.follower.onOtherFetch(existing.project);
       }
     }
   }
@@ -298,12 +298,15 @@ export class MirrorService {
       return [...others, mirror];
     });
 
-    this.noteGuideChange(previous, settings);
+    this.auditGuideChange(previous, settings);
     if (previous !== undefined) await this.discard(previous);
     return this.update([project]);
   }
 
-  /** Records what an organization has learned about a mirror's repository. It stays the same mirror. */
+  /**
+   * Stores what an organization has learned about a mirror's repository, such as a new address. It stays the same
+   * mirror.
+   */
   async relink(project: string, url: string, member: Membership): Promise<void> {
     const previous = findMirror(this.context, project);
     if (previous === undefined) return;
@@ -365,7 +368,7 @@ export class MirrorService {
     );
     for (const project of projects) {
       this.context.hub.audit.note('mirror_guides', { by: 'control', project, guides: guides === true ? 'on' : 'off' });
-      if (guides !== true) this.noteAddedGuides(project, previous.get(project), []);
+      if (guides !== true) this.auditAddedGuides(project, previous.get(project), []);
       this.passes.markOutdated(project);
     }
   }
@@ -377,7 +380,7 @@ export class MirrorService {
     await this.context.mirrors.update((all) =>
       all.map((mirror) => (isAffected(mirror) ? { ...mirror, images } : mirror)),
     );
-    for (const project of projects) this.noteImages(project, images);
+    for (const project of projects) this.applyImageChange(project, images);
   }
 
   /** @returns whether the project is mirrored */
@@ -436,7 +439,7 @@ export class MirrorService {
       if (!isStored() && isPublisher(context, mirror)) {
         await context.mirrors.update((mirrors) => {
           if (isStored() || !isPublisher(context, mirror)) return mirrors;
-          this.noteGuideChange(findMirror(context, project), mirror);
+          this.auditGuideChange(findMirror(context, project), mirror);
           this.passes.start(project);
           return [...mirrors.filter((other) => other.project !== project), mirror];
         });
@@ -453,25 +456,26 @@ export class MirrorService {
   }
 
   /** Writes changes to the settings for guides and images to the audit log. */
-  private noteGuideChange(previous: MirrorSettings | undefined, settings: MirrorSettings): void {
+  private auditGuideChange(previous: MirrorSettings | undefined, settings: MirrorSettings): void {
     const { project, guides = false } = settings;
-    // Under the rules of 0.9.0, a mirror publishes fewer pages, so leaving those rules counts as turning guides on.
+    // Under the rules of 0.9.0, a mirror publishes fewer pages, so leaving those rules is logged as turning guides on.
     const isWidened = previous !== undefined && hasFormerGuides(previous) && !hasFormerGuides(settings);
     const hadGuides = previous?.guides === true;
     if (guides !== hadGuides || isWidened)
       this.context.hub.audit.note('mirror_guides', { by: 'control', project, guides: guides ? 'on' : 'off' });
-    this.noteAddedGuides(project, previous, settings.addedGuides ?? []);
+    this.auditAddedGuides(project, previous, settings.addedGuides ?? []);
     const hadImages = previous?.images === true;
-    if ((settings.images === true) !== hadImages) this.noteImages(project, settings.images);
+    if ((settings.images === true) !== hadImages) this.applyImageChange(project, settings.images);
   }
 
-  private noteAddedGuides(project: string, previous: MirrorSettings | undefined, paths: readonly string[]): void {
+  private auditAddedGuides(project: string, previous: MirrorSettings | undefined, paths: readonly string[]): void {
     const added = paths.join(', ');
     if (added !== (previous?.addedGuides?.join(', ') ?? ''))
       this.context.hub.audit.note('mirror_added_guides', { by: 'control', project, added });
   }
 
-  private noteImages(project: string, images: boolean | undefined): void {
+  /** Writes the change to the audit log, and makes sure that the next pass isn't skipped. */
+  private applyImageChange(project: string, images: boolean | undefined): void {
     this.context.hub.audit.note('mirror_images', { by: 'control', project, images: images === true ? 'on' : 'off' });
     this.passes.markOutdated(project);
   }
@@ -489,7 +493,7 @@ export class MirrorService {
   }
 
   /** Follows the other nodes' passes, and their archiving. */
-  private followRecords(): void {
+  private followClientTable(): void {
     if (!this.isStarted || this.closing.signal.aborted) return;
     this.follower.reconcile();
 
@@ -551,10 +555,10 @@ export class MirrorService {
     return { ...info, state: 'elsewhere', stale: info.stale || isLost, node: this.findUnsharedNode(info.project) };
   }
 
-  private describe(mirror: StoredMirror, knownInfo: MirrorInfo | undefined): MirrorStatus {
+  private describe(mirror: StoredMirror, storedInfo: MirrorInfo | undefined): MirrorStatus {
     const { project, url, branch, followsDefault, folder, records, member } = mirror;
     const { guides, allGuides, addedGuides, images } = mirror;
-    const info = knownInfo ?? { project, branch, stale: true };
+    const info = storedInfo ?? { project, branch, stale: true };
     const settings = {
       project,
       url,

@@ -1,4 +1,10 @@
-/** What previews and passes work with. */
+/**
+ * The services that all of the hub's mirror code shares, and small helpers that look up or change a mirror through
+ * them. `MirrorService` creates the one `PassContext`.
+ *
+ * A "pass" is one update of a mirror. A mirror's "publisher" is the client ID under which it writes to the log. A
+ * project has one at a time, so a new publisher shuts out the mirror that had the old one.
+ */
 
 import { getErrorMessage, HubError, onHubError } from '../../core/base/errors';
 import type { Membership, MirrorSettings, StoredMirror } from '../data-dir/mirror-list';

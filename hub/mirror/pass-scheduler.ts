@@ -1,4 +1,7 @@
-/** Runs each mirror's passes on its own timer, and records how they end. */
+/**
+ * Runs the passes (updates) of the mirrors that this node runs, each on its own timer. It reports each outcome to the
+ * client table, from which readers and other nodes learn whether a mirror is up to date.
+ */
 
 import type { Logger } from 'pino';
 import { HubError } from '../../core/base/errors';
@@ -42,9 +45,9 @@ interface Activity {
   changedAtMs: number;
   /** Whether a success waits for the next batch of reports. */
   isUnreported?: boolean;
-  /** Whether a write may still arrive late, and so must be shut out with a new epoch. */
+  /** Whether a write with an unknown outcome may still take effect. See `renewEpoch`. */
   hasLostWrite?: boolean;
-  /** The settings that the last pass started with. */
+  /** The settings that the last pass started with, from `formatSettings`. */
   settings?: string;
 }
 
@@ -93,10 +96,10 @@ export class PassScheduler {
 
   /** Starts the mirrors that have moved to this node, stops those that have left, and reruns those that changed. */
   reconcile(): void {
-    const own = this.context.mirrors.all.filter((mirror) => this.context.sharing.isRunHere(mirror));
-    const projects = new Set(own.map(({ project }) => project));
+    const mirrorsRunHere = this.context.mirrors.all.filter((mirror) => this.context.sharing.isRunHere(mirror));
+    const projects = new Set(mirrorsRunHere.map(({ project }) => project));
     for (const project of this.activities.keys()) if (!projects.has(project)) this.stop(project);
-    for (const mirror of own) {
+    for (const mirror of mirrorsRunHere) {
       const { project } = mirror;
       const activity = this.activities.get(project);
       if (activity === undefined) this.start(project, 0);
@@ -149,7 +152,7 @@ export class PassScheduler {
       if (isRequested) activity.askedAtMs = -Infinity;
       const error = await this.run(project, activity).then(() => undefined, toHubError);
       if (activity.stopping.signal.aborted) return;
-      if (error !== undefined) await this.recordFailure(project, activity, error);
+      if (error !== undefined) await this.handleFailure(project, activity, error);
 
       const nowMs = performance.now();
       const restMs = error === undefined ? 0 : (error.retryAfterMs ?? REST_FACTOR * (nowMs - startedAtMs));
@@ -215,16 +218,16 @@ export class PassScheduler {
     if (lastPass !== undefined && pass.commit !== lastPass.commit) activity.changedAtMs = performance.now();
 
     // If the report would say nothing new, it waits for the next batch. See `reportSuccesses`.
-    const record = context.hub.engine.clients.findMirror(project);
-    const { commit, readerNotes: held = [] } = pass;
+    const lastReport = context.hub.engine.clients.findMirror(project);
+    const { commit, readerNotes = [] } = pass;
     activity.isUnreported =
-      record?.last_pass?.commit === commit &&
-      hasSameNotes(record, held) &&
-      hasSameSharing(record, this.describeSharing(mirror, pass)) &&
-      !describeMirror(record, Date.now()).stale;
+      lastReport?.last_pass?.commit === commit &&
+      hasSameNotes(lastReport, readerNotes) &&
+      hasSameSharing(lastReport, this.describeSharing(mirror, pass)) &&
+      !describeMirror(lastReport, Date.now()).stale;
     // A new branch has a new publisher.
     const reported = tip.branch === mirror.branch ? mirror : (findMirror(context, project) ?? mirror);
-    if (!activity.isUnreported) await this.report(reported, { ok: true, commit, held }, pass);
+    if (!activity.isUnreported) await this.report(reported, { ok: true, commit, held: readerNotes }, pass);
     Object.assign(activity, { lastPass: pass, failure: undefined, succeededAt: new Date().toISOString() });
   }
 
@@ -258,7 +261,7 @@ export class PassScheduler {
     });
   }
 
-  private async recordFailure(project: string, activity: Activity, error: HubError): Promise<void> {
+  private async handleFailure(project: string, activity: Activity, error: HubError): Promise<void> {
     if (activity.failure?.problem !== error.problem) this.log.warn({ project }, `mirror failed: ${error.problem}`);
     // A pass may have published only a part.
     Object.assign(activity, { failure: toCallFailure(error), isOutdated: true, isUnreported: false });
@@ -268,7 +271,10 @@ export class PassScheduler {
     if (mirror !== undefined) await this.report(mirror, { ok: false }).catch(() => undefined);
   }
 
-  /** Claims the mirror again, so that a write whose outcome is unknown can no longer take effect. */
+  /**
+   * Gives the mirror a new publisher ID (its "epoch"), so that a write whose outcome is unknown can no longer take
+   * effect.
+   */
   private async renewEpoch(project: string, activity: Activity): Promise<void> {
     const { context } = this;
     const mirror = findMirror(context, project);

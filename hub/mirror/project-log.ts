@@ -1,4 +1,7 @@
-/** Collects what the mirror process needs to know about a project's versions. */
+/**
+ * Copies a project's lines out of the hub's log, along with what is withheld from readers. A pass sends this to the
+ * mirror process, which can't read the log itself.
+ */
 
 import { HubError } from '../../core/base/errors';
 import type { LineCounts } from '../engine/project-lines';

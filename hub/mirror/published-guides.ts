@@ -81,9 +81,9 @@ export class PublishedGuides {
     private readonly onOutdated: (project: string) => void,
     private readonly onError: (error: unknown) => void,
   ) {
-    const listOwnMirrors = (): readonly StoredMirror[] =>
+    const listCurrentMirrors = (): readonly StoredMirror[] =>
       listMirrors().filter(({ project, publisher }) => hub.engine.clients.findMirror(project)?.id === publisher);
-    this.holds = new StoredList(createHoldKind(listOwnMirrors), sharing, (changed) => this.applyHolds(changed));
+    this.holds = new StoredList(createHoldKind(listCurrentMirrors), sharing, (changed) => this.applyHolds(changed));
     this.images = new PublishedImages(hub, {
       readBlob,
       findClone(project) {
@@ -106,7 +106,7 @@ export class PublishedGuides {
     const hiddenProjects = this.holds.all.filter(({ path }) => path === ALL_GUIDES).map(({ project }) => project);
     const stopped = new Set([...this.hub.engine.clients.listArchivedProjects(), ...hiddenProjects]);
     const mayPublish = ({ project, guides, paused, member }: StoredMirror): boolean => {
-      // Without a token, a repository that has turned private looks missing, so every reason for a pause counts.
+      // Without a token, a repository that has turned private looks missing, so any pause stops the guides.
       const isPaused = paused || member?.pause !== undefined;
       return guides === true && !isPaused && !stopped.has(project);
     };
@@ -146,7 +146,7 @@ export class PublishedGuides {
     return this.projects.has(project) && (await this.store.describe(project)) === undefined;
   }
 
-  /** Lists a project's holds. One for an entry's source file counts only while that entry is withheld. */
+  /** Lists a project's holds. One for an entry's source file is included only while that entry is withheld. */
   listHolds(project: string): readonly GuideHold[] {
     return this.holds.all.filter((hold) => hold.project === project && this.isInEffect(hold));
   }
@@ -254,8 +254,8 @@ export class PublishedGuides {
    */
   private rememberMissingLines(hold: GuideHold): void {
     const { project, path, cause, lines, hasErasedLines } = hold;
-    const isRemembered = lines !== undefined || hasErasedLines !== undefined;
-    if (cause === 'source' || path === ALL_GUIDES || isRemembered) return;
+    const hasLineHashes = lines !== undefined || hasErasedLines !== undefined;
+    if (cause === 'source' || path === ALL_GUIDES || hasLineHashes) return;
 
     const mirror = this.listMirrors().find((candidate) => candidate.project === project);
     const isActive = (): boolean => this.listActiveHolds(project).includes(hold);
@@ -282,6 +282,7 @@ export class PublishedGuides {
     return entry === undefined || this.hub.hiddenEntries.keys.has(entryKey({ origin: project, id: entry }));
   }
 
+  /** Makes `apply` drop any plan that is being made now. See `getRevision`. */
   private outdate(project: string): void {
     this.revisions.set(project, this.getRevision(project) + 1);
   }

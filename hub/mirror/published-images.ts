@@ -11,7 +11,7 @@ import type { HubContext } from '../server/hub-context';
 import type { ImageSource } from '../server/image-routes';
 import type { GuideHold } from '../state/guide-holds';
 import { ErasedHashes, listHashGroups } from '../withholding/erased-hashes';
-import { listImageTexts, omitRemembered, type PageBlobs, type PageKey } from '../withholding/withheld-images';
+import { listImageTexts, omitStoredImages, type PageBlobs, type PageKey } from '../withholding/withheld-images';
 import type { CloneSource } from './clones';
 import { HELD_IMAGE, type ImagePlan, type ImageRequest } from './messages';
 
@@ -60,7 +60,7 @@ export class PublishedImages implements ImageSource {
 
   /** Gathers what the mirror process needs to plan a project's images. */
   prepare(project: string): ImageRequest {
-    this.noteWithheld(project);
+    this.updateUnstored(project);
     const images = (this.pages.get(project) ?? []).flatMap((page) => page.images);
     const files = images.map(({ file }) => file).filter((file) => file !== undefined);
     return {
@@ -71,7 +71,7 @@ export class PublishedImages implements ImageSource {
 
   /** @param plan without one, the project has no images until its next pass */
   set(project: string, plan?: ImagePlan): void {
-    this.noteWithheld(project, plan?.withheld);
+    this.updateUnstored(project, plan?.withheld);
     if (plan === undefined) this.pages.delete(project);
     else this.pages.set(project, plan.pages);
   }
@@ -83,7 +83,7 @@ export class PublishedImages implements ImageSource {
 
   /** Stores the hashes of the withheld pages' images. After a failure, they stay withheld until a pass succeeds. */
   async remember(project: string): Promise<void> {
-    this.noteWithheld(project);
+    this.updateUnstored(project);
     const texts = listImageTexts(this.unstored.get(project) ?? new Map());
     if (texts.length > 0)
       await storeHashes(this.hub.engine, project, 'operator', texts).catch(onHubError(() => undefined));
@@ -101,11 +101,11 @@ export class PublishedImages implements ImageSource {
   }
 
   /** Brings `unstored` up to date: adds the newly withheld pages' images, and drops those whose hashes are stored. */
-  private noteWithheld(project: string, found: PageBlobs = new Map()): void {
+  private updateUnstored(project: string, found: PageBlobs = new Map()): void {
     const pages = new Map(this.unstored.get(project));
     for (const [page, blobs] of [...found, ...this.listNewlyWithheld(project)])
       pages.set(page, [...new Set([...(pages.get(page) ?? []), ...blobs])]);
     const erased = new ErasedHashes(listHashGroups(this.hub.engine.clients.table, project));
-    this.unstored.set(project, omitRemembered(pages, erased));
+    this.unstored.set(project, omitStoredImages(pages, erased));
   }
 }

@@ -1,4 +1,9 @@
-/** One pass of a mirror: compares the tip of its branch with the log, and publishes the difference. */
+/**
+ * Runs one "pass" of a mirror: fetches its branch, has the mirror process compare the newest commit (the "tip") with
+ * the hub's log, and publishes the difference. `PassScheduler` calls `findTip` and then `runPass`.
+ *
+ * In a cluster, only one node (the "runner") publishes. The others call just `planClone`, to get the same guides.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import { HubError, onHubError } from '../../core/base/errors';
@@ -13,12 +18,14 @@ import type { BranchTip, GuideCheck, GuideUpdate, PassReport } from './messages'
 import { changeMirror, findMirror, getRemote, type PassContext, retryWithNewClone, toHubError } from './pass-context';
 import { readProjectLog } from './project-log';
 
-/** How often a pass is planned again, since a user can take an ID or retract an entry before it is published. */
+/** The most times that a pass is planned. It starts over if a user takes an ID or retracts an entry meanwhile. */
 const MAX_ATTEMPTS = 4;
 
 export interface PassResult extends PassReport {
   readonly commit: string;
-  /** The state of the log that needs no further pass. */
+  /**
+   * How many versions and marks the project had after this pass. While these stay the same, the log needs no new pass.
+   */
   readonly counts: LineCounts;
   readonly guideRevision: number;
 }
@@ -26,7 +33,10 @@ export interface PassResult extends PassReport {
 export const findLastCommit = ({ hub }: PassContext, project: string): string | undefined =>
   hub.engine.clients.findMirror(project)?.last_pass?.commit;
 
-/** Returns a mirror's baseline. One of 0.7.0, or a restored one that keeps its texts, starts at its last pass. */
+/**
+ * Returns a mirror's baseline (see `process/baseline.ts`). It is placed at the mirror's last pass if version 0.7.0
+ * added the mirror, or if the mirror was restored while readers still had texts of that version.
+ */
 export function findBaseline(context: PassContext, { project, baseline, paused }: StoredMirror): Baseline {
   if (baseline !== undefined && !(paused && baseline.keepsText)) return baseline;
   return { commit: findLastCommit(context, project), sequence: context.hub.engine.head().sequence, keepsText: true };
@@ -66,7 +76,8 @@ async function publish(
     signal.throwIfAborted();
     const identity = hub.mirrorAdmin.findPublisher(project, publisher);
     if (identity === undefined) throw createOldEpochError();
-    // This process may stall for any time after that check.
+    // This process may stall for any time after that check, while another node takes the mirror over. With an `epoch`,
+    // the log then rejects the write.
     const epoch = sharing.isActive ? publisher : undefined;
     for (const result of await handlePublish(hub, identity, batch, { epoch })) {
       if (!('error' in result)) {
@@ -171,11 +182,11 @@ async function saveUnpublishedRecords(
   commit: string,
   found: readonly string[],
 ): Promise<void> {
-  const { guides, guideCommit, unpublishedRecords: known = [] } = findMirror(context, project) ?? {};
+  const { guides, guideCommit, unpublishedRecords: storedRecords = [] } = findMirror(context, project) ?? {};
   // Other nodes use the list for `guideCommit`, which may still have the chapters that this commit has deleted.
-  const kept = guides === true && guideCommit !== commit ? known : [];
-  const unpublishedRecords = [...new Set([...kept, ...found])].sort();
-  if (isDeepStrictEqual(known, unpublishedRecords)) return;
+  const stillNeeded = guides === true && guideCommit !== commit ? storedRecords : [];
+  const unpublishedRecords = [...new Set([...stillNeeded, ...found])].sort();
+  if (isDeepStrictEqual(storedRecords, unpublishedRecords)) return;
   await changeMirror(context, project, (stored) =>
     stored.publisher === publisher ? { ...stored, unpublishedRecords } : stored,
   );
@@ -198,10 +209,12 @@ const keepRemovals = (update: GuideUpdate): GuideUpdate => ({
 });
 
 /**
- * Plans a pass from the clone, and stores its guides. A failure of those doesn't keep the entries from readers.
- * @param isRunner otherwise, the pass only follows the runner's decisions
- * @returns in `applied` false if the guides' plan was outdated, or their failure, and in `isPartial` whether a
- * follower has only taken guides away
+ * Plans a pass from the clone, and stores its guides. The caller publishes the `versions`, even if the guides failed.
+ *
+ * In the result, `applied` is true if the guides were stored, false if their plan was outdated, an error if storing
+ * them failed, and undefined if the mirror has none. `isPartial` says that a node other than the runner only removed
+ * guides.
+ * @param isRunner false on a node that only follows the decisions of the node which runs the mirror
  */
 export async function planClone(
   context: PassContext,

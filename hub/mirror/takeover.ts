@@ -1,4 +1,7 @@
-/** Moves a mirror to this node: when its runner's node is gone, or when an operator needs a pass here. */
+/**
+ * Makes this node the "runner" of a mirror, which is the one node that publishes it. That happens when the present
+ * runner has been silent for too long, or when an operator asks this node to update the mirror.
+ */
 
 import type { Logger } from 'pino';
 import type { StoredMirror } from '../data-dir/mirror-list';
@@ -7,7 +10,7 @@ import { getRemote, isArchived, isPublisher, type PassContext, toHubError } from
 import type { SilentNodes } from './sharing/silent-nodes';
 
 export class Takeover {
-  /** When each mirror whose runner is gone may be tried again. */
+  /** When a takeover of each project's mirror may be tried again. `Infinity` while an attempt is running. */
   private readonly retryTimes = new Map<string, number>();
 
   constructor(
@@ -42,7 +45,7 @@ export class Takeover {
     this.log.info({ project }, 'took over a mirror from another node');
   }
 
-  /** Call this every few seconds. */
+  /** Takes over the mirrors whose runner is gone. Call this every few seconds. */
   claimOrphans(): void {
     for (const mirror of this.context.mirrors.all) {
       const { project, runner } = mirror;

@@ -1,9 +1,13 @@
-/** Holds record which guides a mirror must not publish, and why. A hold contains none of its guide's text. */
+/**
+ * Defines a "hold": the stored fact that a mirror must not publish a guide (a page such as a README), and why. A hold
+ * contains none of the guide's text. A `GuideMark` is an operator's request to hide, redact or unhide a guide, which
+ * adds or removes a hold.
+ */
 
 import * as z from 'zod';
 import type { SharedItem } from './shared-items';
 
-/** The path that stands for all of a project's guides. */
+/** The `path` of a hold that covers all of a project's guides. */
 export const ALL_GUIDES = '';
 
 export const guideHoldSchema = z.object({

@@ -23,7 +23,9 @@ const FENCE = /^\s*(?:```|~~~)\S*\s*$/;
  */
 const FRAME =
   /^[\s>]*(?:\[!\w+\]|(?:!!!|\?\?\?|:::).*|\{[%:][^{}]*\}|\{\{[<%][^{}]*\}\}|<\/?(?:aside|blockquote|details|div|p)(?: [^<>]*)?>)$/i;
-/** Matches a formatting tag such as `<b>` or `<br/>`. A tag with attributes is kept, because they may hold a secret. */
+/**
+ * Matches a formatting tag such as `<b>` or `<br/>`. A tag with attributes stays, because they may contain a secret.
+ */
 const PLAIN_TAG = /<\/?(?:b|br|code|div|em|i|li|ol|p|span|strong|td|th|tr|ul) ?\/?>/gi;
 const CELL_END = /<\/(?:li|p|td|th)>/gi;
 /** Matches what precedes an item's text, such as `> - [x] ` or `2. `. */
@@ -65,10 +67,13 @@ const flatten = (passage: ComparableText): ComparableText[] => [
   ...(passage.sentences ?? []),
 ];
 
+/** Matches the start of `- item`, `2. item` or `| cell |`. */
+const ITEM_OR_ROW_START = /^(?:(?:[-*+]|\d+[.)])\s|\|)/;
+
 /** Whether a line starts a list item, a table's row or a field. */
 function startsItem(line: string): boolean {
   const text = line.replace(/^[\s>]+/, '');
-  return /^(?:(?:[-*+]|\d+[.)])\s|\|)/.test(text) || readLabelKey(text) !== '';
+  return ITEM_OR_ROW_START.test(text) || readLabelKey(text) !== '';
 }
 
 /** Wraps parts in a passage for their whole text, unless that is too short, or says the same as its only part. */
@@ -106,8 +111,8 @@ function listItemPassages(lines: readonly string[]): readonly ComparableText[] {
   }));
 
   return passages.map((passage) => {
-    const known = new Set(flatten(passage).map(({ reduced }) => reduced));
-    return { ...passage, sentences: sentences.filter(({ reduced }) => !known.has(reduced)) };
+    const alreadyListed = new Set(flatten(passage).map(({ reduced }) => reduced));
+    return { ...passage, sentences: sentences.filter(({ reduced }) => !alreadyListed.has(reduced)) };
   });
 }
 
@@ -161,6 +166,7 @@ export function listPassages(content: string): readonly ComparableText[] {
 /** Lists the passages together with their parts and sentences. */
 export const listAllPassages = (content: string): readonly ComparableText[] => listPassages(content).flatMap(flatten);
 
+/** Lists the reduced form of every passage in a text, such as `useredisforjobs`. */
 export const listComparableLines = (content: string): string[] =>
   listAllPassages(content).map(({ reduced }) => reduced);
 

@@ -1,4 +1,7 @@
-/** Says where a text is held back, and why, without repeating any of it. */
+/**
+ * Tells an operator where a text is held back and why, without repeating any of it. For example: "Line 12 was retracted
+ * or redacted with ADR-21 (entry #40)."
+ */
 
 import { groupBy } from '../../core/base/group-by';
 import { pluralize } from '../../core/base/units';

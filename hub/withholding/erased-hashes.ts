@@ -1,4 +1,9 @@
-/** Computes and looks up the keyed hashes by which a project remembers what was erased. */
+/**
+ * Computes and looks up the hashes by which a hub recognizes erased text without storing it.
+ *
+ * An "erasure" is one retraction or redaction. It adds a hash (HMAC) of each erased line to one of the project's
+ * `HashGroup`s. Each group has a random hashing key, so a lookup hashes the text once for each group.
+ */
 
 import { createHmac } from 'node:crypto';
 import { lazy } from '../../core/base/lazy';
@@ -9,19 +14,19 @@ import type { GuideHold } from '../state/guide-holds';
 /**
  * A text whose hash is stored. Its first word says what it is:
  * - `line` is an erased line, paragraph or list item, and `page` all of a redacted guide.
- * - `release` is a hold of the share job that an operator has released.
+ * - `release` is a text from the share job in CI that was held back, and that an operator has released.
  * - `kept` is a line that a guide had when it was erased or hidden. Only version 0.10.0 adds those to a group.
  * - `image` is a withheld page, a blob that it showed, or both. See `withheld-images.ts`.
  * - `start` and `end` have an erasure's ID, and enclose the hashes that it added.
  */
 export type Remembered = `${'line' | 'page' | 'release' | 'kept' | 'image' | 'start' | 'end'} ${string}`;
 
-export const hashWithKey = (key: string, text: Remembered): string =>
-  createHmac('sha256', key).update(text).digest('base64url').slice(0, HASH_LENGTH);
+export const hashWithKey = (hashingKey: string, text: Remembered): string =>
+  createHmac('sha256', hashingKey).update(text).digest('base64url').slice(0, HASH_LENGTH);
 
 /** Hashes the texts and joins the hashes. They are sorted, so that their order reveals nothing about the text. */
-export const hashAll = (key: string, texts: Iterable<Remembered>): string =>
-  Array.from(texts, (text) => hashWithKey(key, text))
+export const hashAll = (hashingKey: string, texts: Iterable<Remembered>): string =>
+  Array.from(texts, (text) => hashWithKey(hashingKey, text))
     .sort()
     .join('');
 
@@ -29,15 +34,16 @@ export const hashAll = (key: string, texts: Iterable<Remembered>): string =>
  * Puts a start and an end marker around an erasure's hashes. A group keeps its hashes in the order in which they were
  * added, so the markers later tell which erasure a hash belongs to.
  */
-export const encloseHashes = (key: string, erasureId: string, hashes: string): string =>
-  hashWithKey(key, `start ${erasureId}`) + hashes + hashWithKey(key, `end ${erasureId}`);
+export const encloseHashes = (hashingKey: string, erasureId: string, hashes: string): string =>
+  hashWithKey(hashingKey, `start ${erasureId}`) + hashes + hashWithKey(hashingKey, `end ${erasureId}`);
 
+/** Identifies one redaction of a guide, by its path and time. An entry's erasure is identified by the version's ID. */
 export const toGuideErasureId = ({ path, at = '' }: Pick<GuideHold, 'path' | 'at'>): string => `${path} ${at}`;
 
 export const listHashGroups = ({ erasedLines = [] }: ClientTable, project: string): readonly HashGroup[] =>
   erasedLines.filter((group) => group.project === project);
 
-/** Maps each hash to the name of the erasure that added it. Those that 0.9.0 added have none. */
+/** Maps each hash to the name of the erasure that added it, such as `entry #40`. Those that 0.9.0 added have none. */
 function nameHashes({ key, hashes }: HashGroup, erasures: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
   const list = splitHashes(hashes);
   const positions = new Map(list.map((hash, position) => [hash, position]));
@@ -70,9 +76,9 @@ export class ErasedHashes {
   ) {}
 
   /**
-   * Whether a text is remembered.
-   * @param isForRule counts only what operators have erased. Otherwise, any writer could block a merged rule by sharing
-   * and retracting a line of it.
+   * Whether a group has the text's hash.
+   * @param isForRule considers only what operators have erased. Otherwise, any writer could block a merged rule by
+   * sharing and retracting a line of it.
    */
   has(text: Remembered, isForRule = false): boolean {
     return this.listSets().some(

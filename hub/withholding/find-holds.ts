@@ -1,10 +1,13 @@
 /**
- * Decides whether a text may be published unattended. Entries, rules and guides all pass through here, whether a
- * mirror or the share job sends them.
+ * Checks a text that is about to be published without a person reviewing it. Entries, rules and guides all pass through
+ * here, whether a mirror or the share job in CI sends them.
+ *
+ * A "finding" is a possible secret, or a "withheld" line: one that was erased (retracted or redacted) or hidden
+ * earlier. A text with a finding is "held back" from readers until it is edited, or an operator "releases" it.
  *
  * Invariants of this folder:
  * - Erased text is remembered only as keyed hashes. Otherwise, the hub would keep what it was told to forget.
- * - Lines are compared in their reduced form, so that rewrapping or reformatting doesn't bring one back.
+ * - Only a line's letters and digits are compared (`comparable-lines.ts`), so that reformatting doesn't bring it back.
  * - Every secret and withheld line in a document is listed, because an operator's release covers them all.
  * - No message repeats the text of a finding, because that may be the secret.
  */
@@ -36,8 +39,9 @@ export interface Finding {
 }
 
 /** How many lines of a private key a release covers. The scanner finds only the header, which all keys share. */
-const KEY_LINES = 8;
+const PRIVATE_KEY_LINES = 8;
 
+/** A finding before its line's number was looked up. */
 type RawFinding = Omit<Finding, 'line'> & { readonly lineText: string };
 
 /**
@@ -54,13 +58,13 @@ function chooseScannedText(content: string): string {
   if (listedKinds.size === 0) return content;
 
   // The path is never part of the document, and the authors aren't if they come from a commit.
-  const hasOwnAuthors = record.authors.some((author) => !withoutFields.includes(author));
-  const ownFields = hasOwnAuthors ? ['Source', 'Authors'] : ['Source'];
-  const repeatingFields = [...record.fields.keys()].filter((name) => !ownFields.includes(name));
+  const hasSeparateAuthors = record.authors.some((author) => !withoutFields.includes(author));
+  const separateFields = hasSeparateAuthors ? ['Source', 'Authors'] : ['Source'];
+  const repeatingFields = [...record.fields.keys()].filter((name) => !separateFields.includes(name));
   const withNewKinds = renderRecordFields(record, repeatingFields).filter((field) =>
     findSecrets(field).some(({ kind }) => !listedKinds.has(kind)),
   );
-  return [withoutFields, ...withNewKinds, ...renderRecordFields(record, ownFields)].join('\n\n');
+  return [withoutFields, ...withNewKinds, ...renderRecordFields(record, separateFields)].join('\n\n');
 }
 
 function listSecrets(content: string): readonly RawFinding[] {
@@ -69,7 +73,7 @@ function listSecrets(content: string): readonly RawFinding[] {
   const text = chooseScannedText(content);
   const lines = text.split('\n');
   return findSecrets(text).map(({ kind, line, isCtxToken }) => {
-    const lineCount = kind.endsWith('private key') ? KEY_LINES : 1;
+    const lineCount = kind.endsWith('private key') ? PRIVATE_KEY_LINES : 1;
     return {
       cause: 'secret',
       detail: kind,

@@ -2,7 +2,10 @@
 
 import { type Guide, toSearchableText } from '../../core/documents/guides/guide';
 
-/** Includes the status and the owners, which readers get beside the document. An erased line may have had a label. */
+/**
+ * Returns a guide's text, followed by its status and owners, because readers get those too. The owners are listed in
+ * several forms, since an erased line may have been `Ada`, `Ada, Bob` or `Owner: Ada, Bob`.
+ */
 export function toCheckedText(guide: Guide): string {
   const { status, owner } = guide.facts ?? {};
   const facts: string[] = [];

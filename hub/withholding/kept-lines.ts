@@ -1,7 +1,9 @@
 /**
- * Kept lines: when a line is erased or hidden, a published guide that already has that line stays published, and keeps
- * the line until an edit removes it. The mirror's settings record those lines, because the guide index can be deleted,
- * and differs between nodes.
+ * Stores and updates a mirror's "kept lines".
+ *
+ * When a line is erased or hidden, a published guide that already has the same line stays published. It "keeps" that
+ * line until an edit removes it, whereas a guide that gets the line later is held back. The hashes of the kept lines
+ * are in the mirror's settings, because the guide index can be deleted, and differs between nodes.
  */
 
 import * as z from 'zod';
@@ -9,7 +11,7 @@ import { splitHashes } from '../state/erased-lines';
 import { hashWithKey } from './erased-hashes';
 
 export const keptLinesSchema = z.object({
-  /** Identifies what was withheld when a pass last compared all published guides with it. */
+  /** A hash of all that was withheld when a pass last compared the published guides with it. See `hashWithheld`. */
   basis: z.string(),
   pages: z.array(z.object({ path: z.string(), hashes: z.string() })).readonly(),
   /** The guides that are held back. Another node's index may still have an earlier copy of the same file. */
@@ -20,7 +22,9 @@ export type KeptLines = Readonly<z.infer<typeof keptLinesSchema>>;
 /** The hashes of the kept lines, by path. */
 export type KeptHashes = ReadonlyMap<string, ReadonlySet<string>>;
 
-/** Hashes a kept line. The key is just the path, because readers can see these lines anyway. */
+/**
+ * Hashes a kept line. The hashing key is just the path and isn't secret, because readers can see these lines anyway.
+ */
 export const hashKeptLine = (path: string, line: string): string => hashWithKey(path, `kept ${line}`);
 
 export const readKeptHashes = (kept: KeptLines | undefined): KeptHashes =>
@@ -51,6 +55,7 @@ export function addKeptLines(
   return { ...kept, pages: formatKeptHashes(pages) };
 }
 
+/** Returns `kept` without the lines that `other` lacks. */
 export function intersectKeptLines(kept: KeptLines, other: KeptLines | undefined): KeptLines {
   const otherPages = readKeptHashes(other);
   const pages = new Map<string, ReadonlySet<string>>();

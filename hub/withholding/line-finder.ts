@@ -1,9 +1,12 @@
-/** Finds a text's lines in the file that it came from, whose markup and comments may differ. */
+/**
+ * Finds the line numbers for the message about a held-back text. The checked text was converted from its file, so its
+ * lines may have other markup there, and other numbers. For example, `**Use** Redis` is found in `*Use* Redis`.
+ */
 
 import { groupBy } from '../../core/base/group-by';
 import { reduceLine } from './comparable-lines';
 
-/** Each search reads the whole file. */
+/** Limits the searches for a part of a line, because each one reads the whole file. */
 const MAX_SEARCHES = 100;
 /** A converter may join a line with the next, but rarely changes its first words. */
 const PREFIX_LENGTH = 40;

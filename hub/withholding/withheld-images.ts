@@ -1,7 +1,9 @@
 /**
- * Remembers the images of hidden and redacted pages, so that no other page can show them. An image is identified by its
- * Git blob. The hashes are stored with the erased lines, which every node, backup and earlier version keeps. An image
- * is withheld only for as long as a page that showed it is.
+ * Keeps the images of a withheld page (one that was hidden, retracted or redacted) from being shown on another page. An
+ * image is withheld only for as long as a page that showed it is.
+ *
+ * An image is identified by its "blob", which is Git's ID for a file's content. The hub stores hashes of the page and
+ * the blob among those of the erased lines, because every node, backup and earlier version keeps these.
  */
 
 import type { GuideHold } from '../state/guide-holds';
@@ -23,10 +25,10 @@ export function listImageTexts(pages: PageBlobs): Remembered[] {
   return texts;
 }
 
-export const knowsImagesOf = (erased: ErasedHashes, page: PageKey): boolean => erased.has(`image ${page}`);
+export const hasStoredImages = (erased: ErasedHashes, page: PageKey): boolean => erased.has(`image ${page}`);
 
 /** Leaves out the images whose hashes are already stored. */
-export function omitRemembered(pages: PageBlobs, erased: ErasedHashes): PageBlobs {
+export function omitStoredImages(pages: PageBlobs, erased: ErasedHashes): PageBlobs {
   const rest = new Map<PageKey, readonly string[]>();
   for (const [page, blobs] of pages) {
     const newBlobs = blobs.filter((blob) => !erased.has(`image ${blob} ${page}`));
@@ -36,14 +38,14 @@ export function omitRemembered(pages: PageBlobs, erased: ErasedHashes): PageBlob
 }
 
 /**
- * Lists those of the withheld pages that showed a blob.
- * @param pages each with the blobs that may not have their hashes yet
+ * Lists the withheld pages that showed a blob.
+ * @param pages every withheld page, each with those of its blobs whose hashes may not be stored yet
  */
 export function listWithholdingPages(blob: string, pages: PageBlobs, erased: ErasedHashes): readonly PageKey[] {
-  const isRemembered = erased.has(`image ${blob}`);
+  const hasStoredHash = erased.has(`image ${blob}`);
   const withholdingPages: PageKey[] = [];
   for (const [page, blobs] of pages) {
-    const showedBlob = blobs.includes(blob) || (isRemembered && erased.has(`image ${blob} ${page}`));
+    const showedBlob = blobs.includes(blob) || (hasStoredHash && erased.has(`image ${blob} ${page}`));
     if (showedBlob) withholdingPages.push(page);
   }
   return withholdingPages;

@@ -16,7 +16,7 @@ export interface WithheldVersion {
   readonly sequence: number;
   /** Such as `ADR-21`, if it is a record that is still in the repository. */
   readonly label?: string | undefined;
-  /** Empty if it is erased. A hidden version is still in the log, so it needs no hashes. */
+  /** The text of a hidden version, which is still in the log and so needs no hashes. Empty if the version is erased. */
   readonly hiddenContent?: string | undefined;
 }
 
@@ -92,7 +92,7 @@ export class WithheldText {
    * Says whether a line was erased or hidden, and with which entry or guide.
    *
    * @param line as `listPassages` reduces it
-   * @param isForRule whether the line is in a rule. Of the erased lines, only those that an operator erased count then.
+   * @param isForRule whether the line is in a rule. Of the erased lines, only those that an operator erased then apply.
    * Otherwise, any writer could block a merged rule by sharing and retracting a line of it.
    */
   find(line: string, isForRule: boolean): Withholding | undefined {

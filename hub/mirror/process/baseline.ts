@@ -81,7 +81,8 @@ export async function readBaseline(
   const isSameFile = (file: string): boolean => files.exists(file) && files.getBlob(file) === tipFiles.getBlob(file);
   const listPaths = ({ path, formerPaths = [] }: RecordName): string[] => [path, ...formerPaths].filter(files.exists);
 
-  // Only a record in a decision log has a key. If such a file has changed, its records are compared one by one.
+  // Only a record in a decision log has a nonempty `key`. If such a file has changed, its records are compared one by
+  // one.
   const recordsToCompare = records.filter(({ path, key }) => key !== '' && !isSameFile(path));
   const decisionLogs = [...new Set(recordsToCompare.flatMap(listPaths))];
   const oldRecords = decisionLogs.length === 0 ? [] : (await readRecords(files, { folders: decisionLogs })).records;

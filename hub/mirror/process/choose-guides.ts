@@ -1,4 +1,12 @@
-/** Chooses the pages that a mirror may publish as guides, before any is parsed. */
+/**
+ * Chooses the pages, such as a README or `docs/setup.md`, that a mirror may publish as guides. `plan-guides.ts` calls
+ * this before it parses any of them.
+ *
+ * The choice is that of `findGuides`, with three limits that only a mirror has:
+ * - A record (an ADR) that readers don't get can't be a guide (`record-guard.ts`).
+ * - While a glob in `excludeGuides` has stopped matching, no new page is added. The paths are then "pinned".
+ * - If the operator agreed to guides under version 0.9.0, only the pages that it chose are published.
+ */
 
 import { fitToLimits } from '../../../core/documents/guides/budget';
 import type { Publishing } from '../../../core/documents/guides/classify-page';
@@ -32,7 +40,7 @@ export const withPublishing = (pages: Pages, publishing: Publishing): Pages => (
   settings: { ...pages.settings, publishing },
 });
 
-/** Lists the tip's pages, with the operator's globs beside the repository's own. */
+/** Lists the tip's pages. The operator's `--add-guides` globs are added to those in the repository's settings. */
 export async function listMirroredPages({ tip, request }: PassFacts): Promise<Pages> {
   const pages = await listPages(tip.files.toTree(), tip.records.files.taken);
   const added = [...parseAddedGuides(request.settings.addedGuides ?? []), ...pages.settings.added];
@@ -58,11 +66,10 @@ function createReader(clone: string, files: TipFiles): PageReader {
   };
 }
 
-/** Whether a glob matches no page. */
-const isIdle = ({ matches }: GuideGlob, { paths }: Pages): boolean => !paths.some(matches);
+const matchesNothing = ({ matches }: GuideGlob, { paths }: Pages): boolean => !paths.some(matches);
 
-const listIdleGlobs = (pages: Pages): readonly GuideGlob[] =>
-  pages.settings.excluded.filter((glob) => isIdle(glob, pages));
+const listUnmatchedExclusions = (pages: Pages): readonly GuideGlob[] =>
+  pages.settings.excluded.filter((glob) => matchesNothing(glob, pages));
 
 /**
  * Notices when a commit makes an item of `excludeGuides` stop matching, as renaming its folder does.
@@ -73,7 +80,7 @@ async function findPinnedPaths(
   pages: Pages,
   { hashes }: GuideRequest,
 ): Promise<readonly string[] | undefined> {
-  if (listIdleGlobs(pages).length === 0) return undefined;
+  if (listUnmatchedExclusions(pages).length === 0) return undefined;
 
   const { guideCommit: commit = lastCommit, pinnedPaths } = settings;
   if (pinnedPaths !== undefined || commit === undefined) return pinnedPaths;
@@ -84,13 +91,13 @@ async function findPinnedPaths(
   const previous = await listPages((await TipFiles.open(clone, settings.folder, commit)).toTree(), []);
   // The same commit may have replaced the item with a wrong one.
   const globs = [...previous.settings.excluded, ...pages.settings.excluded];
-  const broken = globs.filter((glob) => !isIdle(glob, previous) && isIdle(glob, pages));
+  const broken = globs.filter((glob) => !matchesNothing(glob, previous) && matchesNothing(glob, pages));
   if (broken.length === 0) return undefined;
   return previous.paths.filter((page) => !broken.some(({ matches }) => matches(page)));
 }
 
 function describePin(pages: Pages): string {
-  const globs = listIdleGlobs(pages).map(({ text }) => `"${toSingleLine(text, 100)}"`);
+  const globs = listUnmatchedExclusions(pages).map(({ text }) => `"${toSingleLine(text, 100)}"`);
   return `No new pages are published, because an excluded folder may have been renamed. In .context/project.yml, correct or remove these items of "excludeGuides": ${globs.slice(0, 10).join(', ')}`;
 }
 
@@ -98,10 +105,10 @@ export async function chooseGuides(
   { request, tip }: PassFacts,
   pages: Pages,
   guard: RecordGuard,
-  known: GuideRequest,
+  guideRequest: GuideRequest,
 ): Promise<ChosenGuides> {
   const reader = createReader(request.clone, tip.files);
-  const pinnedPaths = await findPinnedPaths(request, pages, known);
+  const pinnedPaths = await findPinnedPaths(request, pages, guideRequest);
   const publishing = {
     findRecordReason: guard.findReason,
     pinnedPaths: pinnedPaths && new Set(pinnedPaths),
@@ -116,7 +123,7 @@ export async function chooseGuides(
   const formerPaths = listFormerGuides(pages, tip.records.files.doubtful);
   const fitting = new Set(fitToLimits(formerPaths, await reader.readSizes(formerPaths)).paths);
   const former = await findGuides(withPublishing(pages, { ...publishing, formerPaths: fitting }), reader);
-  // A page that `--guides` wouldn't add either has a better reason.
+  // If a page would be left out even after a repeated `--guides`, report that reason instead.
   const leftOut = new Map([...former.leftOut].map(([page, omission]) => [page, all.leftOut.get(page) ?? omission]));
   const awaitingCount = all.paths.filter((page) => leftOut.has(page)).length;
   return { paths: former.paths, leftOut, notes: [...pinNotes, ...all.notes], awaitingCount, pinnedPaths };

@@ -21,6 +21,11 @@ const TIP_REF = 'refs/mirror/tip';
 const PRUNE_MARKER = '.git/ctx-prune';
 const FETCH_OPTIONS = ['--quiet', '--no-tags', '--no-recurse-submodules'];
 
+const COMMIT_ID = /^[0-9a-f]{40,64}$/;
+/** Matches `ref: refs/heads/main`, which `git ls-remote --symref` prints for `HEAD`. Captures `main`. */
+const DEFAULT_BRANCH_REF = /^ref: refs\/heads\/(.+)/;
+
+/** Asks the server for a branch's newest commit, without fetching it. Without a branch, asks for the default one. */
 export async function checkBranch(request: CallRequest<'check'>, signal: AbortSignal): Promise<BranchTip> {
   const { clone, url, branch } = request;
   const folder = path.dirname(clone);
@@ -36,8 +41,8 @@ export async function checkBranch(request: CallRequest<'check'>, signal: AbortSi
 
   const lines = output.split('\n').filter((line) => line.endsWith(`\t${ref}`));
   const values = lines.map((line) => line.slice(0, line.indexOf('\t')));
-  const commit = values.find((value) => /^[0-9a-f]{40,64}$/.test(value));
-  const name = branch ?? values.map((value) => /^ref: refs\/heads\/(.+)/.exec(value)?.[1]).find(Boolean);
+  const commit = values.find((value) => COMMIT_ID.test(value));
+  const name = branch ?? values.map((value) => DEFAULT_BRANCH_REF.exec(value)?.[1]).find(Boolean);
   if (commit !== undefined && name !== undefined) return { branch: name, commit };
 
   const problem =
@@ -70,7 +75,10 @@ async function requireSpace(clone: string, maxBytes: number): Promise<void> {
 const resolveCommit = async (clone: string, ref: string, signal: AbortSignal): Promise<string> =>
   (await runGit(clone, ['rev-parse', '--verify', `${ref}^{commit}`], signal)).trim();
 
-/** Returns the commits of `HEAD` and the fetched tip. They differ if the branch is ahead of the runner. */
+/**
+ * Returns the commits of `HEAD` and of the fetched branch. They differ on a node that only follows the mirror, if the
+ * branch has commits that the node which runs the mirror (the "runner") hasn't published yet.
+ */
 const readHeadAndTip = async (clone: string, signal: AbortSignal): Promise<readonly string[]> =>
   (await runGit(clone, ['rev-parse', 'HEAD^{commit}', `${TIP_REF}^{commit}`], signal)).trim().split('\n');
 
@@ -115,24 +123,25 @@ async function download(request: CallRequest<'fetch'>, signal: AbortSignal, maxB
     await runGit(clone, ['init', '--quiet', '--template='], signal, { env });
   }
 
-  const known = isNew ? [] : await readHeadAndTip(clone, signal);
-  if (!isNew && known.every((knownCommit) => knownCommit === commit)) return { branch, commit };
+  const previousCommits = isNew ? [] : await readHeadAndTip(clone, signal);
+  if (!isNew && previousCommits.every((previous) => previous === commit)) return { branch, commit };
 
   // The fetch forgets the previous tip, so a crash right after it must leave the marker.
   const marker = path.join(clone, PRUNE_MARKER);
-  const wasMarked = fs.existsSync(marker);
-  const [head, tip] = known;
+  const hadMarker = fs.existsSync(marker);
+  const [head, tip] = previousCommits;
   if (head !== tip) await fsp.writeFile(marker, '');
 
   const args = ['fetch', ...FETCH_OPTIONS, '--update-shallow', '--', url, `+refs/heads/${branch}:${TIP_REF}`];
   await watchSpace(clone, maxBytes, signal, (limitedSignal) => runRemoteGit(clone, request, args, limitedSignal));
 
-  // The runner's commit stays, even if the branch has lost it.
+  // With `isExact`, `HEAD` becomes the commit that the runner has published, even if the branch has lost it.
   const target = isExact ? await requireFetched(clone, commit, signal) : TIP_REF;
-  const kept = [`^${TIP_REF}`, `^${target}`];
-  const hasLostCommits = !isNew && (await runGit(clone, ['rev-list', '-1', ...known, ...kept], signal)) !== '';
+  const exceptRemaining = [`^${TIP_REF}`, `^${target}`];
+  const hasLostCommits =
+    !isNew && (await runGit(clone, ['rev-list', '-1', ...previousCommits, ...exceptRemaining], signal)) !== '';
   if (hasLostCommits) await fsp.writeFile(marker, '');
-  else if (!wasMarked) await fsp.rm(marker, { force: true });
+  else if (!hadMarker) await fsp.rm(marker, { force: true });
 
   await runGit(clone, ['update-ref', '--no-deref', 'HEAD', target], signal);
   // A repack briefly doubles the clone.

@@ -6,8 +6,8 @@
  * their own, and would be published only because of the deletion.
  *
  * The hub's log knows a record that was published and then withheld. It doesn't know one that was never published, so
- * each pass notes those for the next. A record also counts as deleted if its file is no longer a record, or has only a
- * stub such as "This was removed".
+ * each pass stores those for the next. A record is also treated as deleted if its file is no longer a record, or has
+ * only a stub such as "This was removed".
  */
 
 import { onHubError } from '../../../core/base/errors';
@@ -23,11 +23,13 @@ import { splitDocument } from '../../../core/model/fields/record-content';
 import { isRemoval } from '../../../core/model/lifecycle/verdicts';
 import type { PlanRequest } from '../messages';
 import type { Tip } from './doubts';
-import { keepRecordsWithChapters, listRecordFiles } from './record-guard';
+import { listRecordsWithChapters, listRecordFiles } from './record-guard';
 import type { Chain, ProjectChains, TipItem } from './tip';
 
-/** A minimal record. It stands in for a deleted one, so that discovery runs as if that were still there. */
-const STAND_IN = Buffer.from('# Withheld\n\n## Status\n\nAccepted\n\n## Context\n\nNone.\n\n## Decision\n\nNone.\n');
+/** A minimal record. It is read in place of a deleted one, so that discovery runs as if that were still there. */
+const PLACEHOLDER_RECORD = Buffer.from(
+  '# Withheld\n\n## Status\n\nAccepted\n\n## Context\n\nNone.\n\n## Decision\n\nNone.\n',
+);
 
 /** Lists the files that are records or may be, with and without `--records`. */
 async function listPossibleRecords({ records }: Tip): Promise<readonly string[]> {
@@ -57,7 +59,7 @@ function isStub(records: readonly DecisionRecord[]): boolean {
 }
 
 /** Filters paths down to those at which the tip (the branch's newest commit) has no record, or only a stub. */
-export async function keepDeleted(tip: Tip, paths: readonly string[]): Promise<readonly string[]> {
+export async function listDeleted(tip: Tip, paths: readonly string[]): Promise<readonly string[]> {
   if (paths.length === 0) return [];
 
   const present = new Set(await listPossibleRecords(tip));
@@ -101,7 +103,7 @@ export async function findWithheldRecords(
   // Try every path that is gone, under each of its names, to see whether it gives the ID of one of them.
   const pathsInHistory = (await listVersions()).map(({ path }) => path);
   const paths = new Set([...pathsInHistory, ...guessMainFiles(tip.files.paths)]);
-  const missingPaths = await keepDeleted(tip, [...paths]);
+  const missingPaths = await listDeleted(tip, [...paths]);
   const { formerPaths } = await readHistory(missingPaths);
   const isLost = (path: string): boolean => lostChains.has(chains.find(deriveRecordId({ path, key: '' }, sha256)));
   return missingPaths.filter((path) => [path, ...(formerPaths.get(path) ?? [])].some(isLost));
@@ -125,10 +127,13 @@ export async function listUnpublishedRecords(
   const { formerPaths } = await readHistory(missingRecords.length === 0 ? [] : [...published]);
   const renamed = new Set([...formerPaths.values()].flat());
   const unpublished = [...existingUnpublished, ...missingRecords.filter((path) => !renamed.has(path))];
-  return unpublished.length === 0 ? [] : keepRecordsWithChapters(unpublished, files.paths.filter(isImportable));
+  return unpublished.length === 0 ? [] : listRecordsWithChapters(unpublished, files.paths.filter(isImportable));
 }
 
-/** Marks the new records that would be chapters, notes or translations if the deleted records were still there. */
+/**
+ * Sets `isFormerChapter` on the new records that would be chapters, notes or translations if the deleted records were
+ * still there. `find-hold.ts` then holds them back.
+ */
 export async function markFormerChapters(
   { settings }: PlanRequest,
   { files }: Tip,
@@ -146,7 +151,7 @@ export async function markFormerChapters(
   // Look for records again with the deleted ones put back. A new record that is then no longer found is a chapter.
   const read: FileTree['read'] = async (paths, maxBytes) => {
     const contents = await files.read(paths, maxBytes);
-    for (const path of deletedRecords) contents.set(path, () => STAND_IN);
+    for (const path of deletedRecords) contents.set(path, () => PLACEHOLDER_RECORD);
     return contents;
   };
   const tree = { paths: [...new Set([...files.paths, ...deletedRecords])], read };

@@ -1,4 +1,10 @@
-/** Tells what was deleted from what is only out of a pass's reach, and must not be retired. */
+/**
+ * Keeps a mirror from retiring an entry by mistake.
+ *
+ * `planPass` retires an entry that the branch's newest commit (the "tip") no longer has. But an entry also seems to be
+ * gone if its file has a merge conflict, or its whole folder is missing or has become a symbolic link. Such a problem
+ * is a `Doubt`. The pass then reports the problem, and leaves the entry as it is.
+ */
 
 import { CONTEXT_DIR } from '../../../core/client/project/project-directory';
 import { isImportable } from '../../../core/documents/records/formats/source-locations';
@@ -14,6 +20,7 @@ import type { TipRules } from './read-rules';
 import type { LoggedVersion } from './tip';
 import { LINK_MESSAGE, type TipFiles } from './tip-files';
 
+/** All that a pass has read from the branch's newest commit. */
 export interface Tip {
   readonly files: TipFiles;
   readonly entries: TipEntries;
@@ -23,7 +30,11 @@ export interface Tip {
   readonly isReadable: (file: string) => boolean;
 }
 
+/** Maps a file's path to those that it had before it was renamed. */
 export type FormerPaths = ReadonlyMap<string, readonly string[]>;
+
+/** Matches `../other/adr.md` and `https://example.com/adr.md`. */
+const OUTSIDE_PROJECT = /^\.\.\/|^\w+:/;
 
 const reportMissingFolder = (file: string): Doubt => ({
   file,
@@ -31,6 +42,7 @@ const reportMissingFolder = (file: string): Doubt => ({
   message: 'It is missing, so nothing from it was retired. To retire all of it, commit the folder with only a README.',
 });
 
+/** Reports a folder that is missing or behind a symbolic link. '' is the project's root, which always exists. */
 function findFolderProblem(files: TipFiles, folder: string): Doubt | undefined {
   const link = files.findLink(folder);
   if (link !== undefined) return { file: link, message: LINK_MESSAGE };
@@ -46,17 +58,20 @@ function indexFailures({ failures }: TipRecords, formerPaths: FormerPaths): Read
   return byPath;
 }
 
-/** @returns undefined if the version came from `.context`, as an imported copy of a record does */
+/**
+ * Returns the path of the record (ADR) that a version was published from.
+ * @returns undefined if the version came from `.context`, as an imported copy of a record does
+ */
 function findRecordFile(shown: LoggedVersion): string | undefined {
   const file = findRecordPath(shown);
   if (file === undefined || parseMirrorMeta(shown)?.isRecord === false) return undefined;
 
   // A handwritten entry's `Source` may be anything, such as a URL or a path outside the project.
-  const isProjectDocument = isImportable(file) && !/^\.\.\/|^\w+:/.test(file);
+  const isProjectDocument = isImportable(file) && !OUTSIDE_PROJECT.test(file);
   return isProjectDocument ? file : undefined;
 }
 
-/** Creates a function that says why an entry which the tip lacks may not be deleted, such as an unreadable file. */
+/** Creates a function that looks for a reason not to retire a missing entry, such as an unreadable file. */
 export function createDoubtFinder(
   tip: Tip,
   settings: MirrorSettings,

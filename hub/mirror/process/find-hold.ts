@@ -1,4 +1,11 @@
-/** Decides whether an item must wait for an operator, because it has withheld text or may have a secret. */
+/**
+ * Decides whether an entry, record (ADR) or rule in a mirrored commit is held back from readers. `planPass` asks this
+ * for each new or changed item.
+ *
+ * An item is held back if it may have a secret, or if it would bring back "withheld" text, which is text that was
+ * retracted, redacted or hidden. It then waits until an operator releases it. A "chain" is all versions of one entry on
+ * the hub (see `tip.ts`).
+ */
 
 import { sha256, sha256Hex } from '../../../core/machine/files/sha256';
 import { encodeJsonString, hashContent } from '../../../core/model/protocol/log-line';
@@ -30,7 +37,7 @@ class WithheldVersions {
     this.byHash = new Map(withheld.map((version) => [version.content_sha256, version]));
   }
 
-  /** Lists those that the item continues, or repeats as a whole. */
+  /** Lists the withheld versions that the item is the next version of, or whose whole text it repeats. */
   list(item: TipItem, chain: Chain | undefined): readonly LoggedVersion[] {
     const continued = this.findContinued(item, chain);
     const repeated = this.findRepeated(item, chain?.versions ?? []);
@@ -41,23 +48,29 @@ class WithheldVersions {
     return versions;
   }
 
-  /** Finds the last version that isn't a draft. The item's former IDs count too, or a rename would end a hold. */
+  /**
+   * Finds the item's last version that isn't a draft. This also looks under its former IDs, or renaming a withheld
+   * record would publish it again.
+   */
   private findContinued({ formerIds = [] }: TipItem, chain: Chain | undefined): LoggedVersion | undefined {
-    if (chain?.counting !== undefined) return chain.counting;
+    if (chain?.lastFinal !== undefined) return chain.lastFinal;
 
     for (const formerId of formerIds) {
-      const version = this.input.chains.find(formerId)?.counting;
+      const version = this.input.chains.find(formerId)?.lastFinal;
       if (version !== undefined) return version;
     }
     return undefined;
   }
 
-  /** @param ownVersions those of the item's own chain */
-  private findRepeated(item: TipItem, ownVersions: readonly LoggedVersion[]): LoggedVersion | undefined {
+  /**
+   * Finds a withheld version whose text the item repeats, or may repeat.
+   * @param chainVersions the versions in the item's chain
+   */
+  private findRepeated(item: TipItem, chainVersions: readonly LoggedVersion[]): LoggedVersion | undefined {
     if (this.byHash.size === 0) return undefined;
 
     // If readers have the text in a version that isn't a draft, it was released or never withheld. It needs no release.
-    const published = ownVersions.filter(({ meta, isWithheld }) => meta?.draft === undefined && !isWithheld);
+    const published = chainVersions.filter(({ meta, isWithheld }) => meta?.draft === undefined && !isWithheld);
     if (published.some((version) => isReadableCopy(version, item))) return undefined;
 
     for (const text of [item.content, ...(item.formerContents ?? [])]) {
@@ -68,7 +81,7 @@ class WithheldVersions {
 
     // A retracted edit may have added only a short line. Neither a hash nor the erased lines show whether the record
     // still has that line, so an operator has to decide.
-    const newest = ownVersions.at(-1);
+    const newest = chainVersions.at(-1);
     if (newest?.isWithheld === true) return newest;
 
     // If an earlier version of ctx published the record, the hub has the hash of that version's layout.
@@ -112,19 +125,20 @@ export function createHoldFinder(input: HoldInput): (item: TipItem, chain: Chain
     const withheldIds = versions.map((version) => version.id);
     const findings = listItemFindings(item, chain, input);
 
-    const notes: string[] = [];
+    const reasons: string[] = [];
     if (withheldIds.length > 0) {
       const isHidden = versions.every(({ hiddenContent }) => Boolean(hiddenContent));
-      notes.push(isHidden ? 'It is hidden.' : 'It was retracted or redacted.');
+      reasons.push(isHidden ? 'It is hidden.' : 'It was retracted or redacted.');
     }
-    if (withheldParts.length > 0) notes.push('An entry that was retracted, redacted or hidden may be a part of it.');
-    if (item.isFormerChapter === true) notes.push("It belongs to a deleted record that readers didn't get.");
-    if (notes.length === 0 && findings.length === 0) return undefined;
+    if (withheldParts.length > 0) reasons.push('An entry that was retracted, redacted or hidden may be a part of it.');
+    if (item.isFormerChapter === true) reasons.push("It belongs to a deleted record that readers didn't get.");
+    if (reasons.length === 0 && findings.length === 0) return undefined;
 
-    // An operator releases this key. An edit, or another withheld version, changes it and so needs a new release.
-    const key = sha256Hex([...withheldIds, ...withheldParts, content].join('\n')).slice(0, 32);
-    const hasWithheldText = notes.length > 0 || findings.some(({ cause }) => cause !== 'secret');
-    const message = [...notes, describeFindings(findings)].join(' ').trim();
-    return { id, file, key, reason: hasWithheldText ? WITHHELD : 'secret', message };
+    // A release is stored as this key. An edit, or another withheld version, changes the key and so needs a new
+    // release.
+    const releaseKey = sha256Hex([...withheldIds, ...withheldParts, content].join('\n')).slice(0, 32);
+    const hasWithheldText = reasons.length > 0 || findings.some(({ cause }) => cause !== 'secret');
+    const message = [...reasons, describeFindings(findings)].join(' ').trim();
+    return { id, file, key: releaseKey, reason: hasWithheldText ? WITHHELD : 'secret', message };
   };
 }

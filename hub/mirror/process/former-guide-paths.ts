@@ -23,17 +23,21 @@ const LANGUAGE_FOLDER = anyOf(LANGUAGE);
 /** Matches the `.de` in `README.de.md`. */
 const LANGUAGE_SUFFIX = new RegExp(`[._-]${LANGUAGE}(?=\\.\\w+$)`, 'i');
 
-/** The top-level folders that hold guides, such as `docs`, `developer docs` or `wiki`. */
+/** The top-level folders that contain guides, such as `docs`, `developer docs` or `wiki`. */
 const GUIDE_FOLDER = anyOf(
   '(?:\\w+ |tech|dev)?(?:docs?|documentation|guides?|handbook|runbooks?|manual)(?: (?:src|site|dev|internal))?',
   'wiki|how ?tos?|guidelines|contribut(?:e|ing)|architecture',
 );
-/** The folder names that count below the top level. There, a name such as `guides` is often the product's content. */
+/**
+ * The folders that contain guides below the top level. There, a name such as `guides` is often the product's content.
+ */
 const COMPONENT_GUIDE_FOLDER = anyOf('docs?|documentation|runbooks?');
 /** Matches names such as `private`, `team confidential notes` or `hr`. */
 const PRIVATE_FOLDER =
   /(?:^| )(?:private|confidential)(?: (?:docs?|notes))?$|^(?:hr|personal|personnel|salaries|hiring)$/;
-/** These hold what was true once, copies, or text that isn't the team's advice. */
+/**
+ * The folders with outdated text, copies, or text that isn't the team's advice, such as `v1`, `archive` or `vendor`.
+ */
 const SKIPPED_FOLDER = anyOf(
   'v\\d+|(?:v|version |release )?\\d+ (?:\\d+|x)(?: .*)?|(?:19|20)\\d\\d(?: .*)?|versions|versioned \\w+',
   'i18n|l10n|locales?|translations?',
@@ -43,7 +47,7 @@ const SKIPPED_FOLDER = anyOf(
   '(?:\\w+ )?plans?|planning|tasks?|todos?',
   'vendor(?:ed)?|(?:third|3rd) ?party|node modules|site packages|bower components',
 );
-/** In a source tree, these folders hold other people's files. Inside a manual, the same names are only topics. */
+/** In a source tree, these folders contain other people's files. Inside a manual, the same names are only topics. */
 const FOREIGN_FOLDER = anyOf(
   'deps|extern(?:als?)?|pods|vendors|themes?|static|public|fonts|skills|prompts|stubs|mocks|snapshots|\\w+ templates?',
   // A code host gives this name to a downloaded repository.
@@ -120,8 +124,8 @@ function findGuidePlace(file: string): GuidePlace | undefined {
   if (manualIndex === -1 && !README.test(name)) return undefined;
   const component = manualIndex === -1 ? folders : folders.slice(0, manualIndex);
   // A test suite's own README says how to run it. Those below it belong to test data.
-  const isTeamsOwn = isProjectFolder(`${component.join('/')}/`) || /^(?:tests?|e2e)$/i.test(getParent(file));
-  if (!isTeamsOwn) return undefined;
+  const isWrittenByTeam = isProjectFolder(`${component.join('/')}/`) || /^(?:tests?|e2e)$/i.test(getParent(file));
+  if (!isWrittenByTeam) return undefined;
   return component.some((folder) => FOREIGN_FOLDER.test(toWords(folder))) ? undefined : 'component';
 }
 
@@ -133,8 +137,8 @@ function findLanguageFolder(file: string): string | undefined {
 }
 
 /**
- * Creates a test for translated copies. A name such as `it` or `de` counts as a language only beside an original, so a
- * team that writes in one language keeps its guides.
+ * Creates a test for translated copies. A name such as `it` or `de` is taken for a language only if the original pages
+ * exist too, so a team that writes in one language keeps its guides.
  */
 function createTranslationTest(files: readonly string[]): (file: string) => boolean {
   // Both `docs/en/a.md` and `docs/a.en.md` become `docs/a.md`.

@@ -1,6 +1,10 @@
 /**
- * Finds the lines that a guide kept under 0.10.0, if its index is gone, as it is after a restore. That version stored
- * the lines at an erasure, but not that an edit removed one. So the file's history decides.
+ * Recovers a guide's "kept lines" for a mirror that last ran under version 0.10.0 and has lost its guide index, as it
+ * does in a restore. A kept line is one that the guide already had when the same line was erased elsewhere (see
+ * `kept-lines.ts`). `KeptLineTracker` calls this.
+ *
+ * Version 0.10.0 stored those lines at the time of the erasure, but didn't store that a later edit removed one. So this
+ * looks for such edits in the file's Git history.
  */
 
 import { type Guide, toSearchableText } from '../../../core/documents/guides/guide';
@@ -12,7 +16,7 @@ import { listComparableLines } from '../../withholding/comparable-lines';
 import type { PassFacts } from './guide-sources';
 import { tryRead } from './tip-files';
 
-/** A guide with a longer history waits for an operator. */
+/** A guide with a longer history gets no kept lines, so it is held back until an operator releases it. */
 const MAX_VERSIONS = 200;
 
 const listLines = (guide: Guide | undefined): readonly string[] =>
@@ -21,10 +25,7 @@ const listLines = (guide: Guide | undefined): readonly string[] =>
 async function readLines(clone: string, path: string, blob: string | undefined): Promise<ReadonlySet<string>> {
   if (blob === undefined) return new Set();
   for await (const { bytes } of readGitBlobs(clone, [blob], MAX_GUIDE_BYTES)) {
-    const guide = tryRead(
-      () => parseGuide(path, bytes),
-      () => undefined,
-    );
+    const guide = tryRead(() => parseGuide(path, bytes));
     return new Set(listLines(guide));
   }
   return new Set();

@@ -1,4 +1,10 @@
-/** How released versions read a guide. Hubs store hashes of those texts, so these readings must not change. */
+/**
+ * Converts a guide's file to text as versions 0.9.0 and 0.10.0 did. A `Reading` is the set of steps that `parseGuide`
+ * uses for that.
+ *
+ * Hubs store hashes of the text that those versions erased or released. `hold-guide.ts` can recognize that text only by
+ * producing it again, so the results here must not change.
+ */
 
 import { isTemplatedPage } from '../../../core/documents/guides/page-names';
 import { MAX_TITLE_LENGTH } from '../../../core/documents/guides/page-title';
@@ -12,6 +18,7 @@ import { splitPageByLines } from '../../../core/model/context-files/front-matter
 /** Matches the code of the ERB tag `<%= link_to "Label", "url" %>`. */
 const LINK_HELPER = /^=\s*link_to[ (]\s*(["'])([^"'\n]*)\1,\s*(["'])([^"'\s]*)\3/;
 
+/** Turns the code of a `link_to` tag into a Markdown link, and any other ERB code into nothing. */
 function printLink(code: string): string {
   const [, , label, , url] = LINK_HELPER.exec(code) ?? [];
   return label === undefined ? '' : `[${label}](${url})`;

@@ -20,9 +20,10 @@ import type { Tip } from './doubts';
 import type { RecordGuard } from './record-guard';
 import type { ProjectChains, TipItem } from './tip';
 
-/** What a pass has read for its entries. */
+/** What a pass has read and decided for its entries, which the planning of guides and images builds on. */
 export interface PassFacts {
   readonly request: PlanRequest;
+  /** The project's folder in the repository with a trailing slash, or '' for the root. */
   readonly prefix: string;
   readonly tip: Tip;
   readonly items: readonly TipItem[];

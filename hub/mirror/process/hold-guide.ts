@@ -42,10 +42,7 @@ const hasUnknownRedaction = (redactions: readonly GuideHold[]): boolean =>
   redactions.some(({ hasErasedLines }) => hasErasedLines !== true);
 
 const tryParse = (path: string, bytes: Buffer, reading?: Reading): Guide | undefined =>
-  tryRead(
-    () => parseGuide(path, bytes, reading),
-    () => undefined,
-  );
+  tryRead(() => parseGuide(path, bytes, reading));
 
 /**
  * Whether a redacted guide still has exactly the text that was erased. A page without a heading gets its title from its
@@ -67,8 +64,8 @@ function listFindings({ guide, bytes }: ChangedGuide, { withheld }: PassFacts): 
   const former = withheld.isEmpty ? undefined : tryParse(guide.path, bytes, READING_0_10);
   if (former === undefined || getText(former) === getText(guide)) return findings;
 
-  const knownTexts = new Set(findings.map(({ text }) => text));
-  const formerFindings = find(getText(former)).filter(({ cause, text }) => cause !== 'secret' && !knownTexts.has(text));
+  const foundTexts = new Set(findings.map(({ text }) => text));
+  const formerFindings = find(getText(former)).filter(({ cause, text }) => cause !== 'secret' && !foundTexts.has(text));
   return [...findings, ...formerFindings];
 }
 
@@ -101,31 +98,36 @@ function createFormerReleaseTest(
 function describeHold(
   { guide, redactions }: ChangedGuide,
   project: string,
-  openFindings: readonly Finding[],
+  unexcusedFindings: readonly Finding[],
   redactionKeys: readonly string[],
 ): HeldGuide {
   const file = guide.path;
   const isRedacted = redactionKeys.length > 0;
-  const reason = isRedacted || openFindings.some(({ cause }) => cause !== 'secret') ? WITHHELD : 'secret';
-  const redactionNote = hasUnknownRedaction(redactions)
+  const reason = isRedacted || unexcusedFindings.some(({ cause }) => cause !== 'secret') ? WITHHELD : 'secret';
+  const redactionMessage = hasUnknownRedaction(redactions)
     ? "It was redacted, and the hub can't tell whether it was cleaned."
     : 'It was redacted.';
-  const problem = [isRedacted ? redactionNote : '', describeFindings(openFindings)].join(' ').trim();
+  const problem = [isRedacted ? redactionMessage : '', describeFindings(unexcusedFindings)].join(' ').trim();
 
-  // No release excuses a final finding, so the hold gets no key.
-  if (openFindings.some(({ isFinal }) => isFinal)) return { file, reason, message: problem, isWaiting: !isRedacted };
+  // A ctx token can't be released, so the operator gets no release key for this guide.
+  if (unexcusedFindings.some(({ isFinal }) => isFinal))
+    return { file, reason, message: problem, isWaiting: !isRedacted };
 
-  const findingKeys = openFindings.map((finding) => toFindingKey(file, redactions, finding));
-  const key = [...new Set([...redactionKeys, ...findingKeys])].join(' ');
-  const message = addReleaseAdvice(problem, project, file, key);
-  return { file, reason, message, key, isWaiting: !isRedacted };
+  const findingKeys = unexcusedFindings.map((finding) => toFindingKey(file, redactions, finding));
+  const releaseKey = [...new Set([...redactionKeys, ...findingKeys])].join(' ');
+  const message = addReleaseAdvice(problem, project, file, releaseKey);
+  return { file, reason, message, key: releaseKey, isWaiting: !isRedacted };
 }
 
 /**
- * @param kept is told which lines the guide keeps, if it may be published
+ * @param keptLineTracker is told which lines the guide keeps, if it may be published
  * @returns undefined if the guide may be published
  */
-export function findGuideHold(changed: ChangedGuide, facts: PassFacts, kept: KeptLineTracker): HeldGuide | undefined {
+export function findGuideHold(
+  changed: ChangedGuide,
+  facts: PassFacts,
+  keptLineTracker: KeptLineTracker,
+): HeldGuide | undefined {
   const { guide, redactions } = changed;
   const { request } = facts;
   const file = guide.path;
@@ -139,11 +141,11 @@ export function findGuideHold(changed: ChangedGuide, facts: PassFacts, kept: Kep
   const unreleased = redactions.filter((hold) => !isReleasedHold(hold, request.allowed));
   // Kept lines aren't excused until the redactions are released, because one of those lines may have been the reason.
   const isKept = ({ cause, text: line }: Finding): boolean =>
-    cause !== 'secret' && unreleased.length === 0 && kept.has(file, line);
+    cause !== 'secret' && unreleased.length === 0 && keptLineTracker.has(file, line);
   const wasReleased = createFormerReleaseTest(changed, findings, allowed);
   const isExcused = (finding: Finding): boolean =>
     allowed.has(toFindingKey(file, redactions, finding)) || wasReleased(finding) || isKept(finding);
-  const openFindings = findings.filter((finding) => finding.isFinal === true || !isExcused(finding));
+  const unexcusedFindings = findings.filter((finding) => finding.isFinal === true || !isExcused(finding));
 
   // List the releases that the guide's own redactions still need. If the hub doesn't know what was redacted, it can't
   // tell whether a version is clean, so each new text needs a release.
@@ -153,10 +155,10 @@ export function findGuideHold(changed: ChangedGuide, facts: PassFacts, kept: Kep
     if (!allowed.has(textKey)) redactionKeys.push(textKey);
   }
 
-  if (openFindings.length > 0 || redactionKeys.length > 0)
-    return describeHold(changed, request.settings.project, openFindings, redactionKeys);
+  if (unexcusedFindings.length > 0 || redactionKeys.length > 0)
+    return describeHold(changed, request.settings.project, unexcusedFindings, redactionKeys);
 
   const keptLines = findings.filter(isKept).map((finding) => finding.text);
-  kept.publish(guide, keptLines);
+  keptLineTracker.publish(guide, keptLines);
   return undefined;
 }

@@ -11,7 +11,7 @@ import { parseRecordContent } from '../../../core/model/fields/record-content';
 import { listImages } from '../../../core/reading/page/list-images';
 import type { GuideHold } from '../../state/guide-holds';
 import { isReleasedHold } from '../../withholding/guide-releases';
-import { knowsImagesOf, type PageKey } from '../../withholding/withheld-images';
+import { hasStoredImages, type PageKey } from '../../withholding/withheld-images';
 import type { PassFacts } from './guide-sources';
 import { tryRead } from './tip-files';
 
@@ -30,18 +30,15 @@ const IMAGE_MARKUP = /!\[|img|image|figure|\0/i;
 async function readGuides({ tip }: PassFacts, paths: readonly string[]): Promise<IllustratedPage[]> {
   const { files } = tip;
   const unloadedPaths = paths.filter((path) => !files.loaded.has(path));
-  const readers = await files.read(unloadedPaths, MAX_GUIDE_BYTES);
+  const contents = await files.read(unloadedPaths, MAX_GUIDE_BYTES);
 
   const readDocument = (path: string): string | undefined => {
-    const bytes = files.loaded.get(path) ?? readers.get(path)?.();
+    const bytes = files.loaded.get(path) ?? contents.get(path)?.();
     if (bytes === undefined || !IMAGE_MARKUP.test(bytes.toString('latin1'))) return undefined;
     return parseGuide(path, bytes)?.document;
   };
   return paths.map((path) => {
-    const document = tryRead(
-      () => readDocument(path),
-      () => undefined,
-    );
+    const document = tryRead(() => readDocument(path));
     return { key: `guide ${path}`, path, sources: listImages(document ?? '') };
   });
 }
@@ -54,8 +51,8 @@ function readRecord(id: string, content: string): IllustratedPage[] {
 }
 
 /**
- * Lists the pages with images that readers have once the pass is done. An ADR counts only if readers get the text that
- * it has in the newest commit.
+ * Lists the pages with images that readers have once the pass is done. An ADR is included only if readers get the text
+ * that it has in the newest commit.
  */
 export async function listPublishedPages(
   facts: PassFacts,
@@ -67,7 +64,7 @@ export async function listPublishedPages(
   const records: IllustratedPage[] = [];
   for (const { kind, id, file, content } of items) {
     if (kind !== 'record' || unpublishedFiles.has(file)) continue;
-    const version = planned.get(content) ?? chains.find(id)?.counting;
+    const version = planned.get(content) ?? chains.find(id)?.lastFinal;
     if (version?.content === content) records.push(...readRecord(version.id, content));
   }
 
@@ -78,23 +75,23 @@ export async function listPublishedPages(
 /**
  * Lists the withheld pages. If the hub doesn't know which images one showed, as when it was hidden before `--images`,
  * they are read from its text.
- * @param isKnown whether the hub has noted a page's images, but not yet stored their hashes
+ * @param hasUnstoredImages whether the hub has a page's images in memory, and has yet to store their hashes
  */
 export async function listWithheldPages(
   facts: PassFacts,
   holds: readonly GuideHold[],
-  isKnown: (page: PageKey) => boolean,
+  hasUnstoredImages: (page: PageKey) => boolean,
 ): Promise<readonly IllustratedPage[]> {
   const { items, chains, withheld } = facts;
-  const needsReading = (page: PageKey): boolean => !isKnown(page) && !knowsImagesOf(withheld.erased, page);
-  const tipContents = new Map(items.map(({ id, content }) => [chains.find(id)?.counting?.id, content]));
+  const needsReading = (page: PageKey): boolean => !hasUnstoredImages(page) && !hasStoredImages(withheld.erased, page);
+  const tipContents = new Map(items.map(({ id, content }) => [chains.find(id)?.lastFinal?.id, content]));
 
-  // Drafts don't count. Any writer can share one and retract it, which must not hold back an image.
+  // Drafts are ignored. Any writer can share one and retract it, which must not hold back an image.
   const versions = chains.versions.filter(({ isWithheld, meta }) => isWithheld && meta?.draft === undefined);
   const records: IllustratedPage[] = [];
   for (const { id, hiddenContent = '' } of versions) {
     const key = `entry ${id}` as const;
-    // A hidden version still has its text. An erased one doesn't, so the file's present text stands in for it.
+    // A hidden version still has its text. An erased one doesn't, so the file's present text is read instead.
     const content = hiddenContent === '' ? tipContents.get(id) : hiddenContent;
     if (content !== undefined && needsReading(key)) records.push(...readRecord(id, content));
     else records.push({ key, path: '', sources: [] });

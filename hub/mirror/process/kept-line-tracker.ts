@@ -25,9 +25,12 @@ function hashWithheld({ erasedLines, withheldIds, guideHolds = [] }: ProjectLog)
 }
 
 /** Lists the paths whose indexed guide is what readers last got. An index may have missed another node's commit. */
-async function listCurrentPaths({ request, withheld }: PassFacts, known: GuideRequest): Promise<ReadonlySet<string>> {
+async function listCurrentPaths(
+  { request, withheld }: PassFacts,
+  guideRequest: GuideRequest,
+): Promise<ReadonlySet<string>> {
   const { clone, settings } = request;
-  const { hashes, keptLines } = known;
+  const { hashes, keptLines } = guideRequest;
   // After a pass of 0.10.0, only the index knows what readers have.
   if (keptLines === undefined || withheld.isEmpty || hashes.size === 0) return new Set(hashes.keys());
 
@@ -35,9 +38,11 @@ async function listCurrentPaths({ request, withheld }: PassFacts, known: GuideRe
   if (guideCommit === undefined || !(await hasCommittedPath(clone, guideCommit, folder))) return new Set();
 
   const published = await TipFiles.open(clone, folder, guideCommit);
-  const held = new Set(keptLines.heldPaths);
-  const isCurrent = (path: string): boolean => hashes.get(path)?.split(' ')[1] === published.getBlob(path);
-  return new Set([...hashes.keys()].filter((path) => !held.has(path) && isCurrent(path)));
+  const heldPaths = new Set(keptLines.heldPaths);
+  // A guide's hash starts with the parser's version and the file's blob. See `getHash` in `plan-guides.ts`.
+  const getIndexedBlob = (path: string): string | undefined => hashes.get(path)?.split(' ')[1];
+  const isCurrent = (path: string): boolean => getIndexedBlob(path) === published.getBlob(path);
+  return new Set([...hashes.keys()].filter((path) => !heldPaths.has(path) && isCurrent(path)));
 }
 
 /** @returns undefined if the hub is just replacing the file, or it is lost */
@@ -51,12 +56,12 @@ function readStoredGuides({ indexFile }: GuideRequest): readonly Guide[] | undef
 
 export class KeptLineTracker {
   /** The hashes of each guide's kept lines, by path. */
-  private readonly pages: Map<string, ReadonlySet<string>>;
+  private readonly hashesByPath: Map<string, ReadonlySet<string>>;
   private readonly allowed: ReadonlySet<string>;
   /** What `hashWithheld` returned when the kept lines were last brought up to date. */
   private basis: string;
-  /** Whether neither the settings nor an index say what readers had. */
-  private readonly hasNoRecord: boolean;
+  /** Whether only Git's history can say which lines the guides keep, because neither the settings nor an index do. */
+  private readonly isHistoryOnlySource: boolean;
 
   private constructor(
     private readonly facts: PassFacts,
@@ -65,46 +70,47 @@ export class KeptLineTracker {
     readonly currentPaths: ReadonlySet<string>,
     previous: KeptLines | undefined,
   ) {
-    this.hasNoRecord = previous === undefined && currentPaths.size === 0;
-    this.pages = new Map(readKeptHashes(previous));
+    this.isHistoryOnlySource = previous === undefined && currentPaths.size === 0;
+    this.hashesByPath = new Map(readKeptHashes(previous));
     this.allowed = new Set(facts.request.allowed);
     this.basis = previous?.basis ?? '';
   }
 
-  /** @param holds those that apply to each guide */
+  /** @param holds the reasons to keep each guide from readers, such as a redaction, by path */
   static async open(
     facts: PassFacts,
-    known: GuideRequest,
+    guideRequest: GuideRequest,
     holds: ReadonlyMap<string, readonly GuideHold[]>,
   ): Promise<KeptLineTracker> {
-    const tracker = new KeptLineTracker(facts, holds, await listCurrentPaths(facts, known), known.keptLines);
-    tracker.addMissedErasures(known);
+    const currentPaths = await listCurrentPaths(facts, guideRequest);
+    const tracker = new KeptLineTracker(facts, holds, currentPaths, guideRequest.keptLines);
+    tracker.addMissedErasures(guideRequest);
     return tracker;
   }
 
-  /** If nothing records what readers had, finds a guide's kept lines in Git. Call this before checking it for holds. */
+  /** Finds a guide's kept lines in Git's history, if they are stored nowhere else. Call this before `findGuideHold`. */
   async addFormerLines(guide: Guide): Promise<void> {
-    if (!this.hasNoRecord || this.facts.withheld.isEmpty) return;
+    if (!this.isHistoryOnlySource || this.facts.withheld.isEmpty) return;
     const lines = await listFormerKeptLines(guide, this.facts);
-    this.pages.set(guide.path, new Set(lines.map((line) => hashKeptLine(guide.path, line))));
+    this.hashesByPath.set(guide.path, new Set(lines.map((line) => hashKeptLine(guide.path, line))));
   }
 
   has(path: string, line: string): boolean {
-    return this.pages.get(path)?.has(hashKeptLine(path, line)) === true;
+    return this.hashesByPath.get(path)?.has(hashKeptLine(path, line)) === true;
   }
 
   /**
-   * Notes that a guide is published. It stops keeping the lines that it no longer has.
+   * Updates the kept lines of a guide that the pass publishes. The lines that it no longer has are dropped.
    * @param excused the withheld lines that didn't hold it back because they were kept
    */
   publish(guide: Guide, excused: readonly string[]): void {
     const hashes = excused.map((line) => hashKeptLine(guide.path, line));
-    this.pages.set(guide.path, new Set([...hashes, ...this.hashWithheldLines(guide)]));
+    this.hashesByPath.set(guide.path, new Set([...hashes, ...this.hashWithheldLines(guide)]));
   }
 
   /** Returns the kept lines to store. A guide that readers don't get keeps nothing. */
   finish(publishedPaths: ReadonlySet<string>, heldPaths: readonly string[]): KeptLines {
-    const pages = new Map([...this.pages].filter(([path]) => publishedPaths.has(path)));
+    const pages = new Map([...this.hashesByPath].filter(([path]) => publishedPaths.has(path)));
     return { basis: this.basis, pages: formatKeptHashes(pages), heldPaths: heldPaths.toSorted() };
   }
 
@@ -112,15 +118,17 @@ export class KeptLineTracker {
    * Adds the lines that were withheld since the last pass, since the erasing node may have had no index, or an
    * older version. They come from the stored documents, since a newer parser may find text that readers never had.
    */
-  private addMissedErasures(known: GuideRequest): void {
+  private addMissedErasures(guideRequest: GuideRequest): void {
     const basis = hashWithheld(this.facts.request.log);
     if (basis === this.basis) return;
 
-    const guides = this.facts.withheld.isEmpty || this.currentPaths.size === 0 ? [] : readStoredGuides(known);
+    const guides = this.facts.withheld.isEmpty || this.currentPaths.size === 0 ? [] : readStoredGuides(guideRequest);
     if (guides === undefined) return;
 
-    for (const guide of guides.filter(({ path }) => this.currentPaths.has(path)))
-      this.pages.set(guide.path, new Set([...(this.pages.get(guide.path) ?? []), ...this.hashWithheldLines(guide)]));
+    for (const guide of guides.filter(({ path }) => this.currentPaths.has(path))) {
+      const storedHashes = this.hashesByPath.get(guide.path) ?? [];
+      this.hashesByPath.set(guide.path, new Set([...storedHashes, ...this.hashWithheldLines(guide)]));
+    }
     this.basis = basis;
   }
 

@@ -1,6 +1,8 @@
 /**
- * Lays a record out as a mirror of 0.7.0 did. Of a text that was redacted then, the hub has only the hash of that
- * layout.
+ * Converts a record (an ADR) into entries exactly as a mirror of version 0.7.0 did.
+ *
+ * If such an entry was redacted, the hub has only the hash of its text. `find-hold.ts` compares that with the hash of
+ * this result, so that it doesn't publish the same record again in today's layout.
  */
 
 import { convertSources, parseSource } from '../../../core/integrations/import/convert-sources';

@@ -18,14 +18,14 @@ import { isRemoval } from '../../../core/model/lifecycle/verdicts';
 import { type Chain, type ProjectChains, type TipItem } from './tip';
 
 /** Describes a chain, which is all versions of one entry, in the form that `matchRecords` compares with a record. */
-function describeChain({ id, versions, shown, counting }: Chain): KnownEntry & { readonly id: string } {
+function describeChain({ id, versions, shown, lastFinal }: Chain): KnownEntry & { readonly id: string } {
   const version = shown ?? versions.findLast(({ isWithheld }) => !isWithheld);
   return {
     id,
     ids: [id, ...versions.map((other) => other.id)],
     path: version && findRecordPath(version),
     title: version && getTitle(version.content),
-    draft: counting === undefined ? parseRecordContent(version?.content ?? '') : undefined,
+    draft: lastFinal === undefined ? parseRecordContent(version?.content ?? '') : undefined,
   };
 }
 
@@ -51,7 +51,7 @@ function matchCopies({ entries, copyPaths, records, chains, isReadable }: MatchI
   }
   const copiesByRecord = matchRecords(records, copies, sha256);
 
-  // A record without a key is a whole file, and not one of several in a decision log.
+  // A record with an empty `key` is a whole file, and not one of several in a decision log such as `DECISIONS.md`.
   const wholeRecords = records.filter(({ key }) => key === '');
   const wholeFiles = new Set(wholeRecords.flatMap(({ path, formerPaths = [] }) => [path, ...formerPaths]));
   // Earlier versions also made copies of a record's parts, and of files that aren't records.
@@ -122,7 +122,7 @@ function assignEntryIds(entries: readonly TipItem[], chains: ProjectChains, clai
 
   return entries.map((item) => {
     const id = ids.get(item) ?? item.id;
-    return id === item.id ? item : { ...item, id, ownId: item.id };
+    return id === item.id ? item : { ...item, id, derivedId: item.id };
   });
 }
 
@@ -143,13 +143,13 @@ function assignRecordIds(
 
   // A record takes the ID of the first of these that it matches.
   // 1. A published entry that isn't retired.
-  continueChains(({ counting, shown }) => counting !== undefined && !isRemoval(shown?.content));
+  continueChains(({ lastFinal, shown }) => lastFinal !== undefined && !isRemoval(shown?.content));
   // 2. Its imported copy, because other entries refer to the copy by its ID.
   for (const [record, { id }] of copiesByRecord) {
     if (!ids.has(record) && claims.isFree(id)) ids.set(record, claims.claim(id));
   }
   // 3. A retired entry.
-  continueChains(({ counting }) => counting !== undefined);
+  continueChains(({ lastFinal }) => lastFinal !== undefined);
   // 4. An entry that has only drafts.
   continueChains(() => true);
 

@@ -1,4 +1,7 @@
-/** Remembers who added each record and when, so that only a new record costs a walk through the history. */
+/**
+ * Finds who added each record (ADR) and when, for the records that state no author or date. The results are cached, so
+ * that only a new record needs a walk through Git's history.
+ */
 
 import fsp from 'node:fs/promises';
 import * as z from 'zod';
@@ -9,7 +12,7 @@ import { resolveGitPath } from '../../../core/machine/git/working-files';
 
 const cacheSchema = z.array(z.tuple([z.string(), z.object({ day: z.string(), author: z.string() }).partial()]));
 
-/** The cache is part of the clone. If it is missing or torn, the history gives the answers again. */
+/** The cache is a file in the clone's `.git` folder. If it is missing or corrupt, the history is read again. */
 export async function findOrigins(
   clone: string,
   files: readonly string[],

@@ -1,4 +1,10 @@
-/** Decides which guides a pass publishes, removes and holds back. It parses only those that the index lacks. */
+/**
+ * Decides which guides (pages such as a README) a pass publishes, removes and holds back. `planFromClone` calls
+ * `planGuides` after it has planned the entries.
+ *
+ * The "index" is the hub's store of the published guides, and `GuideRequest` says what it has now. A guide that the
+ * index already has is usually not parsed again.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import { onHubError } from '../../../core/base/errors';
@@ -36,7 +42,7 @@ import type { RecordGuard } from './record-guard';
 import { tryRead } from './tip-files';
 
 /** Increase this when the parser or the secret scanner changes, so that mirrors read their guides again. */
-const READER_VERSION = 5;
+const PARSER_VERSION = 5;
 
 interface GuidePlan {
   readonly guides: GuideReport;
@@ -90,7 +96,7 @@ async function readChanged(
   facts: PassFacts,
   paths: readonly string[],
   holds: ReadonlyMap<string, readonly GuideHold[]>,
-  kept: KeptLineTracker,
+  keptLineTracker: KeptLineTracker,
 ) {
   const guides: Guide[] = [];
   const held: HeldGuide[] = [];
@@ -106,8 +112,8 @@ async function readChanged(
       continue;
     }
 
-    await kept.addFormerLines(guide);
-    const hold = findGuideHold({ guide, bytes: read(), redactions: holds.get(file) ?? [] }, facts, kept);
+    await keptLineTracker.addFormerLines(guide);
+    const hold = findGuideHold({ guide, bytes: read(), redactions: holds.get(file) ?? [] }, facts, keptLineTracker);
     if (hold === undefined) guides.push(guide);
     else held.push(hold);
   }
@@ -153,14 +159,14 @@ async function findGuideFilesUrl({ clone, settings }: PlanRequest): Promise<stri
   });
 }
 
-async function plan(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
+async function plan(facts: PassFacts, guideRequest: GuideRequest): Promise<GuidePlan> {
   // Choose the guides by their paths. Without `--guides`, counting them is all that is needed.
   const { request, tip } = facts;
   const pages = await listMirroredPages(facts);
-  if (pages.errors.length > 0) return publishNone(known, pages.errors);
+  if (pages.errors.length > 0) return publishNone(guideRequest, pages.errors);
 
   const guard = await createRecordGuard(facts, pages);
-  const chosen = await chooseGuides(facts, pages, guard, known);
+  const chosen = await chooseGuides(facts, pages, guard, guideRequest);
   const paths = chosen.paths.filter((file) => !BAD_PATH.test(file));
   const filesUrl = await findGuideFilesUrl(request);
   const report = {
@@ -173,27 +179,37 @@ async function plan(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
     awaitingCount: chosen.awaitingCount,
   };
   const findImages = async (shownPaths: readonly string[]) =>
-    known.images && planImages(facts, { pages, chosen, paths: shownPaths, holds: known.holds }, known.images);
+    guideRequest.images &&
+    planImages(facts, { pages, chosen, paths: shownPaths, holds: guideRequest.holds }, guideRequest.images);
   if (request.settings.guides !== true) return { guides: { ...report, images: (await findImages(paths))?.report } };
 
   // The index has a guide already if its blob, the parser's version and its links' address are the same.
   const urlHash = filesUrl === undefined ? '' : ` ${sha256Hex(filesUrl).slice(0, 16)}`;
-  const getHash = (file: string): string => `${READER_VERSION} ${tip.files.getBlob(file) ?? ''}${urlHash}`;
-  const isIndexed = (file: string): boolean => known.hashes.get(file) === getHash(file);
+  const getHash = (file: string): string => `${PARSER_VERSION} ${tip.files.getBlob(file) ?? ''}${urlHash}`;
+  const isIndexed = (file: string): boolean => guideRequest.hashes.get(file) === getHash(file);
   const changedPaths = paths.filter((file) => !isIndexed(file));
 
   // Set aside those that are hidden, or are the source of a withheld entry. Then read and check the others.
-  const { active, sources } = await traceGuides(facts, paths, new Set(changedPaths), known);
+  const { active, sources } = await traceGuides(facts, paths, new Set(changedPaths), guideRequest);
   const withheld = listWithheldGuides(active);
   const withheldFiles = new Set(withheld.map(({ file }) => file));
 
-  const kept = await KeptLineTracker.open(facts, known, active);
+  const keptLineTracker = await KeptLineTracker.open(facts, guideRequest, active);
   // A redacted guide may have been cleaned and released, which every pass checks.
-  const needsReading = (file: string): boolean => !isIndexed(file) || !kept.currentPaths.has(file) || active.has(file);
-  const openPaths = paths.filter((file) => !withheldFiles.has(file));
-  const { guides, held, skipped } = await readChanged(facts, openPaths.filter(needsReading), active, kept);
+  const needsReading = (file: string): boolean =>
+    !isIndexed(file) || !keptLineTracker.currentPaths.has(file) || active.has(file);
+  const publishablePaths = paths.filter((file) => !withheldFiles.has(file));
+  const { guides, held, skipped } = await readChanged(
+    facts,
+    publishablePaths.filter(needsReading),
+    active,
+    keptLineTracker,
+  );
 
-  const published = new Set([...openPaths.filter((file) => !needsReading(file)), ...guides.map(({ path }) => path)]);
+  const published = new Set([
+    ...publishablePaths.filter((file) => !needsReading(file)),
+    ...guides.map(({ path }) => path),
+  ]);
   const changed = guides.filter(({ path }) => !isIndexed(path));
   const chapters = listChapters(facts, [...published].sort(), guard);
   const images = await findImages([...published]);
@@ -211,15 +227,15 @@ async function plan(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
     },
     guideUpdate: {
       changed: changed.map((guide) => ({ ...guide, filesUrl, hash: getHash(guide.path) })),
-      removed: [...known.hashes.keys()].filter((file) => !published.has(file)),
+      removed: [...guideRequest.hashes.keys()].filter((file) => !published.has(file)),
       sources,
-      keptLines: kept.finish(
+      keptLines: keptLineTracker.finish(
         published,
         held.map(({ file }) => file),
       ),
       waiting: held.filter(({ isWaiting }) => isWaiting).map(({ file }) => file),
-      chapters: isDeepStrictEqual(chapters, known.chapters) ? undefined : chapters,
-      isFirst: known.hashes.size === 0,
+      chapters: isDeepStrictEqual(chapters, guideRequest.chapters) ? undefined : chapters,
+      isFirst: guideRequest.hashes.size === 0,
       images: images?.plan,
     },
     guideCheck: {
@@ -247,9 +263,9 @@ async function addLastChanges(planned: GuidePlan, { request, prefix }: PassFacts
 }
 
 /** Plans a pass's guides. If they exceed a limit, none are published, but the pass goes on with the entries. */
-export async function planGuides(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
-  if (known.refusal !== undefined) return publishNone(known, [known.refusal]);
-  return plan(facts, known)
+export async function planGuides(facts: PassFacts, guideRequest: GuideRequest): Promise<GuidePlan> {
+  if (guideRequest.refusal !== undefined) return publishNone(guideRequest, [guideRequest.refusal]);
+  return plan(facts, guideRequest)
     .then((planned) => addLastChanges(planned, facts))
-    .catch(onHubError(({ message }) => publishNone(known, [message]), 'too_large'));
+    .catch(onHubError(({ message }) => publishNone(guideRequest, [message]), 'too_large'));
 }

@@ -79,11 +79,11 @@ const listPaths = (uses: readonly Use[]): string[] => uses.map(({ path }) => pat
 async function readContents(
   { request, withheld }: PassFacts,
   blobs: readonly string[],
-  known: ImageRequest['files'],
+  acceptedFiles: ImageRequest['files'],
 ): Promise<ReadonlyMap<string, Content>> {
-  const contents = new Map<string, Content>(blobs.map((blob) => [blob, { file: known.get(blob) }]));
+  const contents = new Map<string, Content>(blobs.map((blob) => [blob, { file: acceptedFiles.get(blob) }]));
   const needsReading = (blob: string): boolean => {
-    const type = known.get(blob)?.type;
+    const type = acceptedFiles.get(blob)?.type;
     return type === undefined || type === 'image/svg+xml';
   };
   const unread = blobs.filter(needsReading);
@@ -123,28 +123,36 @@ function findImageHold(
 ): HeldGuide | undefined {
   const blob = image?.blob ?? '';
   const isUnreleased = (key: string): boolean => !request.allowed.includes(key);
-  const toKey = (finding: Finding): string => toFindingKey(file, [], finding);
-  const pageKeys = listWithholdingPages(blob, withheldPages, withheld.erased)
+  const toReleaseKey = (finding: Finding): string => toFindingKey(file, [], finding);
+  const pageReleaseKeys = listWithholdingPages(blob, withheldPages, withheld.erased)
     .map((page) => toImageReleaseKey(blob, page, holds))
     .filter(isUnreleased);
-  const openFindings = findings.filter((finding) => finding.isFinal === true || isUnreleased(toKey(finding)));
-  if (pageKeys.length + openFindings.length === 0) return undefined;
+  const unexcusedFindings = findings.filter(
+    (finding) => finding.isFinal === true || isUnreleased(toReleaseKey(finding)),
+  );
+  if (pageReleaseKeys.length + unexcusedFindings.length === 0) return undefined;
 
-  const reason = pageKeys.length > 0 || openFindings.some(({ cause }) => cause !== 'secret') ? WITHHELD : 'secret';
-  const pageNote = pageKeys.length > 0 ? 'A page that showed it was retracted, redacted or hidden.' : '';
-  const message = `${pageNote} ${describeFindings(openFindings)}`.trim();
-  // No release excuses a final finding, so the hold gets no key.
-  if (openFindings.some(({ isFinal }) => isFinal)) return { file, reason, message };
+  const reason =
+    pageReleaseKeys.length > 0 || unexcusedFindings.some(({ cause }) => cause !== 'secret') ? WITHHELD : 'secret';
+  const pageMessage = pageReleaseKeys.length > 0 ? 'A page that showed it was retracted, redacted or hidden.' : '';
+  const message = `${pageMessage} ${describeFindings(unexcusedFindings)}`.trim();
+  // A ctx token can't be released, so the operator gets no release key for this image.
+  if (unexcusedFindings.some(({ isFinal }) => isFinal)) return { file, reason, message };
 
-  const key = [...new Set([...pageKeys, ...openFindings.map(toKey)])].join(' ');
-  return { file, reason, key, message: addReleaseAdvice(message, request.settings.project, file, key) };
+  const releaseKey = [...new Set([...pageReleaseKeys, ...unexcusedFindings.map(toReleaseKey)])].join(' ');
+  return {
+    file,
+    reason,
+    key: releaseKey,
+    message: addReleaseAdvice(message, request.settings.project, file, releaseKey),
+  };
 }
 
 /** Finds the pages' images, reads them, and decides which readers get. Without `--images`, this only counts them. */
 export async function planImages(
   facts: PassFacts,
   choice: GuideChoice,
-  known: ImageRequest,
+  imageRequest: ImageRequest,
 ): Promise<{
   readonly report: ImageReport;
   readonly plan: ImagePlan;
@@ -168,15 +176,15 @@ export async function planImages(
   const paths = [...new Set(listPaths(uses.filter(({ problem }) => problem === undefined)))];
   // While `excludeGuides` is broken, no new image is added, because its folder may be meant to be excluded.
   const isPinned = choice.chosen.pinnedPaths !== undefined;
-  const blobs = [...new Set(paths.map(getBlob))].filter((blob) => !isPinned || known.files.has(blob));
-  const contents = await readContents(facts, blobs.slice(0, MAX_IMAGES), known.files);
+  const blobs = [...new Set(paths.map(getBlob))].filter((blob) => !isPinned || imageRequest.files.has(blob));
+  const contents = await readContents(facts, blobs.slice(0, MAX_IMAGES), imageRequest.files);
 
   // Hold back the images that a withheld page showed, and those with a secret or a withheld line.
-  const withheldPages = await listWithheldPages(facts, choice.holds, (page) => known.withheld.has(page));
+  const withheldPages = await listWithheldPages(facts, choice.holds, (page) => imageRequest.withheld.has(page));
   const withheld: PageBlobs = new Map(
     withheldPages.map(({ key, path, sources }) => {
       const shown = sources.map((src) => finder.find(src, path)).filter((file) => file !== undefined);
-      return [key, known.withheld.get(key) ?? shown.map(getBlob)];
+      return [key, imageRequest.withheld.get(key) ?? shown.map(getBlob)];
     }),
   );
 

@@ -2,7 +2,7 @@
  * Decides what a pass (one update of a mirror) publishes, retires and holds back. It compares two things:
  *
  * - the "items": the entries, records and rules at the tip, which is the branch's newest commit
- * - the "chains": all versions of each entry on the hub. A chain's `counting` version is its last one that isn't a
+ * - the "chains": all versions of each entry on the hub. A chain's `lastFinal` version is its last one that isn't a
  *   draft, and its `shown` version is the last such one that isn't withheld from readers.
  *
  * Where they differ, the tip always wins, and commit times play no part. Start at `planPass`.
@@ -44,7 +44,7 @@ export interface PassInput extends HoldInput {
   readonly upgrade: Pick<Upgrade, 'findLeftover' | 'updateStatus'>;
   /** Says why something that the tip lacks may only be out of reach, in which case it isn't retired. */
   readonly findDoubt: (chain: Chain, shown: LoggedVersion) => Doubt | undefined;
-  /** The keys that an operator has released. */
+  /** The release keys of the held-back texts that an operator has allowed to be published. See `HeldEntry.key`. */
   readonly allowed: ReadonlySet<string>;
   /** Where a version came from (its `meta.via`): `file` is for entries, and `commit` for rules and adoption reports. */
   readonly via: Readonly<Record<'file' | 'commit', string>>;
@@ -54,35 +54,35 @@ export interface PassInput extends HoldInput {
 }
 
 /** What a new version is built from. */
-type Text = Pick<
+type VersionSource = Pick<
   TipItem,
-  'kind' | 'id' | 'type' | 'content' | 'date' | 'ownId' | 'linkFolder' | 'isReread' | 'isOverdue'
+  'kind' | 'id' | 'type' | 'content' | 'date' | 'derivedId' | 'linkFolder' | 'isReread' | 'isOverdue'
 >;
 
 /**
  * Chooses a new version's ID, the version that it supersedes, and its time. The ID must be unused, or the hub would
  * take the version for a duplicate, and keep the draft that has that ID.
  */
-function identifyVersion(text: Text, chain: Chain | undefined, { chains, now }: PassInput) {
-  const { kind, id, ownId } = text;
+function identifyVersion(source: VersionSource, chain: Chain | undefined, { chains, now }: PassInput) {
+  const { kind, id, derivedId } = source;
   const timestamp = now.toISOString();
   if (chain === undefined) {
-    if (kind === 'adoption') return { id: toAdoptionId(id, '', text.content, sha256Hex), timestamp };
-    return { id, timestamp: toEntryTimestamp(text, now) };
+    if (kind === 'adoption') return { id: toAdoptionId(id, '', source.content, sha256Hex), timestamp };
+    return { id, timestamp: toEntryTimestamp(source, now) };
   }
 
   // The new version supersedes the last one that isn't withheld. After a restore, a rule's draft may follow a version
   // that was lost. Readers don't link that draft to the others, so only the linked versions are candidates.
   const ruleChains = kind === 'rule' ? buildVersionChains(chain.versions) : undefined;
-  const linked = ruleChains?.get(chain.counting?.id ?? '') ?? chain.versions;
+  const linked = ruleChains?.get(chain.lastFinal?.id ?? '') ?? chain.versions;
   let supersedes = (linked.findLast(({ isWithheld }) => !isWithheld) ?? linked.at(-1))?.id ?? id;
 
   // Clones look a renamed entry up by this ID, and so does a later pass if the entry's text has been erased.
-  if (ownId !== undefined && chains.find(ownId) === undefined) return { id: ownId, supersedes, timestamp };
+  if (derivedId !== undefined && chains.find(derivedId) === undefined) return { id: derivedId, supersedes, timestamp };
 
   // Derive an ID, and keep trying until it is unused. If a version of this chain has it, supersede that version.
   const deriveId = (): string =>
-    kind === 'adoption' ? toAdoptionId(id, supersedes, text.content, sha256Hex) : deriveVersionId(text, supersedes);
+    kind === 'adoption' ? toAdoptionId(id, supersedes, source.content, sha256Hex) : deriveVersionId(source, supersedes);
   let versionId = deriveId();
   for (let count = 2; chains.isUsed(versionId); count++) {
     const isInChain = chain.versions.some((version) => version.id === versionId);
@@ -90,26 +90,26 @@ function identifyVersion(text: Text, chain: Chain | undefined, { chains, now }: 
       supersedes = versionId;
       versionId = deriveId();
     } else {
-      versionId = deriveVersionId(text, `${supersedes} ${count}`);
+      versionId = deriveVersionId(source, `${supersedes} ${count}`);
     }
   }
   return { id: versionId, supersedes, timestamp };
 }
 
-function buildMirrorVersion(text: Text, chain: Chain | undefined, input: PassInput): PublishedEntry {
-  const { kind, type, content, isReread = false } = text;
+function buildMirrorVersion(source: VersionSource, chain: Chain | undefined, input: PassInput): PublishedEntry {
+  const { kind, type, content, isReread = false } = source;
   const via =
-    kind === 'rule' || kind === 'adoption' ? input.via.commit : addLinkFolder(input.via.file, text.linkFolder);
+    kind === 'rule' || kind === 'adoption' ? input.via.commit : addLinkFolder(input.via.file, source.linkFolder);
   const version: PublishedEntry = {
-    ...identifyVersion(text, chain, input),
+    ...identifyVersion(source, chain, input),
     type,
     content,
     meta: { tool: isReread ? REREAD_TOOL : formatMirrorTool({ isRecord: kind === 'record' }), via },
     ...(findSecret(content) !== undefined && { allow_secret: true }),
   };
-  if (text.isOverdue === true) return addBacklogMark(version);
+  if (source.isOverdue === true) return addBacklogMark(version);
 
-  // Repeating a text isn't an edit, so it keeps its date and doesn't count as unread.
+  // Repeating a text isn't an edit, so the version keeps the earlier date, and readers don't see it as unread.
   const shown = chain?.shown;
   if (shown === undefined) return version;
   if (isReread) return addBacklogMark({ ...version, timestamp: shown.timestamp });
@@ -119,19 +119,19 @@ function buildMirrorVersion(text: Text, chain: Chain | undefined, input: PassInp
 
 /** Whether the hub's last final version is this item already, so that the pass has nothing to do for it. */
 function isPublished(
-  { kind, type, content, ownId }: TipItem,
+  { kind, type, content, derivedId }: TipItem,
   chain: Chain | undefined,
   chains: ProjectChains,
 ): boolean {
-  const { counting, versions = [] } = chain ?? {};
-  if (counting === undefined || counting.isWithheld || !isReviewedVersion(counting)) return false;
+  const { lastFinal, versions = [] } = chain ?? {};
+  if (lastFinal === undefined || lastFinal.isWithheld || !isReviewedVersion(lastFinal)) return false;
 
-  const hasNewHeading = kind === 'entry' && ownId !== undefined && chains.find(ownId) === undefined;
+  const hasNewHeading = kind === 'entry' && derivedId !== undefined && chains.find(derivedId) === undefined;
   // A later draft with the same text needs a new version after it. Otherwise a client of 0.6.0 would see that its draft
   // is merged, and try to promote it at every sync.
-  const hasOpenDraft = versions.slice(versions.indexOf(counting) + 1).some((draft) => draft.content === content);
-  const isSameKind = (parseMirrorMeta(counting)?.isRecord === true) === (kind === 'record');
-  return counting.type === type && counting.content === content && isSameKind && !hasNewHeading && !hasOpenDraft;
+  const hasOpenDraft = versions.slice(versions.indexOf(lastFinal) + 1).some((draft) => draft.content === content);
+  const isSameKind = (parseMirrorMeta(lastFinal)?.isRecord === true) === (kind === 'record');
+  return lastFinal.type === type && lastFinal.content === content && isSameKind && !hasNewHeading && !hasOpenDraft;
 }
 
 /**
@@ -171,8 +171,11 @@ function buildStatusVersion(chain: Chain, shown: LoggedVersion, content: string,
   return buildMirrorVersion({ kind, id: chain.id, type: shown.type, content }, chain, input);
 }
 
-/** Lets a legacy entry wait for a reread. Only its status is updated, if it was replaced or restored. */
-function keepText(file: string, chain: Chain | undefined, input: PassInput, plan: PlanInProgress): void {
+/**
+ * Leaves readers with an entry's text from before an upgrade of ctx (see `upgrade.ts`), and reports its file as waiting
+ * for `--reread`. Only the status is updated, if the record was replaced or restored.
+ */
+function keepLegacyText(file: string, chain: Chain | undefined, input: PassInput, plan: PlanInProgress): void {
   plan.waiting.push(file);
   const content = chain && input.upgrade.updateStatus(chain);
   if (content === undefined || chain?.shown === undefined || content === chain.shown.content) return;
@@ -194,7 +197,7 @@ function listReaderNotes(item: TipItem, chain: Chain | undefined): readonly Read
 
   const draft = versions.findLast(({ isWithheld }) => !isWithheld);
   // A record's ID is a hash, whereas any other may be words that its author chose.
-  const id = draft?.id ?? (item.kind === 'record' ? item.ownId : undefined);
+  const id = draft?.id ?? (item.kind === 'record' ? item.derivedId : undefined);
   return id === undefined ? [] : [{ id, type: (draft ?? item).type, state: 'unpublished' }];
 }
 
@@ -209,8 +212,8 @@ function planItems(input: PassInput, plan: PlanInProgress): void {
     if (isPublished(item, chain, chains) || isUnsharedGuideline) continue;
 
     // Readers have this record and keep its text, so the new text needs no checks yet.
-    if (item.waits === true && item.kind === 'record' && chain?.counting?.isWithheld === false) {
-      keepText(item.file, chain, input, plan);
+    if (item.waits === true && item.kind === 'record' && chain?.lastFinal?.isWithheld === false) {
+      keepLegacyText(item.file, chain, input, plan);
       continue;
     }
 
@@ -221,7 +224,8 @@ function planItems(input: PassInput, plan: PlanInProgress): void {
       continue;
     }
 
-    // A hold keeps a text from readers, because it may have a secret or repeats something that was withheld.
+    // A text is held back if it may have a secret or repeats something that was withheld, until an operator releases
+    // it.
     const hold = findHold(item, chain);
     if (hold !== undefined && !allowed.has(hold.key)) {
       plan.readerNotes.push(...listReaderNotes(item, chain));
@@ -231,7 +235,7 @@ function planItems(input: PassInput, plan: PlanInProgress): void {
 
     // An item that an operator has released doesn't wait for a reread.
     if (hold === undefined && item.waits === true) {
-      keepText(item.file, chain, input, plan);
+      keepLegacyText(item.file, chain, input, plan);
       continue;
     }
 
@@ -254,7 +258,7 @@ function planRetirements(input: PassInput, plan: PlanInProgress): void {
     // A legacy entry, from before an upgrade of ctx, may lack an item although its file is there. See `upgrade.ts`.
     const { file = '', waits = false, wasNeverRecord = false } = upgrade.findLeftover(chain) ?? {};
     if (waits) {
-      keepText(file, chain, input, plan);
+      keepLegacyText(file, chain, input, plan);
       continue;
     }
 
@@ -291,7 +295,7 @@ function markArrivals(versions: readonly PublishedEntry[], input: PassInput): re
   const isFirstPass = !hasPassed && !chains.versions.some((version) => parseMirrorMeta(version));
   if (isFirstPass) return versions.map(addBacklogMark);
 
-  const isNew = ({ supersedes = '' }: PublishedEntry): boolean => chains.find(supersedes)?.counting === undefined;
+  const isNew = ({ supersedes = '' }: PublishedEntry): boolean => chains.find(supersedes)?.lastFinal === undefined;
   // Once a project has records, new ones are news, however many a pass finds after an outage.
   const hasRecords = chains.versions.some((version) => parseMirrorMeta(version)?.isRecord);
   const isLaterRecord = (version: PublishedEntry): boolean => hasRecords && parseMirrorMeta(version)?.isRecord === true;

@@ -40,7 +40,7 @@ import { isRemoval } from '../../../core/model/lifecycle/verdicts';
 import { findLogLines } from '../../../core/model/protocol/log-line';
 import type { CallRequest, FileProblem, PassPlan, PlanRequest, ProjectInfo, ProjectLog } from '../messages';
 import { readBaseline } from './baseline';
-import { findWithheldRecords, keepDeleted, listUnpublishedRecords, markFormerChapters } from './deleted-records';
+import { findWithheldRecords, listDeleted, listUnpublishedRecords, markFormerChapters } from './deleted-records';
 import { createDoubtFinder, type FormerPaths, type Tip } from './doubts';
 import type { PassFacts } from './guide-sources';
 import { createLegacyLayout } from './legacy-layout';
@@ -58,6 +58,7 @@ import { formatLocation, type LoggedVersion, ProjectChains, requireItemCount, ty
 import { TipFiles, tryRead } from './tip-files';
 import { Upgrade } from './upgrade';
 
+/** Turns a project's folder into the start of its files' paths: `api/` for `api`, and nothing for the root. */
 const toPrefix = (folder: string): string => (folder === '' ? '' : `${folder}/`);
 
 /** Matches the address of a repository on this machine: `file:///srv/shop`, `/srv/shop` or `C:\shop`. */
@@ -67,7 +68,7 @@ const LOCAL_ADDRESS = /^file:|^\/|^\w:[\\/]/;
 export async function inspectProject({ clone, url, folder }: CallRequest<'inspect'>): Promise<ProjectInfo> {
   const files = await TipFiles.open(clone, folder);
   const readFile = await files.readOne(PROJECT_FILE, MAX_PROJECT_FILE_BYTES);
-  const bytes = readFile && tryRead(readFile, () => undefined);
+  const bytes = readFile && tryRead(readFile);
   const readSetting = bytes && parseProjectFile(bytes);
   const name = normalizeProjectName(readSetting?.('name') ?? '');
   const origin = readSetting?.('origin');
@@ -82,6 +83,7 @@ export async function inspectProject({ clone, url, folder }: CallRequest<'inspec
   };
 }
 
+/** Parses a project's lines of the hub's log. A withheld version's text is moved from `content` to `hiddenContent`. */
 function parseLog({ lines, withheldIds }: ProjectLog): ProjectChains {
   const bytes = Buffer.from(lines.buffer, lines.byteOffset, lines.length);
   const withheld = new Set(withheldIds);
@@ -96,7 +98,7 @@ function parseLog({ lines, withheldIds }: ProjectLog): ProjectChains {
 }
 
 /** Lists the files of the records that readers have. */
-function listKnownPaths({ all }: ProjectChains): ReadonlySet<string> {
+function listPublishedPaths({ all }: ProjectChains): ReadonlySet<string> {
   const paths = new Set<string>();
   for (const { shown } of all) {
     if (shown === undefined || isRemoval(shown.content)) continue;
@@ -108,7 +110,7 @@ function listKnownPaths({ all }: ProjectChains): ReadonlySet<string> {
 
 /** Lists the files of the records that the hub has only as drafts. */
 function listDraftPaths({ all }: ProjectChains): readonly string[] {
-  const drafts = all.filter(({ counting }) => counting === undefined).flatMap(({ versions }) => versions);
+  const drafts = all.filter(({ lastFinal }) => lastFinal === undefined).flatMap(({ versions }) => versions);
   return drafts.map((draft) => findRecordPath(draft)).filter((file) => file !== undefined);
 }
 
@@ -122,14 +124,16 @@ async function readRenames(
   const { files, entries, records, rules } = tip;
   // An erased version no longer names its file, so it can only be matched through the IDs of former paths.
   const hasErasedEntry = chains.all.some(
-    ({ counting, versions }) => (counting ?? versions.at(-1))?.isWithheld === true,
+    ({ lastFinal, versions }) => (lastFinal ?? versions.at(-1))?.isWithheld === true,
   );
 
   // A draft's file may have been renamed in review. That matters only in the pass that first sees the record.
-  const knownPaths = listKnownPaths(chains);
-  const hasNewRecord = records.all.some((record) => !knownPaths.has(record.path));
+  const publishedPaths = listPublishedPaths(chains);
+  const hasNewRecord = records.all.some((record) => !publishedPaths.has(record.path));
   const draftPaths = hasNewRecord ? listDraftPaths(chains) : [];
-  const isPathGone = [...knownPaths, ...draftPaths, ...entries.copyPaths.values()].some((file) => !files.exists(file));
+  const isPathGone = [...publishedPaths, ...draftPaths, ...entries.copyPaths.values()].some(
+    (file) => !files.exists(file),
+  );
 
   const tipPaths = [
     ...records.all.map((record) => record.path),
@@ -172,7 +176,7 @@ function identifyItems(
     recordIds.get(formatLocation(location)) ?? deriveRecordId(location, sha256);
   const recordItems = tipRecords.map((record): TipItem => {
     const { path: file, date } = record;
-    const [ownId, ...ids] = listRecordIds(record, sha256);
+    const [derivedId, ...ids] = listRecordIds(record, sha256);
     const [content, ...formerContents] = listRecordContents(record, getId);
     return {
       kind: 'record',
@@ -182,7 +186,7 @@ function identifyItems(
       formerContents,
       file,
       date,
-      ownId,
+      derivedId,
       formerIds: ids,
       record,
     };
@@ -242,15 +246,16 @@ async function readTip({ clone, settings }: PlanRequest, readHistory: HistoryRea
   return { files, entries, records, rules, isReadable };
 }
 
+/** Builds the part of the operator's report that says what the commit has, and what was left out. */
 function describeTip({ files, records }: Tip, items: readonly TipItem[], chains: ProjectChains, folder: string) {
   const count = (kind: TipItem['kind']): number => items.filter((item) => item.kind === kind).length;
   const guidelineCount = items.filter(({ id, isGuideline }) => isGuideline === true && !chains.find(id)).length;
 
-  const nestedNotes = files.nestedProjects.map((file) => ({
+  const nestedProjectNotes = files.nestedProjects.map((file) => ({
     file,
     message: `It is a nested project, and is left out. To mirror it too, use --folder ${toPrefix(folder)}${file}.`,
   }));
-  const notes: FileProblem[] = [...nestedNotes, ...records.notes];
+  const notes: FileProblem[] = [...nestedProjectNotes, ...records.notes];
   if (guidelineCount > 0) {
     const message = `Imported guidelines stay in their project until a user shares them (${guidelineCount}).`;
     notes.push({ file: CONTEXT_DIR, message });
@@ -277,7 +282,7 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
   const tip = await readTip(request, readHistory);
   const { files, entries, records, rules, isReadable } = tip;
   const chains = parseLog(request.log);
-  if (request.mayLackRecords === true) requireSameFolders(tip, listKnownPaths(chains));
+  if (request.mayLackRecords === true) requireSameFolders(tip, listPublishedPaths(chains));
 
   // Give each item its ID, following renames.
   const { formerPaths, formerIds } = await readRenames(request, tip, chains, readHistory);
@@ -298,14 +303,11 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
   // Gather the retracted, redacted and hidden texts, which must not be published again.
   const { withheld, templateLines } = await readWithheldText(request, tip, chains, items);
   const readText = (file: string): string | undefined =>
-    tryRead(
-      () => decodeSource(files.loaded.get(file) ?? Buffer.of()),
-      () => undefined,
-    );
+    tryRead(() => decodeSource(files.loaded.get(file) ?? Buffer.of()));
 
   // If a record that readers didn't get is deleted, its chapters must not be published as records of their own.
   const withheldRecords = await findWithheldRecords({ readHistory, listVersions }, tip, chains, items);
-  const missingRecords = await keepDeleted(tip, settings.unpublishedRecords ?? []);
+  const missingRecords = await listDeleted(tip, settings.unpublishedRecords ?? []);
   const goneRecords = [...new Set([...withheldRecords, ...missingRecords])];
   const markedItems = await markFormerChapters(request, tip, chains, upgrade.markItems(), goneRecords, readHistory);
 

@@ -64,10 +64,15 @@ function decode(bytes: Buffer): string {
 }
 
 /**
- * @param report gets each problem that may hide an entry
- * @param note gets the other problems
+ * @param reportDoubt gets each problem that may hide an entry
+ * @param reportProblem gets the other problems
  */
-function parseEntryFile(type: EntryType, bytes: Buffer, report: (message: string) => void, note: typeof report) {
+function parseEntryFile(
+  type: EntryType,
+  bytes: Buffer,
+  reportDoubt: (message: string) => void,
+  reportProblem: typeof reportDoubt,
+) {
   const { text, outline, document } = parseText(type, decode(bytes));
   const getLine = createLineCounter(text);
   const [conflict] = document.conflicts;
@@ -82,9 +87,9 @@ function parseEntryFile(type: EntryType, bytes: Buffer, report: (message: string
   // Text that the parser ignores may be an entry whose heading was damaged, which mustn't count as deleted. If the file
   // has no such text, as when each section is only about the file, no entry can be hidden.
   const mayHideEntry = sections.length > 0 && findUnparsedText(document, text, outline).length > 0;
-  const reportSection = mayHideEntry ? report : note;
+  const reportSection = mayHideEntry ? reportDoubt : reportProblem;
   for (const { span, message } of sections) reportSection(`Line ${getLine(span.start)}: ${message}`);
-  if (problem !== undefined) report(`Line ${getLineNumberAt(text, problem.span.start)}: ${problem.message}`);
+  if (problem !== undefined) reportDoubt(`Line ${getLineNumberAt(text, problem.span.start)}: ${problem.message}`);
 
   // Stop before an entry with an unclosed fence or comment. It would be published with all the entries below it.
   const end = problem?.code.startsWith('unclosed') === true ? problem.span.start : Infinity;
@@ -95,7 +100,7 @@ function parseEntryFile(type: EntryType, bytes: Buffer, report: (message: string
 async function createMoveFinder(files: TipFiles, unreadFiles: readonly string[]): Promise<TipEntries['findMove']> {
   const texts = [...(await files.read(unreadFiles, MAX_TIP_BYTES))].map(([file, read]) => ({
     file,
-    text: tryRead(read, () => undefined)?.toString() ?? '',
+    text: tryRead(read)?.toString() ?? '',
   }));
   return (content) => {
     const { file } = texts.find(({ text }) => text.includes(getTitle(content))) ?? {};
@@ -128,7 +133,7 @@ export async function readTipEntries(files: TipFiles, project: string): Promise<
     doubts.set(type, problem);
   };
 
-  // Read each type's main file, and the files in its folder. Hidden files don't count.
+  // Read each type's main file, and the files in its folder. Hidden files are ignored.
   const unreadFiles = new Set(files.paths.filter((file) => isInFolder(file, ENTRIES_DIR) && !file.includes('/.')));
   const allItems: TipItem[] = [];
   for (const type of ENTRY_TYPES) {
@@ -141,13 +146,13 @@ export async function readTipEntries(files: TipFiles, project: string): Promise<
     );
     for (const [file, read] of await files.read([getMainFile(type), ...entryFiles], MAX_TIP_BYTES)) {
       unreadFiles.delete(file);
-      const report = (message: string): void => reportDoubt(type, { file, message });
-      const note = (message: string): void => void problems.push({ file, message });
-      const fileEntries = tryRead(() => parseEntryFile(type, read(), report, note), report) ?? [];
+      const onDoubt = (message: string): void => reportDoubt(type, { file, message });
+      const onProblem = (message: string): void => void problems.push({ file, message });
+      const fileEntries = tryRead(() => parseEntryFile(type, read(), onDoubt, onProblem), onDoubt) ?? [];
       for (const entry of fileEntries) {
         const id = getLocalId(entry, project);
         if (!isEntryId(id)) {
-          report('An entry has an invalid ID. Remove its ID comment.');
+          onDoubt('An entry has an invalid ID. Remove its ID comment.');
           continue;
         }
         const isGuideline = type === 'convention' && history.has(id);
@@ -162,7 +167,7 @@ export async function readTipEntries(files: TipFiles, project: string): Promise<
   for (const file of misplacedFiles) problems.push({ file, message: MISPLACED_MESSAGE });
   const findMove = await createMoveFinder(files, [...misplacedFiles, ...files.paths.filter(isInThemeFolder)]);
 
-  // Identical copies of an entry count once. Different texts with one ID are all left out.
+  // Of identical copies of an entry, the first is used. Different texts with one ID are all left out.
   const items: TipItem[] = [];
   for (const group of groupBy(allItems, ({ id }) => id).values()) {
     const isSameText = new Set(group.map(({ type, content }) => `${type} ${content}`)).size === 1;

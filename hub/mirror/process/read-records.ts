@@ -1,4 +1,11 @@
-/** Reads a commit's decision records, and sorts what the reader reports into problems and notes. */
+/**
+ * Reads the decision records (ADRs) in a mirrored commit, for `read-clone.ts`. The work is done by `readRecords`, which
+ * checkouts use too. This sorts what it reports into problems, which may keep a record from readers, and notes, which
+ * only inform the operator.
+ *
+ * "Discovery" is the search for records by the names and contents of folders. `namedPaths` are the operator's
+ * `--records`, which replace it.
+ */
 
 import path from 'node:path';
 import { lazy } from '../../../core/base/lazy';
@@ -10,13 +17,18 @@ import type { FileProblem } from '../messages';
 import { requireItemCount } from './tip';
 import { LINK_MESSAGE, type TipFiles } from './tip-files';
 
+/** Matches the names `0007-queue`, `adr-7-queue` and `7`. */
+const NUMBERED_FOLDER = /^(?:[a-z]{2,4}[-_])?\d+(?:[-_]|$)/i;
+/** Matches the paths `docs/adr` and `design-decisions`. */
+const RECORDS_FOLDER = /(?:^|[/._-])(?:adrs?|decisions)$/i;
+
 export interface TipRecords {
   readonly all: readonly DecisionRecord[];
   readonly files: RecordFiles;
   /** Lists what discovery finds with `--records`, and without it. */
   readonly listReadings: () => Promise<readonly RecordFiles[]>;
   readonly folders: readonly string[];
-  /** The folders that may hold records, but aren't read. */
+  /** The folders that may contain records, but aren't read. */
   readonly leftOut: readonly FileProblem[];
   /** The files that were looked at but gave no record, with the reason. */
   readonly failures: ReadonlyMap<string, string>;
@@ -26,12 +38,15 @@ export interface TipRecords {
   readonly notes: readonly FileProblem[];
 }
 
-/** Returns the folder whose absence means that a record is out of reach, rather than deleted. '' is the root. */
+/**
+ * Returns the folder that a record is filed in, such as `docs/adr` for `docs/adr/0007-queue/README.md`, or '' for the
+ * root. If that whole folder is missing, the record isn't retired (see `doubts.ts`).
+ */
 export function findRecordFolder(file: string, namedPaths: readonly string[]): string {
   const parents = listParents(file);
   // A numbered folder is one record's, and is deleted along with it.
-  const isOwnFolder = /^(?:[a-z]{2,4}[-_])?\d+(?:[-_]|$)/i.test(path.posix.basename(parents[0] ?? ''));
-  const sharedParents = isOwnFolder ? parents.slice(1) : parents;
+  const isInNumberedFolder = NUMBERED_FOLDER.test(path.posix.basename(parents[0] ?? ''));
+  const sharedParents = isInNumberedFolder ? parents.slice(1) : parents;
   return (
     namedPaths.find((namedPath) => isInFolder(file, namedPath)) ??
     sharedParents.findLast((folder) => isDecisionsName(path.posix.basename(folder))) ??
@@ -40,9 +55,9 @@ export function findRecordFolder(file: string, namedPaths: readonly string[]): s
   );
 }
 
+/** Reports the folders of records that can't be read, because they are symbolic links or behind one. */
 function listLinkedFolders(files: TipFiles, namedPaths: readonly string[]): FileProblem[] {
-  const isLinkedFolder = (file: string): boolean =>
-    files.isLink(file) && /(?:^|[/._-])(?:adrs?|decisions)$/i.test(file);
+  const isLinkedFolder = (file: string): boolean => files.isLink(file) && RECORDS_FOLDER.test(file);
   const folders = namedPaths.length > 0 ? namedPaths : files.paths.filter(isLinkedFolder);
 
   const problems: FileProblem[] = [];

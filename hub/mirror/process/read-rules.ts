@@ -18,6 +18,7 @@ import type { FileProblem } from '../messages';
 import type { TipItem } from './tip';
 import { LINK_MESSAGE, type TipFiles, tryRead } from './tip-files';
 
+/** Matches a path with a part that starts with a dot, such as `.drafts/a.md`, or one below `node_modules`. */
 const HIDDEN_PATH = /(?:^|\/)(?:\.|node_modules\/)/;
 
 export interface TipRules {

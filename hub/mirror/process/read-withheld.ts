@@ -1,4 +1,9 @@
-/** Gathers what a pass must keep from readers, and what they have anyway. */
+/**
+ * Builds the `WithheldText` that a pass checks new texts against: the lines that were retracted, redacted or hidden.
+ *
+ * Two kinds of line hold nothing back, even if a withheld text had them: those that readers can still see in another
+ * version, and those of the project's ADR template.
+ */
 
 import { convertToMarkdown } from '../../../core/documents/records/formats/markup-to-markdown';
 import { isImportable } from '../../../core/documents/records/formats/source-locations';
@@ -29,6 +34,7 @@ function createReadableTest(versions: readonly LoggedVersion[]): (line: string) 
   };
 }
 
+/** Reads the lines of the templates that are among the project's records, such as `docs/adr/template.md`. */
 async function readTemplateLines({ files, records }: Tip): Promise<readonly string[]> {
   const isAmongRecords = (file: string): boolean =>
     findHome(getParent(file)) !== undefined || records.folders.some((folder) => isInFolder(file, folder));
@@ -38,10 +44,7 @@ async function readTemplateLines({ files, records }: Tip): Promise<readonly stri
   );
   const contents = await files.read(templates.slice(0, MAX_TEMPLATES), MAX_TEMPLATE_BYTES);
   const texts = [...contents].map(([file, read]) =>
-    tryRead(
-      () => convertToMarkdown(file, normalizeText(decodeSource(read()))).markdown,
-      () => undefined,
-    ),
+    tryRead(() => convertToMarkdown(file, normalizeText(decodeSource(read()))).markdown),
   );
   return [...new Set(texts.flatMap((text = '') => listComparableLines(text)))].slice(0, MAX_TEMPLATE_LINES);
 }

@@ -1,6 +1,9 @@
 /**
  * Keeps a record (an ADR) that readers must not get from reaching them as a guide instead. That also goes for the
  * record's "chapters": the pages that belong to it, such as `adr/0007-queue/costs.md` for `adr/0007-queue.md`.
+ *
+ * To tell which pages belong together, each path is reduced to a "group": its folder and its number, such as `adr/#7`.
+ * A path without a number is its own group.
  */
 
 import { groupBy } from '../../../core/base/group-by';
@@ -14,26 +17,26 @@ import type { RecordFiles } from '../../../core/documents/records/record';
 /** Matches a name that starts with a year and a month, such as `2024-03-15-queue.md`. That isn't a record's number. */
 const DATED_NAME = /^(?:19|20)\d\d[-_.]?\d\d/;
 
-/** Returns the key that a record and its chapters share: `adr/#7` for `adr/0007-notes.md` and `adr/0007-queue`. */
-function toKey(place: string): string {
-  const name = getName(place);
+/** Returns the group that a record and its chapters share: `adr/#7` for `adr/0007-notes.md` and `adr/0007-queue`. */
+function toGroup(fileOrFolder: string): string {
+  const name = getName(fileOrFolder);
   const number = DATED_NAME.test(name) ? undefined : getNameNumber(name);
-  return number === undefined ? place : `${getParent(place)}/#${number.value}`;
+  return number === undefined ? fileOrFolder : `${getParent(fileOrFolder)}/#${number.value}`;
 }
 
 /** Whether a record's file is in a folder of its own, like `0007-queue/0007-queue.md` or `0007-queue/README.md`. */
 function hasOwnFolder(file: string): boolean {
   const folder = getParent(file);
   const name = getName(file);
-  if (isSerialName(name)) return getName(toKey(file)) === getName(toKey(folder));
+  if (isSerialName(name)) return getName(toGroup(file)) === getName(toGroup(folder));
   if (isSerialName(getName(folder))) return true;
   return isIndexName(name) && isAmongRecords(file);
 }
 
-/** Returns the key of a record's own folder if it has one, and otherwise that of its file. */
-function toRecordKey(file: string): string {
+/** Returns the group of a record's own folder if it has one, and otherwise that of its file. */
+function toRecordGroup(file: string): string {
   const folder = getParent(file);
-  return toKey(hasOwnFolder(file) && folder !== '' ? folder : file);
+  return toGroup(hasOwnFolder(file) && folder !== '' ? folder : file);
 }
 
 /** Whether a page may belong to a record, because it is numbered or in a subfolder of a folder of records. */
@@ -43,18 +46,18 @@ function isAmongRecords(page: string): boolean {
   return home.path !== getParent(page) || isSerialName(getName(page));
 }
 
-/** Lists the keys of a page and of the folders above it. It is a chapter of any record that has one of them. */
-const listPageKeys = (page: string): readonly string[] => [page, ...listParents(page)].map(toKey);
+/** Lists the groups of a page and of the folders above it. It is a chapter of any record in one of them. */
+const listPageGroups = (page: string): readonly string[] => [page, ...listParents(page)].map(toGroup);
 
-/** Lists the keys of the records that a page may be a note on: `adr/#7` for `adr/notes/0007-pricing.md`. */
-function listNoteKeys(page: string): readonly string[] {
-  const keys: string[] = [];
-  for (const place of [page, ...listParents(page)]) {
-    const folder = getParent(place);
+/** Lists the groups of the records that a page may be a note on: `adr/#7` for `adr/notes/0007-pricing.md`. */
+function listNoteGroups(page: string): readonly string[] {
+  const groups: string[] = [];
+  for (const fileOrFolder of [page, ...listParents(page)]) {
+    const folder = getParent(fileOrFolder);
     const homes = listAncestors(folder).filter((home) => ATTACHMENTS.test(folder.slice(home.length)));
-    keys.push(...homes.map((home) => toKey(`${home}/${getName(place)}`)));
+    groups.push(...homes.map((home) => toGroup(`${home}/${getName(fileOrFolder)}`)));
   }
-  return keys;
+  return groups;
 }
 
 /** Lists the files that are records, or may be. */
@@ -64,15 +67,17 @@ export const listRecordFiles = (readings: readonly RecordFiles[]): readonly stri
 /** Matches the end of `queue.de` or `queue_pt-BR`. */
 const LANGUAGE_SUFFIX = /[._][a-z]{2}(?:[-_][a-z]{2,4})?$/i;
 
-/** Keeps the records that have a chapter, a note or a translation, such as `queue.de.md`, among the documents. */
-export function keepRecordsWithChapters(records: readonly string[], documents: readonly string[]): readonly string[] {
-  const recordsByKey = groupBy(records, toRecordKey);
+/** Lists the records that have a chapter, a note or a translation, such as `queue.de.md`, among the documents. */
+export function listRecordsWithChapters(records: readonly string[], documents: readonly string[]): readonly string[] {
+  const recordsByGroup = groupBy(records, toRecordGroup);
   const recordsByStem = groupBy(records, removeExtension);
   const owners = new Set<string>();
   for (const page of documents) {
     const originals = recordsByStem.get(removeExtension(page).replace(LANGUAGE_SUFFIX, '')) ?? [];
-    const ownRecords = [...listPageKeys(page), ...listNoteKeys(page)].flatMap((key) => recordsByKey.get(key) ?? []);
-    for (const record of [...originals, ...ownRecords]) if (record !== page) owners.add(record);
+    const parentRecords = [...listPageGroups(page), ...listNoteGroups(page)].flatMap(
+      (group) => recordsByGroup.get(group) ?? [],
+    );
+    for (const record of [...originals, ...parentRecords]) if (record !== page) owners.add(record);
   }
   return [...owners].sort();
 }
@@ -81,7 +86,7 @@ export class RecordGuard {
   /** The pages that 0.11.0 read as records, although they only explain them. */
   private readonly explanations: ReadonlySet<string>;
   private readonly recordFiles: ReadonlySet<string>;
-  private readonly recordsByKey: ReadonlyMap<string, readonly string[]>;
+  private readonly recordsByGroup: ReadonlyMap<string, readonly string[]>;
 
   /**
    * @param readings what the search for records has found, with and without `--records`
@@ -97,12 +102,12 @@ export class RecordGuard {
   ) {
     this.explanations = new Set(readings.flatMap(({ explanations }) => explanations));
     this.recordFiles = new Set(listRecordFiles(readings));
-    this.recordsByKey = groupBy([...this.recordFiles, ...deletedRecords], toRecordKey);
+    this.recordsByGroup = groupBy([...this.recordFiles, ...deletedRecords], toRecordGroup);
   }
 
   /** Lists the records that a page is a chapter of. */
   listOwners(page: string): readonly string[] {
-    const records = listPageKeys(page).flatMap((key) => this.recordsByKey.get(key) ?? []);
+    const records = listPageGroups(page).flatMap((group) => this.recordsByGroup.get(group) ?? []);
     return records.filter((record) => record !== page);
   }
 

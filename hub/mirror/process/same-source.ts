@@ -9,6 +9,7 @@ import { createUnrelatedHistoryError } from '../address';
 import type { PlanRequest } from '../messages';
 import type { Tip } from './doubts';
 
+/** @throws HubError if the branch's history is that of another repository than the one that the mirror was added for */
 export async function requireRelatedHistory(
   { clone, settings, lastCommit }: PlanRequest,
   prefix: string,

@@ -1,8 +1,13 @@
 /**
- * An image's path may match files in several folders, of which the first is shown. The others are shadowed, and must not
- * take its place. Otherwise, deleting a blurred screenshot would publish the original from the next folder. Each pass
- * notes them for the next, because a force-push may remove the first file from Git's history. The history in turn
- * has the files that no pass has seen.
+ * Keeps the deletion of an image from publishing another one with the same name. `plan-images.ts` calls this.
+ *
+ * A link such as `/img/login.png` may match files in several folders. The first is shown, and the others are
+ * "shadowed". If the first is a blurred screenshot and is deleted, the original in the next folder must not take its
+ * place.
+ *
+ * Each pass stores the shadowed files for the next, because a force-push may remove the first file from Git's history.
+ * The history is read too, for the files that were deleted before any pass saw them. Each file is stored as a "key" of
+ * three parts: its blob (Git's ID for its content), a hash of the link, and a hash of the shown file's path.
  */
 
 import { posix } from 'node:path';
@@ -19,7 +24,7 @@ import type { TipFiles } from './tip-files';
 export interface ImageLink {
   readonly page: IllustratedPage;
   readonly src: string;
-  /** The file that it stands for at the tip, if any. */
+  /** The file that `src` leads to in the newest commit, if any. */
   readonly path: string | undefined;
 }
 

@@ -1,4 +1,10 @@
-/** Decides whether a repository has records, guides or a `.context` folder, from as little of its tip as possible. */
+/**
+ * Decides whether a repository is worth mirroring, because it has records (ADRs), guides or a `.context` folder. The
+ * hub asks this about the repositories of an organization.
+ *
+ * The clone starts with only a list of files. If their content is needed, the result lists it in `missingBlobs`, and
+ * the hub fetches those and asks again.
+ */
 
 import { CONTEXT_DIR } from '../../../core/client/project/project-directory';
 import { findCandidates, listPages } from '../../../core/documents/guides/find-guides';

@@ -1,4 +1,7 @@
-/** A project's files in the clone's `HEAD`. Only regular files can be read, so a link never leads anywhere. */
+/**
+ * Lists and reads a project's files in one commit of a mirror's clone, by default the branch's newest (the "tip"). The
+ * bytes come from Git's objects, because nothing is checked out. A symbolic link is listed, but never followed.
+ */
 
 import path from 'node:path';
 import { HubError } from '../../../core/base/errors';
@@ -10,6 +13,25 @@ import { toSingleLine } from '../../../core/model/entry/untrusted-text';
 import { MAX_LISTING_BYTES, MAX_TIP_BYTES, MIB } from '../limits';
 
 export const LINK_MESSAGE = "It is a symbolic link, which a mirror doesn't follow. Commit the files themselves.";
+
+/** Lists every folder that the files are in. `docs/adr/1.md` gives `docs/adr`, `docs` and `.`. */
+function listFolders(files: readonly string[]): ReadonlySet<string> {
+  const folders = new Set<string>();
+  for (const file of files)
+    for (let folder = path.posix.dirname(file); !folders.has(folder); folder = path.posix.dirname(folder))
+      folders.add(folder);
+  return folders;
+}
+
+/** Finds the subfolders that have a `.context` folder, and so are separate projects. */
+function findNestedProjects(folders: ReadonlySet<string>): ReadonlySet<string> {
+  const projects = new Set<string>();
+  for (const folder of folders) {
+    const project = /^(.+)\/\.context$/.exec(folder)?.[1];
+    if (project !== undefined) projects.add(project);
+  }
+  return projects;
+}
 
 export class TipFiles {
   /** The regular files and the links, relative to the project. Nested projects are left out. */
@@ -25,17 +47,9 @@ export class TipFiles {
     private readonly entries: ReadonlyMap<string, TreeEntry>,
   ) {
     const allPaths = [...entries.keys()];
-    const folders = new Set<string>();
-    for (const file of allPaths)
-      for (let folder = path.posix.dirname(file); !folders.has(folder); folder = path.posix.dirname(folder))
-        folders.add(folder);
-    this.folders = folders;
+    this.folders = listFolders(allPaths);
 
-    const nestedProjects = new Set<string>();
-    for (const folder of folders) {
-      const project = /^(.+)\/\.context$/.exec(folder)?.[1];
-      if (project !== undefined) nestedProjects.add(project);
-    }
+    const nestedProjects = findNestedProjects(this.folders);
     this.nestedProjects = [...nestedProjects];
     this.paths =
       nestedProjects.size === 0
@@ -108,13 +122,13 @@ export class TipFiles {
   }
 }
 
-/** Runs `read`, and reports a `HubError` instead of throwing it. */
-export function tryRead<T>(read: () => T, report: (message: string) => unknown): T | undefined {
+/** Runs `read`. If it throws a `HubError`, passes the message to `report`, and returns undefined. */
+export function tryRead<T>(read: () => T, report?: (message: string) => unknown): T | undefined {
   try {
     return read();
   } catch (error) {
     if (!(error instanceof HubError)) throw error;
-    report(error.message);
+    report?.(error.message);
     return undefined;
   }
 }

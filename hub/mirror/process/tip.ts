@@ -1,4 +1,11 @@
-/** What a pass compares: the items at the tip of the branch, and the versions that the hub has. */
+/**
+ * The two sides that a pass (one update of a mirror) compares. `read-clone.ts` builds both, and `planPass` compares
+ * them.
+ *
+ * - A `TipItem` is an entry, a record (an ADR), a rule or an adoption report at the "tip", the branch's newest commit.
+ * - A `Chain` is all versions of one of those in the hub's log. A version is "final" if it isn't a draft, and
+ *   "withheld" if it was retracted, redacted or hidden.
+ */
 
 import { HubError } from '../../../core/base/errors';
 import type { RecordName } from '../../../core/documents/records/identity';
@@ -23,9 +30,12 @@ export interface TipItem {
   readonly content: string;
   readonly file: string;
   readonly date?: string | undefined;
-  /** The ID that its path or heading gives it now, if that isn't `id`. */
-  readonly ownId?: string | undefined;
-  /** The IDs that it had before Git shows a rename, newest first. */
+  /**
+   * The ID that follows from its present path or heading. After a rename, `id` is still the one that the hub knows.
+   * Always set for a record, and for an entry only if it differs from `id`.
+   */
+  readonly derivedId?: string | undefined;
+  /** The IDs that it had before the renames in Git's history, newest first. */
   readonly formerIds?: readonly string[] | undefined;
   /** See `findLinkFolder`. */
   readonly linkFolder?: string | undefined;
@@ -38,14 +48,17 @@ export interface TipItem {
   readonly waits?: boolean;
   /** Set if readers have the same record already, in an earlier layout. */
   readonly isReread?: boolean;
-  /** Set for an old record that the first import, or an earlier version of ctx, has missed. It isn't news. */
+  /**
+   * Set for an old record that the first import, or an earlier version of ctx, missed. Readers don't see it as news.
+   */
   readonly isOverdue?: boolean;
   /** The IDs of the withheld versions that may have been parts of its file. */
   readonly withheldParts?: readonly string[];
-  /** Set if it is a record only because the unpublished record that it belonged to was deleted. */
+  /** Set if it was a chapter of an unpublished record that is now deleted. See `deleted-records.ts`. */
   readonly isFormerChapter?: boolean;
 }
 
+/** Turns a record's location into a string that can be looked up in a `Map`. */
 export const formatLocation = ({ path, key }: RecordLocation): string => `${path}\n${key}`;
 
 export interface LoggedVersion extends StoredEntry {
@@ -62,13 +75,16 @@ export interface Chain {
   readonly id: string;
   /** Oldest first. */
   readonly versions: readonly LoggedVersion[];
-  /** The last version that isn't a draft. */
-  readonly counting: LoggedVersion | undefined;
-  /** The last such version that readers receive. */
+  /** The last version that isn't a draft. It may be withheld. */
+  readonly lastFinal: LoggedVersion | undefined;
+  /** The version that readers see: the last one that is neither a draft nor withheld. */
   readonly shown: LoggedVersion | undefined;
 }
 
-/** Returns the file of an entry that readers have as an import or a mirror of 0.7.0 wrote it. */
+/**
+ * Returns the source file of a "legacy entry": a record that an import or a mirror of 0.7.0 took apart into fields.
+ * @returns undefined for any other entry, and for one that was retired because its file was deleted
+ */
 export function findLegacyPath({ shown }: Chain): string | undefined {
   if (shown === undefined) return undefined;
   if (parseRecordContent(shown.content) !== undefined || isRemoval(shown.content)) return undefined;
@@ -76,14 +92,15 @@ export function findLegacyPath({ shown }: Chain): string | undefined {
 }
 
 function toChain(kind: Chain['kind'], id: string, versions: readonly LoggedVersion[]): Chain {
-  // Adoption reports have no mark for drafts. Only those that came from the repository are final.
+  // An adoption report has no `meta.draft`, so it is final only if it came from the repository.
   const finalVersions = versions.filter((version) =>
     kind === 'adoption' ? isReviewedVersion(version) : version.meta?.draft === undefined,
   );
   const shown = finalVersions.findLast(({ isWithheld }) => !isWithheld);
-  return { kind, id, versions, counting: finalVersions.at(-1), shown };
+  return { kind, id, versions, lastFinal: finalVersions.at(-1), shown };
 }
 
+/** Groups a project's versions into chains, and finds a chain by the ID of any of its versions. */
 export class ProjectChains {
   readonly all: readonly Chain[];
   private readonly entriesById = new Map<string, Chain>();
@@ -111,12 +128,14 @@ export class ProjectChains {
     ];
 
     for (const chain of this.all) {
-      if (chain.kind === 'adoption') this.adoptionsByKey.set(chain.id, chain);
-      else
-        for (const { id, supersedes = id } of chain.versions) {
-          this.entriesById.set(id, chain);
-          this.entriesById.set(supersedes, chain);
-        }
+      if (chain.kind === 'adoption') {
+        this.adoptionsByKey.set(chain.id, chain);
+        continue;
+      }
+      for (const { id, supersedes = id } of chain.versions) {
+        this.entriesById.set(id, chain);
+        this.entriesById.set(supersedes, chain);
+      }
     }
     this.usedIds = new Set(versions.map(({ id }) => id));
   }

@@ -115,9 +115,9 @@ export class Upgrade {
 
   /** Returns a waiting entry's text with a new status, if a change to another record has replaced or restored it. */
   updateStatus(chain: Chain): string | undefined {
-    const { shown, counting } = chain;
+    const { shown, lastFinal } = chain;
     const file = findLegacyPath(chain);
-    if (file === undefined || shown === undefined || shown !== counting) return undefined;
+    if (file === undefined || shown === undefined || shown !== lastFinal) return undefined;
 
     // Find the entry's record. An entry that is only a part of a file takes the record of the whole file.
     const itemInFile = this.recordsByPath.get(file);
@@ -129,7 +129,7 @@ export class Upgrade {
     const newSuccessor = this.findSuccessor(item.content);
     if (oldSuccessor === newSuccessor) return undefined;
 
-    // The difference counts only if it comes from an edit to the new or the old successor's file.
+    // The status is updated only if the difference comes from an edit to the new or the old successor's file.
     const isReplaced = this.hasChanged(item.record.replacedBy[0]?.path);
     const isRestored = typeof oldSuccessor === 'object' && this.hasChanged(findShownPath(oldSuccessor), oldSuccessor);
     if (!isReplaced && !isRestored) return undefined;
@@ -152,7 +152,10 @@ export class Upgrade {
     return findLegacyPath(chain) === item.file && this.input.isSameRecord(record);
   }
 
-  /** Whether a file has changed since the baseline. An edit that was reverted counts if it has converted the entry. */
+  /**
+   * Whether a file has changed since the baseline. If its entry was published as a whole document since, the file must
+   * have been edited, so this is true even if that edit was reverted.
+   */
   private hasChanged(file: string | undefined, chain?: Chain): boolean {
     if (file === undefined) return false;
     const item = this.recordsByPath.get(file);
@@ -192,7 +195,7 @@ export class Upgrade {
     const findFolder = ({ file }: TipItem) => [file, ...listParents(file)].find((folder) => folders.has(folder));
     return [...groupBy(records, findFolder).values()]
       .filter((group) => group.some(({ record }) => record !== undefined && hadRecord(record)))
-      .filter((group) => group.every(({ id }) => chains.find(id)?.counting === undefined))
+      .filter((group) => group.every(({ id }) => chains.find(id)?.lastFinal === undefined))
       .flat();
   }
 
@@ -210,14 +213,17 @@ export class Upgrade {
       .map(({ id }) => id);
   }
 
-  /** Whether a record's file was split into several entries, or may have been, since it has none. */
+  /**
+   * Whether one of the `orphanIds` may be a part of this record: its file was split into several entries, or readers
+   * have no entry of it that could show otherwise.
+   */
   private mayHaveOrphans(item: TipItem, chain: Chain | undefined): boolean {
-    const { record, ownId, formerIds = [] } = item;
+    const { record, derivedId, formerIds = [] } = item;
     if (this.orphanIds.length === 0 || record === undefined) return false;
     if (chain?.shown === undefined) return this.input.hadRecord(record);
     if (parseRecordContent(chain.shown.content) !== undefined) return false;
 
-    const wasWhole = chain.versions.some(({ id }) => id === ownId || formerIds.includes(id));
+    const wasWhole = chain.versions.some(({ id }) => id === derivedId || formerIds.includes(id));
     const hasSiblings = record.key === '' && (this.chainsByPath.get(findShownPath(chain))?.length ?? 0) > 1;
     return !wasWhole || hasSiblings || isRemoval(chain.shown.content);
   }

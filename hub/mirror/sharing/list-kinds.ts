@@ -21,15 +21,15 @@ import type { ListKind } from './stored-list';
  * rewrites a shared mirror if a field that it knows changes. Its first pass removes this item from `templateLines`,
  * which is such a change, and so it writes the mirror again without the fields that it doesn't know.
  */
-const KEPT_LINES_MARK = 'kept-lines';
+const KEPT_LINES_DUMMY = 'kept-lines';
 /** Makes 0.11.0 drop the added guides in the same way, so that the next upgrade doesn't publish them again. */
-const ADDED_GUIDES_MARK = 'added-guides';
+const ADDED_GUIDES_DUMMY = 'added-guides';
 
 function toSharedMirror({ position: _position, ...mirror }: StoredMirror): object {
   if (mirror.keptLines === undefined && mirror.addedGuides === undefined) return mirror;
-  const lines = (mirror.templateLines ?? []).filter((line) => line !== KEPT_LINES_MARK && line !== ADDED_GUIDES_MARK);
-  if (mirror.addedGuides !== undefined) lines.push(ADDED_GUIDES_MARK);
-  if (mirror.keptLines !== undefined) lines.push(KEPT_LINES_MARK);
+  const lines = (mirror.templateLines ?? []).filter((line) => line !== KEPT_LINES_DUMMY && line !== ADDED_GUIDES_DUMMY);
+  if (mirror.addedGuides !== undefined) lines.push(ADDED_GUIDES_DUMMY);
+  if (mirror.keptLines !== undefined) lines.push(KEPT_LINES_DUMMY);
   return { ...mirror, templateLines: lines };
 }
 
@@ -46,7 +46,7 @@ export function createMirrorKind({ engine, nodeId }: SharedState): ListKind<Stor
       ...value,
       position: previous?.position ?? engine.head(),
     }),
-    isOwn: ({ runner }) => runner === nodeId,
+    belongsInFile: ({ runner }) => runner === nodeId,
     merge(shared, file) {
       const find = (project: string): StoredMirror | undefined => shared.find((mirror) => mirror.project === project);
       // Take a mirror from the file only if it is current, since a former runner has stale settings. But a restore may
@@ -73,11 +73,11 @@ export function createOrganizationKind(
     file: ORGANIZATION_LIST,
     toShared: (organization) => organization,
     fromShared: (value) => value,
-    isOwn: ({ runner }) => runner === nodeId,
+    belongsInFile: ({ runner }) => runner === nodeId,
     merge(shared, file, before) {
       const find = (list: readonly Organization[], url: string): Organization | undefined =>
         list.find((organization) => organization.url === url);
-      const isOwn = ({ url }: Organization): boolean => {
+      const isRunHere = ({ url }: Organization): boolean => {
         const runner = find(shared, url)?.runner;
         // If it was shared before, the shared list decides. Another node may have taken it over or removed it since.
         if (find(before, url) !== undefined) return runner === nodeId;
@@ -85,7 +85,7 @@ export function createOrganizationKind(
         return runner === undefined || listOwnMirrors().some(({ member }) => member?.organization === url);
       };
       const ownOrganizations = file
-        .filter(isOwn)
+        .filter(isRunHere)
         .map((organization) => ({ ...organization, runner: nodeId, epoch: find(shared, organization.url)?.epoch }));
       const others = shared.filter(({ url, runner }) => runner !== nodeId && find(ownOrganizations, url) === undefined);
       return [...others, ...ownOrganizations];
@@ -102,7 +102,7 @@ export function createHoldKind(listOwnMirrors: () => readonly StoredMirror[]): L
     file: GUIDE_HOLDS,
     toShared: (hold) => hold,
     fromShared: (value) => value,
-    isOwn: () => true,
+    belongsInFile: () => true,
     merge(shared, file, before) {
       const oldHolds = new Map(before.map((hold) => [getHoldKey(hold), hold]));
       const sharedKeys = new Set(shared.map(getHoldKey));
@@ -115,7 +115,7 @@ export function createHoldKind(listOwnMirrors: () => readonly StoredMirror[]): L
         return old === undefined && !sharedKeys.has(getHoldKey(hold));
       });
 
-      // A hide that is gone from the file was undone. That counts only for this node's mirrors, because only the node
+      // A hide that is gone from the file was undone. That is true only for this node's mirrors, because only the node
       // that ran a mirror could unhide its guides.
       const projects = new Set(listOwnMirrors().map(({ project }) => project));
       const wasUnhidden = (hold: GuideHold): boolean =>

@@ -1,6 +1,9 @@
 /**
- * Notices that the database was restored with its own tools, by comparing it with what this node has seen. Such a
- * database lacks later redactions, and the nodes that run the mirrors may be gone.
+ * Notices that a hub's PostgreSQL database was restored with PostgreSQL's tools, and pauses all mirrors. Such a
+ * database lacks the later redactions, so a mirror would publish their text again from Git.
+ *
+ * Each node saves the log position and the erased lines that it has seen, and compares them with the database at its
+ * start.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -15,7 +18,7 @@ import type { SharedState } from './shared-state';
 const positionSchema = z.object({ sequence: z.number(), digest: z.string(), clientsVersion: z.number() });
 type Position = Readonly<z.infer<typeof positionSchema>>;
 
-/** The position changes often, and the lines can take megabytes. */
+/** These are two files, because the position changes often, and the lines can take megabytes. */
 const SEEN_POSITION = new NodeCopy('seen-position', 'position', positionSchema);
 const SEEN_LINES = new NodeCopy('seen-erased-lines', 'groups', z.array(hashGroupSchema).readonly());
 

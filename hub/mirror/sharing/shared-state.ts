@@ -1,4 +1,8 @@
-/** This node's view of what the nodes share about mirrors: the client table's items, and its own saved copy of them. */
+/**
+ * This node's view of what the nodes of a cluster share about mirrors. Each mirror, organization and guide hold is a
+ * `SharedItem` in the client table, which is replicated. The node also saves a copy of the items, because a rollback or
+ * a restore can remove them from that table.
+ */
 
 import { onHubError } from '../../../core/base/errors';
 import { nodeDisk } from '../../data-dir/disk';

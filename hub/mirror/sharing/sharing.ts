@@ -1,6 +1,7 @@
 /**
- * Starts and stops the sharing of mirrors between nodes, and keeps this node's lists current. Nodes share them only
- * while all can, and no rollback is prepared. See ADR-11.
+ * Starts and stops the sharing of mirrors between the nodes of a cluster, and keeps this node's lists of mirrors,
+ * organizations and guide holds current. The nodes share them only while every node's version supports that, and no
+ * operator has prepared a rollback to an older version. See ADR-11.
  */
 
 import fs from 'node:fs/promises';
@@ -21,10 +22,13 @@ const CHECK_MS = 2_000;
 
 type List = Pick<StoredList<unknown>, 'isCopy' | 'load' | 'adopt' | 'refresh'>;
 
-const startSchema = z.object({
+const VERSION_BEFORE_0_12 = /^0\.(?:\d|1[01])\./;
+
+/** The line that such a version writes to the audit log when it starts. */
+const olderStartSchema = z.object({
   at: z.string(),
   event: z.literal('hub_start'),
-  version: z.string().regex(/^0\.(?:\d|1[01])\./),
+  version: z.string().regex(VERSION_BEFORE_0_12),
 });
 
 /** Whether the audit log shows that this node was rolled back to a version before 0.12.0 since that time. */
@@ -32,7 +36,7 @@ async function hasRunOlderVersion(dataDir: string, sinceMs: number): Promise<boo
   for (const file of listAuditFiles(dataDir)) {
     const lines = (await fs.readFile(file, 'utf8').catch(() => '')).split('\n');
     for (const line of lines.filter((text) => text.includes('"hub_start"'))) {
-      const start = startSchema.safeParse(tryParseJson(line)).data;
+      const start = olderStartSchema.safeParse(tryParseJson(line)).data;
       if (start !== undefined && Date.parse(start.at) > sinceMs) return true;
     }
   }

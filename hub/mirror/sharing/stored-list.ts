@@ -1,8 +1,10 @@
 /**
- * A list of mirrors, organizations or holds. Changes are made one at a time, and take effect once they are durable.
+ * Stores a list of mirrors, of organizations, or of guide holds (reasons to keep a guide from readers). Changes are
+ * made one at a time, and take effect once they are durable.
  *
- * On its own, the list is a file in the data directory. While the nodes share it, that file is only a copy of this
- * node's part, for a rollback. Any other writer drops the mark that says so, and the file then wins: see {@link adopt}.
+ * On a single hub, the list is a file in the data directory. In a cluster, the nodes share the list through the client
+ * table, and the file is only a copy of this node's part, for a rollback to an older version. The file then says that
+ * it is a copy. An older version drops that when it writes the file, which tells `adopt` to share the file's changes.
  */
 
 import { SerialQueue } from '../../../core/base/serial-queue';
@@ -19,7 +21,7 @@ export interface ListKind<Item> {
   /** Completes a shared value. `previous` is the item as this node had it. */
   readonly fromShared: (value: object, previous: Item | undefined) => unknown;
   /** Whether the item belongs in this node's file. */
-  readonly isOwn: (item: Item) => boolean;
+  readonly belongsInFile: (item: Item) => boolean;
   /**
    * Applies what was changed in the file while the list wasn't shared.
    * @param before the file's items when it last was a copy
@@ -71,14 +73,14 @@ export class StoredList<Item> {
   adopt(): Promise<void> {
     return this.writes.run(async () => {
       if (this.isCopy) return;
-      const before = this.parse(this.state.listSaved()).filter(this.kind.isOwn);
+      const before = this.parse(this.state.listSaved()).filter(this.kind.belongsInFile);
       await retryOnConflict(this.state.engine, () =>
         this.share((shared) => this.kind.merge(shared, this.fileItems, before)),
       );
-      const own = this.listShared().filter(this.kind.isOwn);
+      const localItems = this.listShared().filter(this.kind.belongsInFile);
       // A hub without mirrors needs no files.
       if (this.state.isEmpty) this.isCopy = true;
-      else await this.writeFile(own, true);
+      else await this.writeFile(localItems, true);
     });
   }
 
@@ -95,17 +97,18 @@ export class StoredList<Item> {
   private async follow(): Promise<void> {
     if (!this.isCopy) return;
     const shared = this.listShared();
-    const own = shared.filter(this.kind.isOwn);
+    const localItems = shared.filter(this.kind.belongsInFile);
     // A hold takes effect even if the disk is full.
-    await this.setItems(this.state.isActive ? shared : own);
-    const isSame = own.length === this.fileItems.length && own.every((item, index) => item === this.fileItems[index]);
-    if (!isSame) await this.writeFile(own, true);
+    await this.setItems(this.state.isActive ? shared : localItems);
+    const isSame =
+      localItems.length === this.fileItems.length && localItems.every((item, index) => item === this.fileItems[index]);
+    if (!isSame) await this.writeFile(localItems, true);
   }
 
   /** Applies a change to the shared items, and writes those that differ. */
   private async share(change: (items: readonly Item[]) => readonly Item[] | Promise<readonly Item[]>): Promise<void> {
     const { getKey } = this.kind.file;
-    const known = this.state.listItems();
+    const sharedItems = this.state.listItems();
     const before = new Map(this.listShared().map((item) => [getKey(item), item]));
     const after = new Map((await change([...before.values()])).map((item) => [getKey(item), item]));
 
@@ -118,7 +121,7 @@ export class StoredList<Item> {
       changedKeys.map(async (key) => {
         const item = after.get(key);
         const sharedKey = `${this.kind.file.sharedPrefix} ${key}`;
-        const base = known.get(sharedKey);
+        const base = sharedItems.get(sharedKey);
         const isChanged = format(item) !== format(before.get(key));
         const stored = isChanged ? await this.state.put(sharedKey, item && this.kind.toShared(item), base) : base;
         // This keeps the fields that aren't shared.

@@ -89,7 +89,7 @@ export const mirrorPassMutants = [
     name: "mirrored guides: added pages return after a cluster's rollback",
     tests: ['test/compat/added-guides-with-0.11.0.test.ts'],
     grep: 'cluster',
-    edits: [['toSharedMirror', 'lines.push(ADDED_GUIDES_MARK)', 'void 0']],
+    edits: [['toSharedMirror', 'lines.push(ADDED_GUIDES_DUMMY)', 'void 0']],
   },
   {
     name: 'mirrored guides: an excluded folder is published once it is renamed',
@@ -161,7 +161,7 @@ export const mirrorPassMutants = [
     name: 'kept lines: a node trusts an index that has missed a commit',
     tests: ['test/fault-injection/mirror/followers.test.ts'],
     grep: 'missed the commit',
-    edits: [['listCurrentPaths', '!held.has(path) && isCurrent(path)', 'path !== undefined']],
+    edits: [['listCurrentPaths', '!heldPaths.has(path) && isCurrent(path)', 'path !== undefined']],
   },
   {
     name: 'kept lines: a pass of 0.10.0 leaves them as they were',
@@ -254,7 +254,7 @@ export const mirrorPassMutants = [
     name: 'mirror: a follower keeps a force-pushed commit that it fetched first',
     tests: ['test/unit/hub/mirror/limits.test.ts'],
     grep: 'prunes a commit',
-    edits: [['download', '...known,', "'HEAD',"]],
+    edits: [['download', '...previousCommits,', "'HEAD',"]],
   },
   {
     name: 'mirror: a crash leaves a publisher without settings',
