@@ -1,6 +1,7 @@
 /** Finds what the web UI needs to render an entry or a guide: where its links lead, and a record's front matter. */
 
 import { blankFencedCode } from '../../core/base/code-fence';
+import { getFolderPrefix } from '../../core/base/parent-folder';
 import type { ProjectPages } from '../../core/documents/guides/guide';
 import { toFolderTitle } from '../../core/documents/guides/guide-folders';
 import type { EntryReader } from '../../core/machine/cache-db/entry-reader';
@@ -108,7 +109,7 @@ function listCitations(view: Reader, { id, origin, path, label }: CitingPage, te
 
   const records = new CitedRecords(selectCandidates(view, origin, citations));
   // Pass only the folder. With the file's name, all records in a file that has several would count as the citing one.
-  const folder = path.slice(0, path.lastIndexOf('/') + 1);
+  const folder = getFolderPrefix(path);
 
   const links: EntryDetail['citations'][number][] = [];
   for (const citation of citations) {

@@ -3,6 +3,7 @@
 import { compareNaturally } from '../../base/compare-naturally';
 import { groupBy } from '../../base/group-by';
 import { isIndexPage } from '../../base/index-page';
+import { getParent } from '../../base/parent-folder';
 import { findWrapper, groupBySubfolder } from './guide-folders';
 
 interface TitledPage {
@@ -24,19 +25,17 @@ export interface GuideFolder<G> {
 }
 
 const isIndex = ({ path }: TitledPage): boolean => isIndexPage(path);
-const getFolder = (path: string): string => path.slice(0, path.lastIndexOf('/') + 1);
-
 const getFolderName = ({ path }: TitledPage): string => path.split('/').at(-2) ?? '';
-const getFolderPath = ({ path }: TitledPage): string => getFolder(path).slice(0, -1);
 
 /** Chooses what tells guides with the same title apart: the folder's name, or else its path, or else the whole path. */
 function findHints<G extends TitledPage>(namesakes: readonly G[]): [G, string][] {
   const byFolderName = groupBy(namesakes, getFolderName);
-  const byFolderPath = groupBy(namesakes, getFolderPath);
+  const byFolderPath = groupBy(namesakes, ({ path }) => getParent(path));
 
   return namesakes.map((guide) => {
     if (byFolderName.get(getFolderName(guide))?.length === 1) return [guide, getFolderName(guide)];
-    if (byFolderPath.get(getFolderPath(guide))?.length === 1) return [guide, getFolderPath(guide)];
+    const folderPath = getParent(guide.path);
+    if (byFolderPath.get(folderPath)?.length === 1) return [guide, folderPath];
     return [guide, guide.path];
   });
 }

@@ -23,6 +23,7 @@ import {
   isSerialName,
   isTopicLogName,
   toNameWords,
+  toNumberKey,
   listParents,
 } from './paths';
 
@@ -70,8 +71,7 @@ function findMainFile(folder: string, files: readonly string[]): string | undefi
 export const listAncestors = (file: string): readonly string[] =>
   file === '' ? [''] : [file, ...listParents(file), ''];
 
-/** Returns a key that is the same for files and folders with the same parent and number: `docs/adr/12`. */
-const toNumberKey = (file: string): string => `${getParent(file)}/${getNameNumber(getName(file))?.value ?? file}`;
+/** Returns `docs/adr` for `docs/adr/superseded`, and any other folder unchanged. */
 const skipStatusFolder = (folder: string): string =>
   getFolderStatus(getName(folder)) === undefined ? folder : getParent(folder);
 
@@ -85,7 +85,7 @@ class CandidateFinder {
     private readonly namedPaths: ReadonlySet<string>,
   ) {
     this.filesByFolder = groupBy(documents, getParent);
-    this.numberedFiles = new Set(documents.map(toNumberKey));
+    this.numberedFiles = new Set(documents.map((file) => toNumberKey(file)));
     for (const [folder, files] of this.filesByFolder)
       if (!namedPaths.has(folder)) this.mainFiles.set(folder, findMainFile(folder, files));
   }

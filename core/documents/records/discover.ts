@@ -8,7 +8,7 @@
 
 import { type Candidate, isGeneralFolder } from './candidates';
 import { getNameNumber } from './number';
-import { getName, getParent, isDatedName, isLogName, isSerialName, toNameWords } from './paths';
+import { getName, getParent, isDatedName, isLogName, isSerialName, toNameWords, toNumberKey } from './paths';
 import type { FileFacts } from './read-file';
 
 export interface ReadCandidate extends Candidate {
@@ -177,9 +177,6 @@ export function isAboutFolder({ name, path, home, isNested, isListed }: Candidat
 
 const isNote: Test = ({ name }) => NOTE_NAME.test(toNameWords(name));
 
-/** Returns a key that files with the same folder and number share, such as `docs/adr/12`. */
-const toNumberKey = ({ path, name }: Candidate): string => `${getParent(path)}/${getNameNumber(name)?.value ?? name}`;
-
 /** Matches the `.de` in `0001-queue.de.md`, which is a translation of `0001-queue.md`. */
 const LANGUAGE_SUFFIX = /[._](?:[a-z]{2}(?:[-_][a-z]{2,4})?)(?=\.\w+$)/i;
 
@@ -203,7 +200,7 @@ function isRecord(file: ReadCandidate, { areMostSerial }: { areMostSerial: boole
 /** Returns a function that says why one of a folder's files isn't a record, or returns undefined for a record. */
 export function createFileJudge(files: readonly ReadCandidate[]): (file: ReadCandidate) => string | undefined {
   const areMostSerial = 2 * files.filter(isSerial).length > files.length;
-  const numberKeys = new Set(files.filter((file) => !isNote(file)).map(toNumberKey));
+  const numberKeys = new Set(files.filter((file) => !isNote(file)).map(({ path, name }) => toNumberKey(path, name)));
   const paths = new Set(files.map(({ path }) => path));
 
   return (file) => {
@@ -212,7 +209,7 @@ export function createFileJudge(files: readonly ReadCandidate[]): (file: ReadCan
 
     // `0012-queue-review.md` is a note only if another file, such as `0012-queue.md`, has its number.
     const mayBeNote = file.isListed !== true && isNote(file) && !isDecision(file);
-    if (mayBeNote && numberKeys.has(toNumberKey(file))) return 'It is a note about a record.';
+    if (mayBeNote && numberKeys.has(toNumberKey(file.path, file.name))) return 'It is a note about a record.';
 
     const original = file.path.replace(LANGUAGE_SUFFIX, '');
     if (original !== file.path && paths.has(original)) return `It is a translation of ${original}.`;

@@ -3,6 +3,7 @@
  * This module loads no parser, so that hooks can use it.
  */
 
+import { getParent } from '../../base/parent-folder';
 import { normalizeFieldName } from './formats/field-names';
 import {
   isImportable,
@@ -13,7 +14,7 @@ import {
 } from './formats/source-locations';
 import { getNameNumber } from './number';
 
-export const getParent = (file: string): string => file.slice(0, Math.max(0, file.lastIndexOf('/')));
+export { getParent };
 
 /** Lists a path's folders, nearest first, without the root. */
 export function listParents(file: string): string[] {
@@ -44,6 +45,14 @@ export const isDatedName = (name: string): boolean =>
 /** Whether a name starts with a number or a date. */
 export const isSerialName = (name: string): boolean => isDatedName(name) || getNameNumber(name) !== undefined;
 
+/**
+ * Returns a string that is the same for the files and folders with the same parent and number, such as `docs/adr/12`
+ * for `docs/adr/0012-queue.md`. A path without a number shares it with no other.
+ * @param name the name that has the number, if that isn't the file's
+ */
+export const toNumberKey = (file: string, name = getName(file)): string =>
+  `${getParent(file)}/${getNameNumber(name)?.value ?? file}`;
+
 /** Matches a numbered name without an extension, such as `0012-queue` or `adr-12`. */
 const NUMBERED_WITHOUT_EXTENSION = /^(?:[a-z]{2,8}[-_]){0,3}\d{1,5}(?:[-_ ](?:[^.]|\.\d)+)?$/i;
 
@@ -54,7 +63,7 @@ export const isUnreadableDocument = (file: string): boolean =>
 /** The word "decisions" in several languages. */
 const DECISIONS =
   'decisions?|\\w{0,20}entscheidungen|decisiones|decisoes|decisioni|beslissingen|besluiten|decyzje|(?:意思)?決定|决策';
-/** The words that may stand beside it in a name for technical decisions, such as "architecture" and "design". */
+/** The words before or after "decisions" in a name for technical ones, such as "architecture" and "design". */
 const TECHNICAL =
   'arch|ar(?:ch|qu)ite\\w{3,9}|design|tech(?:ni\\w{3,4})?|engineering|dev(?:elopment)?|project|product|software|system|key|any|docs?|de|di|d';
 /** Matches a name such as "architecture decision records" or "design decisions", in several languages. */

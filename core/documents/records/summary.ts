@@ -100,8 +100,13 @@ const UNFINISHED_STATEMENT =
 
 /** Matches the end of a sentence that introduces a list, such as ", as follows:". */
 const LEAD_IN_END = /,?(?: (?:as follows|like (?:this|so)|for example|as (?:\w+ )?below))? ?[:：.]?$/i;
+const PREPOSITIONS = ['with', 'for', 'in', 'using', 'by', 'according to', 'based on'];
+const POINTING_WORDS = ['the following', 'these', 'this'];
 /** Matches a last phrase that points to other text, such as " with the following settings". */
-const POINTING_PHRASE = /,? (?:with|for|in|using|by|according to|based on) (?:the following|these|this)(?: \S+){0,4}$/i;
+const POINTING_PHRASE = new RegExp(
+  String.raw`,? (?:${PREPOSITIONS.join('|')}) (?:${POINTING_WORDS.join('|')})(?: \S+){0,4}$`,
+  'i',
+);
 /** Matches a sentence that breaks off, such as "We will" or "We chose Redis because". */
 const BREAKS_OFF = /\b(?:because|will|to|that|are|is)$/;
 

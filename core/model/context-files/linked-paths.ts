@@ -1,6 +1,7 @@
 /** Finds the files that an entry points to: its source, its `About` paths, relative links and paths in prose. */
 
 import { blankFencedCode } from '../../base/code-fence';
+import { getFolderPrefix } from '../../base/parent-folder';
 import { PATH_WORD } from '../entry/path-words';
 import { getSourcePath } from '../fields/parse';
 import { parseRecordContent } from '../fields/record-content';
@@ -138,8 +139,6 @@ class PathCollector {
   }
 }
 
-const getFolder = (file: string): string => file.slice(0, file.lastIndexOf('/') + 1);
-
 /**
  * Finds all the files that an entry points to.
  * @param linkFolder see {@link findLinkFolder}
@@ -158,7 +157,7 @@ export function findLinkedPaths(content: string, linkFolder?: string): ReadonlyM
   // People also separate paths with spaces alone.
   for (const item of listAboutItems(record === undefined ? text : content))
     for (const part of /\.\w+ /.test(item) ? item.split(' ') : [item]) collector.add(part);
-  collector.addMarkdown(text, record === undefined ? linkFolder : getFolder(source));
+  collector.addMarkdown(text, record === undefined ? linkFolder : getFolderPrefix(source));
   return collector.paths;
 }
 
@@ -171,7 +170,7 @@ export interface PageDocument {
 /** Like {@link findLinkedPaths}, for a guide. */
 export function findGuidePaths({ path, document }: PageDocument): ReadonlyMap<string, LinkedPath> {
   const collector = new PathCollector();
-  collector.addMarkdown(document.slice(0, MAX_SCANNED_LENGTH), getFolder(path));
+  collector.addMarkdown(document.slice(0, MAX_SCANNED_LENGTH), getFolderPrefix(path));
   // In a guide's text, this name means any README. A link to it is found as a link.
   collector.paths.delete('README.md');
   return collector.paths;
@@ -194,7 +193,7 @@ export function findDocumentLinks({ path, document }: PageDocument): ReadonlyMap
   return new Map(
     [...new Set([...hrefs, ...wikiHrefs])]
       .slice(0, MAX_DOCUMENT_LINKS)
-      .map((href) => [href, WIKI_OR_TEMPLATE.test(href) ? undefined : parseHref(href, getFolder(path))]),
+      .map((href) => [href, WIKI_OR_TEMPLATE.test(href) ? undefined : parseHref(href, getFolderPrefix(path))]),
   );
 }
 
@@ -209,7 +208,7 @@ export const mayHaveRelativeLink = (content: string): boolean =>
  */
 export function findLinkFolder(content: string, file: string, exists: (file: string) => boolean): string | undefined {
   if (!mayHaveRelativeLink(content)) return undefined;
-  const folder = getFolder(file);
+  const folder = getFolderPrefix(file);
   const guessedPaths = findLinkedPaths(content);
   const isNeeded = [...findLinkedPaths(content, folder)].some(
     ([text, { path }]) => path !== guessedPaths.get(text)?.path && exists(path),

@@ -3,6 +3,7 @@
 import { blankFencedCode } from '../../base/code-fence';
 import { groupBy } from '../../base/group-by';
 import { isIndexPage } from '../../base/index-page';
+import { getFolderPrefix } from '../../base/parent-folder';
 import { parseLabel } from '../../documents/records/number';
 import { findLinkedPaths } from '../../model/context-files/linked-paths';
 import { RECORD_EXTENSION } from '../../model/entry/record-source';
@@ -94,7 +95,7 @@ export class Mentions<E extends EntryView = EntryView> {
     if (search !== undefined) search.remainingWork -= content.length * SKIP_COST + text.length;
 
     // With the file's name, the other records of a decision log would count as the citing one.
-    const folder = path.slice(0, path.lastIndexOf('/') + 1);
+    const folder = getFolderPrefix(path);
     const { filesUrl } = this.project;
     const citations: Citation[] = [];
     for (const [line, number] of distinctLines)
