@@ -2,6 +2,8 @@
  * Moves a document's status into the entry's status field. A document may state it in any of an ADR's forms, such as a
  * "## Status" section or a table row, but readers of entries know only the field. This happens when the entry is
  * written, so that stored entries are never read in a new way.
+ *
+ * A "statement" is one place that states the status. The "field" is the `**Status**: …` paragraph of an entry.
  */
 
 import { nestBody } from '../../model/context-files/nest-body';
@@ -29,7 +31,7 @@ interface StatusPlace extends Span {
   readonly value: string;
 }
 
-/** A stand-in title. The parsers of entries and of ADRs both expect one above the body. */
+/** A placeholder title. The parsers of entries and of ADRs both expect one above the body. */
 const HEAD = '# Title\n\n';
 /** Front matter, a label and a section may each state the status. More statements are a history. */
 const MAX_MOVED_STATEMENTS = 3;
@@ -58,11 +60,13 @@ const readStage = (title: string, body: string): DeclaredStage =>
 
 const toBody = (text: string): string => normalizeContent(text.slice(HEAD.length));
 
-/** Outlines a text that starts with `HEAD`. If the body has a `#` heading of its own, that counts as the title. */
+/**
+ * Outlines a text that starts with `HEAD`. If the body starts with a `#` heading, that is taken for the title instead.
+ */
 function outlineEntry(text: string): Outline {
-  const ownOutline = outlineRecord(text.replace(HEAD, '\n'.repeat(HEAD.length)));
-  const { level, start } = ownOutline.title?.heading ?? {};
-  return level === 1 && start === HEAD.length ? ownOutline : outlineRecord(text);
+  const bodyOutline = outlineRecord(text.replace(HEAD, '\n'.repeat(HEAD.length)));
+  const { level, start } = bodyOutline.title?.heading ?? {};
+  return level === 1 && start === HEAD.length ? bodyOutline : outlineRecord(text);
 }
 
 const listStatements = (outline: Outline): Statement[] =>
@@ -84,6 +88,9 @@ function locateInSection({ text, sections }: Outline, statement: Statement): Sta
   return { start: isAlone ? heading.start : statement.line.start, end, value };
 }
 
+/** Matches a line that continues the one above: it is indented or starts in lowercase, and has no label. */
+const CONTINUED_VALUE = /^(?:\s+[^\s*+-]|\p{Ll})[^:]*$/u;
+
 /**
  * Finds the text to cut out for a statement.
  * @returns undefined if the rest would break without it, as a table does without its header
@@ -94,7 +101,7 @@ function locate(outline: Outline, statement: Statement): StatusPlace | undefined
   const nextLine = outline.text.slice(line.end + 1).split('\n', 1)[0] ?? '';
   if (form === 'row') return /^[-:| ]+$/.test(nextLine) ? undefined : { ...line, value };
   // The value may continue on the next line, or be followed by a comment.
-  if (form !== 'line' || value === '' || /^(?:\s+[^\s*+-]|\p{Ll})[^:]*$/u.test(nextLine)) return undefined;
+  if (form !== 'line' || value === '' || CONTINUED_VALUE.test(nextLine)) return undefined;
   const rest = outline.text.slice(end, line.end);
   return { ...line, value: outline.text.slice(start, /\p{L}{3}/u.test(rest) ? line.end : end).trim() };
 }
@@ -207,7 +214,7 @@ export function removeStatements(body: string): string {
 }
 
 /** Reads a status that is stated outside the field, in one of an ADR's usual places. Others may be an option's. */
-function readBesideField(type: EntryType, body: string): StatedStatus | undefined {
+function readStatusOutsideField(type: EntryType, body: string): StatedStatus | undefined {
   const text = HEAD + body;
   const field = findStatusField(text);
   const hasOtherStatement = listStatements(outlineEntry(text)).some(({ line }) => line.start !== field?.span.start);
@@ -216,17 +223,17 @@ function readBesideField(type: EntryType, body: string): StatedStatus | undefine
 }
 
 /** Like {@link settleStatus}, for an edit. The field wins, unless it is missing or only another statement changed. */
-export function settleEditedStatus(entry: EntryBody, oldBody: string): string {
+export function moveEditedStatus(entry: EntryBody, oldBody: string): string {
   const { type, title, body } = entry;
   const text = HEAD + body;
   const field = findStatusField(text);
-  const stated = readBesideField(type, body);
+  const stated = readStatusOutsideField(type, body);
   if (field === undefined) return settleStatus(entry, stated);
 
   const isFieldChanged = field.value !== findStatusField(HEAD + oldBody)?.value;
   if (isFieldChanged) return demoteIncidentState(entry);
 
-  const isStatementChanged = stated !== undefined && stated.status !== readBesideField(type, oldBody)?.status;
+  const isStatementChanged = stated !== undefined && stated.status !== readStatusOutsideField(type, oldBody)?.status;
   if (!isStatementChanged || readStage(title, body) === stated.stage) return body;
   return settleStatus({ ...entry, body: toBody(removePlaces(text, [field.span])) }, stated);
 }

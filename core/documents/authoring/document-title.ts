@@ -1,4 +1,8 @@
-/** Finds a document's title: in its heading, its front matter, its first line or its file's name. */
+/**
+ * Finds the title of a document that a user turns into an entry: in its heading, its front matter, its first line or
+ * its file's name. Start at `splitTitle`. The document may be an ADR, or a "note" from an app such as Obsidian, whose
+ * title is often only in its file's name.
+ */
 
 import type { HeadingBlock } from '../../base/blocks';
 import { removeHtmlComments } from '../../model/context-files/comments';
@@ -27,7 +31,7 @@ export interface Opening {
   readonly title: string;
   /** From an ID comment in the heading, or directly below it. */
   readonly id: string | undefined;
-  /** All other text. What stood above the heading comes first. */
+  /** All other text. What was above the heading comes first. */
   readonly body: string;
   /** Whether a later heading has the same rank or a higher one. */
   readonly hasSibling: boolean;
@@ -54,6 +58,7 @@ const DECORATIONS = [
   /^import\b.*['"];?$/, // MDX import
   /::\s/, // Property, as in "up:: Index"
 ];
+/** Matches a line with a note's property, such as `Tags: ops` or `**Created**: 2024-03-04`. */
 const NOTE_LABEL =
   /^\W*(?:tags?|date|created|updated|status|authors?|sources?|links?|related|up|parent|type|topics?|aliases)\W{0,3}:/i;
 /** A longer first line is a paragraph. */
@@ -114,7 +119,9 @@ function readHeadingTitle({ title, id, body }: Opening): TitledText {
   return { title: unescapeTitle(id === undefined ? title : removeHeadingDate(title)), body };
 }
 
-/** A note app names a file after its note, with spaces or a capital. `ADR-12-queues.md` doesn't count. */
+/**
+ * Whether a file is named as a note app names it, with spaces or a capital: `Queues.md`, but not `ADR-12-queues.md`.
+ */
 function isNoteName(file: string): boolean {
   const name = getName(file);
   return name.includes(' ') || /^[^\p{L}\d]*\p{Lu}\D*$/u.test(name);
@@ -139,13 +146,13 @@ function repeatsName(title: string, name: string): boolean {
 
 /** Chooses between the file's name and a heading that may only start a section. */
 function chooseAtSection(markdown: string, opening: Opening, isTitle: boolean, file: string): TitledText {
-  const own = readHeadingTitle(opening);
+  const fromHeading = readHeadingTitle(opening);
   const name = readFileTitle(file);
   const isSubsection = opening.heading.level > 1 && opening.hasSibling;
-  if (name !== '' && !isSubsection && repeatsName(toTitle(own.title), name)) return own;
+  if (name !== '' && !isSubsection && repeatsName(toTitle(fromHeading.title), name)) return fromHeading;
   // Many authors give the title and the sections the same `#`.
   const mayBeTitle = isTitle && opening.heading.level === 1 && !isNoteName(file);
-  if (name === '' || mayBeTitle) return { ...own, guess: 'section' };
+  if (name === '' || mayBeTitle) return { ...fromHeading, guess: 'section' };
   return { title: name, body: markdown, guess: 'file name' };
 }
 

@@ -18,7 +18,7 @@ import { separateStatus } from '../../model/context-files/separate-status';
 import { type EntryType, normalizeContent } from '../../model/entry/entry';
 import { getTypeInfo } from '../../model/entry/entry-types';
 import { capitalize, renderField } from '../../model/fields/labels';
-import { settleEditedStatus } from './document-status';
+import { moveEditedStatus } from './document-status';
 import { findOpening, type Opening, readStatedTitle, splitTitle, type TitledText } from './document-title';
 import { type EntryParts, joinParagraphs, splitEntry } from './entry-parts';
 import { type UnwrappedText, unwrapFrontMatter } from './front-matter-appendix';
@@ -175,7 +175,7 @@ export function fromEntryDocument(type: EntryType, entryText: string, documentTe
   // `replaceEntry` knows the ID of an entry that has no comment, and checks this one.
   const addedId = entry.id === undefined && document.id !== undefined ? renderIdComment(document.id) : '';
   const head = joinParagraphs(prefix + document.title + entry.suffix, addedId);
-  const settledBody = settleEditedStatus({ type, title: document.title, body: document.body }, entry.body);
-  const body = separateStatus(nestBody(settledBody, datedLevel ?? entry.heading.level), entry.body);
+  const bodyWithStatus = moveEditedStatus({ type, title: document.title, body: document.body }, entry.body);
+  const body = separateStatus(nestBody(bodyWithStatus, datedLevel ?? entry.heading.level), entry.body);
   return body === '' ? head : head + entry.gap + body;
 }

@@ -1,4 +1,7 @@
-/** Takes an entry apart into its heading, its ID and its body. Texts have LF line endings. */
+/**
+ * Splits an entry's text into its heading, its ID comment and its body, so that `entry-document.ts` can put an edited
+ * title and body back in their places. Texts have LF line endings.
+ */
 
 import type { HeadingBlock, MarkdownBlock } from '../../base/blocks';
 import { HubError } from '../../base/errors';

@@ -1,4 +1,7 @@
-/** An entry has no front matter, so a document's becomes an appendix: a code block, and a field for the status. */
+/**
+ * Moves a document's front matter to its end when the document becomes an entry, because an entry can't have front
+ * matter. The result is the "appendix": a code block with the settings, and a `**Status**` field if they had a status.
+ */
 
 import { LEADING_COMMENTS, splitFrontMatter } from '../../model/context-files/front-matter';
 import { splitPage } from '../../model/context-files/read-front-matter';

@@ -1,9 +1,13 @@
-/** A status in a learning usually describes its subject, such as an incident, and not whether the lesson still applies. */
+/**
+ * Decides whether a status is about a learning itself. In a postmortem, "Resolved (rolled back)" describes the
+ * incident, and the lesson still applies, whereas "Outdated" retires it.
+ */
 
 import type { EntryType } from '../../model/entry/entry';
 import { classifyStatusText } from '../../model/fields/status';
 import { foldText } from '../../model/fields/status-words';
 
+/** Matches the start of a status such as `closed`, `resolved` or `rolled back`, in several languages. */
 const INCIDENT_END =
   /^\W*(?:clos|resol|mitigat|fixed|ended|terminat|rolled back|reverted|cerrad|encerrad|finalizad|chius|gesloten|beendet)/;
 const ABOUT_THE_TEXT = /^\W*(?:super[sc]eded|replaced by|deprecated|obsolete|outdated|out of date|retired|withdrawn)/i;

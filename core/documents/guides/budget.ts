@@ -1,15 +1,18 @@
-/** Keeps a project's guides within the limits. */
+/** Keeps a project's guides within the limits on their number and size, for `find-guides.ts`. */
 
 import { groupBy } from '../../base/group-by';
 import { MAX_GUIDE_BYTES, MAX_GUIDES, MAX_TOTAL_GUIDE_BYTES } from './limits';
 
-/** Deeper folders take no turns of their own, so that an absurd path costs nothing. */
+/** Folders below this depth aren't interleaved, which bounds the work for an absurdly long path. */
 const MAX_DEPTH = 8;
 
-/** Takes a page from each folder in turn, at every level, so that one large folder can't use up the limits. */
+/**
+ * Takes a page from each folder in turn, at every level, so that one large folder can't use up the limits.
+ * `a/1 a/2 b/1` becomes `a/1 b/1 a/2`.
+ */
 export function interleaveFolders(paths: readonly string[], depth = 0): readonly string[] {
-  const getFolder = (path: string): string => path.split('/', depth + 2).slice(0, -1)[depth] ?? '';
-  const queues = [...groupBy(paths, getFolder)].map(([folder, pages]) =>
+  const getFolderAtDepth = (path: string): string => path.split('/', depth + 2).slice(0, -1)[depth] ?? '';
+  const queues = [...groupBy(paths, getFolderAtDepth)].map(([folder, pages]) =>
     folder === '' || depth === MAX_DEPTH ? pages : interleaveFolders(pages, depth + 1),
   );
   const turns = queues.flatMap((queue) => queue.map((path, turn) => ({ path, turn })));

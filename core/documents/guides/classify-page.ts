@@ -1,6 +1,9 @@
 /**
  * Decides whether a page is a guide. It is, unless there is a reason to leave it out, which is called an "omission".
  * Settings come first, then the rules about paths and text, and for a mirror a few more about publishing.
+ *
+ * An omission's `place` is the folder, file or glob that gives the reason. `marks` are the signs in a page's text (see
+ * `page-marks.ts`).
  */
 
 import { getName, getParent } from '../records/paths';
@@ -39,7 +42,7 @@ const GUARDED_REASONS: ReadonlySet<Reason> = new Set([
   'template',
 ]);
 
-/** Matches the start of `docs archive` or `2019 archive`, which hold old pages. `email archive` is only a topic. */
+/** Matches the start of `docs archive` or `2019 archive`, which contain old pages. `email archive` is only a topic. */
 const PAGE_ARCHIVE =
   /^(?:\d+|old|legacy|docs?|documentation|pages?|content|wiki|site|notes|adrs?|rfcs?|blog|news|posts?|meetings?) /;
 

@@ -1,4 +1,7 @@
-/** Finds the fields, titles and file names that mark a draft, as opposed to those that are about drafts. */
+/**
+ * Recognizes a page that its author calls a draft, so that a mirror doesn't publish it. "Pricing (draft)" and
+ * `draft: true` do that, whereas "Save a draft" is only about drafts. `page-marks.ts` calls this.
+ */
 
 import { getName } from '../records/paths';
 import { removeExtension } from './page-names';
@@ -37,19 +40,22 @@ const UNPUBLISHED_VALUES: ReadonlyMap<string, RegExp> = new Map([
   ['visibility', /^private$/i],
 ]);
 
-const isMark = (name: string, value: string): boolean =>
+const isUnpublishedValue = (name: string, value: string): boolean =>
   UNPUBLISHED_VALUES.get(name.toLowerCase())?.test(value) === true;
 
 export const hasUnpublishedField = (fields: ReadonlyMap<string, string>): boolean =>
-  [...fields].some(([name, value]) => value.split(', ').some((item) => isMark(name, item)));
+  [...fields].some(([name, value]) => value.split(', ').some((item) => isUnpublishedValue(name, item)));
 
 /** Matches a field with a value of one word, at the top level or in braces, whatever its spacing, quotes and tags. */
 const LOOSE_FIELD =
   /(?:^|[{,]\s{0,99})["']?(\w{1,20})["']?[ \t]{0,99}[:=]\s{0,99}(?:[-!&>|]\S{0,99}\s{1,99}){0,2}\[?["']{0,3}(\w{1,9})["']{0,3}(?=[ \t]{0,99}(?:[#,}\]]|$))/gm;
 
-/** Looks for a mark in front matter that no parser has read, so that a mistake in another field can't publish a draft. */
+/**
+ * Looks for a field such as `draft: true` in front matter that couldn't be parsed, so that a mistake in another field
+ * can't publish a draft.
+ */
 export function hasUnpublishedLine(frontMatter: string): boolean {
   const [indent = ''] = /^[ \t]*(?=[^\s#])/m.exec(frontMatter) ?? [];
   const text = `\n${frontMatter}`.replaceAll(`\n${indent}`, '\n');
-  return [...text.matchAll(LOOSE_FIELD)].some(([, name = '', value = '']) => isMark(name, value));
+  return [...text.matchAll(LOOSE_FIELD)].some(([, name = '', value = '']) => isUnpublishedValue(name, value));
 }

@@ -66,7 +66,7 @@ function toArgument(tokens: readonly string[]): Argument {
   return { name, text: text.replaceAll(/\s+/g, ' ').trim() };
 }
 
-/** Splits a call's code into its arguments, up to any `if`, `unless` or `do`. The fields of a hash count too. */
+/** Splits a call's code into its arguments, up to any `if`, `unless` or `do`. A hash's fields are arguments too. */
 function parseArguments(code: string): Argument[] {
   // Rewrite a heredoc as an ordinary string.
   const [, codeBefore, , codeAfter, heredocText] = HEREDOC.exec(code) ?? [];
@@ -94,7 +94,7 @@ const ALERTS: readonly (readonly [name: RegExp, alert: string])[] = [
 const AFFIX = /^.*\/_?|^govuk_|[-_](?:text|box|banner|callout|message)$/g;
 /** Matches the helpers that insert a partial, which is a shared snippet. Their first argument names it. */
 const PARTIAL_HELPER = /^(?:partial|render|GovukPublishingComponents\.render)$/;
-/** Matches the names of the arguments that hold a callout's text. */
+/** Matches the names of the arguments with a callout's text. */
 const TEXT_NAME = /^(?:text|content|message|body|title|description)$/;
 
 /** Writes a callout as a quote if its tag starts a line, and otherwise as a label within the sentence. */
@@ -176,8 +176,8 @@ function createOffTest(): (code: string) => boolean {
     }
 
     // Inside `if false`, count the nested blocks to find its own `end` or `else`.
-    const isOwnElse = depth === 1 && /^els(?:e|if)\b/.test(statement);
-    if (/^end\b/.test(statement) || isOwnElse) depth--;
+    const isOutermostElse = depth === 1 && /^els(?:e|if)\b/.test(statement);
+    if (/^end\b/.test(statement) || isOutermostElse) depth--;
     else if (OPENS_BLOCK.test(statement) && !COMMENT_OR_ONE_LINER.test(statement)) depth++;
     return depth > 0;
   };

@@ -1,4 +1,10 @@
-/** Chooses a project's guides, for clones and mirrors. All I/O goes through the tree. */
+/**
+ * Chooses which of a project's pages are guides, for checkouts and mirrors. A "page" is any file in a documentation
+ * format, and a "guide" is one that ctx searches and shows, such as a README.
+ *
+ * `listPages` reads the settings, `findCandidates` judges the pages by their paths, and `findGuides` also by their
+ * text. All I/O goes through the caller's `FileTree` and `PageReader`.
+ */
 
 import { HubError } from '../../base/errors';
 import { getAt } from '../../base/get-at';
@@ -22,7 +28,7 @@ export interface Pages {
   readonly paths: readonly string[];
   readonly tree: PageTree;
   readonly settings: PageSettings;
-  /** About settings that were ignored, so that a guide may be a file that the team wanted left out. */
+  /** The problems with settings that had to be ignored. A guide may then be a file that the team wanted left out. */
   readonly errors: readonly string[];
 }
 
@@ -44,13 +50,15 @@ const MAX_SETTINGS_BYTES = 256 * 1024;
 const MAX_MESSAGES = 10;
 const DEFAULT_SETTINGS: GuideSettings = { isEnabled: true, added: [], excluded: [], problems: [] };
 
+/** Matches a `project.yml` that may have settings for guides. A zero byte means UTF-16, which this can't search. */
+const MAY_HAVE_GUIDE_SETTINGS = /guide|exclud|ignore|\0/i;
+
 async function readSettings(tree: FileTree): Promise<GuideSettings> {
   if (!tree.paths.includes(SETTINGS_FILE)) return DEFAULT_SETTINGS;
   try {
     const bytes = (await tree.read([SETTINGS_FILE], MAX_SETTINGS_BYTES)).get(SETTINGS_FILE)?.();
-    // The YAML parser and the glob engine are slow to load, and most projects need neither. A zero byte means UTF-16.
-    if (bytes === undefined || !/guide|exclud|ignore|\0/i.test(new TextDecoder().decode(bytes)))
-      return DEFAULT_SETTINGS;
+    // The YAML parser and the glob engine are slow to load, and most projects need neither.
+    if (bytes === undefined || !MAY_HAVE_GUIDE_SETTINGS.test(new TextDecoder().decode(bytes))) return DEFAULT_SETTINGS;
     return (await import('./settings')).parseGuideSettings(bytes);
   } catch (error) {
     if (!(error instanceof HubError)) throw error;
@@ -93,11 +101,11 @@ export function findCandidates({ paths, tree, settings }: Pages): FoundGuides {
 
   const isUsed = ({ matches }: GuideGlob): boolean => byPriority[0].some(matches);
   const isMatched = ({ matches }: GuideGlob): boolean => paths.some(matches);
-  const idleGlobs = [
+  const unusedGlobs = [
     ...settings.added.filter((glob) => !isUsed(glob)),
     ...settings.excluded.filter((glob) => !isMatched(glob)),
   ];
-  const problems = idleGlobs.map(({ text, line }) => ({
+  const problems = unusedGlobs.map(({ text, line }) => ({
     line,
     message: `"${toSingleLine(text)}" matches no file that can be a guide.`,
   }));

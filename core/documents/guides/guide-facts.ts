@@ -15,11 +15,12 @@ export function withOverdue<G extends { readonly facts?: GuideFacts | undefined 
 /** Lists the facts as untrusted phrases, such as `owner: payments`. The caller shows that a guide is deprecated. */
 export function describeFacts(facts: GuideFacts = {}, formatDay = (day: string): string => day): string[] {
   const { status, owner, last_reviewed: reviewed, review_due: due, review_date: date } = facts;
-  return [
-    status?.toLowerCase() === DEPRECATED_LABEL ? '' : status && `status: ${toSingleLine(status)}`,
-    owner && `owner: ${toSingleLine(owner)}`,
-    reviewed && `reviewed ${formatDay(reviewed)}`,
-    due && `review ${facts.review_overdue ? 'overdue since' : 'due'} ${formatDay(due)}`,
-    date && `review date ${formatDay(date)}`,
-  ].filter((text): text is string => Boolean(text));
+
+  const phrases: string[] = [];
+  if (status && status.toLowerCase() !== DEPRECATED_LABEL) phrases.push(`status: ${toSingleLine(status)}`);
+  if (owner) phrases.push(`owner: ${toSingleLine(owner)}`);
+  if (reviewed) phrases.push(`reviewed ${formatDay(reviewed)}`);
+  if (due) phrases.push(`review ${facts.review_overdue ? 'overdue since' : 'due'} ${formatDay(due)}`);
+  if (date) phrases.push(`review date ${formatDay(date)}`);
+  return phrases;
 }

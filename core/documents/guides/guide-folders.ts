@@ -11,7 +11,7 @@ interface Page {
 /** Matches the folders that site generators require, whose names tell a reader nothing. */
 const SITE_FOLDER = /^_?(?:docs?|documentation|source|src|content|pages|site|website|en)\/$/i;
 
-/** Groups pages by their subfolder of `folder`. The folder's own pages have the key ''. */
+/** Groups pages by their subfolder of `folder`, such as `api/`. The pages directly in `folder` are grouped under ''. */
 export const groupBySubfolder = <P extends Page>(
   pages: readonly P[],
   folder: string,
@@ -39,9 +39,9 @@ export function findWrapper(guides: readonly Page[]): string {
 /** Lists the folders above a guide or a folder in its project's tree, outermost first. */
 export function listFoldersAbove(path: string, guides: readonly Page[], wrapper = findWrapper(guides)): string[] {
   const folders = Array.from(path.matchAll(/\/(?!$)/g), ({ index }) => path.slice(0, index + 1));
-  const ownFolder = folders.at(-1) ?? '';
+  const parentFolder = folders.at(-1) ?? '';
   // The tree shows a folder that has only its index as that page.
-  if (isIndexPage(path) && !guides.some((other) => other.path !== path && other.path.startsWith(ownFolder)))
+  if (isIndexPage(path) && !guides.some((other) => other.path !== path && other.path.startsWith(parentFolder)))
     folders.pop();
   return path.startsWith(wrapper) ? folders.filter(({ length }) => length > wrapper.length) : folders;
 }

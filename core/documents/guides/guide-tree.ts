@@ -16,7 +16,7 @@ export interface GuideFolder<G> {
   readonly path: string;
   /** Several names, if the folders between them have nothing else. */
   readonly name: string;
-  /** The pages that stand for the folder, such as its README. */
+  /** The folder's front pages, such as its README. */
   readonly indexes: readonly G[];
   readonly folders: readonly GuideFolder<G>[];
   readonly pages: readonly G[];
@@ -54,30 +54,30 @@ function withDistinctTitles<G extends TitledPage>(guides: readonly G[]): G[] {
 
 function buildFolder<G extends TitledPage>(guides: readonly G[], path: string, name: string): GuideFolder<G> {
   const children = groupBySubfolder(guides, path);
-  const own = children.get('') ?? [];
+  const directPages = children.get('') ?? [];
   const subfolders = [...children].filter(([child]) => child !== '').sort(([a], [b]) => compareNaturally(a, b));
   const onlyChild = subfolders[0]?.[0] ?? '';
   // A folder that has nothing but one subfolder is merged with it, as in `docs/api`.
-  if (name !== '' && own.length === 0 && subfolders.length === 1)
+  if (name !== '' && directPages.length === 0 && subfolders.length === 1)
     return buildFolder(guides, path + onlyChild, `${name}/${onlyChild.slice(0, -1)}`);
 
   const folders = subfolders.map(([child, pages]) => buildFolder(pages, path + child, child.slice(0, -1)));
   // Many sites give each page a folder of its own.
   const isOnePage = ({ count, indexes }: GuideFolder<G>): boolean => count === 1 && indexes.length === 1;
   const pages = [
-    ...own.filter((guide) => !isIndex(guide)),
+    ...directPages.filter((guide) => !isIndex(guide)),
     ...folders.filter(isOnePage).flatMap(({ indexes }) => indexes),
   ];
 
   // Authors order their pages with numbers and dates.
-  const getKey = (guide: G): string =>
+  const getSortName = (guide: G): string =>
     /^\d/.test(guide.path.slice(path.length)) ? guide.path.slice(path.length) : guide.title;
   return {
     path,
     name,
-    indexes: own.filter(isIndex),
+    indexes: directPages.filter(isIndex),
     folders: folders.filter((folder) => !isOnePage(folder)),
-    pages: pages.sort((a, b) => compareNaturally(getKey(a), getKey(b))),
+    pages: pages.sort((a, b) => compareNaturally(getSortName(a), getSortName(b))),
     count: guides.length,
   };
 }

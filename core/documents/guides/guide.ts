@@ -97,15 +97,21 @@ export const describeLaterVersion = ({ changed = '' }: Pick<Guide, 'changed'>): 
 
 export const isGuideView = (result: { readonly type: string }): result is GuideView => result.type === 'guide';
 
+/** Matches `SUMMARY.md`, `docs/toc.md` or `_sidebar.md`. */
+const CONTENTS_NAME = /(?:^|\/)_?(?:summary|toc|table[-_ ]of[-_ ]contents|contents|sidebar|nav(?:bar)?)\.[^/]+$/i;
+/** Matches a line that is neither blank nor a heading. */
+const TEXT_LINE = /^\s*[^\s#]/;
+const ITEM_OR_LINK_START = /^\s*(?:[-*+]|\d+\.|\[)/;
+/** Matches a part of `[Setup](setup.md)`, `[[Setup]]` or AsciiDoc's `xref:setup.adoc[]`. */
+const LINK_MARKUP = /\]\(|\]\]|xref:/;
+
 /** Whether a page is named like a table of contents and is mostly links. It has no answers, so search skips it. */
 export function isTableOfContents({ path, document }: Pick<Guide, 'path' | 'document'>): boolean {
-  if (!/(?:^|\/)_?(?:summary|toc|table[-_ ]of[-_ ]contents|contents|sidebar|nav(?:bar)?)\.[^/]+$/i.test(path))
-    return false;
-  const lines = document.split('\n').filter((line) => /^\s*[^\s#]/.test(line));
-  return (
-    2 * lines.filter((line) => /^\s*(?:[-*+]|\d+\.|\[)/.test(line) && /\]\(|\]\]|xref:/.test(line)).length >
-    lines.length
-  );
+  if (!CONTENTS_NAME.test(path)) return false;
+
+  const lines = document.split('\n').filter((line) => TEXT_LINE.test(line));
+  const linkLines = lines.filter((line) => ITEM_OR_LINK_START.test(line) && LINK_MARKUP.test(line));
+  return 2 * linkLines.length > lines.length;
 }
 
 /** Whether a page has nothing but its title, and perhaps headings. */
@@ -125,13 +131,16 @@ export interface GuideReference {
   readonly line: number | undefined;
 }
 
-/** Results print an invisible character like this. See `escapeLine`. */
+/** Matches the code that a search result prints for an invisible character, such as `\u{200b}`. See `escapeLine`. */
 const ESCAPE_CODE = /\\u\{([\da-f]{1,5})\}/g;
+
+/** Matches `:41`, `:41-45`, `#L41` or `#retries` at the end of a name, and captures the first line's number. */
+const PLACE_SUFFIX = /(?:(?::|#L)(\d{1,9})(?:[-:]L?\d{1,9})?|#[^#/.]*)$/;
 
 /** Accepts a place as a result prints it or a link has it: `docs/jobs.md:41` or `docs\jobs.md#L41`. */
 export function parseGuideReference(text: string): GuideReference {
   const restore = (_code: string, digits: string): string => String.fromCodePoint(Number.parseInt(digits, 16));
   const place = text.trim().replaceAll(ESCAPE_CODE, restore).replaceAll('\\', '/');
-  const [suffix = '', line] = /(?:(?::|#L)(\d{1,9})(?:[-:]L?\d{1,9})?|#[^#/.]*)$/.exec(place) ?? [];
+  const [suffix = '', line] = PLACE_SUFFIX.exec(place) ?? [];
   return { name: place.slice(0, place.length - suffix.length), line: line === undefined ? undefined : Number(line) };
 }

@@ -1,4 +1,7 @@
-/** The reasons that a path gives to keep an image from a mirror's readers. */
+/**
+ * Decides from an image's path whether a mirror keeps it from readers, because it is in a folder such as `private` or
+ * `drafts`, or one that `excludeGuides` lists. `plan-images.ts` calls this.
+ */
 
 import { getName, getParent, isInFolder, listParents } from '../records/paths';
 import type { Pages } from './find-guides';

@@ -1,4 +1,8 @@
-/** Traces a converted document's lines back to its file, so that the converters needn't track positions. */
+/**
+ * Maps a guide's lines to those of its file, so that a search result can point to `docs/jobs.rst:41`. The two differ,
+ * because the guide was converted to Markdown and has lost its title and comments. Lines are paired by their first
+ * letters, so that the converters needn't track positions.
+ */
 
 import { groupBy } from '../../base/group-by';
 
@@ -6,14 +10,14 @@ import { groupBy } from '../../base/group-by';
 export type LineMap = readonly (readonly [line: number, shift: number])[];
 
 /** Lines are compared by this many letters. Converters change markup and join lines, but keep the first words. */
-const KEY_LENGTH = 24;
+const PREFIX_LENGTH = 24;
 
 /** Removes spaces and ASCII punctuation. */
 export const toLetters = (text: string): string => text.replaceAll(/[\0-/:-@[-`{-\xA0]+/g, '');
 
 function groupLines(lines: readonly string[]): ReadonlyMap<string, readonly number[]> {
-  const keys = lines.map((line) => toLetters(line.slice(0, 4 * KEY_LENGTH)).slice(0, KEY_LENGTH));
-  return groupBy([...keys.keys()], (index) => keys[index] ?? '');
+  const prefixes = lines.map((line) => toLetters(line.slice(0, 4 * PREFIX_LENGTH)).slice(0, PREFIX_LENGTH));
+  return groupBy([...prefixes.keys()], (index) => prefixes[index] ?? '');
 }
 
 /**
@@ -23,9 +27,9 @@ function groupLines(lines: readonly string[]): ReadonlyMap<string, readonly numb
 function pairLines(lines: readonly string[], sourceLines: readonly string[]): ReadonlyMap<number, number | undefined> {
   const sourceGroups = groupLines(sourceLines);
   const pairs = new Map<number, number | undefined>();
-  for (const [key, indexes] of groupLines(lines)) {
-    const sourceIndexes = sourceGroups.get(key) ?? [];
-    if (key === '' || sourceIndexes.length !== indexes.length) continue;
+  for (const [prefix, indexes] of groupLines(lines)) {
+    const sourceIndexes = sourceGroups.get(prefix) ?? [];
+    if (prefix === '' || sourceIndexes.length !== indexes.length) continue;
     for (const [position, index] of indexes.entries()) pairs.set(index, sourceIndexes[position]);
   }
   return pairs;
@@ -53,6 +57,6 @@ export function toFileLine(map: LineMap, documentLine: number): number {
 }
 
 export function toDocumentLine(map: LineMap, fileLine: number): number {
-  const [, shift = 0] = map.findLast((anchor) => anchor[0] + anchor[1] <= fileLine) ?? map[0] ?? [];
+  const [, shift = 0] = map.findLast(([line, lineShift]) => line + lineShift <= fileLine) ?? map[0] ?? [];
   return Math.max(1, fileLine - shift);
 }

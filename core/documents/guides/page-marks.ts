@@ -1,4 +1,10 @@
-/** What a page's text says about whether it is a guide. It parses no Markdown, because it sees every page. */
+/**
+ * Reads the signs in a page's text that affect whether it is a guide, such as a draft's title or a generator's
+ * signature. `findGuides` passes these "marks" to `classifyPage`. They have nothing to do with the marks in a hub's
+ * log.
+ *
+ * This parses no Markdown, because it runs for every page of a project.
+ */
 
 import { blankFencedCode } from '../../base/code-fence';
 import { detectBomEncoding } from '../../base/decode';
@@ -17,7 +23,10 @@ export interface PageMarks {
   readonly isUnpublished: () => boolean;
   readonly isIncidentReport: boolean;
   readonly isEnglish: boolean;
-  /** Set if most pages in its folder are like it. A few such pages, such as a command reference, are useful. */
+  /**
+   * Set if the page is generated or is mostly data, and most pages in its folder are too. A few such pages, such as a
+   * command reference, are useful.
+   */
   readonly folderReason: FolderReason | undefined;
 }
 
@@ -52,7 +61,9 @@ function isIncidentReport(title: string | undefined, body: string): boolean {
   return INCIDENT_SECTIONS.every((section) => headings.some((heading) => section.test(heading)));
 }
 
-/** Whether any reading finds a draft's mark. To YAML, `draft:true` isn't a field, but its author means a draft. */
+/**
+ * Whether any way of parsing the page shows a draft. To YAML, `draft:true` isn't a field, but its author means a draft.
+ */
 function isUnpublished(page: string, text: string): boolean {
   const parsed = splitPage(text);
   return (
@@ -64,7 +75,7 @@ function isUnpublished(page: string, text: string): boolean {
 
 function readMarks(page: string, bytes: Uint8Array): PageMarks {
   const text = toLf(new TextDecoder(detectBomEncoding(bytes)).decode(bytes));
-  // This uses the simple reader on purpose. A better one could publish a page that has been left out so far.
+  // This uses the simple parser on purpose. A better one could publish a page that has been left out so far.
   const { fields, body } = splitPageByLines(text);
   const edges = [text.slice(0, SIGNATURE_LENGTH), body.slice(0, SIGNATURE_LENGTH), body.slice(-SIGNATURE_LENGTH)];
   const isGenerated = edges.some((edge) => SIGNATURE.test(edge));
@@ -86,9 +97,9 @@ export function readPageMarks(files: Iterable<readonly [string, Uint8Array]>): R
   const marksByPage = new Map(pages);
   // A page keeps its `folderReason` only if enough of its siblings have one too.
   for (const siblings of groupBy(pages, ([page]) => getParent(page)).values()) {
-    const marked = siblings.filter(([, { folderReason }]) => folderReason !== undefined);
-    if (marked.length >= MIN_FOLDER_PAGES && 2 * marked.length > siblings.length) continue;
-    for (const [page, marks] of marked) marksByPage.set(page, { ...marks, folderReason: undefined });
+    const withReason = siblings.filter(([, { folderReason }]) => folderReason !== undefined);
+    if (withReason.length >= MIN_FOLDER_PAGES && 2 * withReason.length > siblings.length) continue;
+    for (const [page, marks] of withReason) marksByPage.set(page, { ...marks, folderReason: undefined });
   }
   return marksByPage;
 }

@@ -1,4 +1,7 @@
-/** How a page's path is read. Every search loads this, so it has no rules. */
+/**
+ * Small tests and conversions for a page's path. Every search loads this file, so the long lists of rules are in
+ * `path-rules.ts` instead.
+ */
 
 import { isImportable } from '../records/formats/source-locations';
 
@@ -18,12 +21,14 @@ export const toWords = (name: string): string =>
     .replaceAll(/[-_. ]+/g, ' ')
     .trim();
 
-/** Whether a page stands for its folder. */
+/** Whether a page is its folder's front page, such as `README.md` or `_index.md`. */
 export const isIndexName = (name: string): boolean => /^(?:readme(?:[-_][a-z]{3,})?|_?index)\./i.test(name);
 
+/** Matches `2024-03-15`, `20240315`, `15.03.2024`, `2024-03`, `2024-Q1` or `2024-W11`. */
 const DATE =
   /(?<!\d)(?:(?:19|20)\d\d([-_. ]?)[01]\d\1[0-3]\d|\d\d[-_.]\d\d[-_.]20\d\d|(?:19|20)\d\d[-_. ](?:[01]\d|[qh]\d|w\d\d?)(?!\d))/i;
 const MONTH = '(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(?:uary|ruary|ch|il|e|y|ust|t|tember|ober|ember)?';
+/** Matches `march-2024`, `Mar 15, 2024`, `Q1 2024` or `2024-march`. */
 const WRITTEN_DATE = new RegExp(
   `(?<![a-z])(?:${MONTH}|q[1-4])[-_. ](?:\\d\\d?[-_., ]+)?20\\d\\d|20\\d\\d[-_. ]${MONTH}(?![a-z])`,
   'i',

@@ -49,7 +49,7 @@ export function countByFolder(paths: readonly string[], depth = 1): readonly Fol
   return counts.sort(byCount);
 }
 
-/** Counts the pages that were left out, by reason. Records are searched too, so they don't count. */
+/** Counts the pages that were left out, by reason. Records aren't included, because they are searched too. */
 export function countOmissions(omissions: Iterable<Omission>): readonly OmissionCount[] {
   const leftOut = [...omissions].filter((omission) => omission.leftOut !== 'record');
   const counts = [...groupBy(leftOut, (omission) => omission.leftOut)].map(([reason, pages]) => {

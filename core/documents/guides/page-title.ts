@@ -1,4 +1,4 @@
-/** Reduces a page's heading or stated title to one line of plain text. */
+/** Reduces a page's heading or stated title to one line of plain text. `**Setup** {#setup}` becomes `Setup`. */
 
 import { decodeEntities } from '../../model/entry/text-symbols';
 import { toPlainText } from '../records/plain-text';
@@ -6,8 +6,8 @@ import { toPlainText } from '../records/plain-text';
 export const MAX_TITLE_LENGTH = 200;
 
 const CODE_SPAN = /(?<!\\)(`{1,3})([^`]+)\1/g;
-/** Stands for a code span while the markup around it is removed. A page can't have this character. */
-const CODE_MARK = /\0(\d+)\0/g;
+/** Matches the placeholder that protects a code span while the markup around it is removed: its index between NULs. */
+const CODE_PLACEHOLDER = /\0(\d+)\0/g;
 
 const IMAGE = /!\[[^[\]]*\](?:\([^()]*\)|\[[^[\]]*\])/g;
 const EMPTY_LINK = /\[\](?:\([^()]*\)|\[[^[\]]+\])/g;
@@ -22,11 +22,11 @@ const ONLY_VARIABLE = /^\{\{[^{}]*\}\}$/;
 /** Leaves out badges, anchors and template code. Code keeps every character. */
 export function toTitle(markdown: string): string {
   const codes: string[] = [];
-  const marked = markdown
+  const withPlaceholders = markdown
     .slice(0, 10 * MAX_TITLE_LENGTH)
     .replaceAll('\0', '')
     .replaceAll(CODE_SPAN, (_span, _ticks, code: string) => `\0${codes.push(code.trim()) - 1}\0`);
-  const plain = toPlainText(marked.replaceAll(IMAGE, ''))
+  const plain = toPlainText(withPlaceholders.replaceAll(IMAGE, ''))
     .replaceAll(EMPTY_LINK, '')
     .replaceAll(TEMPLATE_CODE, '')
     .trim()
@@ -34,7 +34,7 @@ export function toTitle(markdown: string): string {
     .replace(ONLY_VARIABLE, '')
     .replaceAll('`', '');
   return decodeEntities(plain)
-    .replaceAll(CODE_MARK, (_mark, index: string) => codes[Number(index)] ?? '')
+    .replaceAll(CODE_PLACEHOLDER, (_placeholder, index: string) => codes[Number(index)] ?? '')
     .replaceAll(/\s+/g, ' ')
     .trim()
     .replace(/ [·|–—-]$/, '')

@@ -1,4 +1,9 @@
-/** What a page's siblings say about it. A folder's name alone may be only a topic. */
+/**
+ * Answers the questions about a folder that its name alone can't, by looking at the project's other pages. For example,
+ * `docs/de` is a translation only if its pages also exist outside it. `path-rules.ts` and `classify-page.ts` ask these.
+ *
+ * A "manual" is a folder of documentation, as opposed to one of code with a README.
+ */
 
 import { compareNaturally } from '../../base/compare-naturally';
 import { groupBy } from '../../base/group-by';
@@ -18,6 +23,7 @@ const LANGUAGE_SUFFIX = new RegExp(`[._-]${LANGUAGE}(?=\\.\\w+$)`, 'i');
 const TRANSLATIONS_FOLDER = /^(?:i18n|l10n|locales?|translat(?:ions?|ed \w+))$/;
 /** With this many pages that match an original, a folder is a translation, even if most other originals are gone. */
 const MIN_TRANSLATED_PAGES = 10;
+/** Matches the `en/` in `docs/en/a.md`, or the `.en` in `docs/a.en.md`. */
 const ENGLISH = /(?<=^|\/)en(?:[-_]\w\w)?\/|\.en(?=\.\w+$)/i;
 
 /** Matches `v2`, `1.4`, `version-3.x` and `release-1.2.0-rc1`, but no numbered chapter. */
@@ -32,6 +38,9 @@ const isMostly = <T>(items: readonly T[], test: (item: T) => boolean): boolean =
 export const isVersionName = (name: string): boolean => VERSION.test(name);
 
 export const isManualName = (name: string): boolean => MANUAL_FOLDER.test(toWords(name));
+
+/** Matches a name with a number or a version, such as `0042-login.md`, `1.4.md` or `sprint-7.md`. */
+const LOG_ITEM_NAME = /\d{3}|\d\.\d|^[a-z]+[-_ ]?\d+\b/i;
 
 export class PageTree {
   private readonly pagesByFolder: ReadonlyMap<string, readonly string[]>;
@@ -68,7 +77,7 @@ export class PageTree {
 
   /** Whether most of a folder's pages have a date, a version or a ticket's number, as the items of a log do. */
   readonly isSeries = this.memoize((folder) =>
-    isMostly(this.listItems(folder), (item) => hasDate(item) || /\d{3}|\d\.\d|^[a-z]+[-_ ]?\d+\b/i.test(item)),
+    isMostly(this.listItems(folder), (item) => hasDate(item) || LOG_ITEM_NAME.test(item)),
   );
 
   /** Whether most of a folder's pages are named after a version. */

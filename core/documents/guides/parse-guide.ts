@@ -1,4 +1,7 @@
-/** Turns a file into a guide, with the decoding and the converters of records. */
+/**
+ * Turns a page's file into a `Guide`: converts it to Markdown, removes comments and template code, and finds its title.
+ * It uses the same converters for AsciiDoc and reStructuredText as decision records do. Start at `parseGuide`.
+ */
 
 import { scanBlocks } from '../../base/blocks';
 import { HubError } from '../../base/errors';
@@ -27,7 +30,10 @@ import { removeErb, removeSiteComments } from './site-code';
 /** How far into a page its title is looked for. Badges and a logo may come first. */
 const MAX_TITLE_OFFSET = 8 * 1024;
 
-/** The steps in which versions of ctx differ. A mirror needs the former readings to recognize withheld text. */
+/**
+ * The parsing steps in which versions of ctx differ. A mirror also parses with the steps of earlier versions
+ * (`former-readings.ts`), to recognize the text that those have erased.
+ */
 export interface Reading {
   /** Returns a page as Markdown with its front matter, without comments and template code. */
   readonly toMarkdown: (path: string, text: string) => string;
@@ -55,6 +61,9 @@ export function toFallbackTitle(path: string): string {
   );
 }
 
+/** Matches `<h1 align="center">Shop</h1>`, and captures the title. */
+const HTML_TITLE = /<h1\b[^<>]*>([^]{1,1000}?)<\/h1>/i;
+
 /**
  * Takes the title from the front matter, an `<h1>`, the first heading or the file's name, in that order. A first
  * heading such as "Installation" in the middle of a page names only its section.
@@ -67,9 +76,7 @@ function splitTitle(
   const statedTitle = reading.toTitle(fields.get('title') ?? '');
   const opening = body.slice(0, MAX_TITLE_OFFSET);
   const [first, ...others] = scanBlocks(opening).filter((block) => block.kind === 'heading');
-  const htmlTitle = reading.toTitle(
-    /<h1\b[^<>]*>([^]{1,1000}?)<\/h1>/i.exec(opening.slice(0, first?.start))?.[1] ?? '',
-  );
+  const htmlTitle = reading.toTitle(HTML_TITLE.exec(opening.slice(0, first?.start))?.[1] ?? '');
   const isTitle = first !== undefined && (first.level === 1 || others.every(({ level }) => level > first.level));
   const isOnTop = first?.level === 1 || body.slice(0, first?.start).trim() === '';
   const heading = isTitle && isOnTop ? reading.toTitle(body.slice(first.textStart, first.textEnd)) : '';
@@ -102,6 +109,9 @@ function listUrls(fields: PageParts['fields']): string[] | undefined {
   return urls.length === 0 ? undefined : urls.slice(0, MAX_URLS);
 }
 
+/** Matches a Docusaurus page that only leads to another, such as `<Redirect to="/setup" />`. */
+const ONLY_REDIRECT = /^<Redirect [^<>]*>;?$/;
+
 /**
  * @returns undefined if the file has no text of its own
  * @throws HubError if it isn't text, or exceeds a converter's limit
@@ -111,7 +121,7 @@ export function parseGuide(path: string, bytes: Uint8Array, reading = CURRENT_RE
   if (source.includes('\0')) throw new HubError('bad_data', "It isn't text. Save it as UTF-8.");
   if (findConflicts(source).length > 0) throw new HubError('bad_data', 'It has an unresolved merge conflict.');
 
-  // Editors don't count these as line ends.
+  // Unicode's line and paragraph separators become spaces, because editors don't treat them as line ends.
   const text = removeFrontMatterComments(normalizeText(source.replaceAll(/[\u2028\u2029]/g, ' ')));
   const markdown = reading.toMarkdown(path, text);
   if (markdown.trim() === '' || isOnlyPointer(source)) return undefined;
@@ -120,7 +130,7 @@ export function parseGuide(path: string, bytes: Uint8Array, reading = CURRENT_RE
   const { title, body } = splitTitle(path, parts, reading);
   // Remove the `import` lines at the top. Docusaurus allows them in every Markdown file.
   const page = body.replace(/^(?:\s*import .*['"];?$)+/my, '');
-  if (/^<Redirect [^<>]*>;?$/.test(page.trim())) return undefined;
+  if (ONLY_REDIRECT.test(page.trim())) return undefined;
 
   const trimmed = page.slice(page.lastIndexOf('\n', page.search(/\S/)) + 1).trimEnd();
   const document = addFields(title, trimmed, parts.fields);

@@ -139,7 +139,7 @@ function findSeriesReason(page: string, folder: string, tree: PageTree): Reason 
   const reason = findReason(SERIES_FOLDERS, toWords(getName(folder)));
   if (reason === undefined || (reason === 'post' && hasIncidentPath(page))) return undefined;
   const item = page.slice(folder.length + 1);
-  // A checklist for releases may stand beside their notes.
+  // In a manual, `releases/1.4.md` is a changelog, but `releases/checklist.md` is a guide.
   if (reason === 'changelog' && tree.isInManual(folder)) return /\d/.test(item) ? reason : undefined;
   const isBlog = reason === 'post' && tree.countPages(folder) > MAX_PAGES_ABOUT_POSTS;
   return !tree.isInManual(folder) || tree.isSeries(folder) || isBlog ? reason : undefined;
@@ -212,7 +212,7 @@ export function findSensitiveFolderReason(folder: string): Reason | undefined {
   return reason === 'private' || reason === 'draft' ? reason : findReason(UNPUBLISHED_FOLDERS, words);
 }
 
-/** @returns the folder that holds the dated page or folder, if the path has a date */
+/** @returns the folder that contains the dated page or folder, if the path has a date */
 export function findDatedPlace(page: string): string | undefined {
   const dated = [...listParents(page).reverse(), page].find((place) => hasDate(getName(place)));
   return dated === undefined ? undefined : getParent(dated) || dated;

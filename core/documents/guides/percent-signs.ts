@@ -8,7 +8,7 @@ import { blankLooseFence } from '../../base/code-fence';
 import { findCodeRanges } from '../../model/context-files/comments';
 import { isInside } from '../../model/context-files/outline';
 
-/** Stands for a percent sign while comments are removed. A page can't have this character. */
+/** Replaces a percent sign of the prose while comments are removed. A page can't have this character. */
 const MASK = '\0';
 
 /** One `%%` in the text. */

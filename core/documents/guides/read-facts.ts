@@ -7,7 +7,10 @@ import type { GuideFacts } from '../../model/protocol/guide-search';
 /** A longer value is left out. If it were cut, a mirror wouldn't recognize a secret or an erased line in it. */
 const MAX_FACT_LENGTH = 200;
 
-/** The names have no `_` or `-` here, so that `last_reviewed` and `lastReviewed` are one. The first match counts. */
+/**
+ * The names of the fields for each fact, in order of preference. They have no `_` or `-` here, so that `last_reviewed`
+ * and `lastReviewed` are the same.
+ */
 const NAMES = {
   status: 'status lifecycle docstatus',
   deprecation:

@@ -58,7 +58,7 @@ export function removeErb(text: string, print: TagPrinter): string {
   const [first = '', ...tags] = text.split('<%');
   const parts = tags.map((tag, index) => {
     const end = tag.indexOf('%>');
-    // `<%%` stands for the marker itself.
+    // `<%%` is how ERB writes a literal `<%`.
     if (tag.startsWith('%')) return `<${tag}`;
     if (end === -1) return `<%${tag}`;
     const previous = tags[index - 1];

@@ -19,7 +19,7 @@ import {
   getName,
   getParent,
   isLogName,
-  isOwnFolder,
+  mayHaveTeamRecords,
   isSerialName,
   isTopicLogName,
   toNameWords,
@@ -52,12 +52,15 @@ const MAIN_NAME = /^(?:readme|index|adr|decision(?: record)?|rf[cd]|proposal)$/;
 export const ATTACHMENTS =
   /(?:^|\/)[._]?(?:assets|attachments|images?|img|diagrams|appendi\w+|evidence|research|reviews?|notes|meetings?|minutes|examples?)(?:\/|$)/i;
 
+/** Matches a folder's name whose number may not be a record's: `02-payments`, `2024`, `2024-Q1` or `7`. */
+const TOPIC_OR_YEAR = /^(?:\d\d?\D|(?:19|20)\d\d(?:.\w\d)?$|\d\d?$)/;
+
 /** Finds the record in a folder such as `0012-queue`. A numbered folder with numbered files is a topic or a year. */
 function findMainFile(folder: string, files: readonly string[]): string | undefined {
   const name = getName(folder);
   if (!isSerialName(name) || findHome(folder)?.path === folder || getFolderStatus(name) !== undefined) return undefined;
   const serialFiles = files.filter((file) => isSerialName(getName(file)));
-  const mayBeTopicOrYear = /^(?:\d\d?\D|(?:19|20)\d\d(?:.\w\d)?$|\d\d?$)/.test(name);
+  const mayBeTopicOrYear = TOPIC_OR_YEAR.test(name);
   if (serialFiles.length > 0 && mayBeTopicOrYear) return undefined;
 
   return (
@@ -96,8 +99,8 @@ class CandidateFinder {
     const parent = mainFile === undefined ? folder : getParent(folder);
     const topic = skipStatusFolder(parent);
     const home = this.findHome(parent);
-    const isOwn = home?.kind === 'named' || isOwnFolder(parent);
-    const isInAttachments = home !== undefined && this.holdsAttachments(parent, home.path);
+    const mayHaveRecords = home?.kind === 'named' || mayHaveTeamRecords(parent);
+    const isInAttachments = home !== undefined && this.belongsToOneRecord(parent, home.path);
     const isSeries = files.filter((file) => isSerialName(getName(file))).length > 1;
     const isAmongRecords = home !== undefined && home.kind !== 'designs';
 
@@ -108,7 +111,7 @@ class CandidateFinder {
         isAmongRecords && isSeries ? hasLogName && !isSerialName(name) : hasLogName || isTopicLogName(name);
       const alone = { path, name, home: path, mayBeLog, isNested: false, isAttachment: false };
       if (this.namedPaths.has(path.normalize('NFC'))) return { ...alone, kind: 'named' };
-      if (!isOwn) return undefined;
+      if (!mayHaveRecords) return undefined;
 
       const isChapter = mainFile !== undefined && path !== mainFile;
       // Outside a folder of records, only the file's own name can make it a candidate.
@@ -147,7 +150,7 @@ class CandidateFinder {
   }
 
   /** Whether a folder belongs to a single record, as `0004-queue/data` does. */
-  private holdsAttachments(folder: string, home: string): boolean {
+  private belongsToOneRecord(folder: string, home: string): boolean {
     const belongsToRecord = (ancestor: string): boolean =>
       this.mainFiles.get(ancestor) !== undefined ||
       (/\d{3}/.test(getName(ancestor)) && this.numberedFiles.has(toNumberKey(ancestor)));
@@ -156,6 +159,7 @@ class CandidateFinder {
 }
 
 /**
+ * Lists the documents among a project's paths that may be records. No file is read.
  * @param namedPaths the folders and files that settings name
  * @param listedPaths those of them that are listed under `records`
  */
@@ -166,11 +170,10 @@ export function listCandidates(
 ): readonly Candidate[] {
   const documents = paths.filter((file) => isImportable(file) && !/(?:^|\/)\.context\//.test(file)).sort();
   const finder = new CandidateFinder(documents, namedPaths);
+  const isListed = ({ home }: Candidate): boolean =>
+    listedPaths?.has(home.normalize('NFC')) === true && !isGeneralFolder(home);
+
   return [...finder.filesByFolder]
     .flatMap(([folder, files]) => finder.list(folder, files))
-    .map((file) =>
-      listedPaths?.has(file.home.normalize('NFC')) === true && !isGeneralFolder(file.home)
-        ? { ...file, isListed: true, isAttachment: false }
-        : file,
-    );
+    .map((file) => (isListed(file) ? { ...file, isListed: true, isAttachment: false } : file));
 }

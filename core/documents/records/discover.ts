@@ -1,5 +1,5 @@
 /**
- * Decides whether a folder holds decision records (ADRs or RFCs), and which of its files they are. A "candidate" is a
+ * Decides whether a folder has decision records (ADRs or RFCs), and which of its files they are. A "candidate" is a
  * file whose path suggests a record, and its `home` is usually the folder that it is judged with (see `Candidate`).
  *
  * `judgeFolder` weighs the folder's name against a sample of its files: the less the name says, the more the files
@@ -78,7 +78,7 @@ function judgeLog({ home, name }: Candidate, files: readonly ReadCandidate[]): V
 /** Judges a folder whose name says little or nothing, so that its files must clearly be ADRs or RFCs. */
 function judgeByContent({ kind, home }: Candidate, files: readonly ReadCandidate[]): Verdict {
   const isAdr: Test = (file) => {
-    // A label such as `DR-12` counts only together with a second sign.
+    // A label such as `DR-12` isn't enough without a second sign.
     const hasSecondSign = hasSections(file) || files.length > 2 || kind === 'designs' || /^adr/i.test(file.name);
     if (isCalledRecord(file) && hasSecondSign) return true;
 

@@ -1,10 +1,14 @@
-/** Tells a page that explains decision records from a log of decisions, although the two have the same names. */
+/**
+ * Tells a page that only explains what decision records are from a log of decisions. Both may be called `adr.md` or
+ * `decisions.md`, and `read-file.ts` splits both at their headings. The parts of an explanation have titles such as
+ * "When to write one", and no number, date or status.
+ */
 
 import type { FoundDate } from '../../model/context-files/dates';
 import type { RecordNumber } from './number';
 import type { DecisionRecord } from './record';
 
-interface Part extends Pick<DecisionRecord, 'title' | 'status' | 'document'> {
+interface LogPart extends Pick<DecisionRecord, 'title' | 'status' | 'document'> {
   readonly number: RecordNumber | undefined;
   readonly date: FoundDate | undefined;
 }
@@ -15,15 +19,16 @@ const RECORDS = /\b(?:adrs?|decision records?)\b(?![- #]*\d)/i;
 const QUESTION = /^(?:what (?!we\b)|when to |(?:when|where|who|how|why) .*\b(?:one|them|they)\b)/i;
 const HANDBOOK_HEADING =
   /^(?:intro(?:duction)?|overview|purpose|format|structure|template|process|examples?|tools|references|resources|further reading|see also)$/i;
+/** Matches a text that starts with a URL, or with a link to one. */
 const OUTSIDE_LINK = /^\W{0,2}(?:\[[^[\]]*\]\()?https?:/;
 const DECIDES = /\bwe (?:will|chose|(?:have )?decided)\b/i;
 
 const MAX_SCANNED_LENGTH = 8_000;
 
-const isTracked = ({ number, date, status }: Part): boolean =>
+const isTracked = ({ number, date, status }: LogPart): boolean =>
   number !== undefined || date !== undefined || status !== undefined;
 
-function isExplaining({ title, document }: Part): boolean {
+function isExplaining({ title, document }: LogPart): boolean {
   const text = document.slice(0, MAX_SCANNED_LENGTH);
   if (DECIDES.test(text)) return false;
   return (
@@ -32,7 +37,7 @@ function isExplaining({ title, document }: Part): boolean {
 }
 
 /** @param parts the records that the page would yield */
-export function explainsRecords(markdown: string, parts: readonly Part[]): boolean {
+export function explainsRecords(markdown: string, parts: readonly LogPart[]): boolean {
   if (parts.some(isTracked) || !RECORDS.test(markdown.slice(0, MAX_SCANNED_LENGTH))) return false;
   return 2 * parts.filter(isExplaining).length > parts.length;
 }

@@ -1,4 +1,8 @@
-/** Reads the facts of a tree's files, each at most once, and through a cache if there is one. */
+/**
+ * Reads and parses the files that may be decision records, for `readRecords`. A file's "facts" are what
+ * `readRecordFile` finds in it, such as its title and status. Each file is parsed at most once, and not at all if the
+ * cache has it.
+ */
 
 import { HubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
@@ -31,6 +35,9 @@ function listFilesAndFolders(files: readonly string[]): ReadonlySet<string> {
   return paths;
 }
 
+/** Matches a path that is empty, absolute, or starts with `.` or `..` as a folder. */
+const OUTSIDE_PROJECT = /^(?:$|\/|\.\.?(?:\/|$))/;
+
 export class FileReader {
   /** Why each unreadable file couldn't be read. */
   readonly errors = new Map<string, string>();
@@ -47,13 +54,13 @@ export class FileReader {
       (file) => !this.facts.has(file.path) && !this.errors.has(file.path) && !this.restore(file),
     );
     if (missing.length === 0) return;
-    const readers = await this.tree.read(
+    const contents = await this.tree.read(
       missing.map(({ path }) => path),
       MAX_CONTENT_BYTES,
     );
     for (const candidate of missing) {
       try {
-        const bytes = readers.get(candidate.path)?.();
+        const bytes = contents.get(candidate.path)?.();
         if (bytes !== undefined) this.parse(candidate, decodeSource(bytes));
       } catch (error) {
         if (!(error instanceof HubError)) throw error;
@@ -72,7 +79,9 @@ export class FileReader {
     return loaded;
   }
 
-  /** Adds what the `kep.yaml` beside a record says, where the record itself doesn't. */
+  /**
+   * Fills in a record's missing status, date and authors from a `kep.yaml` in its folder, as Kubernetes proposals have.
+   */
   async addMetadata(files: readonly ReadCandidate[]): Promise<readonly ReadCandidate[]> {
     const toMetadataPath = ({ path }: Candidate): string => `${getParent(path)}/kep.yaml`;
     const described = files.filter((file) => file.name !== getName(file.path) && this.exists(toMetadataPath(file)));
@@ -92,7 +101,7 @@ export class FileReader {
 
   private exists(target: string): boolean {
     const path = target.replace(/\/$/, '');
-    return !/^(?:$|\/|\.\.?(?:\/|$))/.test(path) && (this.tree.exists?.(path) ?? this.getPaths().has(path));
+    return !OUTSIDE_PROJECT.test(path) && (this.tree.exists?.(path) ?? this.getPaths().has(path));
   }
 
   /** Takes a file's facts from the cache if they are still valid, and returns whether it did. */
@@ -109,6 +118,7 @@ export class FileReader {
   private parse({ path, name, mayBeLog }: Candidate, text: string): void {
     if (findConflicts(text).length > 0) throw new HubError('bad_data', 'It has an unresolved merge conflict.');
     const lookups = new Map<string, boolean>();
+    // A `kep.yaml` is parsed as a record that has only front matter.
     const document = path.endsWith('.yaml') ? `---\n${text}\n---\n` : text;
     const facts = readRecordFile({ path, name, mayBeLog }, document, (target) => {
       lookups.set(target, this.exists(target));

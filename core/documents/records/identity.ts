@@ -38,7 +38,7 @@ export const listRecordIds = ({ path, key, formerPaths = [] }: RecordName, sha25
 interface Evidence {
   readonly ofRecord: (record: RecordName) => readonly string[];
   readonly ofEntry: (entry: KnownEntry) => readonly string[];
-  /** Weak evidence counts only if no other record or entry has the same key. */
+  /** Weak evidence is used only if no other record or entry has the same key. */
   readonly isWeak?: boolean;
 }
 

@@ -1,4 +1,7 @@
-/** Reads the settings that name a folder of decision records. */
+/**
+ * Reads the settings that tell `readRecords` where a project's decision records are: those in `.context/project.yml`,
+ * and those of adr-tools (`.adr-dir`), Log4brains and Backstage.
+ */
 
 import path from 'node:path';
 import { HubError } from '../../base/errors';

@@ -24,7 +24,7 @@ const MAX_DIGITS = 5;
 /** Whether a series is a general word, such as `adr`, which people use for a record of any series. */
 export const isGeneralSeries = (series: string): boolean => /^(?:adr|dr|decision|record|)$/.test(series);
 /** Whether a number is a real record's. Templates have none, or one such as 0 or 999. */
-export const isOwnNumber = (number: RecordNumber | undefined): boolean =>
+export const isRealNumber = (number: RecordNumber | undefined): boolean =>
   !/^(?:0|9{3,})$/.test(String(number?.value ?? 0));
 /** Matches `adr 12` or `RFC-7` anywhere in a query, or a query that is only a number. */
 const NUMBER_IN_QUERY = /(?<![\p{L}\p{N}])([a-z]{2,8})[-_ #]{0,2}(\d{1,5})(?![\p{L}\p{N}]|\.\d)|^\s*(\d{1,5})\s*$/giu;

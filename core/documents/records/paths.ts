@@ -1,6 +1,9 @@
 /**
  * Judges from a path alone whether it may lead to decision records, as `docs/adr` and `DECISIONS.md` do.
  * This module loads no parser, so that hooks can use it.
+ *
+ * A "record" is an ADR or an RFC. Its "home" is the folder that is judged as a whole, such as `docs/adr` for
+ * `docs/adr/payments/0002-retry.md`. A "log" is one file with many decisions.
  */
 
 import { getParent } from '../../base/parent-folder';
@@ -27,9 +30,11 @@ export function listParents(file: string): string[] {
 export const isInFolder = (file: string, folder: string): boolean =>
   folder === '' || folder === '.' || `${file}/`.startsWith(`${folder}/`);
 
+/** Matches the space and the 32 hexadecimal digits that Notion's export puts after each name. */
+const NOTION_ID = / [0-9a-f]{32}(?=\.\w+$|$)/;
+
 /** Returns the last part of a path, without the ID that Notion appends to each name. */
-export const getName = (file: string): string =>
-  file.slice(file.lastIndexOf('/') + 1).replace(/ [0-9a-f]{32}(?=\.\w+$|$)/, '');
+export const getName = (file: string): string => file.slice(file.lastIndexOf('/') + 1).replace(NOTION_ID, '');
 
 /** `09_ArchitectureDecisions.md` becomes `architecture decisions`. */
 export function toNameWords(name: string): string {
@@ -95,11 +100,12 @@ function classifyFolder(name: string): FolderKind | undefined {
   return FOLDER_KINDS.find(([, pattern]) => pattern.test(words))?.[0];
 }
 
+/** Matches the words of a folder's name that state a status, such as `superseded` or `in review`. */
 const STATUS_FOLDER =
   /^(?:super[sc]eded|replaced|deprecated|rejected|declined|obsolete|withdrawn|retired|abandoned|archived?|proposed|drafts?|pending|in review|deferred|accepted|approved|adopted|active|implemented|completed|done|final)$/;
 
 /**
- * Returns the status that a folder's name states, such as `superseded` for `_superseded`. Some teams record a status
+ * Returns the status that a folder's name states, such as `superseded` for `_superseded`. Some teams change a status
  * by moving the file to such a folder.
  */
 export const getFolderStatus = (name: string): string | undefined =>
@@ -111,7 +117,10 @@ export const getFolderStatus = (name: string): string | undefined =>
 const HISTORIC_FOLDER =
   /^(?:historic(?:al)?|old)$|^(?:historic(?:al)?|old|legacy|past|former|previous) (?:\w+ )?(?:adrs?|rfcs?|proposals|decisions|records)$/;
 
-/** Whether a folder is an archive by another name. Unlike a status folder, it has no say in which files are records. */
+/**
+ * Whether a folder is named like `old` or `legacy-adrs`. Unlike a status folder, it doesn't affect which files are
+ * taken for records.
+ */
 export const isHistoricFolder = (name: string): boolean => HISTORIC_FOLDER.test(toNameWords(name));
 
 /** Finds the nearest folder, starting with this one, whose name suggests records. */
@@ -140,7 +149,7 @@ const AGENT_FOLDER =
   /(?:^|\/)(?:\.[\w-]+\/(?:commands|agents|prompts|skills)|skills\/(?:[^/]+[-_])?(?:adrs?|decisions?))\//;
 
 /** Whether a folder is outside samples, tests and third-party code. Among records, `build` and `tests` are topics. */
-export const isOwnFolder = (folder: string): boolean =>
+export const mayHaveTeamRecords = (folder: string): boolean =>
   isProjectFolder(`${findHome(folder)?.path ?? folder}/`) &&
   !SAMPLE_FOLDER.test(`${folder}/`) &&
   !AGENT_FOLDER.test(`${folder}/`) &&
@@ -148,7 +157,7 @@ export const isOwnFolder = (folder: string): boolean =>
 
 export const SETTINGS_FILE = '.context/project.yml';
 
-/** Whether a file may name a folder of records. */
+/** Whether a file has settings that may name a folder of records, as `.adr-dir` and `project.yml` do. */
 export const isRecordSetting = (file: string): boolean =>
   file === SETTINGS_FILE ||
   (/(?:^|\/)(?:\.adr-dir|\.log4brains\.ya?ml|catalog-info\.ya?ml)$/.test(file) && isProjectFolder(file));
@@ -164,5 +173,5 @@ export function isRecordCandidate(file: string): boolean {
     isSerialName(getName(folder)) ||
     isLogName(name) ||
     isTopicLogName(name);
-  return (hasName || findHome(folder) !== undefined) && isOwnFolder(folder);
+  return (hasName || findHome(folder) !== undefined) && mayHaveTeamRecords(folder);
 }

@@ -1,4 +1,7 @@
-/** Reads who made a decision, and which files it applies to. */
+/**
+ * Reads who made a decision, and which files it applies to, from a record's fields. `Deciders: Ada (platform), @bob`
+ * gives the authors "Ada" and "bob". `Applies to: src/pay/**` gives that glob.
+ */
 
 import { isPlaceholder } from '../../model/context-files/fields';
 import { normalizeFieldName } from './formats/field-names';
@@ -24,7 +27,7 @@ const findValues = (parts: readonly LabeledPart[], name: RegExp): readonly strin
 
 /** Matches an object from front matter, such as `{"name":"Ada"}`, and captures the name. */
 const PERSON_OBJECT = /\{[^{}]{0,200}"name":"([^"]{1,99})"[^{}]{0,200}\}/g;
-/** Matches what stands between names: punctuation, a word such as "and", or the space in `@ada @bob`. */
+/** Matches what separates names: punctuation, a word such as "and", or the space in `@ada @bob`. */
 const NAME_SEPARATOR = /[,;、·|]| (?:and|und|et|[&/+]) |(?<=@[\w-]{1,40}) (?=@)/;
 
 /** `- Ada (platform) - reviewer` becomes `Ada`, perhaps with spaces around it. */
@@ -62,8 +65,10 @@ export function readAuthors(parts: readonly LabeledPart[]): readonly string[] {
   return [...new Set(lists.find((names) => names.length > 0))].slice(0, MAX_AUTHORS);
 }
 
+/** Matches the name of a field that lists files, such as `applies to` or `affected files`. */
 const SCOPE_FIELD =
   /^(?:about|appl(?:ies|y) ?to|affects|scope|globs?|(?:affected |related |relevant |key |impacted |changed )?(?:files?|paths?|folders|directories)(?: affected| changed| modified)?|affected (?:code|components|modules))$/;
+/** Matches a word that has only the characters of a path or a glob, and isn't a URL or outside the project. */
 const PATH = /^(?!\.\.|~|\w+:\/\/)(?:[\p{L}\p{N}_@.*/{},[\]()$+-]+)(?::[\d-]+)?$/u;
 const EXCLUSION = /\b(?:not|except|excluding|excluded|out of scope)\b(?![-_/.])/i;
 
@@ -86,6 +91,12 @@ function isPath(word: string, isAlone: boolean, exists: (file: string) => boolea
   return (/[./]/.test(word) || isAlone) && exists(word);
 }
 
+/** Matches `[the pool](../src/pool.ts)`, and captures the destination. */
+const MARKDOWN_LINK = /\[[^[\]]*\]\(([^()\s]*)\)/g;
+
+/** Matches one word. A comma ends it, except within the braces of a glob such as `*.{ts,tsx}`. */
+const WORD = /(?:\{[^{}\s]{0,99}\}|[^\s,;|`"']){1,300}/g;
+
 /** Lists the paths and globs under a name such as "Applies To". */
 export function readAbout(
   parts: readonly LabeledPart[],
@@ -102,8 +113,8 @@ export function readAbout(
   const paths = lines.flatMap((line) => {
     const text = line
       .replace(/^\s*(?:[-*+]|\d+\.) /, '')
-      .replaceAll(/\[[^[\]]*\]\(([^()\s]*)\)/g, (_, target: string) => ` ${resolveLink(target) ?? ''} `);
-    const words = text.match(/(?:\{[^{}\s]{0,99}\}|[^\s,;|`"']){1,300}/g) ?? [];
+      .replaceAll(MARKDOWN_LINK, (_, target: string) => ` ${resolveLink(target) ?? ''} `);
+    const words = text.match(WORD) ?? [];
     return words.map(toPath).filter((word) => isPath(word, words.length === 1, exists));
   });
   return [...new Set(paths)].slice(0, MAX_PATHS);

@@ -1,4 +1,11 @@
-/** Reads one file into its records: their text as Markdown, and facts such as the title, status and date. */
+/**
+ * Parses one file into its decision records: their text as Markdown, and "facts" such as the title, status and date.
+ * Start at `readRecordFile`.
+ *
+ * A file is usually one record, but a "log" such as `DECISIONS.md` has many. Some facts are also read as earlier
+ * releases of ctx read them, so that a mirror can recognize the texts that those published (see
+ * `DecisionRecord.formerReadings`).
+ */
 
 import { blankLooseFence } from '../../base/code-fence';
 import { HubError } from '../../base/errors';
@@ -75,10 +82,13 @@ export function splitSettings(text: string): ReturnType<typeof readFrontMatter> 
   }
 }
 
+/** Matches a first line such as `# Title`, or one that is underlined with equals signs. */
+const FIRST_HEADING = /^(?:#{1,6}\s.*|.+\n=+[ \t]*)(?:\n|$)/;
+
 /** Removes the first heading, unless other text precedes it. */
 function removeTitleLine(markdown: string): string {
   const body = splitFrontMatter(markdown)?.body ?? markdown;
-  const rest = body.trimStart().replace(/^(?:#{1,6}\s.*|.+\n=+[ \t]*)(?:\n|$)/, '');
+  const rest = body.trimStart().replace(FIRST_HEADING, '');
   return rest.length === body.trimStart().length ? markdown : markdown.slice(0, markdown.length - body.length) + rest;
 }
 
@@ -109,11 +119,13 @@ function readCorrectedStatus(
   return correct(statusText) === statusText ? formerStatus : { ...read(correct), formerStatus };
 }
 
+/** Matches a line such as `[summary]: #summary`, which Rust's RFCs have below each heading. */
+const ANCHOR_DEFINITION = /^\[[\w -]+\]: #\S*$/gm;
+
 /** @param logEntry set if `markdown` is one decision's part of a log, and not a whole file */
 function readRecord({ path, name }: Location, markdown: string, exists: Exists, logEntry?: ParsedEntry) {
   const { settings, text: body } = splitSettings(normalizeText(markdown));
-  // Rust's RFCs have an anchor such as `[summary]: #summary` below each heading.
-  const text = addFieldHeadings(blankLooseFence(body).replaceAll(/^\[[\w -]+\]: #\S*$/gm, ''));
+  const text = addFieldHeadings(blankLooseFence(body).replaceAll(ANCHOR_DEFINITION, ''));
   const record = splitRecord(text, settings);
   const properties = listProperties(record);
   const entry = logEntry ?? convertRecordToDecision(record, [name, getName(getParent(path))]);
@@ -206,7 +218,10 @@ function applyLimits(facts: RecordFacts, marked: RecordFacts): RecordFacts {
   };
 }
 
-/** Converts a file to Markdown and reads it. If a replacement in it is only partial, it is read again with marks. */
+/**
+ * Converts a file to Markdown and reads it. If it limits a replacement to a part of a record, its status is read again
+ * from a copy in which `markReplacementLimits` has made that explicit.
+ */
 function readText(location: Location, text: string, exists: Exists): FileFacts {
   const isMdx = /\.mdx$/i.test(location.path);
   const markdown = removeDocumentComments(isMdx ? text : convertToMarkdown(location.path, text).markdown, isMdx);

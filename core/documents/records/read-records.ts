@@ -117,6 +117,7 @@ function selectFiles(
   });
 }
 
+/** A record's facts, with what the other records in its folder add. See `applyFolderStyle`. */
 type StyledFacts = RecordFacts & { readonly folderDateOrder: DateOrder };
 
 /** Chooses the series, such as `adr` or `rfc`, for the records in a folder that have only a bare number. */
@@ -164,12 +165,15 @@ function archiveIfHistoric(facts: StyledFacts): StyledFacts {
   return isArchived ? { ...facts, status: 'Archived', stage: 'obsolete' } : facts;
 }
 
+/** Matches a status that needs no successor to make a record obsolete, such as `Rejected` or `Deprecated`. */
+const RETIRED_WITHOUT_SUCCESSOR = /^(?:reject|deprec|withdr|retired)/i;
+
 /** Returns the status that follows from the record's own text and from its successors. */
 function resolveStatus(record: LinkedRecord<RecordFacts>, notes: RecordNote[]): string | undefined {
   const { source: path, status, stage, successor } = record;
   if (successor !== undefined) return stage === 'obsolete' ? status : 'Superseded';
 
-  const isRetiredAnyway = /^(?:reject|deprec|withdr|retired)/i.test(status ?? '');
+  const isRetiredAnyway = RETIRED_WITHOUT_SUCCESSOR.test(status ?? '');
   const pendingNotice = isRetiredAnyway ? undefined : describePendingSuccessor(record);
   if (pendingNotice !== undefined) {
     notes.push({ path, message: `${capitalize(pendingNotice)}.` });
@@ -303,6 +307,27 @@ function listEmptyFolders(named: readonly NamedFolder[], candidates: readonly Ca
     }));
 }
 
+/** Reports the documents in the folders of records that ctx can't read, because of their format or their name. */
+function listUnsupportedFiles(paths: readonly string[], homes: ReadonlySet<string>): readonly SkippedFile[] {
+  return paths
+    .filter((path) => isUnreadableDocument(path) && path.includes('/') && homes.has(getParent(path)))
+    .map((path) => ({
+      path,
+      message: isUnsupportedFormat(path)
+        ? 'ctx reads only Markdown, AsciiDoc and reStructuredText.'
+        : 'Its name has no extension, such as .md.',
+      isError: false,
+    }));
+}
+
+/** Lists the files of the records that state no author, or no unambiguous date. */
+function listIncompleteFiles(facts: readonly StyledFacts[]): string[] {
+  const files = new Set<string>();
+  for (const { source, date, dateOrder, folderDateOrder, authors } of facts)
+    if (chooseDay(date, dateOrder ?? folderDateOrder) === undefined || authors.length === 0) files.add(source);
+  return [...files];
+}
+
 export async function readRecords(
   tree: FileTree,
   { folders = [], cache }: ReadOptions = {},
@@ -324,17 +349,8 @@ export async function readRecords(
   const { accepted, doubted } = await selectFolders(candidates, reader);
   const selected = await reader.addMetadata(accepted.flatMap((files) => selectFiles(files, reader, skipped)));
 
-  // Report the documents in those folders that ctx can't read.
   const homes = new Set(selected.map(({ home }) => home));
-  for (const path of tree.paths)
-    if (isUnreadableDocument(path) && path.includes('/') && homes.has(getParent(path)))
-      skipped.push({
-        path,
-        message: isUnsupportedFormat(path)
-          ? 'ctx reads only Markdown, AsciiDoc and reStructuredText.'
-          : 'Its name has no extension, such as .md.',
-        isError: false,
-      });
+  for (const file of listUnsupportedFiles(tree.paths, homes)) skipped.push(file);
 
   // Link the records that replace each other.
   const filesByFolder = [...groupBy(selected, ({ home }) => home).values()];
@@ -344,10 +360,8 @@ export async function readRecords(
   for (const { source, text } of linked.notices) notes.push({ path: source, message: `${capitalize(text)}.` });
 
   // Ask Git about the records that lack a date or an author.
-  const incomplete = new Set<string>();
-  for (const { source, date, dateOrder, folderDateOrder, authors } of facts)
-    if (chooseDay(date, dateOrder ?? folderDateOrder) === undefined || authors.length === 0) incomplete.add(source);
-  const origins = incomplete.size === 0 ? undefined : await tree.findOrigins?.([...incomplete]);
+  const incompleteFiles = listIncompleteFiles(facts);
+  const origins = incompleteFiles.length === 0 ? undefined : await tree.findOrigins?.(incompleteFiles);
   const records = linked.records.map((record) => toRecord(record, origins?.get(record.source), notes));
   const hasChanged = linked.hasCrossedFolders || facts.some((record, index) => record !== statedFacts[index]);
 

@@ -14,8 +14,12 @@ export function findCommonOrder(dates: readonly (FoundDate | undefined)[]): Date
   return otherOrder === undefined ? order : undefined;
 }
 
+/** Matches a date with the year at its end, such as `6/9/23` or `24-09-2023`. */
+const NUMERIC_DATE = /(?<![\w./-])\d\d?([-/])\d\d?\1(?:\d\d){1,2}(?![\w/-])/g;
+
+/** Finds the order that a document's unambiguous dates, such as `24/9/23`, agree on. */
 export const findDateOrder = (document: string): DateOrder =>
-  findCommonOrder((document.match(/(?<![\w./-])\d\d?([-/])\d\d?\1(?:\d\d){1,2}(?![\w/-])/g) ?? []).map(findDate));
+  findCommonOrder((document.match(NUMERIC_DATE) ?? []).map(findDate));
 
 /** @returns undefined if neither the order nor the day of the record's first commit tells which day is meant */
 export function chooseDay(date: FoundDate | undefined, order: DateOrder, commitDay = ''): string | undefined {

@@ -1,4 +1,9 @@
-/** A decision record, such as an ADR or an RFC, and the files that it is read from. */
+/**
+ * The types for decision records. In this folder, a "record" is always such a document: an ADR (architecture decision
+ * record) or an RFC. A "log" is one file with many of them, such as `DECISIONS.md`.
+ *
+ * `readRecords` takes a project's `FileTree`, and returns a `RecordCollection` of `DecisionRecord`s.
+ */
 
 import { classifyStatusText, type DeclaredStage } from '../../model/fields/status';
 
@@ -26,7 +31,7 @@ export interface RecordLocation {
   readonly key: string;
 }
 
-/** A record's text, and the facts that were read beside it. A wrong fact never changes the text. */
+/** A record's text, and the facts that were read from it, such as its status. A wrong fact never changes the text. */
 export interface DecisionRecord extends RecordLocation {
   /** What its team calls it, without padding: `ADR-41`, `RFC-7` or `ADR-PAY-12`. */
   readonly label: string | undefined;
@@ -76,20 +81,20 @@ export interface SkippedFile extends RecordNote {
 
 /** The files that were considered as records, by what became of them. */
 export interface RecordFiles {
-  /** Those of the records, including any that can't be read. */
+  /** The files that were taken for records, including any that can't be read. */
   readonly taken: readonly string[];
   /** Those that may be records, but were left out. */
   readonly doubtful: readonly string[];
-  /** Those that would pass for records if they didn't only explain them. */
+  /** The pages that are named like a log, but only explain what records are. See `explanation.ts`. */
   readonly explanations: readonly string[];
 }
 
 export interface RecordCollection {
   /** Sorted by path. */
   readonly records: readonly DecisionRecord[];
-  /** The folders and logs that hold the records. */
+  /** The folders and logs that contain the records. */
   readonly folders: readonly string[];
-  /** The folders that may hold records, but were left out. Naming one includes it. */
+  /** The folders that may contain records, but were left out. Naming one in the settings includes it. */
   readonly doubtful: readonly RecordNote[];
   readonly skipped: readonly SkippedFile[];
   readonly files: RecordFiles;

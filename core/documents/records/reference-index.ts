@@ -1,4 +1,10 @@
-/** Looks up the decision record that a reference means, in constant time. */
+/**
+ * Looks up the decision record that a reference means, for `replacements.ts`. The reference in "Superseded by ADR 12"
+ * is a number. Others are a link such as `0012-queue.md`, or a title.
+ *
+ * Several folders may have an ADR 12, so a lookup starts near the record that has the reference. A "scope" is how far
+ * it looks: the same file, the same folder, or the same "collection", which is a folder of records with its subfolders.
+ */
 
 import path from 'node:path';
 import { RECORD_EXTENSION } from '../../model/entry/record-source';
@@ -23,16 +29,19 @@ function toStem(file: string): string {
 
 const getName = (file: string): string => path.posix.basename(toStem(file));
 const getFolder = (file: string): string => path.posix.dirname(toStem(file));
-/** Returns the words of a file's name, which survive renumbering. */
+/** Returns the words of a file's name, which survive renumbering: `use a queue` for `0012-use-a-queue.md`. */
 const getSlug = (file: string): string => normalizeFieldName(getName(file).replace(/^\p{L}{0,8}[-_ ]?\d+/u, ''));
 const toTitleKey = (title: string): string => normalizeFieldName(removeTitleNumber(title.replaceAll(/[*`"]/g, '')));
+
+/** Matches the end of `adr/archive` or `adr/superseded`. */
+const STATUS_SUBFOLDER = /\/(?:archived?|deprecated|superseded|obsolete|old|accepted|proposed|rejected)$/;
 
 /** Returns the folder whose records share their numbers, although some have moved to a subfolder such as `archive`. */
 function getCollection(file: string): string {
   const folders = getFolder(file).split('/');
   const index = folders.findLastIndex((folder) => isDecisionsName(folder) || /^rfcs?$/.test(folder));
   if (index !== -1) return folders.slice(0, index + 1).join('/');
-  return getFolder(file).replace(/\/(?:archived?|deprecated|superseded|obsolete|old|accepted|proposed|rejected)$/, '');
+  return getFolder(file).replace(STATUS_SUBFOLDER, '');
 }
 
 /** Where to look, nearest first, because each service in a repository may have an ADR 92 of its own. */
@@ -51,8 +60,10 @@ function getFormerCollection(file: string): string {
   return isSetAside(path.posix.basename(collection)) ? getCollection(collection) : collection;
 }
 
-const toNumberKey = ({ series, value }: RecordNumber): string =>
+const toNumberLookup = ({ series, value }: RecordNumber): string =>
   `number ${isGeneralSeries(series) ? '' : series} ${value}`;
+
+const URL_SCHEME = /^[a-z][a-z\d+.-]*:/i;
 
 /**
  * Stores each record under its path, and under its file name, slug, title and number within each of its scopes. A key
@@ -64,7 +75,8 @@ export class ReferenceIndex<R extends IndexedRecord> {
   constructor(records: readonly R[]) {
     for (const record of records) {
       const { source, title, number } = record;
-      const numberKeys = number === undefined ? [] : [toNumberKey(number), toNumberKey({ ...number, series: '' })];
+      const numberKeys =
+        number === undefined ? [] : [toNumberLookup(number), toNumberLookup({ ...number, series: '' })];
       const keys = [`name ${getName(source)}`, `slug ${getSlug(source)}`, `title ${toTitleKey(title)}`, ...numberKeys];
       this.add(`path ${toStem(source)}`, record);
       const scopes = [...listScopes(source), `former ${getFormerCollection(source)}`, 'project'];
@@ -84,7 +96,7 @@ export class ReferenceIndex<R extends IndexedRecord> {
     const isMissingNeighbor = exists !== true && [getFolder(source), '.'].includes(getFolder(target));
     if (found.length > 0 || !isMissingNeighbor || getSlug(target) === '') return found;
 
-    // A number may mean another record there, so only the file's whole name counts.
+    // A number may mean another record there, so the file's whole name must match.
     const scopes = listParents(toStem(source)).map((folder) => `folder ${folder}`);
     if (isSetAside(path.posix.basename(getFolder(source)))) scopes.push('project');
     return this.findNearest(`name ${getName(target)}`, scopes);
@@ -93,7 +105,7 @@ export class ReferenceIndex<R extends IndexedRecord> {
   private findInScopes(reference: RecordReference, source: string, scopes: readonly string[]): readonly R[] {
     const { target, exists } = reference;
     if (target === undefined) return this.findByLabel(reference, scopes, true);
-    const isUrl = /^[a-z][a-z\d+.-]*:/i.test(target);
+    const isUrl = URL_SCHEME.test(target);
     if (isUrl) return this.findByUrl(target);
 
     // If the file is a log with several records, the link's text has to say which one is meant.
@@ -134,7 +146,7 @@ export class ReferenceIndex<R extends IndexedRecord> {
     if (number === undefined) return title === '' ? [] : this.findNearest(`title ${toTitleKey(title)}`, scopes);
     // An ADR may replace "RFC 3" in another folder.
     const isOtherSeries = mayWiden && !isGeneralSeries(number.series);
-    return this.findNearest(toNumberKey(number), isOtherSeries ? [...scopes, 'project'] : scopes);
+    return this.findNearest(toNumberLookup(number), isOtherSeries ? [...scopes, 'project'] : scopes);
   }
 
   /** Finds the record whose whole path a URL ends with. A name alone could be a record of another repository. */
@@ -163,7 +175,7 @@ export class ReferenceIndex<R extends IndexedRecord> {
     if (found !== undefined || number === undefined) return found ?? [];
 
     // Only the number is left. It may belong to another record by now, so the names must also share a word.
-    const numbered = this.findNearest(toNumberKey({ ...number, series: '' }), scopes);
+    const numbered = this.findNearest(toNumberLookup({ ...number, series: '' }), scopes);
     const words = new Set(slug.split(' ').filter((word) => word.length > 3));
     const isSimilar = (record: R): boolean =>
       getSlug(record.source)

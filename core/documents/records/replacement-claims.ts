@@ -105,6 +105,12 @@ interface ClaimSource {
   readonly text: string;
 }
 
+/** Matches the words before a claim that no longer applies: `was: `, or the `~~` that starts struck text. */
+const OUTDATED_START = /\bwas: *$|~~[^~]*$/;
+
+/** Matches a text whose last line is a list item, and captures the item's indentation. */
+const LIST_ITEM_START = /(?:^|\n)([ \t]*)[-*+] [^\n]*$/;
+
 /**
  * Reads the claim around one match of `VERB`.
  * @returns nothing if it isn't a claim, and two claims if some of its references are partial and others aren't
@@ -121,7 +127,7 @@ function readClaims(
   const lineStart = before.slice(before.lastIndexOf('\n') + 1).replaceAll(/[*_]/g, '');
   const isLabeled = index < label.length;
   const start = (place === 'status' ? CLAUSE_START : SENTENCE_START).exec(lineStart);
-  const isOutdated = /\bwas: *$|~~[^~]*$/.test(lineStart.replaceAll(/~~[^~]*~~/g, ''));
+  const isOutdated = OUTDATED_START.test(lineStart.replaceAll(/~~[^~]*~~/g, ''));
   if (start === null || isOutdated) return [];
   const [, subject, partly] = start;
   // A wrapped line may start in the middle of a sentence about something else.
@@ -141,7 +147,7 @@ function readClaims(
   // 3. At least one reference must follow.
   const isExplicit = isLabeled || place === 'status';
   const listStart = isInLink ? index - 1 : index + verb.length + gap.length;
-  const [, indent] = (isLabeled ? null : /(?:^|\n)([ \t]*)[-*+] [^\n]*$/.exec(before)) ?? [];
+  const [, indent] = (isLabeled ? null : LIST_ITEM_START.exec(before)) ?? [];
   // A claim in a list item ends with that item.
   const itemEnd = indent === undefined ? /$/ : new RegExp(String.raw`\n[ \t]{0,${indent.length}}[-*+] `);
   const [rest = ''] = text.slice(listStart, index + MAX_LOOKAHEAD).split(itemEnd, 1);
@@ -196,6 +202,9 @@ function toClaimSource(field: string, value: string): ClaimSource {
   return { place: 'metadata', field, label, text: label + value };
 }
 
+/** Matches a remark at the end of a title, as in `Use SOAP (superseded by ADR 12)`, and captures its text. */
+const TITLE_REMARK = /[([]([^([]*)[)\]]$/;
+
 /** @param entry a record whose links haven't been rewritten yet */
 export function findClaims(
   { title, fields, body = '' }: Pick<ParsedEntry, 'title' | 'fields' | 'body'>,
@@ -207,7 +216,7 @@ export function findClaims(
   passages.push(
     { place: 'metadata', field: undefined, label: '', text: introduction },
     { place: 'prose', field: undefined, label: '', text: body.slice(introduction.length) },
-    { place: 'prose', field: undefined, label: '', text: /[([]([^([]*)[)\]]$/.exec(title)?.[1] ?? '' },
+    { place: 'prose', field: undefined, label: '', text: TITLE_REMARK.exec(title)?.[1] ?? '' },
   );
   // The status comes first, because its successor is preferred.
   return passages

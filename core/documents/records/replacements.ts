@@ -1,4 +1,11 @@
-/** Works out which records replace each other, from what each of them says. */
+/**
+ * Works out which decision records replace each other. `readRecords` calls `linkRecords` with all of a project's
+ * records.
+ *
+ * A "claim" is what one record says, such as "Superseded by ADR 12" or "Supersedes ADR 7" (see
+ * `replacement-claims.ts`). Often only one of the two records says it, and they may disagree. The newer record is the
+ * "successor", and the older one its "predecessor".
+ */
 
 import { compareStrings } from '../../model/context-files/fields';
 import { toSingleLine } from '../../model/entry/untrusted-text';
@@ -54,6 +61,9 @@ export function describePendingSuccessor<R extends ClaimingRecord>(record: Linke
     ? `its successor ${proposal.source} is only proposed, so the record counts as current`
     : undefined;
 }
+
+/** Matches a status such as `Superseded` or `**Superseded** by ADR 12`. */
+const SUPERSEDED = /^\W*super/i;
 
 /** Has one method for each step of `linkRecords`, and collects notices about what it couldn't link. */
 class ReplacementLinker<R extends ClaimingRecord> {
@@ -120,9 +130,9 @@ class ReplacementLinker<R extends ClaimingRecord> {
 
   /** Lets a record take the place of those that it names, unless it is a proposal, or was rejected or withdrawn. */
   retirePredecessors(record: LinkedRecord<R>, replacedRecords: ReadonlySet<LinkedRecord<R>>): void {
-    const status = record.stage;
-    const wasReplaced = replacedRecords.has(record) || /^\W*super/i.test(record.status ?? '');
-    if (status === 'proposed' || (status === 'obsolete' && !wasReplaced)) return;
+    const { stage } = record;
+    const wasReplaced = replacedRecords.has(record) || SUPERSEDED.test(record.status ?? '');
+    if (stage === 'proposed' || (stage === 'obsolete' && !wasReplaced)) return;
     for (const predecessor of record.predecessors) {
       const { successor, candidates } = predecessor;
       // The latest record wins, unless the old one names its successor.

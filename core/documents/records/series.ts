@@ -1,6 +1,8 @@
 /**
- * A series: the records that share a prefix and a run of numbers. One series can span topic folders, and one folder can
- * hold several, such as `WEB-001` and `OPS-001`.
+ * Groups decision records into series, so that a new record gets the next number of the right one.
+ *
+ * A "series" is the records that share a prefix and a run of numbers, such as `WEB-001` and `WEB-002`. One folder can
+ * have several series, and one series can span several "topics", which are subfolders such as `docs/adr/payments`.
  */
 
 import { groupBy } from '../../base/group-by';
@@ -25,7 +27,7 @@ export interface Series<R extends NamedRecord> {
 /** Some teams give each topic a block of numbers, such as 100 to 199. */
 const BLOCK_SIZE = 100;
 
-/** @returns NaN for a record without a number */
+/** Returns the number in a record's label: 12 for `ADR-12`, and NaN if it has none. */
 export const getSerial = ({ label = '' }: NamedRecord): number => Number(/-(\d+)$/.exec(label)?.[1]);
 
 /** Returns the folder that a record is filed under, which is neither its own folder nor one for a status. */
@@ -55,9 +57,9 @@ function findSeparateTopics(topics: ReadonlyMap<string, readonly NamedRecord[]>)
     if (first >= BLOCK_SIZE) return first % BLOCK_SIZE <= 1 && !uses.has(first - 1) && !uses.has(first - 2);
     if (Number.isNaN(first) || first > 2) return false;
 
-    const own = new Set(numbers);
+    const topicNumbers = new Set(numbers);
     const isShared = (value: number): boolean => uses.get(value)?.length !== 1;
-    const otherMax = descending.find((value) => !own.has(value) || isShared(value)) ?? 0;
+    const otherMax = descending.find((value) => !topicNumbers.has(value) || isShared(value)) ?? 0;
     const sharedCount = numbers.filter(isShared).length;
     // A few shared numbers are duplicates.
     return sharedCount >= first && 2 * sharedCount > numbers.filter((value) => value <= otherMax).length;

@@ -4,21 +4,21 @@ import { isStatusMenu } from '../../model/fields/record-head';
 import { classifyStatusText } from '../../model/fields/status';
 import { isPlaceholderTitle, isTemplate, isTemplateName, type RecordParts } from './formats/decision-record';
 import { classifyFieldName, normalizeFieldName } from './formats/field-names';
-import { getNameNumber, isOwnNumber } from './number';
+import { getNameNumber, isRealNumber } from './number';
 import { isDatedName, toNameWords } from './paths';
 
 /** Matches the headings that are typical of an RFC, such as "motivation" and "drawbacks". */
 const RFC_SECTION =
   /^(?:motivation|propos(?:al|ed \w+)|detailed (?:design|explanation)|drawbacks|non goals|unresolved questions)$/;
 
-/** Lists the typical parts that a section's name stands for. */
+/** Says which typical parts of a record a section is, by its name: `options` for "Considered Options". */
 function classifySection(name: string): readonly string[] {
   const words = normalizeFieldName(name);
   const field = classifyFieldName(name.split(':', 1)[0] ?? '') ?? '';
 
   if (RFC_SECTION.test(words)) return field === 'context' ? ['proposal', field] : ['proposal'];
   if (/^(?:deciders|decision (?:drivers|makers))$/.test(words)) return ['drivers'];
-  // Guides and tickets have these headings too, so they count only as context, and never as a decision.
+  // Guides and tickets have these headings too, so they are taken only for context, and never for a decision.
   if (/^(?:solution|resolution|outcome|issue|impact|why)$/.test(words)) return ['context'];
   if (/^(?:considered )?(?:options|alternatives)(?: considered)?$/.test(words)) return ['options'];
   if (words === 'decisions') return ['decision'];
@@ -33,10 +33,13 @@ export function listSections({ parts }: RecordParts, hasStatus: boolean): readon
   return sections;
 }
 
+/** Matches the end of a link such as `[Use Go](0003-go.md)`. */
+const DOCUMENT_LINK_END = /\.(?:mdx?|adoc|rst)\)/;
+
 /** Whether a document consists mostly of links to other documents. */
 export function isIndexText(document: string): boolean {
   const lines = document.split('\n').filter((line) => /^[^#]/.test(line));
-  const linkLines = lines.filter((line) => /\.(?:mdx?|adoc|rst)\)/.test(line));
+  const linkLines = lines.filter((line) => DOCUMENT_LINK_END.test(line));
   return 2 * linkLines.length >= lines.length;
 }
 
@@ -49,13 +52,13 @@ const TEMPLATE_TITLE = /^(?:adr|rfc|decision record) template|^template(?: for|:
 /** Matches a date without any digit, such as `YYYY-MM-DD`. */
 const BLANK_DATE = /^(?=\D*$).*y{4}/i;
 /** Matches a sign that one of several statuses was chosen: a checked box, struck or bold text, or a date. */
-const CHOICE_MARK = /\[x\]|~~|\*\*|\d{4}-/i;
+const CHOICE_SIGN = /\[x\]|~~|\*\*|\d{4}-/i;
 
 /** Whether a line offers statuses to choose from, as "proposed | accepted | rejected" does. */
 function isMenu(line: string): boolean {
   const stages = line.split(/[|/]| or /i).map(classifyStatusText);
   const hasAlternatives = stages.includes('proposed') && stages.includes('current');
-  if (hasAlternatives && !CHOICE_MARK.test(line)) return true;
+  if (hasAlternatives && !CHOICE_SIGN.test(line)) return true;
 
   // A template's "superseded by ADR-0005" is only an example, but would look like a real successor.
   return isStatusMenu(line.replaceAll(/ by .*/gi, ''));
@@ -79,12 +82,12 @@ function isUnchosenStatus(statusText: string): boolean {
 /** Whether a file is a template. `0007-email-template.md` is a record about one. */
 export function isRecordTemplate(name: string, record: RecordParts, statusText: string): boolean {
   const { title = '', parts } = record;
-  const hasOwnNumber = isDatedName(name) || isOwnNumber(getNameNumber(name));
+  const hasRealNumber = isDatedName(name) || isRealNumber(getNameNumber(name));
   const hasBlankDate = parts.some(
     (part) => classifyFieldName(part.name) === 'date' && BLANK_DATE.test(part.text.slice(0, 100)),
   );
   const hasBlankTitle = title !== '' && isPlaceholderTitle(title.replace(BLANK_NUMBER, ''));
-  const isUnfilled = !hasOwnNumber && (hasBlankDate || isUnchosenStatus(statusText));
+  const isUnfilled = !hasRealNumber && (hasBlankDate || isUnchosenStatus(statusText));
 
   // A file with a number such as 0 or 999 may be a template or a real decision. It is a template if it is unfilled.
   if (isUnfilled && getNameNumber(name) !== undefined) return true;
@@ -93,14 +96,14 @@ export function isRecordTemplate(name: string, record: RecordParts, statusText: 
   const signs = [
     TEMPLATE_WORD.test(toNameWords(name)),
     BLANK_NUMBER.test(name) || BLANK_NUMBER.test(title) || name.startsWith('_'),
-    hasBlankTitle || (!hasOwnNumber && TEMPLATE_TITLE.test(title)),
+    hasBlankTitle || (!hasRealNumber && TEMPLATE_TITLE.test(title)),
     hasBlankDate || isUnfilled,
   ];
   if (signs.filter(Boolean).length > 1) return true;
 
   // `0012-templates.md` and `0012-go-template.md` are about templates.
-  if (hasOwnNumber && isTemplateName(name)) return /(?:^|adr |\d |decision |record )template$/.test(toNameWords(name));
-  if (hasOwnNumber) return hasBlankTitle && isTemplate(name, record);
+  if (hasRealNumber && isTemplateName(name)) return /(?:^|adr |\d |decision |record )template$/.test(toNameWords(name));
+  if (hasRealNumber) return hasBlankTitle && isTemplate(name, record);
   return isTemplate(name, record) || (/\d/.test(name) && /template$|^example$/.test(toNameWords(name)));
 }
 

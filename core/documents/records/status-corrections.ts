@@ -1,6 +1,9 @@
 /**
- * Removes misleading words from a status, and finds the notices that it lacks. These steps are separate from
- * `readStatus`, because skipping them gives one of `DecisionRecord.formerReadings`.
+ * Corrects the text of a record's status before `readStatus` reads it. `clarifyStatus` removes misleading words, and
+ * `findHeadNotice` finds a notice outside the status, such as "This ADR is superseded by ADR 12."
+ *
+ * These steps are separate because version 0.8.0 lacked them, and `read-file.ts` also needs the status as that version
+ * read it (see `DecisionRecord.formerReadings`).
  */
 
 import { getRecordHead, isStatusMenu } from '../../model/fields/record-head';

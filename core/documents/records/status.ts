@@ -122,6 +122,9 @@ function describe(stage: DeclaredStage, lines: readonly string[]): RecordStatus 
   return { stage, status: capitalize(withoutCapitals ?? standardWord) };
 }
 
+/** Matches a heading such as `Status: Accepted`, and captures the label and the value. */
+const LABELED_HEADING = /^([^:：]{1,30})[:：](.+)/;
+
 /** Lists the values of the status fields, and of headings such as "Status: Accepted". */
 function listStatedStatuses({ parts }: RecordParts): string[] {
   const statuses: string[] = [];
@@ -133,7 +136,7 @@ function listStatedStatuses({ parts }: RecordParts): string[] {
         text.trim() === '' && classifyStatusText(nextName) !== undefined && classifyFieldName(nextName) === undefined;
       statuses.push(isInNextName ? nextName : removeSubsections(text));
     } else {
-      const [, label = '', inHeading = ''] = /^([^:：]{1,30})[:：](.+)/.exec(name) ?? [];
+      const [, label = '', inHeading = ''] = LABELED_HEADING.exec(name) ?? [];
       if (classifyFieldName(label) === 'status') statuses.push(inHeading);
     }
   }
@@ -199,7 +202,7 @@ function listMarkerFields({ parts }: RecordParts, { hasStatus }: { hasStatus: bo
   const lines: string[] = [];
   for (const { name, text } of parts) {
     if (classifyFieldName(name) !== undefined) continue;
-    // If the record states a status, a key such as `superseded-by` counts only once the successor is found.
+    // If the record states a status, a key such as `superseded-by` takes effect only once the successor is found.
     if (hasStatus && /^\w+-by$/i.test(name)) continue;
     const isSection = text.startsWith('\n');
     if (isSection && !/ by$/i.test(name)) continue;
@@ -211,19 +214,21 @@ function listMarkerFields({ parts }: RecordParts, { hasStatus }: { hasStatus: bo
   return lines;
 }
 
+const CALLOUT_LABEL = /^(?:note|warning|update|important)$/i;
+
 /** Reads a marker in the title, a notice below it, or a field such as `superseded-by`. */
 function readMarkers(record: RecordParts, { hasStatus }: { hasStatus: boolean }): RecordStatus | undefined {
   const { title = '', parts, body } = record;
   const fields = listMarkerFields(record, { hasStatus });
-  const notes = parts
-    .filter(({ name, text }) => /^(?:note|warning|update|important)$/i.test(name) && !text.startsWith('\n'))
+  const callouts = parts
+    .filter(({ name, text }) => CALLOUT_LABEL.test(name) && !text.startsWith('\n'))
     .map(({ text }) => text);
 
   const [firstLine = '', ...otherLines] = body
     .slice(0, MAX_SCANNED_LENGTH)
     .split('\n')
     .filter((line) => line.trim() !== '');
-  const laterLines = [...otherLines.slice(0, 4), ...notes];
+  const laterLines = [...otherLines.slice(0, 4), ...callouts];
   const notices = laterLines.filter((line) => NOTICE_START.test(line));
 
   const topLines = [firstLine, ...laterLines];
@@ -260,7 +265,7 @@ function readFolderStatus(file: string): RecordStatus | undefined {
 
 /**
  * Combines the stated status, the markers and the folder's name. If any of them says that the record is obsolete, it
- * is. Otherwise, the first that says anything wins. A status that none of them knows counts as current.
+ * is. Otherwise, the first that says anything wins. A record with an unknown status is current.
  * @param statusText see {@link findStatusText}
  */
 export function readStatus(file: string, record: RecordParts, statusText: string): RecordStatus {
@@ -276,8 +281,8 @@ export function readStatus(file: string, record: RecordParts, statusText: string
   if (!ignoresFolder) readings.push(fromFolder);
 
   const obsolete = readings.find((reading) => reading?.stage === 'obsolete');
-  const known = obsolete ?? readings.find((reading) => reading !== undefined);
-  if (known !== undefined) return known;
+  const chosen = obsolete ?? readings.find((reading) => reading !== undefined);
+  if (chosen !== undefined) return chosen;
 
   // Keep a team's own wording, if it is short and has only words.
   const wording = toPlainText(lines[0] ?? '');

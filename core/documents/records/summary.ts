@@ -160,7 +160,7 @@ function listSentences(section: string): readonly string[] {
   return sentences.filter(isWorthQuoting).map((text) => endSentence(text.trim()));
 }
 
-/** The words that don't count when a sentence is compared with the title. */
+/** The words that are ignored when a sentence is compared with the title. */
 const FILLER = new Set(
   'we will shall have decided to use using the a an for of in as our chosen option is be'.split(' '),
 );
@@ -191,7 +191,7 @@ function isDecisionHeading(name: string): boolean {
   return namesDecision && !isProposalHeading(name);
 }
 
-/** Whether a heading introduces an overview of the whole record. An introduction doesn't count. */
+/** Whether a heading introduces an overview of the whole record, such as "Summary", but not "Introduction". */
 function isOverviewHeading(name: string): boolean {
   if (isSummaryHeading(name) && !/intro/i.test(name)) return true;
   return /^(?:description|executive summary)$/i.test(name);

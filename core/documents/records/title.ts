@@ -1,4 +1,7 @@
-/** Reads a record's title and number from its heading, its front matter or its name. */
+/**
+ * Reads a decision record's title and number from its heading, its front matter or its file's name. The heading
+ * `ADR-012: Use a queue` gives the title "Use a queue" and the number 12.
+ */
 
 import { parseDatedText } from '../../model/context-files/dates';
 import { isPlaceholderTitle, type RecordParts } from './formats/decision-record';
@@ -40,6 +43,12 @@ interface RecordTitle {
   readonly isInHeading: boolean;
 }
 
+/** Matches the name of a field with the record's number, such as `id` or `ADR number`. */
+const ID_FIELD = /^(?:id|no|#|(?:adr[-_ ]?)?(?:number|id)|adr)$/i;
+
+/** Matches `0007-7-day-trials.md`, whose title starts with the record's number by chance. */
+const REPEATED_NUMBER = /^0*([1-9]\d*)[-_]\1\D/;
+
 /**
  * Takes the title from the first heading, or else from a title field, or else from the file's name.
  * @param name see `Candidate.name`
@@ -56,12 +65,11 @@ export function readTitle(name: string, { title: heading = '', parts }: RecordPa
   const texts = [isSection ? '' : heading, declared].map(clean);
 
   // The number may be in either candidate, in a field such as `id`, or in the file's name.
-  const id = parts.find((part) => /^(?:id|no|#|(?:adr[-_ ]?)?(?:number|id)|adr)$/i.test(part.name))?.text;
+  const id = parts.find((part) => ID_FIELD.test(part.name))?.text;
   const numbered = texts.find((text) => splitTitleNumber(text, getNameNumber(name)).number !== undefined);
   const number = chooseNumber(name, numbered ?? '', id?.trim());
 
-  // In `0007-7-day-trials.md`, the title starts with the same number by chance.
-  const isNumberRepeated = /^0*([1-9]\d*)[-_]\1\D/.test(name);
+  const isNumberRepeated = REPEATED_NUMBER.test(name);
   const titles = texts.map((text) => removePrefixes(text, isNumberRepeated ? undefined : number));
   const [headingTitle = ''] = titles;
   const found = titles.find((text) => /[\p{L}\p{N}]/u.test(text) && !isPlaceholderTitle(text));

@@ -302,7 +302,7 @@ export function readGuidelines(
   });
   const textWithoutIncludes = lines.join('\n');
 
-  // Split the text into sections. If it has no headings, the short lines above its lists stand in for them.
+  // Split the text into sections. If it has no headings, the short lines above its lists are used as headings.
   const originalTree = buildSectionTree(textWithoutIncludes);
   const textWithHeadings =
     originalTree.sections.length === 0 ? inferHeadings(textWithoutIncludes) : textWithoutIncludes;

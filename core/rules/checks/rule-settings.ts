@@ -173,17 +173,17 @@ export function readSettingText(setting: RuleSetting): string {
   return typeof parsedValue === 'string' ? parsedValue.trim() : getContentLines(setting).join(' ');
 }
 
-/** A noncharacter, which stands in for a `#` that YAML would take for the start of a comment. */
-const HASH_STAND_IN = '\uFDD0';
+/** Replaces a `#` that YAML would take for the start of a comment. It is a Unicode noncharacter. */
+const HASH_PLACEHOLDER = '\uFDD0';
 
 /**
  * Keeps YAML from cutting an unquoted value at an issue number such as `#31`. Undo this with {@link restoreHashes}.
  * @param isProse whether a `#` before a word is text too, as in a channel's name
  */
 export const protectHashes = (value: string, isProse: boolean): string =>
-  /^\s*["']/.test(value) ? value : value.replaceAll(isProse ? /#(?=[^\s#])/g : /#(?=\d)/g, HASH_STAND_IN);
+  /^\s*["']/.test(value) ? value : value.replaceAll(isProse ? /#(?=[^\s#])/g : /#(?=\d)/g, HASH_PLACEHOLDER);
 
-export const restoreHashes = (text: string): string => text.replaceAll(HASH_STAND_IN, '#');
+export const restoreHashes = (text: string): string => text.replaceAll(HASH_PLACEHOLDER, '#');
 
 /** Reads a title or description, in which only a `#` before a space starts a comment. */
 export function readSettingProse(setting: RuleSetting): string {

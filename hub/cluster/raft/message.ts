@@ -14,10 +14,7 @@ export interface LogPosition {
 export const LOG_START: LogPosition = { term: 0, index: 0 };
 
 export type EntryContent =
-  /**
-   * A leader's first entry in its term (thesis §6.4, step 1). A no-op also stands in for a rejected configuration
-   * change.
-   */
+  /** A leader's first entry in its term (thesis §6.4, step 1). A rejected configuration change also becomes a no-op. */
   | { readonly kind: 'no-op' }
   | { readonly kind: 'data'; readonly data: Uint8Array }
   | { readonly kind: 'configuration'; readonly change: ConfigurationChange };

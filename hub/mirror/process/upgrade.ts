@@ -10,7 +10,7 @@
  */
 
 import { groupBy } from '../../../core/base/group-by';
-import { isOwnNumber, parseLabel } from '../../../core/documents/records/number';
+import { isRealNumber, parseLabel } from '../../../core/documents/records/number';
 import { listParents } from '../../../core/documents/records/paths';
 import { isDerivedId } from '../../../core/model/context-files/model';
 import { parseMirrorMeta } from '../../../core/model/entry/mirror-meta';
@@ -89,7 +89,7 @@ export class Upgrade {
     // The entry was published as a whole document, but its file is no longer taken for a record. A template could pass
     // for record 0, and an explanation has no number. A file with a real number may just have been overwritten.
     const published = parseRecordContent(chain.shown?.content ?? '');
-    if (published !== undefined && nonRecords.has(published.path) && !isOwnNumber(parseLabel(published.label ?? '')))
+    if (published !== undefined && nonRecords.has(published.path) && !isRealNumber(parseLabel(published.label ?? '')))
       return { file: published.path, waits: false, wasNeverRecord: true };
 
     const file = findLegacyPath(chain);

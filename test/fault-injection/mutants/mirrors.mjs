@@ -117,7 +117,7 @@ export const mirrorPassMutants = [
     name: 'mirrored guides: a draft is published because another field is invalid',
     tests: ['test/unit/core/documents/guides/find-guides.test.ts'],
     grep: 'however that is written',
-    edits: [['hasUnpublishedLine', 'isMark(name, value)', 'false']],
+    edits: [['hasUnpublishedLine', 'isUnpublishedValue(name, value)', 'false']],
   },
   {
     name: 'mirrored guides: an upgrade publishes new kinds of page',

@@ -20,7 +20,7 @@ const MAX_SPECIFIER_LENGTH = 16;
 
 /** Splits a table's text at its separators. A cell's specifier is at the end of the piece before that cell. */
 function splitCells(text: string, separator: string): readonly SpanningCell[] {
-  // NUL stands in for an escaped separator while the text is split.
+  // Each escaped separator is replaced with NUL while the text is split, and is put back below.
   const pieces = text.replaceAll(`\\${separator}`, '\0').split(separator);
   checkTableSize(1, pieces.length);
 

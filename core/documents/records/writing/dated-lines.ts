@@ -1,4 +1,7 @@
-/** Writes a new record's status line and the first line of its history, in the form of its neighbors'. */
+/**
+ * Writes a new record's status line and the first line of its history, in the form that its "neighbors", the folder's
+ * latest records, use. If theirs is `**Accepted** (2024-03-04)`, the new status is bold and has today's date too.
+ */
 
 import { isTableRule, splitTableRow } from '../../../base/table-row';
 import { findDate } from '../../../model/context-files/dates';
@@ -58,9 +61,9 @@ export function formatStatusLine(
   const form = findHabit(neighbors.map((neighbor) => toStatusForm(read(neighbor))));
 
   // A status that follows a date can't be edited later. A proposal must be, so it doesn't get that form.
-  const isFinal = form?.slice(0, form.indexOf(STATUS_SLOT)).includes(DAY_SLOT) === true;
+  const isAfterDate = form?.slice(0, form.indexOf(STATUS_SLOT)).includes(DAY_SLOT) === true;
   const hasSeveralWords = /\p{L}\P{L}+\p{L}/u.test(status);
-  if (form === undefined || hasSeveralWords || (isFinal && classifyStatusText(status) === 'proposed')) {
+  if (form === undefined || hasSeveralWords || (isAfterDate && classifyStatusText(status) === 'proposed')) {
     const isBold = place === 'section' && isUsual(neighbors, (neighbor) => read(neighbor).startsWith('**'));
     return isBold ? `**${status}**` : status;
   }
@@ -92,6 +95,9 @@ export function fillHistoryColumn(name: string): string | undefined {
   return /^(?:info|description|changes?|comments?|notes?|summary)$/i.test(name) ? FIRST_STEP : undefined;
 }
 
+/** Matches a history's first version number, such as `1`, `0.1` or `v1.0.0`. */
+const FIRST_VERSION = /^v?[01](?:\.[01]){0,2}$/;
+
 /** Writes a history table with a neighbor's header, and one row that is modeled on that neighbor's first step. */
 function formatTable(outline: Outline, { form }: DatedLine, fill: (column: string) => string | undefined): string {
   const lines = listHistoryLines(outline);
@@ -100,7 +106,7 @@ function formatTable(outline: Outline, { form }: DatedLine, fill: (column: strin
   const cells = splitTableRow(form).map((cell, index) => {
     const name = names[index] ?? '';
     if (cell.includes(DAY_SLOT)) return DAY_SLOT;
-    if (/^v?[01](?:\.[01]){0,2}$/.test(cell)) return cell;
+    if (FIRST_VERSION.test(cell)) return cell;
     return (fill(name) ?? fillHistoryColumn(name) ?? '').replaceAll('|', String.raw`\|`);
   });
   return [lines[ruleIndex - 1], lines[ruleIndex], `| ${cells.join(' | ')} |`].join('\n');

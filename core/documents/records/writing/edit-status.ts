@@ -1,4 +1,8 @@
-/** Changes a record's status in its own style, and no other line. */
+/**
+ * Changes the status in the text of a decision record, such as `- **Status:** Accepted` to `- **Status:** Deprecated`.
+ * It keeps the record's markup, and changes no other line. The wording follows the "neighbors", which are the other
+ * records in the folder. Start at `editStatus`.
+ */
 
 import { detectLineEnding } from '../../../model/context-files/insert';
 import { classifyStatusText } from '../../../model/fields/status';
@@ -33,11 +37,14 @@ export interface NewStatus {
 /** A status with more words than this is a sentence, which can't be rewritten safely. */
 const MAX_STATUS_WORDS = 4;
 
+/** Matches a line break and an indented line, with which a YAML value continues. */
+const INDENTED_NEXT_LINE = /^\r?\n[ \t]+[^\s#]/;
+
 /** Whether a status is a short, plain value, so that overwriting it loses nothing. */
 function isReplaceable(field: Field, { text }: Outline): boolean {
   const [status, remarks] = splitRemarks(decodeValue(field));
   // The value may be on the next line, or continue there.
-  if (field.form === 'front matter' && /^\r?\n[ \t]+[^\s#]/.test(text.slice(field.line.end))) return false;
+  if (field.form === 'front matter' && INDENTED_NEXT_LINE.test(text.slice(field.line.end))) return false;
   // Later rows are a history.
   if (field.form === 'column' && /^\r?\n\|/.test(text.slice(field.line.end))) return false;
 
@@ -85,7 +92,7 @@ function formatStatus(
   return `${opening}${phrase}${successorText}${closing}${reasonText}${keptRemarks}`;
 }
 
-/** Returns where a new status line goes, and what stands before and after its value. */
+/** Returns where a new status line goes, and the text before and after its value. */
 function placeStatusLine({ text, title, fields }: Outline): readonly [offset: number, before: string, after: string] {
   // A line such as `- **Date:** 2024-03-04` shows how the record writes its labels.
   const model = fields.find(
@@ -130,8 +137,8 @@ function addStatus(outline: Outline, status: NewStatus, neighbors: readonly Outl
     return isEmpty ? insert('section', end, '\n\n', getParagraphEnd(text, end)) : undefined;
   }
 
-  const key = frontMatter?.at(-1);
-  if (key !== undefined) return insert('front matter', key.end, '\nstatus: ');
+  const lastSetting = frontMatter?.at(-1);
+  if (lastSetting !== undefined) return insert('front matter', lastSetting.end, '\nstatus: ');
   // Other front matter must stay at the top.
   if (outline.title === undefined && /^\W?(?:---|\+\+\+)/.test(text)) return undefined;
   return insert('line', ...placeStatusLine(outline));
@@ -150,6 +157,12 @@ export function editStatus(text: string, status: NewStatus, neighbors: readonly 
   return replaceSpans(text, edits);
 }
 
+/** Matches `Supersedes ADR 7` or `- **Supersedes:** ADR 7`. */
+const SUPERSEDES_LINE = /^\W*super[sc]edes\b/i;
+
+/** Matches a list of records, such as `ADR 7, ADR 8` or `ADR 7 and ADR 8`. */
+const SEVERAL_REFERENCES = /[)\d](?:[,;]| and| &) /;
+
 /** Removes the status line which says that this record supersedes one other, so that the other can apply again. */
 export function removeSupersedes(text: string, { markdown, plain }: Mention): string {
   const { frontMatter = [], header, sections } = outlineRecord(text);
@@ -163,8 +176,8 @@ export function removeSupersedes(text: string, { markdown, plain }: Mention): st
 
   const claim = lines.find(
     (line) =>
-      /^\W*super[sc]edes\b/i.test(line.text) &&
-      !/[)\d](?:[,;]| and| &) /.test(line.text) &&
+      SUPERSEDES_LINE.test(line.text) &&
+      !SEVERAL_REFERENCES.test(line.text) &&
       names.some((name) => mentions(line.text, name)),
   );
   if (claim === undefined) return text;

@@ -22,7 +22,7 @@ interface NameParts {
 
 /** Keeps paths well below the Windows limit of 260 characters. */
 const MAX_SLUG_LENGTH = 60;
-/** How many of the latest names show how a name is spelled. Older ones don't count, because habits change. */
+/** How many of the latest names show how a name is spelled. Older ones are ignored, because habits change. */
 const RECENT_COUNT = 7;
 /** How many of the latest names decide the scheme. If three of them differ from the older ones, it has changed. */
 const SCHEME_COUNT = 5;
@@ -44,9 +44,12 @@ const DATE_AFTER_NUMBER = new RegExp(String.raw`^([-_. ]+)(${DAY})([-_. ]+|$)`);
 /** A number this far above those of the folder's records is a year or a placeholder. */
 const MAX_NUMBER_GAP = 1_000;
 
+/** Matches the `.md` in `0012-queue.md`, or the `/README.md` in `0012-queue/README.md`. */
+const FILE_ENDING = /(?:\/[^/]+)?\.\w+$/;
+
 /** Splits a name into the parts that the next name copies. For the number that a record has, see `number.ts`. */
 export function parseName(name: string): NameParts {
-  const ending = /(?:\/[^/]+)?\.\w+$/.exec(name)?.[0] ?? '';
+  const ending = FILE_ENDING.exec(name)?.[0] ?? '';
   const stem = name.slice(0, name.length - ending.length);
   const [start = '', prefix = '', date, digits, separator = ''] = SERIAL.exec(stem) ?? [];
   // The digit in `use-s3.md` numbers nothing.
@@ -67,8 +70,11 @@ function parsePair(parts: NameParts): NameParts {
   return { ...parts, digits, date, pair: { isDateFirst, between }, separator, slug: rest.slice(start.length) };
 }
 
-/** Whether the numbers after the dates count records. In `2024-03-11-12-factors.md`, the 12 belongs to the title. */
-function isCounted(pairs: readonly NameParts[]): boolean {
+/**
+ * Whether the numbers after the dates are the records' numbers. In `2024-03-11-12-factors.md`, the 12 belongs to the
+ * title.
+ */
+function areSerialNumbers(pairs: readonly NameParts[]): boolean {
   const numbers = pairs.map(({ digits }) => Number(digits));
   const isRun = numbers.length > 2 && Math.max(...numbers) - Math.min(...numbers) < 2 * numbers.length;
   return (
@@ -91,7 +97,7 @@ function findScheme(names: readonly string[]): Scheme {
     .filter(({ pair }) => pair !== undefined);
   const hasPairs =
     2 * pairs.length > Math.min(names.length, SCHEME_COUNT) &&
-    (pairs[0]?.pair?.isDateFirst === false || isCounted(pairs));
+    (pairs[0]?.pair?.isDateFirst === false || areSerialNumbers(pairs));
   const parse = (name: string): NameParts => (hasPairs ? parsePair(parseName(name)) : parseName(name));
 
   const parts = names.map(parse);
@@ -131,6 +137,9 @@ function getDate({ model, siblings }: Scheme, now: string): string | undefined {
 const findHighest = (parts: readonly NameParts[]): number =>
   parts.reduce((max, { digits = '0' }) => Math.max(max, Number(digits)), 0);
 
+/** Matches `0099` or `999`. A draft on a branch often has such a number until it is merged. */
+const PARKED_NUMBER = /^0*99+$/;
+
 /**
  * Lists the numbers that the next records get, or none if the names have no numbers.
  * @see nameRecord for the parameters
@@ -158,9 +167,8 @@ export function listFreeNumbers(
     .filter((part) => /^(?:adr.?)?$/i.test(part.prefix) || part.prefix.toLowerCase() === prefix.toLowerCase())
     .filter((part) => !/^(?:adr.)?template$/i.test(part.slug) && Number(part.digits) < limit && isRival(part));
 
-  // A draft on a branch is often parked at 99 or 999.
   const highest = findHighest([
-    ...taken.filter(({ digits = '' }) => !/^0*99+$/.test(digits)),
+    ...taken.filter(({ digits = '' }) => !PARKED_NUMBER.test(digits)),
     ...records.filter((part) => part.prefix === prefix && isRival(part)),
   ]);
 

@@ -1,4 +1,7 @@
-/** Writes a day as other records do. */
+/**
+ * Writes a day in the format of other records' dates. With the example `4 March 2024`, the day `2025-06-09` becomes
+ * `9 June 2025`.
+ */
 
 const LOCALES = ['en', 'de', 'fr', 'es', 'pt', 'it', 'nl'];
 /** Matches `4 March 2024`, `4 de marzo de 2024` and `March 4th, 2024`, and captures the month's name. */

@@ -74,7 +74,7 @@ export function toField(name: string, form: Field['form'], line: Line, from: num
 const KEY_VALUE = /^\s*(?:"(?:[^"\\]|\\.)*"|'(?:[^']|'')*')|^.*?(?=(?:^| )#|$)/;
 
 /** Reads a line of front matter, such as `status: accepted`. */
-function readKey(line: Line): Field[] {
+function readFrontMatterLine(line: Line): Field[] {
   const [key, name = ''] = KEY.exec(line.text) ?? [];
   if (key === undefined) return [];
   const [value = ''] = KEY_VALUE.exec(line.text.slice(key.length)) ?? [];
@@ -87,9 +87,9 @@ const readCells = (line: Line): Field[] =>
   );
 
 const toName = (cell: Field | undefined): string => cell?.value.replaceAll(/[*_:]/g, '').trim() ?? '';
-const isKnownName = (cell: Field | undefined): boolean => classifyFieldName(toName(cell)) !== undefined;
+const isFieldName = (cell: Field | undefined): boolean => classifyFieldName(toName(cell)) !== undefined;
 /** Whether a table's header names fields, as `| Status | Date |` does, and `| Property | Value |` doesn't. */
-const namesColumns = (header: readonly Field[]): boolean => header.length !== 2 || isKnownName(header[1]);
+const namesColumns = (header: readonly Field[]): boolean => header.length !== 2 || isFieldName(header[1]);
 
 /** Reads the fields in a table's row. Their names are in the header above, or in the first of two cells. */
 function readRow(lines: readonly Line[], line: Line, index: number): Field[] {
@@ -97,7 +97,7 @@ function readRow(lines: readonly Line[], line: Line, index: number): Field[] {
 
   // A header only has names, unless it is itself a property, as in `| Status | Accepted |`.
   const isHeader = isTableRule(lines[index + 1]?.text);
-  if (isHeader && (namesColumns(cells) || !isKnownName(cells[0]))) return [];
+  if (isHeader && (namesColumns(cells) || !isFieldName(cells[0]))) return [];
 
   // The first row below the header may have a field in each column.
   const headerLine = lines[index - 2];
@@ -190,12 +190,17 @@ export function outlineRecord(text: string): Outline {
   const header = listLines(prose, bodyStart, sections[0]?.heading.start);
   const frontMatter = frontMatterText === '' ? undefined : listLines(text, 0, bodyStart).slice(1, -1);
   const fields = [
-    ...(frontMatter ?? []).flatMap(readKey),
+    ...(frontMatter ?? []).flatMap(readFrontMatterLine),
     ...readFields(header).filter(({ line }) => line.start !== title?.heading.start),
     ...sections.filter(holdsFields).flatMap(({ lines }) => readFields(lines)),
   ];
   return { text, frontMatter, title, header, sections, fields };
 }
+
+/** Matches a value that needs no quotes in YAML, such as `ADR-12`, unless it is a keyword. */
+const YAML_PLAIN_TEXT = /^[\p{L}\d][\p{L}\d ./-]*$/u;
+
+const YAML_KEYWORD = /^(?:true|false|null|yes|no|on|off)$/i;
 
 /** Writes a value so that it stays one value in the field's form. */
 export function encodeValue({ form, value: previous }: Pick<Field, 'form' | 'value'>, value: string): string {
@@ -204,7 +209,7 @@ export function encodeValue({ form, value: previous }: Pick<Field, 'form' | 'val
 
   // In YAML, keep the previous quotes, and add quotes where the value needs them.
   if (previous.startsWith("'")) return `'${value.replaceAll("'", "''")}'`;
-  const isPlain = /^[\p{L}\d][\p{L}\d ./-]*$/u.test(value) && !/^(?:true|false|null|yes|no|on|off)$/i.test(value);
+  const isPlain = YAML_PLAIN_TEXT.test(value) && !YAML_KEYWORD.test(value);
   return isPlain && !previous.startsWith('"') ? value : JSON.stringify(value);
 }
 

@@ -86,7 +86,7 @@ function guessByPosition(sections: readonly Section[]): MainSections {
 
 /**
  * Finds the sections that get a new record's context and its decision.
- * @param sections the sections that hold prose, as opposed to facts such as the status
+ * @param sections the sections with prose, as opposed to facts such as the status
  */
 export function findMainSections(sections: readonly Section[]): MainSections {
   const summary = sections.find(({ name }) => isSummaryHeading(name));

@@ -1,4 +1,8 @@
-/** Works out what is usual among the records beside a new one. */
+/**
+ * Works out a team's habits from the "neighbors", which are the latest records in the folder that a new record goes to.
+ * `template.ts` uses them to make the new record look like the others. The "model" is the document whose layout it
+ * copies.
+ */
 
 import { classifyFieldName, normalizeFieldName } from '../formats/field-names';
 import type { Outline } from './outline';
@@ -15,18 +19,18 @@ export interface RecordStyle {
   /** The folder's template while the latest records follow it, or else the most typical of those. */
   readonly model: Outline;
   readonly isTemplate: boolean;
-  /** Has the guidance, even if it isn't the model. */
+  /** The folder's template. Its advice for each section is used even if it isn't the model. */
   readonly template: Outline | undefined;
   /** Newest first. */
   readonly neighbors: readonly Neighbor[];
 }
 
-/** With fewer records than this, nothing counts as a habit. */
+/** Fewer records than this don't show a habit. */
 export const MIN_NEIGHBORS = 3;
 /** How many of the latest records show a team's habits, which change over time. */
 export const RECENT_NEIGHBORS = 10;
 
-/** Returns what the spellings of a field's or section's name have in common. */
+/** Returns what the spellings of a field's or section's name have in common: `link` for "Links (optional)". */
 export const getNameKey = (name: string): string =>
   classifyFieldName(name) ?? normalizeFieldName(name).replace(/s?(?: optional)?$/, '');
 

@@ -47,7 +47,7 @@ const NUMBER_PLACEHOLDER = /[{[<]{1,2} ?(?:number|num|id|n+|x+) ?[}\]>]{1,2}|\b(
 /** Matches the start of `ADR-098: Title`, and captures the text before the digits, the digits and the text after. */
 const NUMBERED_TITLE = /^(\[?(?:\p{L}+[-_ #]{1,2}){0,3}\p{Lu}{0,4})(\d{1,6})(\]?\s?[.:)–—-]?\s+)/u;
 
-/** Pads a number with zeros if the model's number has them: 13 becomes `013` beside `012`. */
+/** Pads a number with zeros if the model's number has them: 13 becomes `013` if the model has `012`. */
 const padLike = (digits: string, model: string): string =>
   String(Number(digits)).padStart(model.startsWith('0') ? model.length : 0, '0');
 
@@ -57,10 +57,10 @@ export function formatTitlePrefix(
   digits: string | undefined,
   { model, neighbors }: RecordStyle,
 ): string {
-  const toPrefix = (title: string, ownDigits: string | undefined): string => {
+  const toPrefix = (title: string, titleDigits: string | undefined): string => {
     const [, before = '', number, after = ''] = NUMBERED_TITLE.exec(title) ?? [];
-    const isOwnNumber = Number(number) === Number(ownDigits) || /^\W?(?:ADR|RFC)/.test(before);
-    if (digits !== undefined && number !== undefined && isOwnNumber) return before + padLike(digits, number) + after;
+    const isRecordNumber = Number(number) === Number(titleDigits) || /^\W?(?:ADR|RFC)/.test(before);
+    if (digits !== undefined && number !== undefined && isRecordNumber) return before + padLike(digits, number) + after;
     return /^(?:ADR|RFC|Decision|[\w ]{0,20}Decision Record): /i.exec(title)?.[0] ?? '';
   };
 
@@ -110,7 +110,7 @@ const BLOCK_LIST_START = /^(?:\r?\n *#.*)*\r?(\n *-(?: name:)?)\s/;
 function formatList(name: string, values: readonly string[], outlines: readonly Outline[]): string | undefined {
   const items = values.map((value) => encodeValue({ form: 'front matter', value: '' }, value));
 
-  // Write the list once in each outline's style. `undefined` stands for an outline whose value isn't a list.
+  // Write the list once in each outline's style. An outline whose value isn't a list gives `undefined`.
   const forms: (string | undefined)[] = [];
   for (const { text, fields } of outlines) {
     const field = fields.find((candidate) => candidate.form === 'front matter' && candidate.name === name);
@@ -197,6 +197,7 @@ export function formatExtraFields(
   });
 }
 
+/** Matches the name of a field that refers to something else, such as "Superseded by" or "Related". */
 const RELATION_NAME = /super[sc]ed|replace|relate|amend|extend|builds on|depends|see also|appl(?:y|ies).to|^ref|^note/i;
 
 const hasField = ({ fields }: Outline, name: string): boolean =>
@@ -296,6 +297,9 @@ function renderFieldLine(line: Line, fields: readonly Field[], header: RecordHea
   return rendered.map((text) => text + lineBreak);
 }
 
+/** Matches a blank line, a rule (`---`), or the marker for a table of contents (`[TOC]`). */
+const LAYOUT_LINE = /^\s*$|^(?:-{3,}|\[\[_TOC_\]\]|\[TOC\])\s*$/;
+
 /** Keeps the title, the fields and their layout, and drops all prose. */
 export function renderLines(lines: readonly Line[], header: RecordHeader, style: RecordStyle): string {
   const { title, fields } = style.model;
@@ -315,10 +319,7 @@ export function renderLines(lines: readonly Line[], header: RecordHeader, style:
       continue;
     }
 
-    const isLayout =
-      /^\s*$|^(?:-{3,}|\[\[_TOC_\]\]|\[TOC\])\s*$/.test(line.text) ||
-      isTableRule(line.text) ||
-      isTableRule(lines[index + 1]?.text);
+    const isLayout = LAYOUT_LINE.test(line.text) || isTableRule(line.text) || isTableRule(lines[index + 1]?.text);
     if (isLayout || isSharedMarkup(line, style)) rendered.push(line.text.trimEnd());
   }
 

@@ -163,7 +163,7 @@ function sortTexts(
   const lead = outline.text.slice(outline.title?.heading.end, userSections[0]?.heading.start);
   const { status: _, context, decision, rationale, consequence, ...otherFields } = fields;
 
-  // If the user wrote something, but no decision, the title stands in for it.
+  // If the user wrote something, but no decision, the title is used as the decision.
   const hasText = body !== '' || Object.keys(fields).some((name) => name !== 'status');
   const needsSentence = hasText && findSection(userSections, 'decision') === undefined;
   add(decisionPlace, decision ?? (needsSentence ? toSentence(title, style) : ''));
@@ -184,7 +184,7 @@ function sortTexts(
 
 /**
  * Writes a section that ctx can fill by itself: a history, a license, metadata, the status or a single value.
- * @returns undefined for a section that holds the user's text instead
+ * @returns undefined for a section that gets the user's text instead
  */
 function renderFacts(section: Section, record: NewRecord & RecordHeader, style: RecordStyle): string | undefined {
   const { name, lines } = section;
@@ -337,7 +337,7 @@ function fillModel(record: NewRecord & RecordHeader, style: RecordStyle): string
   const blocks = [
     keys && `---\n${keys}\n---`,
     findSharedLicense(style),
-    // A file name can't hold every title, so the record gets a heading even if the model has none.
+    // A file name can't express every title, so the record gets a heading even if the model has none.
     hasTitle ? '' : `# ${escapeInline(record.title)}`,
     renderLines(header, record, style),
     ...renderSections(record, style),
@@ -381,6 +381,7 @@ export function renderRecord(input: NewRecord, template: string | undefined, rec
     input.replaces.length + input.about.length > 0 ||
     isUsual(neighbors, (neighbor) => locateStatuses(neighbor).length > 0) !== false;
   const style = {
+    // The `x` only makes room for the status. `fillModel` replaces it.
     model: needsStatus ? ensureStatus(model, 'x') : model,
     isTemplate: template !== undefined && chosenModel === templateOutline,
     template: templateOutline,

@@ -1,4 +1,7 @@
-/** Numbers and links a record that its author wrote in full, and keeps everything else as it is. */
+/**
+ * Completes a new decision record that its author wrote in full, for `template.ts`. It gets its number, and lines such
+ * as "Supersedes ADR 7", and everything else stays as it is. Start at `completeDocument`.
+ */
 
 import { capitalize } from '../../../model/fields/labels';
 import { classifyFieldName } from '../formats/field-names';
@@ -62,22 +65,29 @@ function setNumber(outline: Outline, header: RecordHeader, style: RecordStyle): 
     if (numbered !== undefined && numbered !== value) edits.push(setField(field, numbered));
   }
 
-  const ownTitle = readOwnTitle(outline);
-  if (ownTitle === undefined) {
+  const statedTitle = readOwnTitle(outline);
+  if (statedTitle === undefined) {
     const heading = `# ${prefix}${escapeInline(header.title)}`;
     const start = frontMatter === undefined ? 0 : text.indexOf('\n---') + '\n---'.length;
     edits.push({ start, end: start, text: start === 0 ? `${heading}\n\n` : `\n\n${heading}` });
-  } else if (ownTitle === title?.name) {
+  } else if (statedTitle === title?.name) {
     const start = title.heading.textStart;
-    edits.push({ start, end: start + ownTitle.length - removeNumber(ownTitle, style.neighbors).length, text: prefix });
+    edits.push({
+      start,
+      end: start + statedTitle.length - removeNumber(statedTitle, style.neighbors).length,
+      text: prefix,
+    });
   }
   return replaceSpans(text, edits);
 }
 
+/** Matches a line such as `Supersedes ADR 7` or `- **Replaces:** ADR 7`. */
+const SUPERSEDES_LINE = /^[^\w\n]{0,8}(?:super[sc]edes|replaces)\b.*/gim;
+
 /** Adds what the document replaces and applies to, after its status. */
 function addLinks(outline: Outline, header: RecordHeader): string {
   const { text, fields } = outline;
-  const claims = text.match(/^[^\w\n]{0,8}(?:super[sc]edes|replaces)\b.*/gim) ?? [];
+  const claims = text.match(SUPERSEDES_LINE) ?? [];
   const isStated = ({ markdown, plain }: Mention): boolean =>
     claims.some((claim) => claim.includes(markdown.replace(/^.*\]\(/, '(')) || claim.split(/[^\w-]+/).includes(plain));
   const status = locateStatuses(outline).at(-1);
@@ -93,7 +103,7 @@ function addLinks(outline: Outline, header: RecordHeader): string {
   return [text.slice(0, end), ...formatExtraFields(field, unstated, outline)].join('\n') + text.slice(end);
 }
 
-/** Adds a text that was given beside the document to the section for it. */
+/** Adds a text that was given separately from the document, such as its context, to the section for it. */
 function addText(text: string, name: string, addition: string): string {
   const { sections } = outlineRecord(text);
   const section = findSection(sections, name);
@@ -111,13 +121,13 @@ export function ensureStatus(outline: Outline, status: string): Outline {
     outlineRecord(text.slice(0, offset) + addition + text.slice(offset));
   const section = sections.find(({ name }) => classifyFieldName(name) === 'status');
   if (section !== undefined) return insert(section.heading.end, `\n\n${status}`);
-  const key = frontMatter?.at(-1);
-  if (key !== undefined) return insert(key.end, `\nstatus: ${status}`);
+  const lastSetting = frontMatter?.at(-1);
+  if (lastSetting !== undefined) return insert(lastSetting.end, `\nstatus: ${status}`);
   const offset = title?.heading.end ?? 0;
   return insert(offset, `\n\nStatus: ${status}${text.startsWith('\n\n', offset) ? '' : '\n\n'}`);
 }
 
-/** @param fields what was given beside the document. A status among them replaces the document's. */
+/** @param fields what was given separately from the document. A status among them replaces the document's. */
 export function completeDocument(
   document: string,
   header: RecordHeader,
