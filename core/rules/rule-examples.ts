@@ -85,7 +85,7 @@ function violatesCheck(rule: Rule, check: Check, example: string): boolean {
   const triggeringLines = new Map(
     check.lineConditions?.map((condition) => [condition, findExampleLines(condition, exampleFiles)]),
   );
-  // A path without a type stands for any change that the rule is about.
+  // A path without a type means any change that the rule is about.
   const defaultTypes = CHANGE_TYPES.filter((type) => type !== 'delete' || check.canBeMetLater !== true);
   return defaultTypes.some((defaultType) => {
     const allChanges = exampleFiles.map(({ path, type = defaultType }) => ({ path, type }));

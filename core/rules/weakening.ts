@@ -155,7 +155,7 @@ function listNewExceptions(
           includesException(oldException, exception, path) ||
           isJsonEqual([oldException.paths, oldException.until], [paths, until]),
       );
-    // `undefined` stands for the whole project.
+    // `undefined` means the whole project.
     if ((includedPaths.length === 0 ? [undefined] : includedPaths).every(wasAlreadyExcepted)) return [];
     const scopeText = `${paths.length === 0 ? '' : ` in ${toExcerpt(paths.join(', '))}`}${until === undefined ? '' : ` until ${until}`}`;
     const message = `Turns off ${id}${scopeText}: ${toExcerpt(reason)}`;

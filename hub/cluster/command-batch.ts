@@ -1,5 +1,5 @@
 /**
- * Encodes the payload of a Raft entry. The payload starts with versioned JSON that holds a batch of commands and the
+ * Encodes the payload of a Raft entry. The payload starts with versioned JSON with a batch of commands and the
  * leader's timestamp. The content of each published entry follows on its own line, already in log format. Followers use
  * the same encoding to forward commands.
  */

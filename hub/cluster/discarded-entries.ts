@@ -50,7 +50,7 @@ export class RejectedEntries {
   /** The error message that explains why saved entries can't be moved, if there is currently an error. */
   errorMessage: string | undefined;
   /** The keys in the rejected-entries file that the log didn't have at the last count, and that file's version. */
-  private counted: { readonly modifiedMs: number; readonly keys: readonly string[] } | undefined;
+  private lastCount: { readonly modifiedMs: number; readonly keys: readonly string[] } | undefined;
 
   constructor(
     private readonly folder: string,
@@ -91,12 +91,12 @@ export class RejectedEntries {
     const modifiedMs = (await ignoreMissing(fsp.stat(file)))?.mtimeMs;
     if (modifiedMs === undefined) return 0;
     const keys =
-      this.counted?.modifiedMs === modifiedMs
-        ? this.counted.keys
+      this.lastCount?.modifiedMs === modifiedMs
+        ? this.lastCount.keys
         : (await readRejectedLines(file)).filter(hasText).map(entryKey);
     const committedKeys = await this.findCommitted(keys);
-    this.counted = { modifiedMs, keys: keys.filter((key) => !committedKeys.has(key)) };
-    return this.counted.keys.length;
+    this.lastCount = { modifiedMs, keys: keys.filter((key) => !committedKeys.has(key)) };
+    return this.lastCount.keys.length;
   }
 
   private settleLater(): void {

@@ -150,7 +150,7 @@ export async function assertNotLostNode(disk: Disk, folder: string): Promise<voi
 export async function assertNotClusterNode(disk: Disk, folder: string, advice: string): Promise<void> {
   const nodeFile = await readNodeFile(disk, folder);
   if (nodeFile === undefined) return assertNotLostNode(disk, folder);
-  // The node never joined a cluster, so the directory still holds a single hub's data.
+  // The node never joined a cluster, so the directory still has a single hub's data.
   if (nodeFile.joined === undefined) return;
   throw new HubError('config', `${folder} belongs to a cluster node. ${advice}`);
 }

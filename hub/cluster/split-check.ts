@@ -18,7 +18,7 @@ export class SplitCheck {
   /** When each node of a cluster that this one replaced last connected, by address. */
   private readonly oldNodes = new Map<string, number>();
 
-  /** @param saveReplacement records the replacement, so that it still holds after a restart without the other node */
+  /** @param saveReplacement stores the replacement, so that it still applies after a restart without the other node */
   constructor(
     private readonly node: JoinedNode,
     private readonly saveReplacement: (address: string) => Promise<void>,

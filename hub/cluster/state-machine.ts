@@ -52,7 +52,7 @@ const watermarkSchema = stateSchema.extend({
    */
   clients: countSchema.optional(),
 });
-/** The `raft` field of `meta.json`, which holds the cluster state at the watermark. */
+/** The `raft` field of `meta.json`, which has the cluster state at the watermark. */
 export type RaftWatermark = Readonly<z.infer<typeof watermarkSchema>>;
 
 /**

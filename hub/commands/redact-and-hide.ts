@@ -18,7 +18,7 @@ import { resolveDataDir } from '../config/config';
 import { dataFiles } from '../data-dir/data-directory';
 import { nodeDisk } from '../data-dir/disk';
 import { GUIDE_HOLDS } from '../data-dir/guide-holds';
-import { readMarkedList, writeListFile } from '../data-dir/list-file';
+import { readListFile, writeListFile } from '../data-dir/list-file';
 import { findGuideMark, parseGuidePath } from '../engine/guide-selection';
 import type { LogEngine } from '../engine/log-engine';
 import { ANY_PROJECT, markEntries, OPERATOR } from '../engine/mark-entries';
@@ -99,7 +99,7 @@ async function redactInFolder(engine: LogEngine, dataDir: string, request: MarkR
   const { project, path } = guideMark;
   if (engine.clients.findMirror(project) === undefined)
     throw new HubError('invalid', `${escapeLine(project)} isn't mirrored, so it has no guides. Write PROJECT/PATH.`);
-  const { items } = await readMarkedList(GUIDE_HOLDS, nodeDisk, dataDir);
+  const { items } = await readListFile(GUIDE_HOLDS, nodeDisk, dataDir);
   await writeListFile(
     GUIDE_HOLDS,
     nodeDisk,

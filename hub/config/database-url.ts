@@ -102,7 +102,7 @@ export function parseDatabaseUrl(text: string, env: ProgramIo['env'] = {}) {
     .map((host) => parseServer(schemeAndUser, host, databasePath, query));
   return {
     location: `${servers.map(({ location }) => location).join(', ')} (schema ${schema})`,
-    /** Each hub has its own schema, so a database can hold several hubs. */
+    /** Each hub has its own schema, so a database can contain several hubs. */
     schema,
     servers,
   };

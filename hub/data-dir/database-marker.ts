@@ -1,5 +1,5 @@
 /**
- * The `hub.database` marker file. The marker records that the entries are stored in a database, which prevents a hub
+ * The `hub.database` marker file. The marker says that the entries are stored in a database, which prevents a hub
  * from starting with the stale local files.
  */
 

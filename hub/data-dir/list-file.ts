@@ -1,5 +1,5 @@
 /**
- * A JSON file in the data directory that holds one list, such as the mirrors. While the nodes of a cluster share a
+ * A JSON file in the data directory with one list, such as the mirrors. While the nodes of a cluster share a
  * list, the file is only a copy of it. An empty list has no file, unless it is such a copy.
  */
 
@@ -11,7 +11,7 @@ import type { Disk } from './disk';
 import { readWholeFile, removeIfExists, replaceWholeFile } from './durable-file';
 
 export interface ListFile<Item> {
-  /** The file's name without `.json`, and the field that holds the list. */
+  /** The file's name without `.json`, and the field with the list. */
   readonly name: string;
   readonly format: number;
   /** The prefix of its items' keys among the shared items, such as `mirror`. */
@@ -25,20 +25,18 @@ export interface ListFile<Item> {
 
 const getPath = (dataDir: string, name: string): string => path.join(dataDir, `${name}.json`);
 
-export interface MarkedList<Item> {
+export interface ListFileContent<Item> {
   readonly items: readonly Item[];
-  /**
-   * Whether the file is only a copy of what the nodes share. Version 0.9.0 drops this mark when it changes the file.
-   */
+  /** Whether the file is only a copy of what the nodes share. Version 0.9.0 drops this when it changes the file. */
   readonly isCopy: boolean;
 }
 
 /** @throws HubError `bad_data` if the file is invalid */
-export async function readMarkedList<Item>(
+export async function readListFile<Item>(
   { name, format, itemSchema, consequence, advice }: ListFile<Item>,
   disk: Disk,
   dataDir: string,
-): Promise<MarkedList<Item>> {
+): Promise<ListFileContent<Item>> {
   const file = getPath(dataDir, name);
   const bytes = await readWholeFile(disk, file);
   if (bytes === undefined) return { items: [], isCopy: false };
@@ -67,5 +65,9 @@ export function writeListFile<Item>(
 }
 
 /** Reads a list, and treats an invalid file as empty, because that must not stop a backup or a restore. */
-export const readListOrNothing = <Item>(list: ListFile<Item>, disk: Disk, dataDir: string): Promise<MarkedList<Item>> =>
-  readMarkedList(list, disk, dataDir).catch(onHubError(() => ({ items: [], isCopy: false }), 'bad_data'));
+export const readListOrNothing = <Item>(
+  list: ListFile<Item>,
+  disk: Disk,
+  dataDir: string,
+): Promise<ListFileContent<Item>> =>
+  readListFile(list, disk, dataDir).catch(onHubError(() => ({ items: [], isCopy: false }), 'bad_data'));

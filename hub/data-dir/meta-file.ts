@@ -1,4 +1,4 @@
-/** Reads and writes `meta.json`, which records the hub ID, the durable end of the log and any known gaps. */
+/** Reads and writes `meta.json`, which stores the hub ID, the durable end of the log and any known gaps. */
 
 import path from 'node:path';
 import * as z from 'zod';

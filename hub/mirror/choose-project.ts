@@ -70,19 +70,19 @@ async function requireFreeProject(
   if (recordedName !== undefined && isCopy)
     throw askForProject(`Its .context/project.yml records ${recordedName}, but for another repository or folder.`);
 
-  // Find the names that the repository's clones are connected as. A record is related if it has the same Git history.
-  const isRelated = (record: ClientRecord): boolean => repositories.includes(getRepository(record) ?? '');
+  // Find the names that the repository's clones are connected as. A client is related if it has the same Git history.
+  const isRelated = (client: ClientRecord): boolean => repositories.includes(getRepository(client) ?? '');
   const isFree = (name: string): boolean => name === defaultName || newcomer?.isReserved(name) !== true;
-  const records = clients.list().filter(({ id }) => clients.findActive(id) !== undefined);
-  const relatedProjects = new Set(records.filter(isRelated).map(({ project }) => project));
+  const activeClients = clients.list().filter(({ id }) => clients.findActive(id) !== undefined);
+  const relatedProjects = new Set(activeClients.filter(isRelated).map(({ project }) => project));
   const usedNames = [...relatedProjects].filter(isFree);
   if (recordedName === undefined && usedNames.length > 1 && !usedNames.includes(defaultName))
     throw askForProject(`Its clones are connected as ${usedNames.join(' and ')}.`);
 
-  // Choose a name. The name of a removed mirror counts too, because its entries are still on the hub.
+  // Choose a name. That of a removed mirror is reused, because its entries are still on the hub.
   const pastMirrors = clients
     .list()
-    .filter((record) => record.mirror && isRelated(record) && !clients.findMirror(record.project));
+    .filter((client) => client.mirror && isRelated(client) && !clients.findMirror(client.project));
   const pastMirror = pastMirrors.find(({ project }) => project === defaultName) ?? pastMirrors.at(-1);
   const onlyUsedName = usedNames.length === 1 ? usedNames[0] : undefined;
   const usedName = usedNames.length === 0 ? pastMirror?.project : onlyUsedName;
@@ -106,12 +106,12 @@ async function requireFreeProject(
   // Check that no other repository has the name.
   if (!isFree(project)) throw askForProject(`${project} is the name of another repository.`);
   if (usedNames.includes(project)) return project;
-  if (records.some((record) => record.project === project && record.repository !== undefined))
+  if (activeClients.some((client) => client.project === project && client.repository !== undefined))
     throw askForProject(`Another repository shares as ${project}.`);
   if (newcomer === undefined || project === pastMirror?.project) return project;
 
   // An organization adds mirrors unattended, so any sign that the name is in use is enough to refuse it.
-  const isUsed = records.some((record) => record.project === project) || (await hasEntries(project));
+  const isUsed = activeClients.some((client) => client.project === project) || (await hasEntries(project));
   if (isUsed) throw askForProject(`The hub already has a project named ${project}.`);
   return project;
 }

@@ -76,15 +76,16 @@ function listReaders(clients: ClientDirectory, project: string): readonly string
   for (const person of clients.table.people) {
     if (person.removed_at === undefined && mayRead(person)) names.add(person.name);
   }
-  for (const record of clients.list()) {
-    if (clients.findActive(record.id) === undefined || isRepositoryClient(record)) continue;
-    const isProjectMember = record.project === project && record.is_guest !== true;
-    if (mayRead(record) || isProjectMember) names.add(record.person ?? record.client);
+  for (const client of clients.list()) {
+    if (clients.findActive(client.id) === undefined || isRepositoryClient(client)) continue;
+    const isProjectMember = client.project === project && client.is_guest !== true;
+    if (mayRead(client) || isProjectMember) names.add(client.person ?? client.client);
   }
   return [...names].sort();
 }
 
-interface Origin {
+/** What the hub already knows about the repository that is previewed. */
+interface PreviewBasis {
   /** The mirror whose settings apply unless the request has others. */
   readonly existing: StoredMirror | undefined;
   readonly newcomer: Newcomer | undefined;
@@ -131,7 +132,7 @@ async function fetchBranch(
 function findMembership(
   { organizations }: PassContext,
   url: string,
-  { existing, newcomer }: Origin,
+  { existing, newcomer }: PreviewBasis,
 ): Membership | undefined {
   const keepsMembership = existing?.url === url && existing.member?.pause === undefined;
   const existingMember = keepsMembership ? existing.member : undefined;
@@ -141,12 +142,12 @@ function findMembership(
 export async function previewMirror(
   context: PassContext,
   request: PreviewRequest,
-  origin: Origin,
+  basis: PreviewBasis,
   signal: AbortSignal,
 ): Promise<MirrorPreview> {
   const { hub, process } = context;
   const { clients } = hub.engine;
-  const { existing, newcomer } = origin;
+  const { existing, newcomer } = basis;
   const { url, folder, records = existing?.records ?? [] } = request;
 
   // Fetch the branch.
@@ -155,7 +156,7 @@ export async function previewMirror(
   const registered = clients.findMirror(namedProject ?? '')?.mirror;
   const isSameFolder = (registered?.folder ?? '') === folder;
   const previous = existing ?? (isSameFolder ? registered : undefined);
-  const source = { url, folder, member: findMembership(context, url, origin) };
+  const source = { url, folder, member: findMembership(context, url, basis) };
   const remote = { url, folder, token: newcomer?.token ?? (await getRemote(context, source)).token };
   const choice = chooseBranch(request, previous);
   const info = await fetchBranch(context, remote, choice, signal);

@@ -1,5 +1,5 @@
 /**
- * Manages `admin.token`, which is created on first start. The file holds the token in plain text so that the operator
+ * Manages `admin.token`, which is created on first start. The file has the token in plain text so that the operator
  * can read it. The hub itself needs only the token's digest.
  */
 

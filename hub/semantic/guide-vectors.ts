@@ -39,7 +39,7 @@ export class GuideVectors {
   }
 
   /**
-   * Notes that a project's file is being rebuilt, so that its stored vectors are kept until the next {@link update}.
+   * Call this while a project's file is being rebuilt. Its stored vectors are then kept until the next {@link update}.
    */
   awaitUpdate(project: string): void {
     if (!this.projects.has(project)) this.awaitedProjects.add(project);
@@ -60,15 +60,16 @@ export class GuideVectors {
       return !fs.existsSync(file) && this.projects.delete(project);
     }
 
-    const knownPages = this.projects.get(project);
+    const previousPages = this.projects.get(project);
     const pages = new Map<string, Page>();
     for (const { info, json } of guides) {
       const key = hashGuidePath(info.path);
-      const known = knownPages?.get(key);
-      pages.set(key, known?.sourceHash === info.hash ? known : this.addPage(project, decodeGuide(json), info.hash));
+      const previous = previousPages?.get(key);
+      const isUnchanged = previous?.sourceHash === info.hash;
+      pages.set(key, isUnchanged ? previous : this.addPage(project, decodeGuide(json), info.hash));
     }
     this.projects.set(project, pages);
-    return [...(knownPages ?? [])].some(([key, page]) => pages.get(key) !== page);
+    return [...(previousPages ?? [])].some(([key, page]) => pages.get(key) !== page);
   }
 
   listHashes(): string[] {

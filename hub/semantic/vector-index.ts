@@ -71,7 +71,7 @@ export class VectorIndex {
    */
   addLines(lines: readonly StoredEntry[]): boolean {
     const { receivedEntries, marks } = classifyIncoming(lines, { origin: '', types: ENTRY_TYPES });
-    // Redacted lines count too, because they link the versions before and after them.
+    // Redacted lines are included, because they link the versions before and after them.
     for (const { origin, id, supersedes = id } of lines) {
       const versions = this.versionsByKey.get(entryKey({ origin, id: supersedes })) ?? [];
       for (const key of [id, supersedes]) this.versionsByKey.set(entryKey({ origin, id: key }), versions);

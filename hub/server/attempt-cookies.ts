@@ -1,5 +1,5 @@
 /**
- * The cookies that hold a browser's unfinished single sign-on attempts. Each attempt has its own cookie, so several
+ * The cookies that store a browser's unfinished single sign-on attempts. Each attempt has its own cookie, so several
  * tabs can sign in at once.
  */
 

@@ -19,7 +19,7 @@ export interface StoredToken {
 }
 
 /**
- * How a caller authenticated, which decides its permissions. An identity's `kind` only says which record it stands for.
+ * How a caller authenticated, which decides its permissions. An identity's `kind` only says which record it is from.
  * `page` is a web UI session.
  */
 export type Credential = SessionIdentity['credential'];

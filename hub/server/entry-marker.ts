@@ -1,4 +1,10 @@
-/** Handles mark requests from sessions, the web UI and local control, and records them in the audit log. */
+/**
+ * Carries out the requests to hide, unhide, redact, flag or unflag something, and writes them to the audit log. They
+ * come from sessions, the web UI and the hub's own machine.
+ *
+ * Each of these is a "mark". For an entry, it is a line in the hub's log. Guides aren't in the log, so a `GuideMarker`
+ * handles theirs.
+ */
 
 import { HubError, onHubError } from '../../core/base/errors';
 import { entryKey, type StoredEntry } from '../../core/model/entry/entry';
@@ -137,8 +143,8 @@ export class EntryMarker {
     const [first] = versions;
     if (first === undefined) return report;
     const lines = versions.flatMap(({ content }) => listErasedLines(content));
-    const ownKeys = await summary.findVersions(entryKey(first));
-    return { ...report, ...(await this.findRepeats(first.origin, lines, author, ownKeys)) };
+    const markedEntryKeys = await summary.findVersions(entryKey(first));
+    return { ...report, ...(await this.findRepeats(first.origin, lines, author, markedEntryKeys)) };
   }
 
   /** Lists the other entries and guides that still have the withheld lines, as far as the author may read them. */
@@ -146,12 +152,12 @@ export class EntryMarker {
     project: string,
     withheldLines: readonly string[],
     author: MarkAuthor,
-    ownKeys: ReadonlySet<string> = new Set(),
+    markedEntryKeys: ReadonlySet<string> = new Set(),
   ): Promise<Pick<MarkReport, 'repeats'>> {
     if (withheldLines.length === 0) return {};
     const lines = new Set(withheldLines);
     const guides = await this.guides.keepLines(project, lines);
-    const entries = await findEntriesWith(this.context, project, lines, author.readFilter, ownKeys);
+    const entries = await findEntriesWith(this.context, project, lines, author.readFilter, markedEntryKeys);
     const readableGuides = mayReadGuides(author, project) ? guides : [];
     const repeats = toRepeats([...entries, ...readableGuides]);
     return repeats.length === 0 ? {} : { repeats };

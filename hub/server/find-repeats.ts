@@ -1,4 +1,8 @@
-/** Finds the published entries and guides that still have lines of a text that was just erased or hidden. */
+/**
+ * Finds the published entries and guides that still have lines of a text that was just erased or hidden.
+ *
+ * The response to the retraction, redaction or hide lists these "repeats", so that the user can remove them too.
+ */
 
 import { entryKey } from '../../core/model/entry/entry';
 import { canRead, type ReadFilter } from '../../core/model/protocol/read-access';
@@ -12,7 +16,7 @@ const MAX_REPEATS = 100;
 export interface SharedLines {
   /** The shared lines, in the normalized form that `listPassages` gives them. */
   readonly lines: readonly string[];
-  /** A line counts once, however many of its sentences are shared. */
+  /** The number of the text's lines that are affected. It is 1 for a line with several shared sentences. */
   readonly lineCount: number;
 }
 
@@ -44,7 +48,7 @@ function findEnclosedLines(text: string, searchedLines: readonly string[]): Shar
 
 /**
  * Finds the project's readable entries that contain any of the lines.
- * @param ownKeys the erased entry's versions. The response lists those that remain separately.
+ * @param markedEntryKeys the erased entry's versions. The response lists those that remain separately.
  * @returns one match for each entry, with its newest version that has such lines
  */
 export async function findEntriesWith(
@@ -52,13 +56,13 @@ export async function findEntriesWith(
   project: string,
   lines: ReadonlySet<string>,
   filter: ReadFilter,
-  ownKeys: ReadonlySet<string>,
+  markedEntryKeys: ReadonlySet<string>,
 ): Promise<readonly Match[]> {
   const matchesByEntry = new Map<string, Match>();
   const searchedLines = [...lines].slice(0, MAX_SEARCHED_LINES);
   for await (const version of projectLines.listVersions(project, await projectLines.count(project))) {
     const key = entryKey(version);
-    if (hiddenEntries.keys.has(key) || ownKeys.has(key)) continue;
+    if (hiddenEntries.keys.has(key) || markedEntryKeys.has(key)) continue;
     const entry = parseStoredEntry(version);
     if (!canRead(filter, entry)) continue;
     const equalLines = findSharedLines(entry.content, lines);
@@ -73,11 +77,12 @@ export async function findEntriesWith(
 
 /** Sorts the matches by their rarest line, because a line that many texts share most likely comes from a template. */
 export function toRepeats(matches: readonly Match[]): Repeat[] {
-  const counts = new Map<string, number>();
-  for (const line of matches.flatMap(({ lines }) => lines)) counts.set(line, (counts.get(line) ?? 0) + 1);
+  const matchCountsByLine = new Map<string, number>();
+  for (const line of matches.flatMap(({ lines }) => lines))
+    matchCountsByLine.set(line, (matchCountsByLine.get(line) ?? 0) + 1);
   const ranked = matches.map((match) => ({
     repeat: { kind: match.kind, name: match.name, lines: match.lineCount },
-    rarity: match.lines.reduce((least, line) => Math.min(least, counts.get(line) ?? 0), Infinity),
+    rarity: match.lines.reduce((least, line) => Math.min(least, matchCountsByLine.get(line) ?? 0), Infinity),
   }));
   ranked.sort((a, b) => a.rarity - b.rarity || b.repeat.lines - a.repeat.lines);
   return ranked.slice(0, MAX_REPEATS).map(({ repeat }) => repeat);

@@ -27,13 +27,14 @@ const DIGEST_LENGTH = 10;
  * that an earlier release doesn't apply to newly erased text.
  */
 async function createHoldNames({ engine, lines }: HubContext, project: string) {
-  const keys = listHashGroups(engine.clients.table, project).map(({ key }) => key);
+  const hashingKeys = listHashGroups(engine.clients.table, project).map(({ key }) => key);
   const { marks } = await lines.count(project);
-  const sign = (text: string): string => sha256Hex([...keys.sort(), marks, text].join('\n')).slice(0, DIGEST_LENGTH);
+  const sign = (text: string): string =>
+    sha256Hex([...hashingKeys.sort(), marks, text].join('\n')).slice(0, DIGEST_LENGTH);
   const format = (digest: string): string => `job-${digest}-${sign(digest)}`;
   return {
     create: (erasedLines: readonly string[]): string => format(sign(erasedLines.join('\n'))),
-    isGenuine: (name: string): boolean => keys.length > 0 && name === format(name.split('-')[1] ?? ''),
+    isGenuine: (name: string): boolean => hashingKeys.length > 0 && name === format(name.split('-')[1] ?? ''),
   };
 }
 
@@ -116,7 +117,7 @@ export async function findJobHolds(
 }
 
 /**
- * Lets the share job publish what a hold kept back.
+ * Lets the share job publish the text that was held back under this name.
  *
  * @throws HubError `usage` if the name isn't one that the job would get now
  */

@@ -1,4 +1,10 @@
-/** Starts, archives and ends the mirroring of a project, and records its passes. Only the hub's machine can call this. */
+/**
+ * Stores in the client table that a project is mirrored, archived or no longer mirrored, and how each pass (update) of
+ * its mirror ended. Only code on the hub's machine can call this.
+ *
+ * A mirror writes to the log as a client, its "publisher". That client's ID is also called the "epoch", because it
+ * changes whenever the mirror is replaced or moves to another node.
+ */
 
 import { randomBytes } from 'node:crypto';
 import type { MirrorSource, ReaderNote } from '../../core/model/protocol/mirror';
@@ -16,7 +22,7 @@ interface PassReport {
   readonly ok: boolean;
   /** The commit that is published in full. */
   readonly commit?: string | undefined;
-  /** Without this, readers keep the notes that they have. */
+  /** What readers are told about the entries that the pass couldn't publish. If missing, the last pass's notes stay. */
   readonly held?: readonly ReaderNote[];
   /** Missing unless the nodes share their mirrors. */
   readonly shared: SharedPass | undefined;
@@ -105,26 +111,24 @@ export class MirrorAdmin {
     return { archived: true };
   }
 
-  /**
-   * Records a pass. Call this after every check of the repository. It skips the write if clients would see no change.
-   */
-  async report({ project, publisher: epoch, ok, commit, held: notes, shared }: PassReport): Promise<void> {
+  /** Stores a pass's outcome, unless clients would see no change. Call this after every check of the repository. */
+  async report({ project, publisher: epoch, ok, commit, held: readerNotes, shared }: PassReport): Promise<void> {
     const { engine } = this.context;
     const mirror = engine.clients.findMirror(project);
     if (mirror?.id !== epoch) return;
     const { has_failed = false, succeeded_at = '', commit: lastCommit, has_guides = false } = mirror.last_pass ?? {};
     const isRecent = Math.abs(Date.now() - Date.parse(succeeded_at)) < PASS_RECORD_INTERVAL_MS;
     const guides = this.publishesGuides(project);
-    const held = notes ?? mirror.last_pass?.held ?? [];
+    const held = readerNotes ?? mirror.last_pass?.held ?? [];
 
     const hasSameContent =
       (commit === undefined || commit === lastCommit) &&
       guides === has_guides &&
       hasSameNotes(mirror, held) &&
       hasSameSharing(mirror, shared);
-    // A success is recorded again from time to time, because a silent mirror counts as stale.
-    const isOutcomeRecorded = ok ? !has_failed && isRecent : has_failed;
-    if (hasSameContent && isOutcomeRecorded) return;
+    // A success is stored again from time to time, because a mirror that reports nothing is shown as stale.
+    const isOutcomeStored = ok ? !has_failed && isRecent : has_failed;
+    if (hasSameContent && isOutcomeStored) return;
 
     await executeCommand(
       engine,

@@ -1,4 +1,7 @@
-/** Tells a client which of the projects that it may read are mirrored or archived, and which of their files are held. */
+/**
+ * Tells a client which projects are mirrored or archived, and which entries their mirrors couldn't publish. It is told
+ * only about the projects that it may read, and about its own.
+ */
 
 import { entryKey } from '../../core/model/entry/entry';
 import type { HeldFiles } from '../../core/model/entry/held-files';
@@ -8,7 +11,7 @@ import type { ClientDirectory } from '../state/client-directory';
 import { describeMirror } from '../state/mirrors';
 import type { Authenticator, Identity } from './authenticator';
 
-const getOwnProject = (identity: Identity): string | undefined =>
+const getClientProject = (identity: Identity): string | undefined =>
   identity.kind === 'client' ? identity.project : undefined;
 
 const canReadProject = ({ types, origins }: ReadFilter, project: string): boolean =>
@@ -45,7 +48,7 @@ export function listReadableMirrors(
     const { project, branch, stale } = mirror;
     if (canReadProject(filter, record.project)) mirrors.push(mirror);
     // A guest or a pending client can publish to a project that it can't read.
-    else if (project === getOwnProject(identity)) mirrors.push({ project, branch, stale });
+    else if (project === getClientProject(identity)) mirrors.push({ project, branch, stale });
   }
   return mirrors.length === 0 ? undefined : mirrors;
 }

@@ -275,7 +275,7 @@ export class Session {
 
   /** Pauses reading while too many requests are pending or too many responses are unsent. */
   private throttle(): void {
-    // A closing socket immediately reports that it has drained, even though it still holds the data.
+    // A closing socket immediately reports that it has drained, even though it still buffers the data.
     if (!this.socket.isOpen()) return;
     const isBufferFull = this.socket.unsentBytes() > MAX_UNSENT_RESPONSE_BYTES;
     if (isBufferFull) void this.socket.waitForDrain(MAX_UNSENT_RESPONSE_BYTES / 2).then(() => this.throttle());

@@ -123,7 +123,7 @@ export class WebUiSignIn {
   }
 
   /**
-   * Returns the signed-in identity. Browsers attach cookies by themselves, so a cookie counts only if the request comes
+   * Returns the signed-in identity. Browsers attach cookies by themselves, so one is used only if the request comes
    * from the web UI's own origin.
    */
   identify(headers: IncomingHttpHeaders): WebIdentity | undefined {

@@ -101,7 +101,7 @@ export function withJob(table: ClientTable, command: CommandFields<'job'>): Clie
   if (linkRecord?.token_digest !== LINK_DIGEST)
     return new HubError('forbidden', 'The link no longer works. Ask a hub operator to link the repository again.');
 
-  // Check that the ID token is unused. Jobs of revoked links count too, or linking again would make a used one work.
+  // Check that the ID token is unused. Jobs of revoked links are included, or linking again would make a used one work.
   const allJobs = records.flatMap(({ jobs = [] }) => jobs);
   const earlierJob = allJobs.find(({ jti_digest }) => jti_digest === job.jti_digest);
   const isSameJob = earlierJob?.id === job.id && earlierJob.token_digest === job.token_digest;

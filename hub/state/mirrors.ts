@@ -14,7 +14,7 @@ import { LINK_DIGEST } from './links';
 import type { ClientRecord, SharedPass } from './records';
 import { MIRROR_PREFIX, type SharedItem } from './shared-items';
 
-/** How often an idle mirror's success is recorded. Each record rewrites the client table. */
+/** How often an idle mirror's success is stored. Each time rewrites the client table. */
 export const PASS_RECORD_INTERVAL_MS = 5 * 60_000;
 /** A mirror that has been silent for this long has stopped, or its node has. */
 const STALE_AFTER_MS = 3 * PASS_RECORD_INTERVAL_MS;

@@ -190,7 +190,7 @@ const matchesTarget = ({ name, machine }: RemovalTarget, clientName = ''): boole
  */
 export function findInvitees({ people }: ClientTable, inviter: RemovalTarget): readonly RemovalTarget[] {
   const targets: RemovalTarget[] = [inviter];
-  // A target without a machine stands for all of the user's machines.
+  // A target without a machine means all of the user's machines.
   const isNew = ({ name, machine }: RemovalTarget): boolean =>
     !targets.some((target) => target.name === name && (target.machine === undefined || target.machine === machine));
 

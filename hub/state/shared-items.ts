@@ -17,13 +17,13 @@ export const sharedItemSchema = z.object({
 });
 export type SharedItem = Readonly<z.infer<typeof sharedItemSchema>>;
 
-/** The part of the client table that holds the shared items. */
+/** The part of the client table with the shared items. */
 interface ItemTable {
   readonly sharedItems?: readonly SharedItem[] | undefined;
 }
 
 /**
- * The key of the item that holds the {@link SharingMode}: `shared` once the nodes share their mirrors, or `rollback`
+ * The key of the item with the {@link SharingMode}: `shared` once the nodes share their mirrors, or `rollback`
  * while they must write nothing that 0.9.0 can't read.
  */
 export const MODE_KEY = 'mode';

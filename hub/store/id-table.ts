@@ -126,7 +126,7 @@ export class IdTable {
       ordinals[index] = ordinal;
     }
 
-    // `ends` now holds the start offset of each partition.
+    // `ends` now has the start offset of each partition.
     this.partitions.forEach((partition, partitionIndex) =>
       partition.insertAll(
         fingerprints,

@@ -121,7 +121,7 @@ const toEntryCount = (entry: StoredEntry): EntryCount => ({
   count: 1,
 });
 
-/** What an ID such as `shop/docs/jobs.md:41` stands for, unless an entry has that name. */
+/** What an ID such as `shop/docs/jobs.md:41` refers to, unless an entry has that name. */
 export interface GuideLookup extends GuideCoverage {
   readonly guide: RequestedGuide | undefined;
   readonly isHeld: boolean;
@@ -469,7 +469,7 @@ export class EntryIndex {
 
   /**
    * Returns the full entries that an agent requested.
-   * @param lookups what each ID stands for if it isn't an entry's
+   * @param lookups what each ID refers to if it isn't an entry's
    * @throws HubError `bad_data` if none of the entries is visible to the reader
    */
   async readForAgent(

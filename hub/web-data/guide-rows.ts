@@ -23,9 +23,12 @@ export function countGuides(
 ): Required<Pick<EntryList, 'guide_total' | 'guide_projects'>> {
   const matches = [...(candidates?.termCounts ?? [])].filter(([, counts]) => counts.some((count) => count > 0));
   const guides = new Set([...hits.filter(isGuideHit).map(({ entry }) => entry), ...matches.map(([guide]) => guide)]);
-  const counted = [...guides].slice(0, MAX_SEARCH_RESULTS);
-  const byProject = groupBy(counted, ({ project }) => project);
-  return { guide_total: counted.length, guide_projects: Array.from(byProject, ([name, { length }]) => [name, length]) };
+  const listedGuides = [...guides].slice(0, MAX_SEARCH_RESULTS);
+  const byProject = groupBy(listedGuides, ({ project }) => project);
+  return {
+    guide_total: listedGuides.length,
+    guide_projects: Array.from(byProject, ([name, { length }]) => [name, length]),
+  };
 }
 
 /** Returns the rows of the first guides that are among `count` hits, from the index `start` on. */

@@ -15,7 +15,7 @@ export function getProjectSuffix(folder: string, hash: (text: string) => string)
 }
 
 /**
- * Returns the name of the secret that holds a project's repository token. With another project's token, the share job
+ * Returns the name of the secret with a project's repository token. With another project's token, the share job
  * would replace that project's rules.
  */
 export const getShareSecretName = (suffix: string): string => `CTX_SHARE${suffix.toUpperCase().replaceAll('-', '_')}`;

@@ -24,7 +24,7 @@ export interface WorkflowOptions {
   readonly defaultBranch: string | undefined;
   /** Whether the project shares its entries, which requires a hub. */
   readonly sharesEntries: boolean;
-  /** The name of the secret that holds the project's repository token. */
+  /** The name of the secret with the project's repository token. */
   readonly shareSecretName: string;
   /** The hub's public address, if the jobs sign in with ID tokens instead of secrets. */
   readonly hubAddress?: string | undefined;

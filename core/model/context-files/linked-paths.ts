@@ -113,7 +113,7 @@ function listHrefs(prose: string): string[] {
   ];
 }
 
-/** Collects paths by the text that stands for them, up to the limit. */
+/** Collects paths by how the text names them, up to the limit. */
 class PathCollector {
   readonly paths = new Map<string, LinkedPath>();
 
@@ -142,7 +142,7 @@ class PathCollector {
 /**
  * Finds all the files that an entry points to.
  * @param linkFolder see {@link findLinkFolder}
- * @returns the paths by the text that stands for them: a word, the text of a code span, or a link's destination
+ * @returns the paths by how the text names them: a word, the text of a code span, or a link's destination
  */
 export function findLinkedPaths(content: string, linkFolder?: string): ReadonlyMap<string, LinkedPath> {
   const collector = new PathCollector();

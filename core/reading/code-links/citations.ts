@@ -1,4 +1,7 @@
-/** Finds the places in a file that may cite an entry. Whether they do depends on the entries. */
+/**
+ * Finds the "citations" in a file: the places that may refer to an entry, such as `ADR-12`, `docs/adr/0012-queue.md` or
+ * a link to the web UI. It knows no entries. `cited-records.ts` looks up which decision a number or a path means.
+ */
 
 import { isIndexPage } from '../../base/index-page';
 import { parseLabel, type RecordNumber } from '../../documents/records/number';
@@ -39,6 +42,7 @@ const LABEL = new RegExp(
 /** Continues a list such as `ADR 0012/0013 and 0020`. Without a leading zero, the number may be anything. */
 const NEXT_NUMBER = new RegExp(String.raw`(?: ?[/+&] ?|,? and |, ?)(0\d{2,4})${NUMBER_END}`, 'uy');
 const PATH_OR_URL = /[\p{L}\p{N}_@~.:/\\?&=%-]+/gu;
+/** Matches `0012-queue` or `adr-12-queue`. */
 const NUMBERED_NAME = /^(?:[a-z]{1,8}[-_])?\d{2,}[-_]\p{L}/u;
 
 /** Reduces a path to its lowercase name and folder: `../adr/0012-Queue.md` gives `0012-queue` in `adr`. */
@@ -136,6 +140,14 @@ function isInProject(url: string, filesUrl: string): boolean {
   return repository !== undefined && url.startsWith(repository) && url.includes(folder, repository.length);
 }
 
+const URL_AT_END = /https?:\/\/[^\s()<>"|]*$/;
+
+/** Matches a text that ends like `see billing/`, and captures the word. */
+const WORD_AND_SLASH_AT_END = /(?:^|[\s(`[])([a-z][a-z._-]{0,60})\/$/;
+
+/** Matches the rest of a link's label and the start of its URL, as in `: Use a queue](https://example.com)`. */
+const REST_OF_URL_LABEL = /^[^[\]]{0,200}\]\(<?https?:/;
+
 /**
  * Whether a record's number, alone or in a file name, may be another project's, as in `billing/ADR-93`,
  * `[ADR 93](https://…)` or a URL. Many repositories have records with the same file name.
@@ -151,13 +163,13 @@ export function isExternalNumber(
   const end = column + text.length;
 
   const word = line.slice(line.lastIndexOf(' ', column) + 1, end);
-  const [url] = /https?:\/\/[^\s()<>"|]*$/.exec(word.slice(-MAX_URL_LENGTH).toLowerCase()) ?? [];
+  const [url] = URL_AT_END.exec(word.slice(-MAX_URL_LENGTH).toLowerCase()) ?? [];
   if (url !== undefined) return !isInProject(url, filesUrl);
 
   // A word and a slash before the number name a project, as in `billing/ADR-93`.
-  const [, prefix] = /(?:^|[\s(`[])([a-z][a-z._-]{0,60})\/$/.exec(line.slice(Math.max(0, column - 64), column)) ?? [];
+  const [, prefix] = WORD_AND_SLASH_AT_END.exec(line.slice(Math.max(0, column - 64), column)) ?? [];
   const isOtherProject = prefix !== undefined && prefix !== project && !/^(?:adr|rfc|decision|doc)s?$/.test(prefix);
-  const isLabelOfUrl = /^[^[\]]{0,200}\]\(<?https?:/.test(line.slice(end));
+  const isLabelOfUrl = REST_OF_URL_LABEL.test(line.slice(end));
   return isOtherProject || isLabelOfUrl;
 }
 

@@ -1,4 +1,8 @@
-/** Finds the decisions that a citation's number or path stands for. */
+/**
+ * Looks up the decision record (ADR) that a citation such as `ADR-12` or `adr/0012-queue.md` means. A repository may
+ * have several records with that number, so the lookup also uses the citing file's path and the lines around the
+ * citation.
+ */
 
 import { groupBy } from '../../base/group-by';
 import { lazy } from '../../base/lazy';
@@ -7,7 +11,7 @@ import type { EntryView } from '../view/entry-view';
 import { keepNearest, getScopeDepth, keepBest, rankPresence } from '../view/record-reference';
 import { type Citation, type CitationTarget, toCitedName } from './citations';
 
-/** What may tell which of several records a citation means. */
+/** The clues to which of several records a citation means. */
 export interface CitationContext {
   /** The citing file's lines. Those that aren't known may be missing. */
   readonly lines?: readonly (string | undefined)[];
@@ -36,11 +40,11 @@ export class CitedRecords {
   constructor(entries: readonly EntryView[]) {
     const records = entries.filter(({ label, path }) => label !== undefined || path !== undefined);
     this.recordsByNumber = groupBy(records, ({ label = '' }) => parseLabel(label)?.value);
-    // A file that holds several decisions stands for none of them.
-    const ownFiles = [...groupBy(records, ({ path }) => path).values()]
+    // A path identifies a record only if its file has no other.
+    const singleRecordFiles = [...groupBy(records, ({ path }) => path).values()]
       .map((inFile) => keepBest(inFile, rankPresence))
       .filter(({ length }) => length === 1);
-    this.recordsByName = groupBy(ownFiles.flat(), ({ path = '' }) => toCitedName(path).name);
+    this.recordsByName = groupBy(singleRecordFiles.flat(), ({ path = '' }) => toCitedName(path).name);
   }
 
   /**
@@ -80,9 +84,9 @@ export class CitedRecords {
 
   private findByNumber({ number: { series, area, value } }: CitationTarget & { kind: 'number' }): EntryView[] {
     return (this.recordsByNumber.get(value) ?? []).filter(({ label = '', path = '' }) => {
-      const own = parseLabel(label)?.series;
+      const recordSeries = parseLabel(label)?.series;
       // Code says "ADR" for a record of any series but an RFC.
-      if (series === 'adr' ? own === 'rfc' : own !== series) return false;
+      if (series === 'adr' ? recordSeries === 'rfc' : recordSeries !== series) return false;
       const words = `${label}/${path}`.toLowerCase().split(/[-_/]/);
       return area === undefined || area.split('-').every((word) => words.includes(word));
     });

@@ -1,4 +1,7 @@
-/** Finds the entries that apply to a file, by what they and the file say. It never guesses by similarity. */
+/**
+ * Finds the entries that apply to a file. Each reason is a "link": the entry's `About` field names the file, the file
+ * cites the entry (as in `// See ADR-12`), or the entry's text has the file's path. Nothing is guessed by similarity.
+ */
 
 import { HubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
@@ -36,7 +39,7 @@ export interface LinkedEntry<L extends FileLink = FileLink> {
   readonly links: readonly L[];
 }
 
-/** A citation counts for the lines that are this near to it. */
+/** A citation applies to the code that is at most this many lines away. */
 export const NEARBY_LINES = 3;
 
 /** More decisions than this in a pull request or a reminder wouldn't be read. */
@@ -44,7 +47,7 @@ export const MAX_CHANGE_DECISIONS = 5;
 
 export const isContextPath = (file: string): boolean => file.split('/').includes('.context');
 const SITE_NAVIGATION = /(?:^|\/)(?:mkdocs|_?toc|sidebars|nav)\.(?:ya?ml|[jt]s|json)$/;
-/** Whether a file's citations count. Documents and tables of contents only discuss or list records. */
+/** Whether a file is code, whose citations are links. Documents and tables of contents only discuss or list records. */
 export const isCode = (file: string): boolean =>
   !TEXT_FILE_PATTERN.test(file) && !SITE_NAVIGATION.test(file) && !isContextPath(file);
 
@@ -89,7 +92,7 @@ interface HostLink extends FileLink {
 /** Reads each entry's text once, and only as far as a file needs it. */
 export class FileLinker {
   private readonly getRecords: () => CitedRecords;
-  private readonly suggestions;
+  private readonly currentEntries;
 
   /** @param entries one project's entries, of any stage */
   constructor(
@@ -97,7 +100,7 @@ export class FileLinker {
     private readonly warn: (message: string) => void,
   ) {
     this.getRecords = lazy(() => new CitedRecords(entries));
-    this.suggestions = entries
+    this.currentEntries = entries
       .filter((entry) => entry.kind !== 'rule' && entry.stage === 'current' && !isLeftBehind(entry))
       .map((entry) => {
         const text = getLinkingText(entry);
@@ -109,10 +112,10 @@ export class FileLinker {
 
   /** @param file relative to the project, with forward slashes. A link's lines are still those that the entry has. */
   findByAbout(file: string): FileLink[] {
-    const key = toPathKey(file);
-    return this.suggestions.flatMap(({ entry, about }) => {
+    const comparablePath = toPathKey(file);
+    return this.currentEntries.flatMap(({ entry, about }) => {
       try {
-        return about.match(key).map((match) => ({ ...match, entry }));
+        return about.match(comparablePath).map((match) => ({ ...match, entry }));
       } catch (error) {
         if (!(error instanceof HubError)) throw error;
         this.warn(`Skipped the About field of "${toPlainTitle(entry.title)}". ${error.message}`);
@@ -124,7 +127,7 @@ export class FileLinker {
   /** Finds the entries whose text has the file's path. */
   findByText(file: string): FileLink[] {
     const name = file.slice(file.lastIndexOf('/') + 1);
-    return this.suggestions
+    return this.currentEntries
       .filter(({ text, getPaths }) => text.includes(name) && getPaths().includes(file))
       .map(({ entry }) => ({ kind: 'text', entry, text: file }));
   }
@@ -133,7 +136,7 @@ export class FileLinker {
   listHostLinks(file: string): HostLink[] {
     const name = file.slice(file.lastIndexOf('/') + 1);
     const links: HostLink[] = [];
-    for (const { entry, text } of this.suggestions) {
+    for (const { entry, text } of this.currentEntries) {
       if (!text.includes(`/${name}`)) continue;
       for (const [, repository = '', path = ''] of text.matchAll(HOST_LINK))
         if (path.endsWith(file)) links.push({ kind: 'text', entry, text: file, repository, path });
@@ -153,11 +156,16 @@ export class FileLinker {
 /** Creates a quick test that rules out most of the entries that have no link with a file. */
 export function createCandidateTest(file: string, citations: readonly Citation[]): (text: string) => boolean {
   const name = file.slice(file.lastIndexOf('/') + 1);
-  const numbers = new Set(citations.map(({ target }) => (target.kind === 'number' ? target.number.value : NaN)));
-  const recordNames = new Set(citations.map(({ target }) => (target.kind === 'path' ? target.name : undefined)));
+  const numbers = new Set<number>();
+  const recordNames = new Set<string>();
+  for (const { target } of citations) {
+    if (target.kind === 'number') numbers.add(target.number.value);
+    if (target.kind === 'path') recordNames.add(target.name);
+  }
   const isCited = (content: string): boolean => {
     const { label = '', path = '' } = describeRecord({ type: 'decision', content }) ?? {};
-    return numbers.has(parseLabel(label)?.value ?? -1) || recordNames.has(toCitedName(path).name);
+    const number = parseLabel(label)?.value;
+    return (number !== undefined && numbers.has(number)) || recordNames.has(toCitedName(path).name);
   };
   return (text) => mayHaveAbout(text) || text.includes(name) || (citations.length > 0 && isCited(text));
 }

@@ -1,4 +1,7 @@
-/** Finds where some lines of a file have moved to. */
+/**
+ * Finds where some lines of a file are after the file was edited. An entry about `src/pool.ts:10-20` can then be shown
+ * at the lines that have that code now.
+ */
 
 /** 1-based and inclusive. */
 export interface LineRange {
@@ -26,7 +29,7 @@ export function findOnlyBlock(block: readonly string[], lines: readonly string[]
   return { start: index + 1, end: index + block.length };
 }
 
-/** Stand for the start and the end of the file, which are context too. No line has a line break. */
+/** Dummy lines for the start and the end of the file, which are context too. No real line contains a line break. */
 const TOP = 'top\nedge';
 const BOTTOM = 'bottom\nedge';
 

@@ -31,7 +31,7 @@ function listRows(tokens: readonly Token[]): Token[] {
 
 /**
  * Converts an HTML table to a Markdown one.
- * @returns undefined unless it has only rows, with only cells, which hold no code or table of their own
+ * @returns undefined unless it has only rows, with only cells, which contain no code or table of their own
  */
 function toTable({ raw, tokens }: ElementToken): Tokens.Table | undefined {
   const rows = listRows(tokens).map((row) => (isElement(row, /^tr$/) ? listRows(row.tokens) : [row]));

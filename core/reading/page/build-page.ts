@@ -201,9 +201,14 @@ function buildElement({ name, attributes, tokens }: ElementToken, scope: Scope):
   if (name === 'table') return [target, buildScrollingTable(children)];
 
   const kept = Object.fromEntries([...attributes].filter(([key, value]) => KEPT_ATTRIBUTES.get(key)?.test(value)));
-  const own = { id: id && toAnchorId(id), title, open: attributes.has('open'), tabindex: name === 'pre' && 0 };
+  const addedAttributes = {
+    id: id && toAnchorId(id),
+    title,
+    open: attributes.has('open'),
+    tabindex: name === 'pre' && 0,
+  };
   // The page's own landmarks are the only ones.
-  return element(/^(?:article|aside|section)$/.test(name) ? 'div' : name, { ...kept, ...own }, children);
+  return element(/^(?:article|aside|section)$/.test(name) ? 'div' : name, { ...kept, ...addedAttributes }, children);
 }
 
 function buildToken(token: AnyToken, scope: Scope): PageNode {
@@ -265,7 +270,7 @@ function buildToken(token: AnyToken, scope: Scope): PageNode {
     case 'footnote':
       return scope.footnotes.has(token as FootnoteToken) ? [] : element('p', {}, raw);
     case 'comment':
-      // A paragraph can't hold a `details` element.
+      // A paragraph can't contain a `details` element.
       return token['block'] === true ? buildCollapsed('Comment', [text]) : element('small', { class: 'muted' }, raw);
     case 'def':
       if (!isSectionDefinition(token as Tokens.Def)) scope.unusedDefinitions.push(token as Tokens.Def);

@@ -29,7 +29,7 @@ export interface LinkTarget {
 
 /** What a product can link to. */
 export interface TextLinks {
-  /** By the text that stands for each path. */
+  /** By the text with which the page names each path. */
   readonly paths?: ReadonlyMap<string, LinkTarget> | undefined;
   /** Resolves a link's destination, in place of `paths`. */
   readonly findTarget?: (href: string) => LinkTarget | undefined;
@@ -164,8 +164,9 @@ export function buildImage(image: Destination, scope: LinkScope, statedWidth = '
     const size = width === false ? { width: published.width, height: published.height } : { width };
     const isInLink = scope.outerHref !== undefined;
     // The reader can enlarge one that has a tab stop. A tooltip would cover that of a link.
-    const own = isInLink ? {} : { tabindex: 0, title: escapeLine([text, title].filter(Boolean).join(': ')) || false };
-    return element('img', { src: published.uri, alt: text, ...size, ...own });
+    const tooltip = escapeLine([text, title].filter(Boolean).join(': '));
+    const focusAttributes = isInLink ? {} : { tabindex: 0, title: tooltip === '' ? false : tooltip };
+    return element('img', { src: published.uri, alt: text, ...size, ...focusAttributes });
   }
 
   const result = target?.readImage?.() ?? published;

@@ -1,4 +1,4 @@
-/** Lists the images that a page shows. It lays the page out, so that one in a comment or in code doesn't count. */
+/** Lists the images that a page shows. It lays the page out, so that one in a comment or in code is left out. */
 
 import { escapeInvisible } from '../../model/entry/untrusted-text';
 import { splitDocument } from '../../model/fields/record-content';

@@ -101,7 +101,7 @@ export const countWantedCandidates = ({ limit = 0 }: MixedQuery): number =>
 /** Whether the hub's guide is a copy of one in this checkout. An unconnected clone may go by another project name. */
 const isCopy = ({ origin, path, content }: GuideView, guides: readonly GuideView[]): boolean =>
   origin !== undefined &&
-  guides.some((own) => own.origin === undefined && own.path === path && own.content === content);
+  guides.some((local) => local.origin === undefined && local.path === path && local.content === content);
 
 /** What the stages of a ranking work on. */
 interface Corpus<E> {
@@ -201,8 +201,8 @@ function putIdentifiedFirst<E extends Answerable>(
   if (!createEntryTest({ ...filters, includesDormant: true }, project)(identified)) return ranked;
   // A bare number is more often a word, such as 404.
   if (ranked.length > 0 && /^\d+$/.test(query.titleKey ?? '')) return ranked;
-  const toKey = ({ origin = project, id }: E): string => `${origin}/${getRuleEntryId(id) ?? id}`;
-  const others = ranked.filter((result) => isGuideHit(result) || toKey(result.entry) !== toKey(identified));
+  const identify = ({ origin = project, id }: E): string => `${origin}/${getRuleEntryId(id) ?? id}`;
+  const others = ranked.filter((result) => isGuideHit(result) || identify(result.entry) !== identify(identified));
   const hit = toIdentifiedHit(identified);
   return [{ ...hit, relevance: hit.score }, ...others];
 }

@@ -37,7 +37,7 @@ function readFirstLine(document: string, block: MarkdownBlock): string {
   return decodeEntities(toTitle(line));
 }
 
-/** Finds the options' names by their keys. A bare key such as `B)` counts only under a heading about options. */
+/** Finds the options' names by their keys. A bare key such as `B)` is taken only under a heading about options. */
 function listOptions(document: string): ReadonlyMap<string, string> {
   // A definition with a word, as in "Option 2: …", wins over one with the same bare key, as in "2. …".
   const withWord = new Map<string, string>();

@@ -57,7 +57,7 @@ const CONCLUSION_LABELS = [
   /^[*#\d. ]+(?:rationale|application|specification|detailed design)[*: ]*(?:[*:] |$)/im,
 ];
 
-/** Returns the sections that hold the decision or, if no section is labeled as such, the end of the text. */
+/** Returns the sections that state the decision or, if no section is labeled as such, the end of the text. */
 function findConclusion(body: string): string {
   const sections = body.split(EMBEDDED_SECTION_START);
   const conclusions = CONCLUSION_LABELS.flatMap((label) => {

@@ -1,4 +1,7 @@
-/** Keeps a question's other words from burying the one page that is about its error code. */
+/**
+ * Moves the one guide that is about a query's error code up among the first results. For "why does the deploy fail with
+ * E1042", the pages about deploying would otherwise outrank the page with "E1042" in a heading. `answer.ts` calls this.
+ */
 
 import { isGuideHit, type SearchResult } from './guide-hits';
 import { FITTED_RESULTS, listHeadings } from './heading-fit';
@@ -9,7 +12,10 @@ const ERROR_CODE = /\b(?:[45]\d\d|[a-z]{1,5}-?\d{3,5})\b/g;
 
 const listCodes = (text: string): readonly string[] => text.toLowerCase().match(ERROR_CODE) ?? [];
 
-/** @param lastPlace the page moves up to this place, from 1 */
+/**
+ * Does nothing unless exactly one of the best results is a guide with the code in a heading.
+ * @param lastPlace the position, from 1, that the guide gets if it ranks lower
+ */
 export function raiseErrorPage<E extends Searchable>(
   results: SearchResult<E>[],
   question: string,

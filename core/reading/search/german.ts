@@ -19,7 +19,7 @@ const GERMAN_MARKERS = new RegExp(
     String.raw`\b(?:${COMMON_WORDS.split(/\s+/)
       .map((word) => `[${word.charAt(0)}${word.charAt(0).toUpperCase()}]${word.slice(1)}`)
       .join('|')})\b`,
-    // These are also English words, so they count only before a capitalized noun.
+    // These are also English words, so they are taken for German only before a capitalized noun.
     String.raw`\b(?:[Dd]ie|[Ii]m) [A-Z]`,
     // Endings and letter sequences that English words rarely have.
     String.raw`ung(?:en|s[a-z]{3})|ung\b(?<=[a-z]{7})|(?:[hk]eit|lich|isch)(?:e[mnrs]?)?\b|(?:ionen|ieren|iert)\b|[aeiu](?:cht|tz)`,

@@ -1,4 +1,4 @@
-/** Lists of results in which guides stand among entries. */
+/** Types and helpers for lists of search results that have both entries and guides. */
 
 import { type GuideView, isGuideView } from '../../documents/guides/guide';
 import type { Hit, Searchable } from './rank';

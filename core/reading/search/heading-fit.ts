@@ -28,7 +28,7 @@ export function listHeadings(content: string): string[] {
   ];
 }
 
-/** Returns the share of the query's weight that a text has. Words that no document has don't count. */
+/** Returns the share of the query's weight that a text has. Words that no document has are ignored. */
 export function measureCoverage({ weights, unknownTerms, findTerms }: Match, text: string): number {
   const weigh = (terms: Iterable<string>): number =>
     [...new Set(terms)].filter(isWord).reduce((sum, term) => sum + (weights.get(term) ?? 0), 0);

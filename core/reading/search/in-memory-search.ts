@@ -175,9 +175,9 @@ class Search<E extends Searchable> {
       return NAME_SCORES.title;
 
     if (type !== 'decision' || !hasRecordNumber(content, numbers)) return 0;
-    const own = getRecordNumber(content);
+    const entryNumber = getRecordNumber(content);
     // `ADR-98` also fits `WEB-98`, but the record that has exactly that label comes first.
-    const factor = numbers.some(({ series, area }) => series === own?.series && area === own.area)
+    const factor = numbers.some(({ series, area }) => series === entryNumber?.series && area === entryNumber.area)
       ? 1
       : INEXACT_LABEL_FACTOR;
     if (origin !== undefined && ` ${titleKey} `.includes(` ${toTitleKey(origin)} `))
@@ -215,7 +215,7 @@ class Search<E extends Searchable> {
     return this.vocabulary;
   }
 
-  /** Lists the texts that corrections come from. Those are shown, so only entries that could be results count. */
+  /** Lists the texts that corrections come from. Those are shown, so only possible results are included. */
   private listVisibleTexts(): readonly string[] {
     return this.entries
       .filter((entry) => matchesFilter(entry, [], this.filter))

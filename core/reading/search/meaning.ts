@@ -62,7 +62,7 @@ function createExactMatchTest(text: string): (hit: Hit<Searchable>) => boolean {
     if (!isEntry(entry) || parseRecordContent(content) !== undefined) return false;
 
     const title = getTitle(content);
-    // The model can't read a mistyped word, so its correction counts as typed.
+    // The model can't read a mistyped word, so its correction is treated as what the user typed.
     const correctedCount = corrections.filter(
       (correction) => createTermFinder(correction.terms)(title).length > 0,
     ).length;

@@ -18,7 +18,7 @@ import { GAP } from './table-rows';
 
 /** A section without its subsections, or a piece of a long one. */
 interface Part {
-  /** The headings that it stands under, including its own. */
+  /** The headings above it, outermost first and ending with its own. */
   readonly headings: readonly HeadingBlock[];
   readonly blocks: Piece[];
 }
@@ -51,7 +51,7 @@ const MAX_OPENING_PARTS = 10;
 const MAX_PART_LENGTH = 8 * 1024;
 const MAX_HEADING_LENGTH = 400;
 /** How many letters from a sentence's start or end are looked up if its source doesn't have the whole sentence. */
-const KEY_LENGTH = 20;
+const EDGE_LENGTH = 20;
 
 const isTable = (text: string): boolean => isTableRule(text.slice(0, MAX_PART_LENGTH).split('\n', 2)[1]);
 
@@ -263,12 +263,12 @@ function countLinesAbove(source: string, sentences: readonly Sentence[], sentenc
   let offset = 0;
   let end = 0;
   for (const { text } of sentences.slice(0, sentences.indexOf(sentence) + 1)) {
-    const own = toLetters(text);
-    const keys = [own, own.slice(0, KEY_LENGTH), own.slice(-KEY_LENGTH)];
-    const key = keys.find((candidate) => letters.includes(candidate, end));
-    if (key === undefined) continue;
-    offset = letters.indexOf(key, end);
-    end = offset + key.length;
+    const sentenceLetters = toLetters(text);
+    const searchTexts = [sentenceLetters, sentenceLetters.slice(0, EDGE_LENGTH), sentenceLetters.slice(-EDGE_LENGTH)];
+    const found = searchTexts.find((candidate) => letters.includes(candidate, end));
+    if (found === undefined) continue;
+    offset = letters.indexOf(found, end);
+    end = offset + found.length;
   }
 
   let lineEnd = 0;

@@ -25,7 +25,7 @@ const TITLE_TERM_FACTOR = 0.5;
 const CODE_FACTOR = 0.6;
 /** What a quoted phrase is worth. It outweighs all terms together. */
 export const PHRASE_WEIGHT = 1_000;
-/** The first pattern that matches a passage's headings says how likely it is to hold what applies now. */
+/** The first pattern that matches a passage's headings says how likely it is to say what applies now. */
 export type SectionFactors = readonly (readonly [RegExp, number])[];
 const SECTION_FACTORS: SectionFactors = [
   [/^(?:status|date|source|links|references|related|see also|(?:table of )?contents)\b/i, 0.3],

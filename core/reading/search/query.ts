@@ -155,7 +155,7 @@ export interface Query {
   /** The whole query, as {@link toTitleKey} gives it. An entry with this title comes first. */
   readonly titleKey?: string;
   readonly keywords?: readonly Keyword[];
-  /** Words whose term counts only in a text that has the whole word. */
+  /** Words whose term matches only in a text that has the whole word. */
   readonly acronyms?: readonly string[];
   /** Whether the query is a list of synonyms, as agents send it, of which no entry is expected to have most. */
   readonly isSynonymList?: boolean;

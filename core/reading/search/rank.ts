@@ -201,7 +201,7 @@ interface QueuedEntry<E> extends LoadedEntry<E> {
   readonly queue: ProjectQueue<E>;
 }
 
-/** Returns the best eligible entry. `roundHitCounts` holds each project's hit count in the current round. */
+/** Returns the best eligible entry. `roundHitCounts` has each project's hit count in the current round. */
 function findNextEntry<E>(
   queues: Iterable<ProjectQueue<E>>,
   roundHitCounts: ReadonlyMap<string | undefined, number>,
@@ -318,7 +318,7 @@ export interface CorpusStats {
   readonly documentFrequencies: readonly number[];
   /** The terms of the query's words that occur in an entry that could be a result. */
   readonly knownTerms?: ReadonlySet<string>;
-  /** The document frequencies of the terms that an unfinished or mistyped word may stand for. */
+  /** The document frequencies of the terms that an unfinished or mistyped word may mean. */
   readonly alternativeFrequencies?: ReadonlyMap<string, number>;
   /** How often a candidate has each of the query's terms, if an index knows. Its text then needn't be read. */
   readonly termCounts?: ReadonlyMap<Searchable, readonly number[]>;

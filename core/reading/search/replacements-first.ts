@@ -1,4 +1,9 @@
-/** Orders search results so that an entry comes after the entry that replaced it. */
+/**
+ * Orders search results so that an entry comes after the entry that replaced it.
+ *
+ * A "successor" has made the entry obsolete. Another project's "replacement" applies only in that project. `answer.ts`
+ * calls this after it has ranked the results.
+ */
 
 import type { EntryReports } from '../../model/entry/entry-warnings';
 import { getStage, type RelatedEntry } from '../../model/entry/stage';
@@ -64,7 +69,7 @@ export function putReplacementsFirst<E extends Searchable & Pick<EntryReports, '
   return orderedHits;
 }
 
-/** What an obsolete result would score if it were current. Headings count only when it is compared with a guide. */
+/** What an obsolete result would score if it were current. Only `amongGuides` may include a bonus for its headings. */
 interface FullScores {
   readonly amongEntries: number;
   readonly amongGuides: number;
@@ -81,7 +86,7 @@ export function undoMeaningDiscounts({ score, keywordScore = 0 }: Hit<Searchable
   return { amongEntries: fullScore, amongGuides: fullScore };
 }
 
-/** An entry may score this much of the best guide and still count as first, since a replacement lengthens texts. */
+/** An entry with this share of the best guide's score still ranks as first, since a replacement lengthens texts. */
 const MIN_SHARE_OF_BEST_GUIDE = 0.85;
 
 function wouldBeFirst(

@@ -1,4 +1,7 @@
-/** Converts a query to the filters that an index can apply. They only narrow the rows. The query's test decides. */
+/**
+ * Converts an `EntryQuery` to the filters that an index can apply. These only narrow the candidates down, and may let
+ * too many through. `createEntryTest` makes the exact decision afterward.
+ */
 
 import { ENTRY_TYPES } from '../../model/entry/entry';
 import { MAX_CREATION_DELAY_MS } from '../../model/entry/entry-time';

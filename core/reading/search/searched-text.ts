@@ -1,4 +1,4 @@
-/** Lets a search find words as a page shows them. */
+/** Decodes HTML's character references before a text is searched, so that "Geräte" finds `Ger&auml;te`. */
 
 import { CHARACTER_REFERENCE, decodeEntities } from '../../model/entry/text-symbols';
 

@@ -1,4 +1,4 @@
-/** Splits Markdown into plain sentences, each with the headings that it stands under. */
+/** Splits Markdown into plain sentences, each with the headings above it. */
 
 import type { Token, Tokens } from 'marked';
 import { splitTableRow } from '../../base/table-row';
@@ -256,7 +256,7 @@ class SentenceReader {
 const REFERENCE = /(?<![\w\]`])\[[^[\]]{1,300}\]\[([^[\]\n]{1,100})\]/g;
 const DEFINITION = /^ {0,3}(\[[^[\]\n]+\]): .*/gm;
 
-/** Writes stand-in definitions for a text's reference links. An excerpt may lack them, and no address is shown. */
+/** Writes dummy definitions for a text's reference links. An excerpt may lack them, and no address is shown. */
 function defineLinks(markdown: string, context: string): string {
   const lowercase = markdown.toLowerCase();
   const defined = Array.from(context.matchAll(DEFINITION), ([, label = '']) => label.toLowerCase());

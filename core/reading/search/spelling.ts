@@ -62,7 +62,7 @@ export function listShorterTerms({ text }: QueryWord): readonly string[] {
   return terms;
 }
 
-/** Groups the terms that an unfinished or mistyped word may stand for. The ranking decides which do. */
+/** Groups the terms that an unfinished or mistyped word may mean. The ranking decides which do. */
 export function classifyAlternatives(
   word: QueryWord,
   mayBeMistyped: boolean,

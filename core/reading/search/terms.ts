@@ -62,7 +62,7 @@ const spellOutSymbols = (token: string): string =>
     .replaceAll(DOT_NET, '.dotnet');
 
 const VERSION = /(?:\bv)?(?<!\d)(\d{1,9}(?:\.\d{1,9}){1,5})/gi;
-/** Stands for the dots in a version's term, because the full-text index splits terms at ASCII punctuation. */
+/** Replaces the dots in a version's term, because the full-text index splits terms at ASCII punctuation. */
 export const VERSION_DOT = '\u00B7';
 
 /** `v2.4.1` becomes `2.4` and `2.4.1`. */

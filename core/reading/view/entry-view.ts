@@ -1,6 +1,6 @@
 /**
  * An entry as readers get it. The CLI, the editor, the web UI and agents all show this result, and none adjusts it.
- * The text that "counts" is that of the entry's last version that isn't a draft.
+ * An entry's "text in effect" is that of its last version that isn't a draft.
  */
 
 import { getRecordNumber, formatLabel } from '../../documents/records/number';
@@ -59,8 +59,10 @@ export interface FileEntry {
 }
 
 /**
- * For a received entry, the text is the one that counts, and `file` is the export, in which `line` is 0 if the entry is
- * too old to be there. A record that stands for the same text in an unconnected checkout has that `file` instead.
+ * An entry that was received from the hub has its text in effect. Its `file` is the Markdown export, in which `line` is
+ * 0 if the entry is too old to be there. If an unconnected checkout has a record with the same text, `file` is that
+ * record's instead.
+ *
  * Names in snake case are those of `--json`, which `entry-json.ts` lists.
  */
 export interface EntryView extends FileEntry, LifecycleFields, ShareFields {
@@ -225,8 +227,8 @@ function describeFile({ file, lifecycle, shared, share }: FileFacts) {
 }
 
 /**
- * Describes a version from the hub. The newest one stands for the entry, and shows the text that counts. An earlier one
- * keeps its own text, and gets no notes.
+ * Describes a version from the hub. The newest one represents the whole entry, so it shows the text in effect. An
+ * earlier one keeps its own text, and gets only the entry's stage, author and import, and the ID of the newest.
  */
 function describeReceived({ version, lifecycle, location, inCheckout }: VersionFacts) {
   const { fields, shown, versions, news } = lifecycle;
@@ -335,7 +337,7 @@ export const getOriginBeside = (name: string, { origin = '', label }: EntryView)
 export const getNewestSequence = ({ sequence, shared_as }: EntryView): number | undefined =>
   sequence ?? shared_as?.at(-1);
 
-/** Whether the reader's own files have the entry. That includes a record for which the hub's entry stands. */
+/** Whether the user's checkout has the entry. That includes a record there that is shown as the hub's entry for it. */
 export const isInCheckout = ({ source, isRecord }: Partial<EntryView>): boolean =>
   source !== 'hub' || isRecord === true;
 

@@ -50,7 +50,7 @@ function readReason(content: string): string | undefined {
     .find((found) => found !== undefined);
 }
 
-/** @returns one line of untrusted text, for an obsolete entry or one whose retirement doesn't count yet */
+/** @returns one line of untrusted text, for an obsolete entry or one whose retirement isn't in effect yet */
 export function findRetirementReason(entry: StagedEntry & LifecycleFields): string | undefined {
   const { content, draft, proposed } = entry;
   if (getStage(entry) === 'obsolete') return readReason(content);

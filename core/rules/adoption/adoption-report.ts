@@ -42,8 +42,8 @@ export interface AdoptionInput {
 }
 
 /**
- * Selects the version that counts for each project and source: the newest one. Once a project's repository token has
- * reported, only its versions count, because a working copy could report the same source under another key.
+ * Selects the version in effect for each project and source: the newest one. Once a project's repository token has
+ * reported, only its versions apply, because a working copy could report the same source under another key.
  * @param versions oldest first
  */
 export function selectAdoptionVersions<V extends AdoptionVersion>(versions: readonly V[]): V[] {

@@ -15,7 +15,7 @@ export const ROOT_INSTRUCTION_FILES: readonly string[] = [MAIN_INSTRUCTION_FILE,
 const INSTRUCTION_FILE =
   /(?:^|\/)(?:(?:AGENTS?|CLAUDE|GEMINI|copilot-instructions|steering\/ctx)\.md|\.(?:cursor|windsurf|cline)?rules)$/i;
 
-/** The files that hold the block if another tool generates the instruction files. */
+/** The files that get the block if another tool generates the instruction files. */
 const GENERATOR_SOURCE =
   /(?:^|\/)(?:(?:\.ruler|\.rulesync\/rules|\.apm\/instructions)\/.*|\.context\/agent-instructions)\.md$/;
 

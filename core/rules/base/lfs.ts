@@ -16,7 +16,7 @@ const BINARY_EXTENSIONS = new Set(
   ].flatMap((line) => line.split(' ')),
 );
 
-/** Returns the SHA-256 hash of the content that a pointer stands for, or undefined if the text is anything else. */
+/** Returns the SHA-256 hash of the content that a pointer refers to, or undefined if the text is anything else. */
 export const readLfsHash = (text: string): string | undefined =>
   text.length < MAX_POINTER_LENGTH ? LFS_POINTER.exec(text)?.[1] : undefined;
 

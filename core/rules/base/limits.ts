@@ -40,7 +40,7 @@ export const MAX_TOTAL_RULE_SIZE = 200_000;
 /** The memory limit for the cached automaton states of all patterns and globs in the process. */
 export const MAX_REGEX_CACHE_BYTES = 32 * 1024 * 1024;
 
-/** The maximum size of the file that holds one source's pinned rules. */
+/** The maximum size of the file with one source's pinned rules. */
 export const MAX_FOLLOWED_FILE_BYTES = 8 * 1024 * 1024;
 
 export const MAX_RULE_SOURCES = 50;

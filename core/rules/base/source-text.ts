@@ -40,7 +40,7 @@ const ENCODING_ALIASES: Readonly<Record<string, string>> = {
 /** `TextDecoder` takes these names for Windows-1252, but Git doesn't. */
 const LATIN_1_NAME = /^(?:latin-?1|l1|iso[-_]?8859[-_]?1|cp819)$/;
 
-/** Stands for bytes that aren't Unicode, in a file that declares no encoding. */
+/** The encoding that is reported for a file which isn't Unicode, and declares no encoding. */
 export const UNKNOWN_ENCODING = 'unknown';
 
 const toBuffer = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
@@ -132,7 +132,7 @@ export const isUnicodeEncoding = (name: string): boolean => /^(?:utf|ucs)-?(?:8|
 export function detectSourceEncoding(bytes: Uint8Array, declaredEncoding = 'utf-8'): string {
   const name = declaredEncoding.toLowerCase();
   if (!isUnicodeEncoding(name)) return name;
-  // An attribute can be wrong, so it counts only if the file has the NUL bytes that wide text has.
+  // An attribute can be wrong, so it is trusted only if the file has the NUL bytes that wide text has.
   const statedEncoding = WIDE_ENCODINGS.find((encoding) => name.startsWith(encoding.name) && bytes.includes(0))?.name;
   return statedEncoding ?? detectWideEncoding(bytes) ?? (isUtf8(bytes) ? 'utf-8' : UNKNOWN_ENCODING);
 }

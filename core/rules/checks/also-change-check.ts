@@ -91,7 +91,7 @@ function listNotes(
   return notes.filter((note) => note !== false);
 }
 
-/** Turns a note into plain text that can stand in the middle of a sentence. */
+/** Turns a note into plain text that fits into the middle of a sentence. */
 const toPlainNote = (note: SummaryText): string =>
   note
     .map((part) => (typeof part === 'string' ? part : part.code))

@@ -22,7 +22,7 @@ export interface LineMatch {
   readonly end: number;
   /** The rest of a match that spans lines, as whole lines. */
   readonly followingLines?: readonly string[] | undefined;
-  /** Set if the match doesn't count. */
+  /** Set if the match is skipped, and so isn't a violation. */
   readonly skipped?: SkipReason | undefined;
   /** The edits that fix the line. */
   readonly edits?: readonly LineEdit[] | undefined;

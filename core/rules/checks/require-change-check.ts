@@ -18,9 +18,9 @@ interface RequiredFiles {
 
 /** The words that a test's name adds to its module's name. */
 const TEST_WORDS = /^(?:tests?|specs?|unit|unittest|integration|it|e2e|cy)$/;
-/** The names of files that stand for their folder. */
+/** The names of files that are their folder's main module. */
 const ENTRY_POINT = /^(?:index|main|mod|lib|__init__)\./;
-/** Folders that hold many modules. */
+/** Folders that contain many modules. */
 const SOURCE_FOLDER = /^(?:src|lib|app)$/;
 
 /** Reduces a name to what a module and its test have in common: `CartItem.java` and `test_cart_item.py` are the same. */
@@ -39,7 +39,7 @@ function toModuleName(fileName: string): string {
 function createNameMatcher(modulePaths: readonly string[]): (path: string) => boolean {
   const fileNames = new Set<string>();
   const folderNames = new Set<string>();
-  // Many folders have an `index`, so that name counts only in the module's own folders and in test folders.
+  // Many folders have an `index`, so that name matches only in the module's own folders and in test folders.
   const entryPointNames = new Set<string>();
   const ownFolders = new Set<string>();
 

@@ -249,7 +249,7 @@ function readUnquotedPattern(text: string): string {
 }
 
 /**
- * Reads text in which every character counts.
+ * Reads text in which every character matters.
  * @throws HubError `bad_data`
  */
 export function readSettingString(setting: RuleSetting): string {

@@ -21,7 +21,7 @@ export interface ProjectRuleLog {
 export interface HubRule {
   /** The version that followers receive. Undefined if the rule was deleted or exists only as a draft. */
   readonly currentVersion: StoredEntry | undefined;
-  /** The version that records the rule's deletion. */
+  /** The version that says that the rule was deleted. */
   readonly deletion: StoredEntry | undefined;
   /** The author of a newer version that hasn't reached the main branch. */
   readonly draftAuthor: string | undefined;

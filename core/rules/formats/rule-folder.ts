@@ -29,7 +29,7 @@ export interface ParsedRuleFolders {
 
 const README_REASON = 'a README';
 
-/** Warns about skipped files that may be meant as rules. Other tools' folders can hold anything. */
+/** Warns about skipped files that may be meant as rules. Other tools' folders can contain anything. */
 export const listSkippedFileProblems = (skippedFiles: readonly SkippedRuleFile[]): RuleProblem[] =>
   skippedFiles
     .filter(

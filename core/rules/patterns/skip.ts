@@ -1,4 +1,4 @@
-/** The `skip` setting: the parts of a project in which a pattern doesn't count. */
+/** The `skip` setting: the parts of a project in which a pattern's matches are ignored. */
 
 import { lazy } from '../../base/lazy';
 import { findCommentsAndStrings, type TextSpan } from '../syntax/lexer';
@@ -11,7 +11,7 @@ export type SkipTarget = (typeof SKIP_TARGETS)[number];
 /** Why a match isn't a violation. */
 export type SkipReason = SkipTarget | 'unless';
 
-/** How many matching lines, or files for `require`, didn't count. Includes old matches. */
+/** How many matching lines, or files for `require`, were skipped. Includes old matches. */
 export type SkipCounts = Readonly<Partial<Record<SkipReason, number>>>;
 
 export function addSkipCounts(total: SkipCounts, counts: SkipCounts = {}): SkipCounts {

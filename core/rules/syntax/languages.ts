@@ -323,7 +323,7 @@ const YAML_FLOW = balanced(
   /[\]}]/,
 );
 
-/** A block scalar often holds a script, so it counts as code. It ends where the indentation returns to its key's. */
+/** A block scalar is often a script, so it counts as code. It ends where the indentation returns to its key's. */
 const YAML_BLOCK: SyntaxToken = {
   ...enter(/[|>](?<=(?:[:-]|[&!][\w!.-]+) +[|>])[\d+-]{0,2}(?=[ \t]*(?:#|$))/, 'code', {
     ...close(/\n *(?=\S)/),

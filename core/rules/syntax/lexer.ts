@@ -111,7 +111,7 @@ function scan(grammar: Grammar, text: string): Reading {
     scanner.regex.lastIndex = spanList.offset;
     const match = scanner.regex.exec(text);
     if (match === null) break;
-    // The token's group holds the same text as the whole match, and all other groups are empty.
+    // The token's group has the same text as the whole match, and all other groups are empty.
     const token = scanner.tokens[match.indexOf(match[0], 1) - 1];
     if (token === undefined) break;
 

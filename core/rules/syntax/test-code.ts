@@ -25,7 +25,7 @@ export function isTestPath(path: string): boolean {
   );
 }
 
-/** Replaces comments and strings with spaces, so that their brackets and attributes don't count. */
+/** Replaces comments and strings with spaces, so that their brackets and attributes are ignored. */
 function maskLiterals(path: string, text: string): string {
   let offset = 0;
   const parts = (findCommentsAndStrings(path, text) ?? []).map(({ start, end }) => {

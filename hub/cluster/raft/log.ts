@@ -1,5 +1,5 @@
 /**
- * The in-memory Raft log (thesis §3.5), which holds the entries after the last snapshot. Only one disk write is in
+ * The in-memory Raft log (thesis §3.5), which has the entries after the last snapshot. Only one disk write is in
  * flight at a time, and entries are never read back from disk.
  *
  *     firstIndex                                 lastIndex

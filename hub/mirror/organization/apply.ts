@@ -17,10 +17,10 @@ import {
 } from './plan';
 import type { Progress } from './progress';
 
-const recordArchived = ({ context }: MirrorService, project: string, archived: boolean): Promise<void> =>
+const saveArchived = ({ context }: MirrorService, project: string, archived: boolean): Promise<void> =>
   changeMirror(context, project, (mirror) => ({ ...mirror, member: mirror.member && { ...mirror.member, archived } }));
 
-/** Ends the pause after a restore without adding the mirror again, which would also undo its archiving. */
+/** Ends the pause after a restore. Adding the mirror again would do that too, but would also undo its archiving. */
 const endRestorePause = ({ context }: MirrorService, project: string): Promise<void> =>
   changeMirror(context, project, (mirror) => ({ ...mirror, paused: false, position: context.hub.engine.head() }));
 
@@ -31,7 +31,7 @@ const endRestorePause = ({ context }: MirrorService, project: string): Promise<v
 async function archive(mirrors: MirrorService, project: string): Promise<void> {
   if (mirrors.passes.find(project)?.failure !== undefined) return;
   await mirrors.archive(project);
-  await recordArchived(mirrors, project, true);
+  await saveArchived(mirrors, project, true);
 }
 
 async function add(mirrors: MirrorService, { repository, preview: { settings, replaces } }: Addition): Promise<void> {
@@ -64,7 +64,7 @@ async function change(mirrors: MirrorService, { kinds, project, url, folder, mem
     await mirrors.update([project]);
   }
 
-  if (kinds.includes('unarchive')) await recordArchived(mirrors, project, false);
+  if (kinds.includes('unarchive')) await saveArchived(mirrors, project, false);
   if (kinds.includes('archive')) await archive(mirrors, project);
 }
 

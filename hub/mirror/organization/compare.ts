@@ -1,4 +1,7 @@
-/** Compares an organization's list of repositories with the mirrors that the hub has. */
+/**
+ * Decides what happens to each existing mirror when an organization's repositories are listed again, for `plan.ts`. An
+ * "organization" is a group of repositories on a code host, and a "member" is the mirror of one of them.
+ */
 
 import path from 'node:path';
 import picomatch from 'picomatch';
@@ -9,7 +12,12 @@ import type { Organization } from '../../data-dir/organization-list';
 import { getCloneUrl, getRepositoryName } from './address';
 import type { Repository } from './host-client';
 
-/** `resume` ends the organization's own pause, and `restart` that after a restore. */
+/**
+ * One step in changing a mirror. The less obvious ones are:
+ * - `adopt` makes it a member of this organization, as when it was first added on its own.
+ * - `pause` stops it, because its repository is missing, private or excluded, and `resume` ends that pause.
+ * - `restart` ends the pause that follows a restore of the hub.
+ */
 export type ChangeKind = 'adopt' | 'rename' | 'archive' | 'unarchive' | 'pause' | 'resume' | 'restart' | 'remove';
 
 /** What happens to a mirror that the hub already has. */
@@ -20,6 +28,7 @@ export interface MemberChange extends Pick<StoredMirror, 'project' | 'url' | 'fo
   readonly member: Membership;
 }
 
+/** Why the organization's settings leave a repository out. */
 export type Omission = Exclude<Pause, 'missing'> | 'fork';
 
 /** Compiles globs. As in `.gitignore`, one without a slash matches at any depth, and a subgroup includes all in it. */
@@ -55,15 +64,15 @@ export function createRepositoryFinder(
   organization: Organization,
   repositories: readonly Repository[],
 ): (mirror: Pick<StoredMirror, 'url' | 'member'>) => Repository | undefined {
-  const getKey = (url: string): string => path.posix.basename(normalizeRemoteUrl(url));
+  const getLastName = (url: string): string => path.posix.basename(normalizeRemoteUrl(url));
   const byId = new Map(repositories.map((repository) => [repository.id, repository]));
-  const byName = groupBy(repositories, ({ name }) => getKey(getCloneUrl(organization, name)));
+  const byName = groupBy(repositories, ({ name }) => getLastName(getCloneUrl(organization, name)));
   return ({ url, member }) => {
     // A repository keeps its ID when it moves to another organization on the same server.
     if (member !== undefined)
       return member.organization.startsWith(`${organization.serverUrl}/`) ? byId.get(member.id) : undefined;
     return byName
-      .get(getKey(url))
+      .get(getLastName(url))
       ?.find(({ name }) => isSameRepository(normalizeRemoteUrl(getCloneUrl(organization, name)), url));
   };
 }

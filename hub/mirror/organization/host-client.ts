@@ -1,4 +1,9 @@
-/** Asks a code host about an organization. */
+/**
+ * Lists an organization's repositories through the REST API of GitHub, GitLab or Gitea. `hosts.ts` has what differs
+ * between those.
+ *
+ * A mirror is paused if its repository isn't in the list, so an incomplete list is an error.
+ */
 
 import { HubError, onHubError } from '../../../core/base/errors';
 import { shellCommand } from '../../../core/base/shell-quote';
@@ -17,13 +22,13 @@ export interface Repository extends HostedRepository {
 
 export interface Listing {
   readonly repositories: readonly Repository[];
-  /** How many more the host has counted, which the account can't see. */
+  /** How many more repositories the host reports than it lists, because the account can't see them. */
   readonly hiddenCount: number;
 }
 
 interface HostList {
   readonly listed: ReadonlyMap<number, HostedRepository>;
-  /** 0 if the host doesn't count them. */
+  /** The number of repositories that the host reports, or 0 if it reports none. */
   readonly total: number;
 }
 
@@ -75,10 +80,10 @@ export class HostClient {
 
   /**
    * Lists all repositories, oldest first.
-   * @param known the names of the mirrored repositories by ID. If one is missing, the host must confirm that.
+   * @param mirroredNames the names of the mirrored repositories by ID. If one is missing, the host must confirm that.
    * @throws HubError if the list is empty or incomplete
    */
-  async listRepositories(known: ReadonlyMap<number, string>): Promise<Listing> {
+  async listRepositories(mirroredNames: ReadonlyMap<number, string>): Promise<Listing> {
     const explainDenial = async (error: HubError): Promise<never> => {
       await this.requireSameName();
       throw error;
@@ -96,7 +101,7 @@ export class HostClient {
       });
     }
 
-    for (const [id, name] of known)
+    for (const [id, name] of mirroredNames)
       if (!listed.has(id) && (await this.findRepository(id, name)) !== undefined)
         throw createPartialError(`it lacks ${name}`);
     return { repositories: repositories.sort((a, b) => a.id - b.id), hiddenCount: Math.max(0, total - listed.size) };
@@ -162,7 +167,7 @@ export async function checkPublicAccess(
 }
 
 /**
- * Lists the kinds of host and server addresses that an organization's URL may stand for. A server may be installed
+ * Lists the ways to split an organization's URL into a kind of host and a server's address. A server may be installed
  * under a path, and a GitLab group may be inside another.
  */
 function listLocations(url: string): readonly Location[] {

@@ -21,7 +21,7 @@ import { loadOnce } from '../sharing/stored-list';
 import { applyPlan } from './apply';
 import { checkPublicAccess, type PublicAccess } from './host-client';
 import type { Organizations } from './organizations';
-import { type Finding, type OrganizationPlan, planOrganization } from './plan';
+import { type Examination, type OrganizationPlan, planOrganization } from './plan';
 import { Progress } from './progress';
 import { type OrganizationRequest, resolveSettings } from './settings';
 
@@ -64,7 +64,7 @@ interface Activity extends Pick<OrganizationStatus, 'failure' | 'outcome'> {
 export class OrganizationService {
   readonly progress = new Progress();
   private readonly activities = new Map<string, Activity>();
-  private readonly findings = new Map<string, Finding>();
+  private readonly examinations = new Map<string, Examination>();
   private readonly queue = new SerialQueue();
   private readonly closing = new AbortController();
   private timer: NodeJS.Timeout | undefined;
@@ -289,8 +289,13 @@ export class OrganizationService {
     organization: Organization,
     { isRequested }: { readonly isRequested: boolean },
   ): Promise<OrganizationPlan> {
-    const { findings, progress, closing } = this;
-    return planOrganization(this.mirrors, organization, { isRequested, findings, progress, signal: closing.signal });
+    const { examinations, progress, closing } = this;
+    return planOrganization(this.mirrors, organization, {
+      isRequested,
+      examinations,
+      progress,
+      signal: closing.signal,
+    });
   }
 
   /** Carries out a plan, remembers which repositories have been mirrored, and schedules the next listing. */

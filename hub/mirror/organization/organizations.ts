@@ -1,4 +1,10 @@
-/** The organizations that the hub follows, and what their mirrors need from them. */
+/**
+ * Stores the organizations (groups of repositories on a code host) that the hub follows, and gives their mirrors what
+ * they need: the token, and a check that a repository may still be published.
+ *
+ * In a cluster, one node is an organization's "runner", and lists its repositories. The "epoch" goes up whenever a node
+ * claims the organization, so that a plan from before that isn't applied.
+ */
 
 import { HubError } from '../../../core/base/errors';
 import type { Membership, MirrorSettings, StoredMirror } from '../../data-dir/mirror-list';

@@ -48,7 +48,7 @@ interface Member {
 export interface OrganizationPlan {
   readonly organization: Organization;
   readonly repositoryCount: number;
-  /** How many more the host counts, but doesn't list. A hub of 0.8.0 leaves it out. */
+  /** How many more repositories the host reports than it lists. A hub of 0.8.0 leaves this out. */
   readonly hiddenCount?: number | undefined;
   /** The repositories that its settings allow. */
   readonly selection: readonly Repository[];
@@ -66,8 +66,8 @@ export interface OrganizationPlan {
   readonly unusedGlobs: readonly string[];
 }
 
-/** What the last look at a repository has found. It holds until the repository has another commit. */
-export interface Finding {
+/** The cached result of examining a repository. It stays valid until the repository has another commit. */
+export interface Examination {
   readonly survey: SurveyResult;
   readonly problem?: RepositoryProblem;
 }
@@ -79,7 +79,7 @@ export interface PlanOptions {
   /** Whether an operator has asked for the plan and will confirm it. Otherwise, the hub applies it unattended. */
   readonly isRequested: boolean;
   /** By clone address. Planning updates them. */
-  readonly findings: Map<string, Finding>;
+  readonly examinations: Map<string, Examination>;
   readonly progress: Progress;
   readonly signal: AbortSignal;
 }
@@ -103,6 +103,34 @@ export const createTakenError = (project: string): HubError =>
 function describeLoss({ retired, replaces, settings: { project } }: MirrorPreview): string | undefined {
   if (retired.length > 0) return `retire ${pluralize(retired.length, 'entry', 'entries')} of ${project}`;
   return replaces && `revoke the ${replaces} of the share job in ${project}`;
+}
+
+/** Sorts new repositories by what examining them found. If two want the same project name, the first gets it. */
+function sortByOutcome(
+  organization: Organization,
+  repositories: readonly Repository[],
+  outcomes: ReadonlyMap<Repository, Outcome>,
+): { additions: Addition[]; problems: RepositoryProblem[]; emptyNames: string[] } {
+  const additionsByProject = new Map<string, Addition>();
+  const problems: RepositoryProblem[] = [];
+  const emptyNames: string[] = [];
+  for (const repository of repositories) {
+    const outcome = outcomes.get(repository);
+    if (outcome === undefined) {
+      emptyNames.push(repository.name);
+      continue;
+    }
+    if (!('settings' in outcome)) {
+      problems.push(outcome);
+      continue;
+    }
+
+    const { project } = outcome.settings;
+    if (additionsByProject.has(project))
+      problems.push(describeFailure(organization, repository.name, createTakenError(project)));
+    else additionsByProject.set(project, { repository, preview: outcome });
+  }
+  return { additions: [...additionsByProject.values()], problems, emptyNames };
 }
 
 class Planner {
@@ -160,25 +188,8 @@ class Planner {
     const outcomes = await this.examineAll(newcomers, names);
     options.signal.throwIfAborted();
 
-    // Sort them by outcome. If two want the same project name, the first gets it.
-    const additions = new Map<string, Addition>();
-    const problems: RepositoryProblem[] = [];
-    for (const repository of newcomers) {
-      const outcome = outcomes.get(repository);
-      if (outcome === undefined) {
-        leftOut.empty.push(repository.name);
-        continue;
-      }
-      if (!('settings' in outcome)) {
-        problems.push(outcome);
-        continue;
-      }
-
-      const { project } = outcome.settings;
-      if (additions.has(project))
-        problems.push(describeFailure(organization, repository.name, createTakenError(project)));
-      else additions.set(project, { repository, preview: outcome });
-    }
+    const { additions, problems, emptyNames } = sortByOutcome(organization, newcomers, outcomes);
+    leftOut.empty = emptyNames;
 
     // The mirrors that stay may gain guides or images.
     const selection = repositories.filter((repository) => findOmission(repository) === undefined);
@@ -193,7 +204,7 @@ class Planner {
       repositoryCount: repositories.length,
       hiddenCount,
       selection,
-      additions: [...additions.values()],
+      additions,
       changes,
       leftOut,
       problems,
@@ -250,12 +261,12 @@ class Planner {
 
   private listRepositories(): Promise<Listing> {
     const { organization } = this;
-    const known = new Map<number, string>();
+    const mirroredNames = new Map<number, string>();
     for (const { url, member } of this.mirrors.context.mirrors.all) {
       if (member?.organization === organization.url && member.pause !== 'missing')
-        known.set(member.id, getRepositoryName(organization, url));
+        mirroredNames.set(member.id, getRepositoryName(organization, url));
     }
-    return new HostClient(organization, this.token, this.options.signal).listRepositories(known);
+    return new HostClient(organization, this.token, this.options.signal).listRepositories(mirroredNames);
   }
 
   /** The mirrors that an operator may take over, because their node seems to be gone. */
@@ -270,11 +281,11 @@ class Planner {
     names: ProjectNames,
   ): Promise<ReadonlyMap<Repository, Outcome>> {
     const { organization } = this;
-    const { findings, progress } = this.options;
+    const { examinations, progress } = this.options;
     // A rate limit may end a listing early. If the repositories that had nothing last time came first, they could use
     // up the limit every time, and the others would never be reached.
     const getRank = ({ name }: Repository): number =>
-      Number(findings.get(getCloneUrl(organization, name))?.survey.isProject === false);
+      Number(examinations.get(getCloneUrl(organization, name))?.survey.isProject === false);
     const sorted = [...repositories].sort((a, b) => getRank(a) - getRank(b));
     const outcomes = await progress.map(sorted, (repository) =>
       names
@@ -287,17 +298,17 @@ class Planner {
   /** Surveys a repository's tip, and previews its mirror if it has anything to publish. */
   private async examine(repository: Repository, names: ProjectNames): Promise<Outcome> {
     const { mirrors, organization, token } = this;
-    const { findings, isRequested, signal } = this.options;
+    const { examinations, isRequested, signal } = this.options;
     const { id, name, defaultBranch } = repository;
     if (repository.isUnreadable === true) return { name, message: describeUnreadable(token) };
     if (defaultBranch === undefined) return undefined;
 
     const url = getCloneUrl(organization, name);
-    const previous = findings.get(url);
+    const previous = examinations.get(url);
     const survey = await surveyRepository(mirrors.context, { url, token }, defaultBranch, previous?.survey, signal);
     // A preview downloads the history. So while the commit is the same, an unattended run repeats the last problem.
     if (survey === previous?.survey && previous.problem !== undefined && !isRequested) return previous.problem;
-    findings.set(url, { survey });
+    examinations.set(url, { survey });
 
     // Pass `--guides` on, but never `--no-guides`. That would become the mirror's own setting, and stay in effect if
     // the operator later turned guides on for the organization.
@@ -334,12 +345,12 @@ class Planner {
         name,
         message: `Mirroring it would ${loss}. To confirm that: ${shellCommand`ctx hub mirror ${url}`}`,
       };
-      findings.set(url, { survey, problem });
+      examinations.set(url, { survey, problem });
       return problem;
     } catch (error) {
       const problem = describeFailure(organization, name, error);
       // Remember a problem that trying again wouldn't solve.
-      if (problem.code === undefined || problem.code === 'too_large') findings.set(url, { survey, problem });
+      if (problem.code === undefined || problem.code === 'too_large') examinations.set(url, { survey, problem });
       return problem;
     }
   }

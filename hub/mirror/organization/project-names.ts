@@ -1,4 +1,7 @@
-/** The names that an organization's repositories can get as projects, during one plan. */
+/**
+ * Tracks the project names while `plan.ts` plans an organization's mirrors, so that no two repositories get the same
+ * one. A repository's default name is the last part of its path: `docs` for `data/docs`.
+ */
 
 import path from 'node:path';
 import { groupBy } from '../../../core/base/group-by';
@@ -36,6 +39,7 @@ export class ProjectNames {
     return queue.run(work);
   }
 
+  /** Finds a project with this repository's name whose mirror may be taken over, because its node seems to be gone. */
   findOrphan(repository: Repository): string | undefined {
     return [this.findFallback(repository), getDefaultName(repository)].find(
       (name) => name !== undefined && this.orphans.has(name) && !this.planned.has(name),

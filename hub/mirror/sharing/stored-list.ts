@@ -9,7 +9,7 @@
 
 import { SerialQueue } from '../../../core/base/serial-queue';
 import { nodeDisk } from '../../data-dir/disk';
-import { type ListFile, readMarkedList, writeListFile } from '../../data-dir/list-file';
+import { type ListFile, readListFile, writeListFile } from '../../data-dir/list-file';
 import { retryOnConflict } from '../../engine/shared-store';
 import type { SharedItem } from '../../state/shared-items';
 import type { SharedState } from './shared-state';
@@ -38,7 +38,7 @@ export class StoredList<Item> {
   private readonly writes = new SerialQueue();
 
   readonly load = loadOnce(async () => {
-    const { items, isCopy } = await readMarkedList(this.kind.file, nodeDisk, this.state.dataDir);
+    const { items, isCopy } = await readListFile(this.kind.file, nodeDisk, this.state.dataDir);
     this.items = items;
     this.fileItems = items;
     this.isCopy = isCopy && this.state.engine.nodeId !== undefined;

@@ -227,7 +227,7 @@ export function splitRecord(text: string, settings: readonly LabeledPart[] = [])
 }
 
 /**
- * Returns short lines near the top that may hold metadata, such as `_Accepted on 20 Oct 2020 by the platform team_`.
+ * Returns short lines near the top that may have metadata, such as `_Accepted on 20 Oct 2020 by the platform team_`.
  */
 const listShortLines = (body: string): readonly string[] =>
   body
@@ -237,7 +237,7 @@ const listShortLines = (body: string): readonly string[] =>
     .filter((line) => line.length <= 80 && line.split(/\s+/).length <= 10);
 
 /**
- * Finds a decision's date. If the part that holds the date contains nothing else, also returns that part.
+ * Finds a decision's date. If the part with the date contains nothing else, also returns that part.
  * @param pathNames the file and folder names, which may contain the date
  */
 function findDecisionDate({ title = '', parts, body }: RecordParts, pathNames: readonly string[]) {

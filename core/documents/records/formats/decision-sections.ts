@@ -33,7 +33,7 @@ export function groupDecisionParts(section: Section): Section {
   const isLog = section.title === '' || isLogTitle(section.title);
 
   // The next decision starts where the first field comes again. But one record may also have two sections for the same
-  // field, such as Context and Problem, so another name for the field counts only in a log.
+  // field, such as Context and Problem, so another name for the field is accepted only in a log.
   const repeatsFirstField = ({ title }: Section, index: number): boolean => {
     if (!isStandardFieldName(title) || classifyFieldName(title) !== firstFieldName) return false;
     const isSameName = normalizeFieldName(title) === normalizeFieldName(firstName);

@@ -255,7 +255,7 @@ function findWideTableStatus({ lines }: Paragraph): string | undefined {
   const listsOtherThings = header.some((name) => /option|alternative|decision|^\W*(?:adr|record)\W*$/i.test(name));
   if (!listsOtherThings && classifyStatusText(columnStatus ?? '') !== undefined) return columnStatus;
 
-  // Below the header, a row that starts with the label holds a status, even if its word is unknown.
+  // Below the header, a row that starts with the label has a status, even if its word is unknown.
   if (!hasValueColumn) return undefined;
   const labeledRow = rows.slice(1).find(([name = '']) => classifyFieldName(name) === 'status');
   return labeledRow?.[1];

@@ -73,10 +73,10 @@ export const isImportable = (file: string): boolean =>
 export const isUnsupportedFormat = (file: string): boolean =>
   /\.(?:txt|rtf|docx?|odt|pdf|html?|org|textile|wiki|pages)$/i.test(file);
 
-/** Matches folders that hold samples or templates, even inside a folder of decision records. */
+/** Matches folders with samples or templates, even inside a folder of decision records. */
 export const SAMPLE_FOLDER =
   /(?:^|\/)(?:[._]*(?:(?:tests?[-_])?fixtures?|test[-_]?data|samples?|templates?)_*|node_modules|\.context)\//i;
-/** Matches folders that hold copies and third-party content. */
+/** Matches folders with copies and third-party content. */
 const VENDORED_FOLDER = /(?:^|\/)(?:vendor|third[-_]party|dist|build|(?=[^/]*\{\{)[^/]+)\//i;
 /** Matches folders that may have their own instruction files, but whose decision records are only test data. */
 const TEST_FOLDER =

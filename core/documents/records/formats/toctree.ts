@@ -11,7 +11,7 @@ function writeEntry(entry: string): string {
   const start = entry.endsWith('>') ? entry.lastIndexOf('<') : -1;
   const target = start === -1 ? entry : entry.slice(start + 1, -1);
   const label = entry.slice(0, Math.max(0, start)).trim() || target;
-  // A glob stands for pages that only the site generator knows.
+  // A glob refers to pages that only the site generator knows.
   const isGlob = /[*?[]/.test(target) && !target.includes('://');
   return isGlob ? writeCodeSpan(entry) : writeLink(label.replaceAll(/[[\]]/g, '\\$&'), target);
 }

@@ -1,4 +1,4 @@
-/** Finds what stands between a block's start and its end. */
+/** Finds the text between a block's start and its end. */
 
 import type { DialectLexer } from './dialect';
 

@@ -1,5 +1,5 @@
 /**
- * Reads MDX components, such as `<Aside type="caution">` and `<TabItem label="npm">`, and HTML that holds Markdown.
+ * Reads MDX components, such as `<Aside type="caution">` and `<TabItem label="npm">`, and HTML around Markdown.
  *
  * The bounds in the patterns, such as `{0,1000}`, aren't part of MDX. They limit how far a pattern searches in a tag
  * that never ends, so that such a page can't make the lexer slow.
