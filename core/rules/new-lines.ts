@@ -19,8 +19,8 @@ const CONTEXT_WINDOWS = [32, 16, 8, 4, 2, 1]
   .concat([[0, 0]]);
 
 /**
- * Returns the findings in the current file that have no counterpart in the previous one. If a line appeared once before and now
- * appears twice, the surrounding lines determine which copy is the original.
+ * Returns the findings in the current file that have no counterpart in the previous one. If a line appeared once before
+ * and now appears twice, the surrounding lines determine which copy is the original.
  * @param getKey returns the same key for findings that are interchangeable
  */
 export function findAddedFindings<T extends { readonly line: number }>(

@@ -91,7 +91,7 @@ export class CommitWatch {
     this.confirmApplied();
 
     // A node that keeps up has only the newest check open, and needn't decode its entries again.
-    if (this.openChecks.length > 1 && this.holdsOnlyHarmlessUpTo(check)) this.freshness.confirmAccess(moment);
+    if (this.openChecks.length > 1 && this.hasOnlyHarmlessUpTo(check)) this.freshness.confirmAccess(moment);
   }
 
   /**
@@ -102,14 +102,14 @@ export class CommitWatch {
   private async askMajority(moment: Moment): Promise<void> {
     const infos = await this.peerMonitor.requestInfos();
     const { voters } = this.replica.status().configuration;
-    const heldLogs = infos.filter(
-      ({ node, last }) => voters.includes(node) && last !== undefined && this.holdsOnlyHarmlessUpTo(last),
+    const coveredNodes = infos.filter(
+      ({ node, last }) => voters.includes(node) && last !== undefined && this.hasOnlyHarmlessUpTo(last),
     );
-    if (heldLogs.length > voters.length / 2) this.freshness.confirmAccess(moment);
+    if (coveredNodes.length > voters.length / 2) this.freshness.confirmAccess(moment);
   }
 
   /** Whether this node's log reaches the position, and all of its unapplied entries up to there are harmless. */
-  private holdsOnlyHarmlessUpTo(position: LogPosition): boolean {
+  private hasOnlyHarmlessUpTo(position: LogPosition): boolean {
     return this.replica.listUnapplied(position)?.every((entry) => this.isHarmless(entry)) === true;
   }
 

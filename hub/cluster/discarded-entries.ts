@@ -38,7 +38,7 @@ const hasText = ({ content }: RejectedLine): boolean => typeof content === 'stri
 export class RejectedEntries {
   private timer: NodeJS.Timeout | undefined;
   private isClosed = false;
-  private pendingSettle: Promise<void> = Promise.resolve();
+  private runningMove: Promise<void> = Promise.resolve();
   /** Serializes changes to the pending-entries and rejected-entries files. */
   private readonly fileQueue = new SerialQueue();
   /**
@@ -62,7 +62,7 @@ export class RejectedEntries {
   start(isCaughtUp: () => Promise<boolean>): void {
     this.isCaughtUp = isCaughtUp;
     // The previous run may have left pending entries.
-    this.settleLater();
+    this.scheduleMove();
   }
 
   /** Saves the entries durably. Don't remove them from the Raft log until the returned promise resolves. */
@@ -82,7 +82,7 @@ export class RejectedEntries {
       ...rejectionFields,
     }));
     await this.fileQueue.run(() => appendValues(pendingPath(this.folder), lines));
-    this.settleLater();
+    this.scheduleMove();
   }
 
   /** Counts the rejected entries that have neither been published since, nor erased. */
@@ -99,11 +99,11 @@ export class RejectedEntries {
     return this.lastCount.keys.length;
   }
 
-  private settleLater(): void {
+  private scheduleMove(): void {
     if (this.isClosed) return;
     clearTimeout(this.timer);
     this.timer = setTimeout(() => {
-      this.pendingSettle = this.settle().catch((error: unknown) => this.handleError(error));
+      this.runningMove = this.moveIfCaughtUp().catch((error: unknown) => this.handleError(error));
     }, SETTLE_MS);
   }
 
@@ -113,16 +113,16 @@ export class RejectedEntries {
     const message = `Could not save rejected entries yet: ${error.message}`;
     if (message !== this.errorMessage) this.warn(message);
     this.errorMessage = message;
-    this.settleLater();
+    this.scheduleMove();
   }
 
-  private async settle(): Promise<void> {
+  private async moveIfCaughtUp(): Promise<void> {
     const { saveCount } = this;
     if ((await readRejectedLines(pendingPath(this.folder))).length === 0) return;
     const isCaughtUp = await this.isCaughtUp();
     await this.fileQueue.run(async () => {
       if (isCaughtUp && this.saveCount === saveCount) await this.moveRejected();
-      else this.settleLater();
+      else this.scheduleMove();
     });
   }
 
@@ -148,6 +148,6 @@ export class RejectedEntries {
   async close(): Promise<void> {
     this.isClosed = true;
     clearTimeout(this.timer);
-    await this.pendingSettle;
+    await this.runningMove;
   }
 }

@@ -1,4 +1,7 @@
-/** A JSON file in which a node copies a part of the hub's state, in case a rollback or a restore of the database loses it. */
+/**
+ * A JSON file in which a node copies a part of the hub's state, in case a rollback or a restore of the database loses
+ * it.
+ */
 
 import path from 'node:path';
 import * as z from 'zod';

@@ -1,4 +1,4 @@
-/** Names a hub process on PostgreSQL across restarts, so that it keeps its mirrors. */
+/** Gives a hub process that uses PostgreSQL an ID that stays the same across restarts, so that it keeps its mirrors. */
 
 import { randomUUID } from 'node:crypto';
 import os from 'node:os';
@@ -9,7 +9,10 @@ import { readWholeFile, replaceWholeFile } from './durable-file';
 
 export const NODE_ID_LENGTH = 12;
 
-/** A copy of the data directory is another node, so the result also depends on where it is. */
+/**
+ * Returns the node's ID, and creates its file at the first start. The ID also depends on the host and the path, so that
+ * a copy of the data directory becomes another node.
+ */
 export async function openNodeId(disk: Disk, dataDir: string): Promise<string> {
   const file = path.join(dataDir, 'node.id');
   let seed = await readWholeFile(disk, file);

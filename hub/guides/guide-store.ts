@@ -98,7 +98,8 @@ export class GuideStore {
 
   /**
    * Applies the changes since {@link describe}, and indexes only the changed guides. Call it even if a project has no
-   * guides, because it counts as unsearched until then. It does nothing for a project that {@link setProjects} left out.
+   * guides, or searches report that they couldn't search it. It does nothing for a project that {@link setProjects}
+   * left out.
    * @throws HubError `io_failed`, after which the project has no index
    */
   apply(project: string, changes: GuideChanges): Promise<void> {
@@ -131,7 +132,7 @@ export class GuideStore {
     return removal.finally(() => this.removals.delete(removal));
   }
 
-  /** Deletes a project's index, which then counts as unsearched. */
+  /** Deletes a project's index. Searches then report that they couldn't search the project. */
   discard(project: string): Promise<void> {
     return this.enqueue(project, async () => {
       this.indexedProjects.delete(project);

@@ -1,4 +1,7 @@
-/** Rules out guides for a phrase by their terms, because reading every guide of an organization takes seconds. */
+/**
+ * Narrows down the guides that may contain a quoted phrase, from their indexed terms alone. Only those are then read,
+ * because reading every guide of an organization takes seconds.
+ */
 
 import type { GuideCorpus } from '../../core/reading/search/guide-candidates';
 import { listPositions } from '../../core/reading/search/rank';

@@ -24,7 +24,7 @@ import { createSecret, openCertificate, openHubKey, writeSecret } from '../netwo
 import { openAdminToken, watchAdminToken } from './admin-token';
 import { createBootstrapView } from './bootstrap-server';
 import { watchCertificate, watchDisk } from './health-checks';
-import { chooseHost, type ExposureOptions, isOnlyHere, recordStart, watchLockout } from './network-exposure';
+import { chooseHost, type ExposureOptions, isOnlyHere, saveStartOptions, watchLockout } from './network-exposure';
 import { type OpenedEngine, openEngine } from './open-engine';
 import type { RunningHubDeps } from './running-hub';
 
@@ -193,7 +193,7 @@ async function openHub(options: StartOptions, addCleanup: (step: CleanupStep) =>
   const port = await hub.listen(host, config.port);
   const { address } = hub;
   audit.note('hub_start', { version, address, protections: config.protections.join(' ') });
-  const savedStart = await recordStart(deps, port, options);
+  const savedStart = await saveStartOptions(deps, port, options);
   if (isOnlyOnThisMachine) await watchLockout(deps, port, savedStart, options);
   await saveEndpoint({ address, port, only_here: isOnlyOnThisMachine });
 

@@ -1,4 +1,7 @@
-/** Decides whether a starting hub opens to the network, records how it started, and notices a lockout. */
+/**
+ * Decides whether a starting hub listens on the network, and saves its options for the next start. It also raises an
+ * alert for a "lockout": a hub that listens only on this machine, although it has users on others.
+ */
 
 import { getErrorMessage } from '../../core/base/errors';
 import { describeLockout, formatReopenAdvice, LOCKOUT_ALERT } from '../../core/machine/local-hub/private-hub';
@@ -44,7 +47,7 @@ export function isOnlyHere({ config, openedEngine }: RunningHubDeps, host: strin
 }
 
 /** Saves the options of a background start for the next one, and returns them. */
-export async function recordStart(
+export async function saveStartOptions(
   { config, version }: RunningHubDeps,
   port: number,
   { background, onNotice }: ExposureOptions,

@@ -1,4 +1,7 @@
-/** `entries.vectors`, which saves embedding every entry and guide again after a restart. Vectors are keyed by a hash of their text. */
+/**
+ * Stores the vectors for semantic search in `entries.vectors`, a SQLite file, so that the model needn't process every
+ * entry and guide again after a restart. A vector is looked up by the hash of its text.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';

@@ -10,7 +10,7 @@ import { randomBytes } from 'node:crypto';
 import type { MirrorSource, ReaderNote } from '../../core/model/protocol/mirror';
 import { isRepositoryClient } from '../../core/model/protocol/roles';
 import { executeCommand } from '../engine/log-engine';
-import { hasSameNotes, hasSameSharing, PASS_RECORD_INTERVAL_MS } from '../state/mirrors';
+import { hasSameNotes, hasSameSharing, PASS_REPORT_INTERVAL_MS } from '../state/mirrors';
 import type { ClientRecord, SharedPass } from '../state/records';
 import type { ClientIdentity } from './authenticator';
 import type { HubContext } from './hub-context';
@@ -117,7 +117,7 @@ export class MirrorAdmin {
     const mirror = engine.clients.findMirror(project);
     if (mirror?.id !== epoch) return;
     const { has_failed = false, succeeded_at = '', commit: lastCommit, has_guides = false } = mirror.last_pass ?? {};
-    const isRecent = Math.abs(Date.now() - Date.parse(succeeded_at)) < PASS_RECORD_INTERVAL_MS;
+    const isRecent = Math.abs(Date.now() - Date.parse(succeeded_at)) < PASS_REPORT_INTERVAL_MS;
     const guides = this.publishesGuides(project);
     const held = readerNotes ?? mirror.last_pass?.held ?? [];
 

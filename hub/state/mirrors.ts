@@ -14,10 +14,10 @@ import { LINK_DIGEST } from './links';
 import type { ClientRecord, SharedPass } from './records';
 import { MIRROR_PREFIX, type SharedItem } from './shared-items';
 
-/** How often an idle mirror's success is stored. Each time rewrites the client table. */
-export const PASS_RECORD_INTERVAL_MS = 5 * 60_000;
+/** How often an idle mirror's success is stored. Storing it rewrites the whole client table. */
+export const PASS_REPORT_INTERVAL_MS = 5 * 60_000;
 /** A mirror that has been silent for this long has stopped, or its node has. */
-const STALE_AFTER_MS = 3 * PASS_RECORD_INTERVAL_MS;
+const STALE_AFTER_MS = 3 * PASS_REPORT_INTERVAL_MS;
 
 export type MirrorRecord = ClientRecord & { readonly mirror: MirrorSource };
 
@@ -107,7 +107,7 @@ export const hasSameNotes = ({ last_pass }: MirrorRecord, notes: readonly Reader
 export const hasSameSharing = ({ last_pass }: MirrorRecord, shared: SharedPass | undefined): boolean =>
   JSON.stringify(last_pass?.shared) === JSON.stringify(shared);
 
-/** Records how a pass ended. A failure keeps the last success. */
+/** Stores how a pass (one update of a mirror) ended. A failure keeps the time of the last success. */
 export function withPass(table: ClientTable, command: CommandFields<'mirror_pass'>): ClientTable | HubError {
   const mirror = findMirror(table, command.project);
   if (mirror === undefined) return table;

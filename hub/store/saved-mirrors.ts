@@ -1,4 +1,7 @@
-/** Gathers a hub's mirrors, organizations and holds for a backup or a restore, from all of its nodes. */
+/**
+ * Gathers a hub's mirrors, organizations and guide holds (reasons to keep a guide from readers) for a backup or a
+ * restore. In a cluster, these are the "shared items" in the client table. A single hub has them in files.
+ */
 
 import { hasLogin, hideLogins } from '../../core/machine/git/remote-url';
 import type { Disk } from '../data-dir/disk';

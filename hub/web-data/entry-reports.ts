@@ -12,10 +12,10 @@ import type { ReadFilter } from '../../core/model/protocol/read-access';
 import type { EntryDetail, EntryField, WarningRow } from '../../core/model/protocol/web-api';
 import { selectReferencedEntry, toEntryLink } from './index-queries';
 
-export const toWarningRows = (sql: Sqlite, reports: EntryReports, reader: ReadFilter): readonly WarningRow[] =>
+export const toWarningRows = (sql: Sqlite, reports: EntryReports, readFilter: ReadFilter): readonly WarningRow[] =>
   getWarnings(reports).map(({ label, text, replacement }) => {
     const referencedEntry =
-      replacement && selectReferencedEntry(sql, { origin: replacement.project, id: replacement.id }, reader);
+      replacement && selectReferencedEntry(sql, { origin: replacement.project, id: replacement.id }, readFilter);
     return {
       label,
       text,
@@ -31,13 +31,13 @@ export const toLinkedParts = (
   sql: Sqlite,
   field: EntryField,
   origin: string,
-  reader: ReadFilter,
+  readFilter: ReadFilter,
 ): EntryField['parts'] =>
   splitAtReferences(field.name, field.text, (reference) => {
     const referencedEntry = selectReferencedEntry(
       sql,
       { origin: reference.origin ?? origin, id: reference.id },
-      reader,
+      readFilter,
     );
     return referencedEntry && toEntryLink(referencedEntry);
   });

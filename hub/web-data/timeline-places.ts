@@ -1,4 +1,8 @@
-/** Finds the entries that the timeline leaves out, or doesn't list at their newest version. See `core/model/lifecycle/news.ts`. */
+/**
+ * Finds the exceptions to the order of the web UI's timeline, which lists each entry at its newest version. An entry is
+ * `ended` if it is left out, as an expired draft is. It is `moved` if it is listed at another position, as when its
+ * newest version isn't news (see `core/model/lifecycle/news.ts`).
+ */
 
 import { HOUR_MS } from '../../core/base/units';
 import { REPEAT_CONDITION } from '../../core/machine/cache-db/feed-conditions';
@@ -11,7 +15,7 @@ const selectSequences = (sql: Sqlite, clauses: string): number[] =>
   sql.all(`select sequence from entries ${clauses}`).map(({ sequence }) => Number(sequence));
 
 export class TimelinePlaceFinder {
-  private key = '';
+  private cacheKey = '';
   private places: TimelinePlaces = { ended: [], moved: new Map() };
 
   /** Returns the exceptions. They are cached for up to an hour, so a draft's expiry may take that long to show. */
@@ -24,8 +28,8 @@ export class TimelinePlaceFinder {
     );
     const nowMs = Date.now();
     const stateKey = computeStateKey(sql, Math.max(drafts.at(-1) ?? 0, lastClaim));
-    const key = [Math.floor(nowMs / HOUR_MS), stateKey, drafts].join();
-    if (key === this.key) return this.places;
+    const cacheKey = [Math.floor(nowMs / HOUR_MS), stateKey, drafts].join();
+    if (cacheKey === this.cacheKey) return this.places;
 
     const source = new CachedVersions(sql, { nowMs });
     const repeats = selectSequences(sql, `indexed by repeats where ${REPEAT_CONDITION} and newest is null`);
@@ -40,7 +44,7 @@ export class TimelinePlaceFinder {
     }
 
     this.places = { ended, moved };
-    this.key = key;
+    this.cacheKey = cacheKey;
     return this.places;
   }
 }

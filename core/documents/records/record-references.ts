@@ -1,4 +1,8 @@
-/** Reads the ways in which one decision record refers to another: by link, file name, number or title. */
+/**
+ * Parses the references with which one decision record names others: a link, a file's name, a number or a title. In
+ * "Supersedes ADR 3 and [Use SOAP](0004-soap.md)", `replacement-claims.ts` passes the text after the verb, and gets two
+ * references. `reference-index.ts` then looks up the records.
+ */
 
 import { LEAD_IN } from '../../model/fields/replacement-limits';
 import type { LinkResolver } from './formats/rewrite-links';
@@ -81,7 +85,7 @@ function readReference(text: string, links: LinkResolver, isExplicit: boolean): 
   const [numberText, , series, digits = ''] = PLAIN_NUMBER.exec(text) ?? [];
   if (numberText === undefined) return undefined;
 
-  // `0012` and `ADR 12` are references anywhere. `12` and `OPS-12` count only where a reference is expected.
+  // `0012` and `ADR 12` are references anywhere. `12` and `OPS-12` are only where a reference is expected.
   const isReference =
     series === undefined
       ? /^0\d\d/.test(digits) || (isExplicit && AFTER_BARE_NUMBER.test(text.slice(numberText.length)))

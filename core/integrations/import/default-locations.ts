@@ -1,4 +1,7 @@
-/** Tells from a path alone whether an import would take a file, for the ignored files that it doesn't read. */
+/**
+ * Tells from a path alone whether an import would take a file, such as `docs/adr/0001-utc.md` or `AGENTS.md`. That is
+ * needed for ignored files, which the import doesn't read.
+ */
 
 import { isAgentInstructions } from '../../documents/records/formats/source-locations';
 import {

@@ -69,15 +69,17 @@ const removeStatusLines = (status: string, isRemoved: (line: string) => boolean)
     .trim();
 
 /** Starts the status with the reference. Dates, reasons and other successors stay. */
-function markSuperseded(input: EntryInput, successor: Linked, claims: readonly Claim[]): EntryInput {
-  const ownClaims = claims.filter(({ targets }) => targets.length === 1 && targets[0] === successor);
-  const { fields } = removeClaims(input, ownClaims);
+function writeSupersededStatus(input: EntryInput, successor: Linked, claims: readonly Claim[]): EntryInput {
+  const successorClaims = claims.filter(({ targets }) => targets.length === 1 && targets[0] === successor);
+  const { fields } = removeClaims(input, successorClaims);
 
   const isOutdated = (line: string): boolean =>
     SINGLE_WORD.test(line) && ['current', 'proposed'].includes(classifyStatusText(line) ?? '');
   const rest = removeStatusLines(fields['status'] ?? '', isOutdated);
 
-  const leadingClaim = ownClaims.find(({ text }) => text !== '' && rest.toLowerCase().startsWith(text.toLowerCase()));
+  const leadingClaim = successorClaims.find(
+    ({ text }) => text !== '' && rest.toLowerCase().startsWith(text.toLowerCase()),
+  );
   const suffix = leadingClaim === undefined ? `\n\n${rest}` : rest.slice(leadingClaim.text.length);
   return { ...input, fields: { ...fields, status: formatSupersededStatus(successor.input) + suffix } };
 }
@@ -87,7 +89,7 @@ function markSuperseded(input: EntryInput, successor: Linked, claims: readonly C
  * moving those lines to a "Proposed change" field.
  * @returns `undefined` if the record is also obsolete for another reason
  */
-function markPending(input: EntryInput, claims: readonly Claim[]): EntryInput | undefined {
+function writeProposedChange(input: EntryInput, claims: readonly Claim[]): EntryInput | undefined {
   const movedLines = new Set<string>();
   const takeClaimLines = (value: string): string =>
     removeStatusLines(value, (line) => {
@@ -126,11 +128,11 @@ function addPredecessors({ input, resolvedClaims: claims, predecessors }: Linked
 function writeLinks(record: Linked, notices: ImportNotice[]): EntryInput {
   const input = addPredecessors(record);
   const claims = listRetiringClaims(record);
-  if (record.successor !== undefined) return markSuperseded(input, record.successor, claims);
+  if (record.successor !== undefined) return writeSupersededStatus(input, record.successor, claims);
 
   const notice = describePendingSuccessor(record);
   if (notice === undefined) return input;
-  const pending = markPending(input, claims);
+  const pending = writeProposedChange(input, claims);
   if (pending === undefined) return input;
   notices.push({ source: record.source, text: notice, needsReview: true });
   return pending;
@@ -175,14 +177,14 @@ export function linkReplacements(inputs: readonly InputFromSource[]): {
     const others = [...record.predecessors, ...record.candidates];
     if (record.successor !== undefined) others.push(record.successor);
     // `Source` stays the last field.
-    const { source: ownSource = '', ...otherFields } = input.fields;
+    const { source: sourceField = '', ...otherFields } = input.fields;
     return {
       ...sourceInput,
       // What earlier versions imported lacks the references, so it doesn't count as the same text.
       previousInput: undefined,
       legacyInput: undefined,
       unlinkedInput: record.input,
-      input: cleanInput({ ...input, fields: { ...otherFields, source: ownSource } }),
+      input: cleanInput({ ...input, fields: { ...otherFields, source: sourceField } }),
       linkedSources: others.map(({ source }) => source),
     };
   });

@@ -1,4 +1,9 @@
-/** Matches the inputs from an import to the entries that earlier imports wrote. */
+/**
+ * Matches what an import has read from its source files (the "inputs") with the entries that the project already has. A
+ * repeated import then updates those entries, instead of adding copies. Start at `matchInputs`.
+ *
+ * A "guideline" is one instruction from a file such as `AGENTS.md`. It becomes a convention.
+ */
 
 import { groupBy } from '../../base/group-by';
 import { removeFormatting } from '../../model/context-files/formatting';
@@ -56,8 +61,9 @@ type InputMatch<E> =
   /** The input to write. It has the ID of the entry that it replaces, or else an unused ID. */
   | { readonly kind: 'write'; readonly sourceInput: SourceInput; readonly input: EntryInput };
 
-const toExactKey = ({ content }: { readonly content: string }): string => removeFormatting(content);
-const toLooseKey = ({ content }: { readonly content: string }): string =>
+const toExactText = ({ content }: { readonly content: string }): string => removeFormatting(content);
+/** Also leaves out the headings that a guideline was under, so that it matches the same guideline under others. */
+const toLooseText = ({ content }: { readonly content: string }): string =>
   removeFormatting(removeHeadingContext(content));
 
 /** The minimum title similarity for a guideline to count as a rewording of one that is gone from the same file. */
@@ -117,10 +123,10 @@ export function matchInputs<E extends ExistingEntry>(
   // 1. An entry with the same text stays as it is.
   const entriesByText = groupBy(
     entries.flatMap((entry) => [...new Set(entry.contents)].map((content) => ({ entry, content }))),
-    toExactKey,
+    toExactText,
   );
   const findByText = (content: string): readonly E[] | undefined =>
-    entriesByText.get(toExactKey({ content }))?.map(({ entry }) => entry);
+    entriesByText.get(toExactText({ content }))?.map(({ entry }) => entry);
   for (const sourceInput of inputs) {
     const { content, previousContent = content, legacyContent, input } = sourceInput;
     const sameTextEntries =
@@ -134,9 +140,9 @@ export function matchInputs<E extends ExistingEntry>(
   }
 
   // 2. The same guideline under another heading is a copy, unless the heading of the original was changed.
-  const entriesByLooseText = groupBy(entries, toLooseKey);
+  const entriesByLooseText = groupBy(entries, toLooseText);
   for (const sourceInput of listUnmatchedInputs()) {
-    const [entry] = entriesByLooseText.get(toLooseKey(sourceInput)) ?? [];
+    const [entry] = entriesByLooseText.get(toLooseText(sourceInput)) ?? [];
     if (entry === undefined) continue;
     const hasHeadings = removeHeadingContext(entry.content) !== entry.content;
     const isHeadingChanged = hasHeadings && entry.source === sourceInput.source && !claimedEntries.has(entry);
@@ -169,9 +175,9 @@ export function matchInputs<E extends ExistingEntry>(
     for (let suffix = 2; entriesById.has(sourceInput.input.id) && usedIds.has(id); suffix++)
       id = `${sourceInput.input.id}-${suffix}`;
     usedIds.add(id);
-    // Writing the first copy's input again makes it count as a duplicate.
-    const input = firstInputsByText.get(toLooseKey(sourceInput)) ?? { ...sourceInput.input, id };
-    firstInputsByText.set(toLooseKey(sourceInput), input);
+    // A text that occurs twice gets the first one's input, so that it is recognized as a duplicate when it is written.
+    const input = firstInputsByText.get(toLooseText(sourceInput)) ?? { ...sourceInput.input, id };
+    firstInputsByText.set(toLooseText(sourceInput), input);
     matches.set(sourceInput, { kind: 'write', sourceInput, input: { ...input } });
   }
 

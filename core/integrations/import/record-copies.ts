@@ -1,4 +1,8 @@
-/** Gives the copy of a decision record the facts that `core/documents/records` reads from the original. */
+/**
+ * Converts a decision record (an ADR) into an entry for an import. The import's parser splits the text into fields, and
+ * this corrects the title, number and status with what `readRecordFile` finds, so that the copy agrees with the
+ * original.
+ */
 
 import { findFencedCode, splitFence } from '../../base/code-fence';
 import { normalizeFieldName } from '../../documents/records/formats/field-names';
@@ -23,8 +27,8 @@ function correctStatus(
     .filter(Boolean)
     .join('\n\n');
   if (getDeclaredStage({ content }) === stage) return fields;
-  const { status: notes, ...otherFields } = fields;
-  return { status, ...(notes !== undefined && { 'status notes': notes }), ...otherFields };
+  const { status: oldStatus, ...otherFields } = fields;
+  return { status, ...(oldStatus !== undefined && { 'status notes': oldStatus }), ...otherFields };
 }
 
 /** Closes unclosed code blocks, which would swallow the entries below them in a `.context` file. */
@@ -58,6 +62,9 @@ function applyFacts(entry: ParsedEntry, facts: RecordFacts): ParsedEntry {
   };
 }
 
+/** Matches the name of the main file in a record's own folder, such as `README.md`. */
+const MAIN_FILE_NAME = /^(?:readme|index|adr|decision)\./i;
+
 /**
  * Converts a decision record to an entry that has the record's title, number and status.
  * @param parsed what `parseImportFile` makes of the file by its text alone
@@ -74,9 +81,7 @@ export function copyRecord(
 
   const folder = getParent(source);
   const isFolderRecord =
-    !isSerialName(getName(source)) &&
-    isSerialName(getName(folder)) &&
-    /^(?:readme|index|adr|decision)\./i.test(getName(source));
+    !isSerialName(getName(source)) && isSerialName(getName(folder)) && MAIN_FILE_NAME.test(getName(source));
   const name = getName(isFolderRecord ? folder : source);
   const isWhole = first?.key === '';
   if (!isWhole && (isLogName(name) || isTopicLogName(name) || isIndexFile(name))) return undefined;

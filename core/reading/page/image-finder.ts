@@ -1,4 +1,7 @@
-/** Finds the file that an image means, also if it was written for the project's website. */
+/**
+ * Finds the file that an image's address refers to, even if the address was written for the project's website. In
+ * `docs/setup.md`, `/img/flow.png` may be `static/img/flow.png`, because site generators serve that folder at the root.
+ */
 
 import { groupBy } from '../../base/group-by';
 import { lazy } from '../../base/lazy';
@@ -16,7 +19,7 @@ const ANTORA_PAGE = /^((?:.*\/)?modules)\/([^/]+)\/(?:pages|partials)\//;
 const PROJECT_ROOT: readonly string[] = [];
 
 /** Code hosts tell letter cases apart, but the machines on which many sites are built don't. */
-const toKey = (path: string): string => path.normalize().toLowerCase();
+const foldCase = (path: string): string => path.normalize().toLowerCase();
 
 /** Lists where a path leads from each of these folders, unless that is outside the project. */
 function resolveFrom(folders: readonly (readonly string[])[], path: string): string[] {
@@ -30,10 +33,10 @@ function resolveFrom(folders: readonly (readonly string[])[], path: string): str
 
 /** Lists where Antora would look: in the `images` folder of the page's module, or of the one in `module:flow.png`. */
 function listAntoraPaths(path: string, from: string): string[] {
-  const [, modules, ownModule] = ANTORA_PAGE.exec(from) ?? [];
+  const [, modules, pageModule] = ANTORA_PAGE.exec(from) ?? [];
   if (modules === undefined) return [];
 
-  const [, module = ownModule, name = ''] = /^(?:([\w-]+):)?(.*)$/s.exec(path) ?? [];
+  const [, module = pageModule, name = ''] = /^(?:([\w-]+):)?(.*)$/s.exec(path) ?? [];
   const folders = ['images', 'assets/images'].map((home) => `${modules}/${module}/${home}`.split('/'));
   return resolveFrom(folders, name);
 }
@@ -59,8 +62,8 @@ function listRelativePaths(path: string, from: string): string[] {
 
 export class ImageFinder {
   private readonly paths: ReadonlySet<string>;
-  private readonly getPathsByKey = lazy(() => groupBy([...this.paths], toKey));
-  private readonly getPathsByName = lazy(() => groupBy([...this.paths], (path) => toKey(path).split('/').at(-1)));
+  private readonly getPathsByFoldedPath = lazy(() => groupBy([...this.paths], foldCase));
+  private readonly getPathsByName = lazy(() => groupBy([...this.paths], (path) => foldCase(path).split('/').at(-1)));
 
   /**
    * @param paths the project's files
@@ -96,7 +99,7 @@ export class ImageFinder {
     for (const candidate of this.listCandidates(path, from)) {
       // The exact spelling comes before the others.
       if (this.paths.has(candidate)) byPath.push(candidate);
-      byPath.push(...(this.getPathsByKey().get(toKey(candidate)) ?? []));
+      byPath.push(...(this.getPathsByFoldedPath().get(foldCase(candidate)) ?? []));
     }
 
     // Only a wiki link is matched by name. For any other, a namesake might be the old copy of a deleted screenshot.
@@ -122,8 +125,8 @@ export class ImageFinder {
   }
 
   private listByName(name: string): readonly string[] {
-    const ending = toKey(`/${name}`);
+    const ending = foldCase(`/${name}`);
     const namesakes = this.getPathsByName().get(ending.split('/').at(-1)) ?? [];
-    return namesakes.filter((path) => toKey(`/${path}`).endsWith(ending));
+    return namesakes.filter((path) => foldCase(`/${path}`).endsWith(ending));
   }
 }

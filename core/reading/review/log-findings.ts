@@ -1,4 +1,7 @@
-/** Checks a decision log for numbers that are used twice, and for proposals that were forgotten. */
+/**
+ * Checks a project's decision records (ADRs) for numbers that are used twice, and for forgotten proposals. A proposal
+ * is "overtaken" if several later records of its series were accepted, and "forgotten" if it is also old enough.
+ */
 
 import { groupBy } from '../../base/group-by';
 import { DAY_MS } from '../../base/units';

@@ -18,7 +18,7 @@ export function countExpiredDrafts(
   const expired = candidates.filter(
     (entry) => entry.draft?.expired === true && !isListed(entry) && meetsFilters(entry),
   );
-  // Among so few entries, most words would seem to be misspelled.
+  // Turn off spelling corrections. Among so few entries, most words would seem to be misspelled.
   return expired.length === 0 ? 0 : searchInMemory({ ...text, words: [] }, expired).length;
 }
 

@@ -40,7 +40,8 @@ export function findBestLine({ entry, match, via }: Hit<SearchableEntry>): strin
     const termCount = new Set(findTerms(removeLineLabel(line))).size;
     const phraseCount = phrases.filter((phrase) => containsPhrases(`\n${line}`, [phrase])).length;
     // A phrase match outweighs all term matches combined.
-    if ((phraseCount - bestPhraseCount || termCount - bestTermCount) > 0 && isInformative(line)) {
+    const isBetter = phraseCount === bestPhraseCount ? termCount > bestTermCount : phraseCount > bestPhraseCount;
+    if (isBetter && isInformative(line)) {
       bestLine = line.trim();
       bestPhraseCount = phraseCount;
       bestTermCount = termCount;

@@ -3,7 +3,7 @@
 import type { Match } from './rank';
 import type { Sentence } from './sentences';
 
-/** Is shown in place of the rows, code or prose that a passage leaves out. */
+/** What a passage shows in place of the rows, code or prose that it leaves out. */
 export const GAP = '…';
 /** A passage gets this many rows even if they don't fit. */
 const MAX_NAMED_ROWS = 4;

@@ -1,4 +1,7 @@
-/** Tells when a search has found only entries that share a few words with the query. */
+/**
+ * Notices when a search's results only share a few words with the query, so that the user is warned that none may be
+ * relevant. A word's "weight" is higher the rarer it is.
+ */
 
 import { getTitle } from '../../model/entry/entry';
 import { toSingleLine } from '../../model/entry/untrusted-text';

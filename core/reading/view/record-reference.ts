@@ -1,4 +1,8 @@
-/** Tells which record a label or a path means. */
+/**
+ * Works out which decision record (ADR) a user means by a label such as `ADR-41`, or a path such as
+ * `adr/0041-queue.md`. Several records may fit, as when each service in a repository has an ADR 41, so this also has
+ * the ways to choose.
+ */
 
 import { countSharedFolders } from '../../base/shared-folders';
 import { fitsLabel, parseLabel, type RecordNumber, formatLabel } from '../../documents/records/number';
@@ -61,10 +65,9 @@ const DOCUMENT_FOLDER = /^\.?(?:docs?|documentation|architecture|design|adrs?|rf
  */
 export function getScopeDepth({ path = '' }: NamedRecord, file: string): number {
   const folders = path.split('/').slice(0, -1);
-  const scope = folders.slice(
-    0,
-    folders.findIndex((name) => DOCUMENT_FOLDER.test(name)),
-  );
+  // The part ends above the first folder such as `docs`. Without one, it ends above the record's folder.
+  const documentsIndex = folders.findIndex((name) => DOCUMENT_FOLDER.test(name));
+  const scope = documentsIndex === -1 ? folders.slice(0, -1) : folders.slice(0, documentsIndex);
   return file.startsWith(scope.map((name) => `${name}/`).join('')) ? scope.length : -1;
 }
 

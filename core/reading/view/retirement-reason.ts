@@ -1,4 +1,7 @@
-/** Finds the reason that an entry's status gives for its retirement. */
+/**
+ * Finds the reason that an entry's status gives for its retirement. "Deprecated: we moved to Kafka" gives "we moved to
+ * Kafka".
+ */
 
 import { decodeValue, outlineRecord } from '../../documents/records/writing/outline';
 import { locateStatuses } from '../../documents/records/writing/status-style';
@@ -14,7 +17,7 @@ import { findSuccessorReference } from '../../model/lifecycle/references';
 const MAX_STATUS_LENGTH = 1_000;
 const MAX_REASON_LENGTH = 240;
 
-/** Matches what stands between a status and its reason. */
+/** Matches what separates a status from its reason: a colon, a dash or "because". */
 const SEPARATOR = /: | [–—-] |,? because (?!of )/;
 
 /**

@@ -1,4 +1,4 @@
-/** What readers are told about a record's status, beyond its stage. */
+/** Finds what readers are told about a decision record's status, beyond its stage. `buildEntryView` calls this. */
 
 import type { LifecycleFields, RelatedEntry, Stage } from '../../model/entry/stage';
 import { toSingleLine } from '../../model/entry/untrusted-text';
@@ -13,7 +13,13 @@ interface RemarkedEntry extends Pick<LifecycleFields, 'successor'> {
   readonly stage: Stage;
 }
 
-/** @param replacements the entries that say that they replace it */
+/**
+ * Returns at most one of these:
+ * - `doubt`: the record isn't obsolete, but a sentence in it suggests that it is, or warns against it.
+ * - `rejection`: the record is obsolete without a successor, and says that it was rejected.
+ * - `retired_by`: only the successor says that the record is replaced, and the record itself doesn't.
+ * @param replacements the entries that say that they replace it
+ */
 export function describeStatus(
   { content, stage, successor }: RemarkedEntry,
   replacements: readonly RelatedEntry[],

@@ -1,4 +1,4 @@
-/** Compares the names of settings. */
+/** Recognizes a misspelled name of a rule's setting, such as `forbdi` for `forbid`. */
 
 /** Letter case, hyphens and underscores don't matter in a setting's name. */
 export const normalizeSettingKey = (key: string): string => key.toLowerCase().replaceAll(/[_-]/g, '');

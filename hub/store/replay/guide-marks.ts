@@ -1,4 +1,7 @@
-/** Replays what operators did to guides after a backup. */
+/**
+ * Repeats, during a restore, the hides, unhides and redactions of guides that operators made after the backup. They are
+ * read from the audit log.
+ */
 
 import { GUIDE_MARK, GUIDE_STATE } from '../../monitoring/audit-log';
 import { applyGuideMark, type GuideHold, guideMarkSchema } from '../../state/guide-holds';

@@ -39,7 +39,7 @@ export interface ParsedEntries {
 
 export const NO_ENTRIES: ParsedEntries = { entries: [], skippedTexts: [] };
 
-/** Makes keys unique, since a file may contain identical entries. */
+/** Makes the entries' `key`s unique by numbering the repeated ones, since a file may contain identical entries. */
 export function makeKeysUnique(entries: readonly ParsedEntry[]): readonly ParsedEntry[] {
   const countsByKey = new Map<string, number>();
   return entries.map((entry) => {

@@ -49,6 +49,9 @@ export const URL_START = /^(?:[a-z][a-z\d+.-]*:|\/\/|[^?#]*:\/\/)/i;
 export const decodePath = (destination: string): string =>
   unescape(unescapeDestination(destination.trim()).split(/[?#]/, 1)[0] ?? '');
 
+/** Matches the module's folder in `docs/modules/ROOT/pages/a.adoc`, up to the slash before the pages. */
+const ANTORA_MODULE = /^(?:.*\/)?modules\/[^/]+(?=\/pages\/)/;
+
 /**
  * Rewrites `[Use Go](0003-go.md)` as `Use Go (doc/adr/0003-go.md)`.
  * @param fileText the full file, which may contain link definitions
@@ -63,7 +66,7 @@ export function createLinkResolver(source: string, fileText: string, exists: (fi
   );
 
   // On an Antora site, links start at the module's `pages` folder, and images at its `images` folder.
-  const [module] = /^(?:.*\/)?modules\/[^/]+(?=\/pages\/)/.exec(source) ?? [];
+  const [module] = ANTORA_MODULE.exec(source) ?? [];
   const antoraFolders =
     module === undefined ? [] : ['pages', 'images', 'assets/images'].map((name) => `${module}/${name}`);
 

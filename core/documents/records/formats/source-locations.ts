@@ -20,11 +20,15 @@ const GUIDELINE_FILE = new RegExp(
   'i',
 );
 
+/** Whether a file is named like a guide for writing code, such as `style-guide.md` or `CONVENTIONS.md`. */
 export const isGuide = (file: string): boolean => new RegExp(`(?:^|/)(?:${GUIDE_NAMES})[^/]*$`, 'i').test(file);
 
 export const isGuidelineFile = (file: string): boolean => GUIDELINE_FILE.test(file);
 
-/** Whether the original ctx has moved entries to this file, as in `.context/decisions/money.md`. */
+/**
+ * Whether a file is in a "theme folder", such as `.context/decisions/money.md`, to which the original ctx moves
+ * entries.
+ */
 export const isInThemeFolder = (file: string): boolean =>
   /^\.context\/(?:decisions|learnings|conventions)\//.test(file);
 
@@ -66,6 +70,7 @@ export const isDecisionsTitle = (title: string): boolean =>
 
 export const isIndexFile = (name: string): boolean => /^(?:readme|index|summary|toc|contents)\.\w+$/i.test(name);
 
+/** Whether a file is Markdown, AsciiDoc or reStructuredText, by its extension. */
 export const isImportable = (file: string): boolean =>
   /\.(?:md|markdown|mdown|mkd|mdx|mdc|adoc|asciidoc|asc|rst|rest)$/i.test(file);
 
@@ -105,7 +110,7 @@ const AGENT_RULE_FOLDER = /^(?:[^/]+\/)*?\.(?:cursor\/rules|claude\/rules|github
 /** Returns the Cursor, Copilot or Claude Code folder that contains a file. ctx can use such rules in place. */
 export const getAgentRuleFolder = (file: string): string | undefined => AGENT_RULE_FOLDER.exec(file)?.[0];
 
-/** Whether a file holds instructions for this project's agents, as opposed to a sample or a third party's copy. */
+/** Whether a file has instructions for this project's agents, as opposed to a sample or a third party's copy. */
 export function isAgentInstructions(file: string): boolean {
   if (!AGENT_FILE.test(file) || CTX_RULES.test(file) || isManualPage(file)) return false;
   // Inside a folder of rules, a subfolder such as `build` or `tests` is a topic.

@@ -1,4 +1,4 @@
-/** Decodes a document as editors save it. */
+/** Turns the bytes of an ADR, a guide or an imported file into text, and evens out how different editors save it. */
 
 import { stripVTControlCharacters } from 'node:util';
 import { normalizeMarkerSpaces } from '../../../base/blocks';
@@ -26,6 +26,8 @@ export function decodeSource(bytes: Uint8Array): string {
 export const normalizeText = (text: string): string =>
   normalizeMarkerSpaces(toLf(text.replace(/^\uFEFF/, '')).replaceAll(/[\u2028\u2029]/g, '\n'));
 
+/** Matches `.. include:: ../README.rst`, `{% include setup.md %}`, or just a path such as `../README.md`. */
+const ONLY_POINTER = /^(?:(?:\.\. (?:md)?include::|include::|--8<--|\{[%{][# ]?include).*|[\w./-]+\.md)$/;
+
 /** Whether a page only includes another file, or is a symlink that was checked out as text. */
-export const isOnlyPointer = (text: string): boolean =>
-  /^(?:(?:\.\. (?:md)?include::|include::|--8<--|\{[%{][# ]?include).*|[\w./-]+\.md)$/.test(text.trim());
+export const isOnlyPointer = (text: string): boolean => ONLY_POINTER.test(text.trim());

@@ -6,19 +6,21 @@ import { capitalize } from '../../../model/fields/labels';
 /** Matches the team or area in a number such as `ADR-PAY-012` or `PAY-ADR-012`. */
 const TEAM_PREFIX = /^(?:[A-Z]{1,8}[-_])?((?:\*\*|\[)?(?:ADR|RFC))(?:[-_ ][A-Z]{1,8}){0,2}(?=[-_ ]?\d)/;
 /** Matches a number in bold or in brackets: `**ADR-12**` or `[ADR-12]`. */
-const MARKED_NUMBER = /^(?:\*\*|\[)((?:ADR|RFC)[-_ #]*\d{1,5}[.:]?)(?:\*\*|\](?![([]))/i;
+const WRAPPED_NUMBER = /^(?:\*\*|\[)((?:ADR|RFC)[-_ #]*\d{1,5}[.:]?)(?:\*\*|\](?![([]))/i;
 
 /** `12. Title`, `ADR-0012: Title`, `[ADR-12] Title` and `0012 - Title` become `Title`. */
 export function removeTitleNumber(title: string): string {
   const numberPrefix =
     /^(?:(?:ADR|RFC|TEP|KEP|decision|entscheidung|beslissing|besluit|décision|decisión|decisão|decisione|decyzja|決定|决策|决定)[-_ #]*(?:n[°ºo.]+ ?)?\d{1,5}|(?:architect\w+ )?decision(?: record)?(?= ?:)|\d{1,3}(?:\.\d{1,3})+(?=[.)]?[ \t])|#?\d{1,5}(?=[ \t]*[.:)–—-]|[ \t]))[ \t]*[.:\uFF1A)–—-]*[ \t]*/i;
-  return title.replace(TEAM_PREFIX, '$1').replace(MARKED_NUMBER, '$1').replace(numberPrefix, '') || title;
+  return title.replace(TEAM_PREFIX, '$1').replace(WRAPPED_NUMBER, '$1').replace(numberPrefix, '') || title;
 }
+
+/** Matches the start of `[ADR 12] Title`, and captures the series and the digits. */
+const LEADING_LABEL = /^\W{0,2}(ADR|RFC|TEP|KEP)[-_ #]*(\d{1,5})(?!\d)/i;
 
 /** Returns the number that a heading such as `[ADR 12] Title` starts with, in the form `ADR-12`. */
 export function findTitleNumber(title: string): string | undefined {
-  const [, series, digits] =
-    /^\W{0,2}(ADR|RFC|TEP|KEP)[-_ #]*(\d{1,5})(?!\d)/i.exec(title.replace(TEAM_PREFIX, '$1')) ?? [];
+  const [, series, digits] = LEADING_LABEL.exec(title.replace(TEAM_PREFIX, '$1')) ?? [];
   return series && `${series.toUpperCase()}-${digits ?? ''}`;
 }
 

@@ -1,4 +1,7 @@
-/** Finds a record's status statements, and words a new status as the folder's records do. */
+/**
+ * Finds each place in which a record states its status (a "statement"), and words a new status as the other records in
+ * its folder (the "neighbors") do. If they say "Approved", for example, a newly accepted record does too.
+ */
 
 import { groupBy } from '../../../base/group-by';
 import { classifyStatusText } from '../../../model/fields/status';
@@ -33,13 +36,15 @@ const MAX_STATEMENT_LENGTH = 1_000;
 const RELATION = /^\W*(?:super[sc]edes|replaces|amends|(?:amended|extended|clarified|refined) by)\b/i;
 const LINK = /\[(?:\\.|[^[\]\\])*\](?:\([^()]*\))?/g;
 
+/** Matches where a status ends, as in `Accepted. Amends ADR-93`, `Accepted (2024)` or `Accepted with changes`. */
+const REMARKS_START =
+  /[.;:](?: |$)|,(?! \d{4})| \(|(?<=[\p{L}\d*])(?: [*_]{2}\p{L}| {2})|<br| [-–—·|] | (?:and|but|with|for) /u;
+
 /** Splits `Accepted. Amends ADR-93` into the status itself and the remarks after it. */
 export function splitRemarks(value: string): readonly [status: string, remarks: string] {
   // Links are masked, so that the punctuation in them doesn't end the status.
   const masked = value.slice(0, MAX_STATEMENT_LENGTH).replaceAll(LINK, (link) => 'x'.repeat(link.length));
-  const index = masked.search(
-    /[.;:](?: |$)|,(?! \d{4})| \(|(?<=[\p{L}\d*])(?: [*_]{2}\p{L}| {2})|<br| [-–—·|] | (?:and|but|with|for) /u,
-  );
+  const index = masked.search(REMARKS_START);
   return index <= 0 ? [value, ''] : [value.slice(0, index), value.slice(index)];
 }
 
@@ -68,9 +73,9 @@ export function locateStatuses({ text, fields, sections }: Outline): readonly Fi
   const fieldLines = new Set(statusFields.map(({ line }) => line.start));
 
   // A subsection's status is that of an option.
-  const ownSections = sections.filter(({ heading }) => heading.level <= Math.max(2, sections[0]?.heading.level ?? 0));
+  const mainSections = sections.filter(({ heading }) => heading.level <= Math.max(2, sections[0]?.heading.level ?? 0));
   const sectionFields: Field[] = [];
-  for (const section of ownSections) {
+  for (const section of mainSections) {
     const [label, name = ''] = /^([^:]{1,20}): +(?=\S)/.exec(section.name) ?? [];
     const { textStart: start, textEnd: end } = section.heading;
     if (label !== undefined && isStatusName(name))
@@ -94,6 +99,9 @@ const getWords = (phrase: string): string =>
     .trim()
     .toLowerCase();
 
+/** Matches a team's other word for "accepted", such as `approved`, or any word in a script other than Latin. */
+const ACCEPTED_SYNONYM = /^(?:approved|adopted|decided|agreed|active|angenommen|\P{Script=Latin}+)$/u;
+
 /**
  * Words a status in the neighbors' language, with their synonym ("Approved" for accepted), emoji and letter case.
  * @param neighbors newest first
@@ -108,13 +116,11 @@ export function wordStatus(kind: StatusKind, neighbors: readonly Outline[], fiel
   const fits = (words: string): boolean =>
     words === getWords(wording[kind]) ||
     // "Implemented" and "Done" claim more than the user has said.
-    (kind === 'accepted' &&
-      /^(?:approved|adopted|decided|agreed|active|angenommen|\P{Script=Latin}+)$/u.test(words) &&
-      classifyStatusText(words) === 'current');
+    (kind === 'accepted' && ACCEPTED_SYNONYM.test(words) && classifyStatusText(words) === 'current');
   const phrase = findMostCommon(phrases.filter((candidate) => fits(getWords(candidate)))) ?? wording[kind];
 
-  const ownPhrase = (field && readPhrase(field)) ?? '';
-  const model = ownPhrase || (findMostCommon(phrases) ?? phrase);
+  const presentPhrase = (field && readPhrase(field)) ?? '';
+  const model = presentPhrase || (findMostCommon(phrases) ?? phrase);
   const text = /\p{Extended_Pictographic}/u.test(model) ? phrase : phrase.replaceAll(/[^\p{L} ]/gu, '').trim();
   if (/^\P{L}*\p{Ll}/u.test(model)) return text.toLowerCase();
   if (/^\P{L}*\p{Lu}{4}/u.test(model)) return text.toUpperCase();
