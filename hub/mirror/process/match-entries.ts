@@ -122,7 +122,7 @@ function assignEntryIds(entries: readonly TipItem[], chains: ProjectChains, clai
 
   return entries.map((item) => {
     const id = ids.get(item) ?? item.id;
-    return id === item.id ? item : { ...item, id, derivedId: item.id };
+    return id === item.id ? item : { ...item, id, presentId: item.id };
   });
 }
 

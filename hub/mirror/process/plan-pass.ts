@@ -56,7 +56,7 @@ export interface PassInput extends HoldInput {
 /** What a new version is built from. */
 type VersionSource = Pick<
   TipItem,
-  'kind' | 'id' | 'type' | 'content' | 'date' | 'derivedId' | 'linkFolder' | 'isReread' | 'isOverdue'
+  'kind' | 'id' | 'type' | 'content' | 'date' | 'presentId' | 'linkFolder' | 'isReread' | 'isOverdue'
 >;
 
 /**
@@ -64,7 +64,7 @@ type VersionSource = Pick<
  * take the version for a duplicate, and keep the draft that has that ID.
  */
 function identifyVersion(source: VersionSource, chain: Chain | undefined, { chains, now }: PassInput) {
-  const { kind, id, derivedId } = source;
+  const { kind, id, presentId } = source;
   const timestamp = now.toISOString();
   if (chain === undefined) {
     if (kind === 'adoption') return { id: toAdoptionId(id, '', source.content, sha256Hex), timestamp };
@@ -78,7 +78,7 @@ function identifyVersion(source: VersionSource, chain: Chain | undefined, { chai
   let supersedes = (linked.findLast(({ isWithheld }) => !isWithheld) ?? linked.at(-1))?.id ?? id;
 
   // Clones look a renamed entry up by this ID, and so does a later pass if the entry's text has been erased.
-  if (derivedId !== undefined && chains.find(derivedId) === undefined) return { id: derivedId, supersedes, timestamp };
+  if (presentId !== undefined && chains.find(presentId) === undefined) return { id: presentId, supersedes, timestamp };
 
   // Derive an ID, and keep trying until it is unused. If a version of this chain has it, supersede that version.
   const deriveId = (): string =>
@@ -119,14 +119,14 @@ function buildMirrorVersion(source: VersionSource, chain: Chain | undefined, inp
 
 /** Whether the hub's last final version is this item already, so that the pass has nothing to do for it. */
 function isPublished(
-  { kind, type, content, derivedId }: TipItem,
+  { kind, type, content, presentId }: TipItem,
   chain: Chain | undefined,
   chains: ProjectChains,
 ): boolean {
   const { lastFinal, versions = [] } = chain ?? {};
   if (lastFinal === undefined || lastFinal.isWithheld || !isReviewedVersion(lastFinal)) return false;
 
-  const hasNewHeading = kind === 'entry' && derivedId !== undefined && chains.find(derivedId) === undefined;
+  const hasNewHeading = kind === 'entry' && presentId !== undefined && chains.find(presentId) === undefined;
   // A later draft with the same text needs a new version after it. Otherwise a client of 0.6.0 would see that its draft
   // is merged, and try to promote it at every sync.
   const hasOpenDraft = versions.slice(versions.indexOf(lastFinal) + 1).some((draft) => draft.content === content);
@@ -197,7 +197,7 @@ function listReaderNotes(item: TipItem, chain: Chain | undefined): readonly Read
 
   const draft = versions.findLast(({ isWithheld }) => !isWithheld);
   // A record's ID is a hash, whereas any other may be words that its author chose.
-  const id = draft?.id ?? (item.kind === 'record' ? item.derivedId : undefined);
+  const id = draft?.id ?? (item.kind === 'record' ? item.presentId : undefined);
   return id === undefined ? [] : [{ id, type: (draft ?? item).type, state: 'unpublished' }];
 }
 

@@ -176,7 +176,7 @@ function identifyItems(
     recordIds.get(formatLocation(location)) ?? deriveRecordId(location, sha256);
   const recordItems = tipRecords.map((record): TipItem => {
     const { path: file, date } = record;
-    const [derivedId, ...ids] = listRecordIds(record, sha256);
+    const [presentId, ...ids] = listRecordIds(record, sha256);
     const [content, ...formerContents] = listRecordContents(record, getId);
     return {
       kind: 'record',
@@ -186,7 +186,7 @@ function identifyItems(
       formerContents,
       file,
       date,
-      derivedId,
+      presentId,
       formerIds: ids,
       record,
     };

@@ -34,7 +34,7 @@ export interface TipItem {
    * The ID that follows from its present path or heading. After a rename, `id` is still the one that the hub knows.
    * Always set for a record, and for an entry only if it differs from `id`.
    */
-  readonly derivedId?: string | undefined;
+  readonly presentId?: string | undefined;
   /** The IDs that it had before the renames in Git's history, newest first. */
   readonly formerIds?: readonly string[] | undefined;
   /** See `findLinkFolder`. */

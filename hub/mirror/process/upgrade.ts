@@ -218,12 +218,12 @@ export class Upgrade {
    * have no entry of it that could show otherwise.
    */
   private mayHaveOrphans(item: TipItem, chain: Chain | undefined): boolean {
-    const { record, derivedId, formerIds = [] } = item;
+    const { record, presentId, formerIds = [] } = item;
     if (this.orphanIds.length === 0 || record === undefined) return false;
     if (chain?.shown === undefined) return this.input.hadRecord(record);
     if (parseRecordContent(chain.shown.content) !== undefined) return false;
 
-    const wasWhole = chain.versions.some(({ id }) => id === derivedId || formerIds.includes(id));
+    const wasWhole = chain.versions.some(({ id }) => id === presentId || formerIds.includes(id));
     const hasSiblings = record.key === '' && (this.chainsByPath.get(findShownPath(chain))?.length ?? 0) > 1;
     return !wasWhole || hasSiblings || isRemoval(chain.shown.content);
   }
