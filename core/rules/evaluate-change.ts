@@ -37,7 +37,7 @@ export interface FileViolation extends RuleViolation {
 
 /** A possible violation that never affects the exit code. */
 interface ChangeNotice extends FileViolation {
-  /** Why it doesn't count. */
+  /** Why it doesn't fail the check. */
   readonly reason: string;
 }
 
@@ -116,6 +116,9 @@ const isUpdateCommit = ({ authorEmail, files }: BranchCommit, { isUpdateFile }: 
 const normalizeTrailer = (line: string, index: number): string =>
   index === 0 ? line : line.replace(/^ctx-ignore[ \t]*:/i, 'ctx-ignore ');
 
+/** Matches `ctx-ignore` and `  * ctx-ignore`. */
+const STARTS_WITH_IGNORE = /^[\s*-]*ctx-ignore/i;
+
 /**
  * Reads the ignores in a commit message. Each must start its line, apart from the indentation or bullet that squashing
  * adds. A marker in the middle of a line is only prose about ignores.
@@ -125,7 +128,7 @@ const readIgnores = (commit: BranchCommit): MessageIgnore[] =>
     commit.message
       .split('\n')
       .map(normalizeTrailer)
-      .filter((line) => /^[\s*-]*ctx-ignore/i.test(line)),
+      .filter((line) => STARTS_WITH_IGNORE.test(line)),
   ).map(({ rule: reference, reason }) => ({ commit, reference, reason, isUsed: false }));
 
 /**
@@ -190,12 +193,15 @@ function createExemptionNotice(
 ): ChangeNotice[] {
   const [firstChange] = changes;
   if (firstChange === undefined) return [];
-  const knownAuthors = changes.map(({ path }) => authorsByFile.get(path)).filter((author) => author !== undefined);
-  const authors = new Set(knownAuthors.map(describeAuthor));
+  const changeAuthors = changes.map(({ path }) => authorsByFile.get(path)).filter((author) => author !== undefined);
+  const authors = new Set(changeAuthors.map(describeAuthor));
   const detail = `${describeChangedFiles(changes)} changed in the name of ${[...authors].join(' and ')}`;
   const reason = 'the rule exempts this author';
   return [{ ...createFileViolation(rule, check, detail), file: firstChange.path, changes, reason }];
 }
+
+/** A glob that names the `.context` folder and isn't negated. */
+const GLOB_INTO_CONTEXT_FOLDER = /^[^!]*\.context\b/;
 
 /** Runs the checks about changed files, and drops the violations that an exempt author or a commit message excuses. */
 function checkFiles(
@@ -227,11 +233,11 @@ function checkFiles(
   const checkedPaths = new Set<string>();
   const notices: ChangeNotice[] = [];
   const { commits, uncommittedWork } = evidence;
-  const works = uncommittedWork === undefined ? commits : [...commits, uncommittedWork];
+  const commitsAndUncommittedWork = uncommittedWork === undefined ? commits : [...commits, uncommittedWork];
 
   const evaluateCheck = (rule: Rule, check: ChangeCheck): FileViolation[] => {
     // As with patterns, a broad glob such as `*.md` isn't meant for the rule files.
-    const isAboutRules = rule.globs.some((glob) => /^[^!]*\.context\b/.test(glob));
+    const isAboutRules = rule.globs.some((glob) => GLOB_INTO_CONTEXT_FOLDER.test(glob));
     const coveredChanges = selectedChanges.filter(
       ({ path }) => (isAboutRules || !isRuleFile(path)) && appliesToFile(ruleSet, rule, path),
     );
@@ -241,7 +247,7 @@ function checkFiles(
     const violatingChanges = check
       .findViolations({ ...changeContext, files: coveredChanges })
       .flatMap(({ changes }) => changes);
-    const authorsByFile = check.isExemptAuthor && findExemptFiles(works, check.isExemptAuthor);
+    const authorsByFile = check.isExemptAuthor && findExemptFiles(commitsAndUncommittedWork, check.isExemptAuthor);
     const isExempt = ({ path }: PathChange): boolean => authorsByFile?.has(path) === true;
     if (authorsByFile !== undefined)
       notices.push(...createExemptionNotice(rule, check, violatingChanges.filter(isExempt), authorsByFile));
@@ -296,7 +302,7 @@ export function evaluateChange(ruleSet: RuleSet, evidence: ChangeEvidence): Chan
   );
 
   // An ignore may be meant for a file that isn't selected, or for another project. So a name that isn't a rule here is
-  // worth a warning only if it could be a misspelling that left a violation standing.
+  // worth a warning only if it could be a misspelling that left a violation unexcused.
   const judgedCommitIds = new Set(
     commits.filter(({ files }) => files.every(isSelected ?? (() => true))).map(({ id }) => id),
   );

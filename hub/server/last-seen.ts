@@ -16,8 +16,8 @@ export class LastSeen {
 
   record(id: string): void {
     const { clients } = this.engine;
-    const record = clients.find(id) ?? clients.machine(id);
-    if (record === undefined || record.last_seen === getToday()) return;
+    const clientOrMachine = clients.find(id) ?? clients.machine(id);
+    if (clientOrMachine === undefined || clientOrMachine.last_seen === getToday()) return;
     this.pendingIds.add(id);
     this.timer ??= setTimeout(() => void this.write(), BATCH_INTERVAL_MS).unref();
   }

@@ -58,8 +58,8 @@ export function withSharedItem<T extends ItemTable>(table: T, item: SharedItem, 
 export function mergeSharedItems(...lists: readonly (readonly SharedItem[])[]): Map<string, SharedItem> {
   const items = new Map<string, SharedItem>();
   for (const item of lists.flat()) {
-    const knownRevision = items.get(item.key)?.revision ?? 0;
-    if (item.revision > knownRevision) items.set(item.key, item);
+    const highestRevision = items.get(item.key)?.revision ?? 0;
+    if (item.revision > highestRevision) items.set(item.key, item);
   }
   return items;
 }

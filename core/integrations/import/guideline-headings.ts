@@ -13,7 +13,10 @@ const NEGATED_TITLE = /^[^\p{L}]*(?:don['’]?t|do not|never|avoid|no)\b/iu;
 const SCOPE_HEADING =
   /\b(?:python|(?:type|java)script|java|kotlin|go(?:lang)?|rust|ruby|php|swift|scala|dart|sql|css|html|yaml|shell|bash|terraform|docker|react|vue|front-?end|back-?end|server|client|mobile|android|ios|tests?|testing)\b|\bc(?:#|\+\+)|[`/]/i;
 
-/** Adds the headings to the entry's body, unless they only name the topic that it is filed under. A prohibition also goes into the title, which is often shown alone. */
+/**
+ * Adds the headings to the entry's body, unless they only name the topic that it is filed under. A prohibition also
+ * goes into the title, which is often shown alone.
+ */
 export function addHeadingContext({
   title,
   body,

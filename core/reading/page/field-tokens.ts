@@ -1,13 +1,16 @@
-/** Divides a paragraph's tokens among the fields that `core/model/fields` finds in it. */
+/**
+ * Divides a paragraph's tokens among its fields. A field starts with a bold label, as in `**Status:** accepted`, and
+ * `core/model/fields` finds them.
+ */
 
 import type { Token, Tokens } from 'marked';
 import { type Field, findFields } from '../../model/fields/fields';
 
-/** Removes a mark from the start of some inline text, and a line break after it. */
-function removeStart(tokens: readonly Token[], mark: RegExp): Token[] {
+/** Removes a prefix from some inline text, and a line break after it. */
+function removeStart(tokens: readonly Token[], prefix: RegExp): Token[] {
   const [first, ...rest] = tokens;
   const trimmed =
-    first?.type === 'text' ? [{ ...first, text: (first as Tokens.Text).text.replace(mark, '') }, ...rest] : tokens;
+    first?.type === 'text' ? [{ ...first, text: (first as Tokens.Text).text.replace(prefix, '') }, ...rest] : tokens;
   const start = trimmed.findIndex((token) => token.type !== 'br' && (token.type !== 'text' || token.text !== ''));
   return start === -1 ? [] : trimmed.slice(start);
 }

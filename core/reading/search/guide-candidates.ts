@@ -1,4 +1,9 @@
-/** Narrows a set of guides to the best candidates for a search, from their stored terms. */
+/**
+ * Narrows a set of guides to the best candidates for a search, from their stored terms.
+ *
+ * A term's "postings" list the guides that have it, as flat pairs of a guide's position and the term's frequency in it.
+ * So `[0, 2, 5, 1]` means twice in guide 0 and once in guide 5.
+ */
 
 import { type GuideView, isTableOfContents } from '../../documents/guides/guide';
 import type { PageSimilarity } from '../../model/protocol/guide-search';
@@ -72,7 +77,7 @@ function rank({ lengths }: GuideCorpus, postings: readonly Postings[], positions
 }
 
 /** Returns a function that says how often the guide at a position has the term. */
-function countAt(postings: Postings): (position: number) => number {
+function createFrequencyLookup(postings: Postings): (position: number) => number {
   const counts = new Map<number | undefined, number | undefined>();
   for (let offset = 0; offset < postings.length; offset += 2) counts.set(postings[offset], postings[offset + 1]);
   return (position) => counts.get(position) ?? 0;
@@ -118,7 +123,7 @@ export function selectGuideCandidates(corpus: GuideCorpus, query: Query, limit =
     addBest(rank(corpus, [alternatives, ...postings], listPositions(alternatives)));
   }
 
-  const counters = postings.map(countAt);
+  const counters = postings.map(createFrequencyLookup);
   const isPartial = matches.length > maxReads && selected.size < limit;
   return {
     termCounts: new Map([...selected].map(([position, guide]) => [guide, counters.map((count) => count(position))])),

@@ -1,4 +1,8 @@
-/** Widens a matching passage to what a reader needs around it, and lays it out in lines. */
+/**
+ * Widens the sentences that match a search to the text that explains them, and lays that out in lines, for
+ * `passage.ts`. A "line" is a paragraph, a list item, a table's row or a line of code. A "row" is a row of the
+ * terminal, so a long line takes several.
+ */
 
 import { getAt } from '../../base/get-at';
 import { escapeLine, toSingleLine } from '../../model/entry/untrusted-text';
@@ -102,7 +106,7 @@ class Widening {
     while (this.range.end < matchEnd) if (!this.extendTo(this.range.end + 1)) break;
     if (this.finishBlock() && this.isDangling()) this.growDown({ includesSubsections: false });
 
-    // The command often stands above the sentence that matches, and its own introduction above that.
+    // The command often comes before the sentence that matches, and its introduction before that.
     const isBelowCode = sentences[this.findBlockStart(this.range.start) - 1]?.isCode === true;
     if (isBelowCode && sentences[this.range.end]?.isCode !== true) for (let step = 0; step < 3; step++) this.growUp();
 

@@ -1,4 +1,7 @@
-/** Finds the passage of a text that matches a search best. */
+/**
+ * Finds the passage of a text that matches a search best: the excerpt that is shown below a result's title. A result's
+ * `position` is its index in the list of results, and earlier ones get longer passages.
+ */
 
 import { getTitle } from '../../model/entry/entry';
 import { toSingleLine } from '../../model/entry/untrusted-text';
@@ -35,7 +38,7 @@ const SECTION_FACTORS: SectionFactors = [
 ];
 
 export interface Passage {
-  /** The escaped headings that it stands under. They keep a rejected option from passing for the decision. */
+  /** The escaped headings above it. Without them, a rejected option could be mistaken for the decision. */
   readonly headings: readonly string[];
   /** What matches, with as much of its section as fits. */
   readonly lines: readonly PassageLine[];
@@ -117,9 +120,9 @@ export function findBestMatch(
   let headingTerms: readonly string[] = [];
   for (const [start, first] of sentences.entries()) {
     const phraseCount = phrases.filter((phrase) => phrase.test(first.text)).length;
-    const ownWeight = weigh(getTerms(first)) + PHRASE_WEIGHT * phraseCount;
+    const firstSentenceWeight = weigh(getTerms(first)) + PHRASE_WEIGHT * phraseCount;
     const startsSection = first.headings !== sentences[start - 1]?.headings;
-    if (ownWeight === 0 && !startsSection) continue;
+    if (firstSentenceWeight === 0 && !startsSection) continue;
 
     // A standard heading such as "Context" says nothing about the topic. `findTerms` skips those if they are written as
     // labels at the start of a line.
@@ -130,7 +133,7 @@ export function findBestMatch(
     const weight = weigh([...headingTerms, ...taken.flatMap(getTerms)]);
     // The start of a passage earns a bonus. A section that is named after the subject says more than a line that
     // mentions it, so its headings earn more.
-    const bonus = Math.max(ownWeight / 4, startsSection ? weigh(headingTerms) / 3 : 0);
+    const bonus = Math.max(firstSentenceWeight / 4, startsSection ? weigh(headingTerms) / 3 : 0);
     const score = (weight + bonus) * findSectionFactor(first, sectionFactors) * (first.isCode ? CODE_FACTOR : 1);
     if (score > best.score) best = { sentences: taken, score };
   }
@@ -140,11 +143,14 @@ export function findBestMatch(
 
 const toHeading = (name: string): string => toSingleLine(name, MAX_HEADING_LENGTH);
 
-/** Adds a semicolon to each line that has no mark at its end, as is usual in a list or a table. Code gets none. */
+/** Punctuation at the end of a line, perhaps inside a closing quote or bracket. */
+const FINAL_PUNCTUATION = /[.!?:;,。…]["”)]?$/;
+
+/** Adds a semicolon to each line that ends without punctuation, as is usual in a list or a table. Code gets none. */
 const joinLines = (lines: readonly PassageLine[]): string =>
   lines
     .map(({ text, isCode }, index) =>
-      isCode || index === lines.length - 1 || /[.!?:;,。…]["”)]?$/.test(text) ? text : `${text};`,
+      isCode || index === lines.length - 1 || FINAL_PUNCTUATION.test(text) ? text : `${text};`,
     )
     .join(' ');
 

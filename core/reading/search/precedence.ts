@@ -5,7 +5,7 @@ import type { RuleProvenance } from '../view/entry-view';
 import { isGuideHit, type MixedHit } from './guide-hits';
 import type { SearchableEntry } from './rank';
 
-/** Marks a search result as a rule that is in effect in this project. */
+/** An entry to search. It has `rule` only if it is a rule that is in effect in this project. */
 export type RankedEntry = SearchableEntry & { readonly rule?: RuleProvenance | undefined };
 
 /** For an entry that the query names by its ID or its number on the hub. */
@@ -20,7 +20,7 @@ export function getPrecedence({ origin, rule }: Pick<RankedEntry, 'origin' | 'ru
   return origin === undefined ? LOCAL_PRECEDENCE : OTHER_PRECEDENCE;
 }
 
-/** Only current entries without a flag get precedence, and what the query names. */
+/** An entry gets precedence if it is current and has no flag, or if the query names it. */
 function getHitPrecedence(hit: MixedHit<RankedEntry>): number {
   if (isGuideHit(hit)) return OTHER_PRECEDENCE;
   const { entry, isNamed, isIdentified } = hit;

@@ -1,4 +1,7 @@
-/** Makes sure that a passage with a part of a table shows the rows that the query asks for, and marks the gaps. */
+/**
+ * Chooses the rows to show when a search result's passage has only a part of a table. For the query `timeout`, it adds
+ * the row `timeout | 30s` even if that is far below the match. It shows `…` where rows are left out.
+ */
 
 import type { Match } from './rank';
 import type { Sentence } from './sentences';
@@ -10,12 +13,12 @@ const MAX_NAMED_ROWS = 4;
 
 const isGap = (sentence?: Sentence): boolean => sentence?.text.replaceAll(/[ |]/g, '') === GAP;
 
-/** Adds a mark wherever the sentences leave out rows of a table. */
+/** Inserts a {@link GAP} wherever the shown sentences leave out rows of a table. */
 export function markGaps(shown: readonly Sentence[], sentences: readonly Sentence[]): Sentence[] {
   const isInTable = (sentence?: Sentence): boolean => sentence?.header !== undefined;
   if (!shown.some(isInTable)) return [...shown];
 
-  const marked = shown.flatMap((sentence, index) => {
+  const withGaps = shown.flatMap((sentence, index) => {
     const next = sentences[sentences.indexOf(sentence) + 1];
     const isCut = next !== undefined && isInTable(next) && next.block === sentence.block && next !== shown[index + 1];
     return isCut ? [sentence, { ...next, text: GAP, marker: '' }] : [sentence];
@@ -23,9 +26,9 @@ export function markGaps(shown: readonly Sentence[], sentences: readonly Sentenc
 
   // The excerpt of a long table has gaps of its own.
   const result: Sentence[] = [];
-  for (const [index, sentence] of marked.entries()) {
+  for (const [index, sentence] of withGaps.entries()) {
     if (!isGap(sentence)) result.push(sentence);
-    else if (!isGap(marked[index - 1])) result.push({ ...sentence, text: GAP });
+    else if (!isGap(withGaps[index - 1])) result.push({ ...sentence, text: GAP });
   }
   return result;
 }
@@ -52,10 +55,10 @@ export class TableCompleter {
 
     // Other rows go first, and then the prose, from the edges inward.
     const start = shown.findIndex((sentence) => sentence === this.matching[0]);
-    const spare = [...shown.slice(start + 1).toReversed(), ...shown.slice(0, Math.max(0, start))].filter(
+    const droppable = [...shown.slice(start + 1).toReversed(), ...shown.slice(0, Math.max(0, start))].filter(
       (sentence) => !needed.has(sentence),
     );
-    for (const sentence of [...spare.filter(({ header }) => header), ...spare]) {
+    for (const sentence of [...droppable.filter(({ header }) => header), ...droppable]) {
       if (fits(list())) break;
       all.delete(sentence);
     }

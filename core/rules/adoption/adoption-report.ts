@@ -1,6 +1,9 @@
 /**
  * Compares each source's rules with the adoption entries of its followers, for `ctx rules adoption` and the web UI.
  * Callers pass only entries that the user may read, so the report can't mention or count any other project.
+ *
+ * A "source" is a project or Git repository whose rules others follow. Each follower "pins" one version of those rules,
+ * and shares an adoption entry that says what it has pinned.
  */
 
 import { groupBy } from '../../base/group-by';
@@ -48,10 +51,10 @@ export interface AdoptionInput {
  */
 export function selectAdoptionVersions<V extends AdoptionVersion>(versions: readonly V[]): V[] {
   const reviewedProjects = new Set(versions.filter(isReviewedVersion).map(({ origin }) => origin));
-  const countedVersions = versions.filter(
+  const eligibleVersions = versions.filter(
     (version) => isReviewedVersion(version) || !reviewedProjects.has(version.origin),
   );
-  const chains = groupBy(countedVersions, (version) => `${version.origin}/${getAdoptionKey(version) ?? ''}`);
+  const chains = groupBy(eligibleVersions, (version) => `${version.origin}/${getAdoptionKey(version) ?? ''}`);
   return [...chains.values()].flatMap((chain) => chain.slice(-1));
 }
 
@@ -78,7 +81,7 @@ const toComparableText = ({ content }: StoredEntry): string | undefined =>
     .map((line) => line.trimEnd())
     .join('\n');
 
-/** Reads a project's current rules, and notes for each version whether a follower that pinned it is up to date. */
+/** Reads a project's current rules, and works out for each version whether a follower that pinned it is up to date. */
 function readHubSource(project: string, versions: readonly StoredEntry[]): Omit<Source, 'followers'> {
   const chains = groupRuleVersions(versions);
   const rules = new Map<string, SourceRule>();

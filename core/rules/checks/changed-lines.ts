@@ -1,4 +1,10 @@
-/** Finds the added and removed lines that trigger a rule about changes. Takes linear time, unlike a full diff. */
+/**
+ * Finds the added and removed lines that trigger a rule about changes. Takes linear time, unlike a full diff.
+ *
+ * It counts the lines that match the rule's patterns, before and after the change. Lines with the same "key" are
+ * treated as copies of one line. The key is what the pattern's group `name` has captured, or else the line's text. A
+ * file's "balance" says how many copies of each key it has gained or lost.
+ */
 
 import { normalizeNewlines } from '../../base/decode';
 import type { Pattern } from '../patterns/patterns';
@@ -43,13 +49,13 @@ interface LineGain {
 /** How many copies of each matching line a file has gained, by the line's key. */
 export type LineBalance = ReadonlyMap<string, LineGain>;
 
-/** If a pattern has a group with this name, lines with the same text in that group count as the same line. */
+/** If a pattern has a group with this name, the text that the group captures is the line's key. */
 const KEY_GROUP = 'name';
 
 /**
  * Returns what identifies a matching line in every version: each name that it contains, or else its text. Indenting or
  * aligning the line doesn't change its keys.
- * @returns whether each key is a name
+ * @returns the keys, each mapped to whether it is a name
  */
 function findLineKeys({ patterns, skip }: LineCondition, regions: FileRegions, text: string, line: number) {
   const keys = new Map<string, boolean>();
@@ -59,7 +65,7 @@ function findLineKeys({ patterns, skip }: LineCondition, regions: FileRegions, t
     for (let searchCount = 0, position = 0; ; searchCount++) {
       const match = findUnskippedMatch(pattern, { text, offset: regions.getLineStart(line) }, spanLists, position);
       if (typeof match !== 'object') break;
-      // If a line has too many names to examine, any edit to it counts.
+      // If a line has too many names to examine, its text becomes a key, so that any edit to it is noticed.
       const name = hasNames && searchCount < MAX_SEARCHES ? (match.getGroup?.(KEY_GROUP) ?? '') : '';
       keys.set((name || text).trim().replaceAll(/\s+/g, ' '), name !== '');
       if (!hasNames || searchCount === MAX_SEARCHES) break;
@@ -89,7 +95,7 @@ function countMatchingLines(
 /**
  * Counts how many copies of each matching line a file has gained or lost.
  * @param current undefined for a deleted file
- * @param previousVersions none for a new file, and two during a merge, where a line must differ from both to count
+ * @param previousVersions none for a new file, and two during a merge, where a line must differ from both
  */
 export function compareMatchingLines(
   condition: LineCondition,

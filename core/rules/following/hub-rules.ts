@@ -33,7 +33,7 @@ export const isReviewedVersion = ({ client, origin }: Pick<StoredEntry, 'client'
   client === repositoryClientName(origin);
 
 /**
- * @param isReviewRequired whether to count only the versions that were published with the repository token
+ * @param isReviewRequired whether to accept only the versions that were published with the repository token
  * @returns the rules, keyed by entry ID
  */
 export function resolveHubRules(

@@ -208,7 +208,7 @@ export class OrganizationService {
             const claimed = this.isRunHere(organization) ? organization : await this.organizations.claim(organization);
             await this.apply({ ...plan, organization: claimed });
           })
-          .catch((error: unknown) => this.recordFailure(organization, toHubError(error)));
+          .catch((error: unknown) => this.handleFailure(organization, toHubError(error)));
       }
     });
   }
@@ -328,9 +328,9 @@ export class OrganizationService {
     // Log the changes, and the problems that are new.
     for (const { project, kinds, member } of changes)
       this.log.info({ project, changes: kinds, pause: member.pause }, "a mirror's repository has changed");
-    const knownProblems = new Set(this.activities.get(url)?.outcome?.problems.map(({ name }) => name));
+    const previousProblemNames = new Set(this.activities.get(url)?.outcome?.problems.map(({ name }) => name));
     for (const { name, message } of problems)
-      if (!knownProblems.has(name)) this.log.warn({ repository: name }, `repository not mirrored: ${message}`);
+      if (!previousProblemNames.has(name)) this.log.warn({ repository: name }, `repository not mirrored: ${message}`);
 
     const isRateLimited = problems.some(({ code }) => code === 'rate_limited');
     this.activities.set(url, {
@@ -349,7 +349,7 @@ export class OrganizationService {
     });
   }
 
-  private recordFailure({ url }: Organization, error: HubError): void {
+  private handleFailure({ url }: Organization, error: HubError): void {
     if (this.closing.signal.aborted) return;
     const { failure, outcome } = this.activities.get(url) ?? {};
     if (failure?.problem !== error.problem) this.log.warn(`listing an organization failed: ${error.problem}`);

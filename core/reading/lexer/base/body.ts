@@ -1,4 +1,7 @@
-/** Finds the text between a block's start and its end. */
+/**
+ * Finds the body of a block, for the dialects: the text between its opening and closing delimiters, such as `<Tabs>`
+ * and `</Tabs>`, or `:::note` and `:::`.
+ */
 
 import type { DialectLexer } from './dialect';
 
@@ -16,35 +19,38 @@ export function dedent(text: string): string {
   return margin === 0 ? text : text.replaceAll(/^[ \t]+/gm, (indent) => indent.slice(margin));
 }
 
-/** Extends a pattern of marks to match fences and code spans too, so that {@link readBody} can skip marks in code. */
-export const outsideCode = (marks: RegExp): RegExp =>
-  new RegExp(String.raw`^[ \t]*(?<fence>\x60{3,}(?!.*\x60)|~{3,})(?<info>.*)|\x60[^\x60\n]+\x60|${marks.source}`, 'gm');
+/** Extends a pattern of delimiters to match fences and code spans too, so that {@link readBody} can skip code. */
+export const outsideCode = (delimiters: RegExp): RegExp =>
+  new RegExp(
+    String.raw`^[ \t]*(?<fence>\x60{3,}(?!.*\x60)|~{3,})(?<info>.*)|\x60[^\x60\n]+\x60|${delimiters.source}`,
+    'gm',
+  );
 
 /**
  * Reads from a block's start to its matching end. A body without an end takes the rest of the text.
- * @param marks a global pattern for the tags or fences that open and close blocks
- * @param getStep returns 1 for a mark that opens a block of the same kind, and -1 for one that closes it
+ * @param delimiters a global pattern for the tags or fences that open and close blocks
+ * @param getDepthChange returns 1 if a delimiter opens a block of the same kind, -1 if it closes one, and otherwise 0
  */
 export function readBody(
   { 0: start, input }: RegExpExecArray,
   lexer: DialectLexer,
-  marks: RegExp,
-  getStep: (mark: RegExpExecArray) => number = () => -1,
+  delimiters: RegExp,
+  getDepthChange: (delimiter: RegExpExecArray) => number = () => -1,
 ): Body {
   const rest = input.slice(start.length);
 
   let depth = 1;
   let openFence: string | undefined;
-  for (const mark of rest.matchAll(marks)) {
-    const { fence, info = '' } = mark.groups ?? {};
-    if (openFence === undefined && fence === undefined) depth += getStep(mark);
+  for (const delimiter of rest.matchAll(delimiters)) {
+    const { fence, info = '' } = delimiter.groups ?? {};
+    if (openFence === undefined && fence === undefined) depth += getDepthChange(delimiter);
     else if (openFence === undefined) openFence = fence;
     else if (fence?.startsWith(openFence) === true && info.trim() === '') openFence = undefined;
     if (depth > 0) continue;
 
-    const raw = input.slice(0, start.length + mark.index + mark[0].length);
+    const raw = input.slice(0, start.length + delimiter.index + delimiter[0].length);
     lexer.countLookahead(raw.length);
-    return { raw, text: dedent(rest.slice(0, mark.index)), isClosed: true };
+    return { raw, text: dedent(rest.slice(0, delimiter.index)), isClosed: true };
   }
 
   lexer.countLookahead(input.length);
@@ -57,12 +63,12 @@ export function readBody(
   };
 }
 
-const FENCE_LINE = outsideCode(/^[ \t]*(?<marks>:{3,9}|\/{3,9})(?<rest>.*)/);
+const FENCE_LINE = outsideCode(/^[ \t]*(?<symbols>:{3,9}|\/{3,9})(?<rest>.*)/);
 
 /** Reads a block that is fenced with colons or slashes. One inside it may have a fence of the same length. */
 export const readFencedBody = (match: RegExpExecArray, fence: string, lexer: DialectLexer): Body =>
   readBody(match, lexer, FENCE_LINE, ({ groups }) => {
-    const { marks = '', rest = '' } = groups ?? {};
-    if (rest.trim() === '') return marks.startsWith(fence) ? -1 : 0;
-    return marks === fence && !rest.trimEnd().endsWith(fence) ? 1 : 0;
+    const { symbols = '', rest = '' } = groups ?? {};
+    if (rest.trim() === '') return symbols.startsWith(fence) ? -1 : 0;
+    return symbols === fence && !rest.trimEnd().endsWith(fence) ? 1 : 0;
   });

@@ -1,10 +1,14 @@
-/** Rules blocks out by their first lines. The full patterns take longer to compile than a search's passages take to lex. */
+/**
+ * A tokenizer that tries a cheap pattern before each of four large ones in `marked`. Compiling the large patterns takes
+ * longer than lexing all of a search's passages, so they run only if the text could start such a block.
+ */
 
 import { Tokenizer, type Tokens } from 'marked';
 
 const MAY_BE_QUOTE = /^ {0,3}>/;
 const MAY_BE_HTML = /^ {0,3}</;
 const MAY_BE_TABLE = /^[^\n]*\n[ \t|:]*-[ \t|:-]*(?:\n|$)/;
+/** A heading with `===` or `---` below it. After 50 lines without an underline, it leaves the answer to `marked`. */
 const MAY_BE_UNDERLINED = /^(?:[^\n]+\n){1,50}? {0,3}[=-]+[ \t]*(?:\n|$)|^(?:[^\n]+\n){51}/;
 
 export class QuickTokenizer extends Tokenizer {

@@ -15,7 +15,7 @@ export interface NoteToken {
   readonly tokens: Token[];
 }
 
-/** Markup that says nothing to a reader, so that no surface shows it. */
+/** Markup that only configures the site and says nothing to people, so it is never shown. */
 export interface SettingToken {
   readonly type: 'setting';
   readonly raw: string;
@@ -61,7 +61,7 @@ export interface VerbatimToken {
 
 export const toText = (text: string): Tokens.Text => ({ type: 'text', raw: text, text });
 
-/** Stands for some inline tokens. A text token can't, because the lexer appends the text after it. */
+/** Wraps inline tokens in one token. A text token wouldn't do, because the lexer appends the next text to it. */
 export const toSpan = (raw: string, tokens: Token[]): Token => ({ type: 'span', raw, tokens });
 
 export const toSetting = (raw: string, anchor?: string): SettingToken => ({ type: 'setting', raw, anchor });
