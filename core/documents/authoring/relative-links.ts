@@ -81,6 +81,7 @@ export function replaceRelativeLinks(text: string, findNewPath: FindNewPath): st
 
 export function listRelativeLinks(text: string): RelativeLink[] {
   const links: RelativeLink[] = [];
+  // The callback returns undefined, so it sees each link and changes none.
   replaceRelativeLinks(text, (link) => void links.push(link));
   return links;
 }

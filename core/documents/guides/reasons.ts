@@ -3,7 +3,9 @@
 const ADD = 'To read it anyway, list it under "guides" in .context/project.yml.';
 const EDIT = 'To read it, edit .context/project.yml.';
 
-/** A label follows a place in a summary. An explanation is about one page. */
+/**
+ * Each reason has a short label, which a summary shows after a folder or page, and an explanation for a single page.
+ */
 const REASONS = {
   off: ['guides are off', `The project has "guides: false". ${EDIT}`],
   excluded: ['excluded', `It matches "excludeGuides". ${EDIT}`],
@@ -50,7 +52,7 @@ export const getReasonLabel = (reason: Reason): string => REASONS[reason][0];
 
 export const explainReason = (reason: Reason): string => REASONS[reason][1];
 
-const FIRM_REASONS: ReadonlySet<Reason> = new Set([
+const NOT_OVERRULED_BY_GLOBS: ReadonlySet<Reason> = new Set([
   'off',
   'excluded',
   'record',
@@ -63,4 +65,4 @@ const FIRM_REASONS: ReadonlySet<Reason> = new Set([
 ]);
 
 /** Whether a glob under `guides` can overrule the reason. */
-export const canBeAdded = (reason: Reason): boolean => !FIRM_REASONS.has(reason);
+export const canBeAdded = (reason: Reason): boolean => !NOT_OVERRULED_BY_GLOBS.has(reason);

@@ -39,8 +39,9 @@ const ON = /^(?:true|yes|on)$/i;
 function compileGlob(text: string, line?: number): GuideGlob {
   const isMatch = compileGlobs([text.toLowerCase()]);
   // `docs/internal/*` means the subfolders too, as it does in `.gitignore`.
-  const isInMatch = text.endsWith('*') ? compileGlobs([`${text.toLowerCase()}/`]) : isMatch;
-  const matches = (path: string): boolean => [isMatch, isInMatch].some((test) => test(path.normalize().toLowerCase()));
+  const isInMatchingFolder = text.endsWith('*') ? compileGlobs([`${text.toLowerCase()}/`]) : isMatch;
+  const matches = (path: string): boolean =>
+    [isMatch, isInMatchingFolder].some((test) => test(path.normalize().toLowerCase()));
   return { text, line, matches };
 }
 

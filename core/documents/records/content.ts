@@ -1,4 +1,9 @@
-/** Writes a decision record as the text of an entry, which is how it is shared. `parseRecordContent` reads it back. */
+/**
+ * Writes a decision record as the text of an entry, which is how it is shared. `parseRecordContent` reads it back.
+ *
+ * The text has the title, then fields such as `**Status**: accepted`, then the whole document as a quotation, and last
+ * the file's path as `**Source**`.
+ */
 
 import { AUTHOR_SEPARATOR, DOCUMENT_LABEL } from '../../model/fields/record-content';
 import { formatReference, formatSupersededStatus } from '../../model/lifecycle/references';
@@ -47,7 +52,7 @@ export function formatRecordContent(record: DecisionRecord, getId: (location: Re
   return paragraphs.join('\n\n').replaceAll('\0', '\uFFFD').toWellFormed();
 }
 
-/** Lists a record's content, and then those of its `formerReadings`. */
+/** Lists a record's entry text, and then the text for each of its `formerReadings`. */
 export function listRecordContents(
   record: DecisionRecord,
   getId: (location: RecordLocation) => string,

@@ -75,8 +75,12 @@ function parse(bytes: Uint8Array): ParsedFile | undefined {
   return undefined;
 }
 
-const toText = (node: unknown): string | undefined =>
-  (isScalar(node) && typeof node.value === 'string' && node.value.trim()) || undefined;
+/** @returns undefined if the node is blank, or isn't text */
+function toText(node: unknown): string | undefined {
+  if (!isScalar(node) || typeof node.value !== 'string') return undefined;
+  const text = node.value.trim();
+  return text === '' ? undefined : text;
+}
 
 const listPairs = ({ contents }: Document): readonly (readonly [name: string, value: unknown, key: unknown])[] =>
   isMap(contents) ? contents.items.map(({ key, value }) => [toText(key) ?? '', value, key]) : [];

@@ -1,6 +1,6 @@
 /**
- * Builds the project context for an AI agent within a size budget. Local entries come first. Entries from other
- * projects follow, fenced as data and labeled with their origin.
+ * Builds the "packet": the text that gives an AI agent a project's context, within a size budget. Local entries come
+ * first. Entries from other projects follow, fenced as data and labeled with their origin.
  */
 
 import { scanBlocks } from '../../base/blocks';

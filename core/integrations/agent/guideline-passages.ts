@@ -17,21 +17,30 @@ export const GUIDELINE_FILES = [
 
 const LIST_MARKER = /^\s*(?:[-*+]|\d+[.)])\s+/;
 
+/** Empties the lines of the block that ctx writes, so that the other lines keep their numbers. */
+function blankAgentBlock(text: string): string {
+  const { start = 0, end = 0 } = findAgentBlock(text) ?? {};
+  return text.slice(0, start) + text.slice(start, end).replaceAll(/[^\n]/g, '') + text.slice(end);
+}
+
 /**
  * Returns each paragraph, list item and table row as one line of text. Headings and the ctx block are skipped.
  * @throws HubError `bad_data` if the ctx block is malformed
  */
 export function splitGuidelines(text: string): { readonly line: number; content: string }[] {
-  const { start = 0, end = 0 } = findAgentBlock(text) ?? {};
-  const lines = (text.slice(0, start) + text.slice(start, end).replaceAll(/[^\n]/g, '') + text.slice(end)).split('\n');
+  const lines = blankAgentBlock(text).split('\n');
   const passages: { line: number; content: string }[] = [];
   let currentPassage: { content: string } | undefined;
   for (const [index, line] of lines.entries()) {
     const content = line.replace(LIST_MARKER, '').trim();
-    if (content === '' || content.startsWith('#') || content.startsWith(BACKTICK_FENCE)) currentPassage = undefined;
-    else if (currentPassage !== undefined && !LIST_MARKER.test(line) && !content.startsWith('|'))
+    if (content === '' || content.startsWith('#') || content.startsWith(BACKTICK_FENCE)) {
+      currentPassage = undefined;
+    } else if (currentPassage !== undefined && !LIST_MARKER.test(line) && !content.startsWith('|')) {
       currentPassage.content += ` ${content}`;
-    else currentPassage = passages[passages.push({ line: index + 1, content }) - 1];
+    } else {
+      passages.push({ line: index + 1, content });
+      currentPassage = passages.at(-1);
+    }
   }
   return passages;
 }

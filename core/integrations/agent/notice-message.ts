@@ -1,4 +1,7 @@
-/** Builds the parts of the stop hook's message about an agent's changes that escape the checks. */
+/**
+ * Builds the parts of the stop hook's message about changes that escape the checks: an added `ctx-ignore`, or a file
+ * that looks binary. The stop hook runs when an agent is about to finish.
+ */
 
 import { toSingleLine, wrapInFence } from '../../model/entry/untrusted-text';
 import { describeCommit } from '../../rules/checks/commit-check';

@@ -53,10 +53,13 @@ function toPromptPart(text: string): PromptPart {
   return { terms: terms.slice(0, MAX_TERMS), phrases: [], isQuestion: /[?？]$/.test(text) };
 }
 
+/** A line break, or the place after the punctuation that ends a sentence. */
+const SENTENCE_BREAK = /(?<=[.!?])\s|(?<=[。！？])|\n/;
+
 /** Extracts search terms from a prompt. */
 export function extractQuery(prompt: string): PromptQuery {
   const text = prompt.slice(0, MAX_PROMPT_LENGTH).trim();
-  const sentences = text.split(/(?<=[.!?])\s|(?<=[。！？])|\n/).map((sentence) => toPromptPart(sentence.trim()));
+  const sentences = text.split(SENTENCE_BREAK).map((sentence) => toPromptPart(sentence.trim()));
   const whole = toPromptPart(text);
   if (sentences.length === 1) return { ...whole, sentences: [] };
   return { ...whole, isQuestion: false, sentences: sentences.filter(({ terms }) => terms.length > 1) };
@@ -89,7 +92,10 @@ export interface PromptCandidate {
   readonly content: string;
   readonly origin?: string | undefined;
   readonly rule?: RuleProvenance | undefined;
-  /** Marks a passage of an instruction file. Agents read those anyway, so it's offered only to counter another project. */
+  /**
+   * Whether it is a passage of an instruction file, such as `AGENTS.md`. Agents read those anyway, so it is offered
+   * only if another project's entry on the same subject matches.
+   */
   readonly isGuideline?: boolean;
   /** Whether the entry was imported or written by hand, rather than added with ctx. */
   readonly isImported?: boolean;
@@ -210,7 +216,7 @@ export const toSubject = (title: string): Query => ({
   phrases: [],
 });
 
-/** Finds the local entry, rule or guideline that is closest to the subject of another project's entry, if any is close. */
+/** Finds the local entry, rule or guideline that is closest in subject to another project's entry, if any is close. */
 function findCounterpart<E extends PromptCandidate>(
   otherMatch: Match<E>,
   localMatches: readonly Match<E>[],
@@ -235,8 +241,8 @@ const REPOSITORY_DETAIL =
   /^(?:make|just|task|tox|(?:npm|pnpm|yarn) run) |(?:^|\s)[\w.-]+\/(?:[\w.*/-]*[./][\w*]*)?$|^[\w.-]+\.(?:md|sh|ya?ml)$/;
 
 /**
- * Whether a convention is unlikely to suit other repositories: it mentions its own repository's files or commands, or it
- * was copied from that repository's instructions and has no search questions.
+ * Whether a convention is unlikely to suit other repositories: its title names its repository's files or commands, or
+ * it was copied from that repository's instructions and has no search questions.
  */
 const isRepositorySpecific = ({ content, isImported }: PromptCandidate): boolean =>
   (isImported === true && getField(content, 'questions') === undefined) ||

@@ -42,15 +42,15 @@ export type ToolInput<Args> = Args & {
   readonly warning: string | undefined;
 };
 
-function describeUnknownArguments(input: unknown, knownNames: readonly string[]): string | undefined {
+function describeUnknownArguments(input: unknown, acceptedNames: readonly string[]): string | undefined {
   if (typeof input !== 'object' || input === null) return undefined;
-  const unknownNames = Object.keys(input).filter((name) => !knownNames.includes(name));
+  const unknownNames = Object.keys(input).filter((name) => !acceptedNames.includes(name));
   if (unknownNames.length === 0) return undefined;
 
   const listed = unknownNames.slice(0, MAX_LISTED_NAMES).map((name) => `"${toSingleLine(name, MAX_NAME_LENGTH)}"`);
   if (unknownNames.length > listed.length) listed.push(`and ${unknownNames.length - listed.length} more`);
   const noun = unknownNames.length === 1 ? 'argument' : 'arguments';
-  return `Ignored unknown ${noun}: ${listed.join(', ')}. This tool takes ${knownNames.join(', ')}.`;
+  return `Ignored unknown ${noun}: ${listed.join(', ')}. This tool takes ${acceptedNames.join(', ')}.`;
 }
 
 /**

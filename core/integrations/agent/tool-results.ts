@@ -159,7 +159,7 @@ interface ListItem {
   readonly text: string;
 }
 
-interface ListNotes {
+interface ListOptions {
   /** Describes the list, such as `most relevant first`. */
   readonly order: string;
   readonly reportHint?: string | undefined;
@@ -168,8 +168,8 @@ interface ListNotes {
   readonly corrections?: string;
 }
 
-function formatList(items: readonly ListItem[], notes: ListNotes): string {
-  const { order, reportHint = FLAG_HINT, remarks = [], corrections = '' } = notes;
+function formatList(items: readonly ListItem[], options: ListOptions): string {
+  const { order, reportHint = FLAG_HINT, remarks = [], corrections = '' } = options;
   const parts = fitToBudget(items.map(({ text }) => text));
   const entries = items
     .slice(0, parts.length)
@@ -200,7 +200,7 @@ export const formatRecentEntries = (entries: readonly ResultEntry[]): string =>
     { order: 'newest first' },
   );
 
-interface AnswerOptions<E> extends Pick<ListNotes, 'reportHint'> {
+interface AnswerOptions<E> extends Pick<ListOptions, 'reportHint'> {
   readonly shortIds: ReadonlyMap<E, string>;
   /** The entries about the file that the query names. They come first. */
   readonly fileHits?: readonly { readonly entry: E; readonly line: string }[];
@@ -224,12 +224,12 @@ export function formatSearchAnswer<E extends ResultEntry>(
   ];
 
   const isReordered = results.some(({ relevance }, index) => relevance > (results[index - 1]?.relevance ?? Infinity));
-  let first = '';
-  if (fileHits.length > 0) first = 'those about this file first, then ';
-  else if (isReordered) first = "this project's first, then ";
+  let orderPrefix = '';
+  if (fileHits.length > 0) orderPrefix = 'those about this file first, then ';
+  else if (isReordered) orderPrefix = "this project's first, then ";
   const weakNote = fileHits.length === 0 ? describeWeakMatch(notices.missingWords, RELEASED_WORDING) : undefined;
   return formatList(items, {
-    order: `${first}most relevant first`,
+    order: `${orderPrefix}most relevant first`,
     reportHint,
     remarks: [weakNote, hasMore ? 'A higher limit gives more.' : undefined],
     corrections: describeCorrections([notices]),

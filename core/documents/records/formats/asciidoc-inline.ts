@@ -39,7 +39,7 @@ const INLINE = new RegExp(
   ].join('|'),
   'gmu',
 );
-/** Labels and marked text can contain markup, but real text doesn't nest it deeply. */
+/** Labels and highlighted text can contain markup, but real text doesn't nest it deeply. */
 const MAX_DEPTH = 3;
 
 /** `+text+` and `pass:[text]` become `text`. */
@@ -81,6 +81,9 @@ function convertReference(target: string, label: string, findTitle: FindTitle): 
   return writeLink(label === '' ? path : label, fragment ? `${path}#${fragment}` : path);
 }
 
+/** An attribute in a link's brackets, as in `Guide,window=_blank`. */
+const NAMED_LINK_ATTRIBUTE = /(?:^|,) ?(?:window|role|title|id|opts)=/;
+
 function convertMacro(
   macro: string,
   target: string,
@@ -114,12 +117,15 @@ function convertMacro(
       return writeCodeSpan(label);
     default: {
       const url = macro === 'link' ? removePassthrough(target) : `${macro}:${target}`;
-      const hasAttributes = /(?:^|,) ?(?:window|role|title|id|opts)=/.test(label);
+      const hasAttributes = NAMED_LINK_ATTRIBUTE.test(label);
       const text = (hasAttributes ? getFirstAttribute(label) : label).replace(/\^$/, '');
       return writeLink(text === '' ? url.replace(/^mailto:/, '') : convert(text), url);
     }
   }
 }
+
+/** A text that is one whole link, such as `link:guide.html[Guide]`. */
+const MACRO_LINK = /^(?:link:|xref:|https?:)[^\s[]+\[.*\]$/;
 
 /**
  * @param convert converts the text inside the markup
@@ -134,7 +140,7 @@ function convertMatch(
   const { reference, citation, marked, styled, styleRole, role = styleRole ?? '', word } = groups;
 
   if (code !== undefined) {
-    const isLink = /^(?:link:|xref:|https?:)[^\s[]+\[.*\]$/.test(code);
+    const isLink = MACRO_LINK.test(code);
     return isLink ? convert(code) : writeCodeSpan(removePassthrough(code), groups['ticks']?.length);
   }
   if (quoted !== undefined) return quote + convert(quoted) + quote;
@@ -150,7 +156,7 @@ function convertMatch(
   const text = marked ?? styled;
   if (text !== undefined) return /line-through|strike/.test(role) ? `~~${convert(text)}~~` : convert(text);
   if (word !== undefined) return word.includes('://') ? undefined : protectWord(word);
-  // Markdown's marks for a line break would be visible in a terminal, so the next line starts a paragraph.
+  // Markdown's syntax for a line break would be visible in a terminal, so the next line starts a paragraph.
   if (groups['lineBreak'] !== undefined) return '\n';
   return groups['anchor'] === undefined ? escaped : '';
 }

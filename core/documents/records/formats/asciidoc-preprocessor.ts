@@ -1,4 +1,10 @@
-/** Applies AsciiDoc's comments, conditionals and attributes, which decide what text a reader gets to see. */
+/**
+ * The first step of converting AsciiDoc to Markdown, for `asciidoc.ts`. It removes comments, applies conditionals such
+ * as `ifdef::env-github[]`, and fills in attributes: after `:version: 2`, the text `{version}` becomes `2`.
+ *
+ * A "property" is an attribute that describes the record, such as `:status: accepted`. It is written out as the line
+ * `status: accepted`, unless the text shows it anyway.
+ */
 
 import { HubError } from '../../../base/errors';
 import { classifyFieldName } from './field-names';
@@ -22,6 +28,8 @@ const ATTRIBUTE_REFERENCE = /(?<!\w)\+[^\s+][^+]{0,200}\+(?!\w)|(\\?)\{([\p{L}\p
 const DIRECTIVE = /^(ifdef|ifndef|ifeval|endif|include)::([^[]*)\[(.*)\]$/;
 /** The characters that underline a title, from the highest level to the lowest. */
 const TITLE_UNDERLINES = '=-~^+';
+/** The delimiter of a block that is only a paragraph with a style, such as `[source]`. */
+const BLANK_LINE = '';
 
 /** The attributes that are set from the start. They make conditionals choose the text that GitHub would show. */
 const BUILT_IN_ATTRIBUTES = {
@@ -77,6 +85,21 @@ function evaluate(expression: string): boolean {
   return resultsByOperator[operator ?? ''] ?? false;
 }
 
+/** The line `////`, which opens and closes a comment block. */
+const COMMENT_BLOCK_DELIMITER = /^\/{4,}$/;
+
+/** A comment of one line, such as `// Ask Kim`. */
+const LINE_COMMENT = /^\/\/(?!\/)/;
+
+/** The line below a title, such as `-----`. */
+const UNDERLINE = /^([-=~^+])\1+$/;
+
+/**
+ * Matches `* Status: approved` and `Status:: {status}`. It captures the label, and the attribute's name if there is
+ * one.
+ */
+const STATED_PROPERTY = /^\W{0,9}(\p{L}[\p{L} ]{0,40})(?:\W{1,5}\{([\w-]{1,80})\}|[*_]{0,2}:[*_: ]{1,5}\p{L})/u;
+
 /** Reads the source line by line, and sorts the lines into shown text, hidden text, settings and includes. */
 class Preprocessor {
   readonly lines: string[] = [];
@@ -88,7 +111,7 @@ class Preprocessor {
   private readonly propertyLines = new Map<string, number>();
   /** Whether the text inside each open conditional is shown. */
   private readonly conditions: boolean[] = [];
-  /** The open comment or code block. Its delimiter is '' if it is a paragraph, which a blank line ends. */
+  /** The open comment or code block. Its delimiter is the line that ends it. */
   private block: { readonly delimiter: string; readonly isComment: boolean; readonly start: number } | undefined;
   /** The delimiters of the open blocks that contain others. No section starts inside them. */
   private readonly containers: string[] = [];
@@ -101,7 +124,7 @@ class Preprocessor {
 
   constructor(private readonly source: readonly string[]) {
     for (; this.index < source.length; this.index++) this.readLine(source[this.index] ?? '');
-    if (this.block === undefined || this.block.delimiter === '') return;
+    if (this.block === undefined || this.block.delimiter === BLANK_LINE) return;
     const { isComment, start, delimiter } = this.block;
     const message = `The ${isComment ? 'comment' : 'code block'} on line ${start + 1} is never closed. Close it with "${delimiter.slice(0, 80)}".`;
     throw new HubError('bad_data', message);
@@ -128,7 +151,7 @@ class Preprocessor {
         this.style = '';
       }
       if (block.isComment && line !== '') this.hiddenLines.push(line);
-      else if (!block.isComment || block.delimiter === '')
+      else if (!block.isComment || block.delimiter === BLANK_LINE)
         this.lines.push(/subs=.*attributes/.test(this.style) ? this.expand(line) : line);
     }
   }
@@ -145,9 +168,9 @@ class Preprocessor {
     } else {
       const isSet = (name: string): boolean => this.attributes.has(name.toLowerCase());
       const isDefined = names.includes('+') ? names.split('+').every(isSet) : names.split(',').some(isSet);
-      const holds = isShown && isDefined === (kind === 'ifdef');
-      if (content === '') this.conditions.push(holds);
-      else if (!holds) this.hiddenLines.push(content);
+      const isTrue = isShown && isDefined === (kind === 'ifdef');
+      if (content === '') this.conditions.push(isTrue);
+      else if (!isTrue) this.hiddenLines.push(content);
       else if (this.block === undefined) this.readText(content);
       else this.lines.push(content);
     }
@@ -158,16 +181,16 @@ class Preprocessor {
     const start = this.index;
     const nextLine = this.source[start + 1] ?? '';
     const attribute = this.isInParagraph ? null : ATTRIBUTE_ENTRY.exec(line);
-    if (/^\/{4,}$/.test(line)) this.block = { delimiter: line, isComment: true, start };
-    else if (/^\/\/(?!\/)/.test(line)) this.hiddenLines.push(line);
+    if (COMMENT_BLOCK_DELIMITER.test(line)) this.block = { delimiter: line, isComment: true, start };
+    else if (LINE_COMMENT.test(line)) this.hiddenLines.push(line);
     else if (attribute !== null) this.readAttribute(attribute);
     else if (/^\[comment[\],]/.test(line)) {
       const isDelimited = nextLine === '--' || VERBATIM_DELIMITER.test(nextLine);
-      this.block = { delimiter: isDelimited ? nextLine : '', isComment: true, start };
+      this.block = { delimiter: isDelimited ? nextLine : BLANK_LINE, isComment: true, start };
       if (isDelimited) this.index++;
     } else if (VERBATIM_DELIMITER.test(line) || (VERBATIM_STYLE.test(this.style) && /^(?:--$|[^.[])/.test(line))) {
       const isDelimited = line === '--' || VERBATIM_DELIMITER.test(line);
-      this.block = { delimiter: isDelimited ? getClosingDelimiter(line) : '', isComment: false, start };
+      this.block = { delimiter: isDelimited ? getClosingDelimiter(line) : BLANK_LINE, isComment: false, start };
       this.isInParagraph = false;
       this.lines.push(line);
     } else {
@@ -185,7 +208,7 @@ class Preprocessor {
       this.containers.length === 0 &&
       !this.isInParagraph &&
       /^(?![.[=]).*[\p{L}\p{N}]/u.test(line) &&
-      /^([-=~^+])\1+$/.test(nextLine) &&
+      UNDERLINE.test(nextLine) &&
       Math.abs(line.length - nextLine.length) < 2;
     const text = isUnderlined ? `${'='.repeat(TITLE_UNDERLINES.indexOf(nextLine.charAt(0)) + 1)} ${line}` : line;
     if (isUnderlined) this.index++;
@@ -213,8 +236,7 @@ class Preprocessor {
 
   /** Removes the line that was added for a property if the text states it too, as in `* Status: approved`. */
   private dropShownProperty(line: string): void {
-    const [, label = '', reference] =
-      /^\W{0,9}(\p{L}[\p{L} ]{0,40})(?:\W{1,5}\{([\w-]{1,80})\}|[*_]{0,2}:[*_: ]{1,5}\p{L})/u.exec(line) ?? [];
+    const [, label = '', reference] = STATED_PROPERTY.exec(line) ?? [];
     // Below the first section, such a line may be about something else.
     const name = reference ?? (this.sectionCount === 0 ? label : '');
     const index = this.propertyLines.get(name.trim().toLowerCase());

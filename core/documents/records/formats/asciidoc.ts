@@ -1,4 +1,8 @@
-/** Converts AsciiDoc to the Markdown that shows the same text. */
+/**
+ * Converts AsciiDoc to the Markdown that shows the same text, for `markup-to-markdown.ts`. `== Status` becomes
+ * `## Status`. This file reads the blocks, after `asciidoc-preprocessor.ts` has run. `asciidoc-inline.ts` converts the
+ * text inside them.
+ */
 
 import { convertAsciiDocInline, convertImage, getFirstAttribute } from './asciidoc-inline';
 import {
@@ -79,6 +83,18 @@ function collectTitles(lines: readonly string[]): ReadonlyMap<string, string> {
   return titles;
 }
 
+/** An attribute line that starts with an ID or a role, such as `[[setup]]`, `[#setup]` or `[.lead]`. */
+const ID_OR_ROLE_LINE = /^\[[[#.]/;
+
+/** Matches `'''`, `---` and `* * *`. */
+const HORIZONTAL_RULE = /^(?:'{3,}|([-*_]) ?\1 ?\1)$/;
+
+/** Matches `<<<` and `+`. */
+const PAGE_BREAK_OR_CONTINUATION = /^(?:<{3,}|\+)$/;
+
+/** Tells a table's delimiter, such as `|===` or `,===`, from those of other blocks. */
+const TABLE_DELIMITER = /^[|,:!]/;
+
 /** Reads the blocks of a document, or of a block that contains others. */
 class BlockReader {
   private index = 0;
@@ -133,7 +149,7 @@ class BlockReader {
       const line = this.lines[this.index] ?? '';
       if (BLOCK_TITLE.test(line)) title = this.convertInline(line.slice(1));
       else if (!BLOCK_ATTRIBUTES.test(line)) break;
-      else if (!/^\[[[#.]/.test(line))
+      else if (!ID_OR_ROLE_LINE.test(line))
         attributes = attributes === '' ? line.slice(1, -1) : `${attributes},${line.slice(1, -1)}`;
     }
     const block = this.index < this.lines.length ? this.readContent(attributes, openKinds) : '';
@@ -180,8 +196,8 @@ class BlockReader {
     const [, macro, target = '', attributes = ''] = BLOCK_MACRO.exec(line) ?? [];
     if (macro === 'image') return convertImage(target, attributes);
     if (macro !== undefined) return target === '' ? '' : writeLink(target, target);
-    if (/^(?:'{3,}|([-*_]) ?\1 ?\1)$/.test(line)) return '***';
-    return /^(?:<{3,}|\+)$/.test(line) ? '' : undefined;
+    if (HORIZONTAL_RULE.test(line)) return '***';
+    return PAGE_BREAK_OR_CONTINUATION.test(line) ? '' : undefined;
   }
 
   /** @param delimiter the line that opened the block, or '' if it is a paragraph with a style */
@@ -191,7 +207,7 @@ class BlockReader {
       getFirstAttribute(text.slice(1).trim()),
     );
 
-    if (/^[|,:!]/.test(delimiter)) {
+    if (TABLE_DELIMITER.test(delimiter)) {
       const { rows, hasHeader } = readAsciiDocTable(delimiter, lines, attributes);
       return writeTable(
         rows.map((row) => row.map((cell) => this.convertCell(cell))),

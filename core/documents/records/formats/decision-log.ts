@@ -107,8 +107,8 @@ class DecisionLogReader {
   private titleSection: Section | undefined;
 
   /**
-   * @param isNamedAsLog whether the file identifies itself as a decision log, in which case unlabeled sections also count
-   * as decisions
+   * @param isNamedAsLog whether the file identifies itself as a decision log. Then a section can be a decision even
+   * without labeled parts.
    */
   constructor(
     private readonly decisionSections: ReadonlySet<Section>,
@@ -192,7 +192,7 @@ class DecisionLogReader {
 /**
  * Parses a decision log.
  * @param isNamedAsLog whether the file is named like a decision log, such as `DECISIONS.md`
- * @param isNumbered whether the file name starts with a number, as in `0001-title.md`, which means that the file holds
+ * @param isNumbered whether the file name starts with a number, as in `0001-title.md`, which means that the file has
  * a single decision
  */
 export function readDecisionLog(text: string, isNamedAsLog: boolean, isNumbered = false): ParsedEntries | undefined {

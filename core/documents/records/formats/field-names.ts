@@ -1,4 +1,7 @@
-/** Maps common decision section names, in twelve languages, to ctx fields. */
+/**
+ * Maps the headings and labels that are common in decision records, in twelve languages, to ctx's fields.
+ * `Kontext und Problemstellung` gives `context`, and `決定 (Decision)` gives `decision`.
+ */
 
 import { lazy } from '../../../base/lazy';
 import { getTypeInfo } from '../../../model/entry/entry-types';
@@ -19,7 +22,7 @@ export function normalizeFieldName(name: string): string {
 const toNameSet = (names: string): (() => ReadonlySet<string>) =>
   lazy(() => new Set(names.split(/[|\n]+/).map(normalizeFieldName)));
 
-/** The known names for each field. `date` and `updated` set the entry's date instead of becoming fields. */
+/** The names of each field. `date` and `updated` set the entry's date instead of becoming fields. */
 const NAMES_BY_FIELD: Readonly<Record<string, () => ReadonlySet<string>>> = {
   status: toNameSet(`status|state|decision status|adr status|statut|état|estado|estatus|situação|stato|stan|toestand|
     ステータス|状態|状态|狀態|статус|состояние|상태`),
@@ -108,7 +111,15 @@ const isLatin = (name: string): boolean => /\p{Script=Latin}/u.test(name);
 const ENGLISH_NAME = /^(?:status|context(?: and problem statement)?|decision(?: outcome)?|rationale|consequences)$/;
 
 /**
- * Classifies a name that is given in two languages. If only one of them is known, the other must look like a
+ * Chinese and Japanese have no spaces to count words by, so a name with Han characters may have at most ten characters.
+ */
+const SHORT_IF_HAN = /^\P{Script=Han}*$|^.{1,10}$/u;
+
+/** A letter that English doesn't have, such as `é`. */
+const NON_ASCII_LETTER = /[^\P{L}a-zA-Z]/u;
+
+/**
+ * Classifies a name that is given in two languages. If only one names a field, the other must look like a
  * translation, so that `Decision (revised)` and `Use Redis (Proposal)` keep their wording.
  */
 function classifyTranslatedName(name: string): string | undefined {
@@ -119,14 +130,14 @@ function classifyTranslatedName(name: string): string | undefined {
   // The languages disagree, so the name is accepted only in a form such as `背景 (Context)`: two short parts.
   const [firstName = '', secondName = ''] = names;
   const areAllShort = names.every(
-    (translation) => /^\P{Script=Han}*$|^.{1,10}$/u.test(translation) && translation.split(' ').length <= 4,
+    (translation) => SHORT_IF_HAN.test(translation) && translation.split(' ').length <= 4,
   );
   if (names.length > 2 || !areAllShort || !/[(（[/／|｜]/.test(name)) return undefined;
 
   // If the scripts differ, the Latin part decides. Otherwise, a foreign name must precede a usual English one.
   if (isLatin(firstName) !== isLatin(secondName)) return fields[isLatin(firstName) ? 0 : 1];
   const isOneWord = /^[\d. ]*(?!posit|negat|neutral)\p{L}+$/iu.test(firstName) && name.includes('(');
-  const isNonEnglish = fields[0] === undefined && (isOneWord || /[^\P{L}a-zA-Z]/u.test(firstName));
+  const isNonEnglish = fields[0] === undefined && (isOneWord || NON_ASCII_LETTER.test(firstName));
   return isNonEnglish && ENGLISH_NAME.test(normalizeFieldName(secondName)) ? fields[1] : undefined;
 }
 

@@ -55,6 +55,9 @@ const SETTING = /^\s*["']?([\p{L}_][\p{L}\p{M}\p{N}_ -]{0,60})["']?[:=](.*)$/su;
 /** Matches the line break before an unindented setting, but not before a URL. */
 const SETTING_START = /\n(?=["']?[\p{L}_][\p{L}\p{M}\p{N}_ -]{0,60}["']?[:=](?!\/\/))/u;
 
+/** A value such as `[a, b`. */
+const UNCLOSED_LIST = /^\s*\[[^\]]*$/;
+
 /** Reads each setting separately, as in a rule file, so that one invalid value doesn't affect the others. */
 function readSettingsSeparately(frontMatterText: string): readonly LabeledPart[] {
   const settings: LabeledPart[] = [];
@@ -64,7 +67,7 @@ function readSettingsSeparately(frontMatterText: string): readonly LabeledPart[]
     const setting = { key: name, line: 0, lines: value.replace(/^ +/, '').split('\n') };
 
     try {
-      if (/^\s*\[[^\]]*$/.test(value)) throw new HubError('bad_data', 'A closing bracket is missing.');
+      if (UNCLOSED_LIST.test(value)) throw new HubError('bad_data', 'A closing bracket is missing.');
       const parsedValue = isScopeField({ name }) ? readSettingGlobs(setting) : readSettingYaml(setting);
       const text = parsedValue === undefined ? readSettingText(setting) : formatValue(parsedValue).trim();
       if (text !== '') settings.push({ name, text });
@@ -101,6 +104,9 @@ function readSettings(frontMatterText: string, isToml: boolean): readonly Labele
 /** Chinese and Japanese keyboards type this colon. */
 const FULL_WIDTH_COLON = /^([\p{L}\p{M}\p{N}_]+)：/u;
 
+/** Matches the start of `status: accepted` and `status = "accepted"`. */
+const STARTS_WITH_SETTING_NAME = /^[\p{L}\p{M}\p{N}_"' -]+[:=]/u;
+
 /**
  * Splits a file into its front matter fields, with lists converted to text, and its body.
  * @throws HubError `bad_data` if a setting can't be read
@@ -111,7 +117,7 @@ export function readFrontMatter(text: string): { readonly settings: readonly Lab
 
   // Prose between two horizontal rules isn't front matter.
   const lines = frontMatter.split('\n').map((line) => line.replace(FULL_WIDTH_COLON, '$1: '));
-  const hasSettings = lines.some((line) => /^[\p{L}\p{M}\p{N}_"' -]+[:=]/u.test(line));
+  const hasSettings = lines.some((line) => STARTS_WITH_SETTING_NAME.test(line));
   const settings = hasSettings ? readSettings(lines.map(protectLine).join('\n'), isToml) : null;
   if (settings === null) return { settings: [], text };
   return {

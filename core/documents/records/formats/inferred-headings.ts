@@ -1,4 +1,7 @@
-/** Inserts implied headings into unstructured text so that it can be parsed into sections. */
+/**
+ * Inserts the headings that a text only implies, so that it can be split into sections. In a log, each dated line such
+ * as `2025-05-02: Use Redis` gets the heading `## Decision`. In a record, a bare line `Status` becomes `## Status`.
+ */
 
 import { parseDatedText, type DatedText, findDate } from '../../../model/context-files/dates';
 import { classifyFieldName } from './field-names';
@@ -116,7 +119,7 @@ export function addDecisionHeadings(text: string): string {
   return outputLines.join('\n');
 }
 
-/** Converts field names that stand on their own line, such as `Status` above `Accepted`, to headings. */
+/** Converts field names that are alone on a line, such as `Status` above `Accepted`, to headings. */
 export function addFieldHeadings(text: string): string {
   // Fast path: classifying the lines looks for a date in each.
   const shortLines = text.match(/^\p{L}[^.:|\n]{2,40}$/gmu) ?? [];

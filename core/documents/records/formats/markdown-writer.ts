@@ -9,7 +9,7 @@ import type { SkippedText } from './parsed-entries';
 
 export interface ConvertedText {
   readonly markdown: string;
-  /** Text that readers of the original don't see, or that is in another file. */
+  /** Text that the rendered original doesn't show, or that is in another file. */
   readonly skippedTexts: readonly SkippedText[];
 }
 
@@ -28,7 +28,10 @@ export function checkTableSize(columnCount: number, rowCount = 1): void {
     throw new HubError('bad_data', `A table has more than ${MAX_COLUMNS} columns or ${MAX_CELLS} cells. Split it.`);
 }
 
-/** Creates a function that counts the text that references insert, which could otherwise grow exponentially. */
+/**
+ * Creates a function through which to pass each text that a reference inserts. It returns the text as it is, and throws
+ * once the total is too long, because nested references could grow exponentially.
+ */
 export function createExpansionLimit(): (text: string) => string {
   let length = 0;
   return (text) => {
@@ -102,7 +105,10 @@ export const writeAdmonition = (label: string, text: string): string =>
 export const writeParagraph = (text: string): string =>
   text.replaceAll(/^(?=#{1,6}(?: |$)|`{3,}[^`\n]*$|~~~|(?:=+|-+)$|\[[^[\]\n]+\]: )/gm, '\\');
 
-/** Marks a word as code if Markdown would hide some of its characters. Escapes would be visible in a terminal. */
+/**
+ * Writes a word as code, for when Markdown would hide some of its characters. Escapes would be visible in a terminal.
+ * Punctuation around the word, such as parentheses or a final period, stays outside the code.
+ */
 export function protectWord(word: string): string {
   const start = word.search(/[^("']|$/);
   const end = word.split('').findLastIndex((character) => !`.,;:)"'`.includes(character)) + 1;
@@ -115,7 +121,7 @@ export function writeTable(rows: readonly (readonly string[])[], hasHeader: bool
   checkTableSize(columnCount, rows.length);
   if (columnCount === 0) return '';
 
-  // A Markdown cell can't hold lines of code, so each row becomes a list item.
+  // A Markdown cell can't contain lines of code, so each row becomes a list item.
   if (rows.some((row) => row.some((cell) => findFencedCode(cell).length > 0)))
     return joinBlocks(rows.map((row) => writeItem('-', joinBlocks(row))));
 

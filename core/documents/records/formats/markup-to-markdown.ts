@@ -9,12 +9,15 @@ function findConverter(fileName: string): typeof convertRst | undefined {
   return /\.re?st$/i.test(fileName) ? convertRst : undefined;
 }
 
+/** Front matter whose first line is a setting. */
+const YAML_FRONT_MATTER = /^---\n(?=[\w-]+:)[^]*?\n---\n/;
+
 /** @throws HubError if the text is malformed or exceeds a limit */
 export function convertToMarkdown(fileName: string, text: string, options: RstOptions = {}): ConvertedText {
   const convert = findConverter(fileName);
   if (convert !== undefined) {
     // Static site generators put front matter above any markup.
-    const [frontMatter = ''] = /^---\n(?=[\w-]+:)[^]*?\n---\n/.exec(text) ?? [];
+    const [frontMatter = ''] = YAML_FRONT_MATTER.exec(text) ?? [];
     const { markdown, skippedTexts } = convert(text.slice(frontMatter.length), options);
     return { markdown: frontMatter + markdown, skippedTexts };
   }

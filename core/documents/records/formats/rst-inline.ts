@@ -78,19 +78,26 @@ export class RstInline {
     lines: readonly string[],
     private readonly hasSiteLinks: boolean,
   ) {
-    // Collect the definitions and the section titles, and skip comments. A target without a URL stands for whatever
-    // follows it, so its name stays in `openNames` until that is known.
+    this.collectDefinitions(lines);
+    this.collectInlineTargets(lines);
+  }
+
+  /** Collects the definitions and the section titles, and skips comments. */
+  private collectDefinitions(lines: readonly string[]): void {
+    // A target without a URL refers to whatever follows it, so its name stays here until that has been read.
     let openNames: string[] = [];
     for (let index = 0; index < lines.length; index++) {
       const line = lines[index] ?? '';
       const text = line.trimStart();
+      const indent = line.length - text.length;
+      const isComment = text === '..' ? lines[index + 1] !== '' : COMMENT.test(text);
       if (isDefinition(text)) {
-        const end = findLine(lines, index + 1, (next) => next.search(/\S/) <= line.length - text.length);
+        const end = findLine(lines, index + 1, (next) => next.search(/\S/) <= indent);
         const rest = lines.slice(index + 1, end).map((next) => next.trim());
         openNames = this.define(text, rest, openNames);
         index = end - 1;
-      } else if (text === '..' ? lines[index + 1] !== '' : COMMENT.test(text)) {
-        index = findLine(lines, index + 1, (next) => next !== '' && next.search(/\S/) <= line.length - text.length) - 1;
+      } else if (isComment) {
+        index = findLine(lines, index + 1, (next) => next !== '' && next.search(/\S/) <= indent) - 1;
       } else if (text !== '' && !SECTION_RULE.test(text)) {
         const isTitle = SECTION_RULE.test(lines[index + 1] ?? '');
         if (isTitle && !this.targets.has(normalizeName(text))) this.targets.set(normalizeName(text), '');
@@ -98,8 +105,10 @@ export class RstInline {
         openNames = [];
       }
     }
+  }
 
-    // A link with its own URL, such as `Guide <https://example.com>`_, also defines its label as a target.
+  /** A link that includes its URL, such as `Guide <https://example.com>`_, also defines its label as a target. */
+  private collectInlineTargets(lines: readonly string[]): void {
     for (const [, text = ''] of lines.join('\n').matchAll(/`([^`]+>)`_(?!_)/g)) {
       const { label, target = '' } = splitTarget(text);
       if (!this.targets.has(normalizeName(label))) this.targets.set(normalizeName(label), target);
@@ -126,7 +135,7 @@ export class RstInline {
     return target === '' ? openNames : [];
   }
 
-  /** Returns a footnote's mark, such as `[2]`. Automatic ones (`#` and `*`) are numbered as they first appear. */
+  /** Returns a footnote's label, such as `[2]`. Automatic ones (`#` and `*`) are numbered as they first appear. */
   labelFootnote(label: string, use: 'reference' | 'note'): string {
     if (!/^[#*]/.test(label)) return `[${label}]`;
     const key = label.length > 1 ? label : String(this.unnamedCounts[use]++);

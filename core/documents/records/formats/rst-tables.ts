@@ -16,10 +16,10 @@ const GRID_BORDER = /^\+[-=][-=+]*\+$/;
 /** Matches `=====  =====`, where each run marks a column. */
 const SIMPLE_BORDER = /^=+ [ =]*$/;
 
-/** Adds a NUL after each character that is two columns wide, so that offsets equal columns. `cut` removes it. */
-const widen = (line: string): string =>
+/** Adds a NUL after each character that is two columns wide, so that offsets equal columns. `sliceCell` removes it. */
+const padWideCharacters = (line: string): string =>
   line.replaceAll(/[^ -~]/gu, (character) => character.padEnd(eastAsianWidth(character.codePointAt(0) ?? 0), '\0'));
-const cut = (line: string, start: number, end?: number): string =>
+const sliceCell = (line: string, start: number, end?: number): string =>
   line.slice(start, end).replaceAll('\0', '').trimEnd();
 
 function findColumnStarts(border: string, pattern: RegExp): readonly number[] {
@@ -42,19 +42,19 @@ function splitGridLine(line: string, edges: readonly number[]): { column: number
   const isAligned = edges[columns.at(-1) ?? 0] === line.length - 1;
   if (!isAligned) {
     const texts = line.replaceAll(/^\||\|$/g, '').split('|');
-    return texts.map((text, column) => ({ column, text: cut(text, 0) }));
+    return texts.map((text, column) => ({ column, text: sliceCell(text, 0) }));
   }
 
   return columns.slice(1).map((next, index) => {
     const column = columns[index] ?? 0;
-    return { column, text: cut(line, (edges[column] ?? 0) + 1, edges[next]) };
+    return { column, text: sliceCell(line, (edges[column] ?? 0) + 1, edges[next]) };
   });
 }
 
 /** Reads a table drawn with `+`, `-` and `|`. The text of a cell that spans rows or columns goes to the first. */
 function readGridTable(lines: readonly string[], start: number): RstTable {
   const end = findLine(lines, start, (line) => !/^[+|]/.test(line));
-  const tableLines = lines.slice(start, end).map(widen);
+  const tableLines = lines.slice(start, end).map(padWideCharacters);
   const borders = tableLines.filter((line) => GRID_BORDER.test(line));
   const edgeSet = new Set(borders.flatMap((border) => findColumnStarts(border, /\+/g)));
   checkTableSize(edgeSet.size - 1, tableLines.length);
@@ -103,13 +103,13 @@ function readSimpleTable(lines: readonly string[], start: number): RstTable {
   const end = lastBorder < lines.length ? lastBorder + 1 : findLine(lines, start, isBlank);
   checkTableSize(starts.length, end - start);
 
-  const tableLines = lines.slice(start + 1, end).map(widen);
+  const tableLines = lines.slice(start + 1, end).map(padWideCharacters);
   const rows: string[][][] = [];
   for (const line of tableLines.filter((text) => !/^[-=]{2}[-= ]*$/.test(text))) {
     // Text that runs across a gap spans the columns.
     const cutStarts = starts.filter((offset) => isBlank(line.charAt(offset - 1)));
     const cells = starts.map((offset) =>
-      cutStarts.includes(offset) ? cut(line, offset, cutStarts[cutStarts.indexOf(offset) + 1]) : '',
+      cutStarts.includes(offset) ? sliceCell(line, offset, cutStarts[cutStarts.indexOf(offset) + 1]) : '',
     );
     const previousRow = isBlank(cells[0]) ? rows.at(-1) : undefined;
     if (previousRow === undefined) rows.push(cells.map((cell) => [cell]));

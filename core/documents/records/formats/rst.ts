@@ -1,4 +1,10 @@
-/** Converts reStructuredText, with Sphinx's common directives, to the Markdown that shows the same text. */
+/**
+ * Converts reStructuredText, with Sphinx's common directives, to the Markdown that shows the same text, for
+ * `markup-to-markdown.ts`. This file reads the blocks, and `rst-inline.ts` converts the text inside them.
+ *
+ * A directive is a block such as `.. code-block:: python`, where `python` is its argument. Indented below it are its
+ * options, such as `:caption: Setup`, and then its content.
+ */
 
 import { classifyFieldName } from './field-names';
 import {
@@ -61,7 +67,7 @@ function findIndentedEnd(lines: Lines, start: number): number {
 const skipBlankLines = (lines: Lines): Lines => lines.slice(findLine(lines, 0, (line) => line !== ''));
 
 /** Returns the text after a marker, with the indented lines below it. */
-function readMarkedLines(lines: Lines, start: number, markerWidth: number): readonly [Lines, number] {
+function readAfterMarker(lines: Lines, start: number, markerWidth: number): readonly [Lines, number] {
   const end = findIndentedEnd(lines, start + 1);
   const firstLine = (lines[start] ?? '').slice(markerWidth);
   const rest = lines.slice(start + 1, end);
@@ -74,7 +80,7 @@ function readMarkedLines(lines: Lines, start: number, markerWidth: number): read
 function splitItems(lines: Lines): readonly Lines[] {
   const items: Lines[] = [];
   for (let index = findLine(lines, 0, (line) => line !== ''); index < lines.length;) {
-    const [item, end] = readMarkedLines(lines, index, BULLET.exec(lines[index] ?? '')?.[0].length ?? 0);
+    const [item, end] = readAfterMarker(lines, index, BULLET.exec(lines[index] ?? '')?.[0].length ?? 0);
     items.push(dedent(item));
     index = findLine(lines, end, (line) => line !== '');
   }
@@ -97,13 +103,20 @@ function splitDirective(lines: Lines) {
   while (end < headEnd && FIELD.test(lines[end] ?? '')) {
     const [marker = '', name = ''] = FIELD.exec(lines[end] ?? '') ?? [];
     const optionEnd = findLine(lines, end + 1, (line) => !isIndented(line));
-    const [value, valueEnd] = readMarkedLines(lines.slice(end, optionEnd), 0, marker.length);
+    const [value, valueEnd] = readAfterMarker(lines.slice(end, optionEnd), 0, marker.length);
     options.set(name, value.join(' ').trim());
     end += valueEnd;
   }
 
   return { argumentLines: lines.slice(0, optionsStart), options, content: dedent(lines.slice(end)) };
 }
+
+/**
+ * Whether the argument of `raw` or `only`, which names output formats, includes HTML. `html` and `not latex` do.
+ * `not html` and `html and draft` don't.
+ */
+const isForHtml = (formats: string): boolean =>
+  /(?<!not )\bhtml|^not (?!html)/.test(formats) && !/\band (?!not |html)/.test(formats);
 
 export interface RstOptions {
   /**
@@ -112,6 +125,15 @@ export interface RstOptions {
    */
   readonly hasSiteLinks?: boolean;
 }
+
+/** Matches Markdown that is empty, or starts with a list, code, a table, an image or a quotation. */
+const NEEDS_NO_QUOTE = /^(?:$|[-*+] |\d+[.)] |```|\||!\[|>)/;
+
+/** The most common underlines of a title, such as `====`. */
+const TITLE_UNDERLINE = /^([=~^-])\1{3,}$/;
+
+/** Matches Markdown that must start its line: a list, a quotation, a table or code. */
+const STARTS_WITH_BLOCK = /^(?:[-*+>|] |\d+\. |```)/;
 
 class RstConverter {
   readonly comments: string[] = [];
@@ -148,7 +170,7 @@ class RstConverter {
       const end = findIndentedEnd(lines, start);
       const text = this.convert(dedent(lines.slice(start, end)));
       // People indent lists, code and tables without meaning a quotation.
-      return [/^(?:$|[-*+] |\d+[.)] |```|\||!\[|>)/.test(text) ? text : writeQuote(text), end];
+      return [NEEDS_NO_QUOTE.test(text) ? text : writeQuote(text), end];
     }
 
     if (/^\.\.(?: |$)/.test(line) || isDefinition(line)) return this.readExplicitMarkup(lines, start);
@@ -208,7 +230,7 @@ class RstConverter {
       const gap = index > end ? '\n\n' : '\n';
       const separator = index === start ? '' : gap;
 
-      const [itemLines, itemEnd] = readMarkedLines(lines, index, marker.length);
+      const [itemLines, itemEnd] = readAfterMarker(lines, index, marker.length);
       const text = this.convert(itemLines);
       number = Number(/\d+/.exec(marker)?.[0] ?? number + 1);
       // Markdown has no lettered lists, and the text may refer to "option B".
@@ -228,7 +250,7 @@ class RstConverter {
     if (value === '' && /^(?:orphan|nosearch|nocomments)$/.test(name)) return ['', end];
     // Above the first section, fields are the record's properties.
     const label = this.titleCount < 2 && this.depth === 1 ? `**${name}**:` : `${name}:`;
-    return [`${label}${/^(?:[-*+>|] |\d+\. |```)/.test(value) ? '\n' : ' '}${value}`.trimEnd(), end];
+    return [`${label}${STARTS_WITH_BLOCK.test(value) ? '\n' : ' '}${value}`.trimEnd(), end];
   }
 
   /** Reads a paragraph, with the code block or definition that is indented below it. */
@@ -254,7 +276,7 @@ class RstConverter {
         isIndented(line) ||
         line.startsWith('.. ') ||
         (/^```\w*$/.test(line) && findFenceEnd(lines, index) !== undefined) ||
-        /^([=~^-])\1{3,}$/.test(lines[index + 1] ?? ''),
+        TITLE_UNDERLINE.test(lines[index + 1] ?? ''),
     );
     const text = lines.slice(start, end).join('\n');
 
@@ -310,9 +332,7 @@ class RstConverter {
     if (VERSION_NOTE.test(name)) return writeAdmonition(name.replace(/^version-?(.*)/, '$1 in version'), convertAll());
     if (name === 'toctree' && this.options.hasSiteLinks === true && !options.has('hidden')) return writeToctree(lines);
 
-    // The argument of `raw` and `only` names the output formats, as in `html` or `not latex`.
-    const isForHtml = /(?<!not )\bhtml|^not (?!html)/.test(argument) && !/\band (?!not |html)/.test(argument);
-    const isForOtherOutput = (name === 'raw' || name === 'only') && !isForHtml;
+    const isForOtherOutput = (name === 'raw' || name === 'only') && !isForHtml(argument);
     if (SETTING_DIRECTIVE.test(name) || isForOtherOutput) {
       this.settings.push(`${name}:: ${lines.join('\n')}`);
       return '';
@@ -344,10 +364,8 @@ class RstConverter {
         if (file !== undefined) this.includes.push(file);
         const rows = [...parseCsvRows([header]), ...parseCsvRows(content, delimiter?.length === 1 ? delimiter : ',')];
         const cells = rows.map((row) => row.map((cell) => cell.trimEnd().split('\n')));
-        return joinBlocks([
-          writeTitle(),
-          this.convertTable(cells, header !== '' || Number(options.get('header-rows')) > 0),
-        ]);
+        const hasHeader = header !== '' || Number(options.get('header-rows')) > 0;
+        return joinBlocks([writeTitle(), this.convertTable(cells, hasHeader)]);
       }
       case 'epigraph':
       case 'highlights':

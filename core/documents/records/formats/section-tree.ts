@@ -21,6 +21,9 @@ export interface Section {
   readonly sections: readonly Section[];
 }
 
+/** Matches text with several lines, final punctuation, a bold start or a label, such as `Status: accepted`. */
+const LOOKS_LIKE_PROSE = /\n|[.:;,]$|^\W*\*\*|: /;
+
 /**
  * Whether a block was meant as a heading. A paragraph followed by `---` is technically a heading, but the `---` is
  * usually meant as a separator.
@@ -28,7 +31,7 @@ export interface Section {
 function isHeading(block: MarkdownBlock, text: string): block is HeadingBlock {
   if (block.kind !== 'heading' || block.depth > 0) return false;
   const title = text.slice(block.textStart, block.textEnd);
-  return !block.isSetext || block.level === 1 || !/\n|[.:;,]$|^\W*\*\*|: /.test(title);
+  return !block.isSetext || block.level === 1 || !LOOKS_LIKE_PROSE.test(title);
 }
 
 export const findHeadings = (text: string): readonly HeadingBlock[] =>

@@ -39,16 +39,17 @@ const TITLE_COLUMN =
 const classifyColumn = (name: string): string | undefined =>
   TITLE_COLUMN.test(normalizeFieldName(name)) ? 'title' : classifyFieldName(name);
 
+/** A relative link to a document, as in `[Use UTC](0001-use-utc.md)`. */
+const LINK_TO_RECORD = /\]\([^):]{0,400}\.(?:md|adoc|rst)[^)]{0,400}\)/;
+
 /** Whether a table has a decision column and isn't just an index of links to records. */
 export function isLogTable({ columnNames, rows }: Table): boolean {
   const columnFields = new Set(columnNames.map(classifyColumn));
-  const isIndex =
-    rows.length > 0 &&
-    rows.every((cells) => cells.some((cell) => /\]\([^):]{0,400}\.(?:md|adoc|rst)[^)]{0,400}\)/.test(cell)));
+  const isIndex = rows.length > 0 && rows.every((cells) => cells.some((cell) => LINK_TO_RECORD.test(cell)));
   return !isIndex && (columnFields.has('decision') || columnFields.has('title')) && columnFields.size > 2;
 }
 
-/** Whether a cell is only a row number. */
+/** Whether a cell is only a row number, such as `12` or `ADR-12` in the column `#` or `ID`. */
 const isRowNumber = (name: string, text: string): boolean =>
   /^(?:no|nr|id|num|number)?$/.test(normalizeFieldName(name)) && /^[a-z]{0,8}[- #]?\d+\.?$/i.test(text);
 

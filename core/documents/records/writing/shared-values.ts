@@ -18,7 +18,7 @@ interface Identity {
   readonly status: string | undefined;
 }
 
-// A slot is a private-use character that stands for the part at the same index in `listParts`.
+// A slot is a private-use character whose offset from this one is a part's index in `listParts`.
 const FIRST_SLOT = 0xe000;
 const SLOT = /[\uE000-\uE004]/g;
 
@@ -50,7 +50,11 @@ const FACT_NAME =
  * Returns the value of a field that only repeats its record's number, name or status, as in `slug: 12`, or that all of
  * the latest records have in their front matter.
  */
-export function findSharedValue({ name, form }: Field, own: Identity, { neighbors }: RecordStyle): string | undefined {
+export function findSharedValue(
+  { name, form }: Field,
+  newIdentity: Identity,
+  { neighbors }: RecordStyle,
+): string | undefined {
   const read = ({ fields }: Outline): string | undefined => fields.find((field) => field.name === name)?.value;
   const patterns = neighbors.map((neighbor) => {
     const value = read(neighbor);
@@ -58,7 +62,7 @@ export function findSharedValue({ name, form }: Field, own: Identity, { neighbor
       value &&
       toPattern(value, {
         stem: neighbor.stem,
-        digits: neighbor.digits?.padStart(own.digits?.length ?? 0, '0'),
+        digits: neighbor.digits?.padStart(newIdentity.digits?.length ?? 0, '0'),
         status: locateStatuses(neighbor)[0]?.value,
       })
     );
@@ -76,7 +80,7 @@ export function findSharedValue({ name, form }: Field, own: Identity, { neighbor
   }
 
   // Fill the slots with the new record's own parts, if it has all of them.
-  const parts = listParts(own);
+  const parts = listParts(newIdentity);
   const getPart = (slot: string): string | undefined => parts[(slot.codePointAt(0) ?? 0) - FIRST_SLOT];
   const canFillAll = usual.match(SLOT)?.every(getPart) === true;
   return canFillAll ? usual.replaceAll(SLOT, (slot) => getPart(slot) ?? '') : undefined;
@@ -96,7 +100,10 @@ function findLicenseComment({ text, header }: Outline): string | undefined {
   return /SPDX-|copyright|licen[cs]ed? /i.test(comment) ? comment.replaceAll('\r', '') : undefined;
 }
 
-/** Returns the license comment that most neighbors have, whatever its year. One that names each author doesn't count. */
+/**
+ * Returns the license comment that most neighbors have, whatever its year. Comments that name each author differ, so
+ * none of them is chosen.
+ */
 export function findSharedLicense({ neighbors }: RecordStyle): string | undefined {
   const readWithoutYear = (outline: Outline): string | undefined =>
     findLicenseComment(outline)?.replaceAll(/\d{4}/g, '');
