@@ -30,6 +30,9 @@ function selectLineEdits(lineText: string, edits: readonly LineEdit[]): LineEdit
 export const isFixable = ({ lineText, edits = [] }: FixableViolation): boolean =>
   selectLineEdits(lineText, edits).length > 0;
 
+/** Matches one line. A byte order mark is captured separately, because a check's columns don't include it. */
+const LINE = /(^\uFEFF)?([^\n\r]*)\r?\n?/g;
+
 /** @returns undefined if the text's lines aren't the ones that were checked */
 export function applyFixes<T extends FixableViolation>(
   originalText: string,
@@ -39,8 +42,7 @@ export function applyFixes<T extends FixableViolation>(
   const edits: TextFix['edits'][number][] = [];
   const fixedViolations: T[] = [];
   let line = 0;
-  // Each match is one line. A byte order mark is captured separately, because a check's columns don't include it.
-  for (const { 1: mark = '', 2: lineText = '', index } of originalText.matchAll(/(^\uFEFF)?([^\n\r]*)\r?\n?/g)) {
+  for (const { 1: byteOrderMark = '', 2: lineText = '', index } of originalText.matchAll(LINE)) {
     const lineViolations = violationsByLine.get(++line);
     if (lineViolations === undefined) continue;
     if (lineViolations.some((violation) => violation.lineText !== lineText)) return undefined;
@@ -49,7 +51,7 @@ export function applyFixes<T extends FixableViolation>(
       lineText,
       lineViolations.flatMap((violation) => violation.edits ?? []),
     );
-    const offset = index + mark.length;
+    const offset = index + byteOrderMark.length;
     edits.push(...lineEdits.map(({ start, end, text }) => ({ start: offset + start, end: offset + end, text })));
     fixedViolations.push(
       ...lineViolations.filter((violation) => violation.edits?.some((edit) => lineEdits.includes(edit))),

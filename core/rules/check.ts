@@ -1,4 +1,9 @@
-/** Finds rule violations in a file's text. The CLI, agent hooks and the language server all use this module. */
+/**
+ * Finds rule violations in a file's text. The CLI, agent hooks and the language server all use this module.
+ *
+ * A "finding" is a violation or a `ctx-ignore` comment. The file is scanned as it is now and as it was before the
+ * change, and a finding that only the present version has is "new".
+ */
 
 import { normalizeNewlines } from '../base/decode';
 import { groupBy } from '../base/group-by';
@@ -79,9 +84,9 @@ const isIgnore = (finding: RuleViolation | RuleIgnore): finding is RuleIgnore =>
 
 /**
  * Returns the one-based line range of the ctx block in `AGENTS.md`. The block quotes rules, so checking it would
- * produce false violations.
+ * produce false violations. Without a block, the range is `[0, 0]`, which contains no line.
  */
-function findGeneratedLines(path: string, lines: readonly string[]): readonly [first: number, last: number] {
+function findAgentBlockLines(path: string, lines: readonly string[]): readonly [first: number, last: number] {
   const beginIndex = isInstructionFile(path) ? lines.indexOf(AGENT_BLOCK_BEGIN) : -1;
   return beginIndex === -1 ? [0, 0] : [beginIndex + 1, lines.indexOf(AGENT_BLOCK_END, beginIndex) + 1];
 }
@@ -201,12 +206,12 @@ function scanText(
   if (IGNORE_MARKER.test(text)) findings = applyIgnores(findings, getLines());
   if (findings.length === 0) return { lines: [], findings, skipped: skipCounts };
 
-  const [firstGeneratedLine, lastGeneratedLine] = findGeneratedLines(path, getLines());
+  const [firstBlockLine, lastBlockLine] = findAgentBlockLines(path, getLines());
   return {
     lines: getLines(),
     skipped: skipCounts,
     findings: findings.filter(
-      ({ detail, line }) => detail !== undefined || line < firstGeneratedLine || line > lastGeneratedLine,
+      ({ detail, line }) => detail !== undefined || line < firstBlockLine || line > lastBlockLine,
     ),
   };
 }

@@ -53,6 +53,7 @@ function getCharacterTable(encoding: string): ReadonlyMap<string, string> {
   return table;
 }
 
+/** A character that can't be written safely is left out, so that the verification in {@link encodeFix} fails. */
 function createLegacyEncoder(encoding: string, { originalText }: TextFix): Encoder {
   const table = getCharacterTable(encoding);
   // The decoder knows Microsoft's extension of each standard. Git would garble or reject the additional characters.
@@ -78,7 +79,8 @@ function createCopyingEncoder(bytes: Buffer, { originalText, edits }: TextFix): 
   return (text) => {
     let index = 0;
     const copiedText = text.replaceAll(NON_ASCII_RUN, () => runs[index++] ?? '');
-    // A character that the fix removes may be something else in the file's real encoding.
+    // A character that the fix removes may be something else in the file's real encoding. In that case, return no
+    // bytes, so that the verification in `encodeFix` fails.
     return Buffer.from(index === runs.length ? copiedText : '', 'latin1');
   };
 }
@@ -87,7 +89,7 @@ function createCopyingEncoder(bytes: Buffer, { originalText, edits }: TextFix): 
  * Encodes the fixed text in the file's own encoding, and verifies the result by decoding it again.
  * @param bytes the content that the fix's original text was decoded from
  * @param declaredEncoding the file's `working-tree-encoding` attribute
- * @throws HubError `bad_data` unless the original text gives exactly these bytes, and the result reads as the fixed text
+ * @throws HubError `bad_data` unless the original text gives exactly these bytes, and the result gives the fixed text
  */
 export function encodeFix(bytes: Buffer, fix: TextFix, declaredEncoding: string | undefined): Buffer {
   const encoding = ISO_2022_ESCAPE.test(fix.originalText) ? 'iso-2022' : detectSourceEncoding(bytes, declaredEncoding);

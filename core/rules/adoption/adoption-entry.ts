@@ -1,6 +1,8 @@
 /**
  * The text of an adoption entry (docs/reference/protocol/entries.md#adoption): prose for older clients, which show the
  * entry as a convention, followed by the same data as JSON.
+ *
+ * An adoption entry is a project's report of which rules it has copied ("pinned") from one source, and its exceptions.
  */
 
 import { tryParseJson } from '../../base/try-parse-json';
@@ -33,7 +35,7 @@ export interface Adoption {
 const DATA_START = '\n\n```json\n';
 const DATA_END = '\n```';
 
-/** Writes `rule:api-key:<hash>` as `rule:api-key (<hash>)`, because the secret scanner mistakes the former for a key. */
+/** Writes `rule:api-key:<hash>` as `rule:api-key (<hash>)`, which the secret scanner doesn't mistake for an API key. */
 const encodePin = (pin: string): string => pin.replace(/:([0-9a-f]{16})$/, ' ($1)');
 const decodePin = (text: string): string => text.replace(/ \(([0-9a-f]{16})\)$/, ':$1');
 

@@ -12,7 +12,10 @@ const SHORT_COMMIT_LENGTH = 12;
  */
 const REMOTE_ADDRESS = /^(?:[a-z]+:\/\/(?:[^/]*@)?([^/@]+?)(?::\d+)?\/|(?:[^@/:]*@)?([^/\\:]{2,}):)\/?(.*)$/i;
 
-/** Gives the HTTPS and SSH addresses of a repository the same name, and drops any user name. */
+/**
+ * Gives the HTTPS and SSH addresses of a repository the same name, and drops any user name.
+ * `git@example.com:acme/rules.git` and `https://example.com/acme/rules` both become `example.com/acme/rules`.
+ */
 export function normalizeGitAddress(address: string): string {
   const [, urlHost, scpHost, path = address] = REMOTE_ADDRESS.exec(address) ?? [];
   const host = (urlHost ?? scpHost)?.toLowerCase();

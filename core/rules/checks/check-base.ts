@@ -24,7 +24,7 @@ export interface CheckDefinition {
 export interface CheckBase extends CheckDefinition {
   /** One line in plain words, such as "Forbids: TIMESTAMP". Untrusted. */
   readonly description: string;
-  /** Describes the check for readers who don't know pattern syntax. Untrusted. */
+  /** Describes the check for people who don't know pattern syntax. Untrusted. */
   readonly summarize: () => SummaryItem;
   /** The pattern, glob or limit as text. It identifies the check in JSON output. */
   readonly pattern: string;

@@ -45,11 +45,14 @@ export function createAuthorTest(authors: readonly string[]): (author: CommitAut
 
 /** Returns the files that only exempt authors changed, each with the last of them. */
 export function findExemptFiles(
-  works: readonly AuthoredFiles[],
+  changeSets: readonly AuthoredFiles[],
   isExemptAuthor: (author: CommitAuthor) => boolean,
 ): Map<string, CommitAuthor> {
-  const exemptWorks = new Set(works.filter(isExemptAuthor));
-  const authorsByFile = new Map([...exemptWorks].flatMap((work) => work.files.map((file) => [file, work] as const)));
-  for (const work of works) if (!exemptWorks.has(work)) for (const file of work.files) authorsByFile.delete(file);
+  const exemptChangeSets = new Set(changeSets.filter(isExemptAuthor));
+  const authorsByFile = new Map<string, CommitAuthor>();
+  for (const changeSet of exemptChangeSets) for (const file of changeSet.files) authorsByFile.set(file, changeSet);
+
+  const otherChangeSets = changeSets.filter((changeSet) => !exemptChangeSets.has(changeSet));
+  for (const { files } of otherChangeSets) for (const file of files) authorsByFile.delete(file);
   return authorsByFile;
 }

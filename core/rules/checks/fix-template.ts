@@ -1,4 +1,7 @@
-/** The `fix` setting: the text that replaces a match, with references to the pattern's groups. */
+/**
+ * The `fix` setting: the text that replaces a match, with references to the pattern's groups. With the pattern
+ * `console\.log\((\w+)\)`, the fix `logger.info($1)` turns `console.log(error)` into `logger.info(error)`.
+ */
 
 import { HubError } from '../../base/errors';
 import { escapeLine } from '../../model/entry/untrusted-text';
@@ -19,6 +22,11 @@ const GROUP_REFERENCE = /\$(?:\$|(\d)|\{(\w+)\})/g;
 const FOREIGN_REFERENCE = /\$<\w+>|\$\+\{\w+\}|\\[gk][<{]\w+[>}]|\$[({] ?\d|(?<!['`])\$['`]/;
 
 /**
+ * Matches sed's `\U` or the like before a reference to a group, once that reference has been replaced by a line break.
+ */
+const CASE_CHANGE_OF_GROUP = /\\[LUlu]\n/;
+
+/**
  * Returns advice if a fix refers to a group in another tool's syntax, such as `\1` or `$&`. Such a reference would be
  * written to the file literally, and the matched code would be lost.
  */
@@ -35,7 +43,7 @@ function describeForeignReference(
   if (literalText.includes('$&') || (/(?<!\\)\\0/.test(literalText) && !/["']/.test(source)))
     return 'To insert the whole match, write $0.';
   if (groupCount > 0 && /(?<!\\)\\[1-9]/.test(source)) return 'To insert a group, write $1 instead of \\1.';
-  if (/\\[LUlu]\n/.test(literalText)) return "It can't change the letter case of a group.";
+  if (CASE_CHANGE_OF_GROUP.test(literalText)) return "It can't change the letter case of a group.";
   for (const [reference, digits = ''] of text.matchAll(/\$(\d{2,})/g)) {
     if (Number(digits) > 0 && Number(digits) <= groupCount)
       return `Write \${${Number(digits)}} instead of ${reference}.`;

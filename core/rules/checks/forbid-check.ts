@@ -39,7 +39,7 @@ export function createUnlessTest(
 
 /**
  * Returns the edits that replace a line's matches.
- * @param findNext finds the next match that counts
+ * @param findNext finds the next match that `skip` doesn't exclude
  */
 function listEdits(
   fix: FixTemplate,

@@ -76,8 +76,8 @@ function applyUnless(
   const isAllowedAbove = createUnlessTest(file, unlessPatterns);
   const isAllowed = ({ line, followingLines = [] }: LineMatch, index: number): boolean => {
     const nextMatch = matches.slice(index + 1, index + lineCount).find(({ skipped }) => skipped === undefined);
-    const ownLineCount = Math.max(followingLines.length + 1, (nextMatch?.line ?? Infinity) - line);
-    const { text } = getWindow(file, line, Math.min(lineCount, ownLineCount));
+    const linesUntilNextMatch = Math.max(followingLines.length + 1, (nextMatch?.line ?? Infinity) - line);
+    const { text } = getWindow(file, line, Math.min(lineCount, linesUntilNextMatch));
     return isAllowedAbove(line) || unlessPatterns.some(({ test }) => test(text));
   };
   return matches.map((match, index) =>

@@ -16,13 +16,16 @@ const toSetting = (key: string, line: number, value: unknown): RuleSetting => ({
 const getInlineValue = ({ lines }: RuleSetting): string =>
   lines.find((line) => !isBlankOrComment(line))?.trimStart() ?? '';
 
+/** Matches the start of `[{ pattern: x }]`. Such a value is meant as a list, even if it isn't valid YAML. */
+const LIST_OF_PATTERN_MAPPINGS = /^\[\s*\{\s*["']?pattern["']?\s*:/i;
+
 /** Splits `[a, b]`, or lines that start with a dash, into items. Returns undefined if the value isn't a list. */
 export function splitSettingItems(setting: RuleSetting): RuleSetting[] | undefined {
   const { key, line, lines } = setting;
   if (getInlineValue(setting).startsWith('[')) {
     const value = readSettingYaml(setting);
     if (Array.isArray(value)) return value.map((item) => toSetting(key, line, item));
-    if (!/^\[\s*\{\s*["']?pattern["']?\s*:/i.test(lines.join('').trim())) return undefined;
+    if (!LIST_OF_PATTERN_MAPPINGS.test(lines.join('').trim())) return undefined;
     throw new HubError('bad_data', 'Expected a list of mappings, with each value in single quotes.');
   }
 
@@ -47,6 +50,9 @@ export function splitSettingItems(setting: RuleSetting): RuleSetting[] | undefin
   }));
 }
 
+/** Matches the start of `{ pattern: x }`. Such a value is meant as a mapping, even if it isn't valid YAML. */
+const PATTERN_MAPPING = /^\{\s*["']?pattern["']?\s*:/i;
+
 /**
  * Splits `{ a: 1, b: 2 }`, or indented `name: value` lines, into fields. Returns undefined if the value isn't a
  * mapping.
@@ -58,7 +64,7 @@ export function splitSettingFields(setting: RuleSetting): RuleSetting[] | undefi
     const value = readSettingYaml(setting);
     if (typeof value === 'object' && value !== null && Object.values(value).some(Boolean))
       return Object.entries(value).map(([key, field]) => toSetting(key, line, field));
-    if (!/^\{\s*["']?pattern["']?\s*:/i.test(lines.join('').trim())) return undefined;
+    if (!PATTERN_MAPPING.test(lines.join('').trim())) return undefined;
     throw new HubError('bad_data', "Expected { pattern: '…' }, with each value in single quotes.");
   }
   // A quoted string can look like a quoted name with a value, as in `'fix: x'`.

@@ -1,4 +1,8 @@
-/** Searches a text for the patterns of many checks at once. */
+/**
+ * Searches a text for the patterns of many checks at once, for `check.ts`. A pattern's "literals" are plain texts of
+ * which every match contains one, such as `console.log(` for `\bconsole\.log\(`. They are quick to find, so the pattern
+ * itself runs only on the lines that have one.
+ */
 
 import { HubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
@@ -48,7 +52,8 @@ export function listMatchingLineIndexes(literalsRegex: RegExp, text: string): nu
   for (literalsRegex.lastIndex = 0; literalsRegex.test(text); literalsRegex.lastIndex = lineStart) {
     // Advance to the line after the match, where the next search starts.
     do {
-      lineStart = text.indexOf('\n', lineStart) + 1 || text.length;
+      const lineEnd = text.indexOf('\n', lineStart);
+      lineStart = lineEnd === -1 ? text.length : lineEnd + 1;
       lineIndex++;
     } while (lineStart < literalsRegex.lastIndex);
     lineIndexes.push(lineIndex - 1);

@@ -152,7 +152,10 @@ export function listFieldValues(value: SettingValue, field: string): string[] {
   return listValues(Object.entries(fields).find(([name]) => name === field)?.[1]);
 }
 
-/** Compares all that decides what a check finds, except `skip`. Patterns can't be compared, so they have to be equal. */
+/**
+ * Compares all that decides what a check finds, except `skip`. Two patterns have to be equal, because there is no way
+ * here to tell which is stricter.
+ */
 export function hasAtLeastAsStrictPatterns(newValue: SettingValue, oldValue: SettingValue): boolean {
   const whenPatterns = listFieldValues(newValue, 'when');
   const previousWhenPatterns = listFieldValues(oldValue, 'when');

@@ -19,7 +19,7 @@ const SIGN_OFF = /igned.{0,8}ff|(?:eviewed|cked|pproved|ested).{1,6}y\b/i;
 const hasAuthoredMessage = ({ message, isMerge, authorName, authorEmail }: CheckedCommit): boolean =>
   !isMerge && !FIXUP_SUBJECT.test(message) && !BOT_NAME.test(authorName) && !BOT_EMAIL.test(authorEmail);
 
-const createCheck = (pattern: Pattern, hasMessage: boolean): CommitCheck => ({
+const createCheck = (pattern: Pattern, ruleHasMessage: boolean): CommitCheck => ({
   subject: 'commit',
   kind: 'requireCommit',
   value: pattern.source,
@@ -28,16 +28,13 @@ const createCheck = (pattern: Pattern, hasMessage: boolean): CommitCheck => ({
   pattern: pattern.source,
   size: pattern.size,
   needsPerson: SIGN_OFF.test(pattern.source),
-  findViolations: (commit) =>
-    hasAuthoredMessage(commit) && !pattern.test(commit.message)
-      ? [
-          {
-            detail: hasMessage
-              ? "The message doesn't match the rule's pattern"
-              : `Nothing in the message matches: ${pattern.source}`,
-          },
-        ]
-      : [],
+  findViolations: (commit) => {
+    if (!hasAuthoredMessage(commit) || pattern.test(commit.message)) return [];
+    const detail = ruleHasMessage
+      ? "The message doesn't match the rule's pattern"
+      : `Nothing in the message matches: ${pattern.source}`;
+    return [{ detail }];
+  },
 });
 
 export const REQUIRE_COMMIT_KIND: CheckKind = {

@@ -1,4 +1,7 @@
-/** Compares a source's current rules with the pinned rules. */
+/**
+ * Works out what an update of followed rules would change. A "source" is the project or Git repository that the rules
+ * come from. It "offers" its current rules, and the "pinned" rules are this project's copy in `.context/followed/`.
+ */
 
 import { HubError } from '../../base/errors';
 import type { Flag } from '../../model/entry/entry';

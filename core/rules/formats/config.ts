@@ -94,8 +94,10 @@ function readFields(
 
 function readText(node: unknown): string | undefined {
   if (isEmptyNode(node)) return undefined;
-  if (isScalar(node)) return String(node.value).trim() || undefined;
-  throw new ConfigError(node, 'Expected text. Put it in quotes if it contains a colon or brackets.');
+  if (!isScalar(node))
+    throw new ConfigError(node, 'Expected text. Put it in quotes if it contains a colon or brackets.');
+  const text = String(node.value).trim();
+  return text === '' ? undefined : text;
 }
 
 /** Returns the items of a list. A single value counts as a list with one item. */

@@ -1,6 +1,9 @@
 /**
  * Writes and reads `.context/followed/<source>.md`, the pinned copy of a source's rules. All data is in code fences, so
  * that formatters don't change it and reviewers see every character, including HTML comments.
+ *
+ * The file starts with a `ctx-source` block, which has the source's version and a checksum. Each rule follows in a
+ * `ctx-rule <name>` block, written as a rule file.
  */
 
 import { splitFence } from '../../base/code-fence';
@@ -26,8 +29,9 @@ import { type ParsedRuleFile, parseRuleFile, type RuleLocation } from './rule-fi
 const FORMAT_VERSION = '1';
 const CHECKSUM_LENGTH = 16;
 /**
- * Names the block with all of a rule's settings, for a rule that has any that ctx 0.2.0 can't read. That version sees
- * only the `ctx-rule` block, which leaves those settings out, so it still lists the rule and never applies too much of it.
+ * Names the block with all of a rule's settings. A rule gets one if ctx 0.2.0 can't read some of them. That version
+ * sees only the `ctx-rule` block, which leaves those settings out, so it still lists the rule and never applies too
+ * much of it.
  */
 const SETTINGS_BLOCK = 'rule-settings';
 
@@ -130,10 +134,10 @@ function formatSettingsBlock(rule: Rule, definition: RuleDefinition): string {
   if (rule.writtenSettings === undefined) return standardText;
   const checks = definition.checks.filter(({ kind }) => !isExtendedKind(kind));
   const writtenText = formatRuleSettings({ ...definition, checks }, { otherSettings: rule.writtenSettings }).join('\n');
-  // Plain data can't hold everything that a rule file accepts, such as a glob without its quotes.
+  // Plain data can't express everything that a rule file accepts, such as a glob without its quotes.
   const { rule: copy } = parseRuleFile(`${formatFrontMatter([writtenText])}# Title`, { file: 'rule.md', name: 'rule' });
-  const hasSameMeaning = copy && formatRuleSettings(toRuleDefinition(copy), copy).join('\n') === standardText;
-  return hasSameMeaning === true ? writtenText : standardText;
+  const parsesToSameSettings = copy && formatRuleSettings(toRuleDefinition(copy), copy).join('\n') === standardText;
+  return parsesToSameSettings === true ? writtenText : standardText;
 }
 
 /** Returns a rule's `ctx-rule` block, followed by a {@link SETTINGS_BLOCK} if the rule needs one. */

@@ -252,10 +252,10 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
   const settings = resolveAliases(unwrappedSettings, isCtxRule);
   const findSettings = (...keys: string[]): RuleSetting[] =>
     settings.filter(({ key }) => keys.some((name) => name.toLowerCase() === normalizeSettingKey(key)));
-  const readSetting = <T>(key: string, reader: (setting: RuleSetting) => T): T | undefined => {
+  const readSetting = <T>(key: string, read: (setting: RuleSetting) => T): T | undefined => {
     const [setting, duplicateSetting] = findSettings(key);
     if (duplicateSetting !== undefined) reportProblem(duplicateSetting.line, `"${duplicateSetting.key}" is set twice.`);
-    return setting === undefined ? undefined : tryStep(setting, () => reader(setting));
+    return setting === undefined ? undefined : tryStep(setting, () => read(setting));
   };
 
   const warn = (line: number, message: string): void => void reportProblem(line, message, 'warning');

@@ -30,7 +30,7 @@ const SYNONYMS: Readonly<Record<string, RegExp>> = {
 /** Ignoring one of these would make a check stricter than it was written. */
 const NARROWING_FIELDS = ['when', 'unless', 'skip'];
 
-/** The fields of each extended kind, and the names that people guess for them. */
+/** The fields of each kind of check that extends an older kind, and the names that people guess for them. */
 const EXTENDED_FIELDS: Readonly<Record<string, readonly string[]>> = {
   multilineForbid: ['lines', 'multiline'],
   alsoChange: ['on', 'addedLine', 'removedLine', 'exceptAuthors', ...NARROWING_FIELDS],
@@ -67,7 +67,7 @@ export function resolveAliases(settings: readonly RuleSetting[], isCtxRule: bool
   return settings.map((setting) => ({ ...setting, key: findCanonicalKey(ALIASES, setting.key) ?? setting.key }));
 }
 
-/** Lists the settings that ctx 0.3.0 passes on unread. It unwraps `checks` only if it knows one of the checks inside. */
+/** Lists the settings that ctx 0.3.0 passes on unread. It unwraps `checks` only if it knows a check inside. */
 export function listSettingsUnknownTo030(settings: readonly RuleSetting[], isCtxRule: boolean): RuleSetting[] {
   const unwrappedSettings = settings.flatMap((setting) => {
     const fields = unwrapChecks(setting);
@@ -155,7 +155,7 @@ export function findUnknownSettings(settings: readonly RuleSetting[], isCtxRule:
 const SETTING_IN_TEXT = /^(\w+)(?::(?: *$| +(?:["'[{*]|\S+ *$))| ?= ?["'[])/;
 
 /**
- * Finds a setting in a rule's text, such as in front matter that follows the title. Code blocks don't count, unless the
+ * Finds a setting in a rule's text, such as in front matter that follows the title. Code blocks are skipped, unless the
  * text starts with one.
  * @param bodyStart the index of the first line after the front matter
  */

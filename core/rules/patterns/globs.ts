@@ -84,11 +84,11 @@ export function splitSpacedGlobs(text: string): string[] {
   return globs;
 }
 
-/** Whether a glob with a space in it looks like two globs, such as `Dockerfile *.yml` or `src/a.ts src/b.ts`. */
-export const mayBeTwoGlobs = (glob: string): boolean =>
-  /\/\* [^ *]*\/|[^*\\] \*\.|\.[a-z]{1,4} [\w.-]+(?:\/|\.\w+$)|^[a-z]+(?: [a-z]+)+$/.test(
-    glob.slice(0, MAX_GLOB_LENGTH),
-  );
+/** Its alternatives match `src/* docs/`, `Dockerfile *.yml`, `src/a.ts src/b.ts` and `src docs`, in that order. */
+const TWO_GLOBS = /\/\* [^ *]*\/|[^*\\] \*\.|\.[a-z]{1,4} [\w.-]+(?:\/|\.\w+$)|^[a-z]+(?: [a-z]+)+$/;
+
+/** Whether a glob with a space in it looks like two globs. */
+export const mayBeTwoGlobs = (glob: string): boolean => TWO_GLOBS.test(glob.slice(0, MAX_GLOB_LENGTH));
 
 /** Finds the first outermost pair of braces, and returns one glob for each of its alternatives. */
 function expandFirstBraces(glob: string): string[] | undefined {

@@ -84,7 +84,7 @@ const unescapeDollars = (fix: string): string => fix.replaceAll('$$', '$');
 
 /**
  * Describes a fix as simply as possible. For the pattern `(\s)var\b` and the fix `$1let`, it says that the fix replaces
- * `var` with `let`. If the fix uses groups in any other way, it explains what each reference stands for.
+ * `var` with `let`. If the fix uses groups in any other way, it explains what each reference inserts.
  */
 export function describeFix(fix: string, pattern: string): SummaryText {
   const references = listReferences(fix);

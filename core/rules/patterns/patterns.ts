@@ -78,21 +78,27 @@ function countRangeCodePoints(characterClass: string): number {
   return items.reduce((count, item, index) => (item === '-' ? count + measureRange(index) : count), 0);
 }
 
+/** Matches the start of `(?i)` or `(?si:`. */
+const IGNORE_CASE_FLAG = /\(\?[msU]*i/;
+
 /**
  * Estimates the cost of compiling a pattern's character classes. Even a short class can be slow: `(?i)[B-\x{1E942}]`
  * takes as long to compile as 500 ordinary characters.
  */
 function estimateClassCost(source: string, tokens: readonly string[]): number {
-  const foldedClasses = /\(\?[msU]*i/.test(source) ? tokens.filter((token) => token.startsWith('[')) : [];
+  const foldedClasses = IGNORE_CASE_FLAG.test(source) ? tokens.filter((token) => token.startsWith('[')) : [];
   const codePointCount = foldedClasses.reduce((count, token) => count + countRangeCodePoints(token), 0);
   const unicodeClassCount = source.match(/\\p/gi)?.length ?? 0;
   return Math.floor(codePointCount * FOLDED_CODE_POINT_COST) + unicodeClassCount * UNICODE_CLASS_COST;
 }
 
+/** Matches the start of `(?-m)`, after which anchors match only at the ends of the whole text. */
+const MULTILINE_OFF_FLAG = /\(\?[imsU]*-[isU]*m/;
+
 function hasTextAnchors(tokens: readonly string[]): boolean {
   // Escapes, classes and quoted text may only look like flags.
   const syntax = tokens.map((token) => (token.length === 1 ? token : ' ')).join('');
-  return tokens.includes('\\A') || tokens.includes('\\z') || /\(\?[imsU]*-[isU]*m/.test(syntax);
+  return tokens.includes('\\A') || tokens.includes('\\z') || MULTILINE_OFF_FLAG.test(syntax);
 }
 
 function explainSyntaxError(error: Error, source: string): string {

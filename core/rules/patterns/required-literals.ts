@@ -11,7 +11,7 @@ const MAX_LITERALS = 16;
 
 /** The escapes that continue in the following tokens, such as `\x41`, and quoted text. */
 const UNSUPPORTED_TOKEN = /^\\(?:[\dxpP]$|Q)/;
-/** Matches a token that stands for one fixed character, such as `a` or `\.`. */
+/** Matches a token for one fixed character, such as `a` or `\.`. */
 const LITERAL = /^(?:[^.^$[\\\n]|\\[^\dA-Za-z])$/;
 const QUANTIFIER = /^(?:[*+?]|\{\d.*)$/;
 const OPTIONAL_QUANTIFIER = /^(?:[*?]|\{0)/;

@@ -1,4 +1,7 @@
-/** SQL's dialects disagree on where comments and strings end, and a file's name doesn't say which one it uses. */
+/**
+ * The comments and strings of each SQL dialect, for the language table. The dialects disagree on where those end, and a
+ * file's name doesn't say which one it uses.
+ */
 
 import {
   BACKTICK_NAME,
@@ -32,8 +35,9 @@ const BRACKETED_NAME = ignore(/\[(?<![\w)\]]\[)\w[^\n[\]]{0,128}\]/);
 /** A `#` comment. PostgreSQL's `#>` and SQL Server's `#temp` aren't one, so the strings beside them are still found. */
 const HASH_COMMENT = lineComment(/#(?:(?=\s)|(?<=(?:^|[,;])[ \t]{0,99}#))/);
 
-/** The text between dollar quotes is usually a function's body, so it is read as code. Nothing in it outlasts it. */
+/** The text between dollar quotes is usually a function's body, so it is read as code. */
 const DOLLAR_QUOTE = /\$(?:[A-Za-z_]\w{0,62})?\$/;
+/** Ends a comment or string that is still open at the next dollar quote, so that it can't run past the body. */
 const BEFORE_DOLLAR_QUOTE: SyntaxToken = { ...close(new RegExp(`(?=${DOLLAR_QUOTE.source})`)), isCutoff: true };
 const DOLLAR_QUOTED_BODY = tagged(
   'code',

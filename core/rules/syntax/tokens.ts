@@ -56,7 +56,7 @@ export const blockComment = (start: RegExp, end: RegExp): SyntaxToken => enter(s
 export const string = (start: RegExp, end: RegExp, ...innerTokens: SyntaxToken[]): SyntaxToken =>
   enter(start, 'string', ...innerTokens, close(end));
 
-/** Creates a mode that ends at `end`, not counting the ones that close a nested opener. */
+/** Creates a mode that ends at `end`, unless that closes a nested `opener`, as the first `}` in `{ {} }` does. */
 export function balanced(mode: Mode, opener: RegExp, end: RegExp): Mode {
   const tokens = [...mode.tokens, close(end)];
   const nestedMode = { ...mode, tokens };

@@ -1343,7 +1343,7 @@ export const mutants = [
     name: "change rules: a bot's commit exempts a person's change to the same file",
     tests: ['test/integration/cli/checks/check-change-conditions.test.ts'],
     grep: 'only the bot has changed it',
-    edits: [['findExemptFiles', '!exemptWorks.has(work)', 'false']],
+    edits: [['findExemptFiles', '!exemptChangeSets.has(changeSet)', 'false']],
   },
   {
     name: "stop hook: the agent is blamed for moving the user's violation",
