@@ -1,6 +1,8 @@
 /**
  * Reads and writes `clients.json`, the client table. The file has a checksum so that the hub can detect and log manual
  * edits.
+ *
+ * Its "reference copy" is `clients.known.json`, which has the table as the hub last wrote it.
  */
 
 import * as z from 'zod';
@@ -135,19 +137,19 @@ export async function writeClients(disk: Disk, files: DataFiles, table: ClientTa
 }
 
 function describeClientChange(
-  oldRecord: ClientRecord | undefined,
-  newRecord: ClientRecord | undefined,
+  oldClient: ClientRecord | undefined,
+  newClient: ClientRecord | undefined,
 ): string | undefined {
-  if (oldRecord === undefined) return 'added';
-  if (newRecord === undefined) return 'removed';
-  const [oldJson, newJson] = [oldRecord, newRecord].map((record) =>
+  if (oldClient === undefined) return 'added';
+  if (newClient === undefined) return 'removed';
+  const [oldJson, newJson] = [oldClient, newClient].map((record) =>
     JSON.stringify({ ...record, last_seen: undefined }),
   );
   if (oldJson === newJson) return undefined;
-  if (oldRecord.revoked_at === undefined && newRecord.revoked_at !== undefined) return 'revoked';
-  if (oldRecord.revoked_at !== undefined && newRecord.revoked_at === undefined) return 'no longer revoked';
-  if (oldRecord.token_digest !== newRecord.token_digest) return 'token changed';
-  return accessKey(oldRecord.access) === accessKey(newRecord.access) ? 'changed' : 'access changed';
+  if (oldClient.revoked_at === undefined && newClient.revoked_at !== undefined) return 'revoked';
+  if (oldClient.revoked_at !== undefined && newClient.revoked_at === undefined) return 'no longer revoked';
+  if (oldClient.token_digest !== newClient.token_digest) return 'token changed';
+  return accessKey(oldClient.access) === accessKey(newClient.access) ? 'changed' : 'access changed';
 }
 
 function describeChanges(oldTable: ClientTable, newTable: ClientTable): readonly string[] {

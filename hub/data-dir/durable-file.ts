@@ -21,8 +21,10 @@ export async function writeFully(file: DiskFile, bytes: Uint8Array, position: nu
 export async function readFully(file: DiskFile, position: number, length: number): Promise<Buffer> {
   const bytes = Buffer.allocUnsafe(length);
   let doneBytes = 0;
-  for (let bytesRead = -1; bytesRead !== 0 && doneBytes < length; doneBytes += bytesRead) {
-    bytesRead = await file.read(bytes.subarray(doneBytes), position + doneBytes);
+  while (doneBytes < length) {
+    const bytesRead = await file.read(bytes.subarray(doneBytes), position + doneBytes);
+    if (bytesRead === 0) break;
+    doneBytes += bytesRead;
   }
   return bytes.subarray(0, doneBytes);
 }

@@ -173,7 +173,7 @@ export class GuideIndex {
   /** Searches the guides of these projects. Other projects have no effect on the result, not even on its statistics. */
   search(projects: readonly string[], request: GuideSearchRequest): FoundGuides {
     const { query: text, all_words, limit, abridge, checkout } = request;
-    const ownHashes = new Set(checkout?.path_hashes);
+    const checkoutHashes = new Set(checkout?.path_hashes);
 
     // Number the guides of all projects together. A guide's position is its index in `places` and in `lengths`. Guides
     // that the client has in its own checkout are left out.
@@ -183,7 +183,7 @@ export class GuideIndex {
     for (const project of projects) {
       const loaded = this.load(project);
       const positions = loaded?.guides.map((guide, row) => {
-        if (project === checkout?.project && ownHashes.has(hashGuidePath(guide.path))) return undefined;
+        if (project === checkout?.project && checkoutHashes.has(hashGuidePath(guide.path))) return undefined;
         places.push({ project, info: guide, range: getAt(loaded.ranges, row) });
         lengths.push(guide.length);
         return lengths.length - 1;

@@ -38,7 +38,7 @@ export interface SimilarPages {
  */
 export interface GuideModel {
   findSimilarPages(text: string, query: PageQuery): Promise<SimilarPages>;
-  findSimilarEntries(text: string, reader: ReadFilter, filter: SimilarFilter): Promise<SimilarEntries>;
+  findSimilarEntries(text: string, readFilter: ReadFilter, filter: SimilarFilter): Promise<SimilarEntries>;
 }
 
 /**
@@ -53,7 +53,7 @@ export async function addGuideMeaning(
   model: GuideModel,
   read: (guide: GuideReadRequest) => Promise<GuideView | null | undefined>,
 ): Promise<FoundGuides> {
-  const ask = async (): Promise<FoundGuides> => {
+  const addFromModel = async (): Promise<FoundGuides> => {
     const candidates = [...found.termCounts.keys()].map(({ project, path }) => ({ project, path }));
     const pages = await model.findSimilarPages(query, { projects, candidates, checkout });
     const related: GuideView[] = [];
@@ -68,5 +68,7 @@ export async function addGuideMeaning(
       meaningNotice: pages.indexing ? STILL_INDEXING_NOTICE : undefined,
     };
   };
-  return ask().catch(onHubError(({ message }) => ({ ...found, meaningNotice: formatGuideKeywordsOnly(message) })));
+  return addFromModel().catch(
+    onHubError(({ message }) => ({ ...found, meaningNotice: formatGuideKeywordsOnly(message) })),
+  );
 }

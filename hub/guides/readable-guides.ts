@@ -75,13 +75,17 @@ export class ReadableGuides {
   }
 
   async read({ project, path }: GuideReadRequest): Promise<ReadGuide> {
-    const { result, unsearched } = await this.ask(project, () => this.store.worker.call('read', project, path));
+    const { result, unsearched } = await this.queryProject(project, () =>
+      this.store.worker.call('read', project, path),
+    );
     // The worker returns null if the project's index has no such guide.
     return { guide: result ?? undefined, unsearched, isHeld: result === null && this.store.isWaiting(project, path) };
   }
 
   async list(project: string): Promise<GuideCoverage & ProjectPages> {
-    const { result = NO_PAGES, unsearched } = await this.ask(project, () => this.store.worker.call('list', project));
+    const { result = NO_PAGES, unsearched } = await this.queryProject(project, () =>
+      this.store.worker.call('list', project),
+    );
     return { ...result, unsearched };
   }
 
@@ -116,7 +120,7 @@ export class ReadableGuides {
   }
 
   /** Runs a query about one project, and checks before and after it that the reader may see that project's guides. */
-  private async ask<T>(
+  private async queryProject<T>(
     project: string,
     query: () => Promise<T | undefined>,
   ): Promise<GuideCoverage & { readonly result?: T }> {

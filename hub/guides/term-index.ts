@@ -1,6 +1,6 @@
 /**
- * Finds terms in the guides of many projects. The projects share one vocabulary, because they use mostly the same words,
- * and a search has to look at every word.
+ * Finds terms in the guides of many projects, for `guide-index.ts`. The projects share one vocabulary, because they use
+ * mostly the same words, and a search has to look at every word.
  */
 
 import { getAt } from '../../core/base/get-at';
@@ -23,7 +23,7 @@ interface ProjectTerms {
  */
 export type RowPositions = ReadonlyMap<string, readonly (number | undefined)[]>;
 
-/** Orders a table's cells by term, with a counting sort. The table's cells have a term where the result's have a row. */
+/** Orders a table's cells by term, with a counting sort. In a cell's high bits, the row replaces the term. */
 function invert({ vocabulary, cells, rowEnds }: TermTable): Omit<ProjectTerms, 'termIds'> {
   // Count each term's cells. The running total is then where each term's range ends.
   const starts = new Uint32Array(vocabulary.length + 1);
@@ -50,15 +50,15 @@ function invert({ vocabulary, cells, rowEnds }: TermTable): Omit<ProjectTerms, '
  * Returns a byte for each term of the vocabulary, which is 1 if the search wants that term. Every project's terms are
  * looked up in it, and bytes keep it small enough for the processor's cache.
  */
-function markTerms(vocabulary: readonly string[], classify: TermClassifier): Uint8Array {
-  const marks = new Uint8Array(vocabulary.length);
-  for (let id = 0; id < marks.length; id++) if (classify(vocabulary[id] ?? '') !== undefined) marks[id] = 1;
-  return marks;
+function findWantedTerms(vocabulary: readonly string[], classify: TermClassifier): Uint8Array {
+  const isWanted = new Uint8Array(vocabulary.length);
+  for (let id = 0; id < isWanted.length; id++) if (classify(vocabulary[id] ?? '') !== undefined) isWanted[id] = 1;
+  return isWanted;
 }
 
-function listMarked(termIds: Uint32Array, marks: Uint8Array): number[] {
+function listWanted(termIds: Uint32Array, isWanted: Uint8Array): number[] {
   const terms: number[] = [];
-  for (let term = 0; term < termIds.length; term++) if (marks[termIds[term] ?? 0] === 1) terms.push(term);
+  for (let term = 0; term < termIds.length; term++) if (isWanted[termIds[term] ?? 0] === 1) terms.push(term);
   return terms;
 }
 
@@ -97,12 +97,12 @@ export class TermIndex {
   /** Returns postings for each group of terms, such as the forms of one query word. `classify` gives a term's groups. */
   findPostings(rows: RowPositions, positionCount: number, groupCount: number, classify: TermClassifier): Postings[] {
     const countsByGroup = Array.from({ length: groupCount }, () => new Uint32Array(positionCount));
-    const isWanted = markTerms(this.vocabulary, classify);
+    const isWanted = findWantedTerms(this.vocabulary, classify);
 
     for (const [project, { termIds, starts, cells }] of this.projects) {
       const positions = rows.get(project);
       if (positions === undefined) continue;
-      for (const termIndex of listMarked(termIds, isWanted)) {
+      for (const termIndex of listWanted(termIds, isWanted)) {
         const term = getAt(this.vocabulary, termIds[termIndex] ?? 0);
         for (const group of classify(term) ?? [])
           addCounts(cells.subarray(starts[termIndex], starts[termIndex + 1]), positions, getAt(countsByGroup, group));
@@ -112,8 +112,8 @@ export class TermIndex {
   }
 
   private toId(term: string): number {
-    const knownId = this.idsByTerm.get(term);
-    if (knownId !== undefined) return knownId;
+    const existingId = this.idsByTerm.get(term);
+    if (existingId !== undefined) return existingId;
     const id = this.vocabulary.length;
     this.vocabulary.push(term);
     this.idsByTerm.set(term, id);

@@ -27,7 +27,7 @@ export const MIN_FREE_BYTES = 256 * MIB;
 
 /** The entries, records and rules of one project. */
 export const MAX_ITEMS = 10_000;
-/** The size of all files that a pass reads. */
+/** The size of all files that a pass reads from the branch's newest commit. */
 export const MAX_TIP_BYTES = 64 * MIB;
 /** The images of one project, and the size of its SVG images, whose text every pass checks. */
 export const MAX_IMAGES = 5_000;
@@ -38,5 +38,5 @@ export const MAX_LISTING_BYTES = 64 * MIB;
 export const MAX_PROJECT_LOG_BYTES = 256 * MIB;
 export const MAX_HEAP_MIB = 1024;
 
-/** For one project. Every session starts with the notes of all projects. */
+/** The most notes about held-back files that one project may have. Every session starts with those of all projects. */
 export const MAX_READER_NOTES = 1_000;

@@ -1,4 +1,7 @@
-/** The process that runs Git and the parsers for all mirrors. It starts with the first call, and again after a crash. */
+/**
+ * The hub's side of the child process that runs Git and the parsers for all mirrors (`process/main.ts`). The process
+ * starts with the first call, and again after a crash.
+ */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import path from 'node:path';
@@ -118,7 +121,7 @@ export class MirrorProcess {
     this.child ??= this.start();
     const { child } = this;
     const callId = ++this.callCount;
-    // Sending fails only if the process is ending, which settles the call.
+    // Sending fails only if the process is ending, which makes the call fail.
     const post = (message: HubMessage): void => void child.process.send(message, () => undefined);
 
     let watchdog: NodeJS.Timeout | undefined;
@@ -170,8 +173,8 @@ export class MirrorProcess {
       }
 
       const problem = `The mirror process stopped (${reason}).`;
-      for (const settle of pendingCalls.values())
-        settle({ failure: { code: 'going_away', problem, advice: 'The hub starts it again for the next pass.' } });
+      for (const resolveCall of pendingCalls.values())
+        resolveCall({ failure: { code: 'going_away', problem, advice: 'The hub starts it again for the next pass.' } });
     });
 
     return { process: childProcess, pendingCalls, exited };

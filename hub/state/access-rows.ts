@@ -39,7 +39,7 @@ export function applyRows(table: ClientTable, changes: RowChanges): ClientTable 
   };
 }
 
-/** Sorts keys and omits activity, such as jobs, so that identical access settings produce identical text on every node. */
+/** Sorts keys and omits activity, such as jobs, so that the same access gives the same text on every node. */
 function canonicalize(key: string, value: unknown): unknown {
   if (key === 'last_seen' || key === 'jobs' || key === 'last_pass') return undefined;
   if (key === 'token_digest') return getFingerprint(value as string);

@@ -10,14 +10,14 @@ import type { ClientRecord, InvitationRecord, JobRecord, MachineRecord, PersonRe
 
 export type ProjectNote = ReaderNote & { readonly origin: string };
 
-type Owned<T> = T & { readonly person: PersonRecord };
+type WithPerson<T> = T & { readonly person: PersonRecord };
 type LinkedJob = JobRecord & { readonly linkRecord: ClientRecord };
 
-function indexOwnedRecords<T extends { readonly id: string }>(
+function indexWithPerson<T extends { readonly id: string }>(
   { people }: ClientTable,
   getRecords: (person: PersonRecord) => readonly T[],
-): ReadonlyMap<string, Owned<T>> {
-  const recordsById = new Map<string, Owned<T>>();
+): ReadonlyMap<string, WithPerson<T>> {
+  const recordsById = new Map<string, WithPerson<T>>();
   for (const person of people) {
     for (const record of getRecords(person)) recordsById.set(record.id, { ...record, person });
   }
@@ -35,8 +35,8 @@ function indexJobs(linkRecords: readonly ClientRecord[]): ReadonlyMap<string, Li
 export class ClientDirectory {
   private clients: ReadonlyMap<string, ClientRecord> = new Map();
   private people: ReadonlyMap<string, PersonRecord> = new Map();
-  private machines: ReadonlyMap<string, Owned<MachineRecord>> = new Map();
-  private invitations: ReadonlyMap<string, Owned<InvitationRecord>> = new Map();
+  private machines: ReadonlyMap<string, WithPerson<MachineRecord>> = new Map();
+  private invitations: ReadonlyMap<string, WithPerson<InvitationRecord>> = new Map();
   private jobs: ReadonlyMap<string, LinkedJob> = new Map();
   private mirrors: ReadonlyMap<string, MirrorRecord> = new Map();
   private endedSessions: ReadonlyMap<string, readonly EndedSession[]> = new Map();
@@ -53,8 +53,8 @@ export class ClientDirectory {
     this.table = table;
     this.clients = new Map(table.records.map((record) => [record.id, record]));
     this.people = new Map(table.people.map((person) => [person.name, person]));
-    this.machines = indexOwnedRecords(table, ({ machines }) => machines);
-    this.invitations = indexOwnedRecords(table, ({ invitations }) => invitations);
+    this.machines = indexWithPerson(table, ({ machines }) => machines);
+    this.invitations = indexWithPerson(table, ({ invitations }) => invitations);
     this.endedSessions = groupBy(table.endedSessions ?? [], ({ owner }) => owner);
 
     const workingLinks = table.records.filter((record) => isActiveLink(record) && record.token_digest === LINK_DIGEST);
@@ -125,9 +125,9 @@ export class ClientDirectory {
     return person?.removed_at === undefined ? person : undefined;
   };
 
-  readonly machine = (id: string): Owned<MachineRecord> | undefined => this.machines.get(id);
+  readonly machine = (id: string): WithPerson<MachineRecord> | undefined => this.machines.get(id);
 
-  readonly invitation = (id: string): Owned<InvitationRecord> | undefined => this.invitations.get(id);
+  readonly invitation = (id: string): WithPerson<InvitationRecord> | undefined => this.invitations.get(id);
 
   readonly isSignedOut = (owner: string, signedInMs: number): boolean =>
     this.endedSessions.get(owner)?.some((session) => coversSession(session, signedInMs)) === true;

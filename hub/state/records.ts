@@ -1,4 +1,8 @@
-/** Schemas for the client, user, machine and invitation records stored in `clients.json`. */
+/**
+ * Schemas for the client, user, machine and invitation records stored in `clients.json`.
+ *
+ * Here, a "record" is a row of the client table, never a decision record.
+ */
 
 import * as z from 'zod';
 import { isClientName } from '../../core/model/entry/entry';
@@ -46,7 +50,7 @@ const identitySchema = accountSchema.extend({
   is_unconfirmed: z.literal(true).exactOptional(),
 });
 
-/** What a pass records if its node shares the mirror's settings. Other nodes can then serve guides and take over. */
+/** What a pass stores if its node shares the mirror's settings. Other nodes can then serve guides and take over. */
 export const sharedPassSchema = z.object({
   /** The commit whose guides are published. Missing if there are none, or they were removed. */
   guide_commit: z.string().optional(),

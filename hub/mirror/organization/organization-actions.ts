@@ -15,7 +15,7 @@ export interface MirrorList {
   readonly notice?: string | undefined;
 }
 
-const noSchema = z.object({});
+const noParametersSchema = z.object({});
 const planSchema = z.object({ planId: z.string() });
 
 export function createOrganizationActions(
@@ -28,15 +28,15 @@ export function createOrganizationActions(
     notice: statuses.length === 0 ? undefined : mirrors.sharing.describeProblem(),
   });
   return {
-    mirror_list: createAction(noSchema, async () => withOrganizations(await mirrors.list())),
-    mirror_update: createAction(noSchema, async () => {
+    mirror_list: createAction(noParametersSchema, async () => withOrganizations(await mirrors.list())),
+    mirror_update: createAction(noParametersSchema, async () => {
       mirrors.context.process.backoff.reset();
       const earlierPasses = new Set(mirrors.passes.listPasses());
       await organizations.update();
       return withOrganizations(await mirrors.update(undefined, earlierPasses));
     }),
     mirror_org_preview: createAction(organizationRequestSchema, (request) => organizations.preview(request)),
-    mirror_org_progress: createAction(noSchema, () => Promise.resolve(organizations.progress)),
+    mirror_org_progress: createAction(noParametersSchema, () => Promise.resolve(organizations.progress)),
     mirror_org_discard: createAction(planSchema, ({ planId }) => organizations.discard(planId).then(() => ({}))),
     mirror_org_add: createAction(
       planSchema.extend({ declinesGuides: z.boolean().optional(), declinesImages: z.boolean().optional() }),

@@ -1,4 +1,7 @@
-/** An environment in which Git has none of the hub user's credentials, so a fetch proves that a repository is public. */
+/**
+ * Builds an environment in which Git has none of the hub user's credentials. A fetch that succeeds in it proves that
+ * the repository is public.
+ */
 
 import os from 'node:os';
 import type { Env } from '../../../core/machine/files/platform';

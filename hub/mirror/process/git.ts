@@ -1,4 +1,9 @@
-/** Runs Git for a mirror: it never prompts, never forgets a credential, and explains what to do about a failure. */
+/**
+ * Runs Git for a mirror: it never prompts, never forgets a credential, and explains what to do about a failure.
+ *
+ * A remote's `token` has three cases. If it is undefined, Git uses the credentials of the hub's user. If it is '', Git
+ * uses none at all. Otherwise, it is an organization's token.
+ */
 
 import { EventEmitter } from 'node:events';
 import path from 'node:path';
@@ -28,7 +33,7 @@ const MOVED_ADVICE = 'The repository or its organization may have been renamed, 
  * After one 401, Git tells its credential helpers to erase the token, and nobody is there to type it again. This helper
  * passes everything else on to them. They are in effect again once the settings from the command line are unset.
  */
-const KEEPING_HELPER =
+const NEVER_ERASING_HELPER =
   '!f() { unset GIT_CONFIG_PARAMETERS; case $1 in get) git credential fill;; store) git credential approve;; esac; }; f';
 
 const SETTINGS = [
@@ -159,7 +164,7 @@ export async function runRemoteGit(
 ): Promise<string> {
   // An empty value turns off the helpers that the user has configured.
   const allArgs = ['-c', 'credential.helper='];
-  if (token === undefined) allArgs.push('-c', `credential.helper=${KEEPING_HELPER}`);
+  if (token === undefined) allArgs.push('-c', `credential.helper=${NEVER_ERASING_HELPER}`);
   allArgs.push(...args);
 
   const baseEnv = await createRemoteEnv(cwd, { url, token }, signal);

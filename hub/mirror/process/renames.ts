@@ -23,7 +23,7 @@ function parseHunkSide(type: EntryType, hunk: readonly string[], sign: '-' | '+'
   return parseContext(type, lines.join('\n')).entries.filter(({ id }) => id === undefined);
 }
 
-/** Pairs the entries whose first lines a hunk has replaced: those that have kept their date, or most of their title. */
+/** Pairs each added entry with a removed one that had the same date, or a similar title. */
 function findRenames(type: EntryType, hunk: readonly string[], project: string): [string, string][] {
   const removed = parseHunkSide(type, hunk, '-');
   const added = parseHunkSide(type, hunk, '+');

@@ -1,4 +1,7 @@
-/** Tells the other nodes which repositories this one can't fetch, so that an operator learns of it before a takeover. */
+/**
+ * Tells a cluster's other nodes which repositories this one can't fetch. An operator then learns of it before this node
+ * has to take those mirrors over.
+ */
 
 import { type SharingEngine, updateSharedItem } from '../../engine/shared-store';
 import { findSharedItem } from '../../state/shared-items';

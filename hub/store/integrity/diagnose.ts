@@ -1,4 +1,9 @@
-/** Read-only diagnosis of a log or a whole data directory. */
+/**
+ * Read-only diagnosis of a log or a whole data directory.
+ *
+ * The "watermark" is a position in the log that `meta.json` stores, up to which the log is known to be on disk. A
+ * "torn" write is one that a crash cut short, before any client was told that it had succeeded.
+ */
 
 import { HubError, onHubError } from '../../../core/base/errors';
 import { checkClients } from '../../data-dir/clients-file';

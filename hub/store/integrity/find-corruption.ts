@@ -110,8 +110,10 @@ class LogScanner {
     let nextStart: number;
     for (let start = 0; start < bytes.length; start = nextStart) {
       nextStart = bytes.indexOf(LF, start) + 1;
-      const parts = this.firstBadLine === undefined ? this.checker.check(bytes, start, nextStart - 1) : '';
-      if (typeof parts === 'string') this.checkLine(bytes.subarray(start, nextStart - 1), offset + start);
+      // After the first bad line, every line goes through the slower `checkLine`.
+      const parts = this.firstBadLine === undefined ? this.checker.check(bytes, start, nextStart - 1) : undefined;
+      if (parts === undefined || typeof parts === 'string')
+        this.checkLine(bytes.subarray(start, nextStart - 1), offset + start);
       else {
         validLines.push(parts);
         this.end = { ...this.checker.head, length: offset + nextStart, lines: ++this.lineNumber };

@@ -34,7 +34,7 @@ export function readLineType(bytes: Uint8Array, { typeStart, typeEnd }: LinePart
 export const readDigest = (bytes: Uint8Array, { digestStart, digestEnd }: LineParts): string =>
   readAscii(bytes, digestStart, digestEnd);
 
-/** Whether a line's content matches its hash, or was redacted. Unlike the digest, this doesn't need the previous line. */
+/** Whether a line's content matches its hash, or was redacted. Unlike the digest, this needs no previous line. */
 export function hasIntactContent(bytes: Uint8Array, parts: LineParts): boolean {
   const contentHash = Buffer.from(sha256('base64url', bytes.subarray(parts.contentStart, parts.contentEnd)));
   return hasBytesAt(bytes, parts.contentHashStart, contentHash) || isRedactedLine(bytes, parts);

@@ -97,13 +97,13 @@ export async function planRepair(options: RepairOptions) {
   const gaps: Gap[] = [];
   for (const { lostRange, nextSha256 } of corruptRegions)
     if (lostRange !== undefined) gaps.push({ ...lostRange, recorded_at, next_sha256: nextSha256 });
-  const knownGaps = matchingMeta?.gaps ?? [];
+  const existingGaps = matchingMeta?.gaps ?? [];
   const lastAcknowledgedSequence = matchingMeta?.watermark.sequence ?? 0;
   // Check for acknowledged entries that are missing from the end of the log.
   const hasUnrecordedLoss =
     lastAcknowledgedSequence > sequence &&
     !corruptRegions.some(({ isAtEnd }) => isAtEnd) &&
-    !knownGaps.some(({ first }) => first === sequence + 1);
+    !existingGaps.some(({ first }) => first === sequence + 1);
   if (hasUnrecordedLoss) {
     if (!acceptGap && !rebuildMeta && !quarantine) {
       throw createDataError(
@@ -121,7 +121,7 @@ export async function planRepair(options: RepairOptions) {
     // If there is a torn tail, the log doesn't end at the watermark. The hub truncates the tail on its next start.
     closed: tornTail === undefined,
     watermark: { sequence, digest, length: fileBytes - removedBytes },
-    gaps: mergeGaps([...knownGaps, ...gaps].sort((a, b) => a.first - b.first)),
+    gaps: mergeGaps([...existingGaps, ...gaps].sort((a, b) => a.first - b.first)),
   };
   const changesMeta = corruptRegions.length > 0 || gaps.length > 0 || rebuildMeta;
   return {

@@ -1,4 +1,7 @@
-/** Truncates a cluster node's entry log to the watermark. The node then replays the Raft log from that point. */
+/**
+ * Truncates a cluster node's entry log to the watermark: the position in `meta.json` up to which the log is known to be
+ * on disk. The node then replays the Raft log from that point.
+ */
 
 import { HubError } from '../../../core/base/errors';
 import { readEntryKey, LF, splitLine } from '../../../core/model/protocol/log-line';

@@ -5,7 +5,7 @@
  * - A recorded change that reduces access is never undone. Otherwise, a restore would let a revoked token back in.
  * - If an `access_state` record is missing or unreadable, or the order of two is unclear, the stricter result applies.
  * - The audit log has no usable token. One that only the log knows is disabled, and has to be replaced.
- * - A disabled token, an unreadable line and a gap in the log each become a `RedoItem`, so that the operator hears of it.
+ * - A disabled token, an unreadable line and a gap in the log each become a `RedoItem`, to tell the operator.
  */
 
 import { HubError } from '../../../core/base/errors';
@@ -158,9 +158,9 @@ export function restoreAccess(sources: AccessSources): RestoredAccess {
     throw new HubError('config', 'The audit log belongs to another hub. Nothing was restored. Check --audit-file.');
   }
 
-  const knownTables = [backupTable];
-  if (survivingClients !== undefined) knownTables.push(survivingClients.table);
-  const records = collectRecords(history, indexDigests(knownTables)).filter(({ hub }) => hub === hubId);
+  const tablesWithTokens = [backupTable];
+  if (survivingClients !== undefined) tablesWithTokens.push(survivingClients.table);
+  const records = collectRecords(history, indexDigests(tablesWithTokens)).filter(({ hub }) => hub === hubId);
   const mergedAccess = combineSources(sources, records);
   const { table, redoItems } = dropUnusableTokens(mergedAccess.table, now);
 

@@ -89,7 +89,7 @@ export class EventReplay {
 
   private grant(id: string, line: AuditLine): void {
     const text = getTextField(line, 'limits') ?? '';
-    const all = line['all'] === 'true' || undefined;
+    const all = line['all'] === 'true' ? true : undefined;
     const limits = limitsSchema.safeParse({ ...parseLimits(text), all }).data;
     const isApplied = limits !== undefined && this.applyGrant(id, { limits });
 
