@@ -13,16 +13,23 @@ export function quoteForHost(text: string): string {
   return delimiter + (line.includes('`') ? ` ${line} ` : line) + delimiter;
 }
 
+/** The `@` of `@name`. */
+const MENTION_START = /@(?=\w)/g;
+/** Captures a word such as `Fixes` or `closed:`, and matches the spaces after it. */
+const CLOSING_KEYWORD = /((?:clos|fix|resolv|implement)[a-z]{0,3}:?) +/gi;
+/** The opening bracket of `[skip ci]`, `[ci skip]` or `[no ci]`. */
+const SKIP_CI_START = /\[(?=skip[ -](?:ci|actions)\]|(?:ci|actions)[ -]skip\]|no ci\])/gi;
+
 /**
- * Defuses text that acts even inside a code span, because its readers don't parse Markdown: bots search for their
+ * Defuses text that acts even inside a code span, because some programs don't parse Markdown: bots search for their
  * `@name`, and closing keywords such as "fixes #1" are matched in descriptions and in the commit messages made from
  * them. The text looks the same afterward.
  */
 export const defuseForHost = (markdown: string): string =>
   markdown
-    .replaceAll(/@(?=\w)/g, '@\u200B')
-    .replaceAll(/((?:clos|fix|resolv|implement)[a-z]{0,3}:?) +/gi, '$1\u00A0')
-    .replaceAll(/\[(?=skip[ -](?:ci|actions)\]|(?:ci|actions)[ -]skip\]|no ci\])/gi, '[\u200B');
+    .replaceAll(MENTION_START, '@\u200B')
+    .replaceAll(CLOSING_KEYWORD, '$1\u00A0')
+    .replaceAll(SKIP_CI_START, '[\u200B');
 
 /** Formats a list that is short enough to read, and to fit in a comment. */
 export function formatHostList(items: readonly string[], limit = MAX_LIST_ITEMS): string {

@@ -1,6 +1,9 @@
 /**
  * Converts the texts of ADRs and guidelines to inputs, for `ctx import` and for mirrors. It takes two steps, because
  * the caller looks up the dates of undated records in Git between them.
+ *
+ * An "input" is what an entry is written from: its type, title, fields and body. A "theme file" is one such as
+ * `.context/decisions/money.md`, to which the original ctx moves entries.
  */
 
 import { getErrorMessage } from '../../base/errors';
@@ -255,10 +258,10 @@ function buildInput(
   const id = (isInProject ? entry.id : undefined) ?? deriveImportId(type, source, key, sha256);
   const isWholeText = entry.isContextFormat === true;
 
-  const { source: ownSource, ...otherFields } = fields;
+  const { source: writtenSource, ...otherFields } = fields;
   const fieldsWithSource =
     type === 'decision' && !isWholeText
-      ? { ...otherFields, ...(ownSource !== undefined && { 'original source': ownSource }), source }
+      ? { ...otherFields, ...(writtenSource !== undefined && { 'original source': writtenSource }), source }
       : fields;
 
   // The other two inputs build on this one. Changing it stops imports by earlier releases from being recognized.

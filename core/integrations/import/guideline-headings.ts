@@ -28,10 +28,10 @@ export function addHeadingContext({
   const specificHeadings = headings.filter((heading) => !GENERIC_HEADING.test(heading));
   const headingPath = specificHeadings.join(' › ');
   const isRedundant = headingPath === '' || (headingPath === section && !SCOPE_HEADING.test(headingPath));
-  const paragraphs = [body ?? '', isRedundant ? '' : `Section: ${headingPath}`];
+  const paragraphs = [body ?? '', isRedundant ? '' : `Section: ${headingPath}`].filter((text) => text !== '');
   return {
     title: needsProhibitionPrefix ? `${prohibition}: ${title}` : title,
-    body: paragraphs.filter((text) => text !== '').join('\n\n') || undefined,
+    body: paragraphs.length === 0 ? undefined : paragraphs.join('\n\n'),
   };
 }
 

@@ -110,7 +110,8 @@ function readDecisions(
 /** Removes the instructions and the rule index that ctx wrote, which aren't the project's guidelines. */
 function stripAgentBlock(text: string): string {
   const end = text.indexOf(AGENT_BLOCK_END);
-  const start = end === -1 ? -1 : text.lastIndexOf(AGENT_BLOCK_BEGIN, end);
+  if (end === -1) return text;
+  const start = text.lastIndexOf(AGENT_BLOCK_BEGIN, end);
   return start === -1 ? text : text.slice(0, start) + text.slice(end + AGENT_BLOCK_END.length);
 }
 

@@ -33,7 +33,10 @@ export function formatChangeDecisions(
 ): string {
   if (decisions.length === 0) return '';
   const items = decisions.slice(0, MAX_CHANGE_DECISIONS).map(({ entry, links }) => {
-    return `- ${formatCodeSpan(toPlainTitle(formatLabeledTitle(entry)))}${describeState(entry)}. ${describeChangeLinks(links, formatCodeSpan)} (${formatCodeSpan(getLocation(entry))})`;
+    const title = formatCodeSpan(toPlainTitle(formatLabeledTitle(entry)));
+    const state = describeState(entry);
+    const reason = describeChangeLinks(links, formatCodeSpan);
+    return `- ${title}${state}. ${reason} (${formatCodeSpan(getLocation(entry))})`;
   });
   return formatSection('Decisions about this change', items, decisions.length);
 }

@@ -14,7 +14,7 @@ export function toLinkedJson({ entry, links }: LinkedEntry<FileLink & Partial<Ch
       file,
       line: lines?.start,
       end_line: lines?.end,
-      ambiguous: isAmbiguous === true || undefined,
+      ambiguous: isAmbiguous === true ? true : undefined,
     })),
   };
 }

@@ -1,6 +1,6 @@
 /**
- * The web worker that turns Mermaid text into SVG text. A worker has no DOM, cookies or tab storage, its content security
- * policy allows no requests, and the page can stop it at any time.
+ * The web worker that turns Mermaid text into SVG text. A worker has no DOM, cookies or tab storage, its content
+ * security policy allows no requests, and the page can stop it at any time.
  */
 
 import mermaid, { MermaidError } from 'mermaid';

@@ -69,7 +69,7 @@ function parseAttributes(name: string, text: string): ElementToken['attributes']
 }
 
 /** Turns an element whose class names a kind of note, such as `<div class="warning">`, into that note. */
-function toNoteIfMarked(element: ElementToken): ElementToken | NoteToken {
+function toNoteByClass(element: ElementToken): ElementToken | NoteToken {
   const { raw, name, attributes, tokens } = element;
   const kind = /^(?:div|aside)$/.test(name) ? findKind(attributes.get('class') ?? '') : undefined;
   if (kind === undefined) return element;
@@ -128,7 +128,7 @@ class ElementNester {
       return this.add(toTag(raw));
     }
     const element: ElementToken = { type: 'element', raw, name, attributes, tokens: [] };
-    this.add(toNoteIfMarked(element));
+    this.add(toNoteByClass(element));
     if (!EMPTY_ELEMENT.test(name) && !attributeText.endsWith('/')) openElements.push(element);
   }
 

@@ -15,7 +15,7 @@ export function getShownText(tokens: readonly Token[]): string {
   return texts.join('');
 }
 
-/** Whether emphasis was meant. Markdown also finds it in `2*3*4`, in globs and in `__init__`, whose marks must stay. */
+/** Whether emphasis was meant. Markdown also finds it in `2*3*4`, globs and `__init__`, whose `*` or `_` must stay. */
 function isWrittenAsEmphasis({ raw, text = '' }: AnyToken, before: string, after: string): boolean {
   if (raw.startsWith('_')) return !/[/.*-]/.test(before) && !/^__\S*$/.test(raw);
   const isAttached = (raw.startsWith('**') ? /[\d*/]/ : /[\w*/]/).test(before + after);
@@ -51,10 +51,10 @@ function printToken(token: AnyToken, before: string, after: string): string {
       return inner ?? replaceSymbols(decodeText({ raw, text }));
     case 'strong':
     case 'em': {
-      const mark = isWrittenAsEmphasis(token, before, after) ? '' : raw.slice(0, type === 'em' ? 1 : 2);
-      return `${mark}${inner ?? ''}${mark}`;
+      const delimiter = isWrittenAsEmphasis(token, before, after) ? '' : raw.slice(0, type === 'em' ? 1 : 2);
+      return `${delimiter}${inner ?? ''}${delimiter}`;
     }
-    // Without its marks, the text would say the opposite.
+    // Without its tildes, the text would say the opposite.
     case 'del':
       return raw.startsWith('~~') ? `~~${inner ?? ''}~~` : `~${inner ?? ''}~`;
     case 'link':

@@ -19,11 +19,12 @@ function formatValue(first: string, otherLines: readonly string[]): string {
   return value === '' ? lines.join('<br>') : unquote([value.replace(/^[>|][-+]?$/, ''), ...lines].join(' '));
 }
 
+/** Matches a whole link, code span or URL, or else a single character that could start emphasis. */
+const LINK_CODE_OR_EMPHASIS = /\[[^[\]]{0,300}\]\([^()]{0,500}\)|`[^`]{1,300}`|https?:\S+|[*_~]/g;
+
 /** Escapes `*`, `_` and `~` outside links and code, so that a glob in a value isn't read as emphasis. */
 const escapeEmphasis = (value: string): string =>
-  value.replaceAll(/\[[^[\]]{0,300}\]\([^()]{0,500}\)|`[^`]{1,300}`|https?:\S+|[*_~]/g, (text) =>
-    text.length === 1 ? `\\${text}` : text,
-  );
+  value.replaceAll(LINK_CODE_OR_EMPHASIS, (text) => (text.length === 1 ? `\\${text}` : text));
 
 /** @returns each value as Markdown */
 export function listFrontMatterRows(frontMatter: string): FrontMatterRow[] {

@@ -6,7 +6,7 @@ import type { Token, Tokens } from 'marked';
 export type PageBlock = Token | readonly Tokens.TableCell[];
 
 /** These aren't rendered in place as a single element, so the previous block is used instead. */
-const UNMARKABLE_TYPES: readonly string[] = ['space', 'html', 'def', 'footnote', 'verbatim', 'setting'];
+const TYPES_WITHOUT_ELEMENT: readonly string[] = ['space', 'html', 'def', 'footnote', 'verbatim', 'setting'];
 const TABLE_HEADER_LINES = 2;
 
 /** @param line counts from 1 */
@@ -15,7 +15,7 @@ export function findBlockAt(tokens: readonly Token[], text: string, line: number
   const blocks = tokens.flatMap((token): Token[] => (token.type === 'list' ? (token as Tokens.List).items : [token]));
   let found: PageBlock | undefined;
   let nextIndex = 0;
-  for (const block of blocks.filter(({ type }) => !UNMARKABLE_TYPES.includes(type))) {
+  for (const block of blocks.filter(({ type }) => !TYPES_WITHOUT_ELEMENT.includes(type))) {
     // Tokens have no positions, and their lengths don't add up, because the lexer drops link definitions.
     const blockLines = block.raw.trim().split('\n');
     const index = lines.indexOf(blockLines[0]?.trim() ?? '', nextIndex);

@@ -1,6 +1,8 @@
 /**
  * Finds the guide or record that a link means, also if it was written for the project's website. It reads no site's
  * configuration, and tries the usual forms in turn. It knows only the pages that the reader can read.
+ *
+ * For example, in `docs/guides/intro.md`, the link `/guides/setup/` may mean `docs/guides/02-Setup.md`.
  */
 
 import { groupBy } from '../../base/group-by';
@@ -53,7 +55,7 @@ function toAddress(names: readonly string[], normalize: (name: string) => string
 }
 
 const toLowerCase = (name: string): string => name.normalize().toLowerCase();
-const toKey = (names: readonly string[]): string => toAddress(names, toSiteName);
+const toSiteAddress = (names: readonly string[]): string => toAddress(names, toSiteName);
 const splitPath = (path: string): string[] => path.split('/').filter((name) => name !== '');
 export const getFolder = (path: string): string[] => splitPath(path).slice(0, -1);
 
@@ -78,7 +80,7 @@ export function findNearest(paths: readonly string[], from: string): string | un
   return other === undefined ? path : undefined;
 }
 
-/** An address (see `toKey`), and the path of the page that has it. */
+/** An address (see `toSiteAddress`), and the path of the page that has it. */
 type Place = readonly [key: string, path: string];
 
 /** Ranks pages with one address, the best lowest: an ordinary page, then a folder's `index`, and then its README. */
@@ -110,7 +112,7 @@ export class PageFinder {
     this.pages.flatMap(({ path, urls = [] }): Place[] => {
       const slugs = urls.filter((url) => !url.startsWith('/'));
       const addresses = [splitPath(path), ...slugs.map((slug) => [...getFolder(path), ...splitPath(slug)])];
-      return addresses.map((names) => [toKey(names), path]);
+      return addresses.map((names) => [toSiteAddress(names), path]);
     }),
   );
 
@@ -121,7 +123,7 @@ export class PageFinder {
   private readonly getPermalinks = lazy(() =>
     toLookup(
       this.pages.flatMap(({ path, urls = [] }) =>
-        urls.filter((url) => url.startsWith('/')).map((url): Place => [toKey(splitPath(url)), path]),
+        urls.filter((url) => url.startsWith('/')).map((url): Place => [toSiteAddress(splitPath(url)), path]),
       ),
     ),
   );
@@ -145,7 +147,7 @@ export class PageFinder {
   private findAt(folder: readonly string[], path: string): string | undefined {
     const names = joinPath(folder, path);
     if (names === undefined) return undefined;
-    return this.getExactAddresses().get(toAddress(names, toLowerCase)) ?? this.getAddresses().get(toKey(names));
+    return this.getExactAddresses().get(toAddress(names, toLowerCase)) ?? this.getAddresses().get(toSiteAddress(names));
   }
 
   private findBelow(folders: readonly (readonly string[])[], path: string): string | undefined {
@@ -159,8 +161,8 @@ export class PageFinder {
       /^[^.].*\/./.test(path) ? this.findBelow(listRoots(from), path) : undefined;
     if (isPage(path)) return this.findAt(folder, path) ?? findInSite();
     // Most sites serve `setup.md` as `setup/`, which adds a level.
-    const ownFolder = splitPath(toAddress(splitPath(from), (name) => name));
-    const folders = path.endsWith('/') ? [ownFolder, folder] : [folder, ownFolder];
+    const pageAsFolder = splitPath(toAddress(splitPath(from), (name) => name));
+    const folders = path.endsWith('/') ? [pageAsFolder, folder] : [folder, pageAsFolder];
     return this.findBelow(folders, path) ?? this.findFromPermalink(path, from) ?? findInSite();
   }
 
@@ -171,7 +173,7 @@ export class PageFinder {
   }
 
   private findInSite(path: string, from: string): string | undefined {
-    return this.getPermalinks().get(toKey(splitPath(path))) ?? this.findBelow(listRoots(from), path);
+    return this.getPermalinks().get(toSiteAddress(splitPath(path))) ?? this.findBelow(listRoots(from), path);
   }
 
   private findFromRoot(path: string, from: string): string | undefined {
@@ -189,7 +191,7 @@ export class PageFinder {
   }
 
   private findByEnding(names: readonly string[], from: string): string | undefined {
-    const ending = toKey(names);
+    const ending = toSiteAddress(names);
     const places = this.getPlacesByName().get(ending.split('/').at(-1)) ?? [];
     const suffix = `/${ending}`;
     return this.findNearestOnce(suffix, from, () =>

@@ -19,9 +19,12 @@ export function parseSectionReference(text: string): SectionReference | undefine
   return page === undefined || heading === undefined ? undefined : { page, heading };
 }
 
+/** GitHub's way to name lines, as in `jobs.md#L41` or `jobs.md#L41-L50`. It isn't a heading. */
+const LINE_FRAGMENT = /#L\d+(?:-L?\d+)?$/;
+
 /** Splits an ID such as `docs/jobs.md:41` or `docs/jobs.md#retries`. */
 export function parseGuideId(id: string): PagePlace & { readonly name: string } {
   // A heading follows a file's extension, so any earlier `#` is part of the path, as in `docs/c#/style.md`.
-  const [, page = id, heading] = (/#L\d+(?:-L?\d+)?$/.test(id) ? undefined : FILE_AND_HEADING.exec(id.trim())) ?? [];
+  const [, page = id, heading] = (LINE_FRAGMENT.test(id) ? undefined : FILE_AND_HEADING.exec(id.trim())) ?? [];
   return { ...parseGuideReference(page), heading };
 }

@@ -39,19 +39,25 @@ function countTextsPerTerm(texts: Texts): ReadonlyMap<string, number> {
   return counts;
 }
 
+/** Matches `v2` and `1.2.3`. */
+const VERSION_NUMBER = /\bv\d[\d.]*|(?<!\d)\d+\.\d[\d.]*/g;
+
 /** Whether the change is a version bump, meaning that the old and new lines differ only in their numbers. */
 function isVersionBump(lines: Texts): boolean {
-  const linesByTemplate = groupBy(lines, (line) => line.replaceAll(/\bv\d[\d.]*|(?<!\d)\d+\.\d[\d.]*/g, ''));
+  const linesByTemplate = groupBy(lines, (line) => line.replaceAll(VERSION_NUMBER, ''));
   return linesByTemplate.size > 0 && [...linesByTemplate.values()].every((group) => new Set(group).size > 1);
 }
 
+/** Matches a URL, or a line such as `Signed-off-by: Ada`. */
+const URL_OR_TRAILER = /https?:\S+|^[\w-]+-by:.*/gim;
+
 /**
  * Extracts the topic of a change, weighting commit messages, file names and changed lines equally.
- * @param allFiles every file in the repository, used to discount terms that appear in many file names and so describe the
- * project rather than the change
+ * @param allFiles every file in the repository, used to discount terms that appear in many file names and so describe
+ * the project rather than the change
  */
 export function extractDiffTopic(files: Texts, lines: Texts, commitMessages: string, allFiles: Texts): DiffTopic {
-  const messageText = commitMessages.replaceAll(/https?:\S+|^[\w-]+-by:.*/gim, '');
+  const messageText = commitMessages.replaceAll(URL_OR_TRAILER, '');
   const messageTerms = new Set(extractQueryTerms(messageText));
   const fileTermCounts = countTextsPerTerm(files);
   const lineTermCounts = countTextsPerTerm(lines);

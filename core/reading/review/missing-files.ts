@@ -70,12 +70,15 @@ export class FileHistory {
   }
 }
 
+/** Matches a path such as `testdata/app.ts` or `src/__fixtures__/app.ts`. */
+const IN_FIXTURE_FOLDER = /(?:^|\/)_*(?:test-?data|fixtures?|examples?|samples?)_*\//i;
+
 /**
  * Whether a path mentioned in an entry refers to this file. A test fixture matches only on its full path, because
  * fixtures often have the same names as the real files that entries refer to.
  */
 const refersToFile = (file: string, path: string): boolean =>
-  /(?:^|\/)_*(?:test-?data|fixtures?|examples?|samples?)_*\//i.test(file) ? file === path : hasPathSuffix(file, path);
+  IN_FIXTURE_FOLDER.test(file) ? file === path : hasPathSuffix(file, path);
 
 const getFileName = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
 const hasPathSuffix = (path: string, suffix: string): boolean => path === suffix || path.endsWith(`/${suffix}`);

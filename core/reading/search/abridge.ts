@@ -1,6 +1,9 @@
 /**
  * Cuts a large guide down to the parts that may match a query. Spelling, headings and passages all read a candidate's
  * text, and reading a few large pages whole takes seconds. The keyword score still comes from the whole page.
+ *
+ * The page is split into parts of a few kilobytes. A "probe" is a quick pattern for one of the query's words or
+ * phrases, and the parts that match the most probes are kept.
  */
 
 import { createLineCounter, getLineNumberAt } from '../../base/blocks';

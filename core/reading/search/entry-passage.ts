@@ -43,7 +43,7 @@ export interface Excerpts {
 const toComparable = (text: string): string => text.toLowerCase().replaceAll(/[\s\p{P}]+/gu, '');
 
 /** Creates a test for the sentences that add to what a result already shows. */
-function createNoveltyTest(shownTexts: readonly string[]): (sentence: Sentence) => boolean {
+function createNotYetShownTest(shownTexts: readonly string[]): (sentence: Sentence) => boolean {
   const shown = toComparable(shownTexts.join(''));
   return ({ text, isCode }) => {
     const words = toComparable(text);
@@ -77,7 +77,7 @@ export function findExcerpts({ entry, match }: Hit<SearchableEntry>, position: n
     match,
     isGuide: false,
     room: getSourceLength(position),
-    isWanted: createNoveltyTest([title, summary, writtenSummary]),
+    isWanted: createNotYetShownTest([title, summary, writtenSummary]),
     isOpening: summary === '' ? isOpening : undefined,
     findBest: (sentences) => findBestMatch(sentences, match, getMatchLength(position)),
   });

@@ -30,14 +30,14 @@ export function parseEntryFields(content: string) {
   // The heading truncates a long title, so keep the full title in the body.
   const start = toSingleLine(title).endsWith('…') ? 0 : title.length;
   const text = parseEntryText(content);
-  const ownFields = text.fields.filter(({ span }) => span.start >= start);
-  const leadingText = content.slice(start, ownFields[0]?.span.start).trim();
+  const bodyFields = text.fields.filter(({ span }) => span.start >= start);
+  const leadingText = content.slice(start, bodyFields[0]?.span.start).trim();
 
   const [paragraph] = text.findAll('status');
-  const statusField = ownFields.find(({ span }) => span.start === paragraph?.span.start);
+  const statusField = bodyFields.find(({ span }) => span.start === paragraph?.span.start);
   const status = statusField && shortenStatus(statusField.value.split('\n\n', 1)[0] ?? '');
 
-  const shownFields = ownFields.filter((field) => field !== statusField || field.value !== status);
+  const shownFields = bodyFields.filter((field) => field !== statusField || field.value !== status);
   const fields = shownFields.map(({ name, value }) => ({ name, text: value }));
   return { status, fields: leadingText === '' ? fields : [{ name: '', text: leadingText }, ...fields] };
 }
@@ -79,11 +79,12 @@ export function extractSummary(content: string): string {
 
   const { raw, fields } = parseEntryText(content.slice(0, MAX_CONVERTED_CHARS));
   const title = getTitle(raw);
-  const ownFields = fields.filter(({ key, span }) => span.start > 0 && !isBookkeepingField(key));
+  const contentFields = fields.filter(({ key, span }) => span.start > 0 && !isBookkeepingField(key));
   const shortMetadata = fields.filter(
     ({ key, span, value }) => span.start > 0 && isBookkeepingField(key) && !value.includes('\n'),
   );
-  const listValues = (name: string): string[] => ownFields.filter(({ key }) => key === name).map(({ value }) => value);
+  const listValues = (name: string): string[] =>
+    contentFields.filter(({ key }) => key === name).map(({ value }) => value);
   // The first of these that doesn't just repeat the title becomes the summary.
   const texts = [
     ...CONCLUSION_FIELDS.flatMap(listValues),
@@ -91,7 +92,7 @@ export function extractSummary(content: string): string {
     ...listValues('context'),
     raw.slice(title.length, fields.find(({ span }) => span.start > 0)?.span.start),
     // An author's own label, such as "Supersedes", is part of what the field says.
-    ...ownFields.map(({ value, span }) => value && removeLineLabel(raw.slice(span.start, span.end))),
+    ...contentFields.map(({ value, span }) => value && removeLineLabel(raw.slice(span.start, span.end))),
   ];
 
   const plainTitle = toPlainLine(title).toLowerCase();

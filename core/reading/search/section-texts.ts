@@ -1,4 +1,7 @@
-/** Cuts a guide or a decision record into the texts that get a vector each. One vector for a whole page helps little. */
+/**
+ * Cuts a guide or a decision record into sections for semantic search, whose model turns each text into a vector. One
+ * vector for a whole page helps little.
+ */
 
 import { createLineCounter } from '../../base/blocks';
 import { blankFencedCode } from '../../base/code-fence';

@@ -2,8 +2,8 @@
  * Splits text into words and their basic terms. A word is a run of letters and digits, or a part of a camelCase name.
  * Words are compared without accents and after English stemming.
  *
- * Don't change a word's basic terms. Older versions of ctx share the cache, and compute the same terms to erase an entry
- * from its index. Add new kinds of terms in terms.ts instead.
+ * Don't change a word's basic terms. Older versions of ctx share the cache, and compute the same terms to erase an
+ * entry from its index. Add new kinds of terms in terms.ts instead.
  */
 
 import { stemmer } from 'stemmer';

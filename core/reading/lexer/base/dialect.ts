@@ -26,7 +26,7 @@ const MAX_LOOKAHEAD = 4_000_000;
 /** How far to look for the next `$` or `{`. It is limited, because `marked` asks before each piece of text. */
 const INLINE_LOOKAHEAD = 2_000;
 /** Most text has none of these, and then needs none of the slow patterns of `marked`. */
-const INLINE_MARK = /[\\<[`*_~&@${]|:\/\/|www\.| \n/i;
+const INLINE_SYNTAX = /[\\<[`*_~&@${]|:\/\/|www\.| \n/i;
 
 function applyRules(rules: readonly Rule[], source: string, lexer: DialectLexer, siblings: Token[]): Token | undefined {
   for (const { pattern, read } of rules) {
@@ -81,7 +81,7 @@ export class DialectLexer extends BoundedLexer {
   }
 
   override inlineTokens(source: string, tokens: Token[] = []): Token[] {
-    if (source === '' || INLINE_MARK.test(source)) return super.inlineTokens(source, tokens);
+    if (source === '' || INLINE_SYNTAX.test(source)) return super.inlineTokens(source, tokens);
     tokens.push({ type: 'text', raw: source, text: source });
     return tokens;
   }

@@ -39,7 +39,8 @@ export const findKind = (text: string): string | undefined =>
 
 export const getAlert = (kind = ''): string | undefined => ALERTS.get(kind);
 
-export const isKnownName = (name: string): boolean =>
+/** Whether a block's name is that of a note, such as `warning`, or of a layout, such as `tabs`. */
+export const isNoteOrLayoutName = (name: string): boolean =>
   ALERTS.has(name.toLowerCase()) || NOTE_NAME.test(name) || LAYOUT_NAME.test(name);
 
 const isUnnamed = (key: string): boolean => key === '';
@@ -51,9 +52,9 @@ function isKindArgument([key, value]: Argument): boolean {
   return KIND_KEY.test(key) && isClassList && findKind(value) !== undefined;
 }
 
-/** Markdown has escapes only for ASCII marks. */
+/** Markdown has escapes only for ASCII punctuation. */
 const escapeAddress = (address: string): string =>
-  address.replaceAll(/[^\w\s./:-]|_/g, (mark) => (isAscii(mark) ? `\\${mark}` : mark));
+  address.replaceAll(/[^\w\s./:-]|_/g, (character) => (isAscii(character) ? `\\${character}` : character));
 
 function formatArgument([key, value]: Argument): string {
   if (ADDRESS_KEY.test(key)) return `[${escapeAddress(value)}](<${value}>)`;

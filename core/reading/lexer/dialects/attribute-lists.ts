@@ -1,4 +1,4 @@
-/** Heading IDs and other attribute lists, such as `{#again}` and `{: .warning }`, and marks for a table of contents. */
+/** Heading IDs and other attribute lists, such as `{#again}` and `{: .warning }`, and placeholders such as `[TOC]`. */
 
 import { findValue, parseAttributeList } from '../base/arguments';
 import type { Dialect, Rule } from '../base/dialect';
@@ -42,7 +42,7 @@ const linkedHeading: Rule = {
 };
 
 /** Kramdown gives a list on a line of its own to the block directly above it, or else to the one below. */
-const ownLine: Rule = {
+const standaloneList: Rule = {
   pattern: /^ {0,3}\{:([^{}\n]{1,200})\}[ \t]*(?=\n|$)/,
   read({ 0: raw, 1: list = '', input }, lexer, siblings) {
     const attributes = parseAttributeList(list);
@@ -60,7 +60,7 @@ const ownLine: Rule = {
   },
 };
 
-/** A mark for a table of contents, such as `[TOC]`. It is hidden, because a page shows its own outline. */
+/** A placeholder for a table of contents, such as `[TOC]`. It is hidden, because a page shows its own outline. */
 const contents: Rule = {
   pattern:
     /^(?:\[TOC\]|\[\[_?TOC_?\]\]|(?:(?:[*-]|1\.) (?:TOC|(?:Table of )?Contents)\n *)?\{: ?toc ?\})[ \t]*(?=\n|$)/i,
@@ -79,4 +79,7 @@ const inline: Rule = {
   },
 };
 
-export const attributeLists: Dialect = { blocks: [heading, linkedHeading, contents, ownLine], inlines: [inline] };
+export const attributeLists: Dialect = {
+  blocks: [heading, linkedHeading, contents, standaloneList],
+  inlines: [inline],
+};

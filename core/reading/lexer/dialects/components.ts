@@ -9,7 +9,7 @@ import type { Tokens } from 'marked';
 import { findValue, parseArguments } from '../base/arguments';
 import { outsideCode, readBody } from '../base/body';
 import type { Dialect, Rule } from '../base/dialect';
-import { formatArguments, isKnownName, toNote } from '../base/note';
+import { formatArguments, isNoteOrLayoutName, toNote } from '../base/note';
 import { toSpan, toTag } from '../base/tokens';
 
 /** Matches a component's name, such as `TabItem`. One in capitals is more likely a placeholder, as in `<TOKEN>`. */
@@ -51,7 +51,8 @@ const component: Rule = {
     // A tag without an end tag is a note only if it has a known name and arguments. Otherwise, `<File />` is shown as
     // written, and `<File>` is left to the other rules, because it may be a placeholder.
     const isLoneTag = raw === start;
-    if (isLoneTag && (!isKnownName(name) || list.trim() === '')) return isSelfClosing ? toTag(raw, true) : undefined;
+    if (isLoneTag && (!isNoteOrLayoutName(name) || list.trim() === ''))
+      return isSelfClosing ? toTag(raw, true) : undefined;
 
     // Attributes that can't be parsed become one argument without a name.
     return toNote({ raw, name, options: parseArguments(list) ?? [['', list.trim()]], markdown }, lexer);
@@ -64,7 +65,7 @@ const labeled: Rule = {
   read({ 0: raw, groups }, lexer) {
     const { name = '', list = '', slash = '' } = groups ?? {};
     const isSelfClosing = slash !== '';
-    if (!isSelfClosing || !isKnownName(name)) return undefined;
+    if (!isSelfClosing || !isNoteOrLayoutName(name)) return undefined;
 
     const options = parseArguments(list);
     if (options === undefined || findValue(options, /^(?:text|label|title)$/) === undefined) return undefined;

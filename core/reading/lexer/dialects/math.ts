@@ -3,11 +3,14 @@
 import type { Dialect, Rule } from '../base/dialect';
 import { toCode } from '../base/tokens';
 
+/** Matches `$$x^2$$` or `\[x^2\]`, with no blank line inside, and captures the formula. */
+const DISPLAYED_FORMULA =
+  /^ *(?:\$\$((?:[^$\n]|\n(?!\n)){1,5000})\$\$|\\\[((?:.|\n(?!\n)){1,5000}?)\\\])[ \t]*(?=\n|$)/;
+
 const block: Rule = {
   pattern: /^ {0,3}(?:\$\$|\\\[(?= *\n))/,
   read({ input }) {
-    const [raw, dollars, text = dollars] =
-      /^ *(?:\$\$((?:[^$\n]|\n(?!\n)){1,5000})\$\$|\\\[((?:.|\n(?!\n)){1,5000}?)\\\])[ \t]*(?=\n|$)/.exec(input) ?? [];
+    const [raw, dollars, text = dollars] = DISPLAYED_FORMULA.exec(input) ?? [];
     return raw === undefined || text === undefined ? undefined : toCode(raw, text, 'math');
   },
 };

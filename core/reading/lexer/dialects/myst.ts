@@ -5,7 +5,7 @@ import { DOC_ROLE } from '../../../model/context-files/site-links';
 import type { Argument } from '../base/arguments';
 import { type Body, readBody, readFencedBody } from '../base/body';
 import type { Dialect, DialectLexer, Rule } from '../base/dialect';
-import { findKind, formatArguments, isKnownName, toNote } from '../base/note';
+import { findKind, formatArguments, isNoteOrLayoutName, toNote } from '../base/note';
 import { toCode, toSetting, toSpan, toText } from '../base/tokens';
 
 /** The argument of such a directive is a language. */
@@ -46,7 +46,7 @@ const directive: Rule = {
     const [, fence = '', name = '', title = ''] = match;
     if (fence.startsWith(':')) return readDirective(name, title.trim(), readFencedBody(match, fence, lexer), lexer);
     // Any other name may be a language, as in Quarto's `{python}`.
-    if (!isKnownName(name) && ![CODE_NAME, VERBATIM_NAME, PROSE_NAME].some((names) => names.test(name)))
+    if (!isNoteOrLayoutName(name) && ![CODE_NAME, VERBATIM_NAME, PROSE_NAME].some((names) => names.test(name)))
       return undefined;
     const end = new RegExp(String.raw`^ {0,3}${fence}+[ \t]*$`, 'gm');
     return readDirective(name, title.trim(), readBody(match, lexer, end), lexer);

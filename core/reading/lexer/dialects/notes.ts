@@ -3,7 +3,7 @@
 import { type Argument, parseArguments, parseAttributeList } from '../base/arguments';
 import { dedent, readFencedBody } from '../base/body';
 import type { Dialect, Rule } from '../base/dialect';
-import { isKnownName, toNote } from '../base/note';
+import { isNoteOrLayoutName, toNote } from '../base/note';
 import { toSetting } from '../base/tokens';
 
 const unquote = (title: string): string => title.trim().replace(/^"(.*)"$|^\[(.*)\]$/, '$1$2');
@@ -14,7 +14,7 @@ const indented: Rule = {
     /^ {0,3}(?:(?:!!!|\?\?\?\+?) ?([a-z][\w-]{0,30})(?: inline(?: end)?)?|===[+!]? (?="))(.*)((?:\n(?:[ \t]*\n){0,9}(?: {4}|\t).*)*)/i,
   read([raw, name = 'tab', title = '', text = ''], lexer) {
     // "!!! Do not deploy" is only a sentence.
-    if (text === '' && !isKnownName(name)) return undefined;
+    if (text === '' && !isNoteOrLayoutName(name)) return undefined;
     const markdown = text.replaceAll(/^(?: {4}|\t)/gm, '');
     // A word before a quoted title is a second class.
     return toNote({ raw, name, title: unquote(title.replace(/^ [a-z-]{1,30} (?=".*" *$)/, '')), markdown }, lexer);
@@ -34,7 +34,7 @@ const fenced: Rule = {
   read(match, lexer) {
     const [start, fence = '', name = 'div', rest = ''] = match;
     // Three slashes also start a comment in some languages.
-    if (fence.startsWith('/') && !isKnownName(name)) return undefined;
+    if (fence.startsWith('/') && !isNoteOrLayoutName(name)) return undefined;
     // The whole note may be on one line: `:::tip Text :::`.
     const [, text] = /^(.*)(?<!:):{3,9}$/.exec(rest.trim()) ?? [];
     if (text !== undefined) return toNote({ raw: start, name, markdown: text.trim() }, lexer);
@@ -52,7 +52,7 @@ const quoted: Rule = {
   pattern: /^ {0,3}> {0,3}\[!([a-z][\w-]{0,30})\][-+]?(?![([])(.*)((?:\n {0,3}>.*|(?<![>\s])\n\w.*)*)/i,
   read([raw, name = '', title = '', text = ''], lexer) {
     const markdown = dedent(text.replaceAll(/^ {0,3}> ?/gm, ''));
-    // Without more lines, the words after the mark are the note's text.
+    // Without more lines, the words after `[!NOTE]` are the note's text.
     return toNote(text === '' ? { raw, name, markdown: title.trim() } : { raw, name, title, markdown }, lexer);
   },
 };

@@ -3,7 +3,7 @@
 import { findValue, parseArguments } from '../base/arguments';
 import { outsideCode, readBody } from '../base/body';
 import type { Dialect, Rule } from '../base/dialect';
-import { isKnownName, toNote } from '../base/note';
+import { isNoteOrLayoutName, toNote } from '../base/note';
 import { toSetting, toTag } from '../base/tokens';
 
 /** Matches `{% name list %}`, `{{< name list >}}` and `{{% name list %}}`, and their end tags. */
@@ -29,17 +29,17 @@ const block: Rule = {
       );
 
     // A reader needs to see a tag such as `{% if %}`, whose text doesn't always apply.
-    const isLayout = end === undefined && options !== undefined && (hugo !== undefined || isKnownName(name));
-    const getStep = ({ groups }: RegExpExecArray): number => {
+    const isLayout = end === undefined && options !== undefined && (hugo !== undefined || isNoteOrLayoutName(name));
+    const getDepthChange = ({ groups }: RegExpExecArray): number => {
       if (groups?.['name'] !== name) return 0;
       if (groups['end'] === undefined) return 1;
       return groups['list']?.trim() === '' ? -1 : 0;
     };
-    const body = isLayout ? readBody(match, lexer, TAGS, getStep) : undefined;
+    const body = isLayout ? readBody(match, lexer, TAGS, getDepthChange) : undefined;
     if (options && body?.isClosed) return toNote({ raw: body.raw, name, options, markdown: body.text }, lexer);
 
     if (!/^[ \t]*(?:\n|$)/.test(input.slice(start.length))) return undefined;
-    if (!isKnownName(name)) return toTag(start, true);
+    if (!isNoteOrLayoutName(name)) return toTag(start, true);
     if (isLayout) return toNote({ raw: start, name, options, markdown: '' }, lexer);
     // A passage may start inside a block, and then has only its end.
     return list.trim() === '' ? toSetting(start) : toTag(start, true);
@@ -51,8 +51,8 @@ const inline: Rule = { pattern: new RegExp(`^${TAG}`), read: ([raw]) => toTag(ra
 /** A link such as `[Code]({{ site.repository }}/src)`. Markdown rejects its spaces, but a site replaces them first. */
 const link: Rule = {
   pattern: /^(!?)\[([^[\]]{0,300})\]\(([^\s(){}]{0,200}\{\{[^{}\n]{1,200}\}\}[^\s()]{0,300})\)/,
-  read([raw, mark, text = '', href], lexer) {
-    return { type: mark === '' ? 'link' : 'image', raw, href, text, tokens: lexer.inlineTokens(text) };
+  read([raw, exclamationMark, text = '', href], lexer) {
+    return { type: exclamationMark === '' ? 'link' : 'image', raw, href, text, tokens: lexer.inlineTokens(text) };
   },
 };
 
