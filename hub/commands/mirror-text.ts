@@ -34,8 +34,8 @@ const formatProblem = ({ file, message }: FileProblem): string => `${file}: ${me
 /** Builds the command that adds ADR folders. It repeats the current ones, because `--records` replaces the list. */
 function formatAddCommand(settings: MirrorSettings, { recordFolders }: PassReport, added: readonly string[]): string {
   const { url, project, branch, followsDefault, folder, records } = settings;
-  const knownPaths = records.length > 0 ? records : recordFolders;
-  const paths = new Set([...knownPaths, ...added]);
+  const currentPaths = records.length > 0 ? records : recordFolders;
+  const paths = new Set([...currentPaths, ...added]);
 
   const options: string[] = [];
   if (followsDefault === false) options.push('--branch', branch);

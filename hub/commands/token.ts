@@ -48,10 +48,10 @@ const rotatedTokenSchema = z.object({
 
 function describeOtherNodes({ file, engine, other_nodes }: z.infer<typeof rotatedTokenSchema>): string {
   const nodes = other_nodes.join(', ');
-  const knownNodes = nodes === '' ? '' : `: ${nodes}`;
+  const nodeListSuffix = nodes === '' ? '' : `: ${nodes}`;
   return engine === 'raft'
     ? `Each node has its own admin token, and those of the other nodes still work: ${nodes}. After a leak, run this on each of them: ctx hub token rotate`
-    : `The old token still works on each other node that has its own copy of ${file}${knownNodes}. Replace that copy with this file, or run this there: ctx hub token rotate`;
+    : `The old token still works on each other node that has its own copy of ${file}${nodeListSuffix}. Replace that copy with this file, or run this there: ctx hub token rotate`;
 }
 
 async function rotateToken({ io, dataDir, printResult }: CommandRun): Promise<void> {

@@ -82,8 +82,9 @@ export class GuideVectors {
   findSimilar(query: Float32Array, { projects, candidates, checkout }: PageQuery): SimilarPages {
     const compare = (page: Page | undefined): PageSimilarity | undefined => page && this.compare(query, page);
     const candidatePages = candidates.map((guide) => this.projects.get(guide.project)?.get(hashGuidePath(guide.path)));
-    const ownPages = checkout && projects.includes(checkout.project) ? this.projects.get(checkout.project) : undefined;
-    const checkoutPages = checkout?.path_hashes.map((hash) => ownPages?.get(hash)) ?? [];
+    const checkoutProjectPages =
+      checkout && projects.includes(checkout.project) ? this.projects.get(checkout.project) : undefined;
+    const checkoutPages = checkout?.path_hashes.map((hash) => checkoutProjectPages?.get(hash)) ?? [];
 
     const allPages = this.listPages(projects);
     const listedPages = new Set([...candidatePages, ...checkoutPages]);

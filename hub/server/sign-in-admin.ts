@@ -98,8 +98,8 @@ function describeClient(record: ClientRecord): string {
 /** Describes each token and link that works until an operator revokes it. A machine's project tokens end with the machine. */
 export function listTokensWithoutExpiry(clients: ClientDirectory): readonly string[] {
   const { people, records } = clients.table;
-  const machines = people.flatMap(({ name, machines: ownMachines }) =>
-    ownMachines
+  const machines = people.flatMap(({ name, machines: userMachines }) =>
+    userMachines
       .filter(({ expires_at }) => expires_at === undefined)
       .map(({ name: machine, is_agent }) => `${name}@${machine} (${is_agent === true ? 'agent token' : 'invited'})`),
   );

@@ -89,8 +89,10 @@ export class SignInCodes {
 
   private share(pending: PendingCode): Promise<boolean> {
     return this.editShared((codes) => {
-      const ownCount = codes.filter(({ owner }) => owner.id === pending.owner.id).length;
-      return codes.length < MAX_SHARED_CODES && ownCount < MAX_SHARED_CODES_PER_OWNER ? [...codes, pending] : undefined;
+      const ownerCodeCount = codes.filter(({ owner }) => owner.id === pending.owner.id).length;
+      return codes.length < MAX_SHARED_CODES && ownerCodeCount < MAX_SHARED_CODES_PER_OWNER
+        ? [...codes, pending]
+        : undefined;
     });
   }
 

@@ -150,10 +150,10 @@ export async function signInPerson(
   );
 
   await engine.catchUp();
-  const knownMachineId = findMachineId();
+  const enrolledMachineId = findMachineId();
   let isChanged: boolean;
-  if (knownMachineId !== undefined) {
-    const command = { kind: 'renew', account, machineId: knownMachineId, expires_at } as const;
+  if (enrolledMachineId !== undefined) {
+    const command = { kind: 'renew', account, machineId: enrolledMachineId, expires_at } as const;
     isChanged = await proposeIfEffective(context, command, withRenewed, enforceRateLimit);
   } else if (enrollment === undefined) {
     throw new SignInError('machine', 'The hub does not know this machine. It may have been removed.', 'Sign in again.');
@@ -165,9 +165,9 @@ export async function signInPerson(
     isChanged = await proposeIfEffective(context, command, withEnrolled, enforceRateLimit);
   }
 
-  const machine = requireMachine(context, knownMachineId ?? enrollment?.machine.id ?? '');
+  const machine = requireMachine(context, enrolledMachineId ?? enrollment?.machine.id ?? '');
   const { name: userName, role } = machine.person;
-  const event = knownMachineId === undefined ? 'sign_in' : 'renew';
+  const event = enrolledMachineId === undefined ? 'sign_in' : 'renew';
   if (isChanged)
     audit.note(event, { by: userName, machine: machine.name, ...account, expires_at, from: remoteAddress });
   return {

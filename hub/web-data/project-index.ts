@@ -60,8 +60,8 @@ function sortForIndex(entries: readonly ReceivedView[]): ReceivedView[] {
 
 /** Returns the folder that a record is listed under. For `adr/0001/README.md` that is `adr`, as for `adr/0001.md`. */
 function getFolder(path = ''): string {
-  const ownSegmentCount = isIndexPage(path) ? 2 : 1;
-  return path.split('/').slice(0, -ownSegmentCount).join('/');
+  const recordSegmentCount = isIndexPage(path) ? 2 : 1;
+  return path.split('/').slice(0, -recordSegmentCount).join('/');
 }
 
 function toIndexRow(entry: ReceivedView): IndexRow {

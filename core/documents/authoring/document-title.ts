@@ -72,7 +72,7 @@ const GENERIC_NAME =
 const NOTE_SECTION =
   /^(?:description|definitions?|details|notes?|resources|links|references|sources|usage|examples?|basics|intro|steps|symptoms?|(?:root )?cause|fix|timeline|what happened|agenda|attendees)$/;
 
-/** Matches a first line that starts with a word, has no period at its end, and stands above a blank line. */
+/** Matches a first line that starts with a word, has no period at its end, and is followed by a blank line. */
 const STANDALONE_LINE = /^[\p{L}\d].*[^.\n]\n\n/u;
 /** Notes often start with a link to their source, or to the note above them. */
 const ONLY_LINK = /^(?:\[[^[\]]*\]\([^\s]*\)|\[\[[^[\]]*\]\]|<?https?:\/\/\S+)$/;

@@ -207,13 +207,13 @@ function readMarkdown(location: Location, markdown: string, exists: Exists): Fil
 }
 
 /** Takes only the status and the claims from the marked text, so that the document stays as it was written. */
-function applyLimits(facts: RecordFacts, marked: RecordFacts): RecordFacts {
+function applyLimits(facts: RecordFacts, explicitRecords: RecordFacts): RecordFacts {
   const { status, stage, claims } = facts;
   return {
     ...facts,
-    status: marked.stage === stage ? status : marked.status,
-    stage: marked.stage,
-    claims: marked.claims,
+    status: explicitRecords.stage === stage ? status : explicitRecords.status,
+    stage: explicitRecords.stage,
+    claims: explicitRecords.claims,
     statusWithoutLimits: { status, stage, claims },
   };
 }
@@ -228,10 +228,10 @@ function readText(location: Location, text: string, exists: Exists): FileFacts {
   const file = readMarkdown(location, markdown, exists);
   if (!file.isLog && isOnlyPointer(text)) return { ...file, records: [] };
 
-  const markedText = markReplacementLimits(markdown);
-  const marked = markedText === markdown ? [] : readMarkdown(location, markedText, exists).records;
-  if (marked.length !== file.records.length) return file;
-  return { ...file, records: file.records.map((facts, index) => applyLimits(facts, marked[index] ?? facts)) };
+  const explicitText = markReplacementLimits(markdown);
+  const explicitRecords = explicitText === markdown ? [] : readMarkdown(location, explicitText, exists).records;
+  if (explicitRecords.length !== file.records.length) return file;
+  return { ...file, records: file.records.map((facts, index) => applyLimits(facts, explicitRecords[index] ?? facts)) };
 }
 
 /** The facts that a comment in the front matter could get into, when 0.8.0 still kept those comments. */

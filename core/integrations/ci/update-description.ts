@@ -39,6 +39,7 @@ export const formatUpdateMarker = (fingerprint: string): string => `<!-- ctx upd
 /** Whether ctx wrote a pull request's description. */
 export const hasUpdateMarker = (body: string): boolean => /<!-- ctx update [\da-f]+ -->/.test(body);
 
+/** @param suffix from `getProjectSuffix`: '' for the repository's root, and otherwise a name such as `-services-pay` */
 export const formatUpdateTitle = (suffix: string): string =>
   suffix === '' ? 'Update followed rules' : `Update followed rules (${suffix.slice(1)})`;
 

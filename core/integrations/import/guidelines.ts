@@ -228,7 +228,8 @@ export function readGuidelines(
     const title = entry.title === '' ? (extractLeadingPhrase(entry.body ?? '') ?? fileName) : entry.title;
     // A title taken from the body stays in the body, unless the body contains nothing else.
     const bodyText = entry.body?.replace(/[.:]$/, '') === title ? undefined : entry.body;
-    const body = [bodyText, scopeLine].filter((part) => part !== undefined).join('\n\n') || undefined;
+    const bodyWithScope = [bodyText, scopeLine].filter((part) => part !== undefined).join('\n\n');
+    const body = bodyWithScope === '' ? undefined : bodyWithScope;
     entries.push({ ...entry, type: 'convention', key, fields: {}, title, body });
   };
 

@@ -41,7 +41,7 @@ const CORRECTION_DISCOUNT = 0.5;
  * An entry that is asked for by name comes first at any stage. Each score outweighs words, similarity, and the scores
  * below it after any discount. Many projects have an ADR 12, and a title may mention another record's number.
  */
-const NAME_SCORES = { title: 729_000, projectAndNumber: 243_000, ownNumber: 27_000, number: 3_000 } as const;
+const NAME_SCORES = { title: 729_000, projectAndNumber: 243_000, numberInThisProject: 27_000, number: 3_000 } as const;
 const INEXACT_LABEL_FACTOR = 1 / 3;
 /** A title can be a megabyte long, which is slow to compare, and which nobody types. */
 const MAX_TYPED_TITLE_LENGTH = 4_000;
@@ -182,7 +182,7 @@ class Search<E extends Searchable> {
       : INEXACT_LABEL_FACTOR;
     if (origin !== undefined && ` ${titleKey} `.includes(` ${toTitleKey(origin)} `))
       return factor * NAME_SCORES.projectAndNumber;
-    return factor * (origin === this.filter.ownProject ? NAME_SCORES.ownNumber : NAME_SCORES.number);
+    return factor * (origin === this.filter.ownProject ? NAME_SCORES.numberInThisProject : NAME_SCORES.number);
   }
 
   /** Fills the remaining places with entries that have a longer word which starts with the query's last word. */

@@ -41,14 +41,14 @@ function createNameMatcher(modulePaths: readonly string[]): (path: string) => bo
   const folderNames = new Set<string>();
   // Many folders have an `index`, so that name matches only in the module's own folders and in test folders.
   const entryPointNames = new Set<string>();
-  const ownFolders = new Set<string>();
+  const moduleFolders = new Set<string>();
 
   for (const path of modulePaths) {
     const parts = path.split('/').reverse();
     const isEntryPoint = ENTRY_POINT.test(parts[0] ?? '');
     const names = parts.map(toModuleName);
     if (isEntryPoint) entryPointNames.add(names.shift() ?? '');
-    for (const folder of names) ownFolders.add(folder);
+    for (const folder of names) moduleFolders.add(folder);
 
     // Tests aren't named after a folder such as `src`.
     if (isEntryPoint && SOURCE_FOLDER.test(parts[1] ?? 'src')) continue;
@@ -61,7 +61,7 @@ function createNameMatcher(modulePaths: readonly string[]): (path: string) => bo
   return (path) => {
     const [fileName = '', ...folders] = path.split('/').reverse().map(toModuleName);
     if (fileNames.has(fileName) || folders.some((folder) => folderNames.has(folder))) return true;
-    return entryPointNames.has(fileName) && folders.every((name) => ownFolders.has(name) || TEST_WORDS.test(name));
+    return entryPointNames.has(fileName) && folders.every((name) => moduleFolders.has(name) || TEST_WORDS.test(name));
   };
 }
 

@@ -7,7 +7,7 @@ const MAX_LINE_LENGTH = 300;
 
 const LINE_COMMENT = /^(?:\/\/|#(?!include|import|if|define|pragma|\[)|--|;|%)/;
 const BLOCK_COMMENT_ENDS = Object.entries({ '/*': '*/', '<!--': '-->', '"""': '"""', "'''": "'''" });
-/** Matches a line that may stand above a notice: a blank one, `<?php`, `<!doctype html>`, `---` or `'use strict'`. */
+/** Matches a line that may come before a notice: a blank one, `<?php`, `<!doctype html>`, `---` or `'use strict'`. */
 const FILE_OPENING = /^(?:$|<\?|<!doctype|---$|["']use \w+["'])/i;
 /** Matches a line such as `package main` or `import os`. The header continues below it. */
 const DECLARATION = /^(?:package|import|from|using|use|namespace|declare|part|syntax|#\w+|#!?\[)\b/;

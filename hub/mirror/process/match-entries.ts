@@ -116,8 +116,8 @@ function assignEntryIds(entries: readonly TipItem[], chains: ProjectChains, clai
   const ids = new Map<TipItem, string>();
   for (const item of entries.toSorted((a, b) => rankEntry(a, chains) - rankEntry(b, chains))) {
     const formerIds = chains.find(item.id) === undefined ? item.formerIds : undefined;
-    const knownFormerId = formerIds?.find((id) => chains.find(id) !== undefined && claims.isFree(id));
-    ids.set(item, claims.claim(knownFormerId ?? item.id));
+    const publishedFormerId = formerIds?.find((id) => chains.find(id) !== undefined && claims.isFree(id));
+    ids.set(item, claims.claim(publishedFormerId ?? item.id));
   }
 
   return entries.map((item) => {
