@@ -109,7 +109,9 @@ export const ERROR_CODE_INFO: Readonly<Record<ErrorCode, ErrorCodeInfo>> = {
 export const CONNECT_STEPS = ['address', 'dns', 'tcp', 'tls', 'http', 'auth', 'protocol'] as const;
 export type ConnectStep = (typeof CONNECT_STEPS)[number];
 
-/** Identifies a failure that code reacts to and that shares its error code with others. Messages are only for people. */
+/**
+ * Identifies a failure that code reacts to and that shares its error code with others. Messages are only for people.
+ */
 type ErrorSubcode = 'unknown_entry' | 'outside_project' | 'invalid_value' | 'hub_not_running';
 
 export interface HubErrorOptions {

@@ -95,7 +95,9 @@ function violatesCheck(rule: Rule, check: Check, example: string): boolean {
   });
 }
 
-/** Returns a function that tests whether an example can give a result. A snippet may be in any of the rule's languages. */
+/**
+ * Returns a function that tests whether an example can give a result. A snippet may be in any of the rule's languages.
+ */
 function createExampleTest(rule: Rule): (example: string, expectsViolation: boolean) => boolean {
   if (!hasPatterns(rule)) {
     const commitChecks = rule.checks.filter(({ subject }) => subject === 'commit');

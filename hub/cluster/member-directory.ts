@@ -76,8 +76,9 @@ export class MemberDirectory extends EventEmitter<DirectoryEvents> {
   }
 
   /**
-   * Connects to the sender of a Raft message if it was added while this node was away. A node learns of new members only
-   * from the leader, so it would never catch up if it couldn't respond to a new member that leads or asks for its vote.
+   * Connects to the sender of a Raft message if it was added while this node was away. A node learns of new members
+   * only from the leader, so it would never catch up if it couldn't respond to a new member that leads or asks for its
+   * vote.
    */
   connectIfNew({ cluster, node: id, uid, address }: PeerIdentity): void {
     if (this.isClosed || this.connections.has(id)) return;

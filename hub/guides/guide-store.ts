@@ -65,7 +65,9 @@ export class GuideStore {
     await removeOthers((await ignoreMissing(fs.readdir(this.folder))) ?? []);
   }
 
-  /** Whether this node serves the project's guides. That ends when any node archives, removes or replaces its mirror. */
+  /**
+   * Whether this node serves the project's guides. That ends when any node archives, removes or replaces its mirror.
+   */
   isPublished(project: string): boolean {
     const mirror = this.clients.findMirror(project);
     return mirror !== undefined && mirror.id === this.publishers.get(project) && mirror.archived_at === undefined;

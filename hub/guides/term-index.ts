@@ -94,7 +94,9 @@ export class TermIndex {
     this.projects.delete(project);
   }
 
-  /** Returns postings for each group of terms, such as the forms of one query word. `classify` gives a term's groups. */
+  /**
+   * Returns postings for each group of terms, such as the forms of one query word. `classify` gives a term's groups.
+   */
   findPostings(rows: RowPositions, positionCount: number, groupCount: number, classify: TermClassifier): Postings[] {
     const countsByGroup = Array.from({ length: groupCount }, () => new Uint32Array(positionCount));
     const isWanted = findWantedTerms(this.vocabulary, classify);

@@ -28,7 +28,9 @@ export interface BranchTip {
 
 export interface Remote {
   readonly url: string;
-  /** An organization's token, or '' for no credentials at all. Otherwise, Git uses the credentials of the hub's user. */
+  /**
+   * An organization's token, or '' for no credentials at all. Otherwise, Git uses the credentials of the hub's user.
+   */
   readonly token?: string | undefined;
 }
 

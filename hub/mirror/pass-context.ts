@@ -24,7 +24,9 @@ export interface OrganizationAccess {
   readonly readToken: (member: Membership) => Promise<string>;
   /** @throws HubError if the repository's commits must not be published */
   readonly verify: (url: string, member: Membership, signal: AbortSignal) => Promise<void>;
-  /** Finds an address among the repositories that an organization may mirror, and spells it as the organization does. */
+  /**
+   * Finds an address among the repositories that an organization may mirror, and spells it as the organization does.
+   */
   readonly findMember: (url: string) => Pick<MirrorSettings, 'url' | 'member'> | undefined;
 }
 

@@ -1,4 +1,6 @@
-/** What `ctx hub status` mentions although the hub is healthy. Unlike an alert, a note changes no exit code or probe. */
+/**
+ * What `ctx hub status` mentions although the hub is healthy. Unlike an alert, a note changes no exit code or probe.
+ */
 
 import { MINUTE_MS, pluralize } from '../../core/base/units';
 

@@ -8,7 +8,9 @@ import { env, InferenceSession, Tensor } from 'onnxruntime-web/wasm';
 import type { ModelFiles } from './model-files';
 import { DIMENSIONS } from './vectors';
 
-/** The length that the model was trained on. It also limits how long a query waits for an entry that is being indexed. */
+/**
+ * The length that the model was trained on. It also limits how long a query waits for an entry that is being indexed.
+ */
 const MAX_TOKENS = 128;
 
 export type Embed = (text: string) => Promise<Float32Array>;

@@ -1,4 +1,6 @@
-/** Reads the model's files from a folder, or downloads them. A file is used only if its checksum is the expected one. */
+/**
+ * Reads the model's files from a folder, or downloads them. A file is used only if its checksum is the expected one.
+ */
 
 import fsp from 'node:fs/promises';
 import path from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * The entry point of the model process, which is bundled as `model.js`. The process does one thing at a time: it answers
- * the hub's requests, and indexes entries and guides whenever there are none.
+ * The entry point of the model process, which is bundled as `model.js`. The process does one thing at a time: it
+ * answers the hub's requests, and indexes entries and guides whenever there are none.
  */
 
 import { EventEmitter, once } from 'node:events';

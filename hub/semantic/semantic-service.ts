@@ -1,4 +1,7 @@
-/** Semantic search on the hub: keeps the model process running, sends it the log and the guides, and passes queries to it. */
+/**
+ * Semantic search on the hub: keeps the model process running, sends it the log and the guides, and passes queries to
+ * it.
+ */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from 'pino';

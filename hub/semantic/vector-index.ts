@@ -1,4 +1,7 @@
-/** The entries' vectors in memory, kept in step with the log. A query is compared with every entry that its reader can see. */
+/**
+ * The entries' vectors in memory, kept in step with the log. A query is compared with every entry that its reader can
+ * see.
+ */
 
 import { entryKey, ENTRY_TYPES, type EntryType, type StoredEntry } from '../../core/model/entry/entry';
 import { type EntryKind, getEntryKind } from '../../core/model/entry/entry-kind';

@@ -139,7 +139,8 @@ export class ClientAdmin {
 
   /**
    * Stores a client.
-   * @param shouldReuseId whether an existing client with the same project and client name keeps its ID and gets a new secret
+   * @param shouldReuseId whether an existing client with the same project and client name keeps its ID and gets a new
+   * secret
    */
   private async createClient(
     { repository, ...fields }: Registration & Pick<ClientRecord, 'client' | 'person' | 'access' | 'is_guest'>,

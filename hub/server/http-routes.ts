@@ -1,6 +1,6 @@
 /**
- * HTTP routes. The health, readiness, identity and sign-in routes are public. The hello, status and metrics routes require a
- * token. The control route accepts only local requests.
+ * HTTP routes. The health, readiness, identity and sign-in routes are public. The hello, status and metrics routes
+ * require a token. The control route accepts only local requests.
  */
 
 import type { IncomingMessage, ServerResponse } from 'node:http';

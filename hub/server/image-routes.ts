@@ -12,7 +12,9 @@ import type { ReadableGuides } from '../guides/readable-guides';
 import type { Reply } from './http-responses';
 
 export interface ImageSource {
-  /** @returns undefined if readers get no images through the page, and `unread` until this node has read the repository */
+  /**
+   * @returns undefined if readers get no images through the page, and `unread` until this node has read the repository
+   */
   list(page: ImagePage): readonly ListedImage[] | 'unread' | undefined;
   /** @returns undefined if the clone doesn't have it */
   read(project: string, file: ImageFile): Promise<Buffer | undefined>;

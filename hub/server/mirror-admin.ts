@@ -93,8 +93,8 @@ export class MirrorAdmin {
   }
 
   /**
-   * Labels the project's entries as archived for all readers. The project stays mirrored, so people's shares stay drafts.
-   * {@link set} and {@link remove} undo this.
+   * Labels the project's entries as archived for all readers. The project stays mirrored, so people's shares stay
+   * drafts. {@link set} and {@link remove} undo this.
    * @returns `archived: false` if the project isn't mirrored
    * @throws HubError `unsupported_version` if a node is too old
    */

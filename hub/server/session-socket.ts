@@ -47,7 +47,8 @@ export class SessionSocket {
 
   /**
    * Returns the reason that the connection is considered dead, or undefined if it is alive.
-   * @param nextCheckInMs the time until the next check. A connection that would time out before then counts as dead now.
+   * @param nextCheckInMs the time until the next check. A connection that would time out before then counts as dead
+   * now.
    */
   checkLiveness(nextCheckInMs: number): 'stalled' | 'silent' | undefined {
     const now = performance.now();
@@ -168,7 +169,10 @@ export function encodeTextFrame(text: string): Buffer {
   return frame;
 }
 
-/** Builds a frame of log lines. `leadingFields` and `trailingFields` are the ASCII JSON fields on either side of the cursor. */
+/**
+ * Builds a frame of log lines. `leadingFields` and `trailingFields` are the ASCII JSON fields on either side of the
+ * cursor.
+ */
 function encodeLinesFrame(
   leadingFields: string,
   cursor: Cursor,

@@ -95,7 +95,10 @@ function describeClient(record: ClientRecord): string {
   return `${client} (${isRepositoryClient(record) ? 'repository token' : `registered ${project} with the admin token`})`;
 }
 
-/** Describes each token and link that works until an operator revokes it. A machine's project tokens end with the machine. */
+/**
+ * Describes each token and link that works until an operator revokes it. A machine's project tokens end with the
+ * machine.
+ */
 export function listTokensWithoutExpiry(clients: ClientDirectory): readonly string[] {
   const { people, records } = clients.table;
   const machines = people.flatMap(({ name, machines: userMachines }) =>

@@ -91,7 +91,9 @@ export function withClaim(table: ClientTable, command: CommandFields<'mirror_cla
   };
 }
 
-/** Archives a mirror. The command names the publisher, so a late duplicate can't archive a mirror that was added again. */
+/**
+ * Archives a mirror. The command names the publisher, so a late duplicate can't archive a mirror that was added again.
+ */
 export function withArchived(table: ClientTable, { clientId, at }: CommandFields<'archive'>): ClientTable {
   const mirror = table.records.filter(isActiveMirror).find(({ id }) => id === clientId);
   if (mirror === undefined || mirror.archived_at !== undefined) return table;

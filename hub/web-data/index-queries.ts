@@ -270,7 +270,9 @@ export function selectNamedVersions(sql: Sqlite, id: string, reader: ReadFilter)
 /* Totals by project and by week. */
 
 const MAX_RECENT_DECISIONS = 5;
-/** The maximum number of rows to scan. The limit applies separately to proposals, to flagged entries and to old tasks. */
+/**
+ * The maximum number of rows to scan. The limit applies separately to proposals, to flagged entries and to old tasks.
+ */
 const MAX_SCANNED_ROWS = 200;
 
 const WEEK_MS = 7 * DAY_MS;

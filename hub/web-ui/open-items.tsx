@@ -1,4 +1,6 @@
-/** The first screen's lists of what awaits a person: open proposals across all projects, and entries that need review. */
+/**
+ * The first screen's lists of what awaits a person: open proposals across all projects, and entries that need review.
+ */
 
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';

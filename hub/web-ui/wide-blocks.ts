@@ -1,4 +1,6 @@
-/** Finds the tables and diagrams that don't fit into the text's column, so that the style sheet can give them more room. */
+/**
+ * Finds the tables and diagrams that don't fit into the text's column, so that the style sheet can give them more room.
+ */
 
 import { useLayoutEffect } from 'preact/hooks';
 import type { PageNode } from '../../core/reading/page/tree';

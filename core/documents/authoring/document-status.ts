@@ -151,7 +151,9 @@ function toPlainLabel(text: string, { name, span, valueStart }: Field): string {
   return `${text.slice(0, span.start)}${name}: ${text.slice(valueStart)}`;
 }
 
-/** Lists the ways to write the status, best first. The last ones keep a history or a table, and sum it up in the field. */
+/**
+ * Lists the ways to write the status, best first. The last ones keep a history or a table, and sum it up in the field.
+ */
 function* listBodies(text: string, { status }: StatedStatus): Generator<string> {
   const places = listPlaces(text) ?? [];
   const field = findStatusField(text);

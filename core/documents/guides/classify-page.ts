@@ -114,7 +114,9 @@ function findPublishingReason(page: string, publishing: Publishing, marks: PageM
   return undefined;
 }
 
-/** @param marks what the page's text says. Without them, the result is only a candidate, whose file is worth reading. */
+/**
+ * @param marks what the page's text says. Without them, the result is only a candidate, whose file is worth reading.
+ */
 export function classifyPage(page: string, tree: PageTree, settings: PageSettings, marks?: PageMarks): PageClass {
   const { isEnabled, added, excluded, records, publishing } = settings;
   const folder = getParent(page) || page;

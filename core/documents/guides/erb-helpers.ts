@@ -82,7 +82,9 @@ function parseArguments(code: string): Argument[] {
   return groups.filter((tokens) => tokens.length > 0).map(toArgument);
 }
 
-/** The helpers and partials of the GOV.UK tech docs template and its components, and the usual names of a site's own. */
+/**
+ * The helpers and partials of the GOV.UK tech docs template and its components, and the usual names of a site's own.
+ */
 const ALERTS: readonly (readonly [name: RegExp, alert: string])[] = [
   [/^(?:warning|alert)$/, 'Warning'],
   [/^(?:danger|caution)$/, 'Caution'],

@@ -10,7 +10,9 @@ export interface Guide {
   readonly path: string;
   /** One line of plain text. */
   readonly title: string;
-  /** Markdown with LF line ends, without the title and comments. Of the front matter, it has the description and tags. */
+  /**
+   * Markdown with LF line ends, without the title and comments. Of the front matter, it has the description and tags.
+   */
   readonly document: string;
   /** Where the document's lines are in the file. */
   readonly lineMap: LineMap;

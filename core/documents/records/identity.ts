@@ -9,7 +9,9 @@ import { toPlainTitle } from '../../model/entry/untrusted-text';
 import type { Sha256 } from '../../model/protocol/log-line';
 import type { RecordLocation } from './record';
 
-/** The ID under which a record is first imported, shared or mirrored. It leaves out the project, whose name can change. */
+/**
+ * The ID under which a record is first imported, shared or mirrored. It leaves out the project, whose name can change.
+ */
 export const deriveRecordId = ({ path, key }: RecordLocation, sha256: Sha256): string =>
   deriveId('import', 'decision', `${path}\n${key}`, sha256);
 

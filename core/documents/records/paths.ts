@@ -61,7 +61,9 @@ export const toNumberKey = (file: string, name = getName(file)): string =>
 /** Matches a numbered name without an extension, such as `0012-queue` or `adr-12`. */
 const NUMBERED_WITHOUT_EXTENSION = /^(?:[a-z]{2,8}[-_]){0,3}\d{1,5}(?:[-_ ](?:[^.]|\.\d)+)?$/i;
 
-/** Whether a file may be a record that ctx can't read: one in another format, or a numbered one without an extension. */
+/**
+ * Whether a file may be a record that ctx can't read: one in another format, or a numbered one without an extension.
+ */
 export const isUnreadableDocument = (file: string): boolean =>
   isUnsupportedFormat(file) || NUMBERED_WITHOUT_EXTENSION.test(getName(file));
 
@@ -136,7 +138,9 @@ export function findHome(folder: string): { readonly path: string; readonly kind
 
 const LOG_NAME = new RegExp(`^(?:${DECISIONS_NAME}|adrs?(?: log)?|arc42)$`);
 
-/** Whether a file is named like `DECISIONS.md` or arc42's ninth chapter. `0001-architecture-decisions.md` is a record. */
+/**
+ * Whether a file is named like `DECISIONS.md` or arc42's ninth chapter. `0001-architecture-decisions.md` is a record.
+ */
 export const isLogName = (name: string): boolean =>
   LOG_NAME.test(toNameWords(name.slice(0, 100))) && (!isSerialName(name) || /^0?9\D/.test(name));
 

@@ -183,7 +183,9 @@ function readNotice({ name, text }: RecordParts['parts'][number], isAtTop: boole
   return endsWithBy || /^by /i.test(line) ? `${name} ${line}` : `${name}\n\n${line}`;
 }
 
-/** Lists the headings that say that the record is obsolete. Below the decision, "Deprecated" is about something else. */
+/**
+ * Lists the headings that say that the record is obsolete. Below the decision, "Deprecated" is about something else.
+ */
 export function listNoticeHeadings({ title = '', parts, body }: RecordParts): readonly string[] {
   const firstSection = parts.findIndex(({ name }) => ['context', 'decision'].includes(classifyFieldName(name) ?? ''));
   const notices = parts.map((part, index) => readNotice(part, index < Math.max(1, firstSection)));

@@ -1,4 +1,6 @@
-/** Recognizes the CI configuration that `ctx ci setup` wrote, by generating it again from the settings that it shows. */
+/**
+ * Recognizes the CI configuration that `ctx ci setup` wrote, by generating it again from the settings that it shows.
+ */
 
 import { HubError } from '../../base/errors';
 import {

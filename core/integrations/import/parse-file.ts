@@ -39,7 +39,9 @@ import { capitalize } from '../../model/fields/labels';
 import { AGENT_BLOCK_BEGIN, AGENT_BLOCK_END } from '../../rules/base/agent-block';
 import { readGuidelines } from './guidelines';
 
-/** Gives the list items of a theme file their ID and text as ctx reads them, including comments and link definitions. */
+/**
+ * Gives the list items of a theme file their ID and text as ctx reads them, including comments and link definitions.
+ */
 function restoreConventions(entries: readonly ParsedEntry[], text: string): readonly ParsedEntry[] {
   const itemsByTitle = groupBy(parseContext('convention', text).entries, ({ title }) => title);
   return entries.map((entry) => {

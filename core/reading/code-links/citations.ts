@@ -34,7 +34,9 @@ const NUMBER = new RegExp(
   String.raw`(?<![\p{L}\p{N}])(adr|rfc)s?(?:[-_]([a-z]{1,8})[-_]|[-_ #(:–‑\u00a0]{1,2}|(?=\d{3}))(\d{1,5})${NUMBER_END}`,
   'giu',
 );
-/** Matches a label of any other series, such as `WEB-012` or `SHOP-ADR-PAY-2`, and also `UTF-8`, which no record has. */
+/**
+ * Matches a label of any other series, such as `WEB-012` or `SHOP-ADR-PAY-2`, and also `UTF-8`, which no record has.
+ */
 const LABEL = new RegExp(
   String.raw`(?<![\p{L}\p{N}-])(?!(?:ADR|RFC)S?-(?:[A-Z]{1,8}-)?\d)[A-Z]{2,12}(?:-[A-Z]{1,12}){0,2}-\d{1,5}${NUMBER_END}`,
   'gu',

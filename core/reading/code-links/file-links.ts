@@ -132,7 +132,9 @@ export class FileLinker {
       .map(({ entry }) => ({ kind: 'text', entry, text: file }));
   }
 
-  /** Finds the entries that link to a file of this name on a code host. The caller knows which repository is its own. */
+  /**
+   * Finds the entries that link to a file of this name on a code host. The caller knows which repository is its own.
+   */
   listHostLinks(file: string): HostLink[] {
     const name = file.slice(file.lastIndexOf('/') + 1);
     const links: HostLink[] = [];

@@ -21,7 +21,9 @@ const URL_LABEL = /\[[^[\]]{0,200}\](?=\(<?https?:)/g;
 const listIds = ({ id, first_id: firstId = id }: EntryView): string[] =>
   [id, firstId].filter((text) => /\d/.test(text));
 
-/** Work is counted in parsed characters. These are the costs of skipping one, and of weighing one record for a citation. */
+/**
+ * Work is counted in parsed characters. These are the costs of skipping one, and of weighing one record for a citation.
+ */
 const SKIP_COST = 1 / 50;
 const CANDIDATE_COST = 20;
 

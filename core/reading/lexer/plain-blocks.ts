@@ -75,7 +75,9 @@ function convertElement(element: ElementToken): readonly Token[] {
   return toPlainBlocks(element.attributes.has('href') ? [...tokens, { ...element, tokens: [] }] : tokens);
 }
 
-/** Returns only blocks. A paragraph may still have inline elements, and the children of a block aren't converted yet. */
+/**
+ * Returns only blocks. A paragraph may still have inline elements, and the children of a block aren't converted yet.
+ */
 export function toPlainBlocks(siblings: readonly Token[]): readonly Token[] {
   const blocks: Token[] = [];
   let inline: Token[] | undefined;

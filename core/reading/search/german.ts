@@ -1,6 +1,7 @@
 /**
- * Matches German word forms and the parts of compound nouns. German shares its alphabet with English, where these looser
- * matches would be wrong, so they apply only to lines that look German. A query is too short to tell its language.
+ * Matches German word forms and the parts of compound nouns. German shares its alphabet with English, where these
+ * looser matches would be wrong, so they apply only to lines that look German. A query is too short to tell its
+ * language.
  */
 
 import { lazy } from '../../base/lazy';

@@ -242,7 +242,9 @@ class Search<E extends Searchable> {
     };
   }
 
-  /** Appends hits. Their scores are scaled to stay below the earlier ones, because callers merge result lists by score. */
+  /**
+   * Appends hits. Their scores are scaled to stay below the earlier ones, because callers merge result lists by score.
+   */
   private addHits(candidates: readonly Candidate[], alternativeScores: AlternativeScores): void {
     const { hits, typed } = this;
     const limit = (this.filter.limit ?? Infinity) - hits.length;
@@ -281,7 +283,8 @@ class Search<E extends Searchable> {
 
 /**
  * Searches a list of entries.
- * @param corpusStats statistics for entries outside the list, so that scores don't depend on which entries are in the list
+ * @param corpusStats statistics for entries outside the list, so that scores don't depend on which entries are in the
+ * list
  */
 export const searchInMemory = <E extends Searchable>(
   query: Query,

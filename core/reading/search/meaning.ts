@@ -117,7 +117,9 @@ class Similarities<E extends Numbered> {
   }
 }
 
-/** Lists the most similar candidates that keywords didn't find. They start with half the score of a poor keyword match. */
+/**
+ * Lists the most similar candidates that keywords didn't find. They start with half the score of a poor keyword match.
+ */
 function listRelated<E extends Numbered>(
   keywordResults: readonly KeywordResult<E>[],
   { ranked }: Similarities<E>,

@@ -27,7 +27,9 @@ export function computeSimilarity(textA: string, textB: string): number {
 /** Returns every occurrence of the search terms in a text, other than in field labels below its first line. */
 export type TermFinder = (text: string) => readonly string[];
 
-/** Returns what all words with a term start with. A stem is a prefix of its word, except possibly for its last letter. */
+/**
+ * Returns what all words with a term start with. A stem is a prefix of its word, except possibly for its last letter.
+ */
 export const toStemPrefix = (term: string, maxLength = 8): string =>
   term.slice(0, Math.min(maxLength, term.length - 1 || 1));
 
@@ -144,7 +146,9 @@ export interface Query {
   readonly terms: readonly string[];
   /** Phrases that must all match. */
   readonly phrases: readonly RegExp[];
-  /** Set if the query was typed as a search. Such a query also finds weak matches and other spellings of these words. */
+  /**
+   * Set if the query was typed as a search. Such a query also finds weak matches and other spellings of these words.
+   */
   readonly words?: readonly QueryWord[];
   /** Whether all terms come from one name, such as `utf8`. Its weak matches would share only a common part of it. */
   readonly isOneName?: boolean;
@@ -235,7 +239,9 @@ const TECHNICAL_WORD = /^[a-z]+[A-Z]|^(?=.{1,6}$).+[A-Z]/;
 
 /** `SLA` is neither a typo nor the start of `slack`. */
 const ACRONYM = /^[A-Z]{2,5}$/;
-/** Stemming takes the last letter of `TLS` or `iOS` for a plural, and leaves a term that `TL;DR` or `github.io` has too. */
+/**
+ * Stemming takes the last letter of `TLS` or `iOS` for a plural, and leaves a term that `TL;DR` or `github.io` has too.
+ */
 const STEMMED_ACRONYM = /^[A-Za-z][A-Z]S$/;
 
 /** Lists the words that may be completed or corrected. Technical names become '', so that they still count as last. */

@@ -282,7 +282,9 @@ export function rankCandidates<E extends Searchable>(
 
 /** BM25 term frequency saturation: how quickly repeated words stop adding to a score. */
 const BM25_K1 = 2;
-/** BM25 length normalization: how much a text's length lowers its score. A long record mentions many things in passing. */
+/**
+ * BM25 length normalization: how much a text's length lowers its score. A long record mentions many things in passing.
+ */
 const BM25_B = 0.9;
 /** The minimum corpus size assumed for term weights, because a small corpus says little about which words are rare. */
 const MIN_CORPUS_SIZE = 1_000;
@@ -302,7 +304,9 @@ export type Postings = readonly number[];
 
 export const listPositions = (postings: Postings): number[] => postings.filter((_, offset) => offset % 2 === 0);
 
-/** Describes the local entries and guides that were left out of a search's candidates, so that this changes no score. */
+/**
+ * Describes the local entries and guides that were left out of a search's candidates, so that this changes no score.
+ */
 export interface OmittedStats {
   readonly entries: number;
   readonly length: number;

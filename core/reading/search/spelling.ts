@@ -87,7 +87,9 @@ export function listVocabulary(texts: readonly string[]): readonly string[] {
   );
 }
 
-/** Lists the part of the vocabulary that may complete a word. Most lines have no such word, and splitting them is slow. */
+/**
+ * Lists the part of the vocabulary that may complete a word. Most lines have no such word, and splitting them is slow.
+ */
 export function listVocabularyFor({ text: start }: QueryWord, texts: readonly string[]): readonly string[] {
   const mayComplete = (text: string): boolean => foldWord(toSearchedText(text).normalize('NFC')).includes(start);
   return listVocabulary(texts.flatMap((text) => text.split('\n').filter(mayComplete)));

@@ -65,7 +65,9 @@ export class TableCompleter {
     return list();
   }
 
-  /** Finds the best row for each word of the query. A row's first cell usually names it, so a word counts most there. */
+  /**
+   * Finds the best row for each word of the query. A row's first cell usually names it, so a word counts most there.
+   */
   private findNamedRows(header: Sentence): Sentence[] {
     const { findTerms, weights } = this.match;
     const rows = this.sentences

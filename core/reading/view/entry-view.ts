@@ -318,7 +318,8 @@ export const getEntryNumber = ({ number, sequence, superseded_by, shared_as }: E
   superseded_by === undefined ? (number ?? shared_as?.at(-1)) : sequence;
 
 /**
- * Returns what people call an entry: `ADR-41`, `shop/ADR-41`, `#12` or a record's path. Any other entry has only its ID.
+ * Returns what people call an entry: `ADR-41`, `shop/ADR-41`, `#12` or a record's path. Any other entry has only its
+ * ID.
  * @param project the reader's project
  */
 export function getShortName(entry: EntryView, project: string): string {

@@ -60,7 +60,8 @@ export function keepBest<T>(items: readonly T[], ...scorers: readonly ((item: T)
 const DOCUMENT_FOLDER = /^\.?(?:docs?|documentation|architecture|design|adrs?|rfcs?|.*decision.*)$/i;
 
 /**
- * Measures the part of the repository that a record belongs to: 1 for `pay/docs/adr/0001-cents.md`, and 0 for `docs/adr`.
+ * Measures the part of the repository that a record belongs to: 1 for `pay/docs/adr/0001-cents.md`, and 0 for
+ * `docs/adr`.
  * @returns -1 if the file is outside that part
  */
 export function getScopeDepth({ path = '' }: NamedRecord, file: string): number {

@@ -72,7 +72,8 @@ export interface CheckKind {
   readonly name: string;
   /**
    * The kind to which this one adds settings. It needs a name of its own, because ctx 0.3.0 rejects a known check with
-   * an unknown field, but skips an unknown check. That version warns about a name that starts with "forbid" or "require".
+   * an unknown field, but skips an unknown check. That version warns about a name that starts with "forbid" or
+   * "require".
    */
   readonly extends?: string;
   /** One sentence that explains the setting in the editor. */

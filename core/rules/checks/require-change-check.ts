@@ -23,7 +23,9 @@ const ENTRY_POINT = /^(?:index|main|mod|lib|__init__)\./;
 /** Folders that contain many modules. */
 const SOURCE_FOLDER = /^(?:src|lib|app)$/;
 
-/** Reduces a name to what a module and its test have in common: `CartItem.java` and `test_cart_item.py` are the same. */
+/**
+ * Reduces a name to what a module and its test have in common: `CartItem.java` and `test_cart_item.py` are the same.
+ */
 function toModuleName(fileName: string): string {
   const stem = fileName.replace(/(?<=.)\.\w+$/, '');
   // Split camel case: `HTTPCartItem` -> `HTTP Cart Item`.
@@ -65,7 +67,9 @@ function createNameMatcher(modulePaths: readonly string[]): (path: string) => bo
   };
 }
 
-/** Returns the deleted files, unless files were also added. Edits are allowed, because a module's imports go with it. */
+/**
+ * Returns the deleted files, unless files were also added. Edits are allowed, because a module's imports go with it.
+ */
 export const selectRemovals = (changes: readonly PathChange[]): readonly PathChange[] =>
   changes.some(({ type }) => type === 'add') ? [] : changes.filter(({ type }) => type === 'delete');
 

@@ -121,8 +121,8 @@ function maskSpans({ text, offset }: Excerpt, spans: readonly TextSpan[]): strin
 }
 
 /**
- * Finds the first match at or after an offset that isn't skipped. A match is skipped if its first visible character is in
- * a skipped span, so a pattern for a call can include the call's string arguments.
+ * Finds the first match at or after an offset that isn't skipped. A match is skipped if its first visible character is
+ * in a skipped span, so a pattern for a call can include the call's string arguments.
  * @returns the match, or why the first match was skipped if all of them were, or undefined if nothing matches
  */
 export function findUnskippedMatch(

@@ -1,4 +1,6 @@
-/** Measures for how long each other node has been silent, on this node's monotonic clock. Nothing about it is logged. */
+/**
+ * Measures for how long each other node has been silent, on this node's monotonic clock. Nothing about it is logged.
+ */
 
 import type { LogEngine } from '../../engine/log-engine';
 
