@@ -207,13 +207,13 @@ function readMarkdown(location: Location, markdown: string, exists: Exists): Fil
 }
 
 /** Takes only the status and the claims from the marked text, so that the document stays as it was written. */
-function applyLimits(facts: RecordFacts, explicitRecords: RecordFacts): RecordFacts {
+function applyLimits(facts: RecordFacts, explicitFacts: RecordFacts): RecordFacts {
   const { status, stage, claims } = facts;
   return {
     ...facts,
-    status: explicitRecords.stage === stage ? status : explicitRecords.status,
-    stage: explicitRecords.stage,
-    claims: explicitRecords.claims,
+    status: explicitFacts.stage === stage ? status : explicitFacts.status,
+    stage: explicitFacts.stage,
+    claims: explicitFacts.claims,
     statusWithoutLimits: { status, stage, claims },
   };
 }
