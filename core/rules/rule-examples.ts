@@ -85,7 +85,7 @@ function violatesCheck(rule: Rule, check: Check, example: string): boolean {
   const triggeringLines = new Map(
     check.lineConditions?.map((condition) => [condition, findExampleLines(condition, exampleFiles)]),
   );
-  // A path without a type stands for any change that the rule is about.
+  // A path without a type means any change that the rule is about.
   const defaultTypes = CHANGE_TYPES.filter((type) => type !== 'delete' || check.canBeMetLater !== true);
   return defaultTypes.some((defaultType) => {
     const allChanges = exampleFiles.map(({ path, type = defaultType }) => ({ path, type }));
@@ -95,7 +95,9 @@ function violatesCheck(rule: Rule, check: Check, example: string): boolean {
   });
 }
 
-/** Returns a function that tests whether an example can give a result. A snippet may be in any of the rule's languages. */
+/**
+ * Returns a function that tests whether an example can give a result. A snippet may be in any of the rule's languages.
+ */
 function createExampleTest(rule: Rule): (example: string, expectsViolation: boolean) => boolean {
   if (!hasPatterns(rule)) {
     const commitChecks = rule.checks.filter(({ subject }) => subject === 'commit');

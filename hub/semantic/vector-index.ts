@@ -1,4 +1,7 @@
-/** The entries' vectors in memory, kept in step with the log. A query is compared with every entry that its reader can see. */
+/**
+ * The entries' vectors in memory, kept in step with the log. A query is compared with every entry that its reader can
+ * see.
+ */
 
 import { entryKey, ENTRY_TYPES, type EntryType, type StoredEntry } from '../../core/model/entry/entry';
 import { type EntryKind, getEntryKind } from '../../core/model/entry/entry-kind';
@@ -71,7 +74,7 @@ export class VectorIndex {
    */
   addLines(lines: readonly StoredEntry[]): boolean {
     const { receivedEntries, marks } = classifyIncoming(lines, { origin: '', types: ENTRY_TYPES });
-    // Redacted lines count too, because they link the versions before and after them.
+    // Redacted lines are included, because they link the versions before and after them.
     for (const { origin, id, supersedes = id } of lines) {
       const versions = this.versionsByKey.get(entryKey({ origin, id: supersedes })) ?? [];
       for (const key of [id, supersedes]) this.versionsByKey.set(entryKey({ origin, id: key }), versions);

@@ -1,5 +1,5 @@
 /**
- * Decides whether a folder holds decision records (ADRs or RFCs), and which of its files they are. A "candidate" is a
+ * Decides whether a folder has decision records (ADRs or RFCs), and which of its files they are. A "candidate" is a
  * file whose path suggests a record, and its `home` is usually the folder that it is judged with (see `Candidate`).
  *
  * `judgeFolder` weighs the folder's name against a sample of its files: the less the name says, the more the files
@@ -8,7 +8,7 @@
 
 import { type Candidate, isGeneralFolder } from './candidates';
 import { getNameNumber } from './number';
-import { getName, getParent, isDatedName, isLogName, isSerialName, toNameWords } from './paths';
+import { getName, getParent, isDatedName, isLogName, isSerialName, toNameWords, toNumberKey } from './paths';
 import type { FileFacts } from './read-file';
 
 export interface ReadCandidate extends Candidate {
@@ -78,7 +78,7 @@ function judgeLog({ home, name }: Candidate, files: readonly ReadCandidate[]): V
 /** Judges a folder whose name says little or nothing, so that its files must clearly be ADRs or RFCs. */
 function judgeByContent({ kind, home }: Candidate, files: readonly ReadCandidate[]): Verdict {
   const isAdr: Test = (file) => {
-    // A label such as `DR-12` counts only together with a second sign.
+    // A label such as `DR-12` isn't enough without a second sign.
     const hasSecondSign = hasSections(file) || files.length > 2 || kind === 'designs' || /^adr/i.test(file.name);
     if (isCalledRecord(file) && hasSecondSign) return true;
 
@@ -177,9 +177,6 @@ export function isAboutFolder({ name, path, home, isNested, isListed }: Candidat
 
 const isNote: Test = ({ name }) => NOTE_NAME.test(toNameWords(name));
 
-/** Returns a key that files with the same folder and number share, such as `docs/adr/12`. */
-const toNumberKey = ({ path, name }: Candidate): string => `${getParent(path)}/${getNameNumber(name)?.value ?? name}`;
-
 /** Matches the `.de` in `0001-queue.de.md`, which is a translation of `0001-queue.md`. */
 const LANGUAGE_SUFFIX = /[._](?:[a-z]{2}(?:[-_][a-z]{2,4})?)(?=\.\w+$)/i;
 
@@ -203,7 +200,7 @@ function isRecord(file: ReadCandidate, { areMostSerial }: { areMostSerial: boole
 /** Returns a function that says why one of a folder's files isn't a record, or returns undefined for a record. */
 export function createFileJudge(files: readonly ReadCandidate[]): (file: ReadCandidate) => string | undefined {
   const areMostSerial = 2 * files.filter(isSerial).length > files.length;
-  const numberKeys = new Set(files.filter((file) => !isNote(file)).map(toNumberKey));
+  const numberKeys = new Set(files.filter((file) => !isNote(file)).map(({ path, name }) => toNumberKey(path, name)));
   const paths = new Set(files.map(({ path }) => path));
 
   return (file) => {
@@ -212,7 +209,7 @@ export function createFileJudge(files: readonly ReadCandidate[]): (file: ReadCan
 
     // `0012-queue-review.md` is a note only if another file, such as `0012-queue.md`, has its number.
     const mayBeNote = file.isListed !== true && isNote(file) && !isDecision(file);
-    if (mayBeNote && numberKeys.has(toNumberKey(file))) return 'It is a note about a record.';
+    if (mayBeNote && numberKeys.has(toNumberKey(file.path, file.name))) return 'It is a note about a record.';
 
     const original = file.path.replace(LANGUAGE_SUFFIX, '');
     if (original !== file.path && paths.has(original)) return `It is a translation of ${original}.`;

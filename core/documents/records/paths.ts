@@ -1,8 +1,12 @@
 /**
  * Judges from a path alone whether it may lead to decision records, as `docs/adr` and `DECISIONS.md` do.
  * This module loads no parser, so that hooks can use it.
+ *
+ * A "record" is an ADR or an RFC. Its "home" is the folder that is judged as a whole, such as `docs/adr` for
+ * `docs/adr/payments/0002-retry.md`. A "log" is one file with many decisions.
  */
 
+import { getParent } from '../../base/parent-folder';
 import { normalizeFieldName } from './formats/field-names';
 import {
   isImportable,
@@ -13,7 +17,7 @@ import {
 } from './formats/source-locations';
 import { getNameNumber } from './number';
 
-export const getParent = (file: string): string => file.slice(0, Math.max(0, file.lastIndexOf('/')));
+export { getParent };
 
 /** Lists a path's folders, nearest first, without the root. */
 export function listParents(file: string): string[] {
@@ -26,9 +30,11 @@ export function listParents(file: string): string[] {
 export const isInFolder = (file: string, folder: string): boolean =>
   folder === '' || folder === '.' || `${file}/`.startsWith(`${folder}/`);
 
+/** Matches the space and the 32 hexadecimal digits that Notion's export puts after each name. */
+const NOTION_ID = / [0-9a-f]{32}(?=\.\w+$|$)/;
+
 /** Returns the last part of a path, without the ID that Notion appends to each name. */
-export const getName = (file: string): string =>
-  file.slice(file.lastIndexOf('/') + 1).replace(/ [0-9a-f]{32}(?=\.\w+$|$)/, '');
+export const getName = (file: string): string => file.slice(file.lastIndexOf('/') + 1).replace(NOTION_ID, '');
 
 /** `09_ArchitectureDecisions.md` becomes `architecture decisions`. */
 export function toNameWords(name: string): string {
@@ -44,17 +50,27 @@ export const isDatedName = (name: string): boolean =>
 /** Whether a name starts with a number or a date. */
 export const isSerialName = (name: string): boolean => isDatedName(name) || getNameNumber(name) !== undefined;
 
+/**
+ * Returns a string that is the same for the files and folders with the same parent and number, such as `docs/adr/12`
+ * for `docs/adr/0012-queue.md`. A path without a number shares it with no other.
+ * @param name the name that has the number, if that isn't the file's
+ */
+export const toNumberKey = (file: string, name = getName(file)): string =>
+  `${getParent(file)}/${getNameNumber(name)?.value ?? file}`;
+
 /** Matches a numbered name without an extension, such as `0012-queue` or `adr-12`. */
 const NUMBERED_WITHOUT_EXTENSION = /^(?:[a-z]{2,8}[-_]){0,3}\d{1,5}(?:[-_ ](?:[^.]|\.\d)+)?$/i;
 
-/** Whether a file may be a record that ctx can't read: one in another format, or a numbered one without an extension. */
+/**
+ * Whether a file may be a record that ctx can't read: one in another format, or a numbered one without an extension.
+ */
 export const isUnreadableDocument = (file: string): boolean =>
   isUnsupportedFormat(file) || NUMBERED_WITHOUT_EXTENSION.test(getName(file));
 
 /** The word "decisions" in several languages. */
 const DECISIONS =
   'decisions?|\\w{0,20}entscheidungen|decisiones|decisoes|decisioni|beslissingen|besluiten|decyzje|(?:意思)?決定|决策';
-/** The words that may stand beside it in a name for technical decisions, such as "architecture" and "design". */
+/** The words before or after "decisions" in a name for technical ones, such as "architecture" and "design". */
 const TECHNICAL =
   'arch|ar(?:ch|qu)ite\\w{3,9}|design|tech(?:ni\\w{3,4})?|engineering|dev(?:elopment)?|project|product|software|system|key|any|docs?|de|di|d';
 /** Matches a name such as "architecture decision records" or "design decisions", in several languages. */
@@ -86,11 +102,12 @@ function classifyFolder(name: string): FolderKind | undefined {
   return FOLDER_KINDS.find(([, pattern]) => pattern.test(words))?.[0];
 }
 
+/** Matches the words of a folder's name that state a status, such as `superseded` or `in review`. */
 const STATUS_FOLDER =
   /^(?:super[sc]eded|replaced|deprecated|rejected|declined|obsolete|withdrawn|retired|abandoned|archived?|proposed|drafts?|pending|in review|deferred|accepted|approved|adopted|active|implemented|completed|done|final)$/;
 
 /**
- * Returns the status that a folder's name states, such as `superseded` for `_superseded`. Some teams record a status
+ * Returns the status that a folder's name states, such as `superseded` for `_superseded`. Some teams change a status
  * by moving the file to such a folder.
  */
 export const getFolderStatus = (name: string): string | undefined =>
@@ -102,7 +119,10 @@ export const getFolderStatus = (name: string): string | undefined =>
 const HISTORIC_FOLDER =
   /^(?:historic(?:al)?|old)$|^(?:historic(?:al)?|old|legacy|past|former|previous) (?:\w+ )?(?:adrs?|rfcs?|proposals|decisions|records)$/;
 
-/** Whether a folder is an archive by another name. Unlike a status folder, it has no say in which files are records. */
+/**
+ * Whether a folder is named like `old` or `legacy-adrs`. Unlike a status folder, it doesn't affect which files are
+ * taken for records.
+ */
 export const isHistoricFolder = (name: string): boolean => HISTORIC_FOLDER.test(toNameWords(name));
 
 /** Finds the nearest folder, starting with this one, whose name suggests records. */
@@ -118,7 +138,9 @@ export function findHome(folder: string): { readonly path: string; readonly kind
 
 const LOG_NAME = new RegExp(`^(?:${DECISIONS_NAME}|adrs?(?: log)?|arc42)$`);
 
-/** Whether a file is named like `DECISIONS.md` or arc42's ninth chapter. `0001-architecture-decisions.md` is a record. */
+/**
+ * Whether a file is named like `DECISIONS.md` or arc42's ninth chapter. `0001-architecture-decisions.md` is a record.
+ */
 export const isLogName = (name: string): boolean =>
   LOG_NAME.test(toNameWords(name.slice(0, 100))) && (!isSerialName(name) || /^0?9\D/.test(name));
 
@@ -131,7 +153,7 @@ const AGENT_FOLDER =
   /(?:^|\/)(?:\.[\w-]+\/(?:commands|agents|prompts|skills)|skills\/(?:[^/]+[-_])?(?:adrs?|decisions?))\//;
 
 /** Whether a folder is outside samples, tests and third-party code. Among records, `build` and `tests` are topics. */
-export const isOwnFolder = (folder: string): boolean =>
+export const mayHaveTeamRecords = (folder: string): boolean =>
   isProjectFolder(`${findHome(folder)?.path ?? folder}/`) &&
   !SAMPLE_FOLDER.test(`${folder}/`) &&
   !AGENT_FOLDER.test(`${folder}/`) &&
@@ -139,7 +161,7 @@ export const isOwnFolder = (folder: string): boolean =>
 
 export const SETTINGS_FILE = '.context/project.yml';
 
-/** Whether a file may name a folder of records. */
+/** Whether a file has settings that may name a folder of records, as `.adr-dir` and `project.yml` do. */
 export const isRecordSetting = (file: string): boolean =>
   file === SETTINGS_FILE ||
   (/(?:^|\/)(?:\.adr-dir|\.log4brains\.ya?ml|catalog-info\.ya?ml)$/.test(file) && isProjectFolder(file));
@@ -155,5 +177,5 @@ export function isRecordCandidate(file: string): boolean {
     isSerialName(getName(folder)) ||
     isLogName(name) ||
     isTopicLogName(name);
-  return (hasName || findHome(folder) !== undefined) && isOwnFolder(folder);
+  return (hasName || findHome(folder) !== undefined) && mayHaveTeamRecords(folder);
 }

@@ -100,8 +100,13 @@ const UNFINISHED_STATEMENT =
 
 /** Matches the end of a sentence that introduces a list, such as ", as follows:". */
 const LEAD_IN_END = /,?(?: (?:as follows|like (?:this|so)|for example|as (?:\w+ )?below))? ?[:：.]?$/i;
+const PREPOSITIONS = ['with', 'for', 'in', 'using', 'by', 'according to', 'based on'];
+const POINTING_WORDS = ['the following', 'these', 'this'];
 /** Matches a last phrase that points to other text, such as " with the following settings". */
-const POINTING_PHRASE = /,? (?:with|for|in|using|by|according to|based on) (?:the following|these|this)(?: \S+){0,4}$/i;
+const POINTING_PHRASE = new RegExp(
+  String.raw`,? (?:${PREPOSITIONS.join('|')}) (?:${POINTING_WORDS.join('|')})(?: \S+){0,4}$`,
+  'i',
+);
 /** Matches a sentence that breaks off, such as "We will" or "We chose Redis because". */
 const BREAKS_OFF = /\b(?:because|will|to|that|are|is)$/;
 
@@ -155,7 +160,7 @@ function listSentences(section: string): readonly string[] {
   return sentences.filter(isWorthQuoting).map((text) => endSentence(text.trim()));
 }
 
-/** The words that don't count when a sentence is compared with the title. */
+/** The words that are ignored when a sentence is compared with the title. */
 const FILLER = new Set(
   'we will shall have decided to use using the a an for of in as our chosen option is be'.split(' '),
 );
@@ -186,7 +191,7 @@ function isDecisionHeading(name: string): boolean {
   return namesDecision && !isProposalHeading(name);
 }
 
-/** Whether a heading introduces an overview of the whole record. An introduction doesn't count. */
+/** Whether a heading introduces an overview of the whole record, such as "Summary", but not "Introduction". */
 function isOverviewHeading(name: string): boolean {
   if (isSummaryHeading(name) && !/intro/i.test(name)) return true;
   return /^(?:description|executive summary)$/i.test(name);

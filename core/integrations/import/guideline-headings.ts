@@ -13,7 +13,10 @@ const NEGATED_TITLE = /^[^\p{L}]*(?:don['’]?t|do not|never|avoid|no)\b/iu;
 const SCOPE_HEADING =
   /\b(?:python|(?:type|java)script|java|kotlin|go(?:lang)?|rust|ruby|php|swift|scala|dart|sql|css|html|yaml|shell|bash|terraform|docker|react|vue|front-?end|back-?end|server|client|mobile|android|ios|tests?|testing)\b|\bc(?:#|\+\+)|[`/]/i;
 
-/** Adds the headings to the entry's body, unless they only name the topic that it is filed under. A prohibition also goes into the title, which is often shown alone. */
+/**
+ * Adds the headings to the entry's body, unless they only name the topic that it is filed under. A prohibition also
+ * goes into the title, which is often shown alone.
+ */
 export function addHeadingContext({
   title,
   body,
@@ -25,10 +28,10 @@ export function addHeadingContext({
   const specificHeadings = headings.filter((heading) => !GENERIC_HEADING.test(heading));
   const headingPath = specificHeadings.join(' › ');
   const isRedundant = headingPath === '' || (headingPath === section && !SCOPE_HEADING.test(headingPath));
-  const paragraphs = [body ?? '', isRedundant ? '' : `Section: ${headingPath}`];
+  const paragraphs = [body ?? '', isRedundant ? '' : `Section: ${headingPath}`].filter((text) => text !== '');
   return {
     title: needsProhibitionPrefix ? `${prohibition}: ${title}` : title,
-    body: paragraphs.filter((text) => text !== '').join('\n\n') || undefined,
+    body: paragraphs.length === 0 ? undefined : paragraphs.join('\n\n'),
   };
 }
 

@@ -39,7 +39,9 @@ import { capitalize } from '../../model/fields/labels';
 import { AGENT_BLOCK_BEGIN, AGENT_BLOCK_END } from '../../rules/base/agent-block';
 import { readGuidelines } from './guidelines';
 
-/** Gives the list items of a theme file their ID and text as ctx reads them, including comments and link definitions. */
+/**
+ * Gives the list items of a theme file their ID and text as ctx reads them, including comments and link definitions.
+ */
 function restoreConventions(entries: readonly ParsedEntry[], text: string): readonly ParsedEntry[] {
   const itemsByTitle = groupBy(parseContext('convention', text).entries, ({ title }) => title);
   return entries.map((entry) => {
@@ -110,7 +112,8 @@ function readDecisions(
 /** Removes the instructions and the rule index that ctx wrote, which aren't the project's guidelines. */
 function stripAgentBlock(text: string): string {
   const end = text.indexOf(AGENT_BLOCK_END);
-  const start = end === -1 ? -1 : text.lastIndexOf(AGENT_BLOCK_BEGIN, end);
+  if (end === -1) return text;
+  const start = text.lastIndexOf(AGENT_BLOCK_BEGIN, end);
   return start === -1 ? text : text.slice(0, start) + text.slice(end + AGENT_BLOCK_END.length);
 }
 

@@ -31,7 +31,7 @@ function listRows(tokens: readonly Token[]): Token[] {
 
 /**
  * Converts an HTML table to a Markdown one.
- * @returns undefined unless it has only rows, with only cells, which hold no code or table of their own
+ * @returns undefined unless it has only rows, with only cells, which contain no code or table of their own
  */
 function toTable({ raw, tokens }: ElementToken): Tokens.Table | undefined {
   const rows = listRows(tokens).map((row) => (isElement(row, /^tr$/) ? listRows(row.tokens) : [row]));
@@ -75,7 +75,9 @@ function convertElement(element: ElementToken): readonly Token[] {
   return toPlainBlocks(element.attributes.has('href') ? [...tokens, { ...element, tokens: [] }] : tokens);
 }
 
-/** Returns only blocks. A paragraph may still have inline elements, and the children of a block aren't converted yet. */
+/**
+ * Returns only blocks. A paragraph may still have inline elements, and the children of a block aren't converted yet.
+ */
 export function toPlainBlocks(siblings: readonly Token[]): readonly Token[] {
   const blocks: Token[] = [];
   let inline: Token[] | undefined;

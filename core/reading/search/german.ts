@@ -1,6 +1,7 @@
 /**
- * Matches German word forms and the parts of compound nouns. German shares its alphabet with English, where these looser
- * matches would be wrong, so they apply only to lines that look German. A query is too short to tell its language.
+ * Matches German word forms and the parts of compound nouns. German shares its alphabet with English, where these
+ * looser matches would be wrong, so they apply only to lines that look German. A query is too short to tell its
+ * language.
  */
 
 import { lazy } from '../../base/lazy';
@@ -19,7 +20,7 @@ const GERMAN_MARKERS = new RegExp(
     String.raw`\b(?:${COMMON_WORDS.split(/\s+/)
       .map((word) => `[${word.charAt(0)}${word.charAt(0).toUpperCase()}]${word.slice(1)}`)
       .join('|')})\b`,
-    // These are also English words, so they count only before a capitalized noun.
+    // These are also English words, so they are taken for German only before a capitalized noun.
     String.raw`\b(?:[Dd]ie|[Ii]m) [A-Z]`,
     // Endings and letter sequences that English words rarely have.
     String.raw`ung(?:en|s[a-z]{3})|ung\b(?<=[a-z]{7})|(?:[hk]eit|lich|isch)(?:e[mnrs]?)?\b|(?:ionen|ieren|iert)\b|[aeiu](?:cht|tz)`,

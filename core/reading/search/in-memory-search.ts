@@ -41,7 +41,7 @@ const CORRECTION_DISCOUNT = 0.5;
  * An entry that is asked for by name comes first at any stage. Each score outweighs words, similarity, and the scores
  * below it after any discount. Many projects have an ADR 12, and a title may mention another record's number.
  */
-const NAME_SCORES = { title: 729_000, projectAndNumber: 243_000, ownNumber: 27_000, number: 3_000 } as const;
+const NAME_SCORES = { title: 729_000, projectAndNumber: 243_000, numberInThisProject: 27_000, number: 3_000 } as const;
 const INEXACT_LABEL_FACTOR = 1 / 3;
 /** A title can be a megabyte long, which is slow to compare, and which nobody types. */
 const MAX_TYPED_TITLE_LENGTH = 4_000;
@@ -175,14 +175,14 @@ class Search<E extends Searchable> {
       return NAME_SCORES.title;
 
     if (type !== 'decision' || !hasRecordNumber(content, numbers)) return 0;
-    const own = getRecordNumber(content);
+    const entryNumber = getRecordNumber(content);
     // `ADR-98` also fits `WEB-98`, but the record that has exactly that label comes first.
-    const factor = numbers.some(({ series, area }) => series === own?.series && area === own.area)
+    const factor = numbers.some(({ series, area }) => series === entryNumber?.series && area === entryNumber.area)
       ? 1
       : INEXACT_LABEL_FACTOR;
     if (origin !== undefined && ` ${titleKey} `.includes(` ${toTitleKey(origin)} `))
       return factor * NAME_SCORES.projectAndNumber;
-    return factor * (origin === this.filter.ownProject ? NAME_SCORES.ownNumber : NAME_SCORES.number);
+    return factor * (origin === this.filter.ownProject ? NAME_SCORES.numberInThisProject : NAME_SCORES.number);
   }
 
   /** Fills the remaining places with entries that have a longer word which starts with the query's last word. */
@@ -215,7 +215,7 @@ class Search<E extends Searchable> {
     return this.vocabulary;
   }
 
-  /** Lists the texts that corrections come from. Those are shown, so only entries that could be results count. */
+  /** Lists the texts that corrections come from. Those are shown, so only possible results are included. */
   private listVisibleTexts(): readonly string[] {
     return this.entries
       .filter((entry) => matchesFilter(entry, [], this.filter))
@@ -242,7 +242,9 @@ class Search<E extends Searchable> {
     };
   }
 
-  /** Appends hits. Their scores are scaled to stay below the earlier ones, because callers merge result lists by score. */
+  /**
+   * Appends hits. Their scores are scaled to stay below the earlier ones, because callers merge result lists by score.
+   */
   private addHits(candidates: readonly Candidate[], alternativeScores: AlternativeScores): void {
     const { hits, typed } = this;
     const limit = (this.filter.limit ?? Infinity) - hits.length;
@@ -281,7 +283,8 @@ class Search<E extends Searchable> {
 
 /**
  * Searches a list of entries.
- * @param corpusStats statistics for entries outside the list, so that scores don't depend on which entries are in the list
+ * @param corpusStats statistics for entries outside the list, so that scores don't depend on which entries are in the
+ * list
  */
 export const searchInMemory = <E extends Searchable>(
   query: Query,

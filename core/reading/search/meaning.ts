@@ -62,7 +62,7 @@ function createExactMatchTest(text: string): (hit: Hit<Searchable>) => boolean {
     if (!isEntry(entry) || parseRecordContent(content) !== undefined) return false;
 
     const title = getTitle(content);
-    // The model can't read a mistyped word, so its correction counts as typed.
+    // The model can't read a mistyped word, so its correction is treated as what the user typed.
     const correctedCount = corrections.filter(
       (correction) => createTermFinder(correction.terms)(title).length > 0,
     ).length;
@@ -117,7 +117,9 @@ class Similarities<E extends Numbered> {
   }
 }
 
-/** Lists the most similar candidates that keywords didn't find. They start with half the score of a poor keyword match. */
+/**
+ * Lists the most similar candidates that keywords didn't find. They start with half the score of a poor keyword match.
+ */
 function listRelated<E extends Numbered>(
   keywordResults: readonly KeywordResult<E>[],
   { ranked }: Similarities<E>,

@@ -201,7 +201,7 @@ interface QueuedEntry<E> extends LoadedEntry<E> {
   readonly queue: ProjectQueue<E>;
 }
 
-/** Returns the best eligible entry. `roundHitCounts` holds each project's hit count in the current round. */
+/** Returns the best eligible entry. `roundHitCounts` has each project's hit count in the current round. */
 function findNextEntry<E>(
   queues: Iterable<ProjectQueue<E>>,
   roundHitCounts: ReadonlyMap<string | undefined, number>,
@@ -282,7 +282,9 @@ export function rankCandidates<E extends Searchable>(
 
 /** BM25 term frequency saturation: how quickly repeated words stop adding to a score. */
 const BM25_K1 = 2;
-/** BM25 length normalization: how much a text's length lowers its score. A long record mentions many things in passing. */
+/**
+ * BM25 length normalization: how much a text's length lowers its score. A long record mentions many things in passing.
+ */
 const BM25_B = 0.9;
 /** The minimum corpus size assumed for term weights, because a small corpus says little about which words are rare. */
 const MIN_CORPUS_SIZE = 1_000;
@@ -302,7 +304,9 @@ export type Postings = readonly number[];
 
 export const listPositions = (postings: Postings): number[] => postings.filter((_, offset) => offset % 2 === 0);
 
-/** Describes the local entries and guides that were left out of a search's candidates, so that this changes no score. */
+/**
+ * Describes the local entries and guides that were left out of a search's candidates, so that this changes no score.
+ */
 export interface OmittedStats {
   readonly entries: number;
   readonly length: number;
@@ -318,7 +322,7 @@ export interface CorpusStats {
   readonly documentFrequencies: readonly number[];
   /** The terms of the query's words that occur in an entry that could be a result. */
   readonly knownTerms?: ReadonlySet<string>;
-  /** The document frequencies of the terms that an unfinished or mistyped word may stand for. */
+  /** The document frequencies of the terms that an unfinished or mistyped word may mean. */
   readonly alternativeFrequencies?: ReadonlyMap<string, number>;
   /** How often a candidate has each of the query's terms, if an index knows. Its text then needn't be read. */
   readonly termCounts?: ReadonlyMap<Searchable, readonly number[]>;

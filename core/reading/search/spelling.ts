@@ -62,7 +62,7 @@ export function listShorterTerms({ text }: QueryWord): readonly string[] {
   return terms;
 }
 
-/** Groups the terms that an unfinished or mistyped word may stand for. The ranking decides which do. */
+/** Groups the terms that an unfinished or mistyped word may mean. The ranking decides which do. */
 export function classifyAlternatives(
   word: QueryWord,
   mayBeMistyped: boolean,
@@ -87,7 +87,9 @@ export function listVocabulary(texts: readonly string[]): readonly string[] {
   );
 }
 
-/** Lists the part of the vocabulary that may complete a word. Most lines have no such word, and splitting them is slow. */
+/**
+ * Lists the part of the vocabulary that may complete a word. Most lines have no such word, and splitting them is slow.
+ */
 export function listVocabularyFor({ text: start }: QueryWord, texts: readonly string[]): readonly string[] {
   const mayComplete = (text: string): boolean => foldWord(toSearchedText(text).normalize('NFC')).includes(start);
   return listVocabulary(texts.flatMap((text) => text.split('\n').filter(mayComplete)));

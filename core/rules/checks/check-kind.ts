@@ -22,7 +22,7 @@ export interface LineMatch {
   readonly end: number;
   /** The rest of a match that spans lines, as whole lines. */
   readonly followingLines?: readonly string[] | undefined;
-  /** Set if the match doesn't count. */
+  /** Set if the match is skipped, and so isn't a violation. */
   readonly skipped?: SkipReason | undefined;
   /** The edits that fix the line. */
   readonly edits?: readonly LineEdit[] | undefined;
@@ -72,7 +72,8 @@ export interface CheckKind {
   readonly name: string;
   /**
    * The kind to which this one adds settings. It needs a name of its own, because ctx 0.3.0 rejects a known check with
-   * an unknown field, but skips an unknown check. That version warns about a name that starts with "forbid" or "require".
+   * an unknown field, but skips an unknown check. That version warns about a name that starts with "forbid" or
+   * "require".
    */
   readonly extends?: string;
   /** One sentence that explains the setting in the editor. */

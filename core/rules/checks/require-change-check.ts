@@ -18,12 +18,14 @@ interface RequiredFiles {
 
 /** The words that a test's name adds to its module's name. */
 const TEST_WORDS = /^(?:tests?|specs?|unit|unittest|integration|it|e2e|cy)$/;
-/** The names of files that stand for their folder. */
+/** The names of files that are their folder's main module. */
 const ENTRY_POINT = /^(?:index|main|mod|lib|__init__)\./;
-/** Folders that hold many modules. */
+/** Folders that contain many modules. */
 const SOURCE_FOLDER = /^(?:src|lib|app)$/;
 
-/** Reduces a name to what a module and its test have in common: `CartItem.java` and `test_cart_item.py` are the same. */
+/**
+ * Reduces a name to what a module and its test have in common: `CartItem.java` and `test_cart_item.py` are the same.
+ */
 function toModuleName(fileName: string): string {
   const stem = fileName.replace(/(?<=.)\.\w+$/, '');
   // Split camel case: `HTTPCartItem` -> `HTTP Cart Item`.
@@ -39,16 +41,16 @@ function toModuleName(fileName: string): string {
 function createNameMatcher(modulePaths: readonly string[]): (path: string) => boolean {
   const fileNames = new Set<string>();
   const folderNames = new Set<string>();
-  // Many folders have an `index`, so that name counts only in the module's own folders and in test folders.
+  // Many folders have an `index`, so that name matches only in the module's own folders and in test folders.
   const entryPointNames = new Set<string>();
-  const ownFolders = new Set<string>();
+  const moduleFolders = new Set<string>();
 
   for (const path of modulePaths) {
     const parts = path.split('/').reverse();
     const isEntryPoint = ENTRY_POINT.test(parts[0] ?? '');
     const names = parts.map(toModuleName);
     if (isEntryPoint) entryPointNames.add(names.shift() ?? '');
-    for (const folder of names) ownFolders.add(folder);
+    for (const folder of names) moduleFolders.add(folder);
 
     // Tests aren't named after a folder such as `src`.
     if (isEntryPoint && SOURCE_FOLDER.test(parts[1] ?? 'src')) continue;
@@ -61,11 +63,13 @@ function createNameMatcher(modulePaths: readonly string[]): (path: string) => bo
   return (path) => {
     const [fileName = '', ...folders] = path.split('/').reverse().map(toModuleName);
     if (fileNames.has(fileName) || folders.some((folder) => folderNames.has(folder))) return true;
-    return entryPointNames.has(fileName) && folders.every((name) => ownFolders.has(name) || TEST_WORDS.test(name));
+    return entryPointNames.has(fileName) && folders.every((name) => moduleFolders.has(name) || TEST_WORDS.test(name));
   };
 }
 
-/** Returns the deleted files, unless files were also added. Edits are allowed, because a module's imports go with it. */
+/**
+ * Returns the deleted files, unless files were also added. Edits are allowed, because a module's imports go with it.
+ */
 export const selectRemovals = (changes: readonly PathChange[]): readonly PathChange[] =>
   changes.some(({ type }) => type === 'add') ? [] : changes.filter(({ type }) => type === 'delete');
 

@@ -21,7 +21,7 @@ export interface ProjectRuleLog {
 export interface HubRule {
   /** The version that followers receive. Undefined if the rule was deleted or exists only as a draft. */
   readonly currentVersion: StoredEntry | undefined;
-  /** The version that records the rule's deletion. */
+  /** The version that says that the rule was deleted. */
   readonly deletion: StoredEntry | undefined;
   /** The author of a newer version that hasn't reached the main branch. */
   readonly draftAuthor: string | undefined;
@@ -33,7 +33,7 @@ export const isReviewedVersion = ({ client, origin }: Pick<StoredEntry, 'client'
   client === repositoryClientName(origin);
 
 /**
- * @param isReviewRequired whether to count only the versions that were published with the repository token
+ * @param isReviewRequired whether to accept only the versions that were published with the repository token
  * @returns the rules, keyed by entry ID
  */
 export function resolveHubRules(

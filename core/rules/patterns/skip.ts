@@ -1,4 +1,4 @@
-/** The `skip` setting: the parts of a project in which a pattern doesn't count. */
+/** The `skip` setting: the parts of a project in which a pattern's matches are ignored. */
 
 import { lazy } from '../../base/lazy';
 import { findCommentsAndStrings, type TextSpan } from '../syntax/lexer';
@@ -11,7 +11,7 @@ export type SkipTarget = (typeof SKIP_TARGETS)[number];
 /** Why a match isn't a violation. */
 export type SkipReason = SkipTarget | 'unless';
 
-/** How many matching lines, or files for `require`, didn't count. Includes old matches. */
+/** How many matching lines, or files for `require`, were skipped. Includes old matches. */
 export type SkipCounts = Readonly<Partial<Record<SkipReason, number>>>;
 
 export function addSkipCounts(total: SkipCounts, counts: SkipCounts = {}): SkipCounts {
@@ -121,8 +121,8 @@ function maskSpans({ text, offset }: Excerpt, spans: readonly TextSpan[]): strin
 }
 
 /**
- * Finds the first match at or after an offset that isn't skipped. A match is skipped if its first visible character is in
- * a skipped span, so a pattern for a call can include the call's string arguments.
+ * Finds the first match at or after an offset that isn't skipped. A match is skipped if its first visible character is
+ * in a skipped span, so a pattern for a call can include the call's string arguments.
  * @returns the match, or why the first match was skipped if all of them were, or undefined if nothing matches
  */
 export function findUnskippedMatch(

@@ -21,7 +21,7 @@ import { loadOnce } from '../sharing/stored-list';
 import { applyPlan } from './apply';
 import { checkPublicAccess, type PublicAccess } from './host-client';
 import type { Organizations } from './organizations';
-import { type Finding, type OrganizationPlan, planOrganization } from './plan';
+import { type Examination, type OrganizationPlan, planOrganization } from './plan';
 import { Progress } from './progress';
 import { type OrganizationRequest, resolveSettings } from './settings';
 
@@ -64,7 +64,7 @@ interface Activity extends Pick<OrganizationStatus, 'failure' | 'outcome'> {
 export class OrganizationService {
   readonly progress = new Progress();
   private readonly activities = new Map<string, Activity>();
-  private readonly findings = new Map<string, Finding>();
+  private readonly examinations = new Map<string, Examination>();
   private readonly queue = new SerialQueue();
   private readonly closing = new AbortController();
   private timer: NodeJS.Timeout | undefined;
@@ -208,7 +208,7 @@ export class OrganizationService {
             const claimed = this.isRunHere(organization) ? organization : await this.organizations.claim(organization);
             await this.apply({ ...plan, organization: claimed });
           })
-          .catch((error: unknown) => this.recordFailure(organization, toHubError(error)));
+          .catch((error: unknown) => this.handleFailure(organization, toHubError(error)));
       }
     });
   }
@@ -289,8 +289,13 @@ export class OrganizationService {
     organization: Organization,
     { isRequested }: { readonly isRequested: boolean },
   ): Promise<OrganizationPlan> {
-    const { findings, progress, closing } = this;
-    return planOrganization(this.mirrors, organization, { isRequested, findings, progress, signal: closing.signal });
+    const { examinations, progress, closing } = this;
+    return planOrganization(this.mirrors, organization, {
+      isRequested,
+      examinations,
+      progress,
+      signal: closing.signal,
+    });
   }
 
   /** Carries out a plan, remembers which repositories have been mirrored, and schedules the next listing. */
@@ -323,9 +328,9 @@ export class OrganizationService {
     // Log the changes, and the problems that are new.
     for (const { project, kinds, member } of changes)
       this.log.info({ project, changes: kinds, pause: member.pause }, "a mirror's repository has changed");
-    const knownProblems = new Set(this.activities.get(url)?.outcome?.problems.map(({ name }) => name));
+    const previousProblemNames = new Set(this.activities.get(url)?.outcome?.problems.map(({ name }) => name));
     for (const { name, message } of problems)
-      if (!knownProblems.has(name)) this.log.warn({ repository: name }, `repository not mirrored: ${message}`);
+      if (!previousProblemNames.has(name)) this.log.warn({ repository: name }, `repository not mirrored: ${message}`);
 
     const isRateLimited = problems.some(({ code }) => code === 'rate_limited');
     this.activities.set(url, {
@@ -344,7 +349,7 @@ export class OrganizationService {
     });
   }
 
-  private recordFailure({ url }: Organization, error: HubError): void {
+  private handleFailure({ url }: Organization, error: HubError): void {
     if (this.closing.signal.aborted) return;
     const { failure, outcome } = this.activities.get(url) ?? {};
     if (failure?.problem !== error.problem) this.log.warn(`listing an organization failed: ${error.problem}`);

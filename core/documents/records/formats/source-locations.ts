@@ -20,11 +20,15 @@ const GUIDELINE_FILE = new RegExp(
   'i',
 );
 
+/** Whether a file is named like a guide for writing code, such as `style-guide.md` or `CONVENTIONS.md`. */
 export const isGuide = (file: string): boolean => new RegExp(`(?:^|/)(?:${GUIDE_NAMES})[^/]*$`, 'i').test(file);
 
 export const isGuidelineFile = (file: string): boolean => GUIDELINE_FILE.test(file);
 
-/** Whether the original ctx has moved entries to this file, as in `.context/decisions/money.md`. */
+/**
+ * Whether a file is in a "theme folder", such as `.context/decisions/money.md`, to which the original ctx moves
+ * entries.
+ */
 export const isInThemeFolder = (file: string): boolean =>
   /^\.context\/(?:decisions|learnings|conventions)\//.test(file);
 
@@ -66,6 +70,7 @@ export const isDecisionsTitle = (title: string): boolean =>
 
 export const isIndexFile = (name: string): boolean => /^(?:readme|index|summary|toc|contents)\.\w+$/i.test(name);
 
+/** Whether a file is Markdown, AsciiDoc or reStructuredText, by its extension. */
 export const isImportable = (file: string): boolean =>
   /\.(?:md|markdown|mdown|mkd|mdx|mdc|adoc|asciidoc|asc|rst|rest)$/i.test(file);
 
@@ -73,10 +78,10 @@ export const isImportable = (file: string): boolean =>
 export const isUnsupportedFormat = (file: string): boolean =>
   /\.(?:txt|rtf|docx?|odt|pdf|html?|org|textile|wiki|pages)$/i.test(file);
 
-/** Matches folders that hold samples or templates, even inside a folder of decision records. */
+/** Matches folders with samples or templates, even inside a folder of decision records. */
 export const SAMPLE_FOLDER =
   /(?:^|\/)(?:[._]*(?:(?:tests?[-_])?fixtures?|test[-_]?data|samples?|templates?)_*|node_modules|\.context)\//i;
-/** Matches folders that hold copies and third-party content. */
+/** Matches folders with copies and third-party content. */
 const VENDORED_FOLDER = /(?:^|\/)(?:vendor|third[-_]party|dist|build|(?=[^/]*\{\{)[^/]+)\//i;
 /** Matches folders that may have their own instruction files, but whose decision records are only test data. */
 const TEST_FOLDER =
@@ -105,7 +110,7 @@ const AGENT_RULE_FOLDER = /^(?:[^/]+\/)*?\.(?:cursor\/rules|claude\/rules|github
 /** Returns the Cursor, Copilot or Claude Code folder that contains a file. ctx can use such rules in place. */
 export const getAgentRuleFolder = (file: string): string | undefined => AGENT_RULE_FOLDER.exec(file)?.[0];
 
-/** Whether a file holds instructions for this project's agents, as opposed to a sample or a third party's copy. */
+/** Whether a file has instructions for this project's agents, as opposed to a sample or a third party's copy. */
 export function isAgentInstructions(file: string): boolean {
   if (!AGENT_FILE.test(file) || CTX_RULES.test(file) || isManualPage(file)) return false;
   // Inside a folder of rules, a subfolder such as `build` or `tests` is a topic.
