@@ -102,13 +102,13 @@ async function buildProgram(args: readonly string[], context: CommandContext): P
 }
 
 /**
- * The commands that ask Git each question once. Those that wait for an editor or run for long are missing, because the
- * user may switch branches in the meantime.
+ * These commands ask Git each question once, and keep the answer until they end. Don't add a command that may wait for the
+ * user between two questions, or that runs until it is stopped, because the user may switch branches in the meantime.
  */
 const QUICK_COMMANDS = ['init', 'list', 'show', 'history', 'feed', 'search', 'why', 'projects', 'sync'];
 
 /** Copies the getters instead of their values, because reading some of them slows down startup. */
-const addGitAnswers = (io: ProgramIo): ProgramIo =>
+const withGitMemory = (io: ProgramIo): ProgramIo =>
   Object.defineProperties({ askGit: rememberAnswers() }, Object.getOwnPropertyDescriptors(io)) as ProgramIo;
 
 export async function run(argv: readonly string[], io: ProgramIo = createProcessIo()): Promise<number> {
@@ -120,7 +120,7 @@ export async function run(argv: readonly string[], io: ProgramIo = createProcess
 
   const args = argv[0] === 'help' ? [...argv.slice(1), '--help'] : [...argv];
   const [commandName = '', ...commandArgs] = args;
-  const commandIo = QUICK_COMMANDS.includes(commandName) ? addGitAnswers(io) : io;
+  const commandIo = QUICK_COMMANDS.includes(commandName) ? withGitMemory(io) : io;
   const context: CommandContext = { io: commandIo, version: CTX_VERSION, exit: { code: 0 }, run };
 
   try {

@@ -75,7 +75,7 @@ export async function shareWithPredecessors(
 /** Asks in a message what an entry replaces, if the entry was shared without that question. */
 export async function offerPredecessors(sharing: Sharing, project: Project, id: string): Promise<void> {
   const checkout = await openEditorCheckout(project.paths);
-  const item = await checkout.findText(id);
+  const item = await checkout.findContent(id);
   if (item === undefined) return;
   const candidates = await listCandidates(project, item);
   const [firstCandidate] = candidates;

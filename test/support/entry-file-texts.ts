@@ -30,6 +30,7 @@ const HEADING_BLOCKS = [
   '## [2026-05-03] (a day)',
   '## [draft] No date\n\n**Decision**: Yes.',
   '## [draft] No fields',
+  '## [2026-05-04] #\n\n### Below a day\n\n---',
   '# [2026-03-01] Level one',
   '### [2026-03-01] Level three',
   '### Context',
@@ -53,6 +54,8 @@ const LIST_BLOCKS = [
   '  1. [ ] Indented',
   '  Indented text',
   '> A quote',
+  '-',
+  '-\n> A quote below an empty item',
 ];
 
 const joinBlocks = (blocks: fc.Arbitrary<string>, gaps: readonly string[]): fc.Arbitrary<string> =>

@@ -4,13 +4,14 @@ import { getLineNumberAt, createLineCounter } from '../../base/blocks';
 import { onHubError } from '../../base/errors';
 import { readRegularFile } from '../../machine/files/regular-file';
 import { sha256Hex } from '../../machine/files/sha256';
+import type { ParsedFile } from '../../model/context-files/add-inputs';
 import { findHiddenTextProblems } from '../../model/context-files/diagnose';
 import type { FileTop } from '../../model/context-files/file-top';
 import type { EntryType } from '../../model/entry/entry-types';
 import { getDeclaredStage } from '../../model/entry/status';
 import { REPLACES_MARKER } from '../../model/fields/markers';
 import { type FileEntry, describeRecord, type EntryView } from '../../reading/view/entry-view';
-import { type ContextFile, parseTopOf, readContextFile } from '../project/context-file';
+import { parseTopOf, readContextFile } from '../project/context-file';
 import { getTextForms } from '../project/legacy-text';
 import { describeConflict, getLocalId } from '../project/local-entries';
 
@@ -64,7 +65,7 @@ export const getTextKey = ({ type, sha256, length, section = '', tags }: Indexed
   [type, sha256, length, section, ...tags].join(' ');
 
 /** Warns about text that looks like an entry, but doesn't parse as one. */
-function describeHiddenText({ text, outline, document }: ContextFile): FileWarning | undefined {
+function describeHiddenText({ text, outline, document }: ParsedFile): FileWarning | undefined {
   const [first, ...others] = findHiddenTextProblems(document, text, outline);
   const moreNote = others.length === 0 ? '' : ` (and ${others.length} more: run "ctx doctor" or check your editor)`;
   return first && { line: getLineNumberAt(text, first.span.start), message: first.message + moreNote };
@@ -74,7 +75,7 @@ export const formatWarning = (file: string, { line, message }: FileWarning): str
   line === undefined ? message : `${file}:${line}: ${message}`;
 
 /** @param knownEntries an entry that has the text of one of these isn't classified again */
-function indexEntries(source: ContextFile, project: string, knownEntries: readonly IndexedEntry[]): IndexedEntry[] {
+function indexEntries(source: ParsedFile, project: string, knownEntries: readonly IndexedEntry[]): IndexedEntry[] {
   const { file, text, document } = source;
   const knownByText = new Map(knownEntries.map((entry) => [getTextKey(entry), entry]));
   const getLineNumber = createLineCounter(text);
@@ -124,7 +125,7 @@ async function reuseKnownFile(known: IndexedFile, project: string): Promise<Inde
   const sha256 = sha256Hex(contents.bytes);
   if (sha256 === known.sha256) return known;
 
-  const top = parseTopOf(known.file, known.type, contents);
+  const top = parseTopOf(known.file, known.type, contents.bytes);
   if (top === undefined || !hasOnlyNewTop(contents.bytes, top, known) || describeHiddenText(top) !== undefined)
     return undefined;
 
@@ -132,7 +133,9 @@ async function reuseKnownFile(known: IndexedFile, project: string): Promise<Inde
   const addedLineCount = getLineNumberAt(text, text.length) - getLineNumberAt(text, entry.span.start);
   const movedEntries = known.entries.map((knownEntry) => ({ ...knownEntry, line: knownEntry.line + addedLineCount }));
   const entries = [...indexEntries(top, project, []), ...movedEntries];
-  const warning = known.warning && { ...known.warning, line: (known.warning.line ?? 0) + addedLineCount };
+  const oldWarning = known.warning;
+  const warning =
+    oldWarning?.line === undefined ? oldWarning : { ...oldWarning, line: oldWarning.line + addedLineCount };
   return { ...known, sha256, warning, entries };
 }
 

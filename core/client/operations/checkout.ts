@@ -191,8 +191,8 @@ export class Checkout {
     return this.loaded.findItem(id);
   }
 
-  /** Like {@link findItem}, but returns only the text. For a new entry, it doesn't parse the others. */
-  async findText(id: string): Promise<Pick<ProjectItem, 'id' | 'title' | 'content'> | undefined> {
+  /** Like {@link findItem}, but returns no state. For a new entry, it doesn't parse the others. */
+  async findContent(id: string): Promise<Pick<ProjectItem, 'id' | 'title' | 'content'> | undefined> {
     const nearbyEntries = await this.loaded.readEntriesAround(id);
     const entry = nearbyEntries.find((candidate) => candidate.id === id)?.entry;
     return entry === undefined ? this.findItem(id) : { id, title: entry.title, content: getSharedContent(entry) };

@@ -119,7 +119,7 @@ export class LoadedProject {
   readEntriesAround(id: string): Promise<readonly LocalEntry[]> {
     const entries =
       this.nearbyEntriesById.get(id) ??
-      readLocalEntries(this.paths, this.project, { skipsUnreadable: true, onlyId: id });
+      readLocalEntries(this.paths, this.project, { skipsUnreadable: true, aroundId: id });
     this.nearbyEntriesById.set(id, entries);
     return entries;
   }

@@ -78,17 +78,13 @@ export async function readContextFile(
 const parseTopCached = createParseCache<FileTop | undefined>();
 
 /**
- * Parses only the top of a file (see `file-top.ts`). Never write the result back, because its text lacks the rest.
+ * Parses only the top of a file (see `file-top.ts`). The result isn't a `ContextFile`, so that it can't be written back.
  * @returns undefined if the file has to be parsed whole
  */
-export function parseTopOf(
-  file: string,
-  type: EntryType,
-  { bytes, stats }: { readonly bytes: Buffer; readonly stats: Stats },
-): (ContextFile & FileTop) | undefined {
+export function parseTopOf(file: string, type: EntryType, bytes: Buffer): (ParsedFile & FileTop) | undefined {
   if (!hasHeadingEntries(type) || !isUtf8(bytes)) return undefined;
   const top = parseTopCached(file, bytes, () => parseFileTop(type, decodeUtf8(file, bytes)));
-  return top && { ...top, file, stats };
+  return top && { ...top, file };
 }
 
 /**
@@ -96,11 +92,11 @@ export function parseTopOf(
  * @returns undefined if the file is missing, or has nothing to do with the entry
  * @throws HubError `bad_data` if it isn't UTF-8
  */
-export async function readFileAround(file: string, type: EntryType, id: string): Promise<ContextFile | undefined> {
+export async function readFileAround(file: string, type: EntryType, id: string): Promise<ParsedFile | undefined> {
   const contents = await readRegularFile(file);
   if (contents === undefined || isUnrelated(contents.bytes, id)) return undefined;
 
-  const top = parseTopOf(file, type, contents);
+  const top = parseTopOf(file, type, contents.bytes);
   const isOnlyInTop = top !== undefined && isUnrelated(contents.bytes.subarray(Buffer.byteLength(top.text)), id);
   return isOnlyInTop ? top : readContextFile(file, type);
 }
@@ -129,7 +125,7 @@ export async function readContextFiles(
 }
 
 /** Calls {@link readFileAround} for each of a type's files. */
-export async function readFilesAround(paths: ProjectPaths, type: EntryType, id: string): Promise<ContextFile[]> {
+export async function readFilesAround(paths: ProjectPaths, type: EntryType, id: string): Promise<ParsedFile[]> {
   const files = await Promise.all(listContextFiles(paths, type).map((file) => readFileAround(file, type, id)));
   return files.filter((file) => file !== undefined);
 }

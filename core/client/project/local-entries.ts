@@ -3,11 +3,12 @@
 import { createLineCounter, getLineNumberAt } from '../../base/blocks';
 import { HubError, onHubError } from '../../base/errors';
 import { sha256 } from '../../machine/files/sha256';
+import type { ParsedFile } from '../../model/context-files/add-inputs';
 import { findConflicts } from '../../model/context-files/conflict-markers';
 import { type ContextEntry, deriveId } from '../../model/context-files/model';
 import { getEntryHeading, getSharedContent } from '../../model/context-files/parse';
 import { ENTRY_TYPES, type EntryType } from '../../model/entry/entry';
-import { type ContextFile, readContextFiles, readFilesAround, updateContextFiles } from './context-file';
+import { readContextFiles, readFilesAround, updateContextFiles } from './context-file';
 import { findClashingIds } from './duplicate-ids';
 import type { ProjectPaths } from './project-directory';
 
@@ -16,7 +17,7 @@ export interface LocalEntry {
   /** The ID stored in the file or, if there is none, an ID derived from the project, type and heading. */
   readonly id: string;
   readonly file: string;
-  readonly source: ContextFile;
+  readonly source: ParsedFile;
   readonly location: { readonly file: string; readonly line: number; readonly text: string };
   /** The error that currently prevents sharing this entry: a merge conflict in its file, or a duplicate ID. */
   readonly blocker?: HubError | undefined;
@@ -40,17 +41,17 @@ interface ReadOptions {
   /** Leaves out a type if one of its files isn't UTF-8, instead of failing. */
   readonly skipsUnreadable?: boolean;
   /** May leave out the text that neither has this entry nor refers to it. */
-  readonly onlyId?: string;
+  readonly aroundId?: string;
 }
 
 export async function readLocalEntries(
   paths: ProjectPaths,
   project: string,
-  { skipsUnreadable = false, onlyId }: ReadOptions = {},
+  { skipsUnreadable = false, aroundId }: ReadOptions = {},
 ): Promise<LocalEntry[]> {
   const localEntries: LocalEntry[] = [];
   for (const type of ENTRY_TYPES) {
-    const files = onlyId === undefined ? readContextFiles(paths, type) : readFilesAround(paths, type, onlyId);
+    const files = aroundId === undefined ? readContextFiles(paths, type) : readFilesAround(paths, type, aroundId);
     for (const source of await (skipsUnreadable ? files.catch(onHubError(() => [], 'bad_data')) : files)) {
       const { file, text, document } = source;
       const blocker = describeConflict(file, text, document.conflicts);

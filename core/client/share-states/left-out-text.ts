@@ -5,11 +5,11 @@
  */
 
 import { createLineCounter } from '../../base/blocks';
+import type { ParsedFile } from '../../model/context-files/add-inputs';
 import { type EntryTail, findEntryTails } from '../../model/context-files/loose-sections';
 import type { ContextEntry } from '../../model/context-files/model';
 import type { LeftOutSections, SplitOffTitle } from '../../model/context-files/section-notes';
 import type { VersionIndex } from '../outbox/entry-versions';
-import type { ContextFile } from '../project/context-file';
 import { getLocalId, type LocalEntry } from '../project/local-entries';
 
 export interface LeftOutText {
@@ -33,9 +33,9 @@ interface FileTails {
 }
 
 /** Every entry of a file asks for its tail, and finding them takes a pass over the file. */
-const tailsByFile = new WeakMap<ContextFile, FileTails>();
+const tailsByFile = new WeakMap<ParsedFile, FileTails>();
 
-function getFileTails(source: ContextFile): FileTails {
+function getFileTails(source: ParsedFile): FileTails {
   const cached = tailsByFile.get(source);
   if (cached !== undefined) return cached;
 

@@ -12,6 +12,7 @@ import { type AddedEntry, addInputs, catchHubError, type FileChange, parseText }
 import { findTopEnd, parseFileTop } from './file-top';
 import { applySplices, insertEntries } from './insert';
 import type { EntryInput } from './model';
+import { findFirstIndexFrom } from './outline';
 import { hasHeadingEntries } from './parse';
 
 export interface NewEntryAddition {
@@ -49,7 +50,7 @@ function addAtTop(file: string, text: string, input: EntryInput): NewEntryAdditi
 function addListItem(file: string, text: string, input: EntryInput): NewEntryAddition | undefined {
   const { type, id } = input;
   const expected = addToExcerpt(file, '', input)?.added;
-  // Only a link definition can change another entry.
+  // A link definition could change another entry.
   if (expected === undefined || expected.entry.content.includes(']:')) return undefined;
   const splices = catchHubError(() => insertEntries(text, type, [input]));
   if (splices instanceof HubError) return undefined;
@@ -58,6 +59,11 @@ function addListItem(file: string, text: string, input: EntryInput): NewEntryAdd
   const { entries, conflicts } = parsed.document;
   const entry = entries.find((candidate) => candidate.id === id);
   if (entry?.content !== expected.entry.content || conflicts.length > 0) return undefined;
+
+  // An empty item above the entry would lose the quote below it, which the parser takes for that item's text.
+  const { blocks } = parsed.outline;
+  const nextBlock = blocks[findFirstIndexFrom(blocks, entry.span.end)];
+  if (nextBlock !== undefined && nextBlock.depth > 0) return undefined;
 
   const line = getLineNumberAt(parsed.text, entry.span.start);
   return { change: { file, text: parsed.text, parsed }, added: { ...expected, entry, line } };

@@ -24,8 +24,11 @@ export interface FileTop extends ParsedText {
   readonly entry: ContextEntry;
 }
 
-/** Matches a heading as ctx writes it. `## [2027-01-04] (remark)` doesn't match, because it may only group entries. */
-const STANDARD_HEADING = /^## \[\d{4}-\d\d-\d\d(?:-\d{6})?\] [^\s(]/gm;
+/**
+ * Matches a heading as ctx writes it. `## [2027-01-04] (remark)` and `## [2027-01-04] #` don't match, because a heading
+ * without a title may only group entries.
+ */
+const STANDARD_HEADING = /^## \[\d{4}-\d\d-\d\d(?:-\d{6})?\] [^\s(#]/gm;
 
 /** Returns the offset of the second line that looks like an entry's heading. */
 export function findTopEnd(text: string): number | undefined {

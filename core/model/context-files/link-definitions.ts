@@ -74,7 +74,8 @@ export function findLinkDefinitions(text: string, blocks: readonly MarkdownBlock
   return definitions;
 }
 
-const LABEL_AND_COLON = /\[((?:[^[\]\\]|\\.){1,1000})\]:/g;
+/** The lookbehind skips escaped brackets. Otherwise, each one in a long run would start a search of its own. */
+const LABEL_AND_COLON = /(?<!\\)\[((?:[^[\]\\]|\\.){1,1000})\]:/g;
 
 /** Lists the labels that a text may define, without parsing it. Some may only be in code, or in a sentence. */
 export function listPossibleLabels(text: string): ReadonlySet<string> {

@@ -6,10 +6,13 @@ import path from 'node:path';
 import fc from 'fast-check';
 import { type IndexedFile, readIndexedFile } from '../../../../core/client/local-index/indexed-entry';
 import { type IndexedVersions, updateVersions } from '../../../../core/client/local-index/indexed-versions';
+import { buildVersionIndex, readVersions, type VersionIndex } from '../../../../core/client/outbox/entry-versions';
 import { Outbox } from '../../../../core/client/outbox/outbox';
 import { createSeenRecord, createWithheldRecord } from '../../../../core/client/outbox/share-ledger';
 import { projectPaths } from '../../../../core/client/project/project-directory';
 import { createHubFolder, ensureHubFolder } from '../../../../core/client/state/hub-folder';
+import { KEY_BYTES, SignedFile, Signer } from '../../../../core/client/state/signed-file';
+import type { PublishedEntry } from '../../../../core/model/entry/entry';
 import { DECISION_FILES, DECISIONS } from '../../../support/entry-file-texts';
 import { removeTempDirs, tempDir, userEnv } from '../../../support/processes';
 import { scaled } from '../../../support/scale';
@@ -45,7 +48,17 @@ describe('updating the local index', () => {
       assert.equal(updated.entries[1]?.readText, known.entries[0]?.readText);
     });
 
+    it('reads the file again if retracted entries were left out of the index', async () => {
+      const file = path.join(tempDir(), 'DECISIONS.md');
+      const text = DECISIONS.join('\n\n');
+      const known = await indexText(file, text);
+      const partial = { ...known, entries: known.entries.slice(1), isPartial: true } as const;
+      assert.equal((await indexText(file, text, partial)).entries.length, 2);
+      assert.equal((await indexText(file, `${NEW_ENTRIES[0]}${text}`, partial)).entries.length, 3);
+    });
+
     it('gives the result of parsing the whole file', async () => {
+      let reuseCount = 0;
       const file = path.join(tempDir(), 'DECISIONS.md');
       const endings = fc.constantFrom('', '', '', 'An edit.');
       const property = fc.asyncProperty(
@@ -56,10 +69,12 @@ describe('updating the local index', () => {
           const known = await indexText(file, text);
           const newText = text.replace(/^(?=## \[)/m, newEntry) + ending;
           const updated = await indexText(file, newText, known);
+          if (updated.entries.length > 1 && updated.entries[1]?.readText === known.entries[0]?.readText) reuseCount++;
           assert.deepEqual(describeFile(updated), describeFile(await indexText(file, newText)));
         },
       );
       await fc.assert(property, { numRuns: scaled(300, 10_000) });
+      assert.ok(reuseCount > 10, `only ${reuseCount} updates reused the known entries`);
     });
   });
 
@@ -68,13 +83,16 @@ describe('updating the local index', () => {
     const toEntry = (id: string, variant: number) =>
       ({ id, type: 'decision', content: `Entry ${id}\n\nVariant ${variant}`, timestamp: '' }) as const;
 
+    const omitTexts = (index: VersionIndex): unknown =>
+      store([...index].map(([id, chain]) => [id, chain.map((version) => ({ ...version, entry: undefined }))]));
+
     async function createProject() {
       const paths = projectPaths(tempDir('shop'));
       fs.mkdirSync(paths.contextDir);
       const folder = ensureHubFolder(paths, userEnv(tempDir('ctx-user')));
       await createHubFolder(folder);
       let sequence = 0;
-      const share = (entry: ReturnType<typeof toEntry>): Promise<void> =>
+      const share = (entry: PublishedEntry): Promise<void> =>
         folder.ledger.append([{ ...createSeenRecord({ ...entry, sequence: ++sequence }), entry }]);
       const indexVariants = async (variants: ReadonlyMap<string, number>) => {
         const texts = [...variants].map(
@@ -111,6 +129,27 @@ describe('updating the local index', () => {
       );
     });
 
+    it("doesn't trust the lines that were verified with another key", async () => {
+      const { folder, share } = await createProject();
+      await share(toEntry('a', 0));
+      const { end } = await folder.ledger.readAfter(undefined);
+      const otherLedger = new SignedFile(folder.ledger.file, new Signer(Buffer.alloc(KEY_BYTES), folder.realRoot));
+      assert.equal((await folder.ledger.readAfter(end)).isContinued, true);
+      assert.equal((await otherLedger.readAfter(end)).isContinued, false);
+    });
+
+    it('keeps the text of a settled entry if an earlier version of it has a comment', async () => {
+      const { folder, share, indexVariants } = await createProject();
+      await share({ ...toEntry('a', 0), content: 'Entry a\n\n<!-- An old entry -->' });
+      await share({ ...toEntry('a', 0), id: 'a1', supersedes: 'a' });
+      await share(toEntry('b', 0));
+      const { shared } = await updateVersions(folder, await indexVariants(new Map(IDS.map((id) => [id, 0]))));
+      assert.deepEqual(
+        shared.filter(({ entry }) => entry !== undefined).map(({ id }) => id),
+        ['a', 'a1'],
+      );
+    });
+
     it('gives the result of reading the whole ledger', async () => {
       const step = fc.record({
         kind: fc.constantFrom('share', 'share', 'share edit', 'see', 'edit', 'delete', 'hide', 'retract', 'queue'),
@@ -137,6 +176,10 @@ describe('updating the local index', () => {
           const entries = await indexVariants(variants);
           known = store(await updateVersions(folder, entries, known));
           assert.deepEqual(known, store(await updateVersions(folder, entries)));
+          assert.deepEqual(
+            omitTexts(buildVersionIndex(known.shared, known.queued)),
+            omitTexts(await readVersions(folder)),
+          );
         }
       });
       await fc.assert(property, { numRuns: scaled(40, 1_000) });

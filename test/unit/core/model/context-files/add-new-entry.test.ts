@@ -58,6 +58,11 @@ describe('addNewEntry', () => {
     });
   }
 
+  it('leaves a file to the full check if the entry would separate an empty item from the text that it shows', () => {
+    const input = { ...toInput('2027-01-01-120000', ''), type: 'convention' } as const;
+    assert.equal(addNewEntry(FILE, '## General\n\n- Use tabs\n-\n> A quote\n', input), undefined);
+  });
+
   it('gives a decision the result of parsing the whole file first, or none', () => {
     const dates = fc.constantFrom('2027-01-01-120000', '2026-06-01-120000', '2026-01-01-120000');
     const inputs = fc.tuple(dates, fc.constantFrom(...BODIES)).map(([date, body]) => toInput(date, body));

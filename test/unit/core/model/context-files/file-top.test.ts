@@ -26,6 +26,7 @@ describe('parseFileTop', () => {
     'the entry has a definition': NEWEST.replace('---', '[a]: https://example.org\n\n---') + OLDER,
     'the entry is in a managed region': `<!-- INDEX:START -->\n\n${NEWEST}${OLDER}<!-- INDEX:END -->\n`,
     'the file has a merge conflict': `<<<<<<< ours\n${NEWEST}=======\n${OLDER}>>>>>>> theirs\n`,
+    'the next heading has only a date': `${NEWEST}## [2026-11-20] #\n\n### Use PostgreSQL\n`,
     'the next heading is in code': NEWEST.replace('---', '```\n---') + OLDER,
     'a section follows the entry': NEWEST.replace('---', '## Rollout\n\n---') + OLDER,
   };
