@@ -2,6 +2,10 @@
  * Writes the result of every access change to the audit log, so that a restore can replay the change
  * (docs/reference/protocol/hub-storage.md#recovery-records). The recorder watches the engine's state instead of
  * individual requests. As a result, it captures every kind of change, including changes made through other nodes.
+ *
+ * To "record" always means to write to the audit log here. The "client table" has the hub's users and tokens. A "mark"
+ * is a log line that redacts, hides or unhides entries. `hub/runtime/lifecycle.ts` calls `recordAccess` when the hub
+ * starts.
  */
 
 import { onHubError } from '../../core/base/errors';
@@ -75,35 +79,35 @@ function recordGuideMarks(engine: LogEngine, audit: AuditLog): void {
  * @returns a getter for the last recorded version
  */
 function recordClients(engine: LogEngine, audit: AuditLog, keyPin: string): () => number {
-  let lastRecord: { rows: ReadonlyMap<string, string>; state: string; version: number } | undefined;
+  let lastRecorded: { rows: ReadonlyMap<string, string>; state: string; version: number } | undefined;
   const recordChanges = (): void => {
     const { table } = engine.clients;
     const accessHash = hashAccess(table);
-    if (accessHash === lastRecord?.state) return;
+    if (accessHash === lastRecorded?.state) return;
     const rows = encodeRows(table);
 
     // A deleted row is written as ''. The first record has no `previous`, and so is a snapshot of all rows.
-    const ids = [...new Set([...(lastRecord?.rows.keys() ?? []), ...rows.keys()])];
-    const changedIds = ids.filter((id) => lastRecord?.rows.get(id) !== rows.get(id));
+    const ids = [...new Set([...(lastRecorded?.rows.keys() ?? []), ...rows.keys()])];
+    const changedIds = ids.filter((id) => lastRecorded?.rows.get(id) !== rows.get(id));
     const { version } = table;
     const header = {
       hub: engine.hubId,
       key: keyPin,
       version,
       state: accessHash,
-      previous: lastRecord?.state ?? '',
+      previous: lastRecorded?.state ?? '',
       rows: changedIds.length,
     };
     // Write a separate line for each row, because log collectors split long lines.
     const lines = changedIds.map((id) => ({ ...header, id, row: rows.get(id) ?? '' }));
 
     audit.record(ACCESS_STATE, lines.length === 0 ? [header] : lines);
-    lastRecord = { rows, state: accessHash, version };
+    lastRecorded = { rows, state: accessHash, version };
   };
 
   recordChanges();
   engine.onClients(recordChanges);
-  return () => lastRecord?.version ?? 0;
+  return () => lastRecorded?.version ?? 0;
 }
 
 /**

@@ -71,9 +71,9 @@ export interface QueuedCommand extends PendingCommand {
 
 export interface EngineLoopDeps {
   readonly maxBatchBytes: number;
-  /** Makes a batch durable and settles its commands. */
+  /** Makes a batch durable and resolves or rejects each of its commands. */
   readonly write: (batch: readonly QueuedCommand[]) => Promise<void>;
-  /** Called after {@link EngineLoop.close}, once all commands have settled. */
+  /** Called after {@link EngineLoop.close}, once every command has its result or error. */
   readonly finish: () => Promise<void>;
   readonly monotonicNow?: () => number;
 }

@@ -1,6 +1,9 @@
 /**
  * Erases the text of notes. A note is a flag on an entry, or the answer that clears a flag
  * (docs/reference/protocol/entries.md#erased-notes).
+ *
+ * Each note is a "mark", which is a log line about other entries, and so is the line that erases it. `mark-entries.ts`
+ * calls this when an operator redacts a note, or when the note's entry is redacted.
  */
 
 import { randomUUID } from 'node:crypto';
@@ -68,12 +71,12 @@ async function loadVersions({ engine, summary }: NoteEraser, { entry }: NoteLine
 }
 
 function toFlagMark({ entry, sequence, kind, client }: NoteLine): FlagMark {
-  // The note's sequence number stands in for its reason, so that `isDeciding` can tell which note is the current flag.
+  // The note's sequence number stands in for its reason, so that `decidesFlag` can tell which note is the current flag.
   return { id: entry.id, sequence, flag: isFlagKind(kind) ? { kind, client, reason: String(sequence) } : undefined };
 }
 
 /** Whether a note decides its entry's flag: it is either the current flag, or the answer that cleared the flag. */
-async function isDeciding(eraser: NoteEraser, note: NoteLine): Promise<boolean> {
+async function decidesFlag(eraser: NoteEraser, note: NoteLine): Promise<boolean> {
   const versions = await loadVersions(eraser, note);
   const marks = (await eraser.summary.findNotes(versions.map(entryKey))).map(toFlagMark);
   const flag = resolveFlag(versions, marks);
@@ -93,7 +96,7 @@ export async function eraseNote(eraser: NoteEraser, note: NoteLine): Promise<voi
 
   // The note has an origin and an ID of its own, which may differ from those of the entry that it is about.
   const { sequence, kind, client, at, entry } = note;
-  if (await isDeciding(eraser, note)) {
+  if (await decidesFlag(eraser, note)) {
     const restatement = { kind, origin: entry.origin, type: entry.type, ids: [entry.id], restates: { sequence, at } };
     await propose(eraser.engine, { origin: note.origin, client, content: kind, mark: restatement });
   }

@@ -10,9 +10,9 @@ import { HubError } from '../../core/base/errors';
 import { formatDuration } from '../config/cluster-config';
 
 /**
- * How far a node may fall behind before it counts as stalled. The limit is generous, because a busy node is always a
- * little behind. Also, no node can confirm anything during an election, which lasts almost this long if the first vote
- * is split and has to be repeated.
+ * How far a node may fall behind before it is considered stalled. The limit is generous, because a busy node is always
+ * a little behind. Also, no node can confirm anything during an election, which lasts almost this long if the first
+ * vote is split and has to be repeated.
  */
 const MAX_LAG_MS = 5_000;
 /** The most that the time between two ticks adds to the lag. */
@@ -27,8 +27,8 @@ export const CONFIRM_TIMEOUT_MS = 2_000;
 export interface Moment {
   readonly monotonicMs: number;
   /**
-   * How long the process has been running, without the time for which it was suspended. If that time counted, a node on
-   * an overloaded machine would send its clients away before it had a chance to catch up.
+   * How long the process has been running, without the time for which it was suspended. If that time were included, a
+   * node on an overloaded machine would send its clients away before it had a chance to catch up.
    */
   readonly runningMs: number;
 }

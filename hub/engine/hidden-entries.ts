@@ -1,6 +1,9 @@
 /**
  * Tracks the log lines that readers must not receive: hidden and redacted entries, the notes on them, and erased notes.
  * Without this filter, a line that was read from disk just before it was hidden could still be sent afterward.
+ *
+ * A "mark" is a log line that hides, unhides (`shown`), redacts or flags entries. A "note" is a flag, or the answer
+ * that clears one. An entry's "key" is `origin/id`.
  */
 
 import { HubError } from '../../core/base/errors';
@@ -90,30 +93,37 @@ export class HiddenEntries {
 
   private applyMarks(lines: readonly LogLine[]): void {
     for (const line of lines) {
-      if (line.type !== 'mark') continue;
-      const { kind, origin, ids, notes, sequences = [] } = parseMark(line);
-      const keys = ids.map((id) => entryKey({ origin, id }));
-      if (changesFlag(kind)) {
-        for (const key of keys) this.addNote(key, line.sequence);
-        continue;
-      }
+      if (line.type === 'mark') this.applyMark(line);
+    }
+  }
 
-      const { client, received_at } = parseLineTail(line);
-      const redactedAtMs = Date.parse(received_at);
-      if (kind === 'redacted' && notes === undefined) {
-        for (const id of ids) this.redactedAt.set(entryKey({ origin, id }), redactedAtMs);
-        if (redactedAtMs > Date.now() - HOUR_MS)
-          this.recentRedactions.push({ client, redactedAtMs, entryCount: ids.length });
-      }
-      for (const id of ids) {
-        if (kind === 'hidden' || kind === 'redacted') this.hiddenKeys.add(entryKey({ origin, id }));
-        if (kind === 'shown' && !this.isRedacted({ origin, id })) this.hiddenKeys.delete(entryKey({ origin, id }));
-      }
-      for (const sequence of [...sequences, ...keys.flatMap((key) => this.noteSequences.get(key) ?? [])]) {
-        if (kind === 'redacted') this.redactedSequences.add(sequence);
-        if (kind === 'hidden' || kind === 'redacted') this.hiddenSequences.add(sequence);
-        if (kind === 'shown' && !this.redactedSequences.has(sequence)) this.hiddenSequences.delete(sequence);
-      }
+  private applyMark(line: LogLine): void {
+    const { kind, origin, ids, notes, sequences = [] } = parseMark(line);
+    const keys = ids.map((id) => entryKey({ origin, id }));
+    if (changesFlag(kind)) {
+      for (const key of keys) this.addNote(key, line.sequence);
+      return;
+    }
+
+    // Remember when entries were redacted. A mark with `notes` erases only notes, and no entry.
+    const { client, received_at } = parseLineTail(line);
+    const redactedAtMs = Date.parse(received_at);
+    if (kind === 'redacted' && notes === undefined) {
+      for (const key of keys) this.redactedAt.set(key, redactedAtMs);
+      if (redactedAtMs > Date.now() - HOUR_MS)
+        this.recentRedactions.push({ client, redactedAtMs, entryCount: ids.length });
+    }
+
+    // Withhold or show the entries, and then their lines and those of their notes. A redaction is never undone.
+    const withholds = kind === 'hidden' || kind === 'redacted';
+    for (const key of keys) {
+      if (withholds) this.hiddenKeys.add(key);
+      if (kind === 'shown' && !this.redactedAt.has(key)) this.hiddenKeys.delete(key);
+    }
+    for (const sequence of [...sequences, ...keys.flatMap((key) => this.noteSequences.get(key) ?? [])]) {
+      if (kind === 'redacted') this.redactedSequences.add(sequence);
+      if (withholds) this.hiddenSequences.add(sequence);
+      if (kind === 'shown' && !this.redactedSequences.has(sequence)) this.hiddenSequences.delete(sequence);
     }
   }
 }

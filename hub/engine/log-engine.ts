@@ -1,4 +1,9 @@
-/** The engine interface. An engine orders commands, makes them durable and returns their results. */
+/**
+ * The engine interface. An engine orders commands, makes them durable and returns their results.
+ *
+ * A "command" is any change to the hub, such as publishing entries or revoking a token. There are three engines:
+ * `file-engine.ts` for a single hub, Raft in `hub/cluster`, and `postgres/`. The rest of the hub uses this interface.
+ */
 
 import type { HubError } from '../../core/base/errors';
 import { entryKey } from '../../core/model/entry/entry';

@@ -2,6 +2,9 @@
  * An in-memory summary of the log: which entries are versions of each other, how each was last marked, which notes it
  * has, and which clients have published entries for each project. The summary scans the log on first use and then reads
  * only new lines, so no request triggers a full rescan.
+ *
+ * A "mark" is a log line that hides, unhides, redacts or flags entries. A "note" is a flag, or the answer that clears
+ * one. An entry's "key" is `origin/id`.
  */
 
 import { SerialQueue } from '../../core/base/serial-queue';
@@ -38,7 +41,7 @@ export class LogSummary {
   private readonly clientsByProject = new Map<string, Set<string>>();
   /** Maps an entry's key to the other entries that contain a copy of its title or text. See `findQuotedKeys`. */
   private readonly copiesByKey = new Map<string, Pick<LogLine, 'origin' | 'id'>[]>();
-  /** The last mark on each entry, by key. A new version counts as a change too, but has no mark. */
+  /** The last mark on each entry, by key. A new version is a change too, but has no mark. */
   private readonly lastChanges = new Map<string, { readonly sequence: number; readonly mark?: MarkLine }>();
   private readonly notesByVersion = new Map<string, NoteLine[]>();
   private readonly notesBySequence = new Map<number, NoteLine>();
@@ -145,6 +148,7 @@ export class LogSummary {
     if (!changesFlag(kind)) return;
 
     const entry = { origin: mark.origin, type, id: ids[0] ?? '' };
+    // A note without text has its kind, such as "outdated", as its content. An erased one has only spaces.
     const hasText = content !== kind && content.trim() !== '';
     const note = { origin, id, sequence, client, kind, at, entry, hasText };
     this.notesBySequence.set(sequence, note);

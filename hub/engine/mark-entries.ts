@@ -31,7 +31,7 @@ import { isRuleName } from '../../core/rules/formats/model';
 import { createUnknownEntryError } from '../state/hub-state';
 import type { WithheldEntries } from '../store/import';
 import { type LogLine, readPages, StoredLine, parseLineTail, parseStoredEntry } from '../store/log-reader';
-import { eraseNote, eraseNotesOf, listNotesWithText } from './erase-notes';
+import { eraseNote, eraseNotesOf, listNotesWithText, type NoteEraser } from './erase-notes';
 import { executeCommand, type LogEngine } from './log-engine';
 import { LogSummary, type NoteLine } from './log-summary';
 import { rememberLines } from './remember-lines';
@@ -264,6 +264,7 @@ function groupIntoMarks(entries: readonly SelectedEntry[]): readonly MarkTarget[
   return marks;
 }
 
+/** Returns the text of a mark's line: the reason, or without one the mark's kind, such as "hidden". */
 const getMarkContent = ({ mark, reason }: MarkRequest): string => normalizeContent(reason) || mark;
 
 async function proposeMark(
@@ -391,26 +392,38 @@ export async function markEntries(
 ): Promise<MarkReport> {
   checkAuthorPermission(author, request);
   const { mark } = request;
-  let selection = request.of;
   const context = { engine, summary, author };
   if (changesFlag(mark)) return flagEntry(context, hiddenSequences, request);
 
   // A redaction may name a note instead of an entry.
   const eraser = { engine, summary, client: author.client, content: getMarkContent(request) };
-  const note = mark === 'redacted' ? await findSelectedNote(context, selection) : undefined;
+  const note = mark === 'redacted' ? await findSelectedNote(context, request.of) : undefined;
   if (note !== undefined) {
     const otherNotes = await listOtherNotes(context, note);
     await eraseNote(eraser, note);
     return { count: 0, entries: [], others: [], notes: 1, ...otherNotes };
   }
 
+  return markAllVersions(context, hiddenSequences, request, eraser);
+}
+
+/** Redacts, hides or unhides the selected entries, including versions that arrive in the meantime. */
+async function markAllVersions(
+  context: MarkContext,
+  hiddenSequences: ReadonlySet<number>,
+  request: MarkRequest,
+  eraser: NoteEraser,
+): Promise<MarkReport> {
+  const { engine, author } = context;
+  const { mark } = request;
+  let selection = request.of;
   const markedSequences = new Set<number>();
   const isMarked = ({ sequence, isRedacted }: SelectedEntry): boolean => {
     if (isRedacted || markedSequences.has(sequence)) return true;
     if (mark === 'redacted') return false;
     return mark === 'hidden' ? hiddenSequences.has(sequence) : !hiddenSequences.has(sequence);
   };
-  let warning: string | undefined;
+  let hashWarning: string | undefined;
 
   // New versions may be shared while marking is in progress, so repeat until a round finds nothing left to mark. Limit
   // the rounds, so that a stream of new versions can't delay the response forever.
@@ -436,14 +449,15 @@ export async function markEntries(
       if (mark !== 'redacted') return report;
       const copies = toMarkedEntries(await findCopiesOnHub(context, entries));
       const { warning: noteWarning, ...noteReport } = await eraseNotesOf(eraser, permittedEntries);
-      const warnings = [noteWarning, warning].filter((text) => text !== undefined);
+      const warnings = [noteWarning, hashWarning].filter((text) => text !== undefined);
       return { ...report, copies, ...noteReport, ...(warnings.length > 0 && { warning: warnings.join(' ') }) };
     }
 
     // Do what needs the text before it is gone, and then append the marks.
     if (mark === 'redacted') {
       author.beforeRedact?.(unmarkedEntries.length);
-      warning = (await rememberLines(engine, unmarkedEntries, author.ownership ? 'writer' : 'operator')) ?? warning;
+      const role = author.ownership ? 'writer' : 'operator';
+      hashWarning = (await rememberLines(engine, unmarkedEntries, role)) ?? hashWarning;
     }
     const withholdsOneEntry = mark !== 'shown' && selection.id !== undefined;
     if (withholdsOneEntry) {

@@ -1,4 +1,9 @@
-/** Checks that all nodes of a hub run a version of ctx that can apply a command. */
+/**
+ * Checks that all nodes of a hub run a version of ctx that can apply a command.
+ *
+ * A "command version" is a number that grows when a release adds a command. "Sharing" here means that the nodes keep
+ * items such as mirrors in the client table (see `shared-store.ts`), and not that a user shares entries.
+ */
 
 import { HubError } from '../../core/base/errors';
 import type { Hello } from '../../core/model/protocol/responses';
@@ -46,8 +51,8 @@ function createUnsupportedError(nodes: readonly RunningNode[]): HubError {
  */
 export const assumeVersions = (nodes: readonly RunningNode[], table: ClientTable): readonly RunningNode[] =>
   nodes.map((node) => {
-    const countsAsUpgraded = node.isUnknown === true && getSharingMode(table) === 'shared';
-    return countsAsUpgraded ? { ...node, commandVersion: SHARING_VERSION } : node;
+    const isAssumedUpgraded = node.isUnknown === true && getSharingMode(table) === 'shared';
+    return isAssumedUpgraded ? { ...node, commandVersion: SHARING_VERSION } : node;
   });
 
 /**

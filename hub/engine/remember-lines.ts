@@ -1,6 +1,7 @@
 /**
- * Stores keyed hashes of the lines that are about to be erased, so that they aren't published again unattended. See
- * ADR-8.
+ * Remembers the lines of text that a redaction is about to erase, so that a mirror or the CI job doesn't publish them
+ * again from another file. Only keyed hashes are stored, in the client table. They are grouped by project, and by
+ * whether a writer or an operator erased them. See ADR-8.
  */
 
 import { randomBytes } from 'node:crypto';

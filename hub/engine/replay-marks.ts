@@ -116,8 +116,8 @@ export async function replayMarks(
   const auditMarks = lines.map((line) => recordSchema.safeParse(line).data).filter((mark) => mark !== undefined);
 
   // Work out what should be withheld now.
-  const ownAuditMarks = auditMarks.filter(({ hub }) => hub === engine.hubId);
-  const withheld = new Map(foldMarks([...ownAuditMarks, ...backupMarks]));
+  const thisHubsAuditMarks = auditMarks.filter(({ hub }) => hub === engine.hubId);
+  const withheld = new Map(foldMarks([...thisHubsAuditMarks, ...backupMarks]));
   for (const [key, mark] of replacedWithheldEntries) {
     if (withheld.get(key) !== 'redacted') withheld.set(key, mark);
   }

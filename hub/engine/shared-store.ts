@@ -1,4 +1,8 @@
-/** Reads and changes the items that a hub's nodes share. */
+/**
+ * Reads and changes "shared items": JSON values, such as a mirror's settings, that all nodes of a hub keep under a key
+ * in the client table. Each change names the revision that it is based on, so two nodes can't overwrite each other's
+ * change.
+ */
 
 import { HubError } from '../../core/base/errors';
 import { SHARING_VERSION } from '../state/commands';

@@ -1,5 +1,7 @@
 /**
- * The hub's state machine. `plan` computes a batch's effects, and `commit` applies them once they are durable.
+ * The hub's state machine, which every engine runs. `plan` computes the effects of a batch of commands, and `commit`
+ * applies them once they are durable. The state is the end of the log (its "head") and the "client table", which has
+ * the users and tokens. A log line is an entry or a "mark", which redacts, hides, unhides or flags other entries.
  *
  * Invariants of this folder:
  * - A batch's effect depends only on the state and on the batch, which carries its own times and IDs. Otherwise, the
@@ -53,6 +55,7 @@ export interface IndexedEntry {
   readonly type: string;
   readonly supersedes: string | undefined;
   readonly contentHash: string;
+  /** Whether a redaction has erased the line's text. */
   readonly isBlank?: boolean;
 }
 
@@ -90,9 +93,7 @@ export class HubState {
   private nextSequence: number;
   readonly directory: ClientDirectory;
 
-  /**
-   * @param initialState the initial state. If the end of the log was lost, `nextSequence` skips the lost sequence numbers.
-   */
+  /** @param initialState If the end of the log was lost, `nextSequence` skips the lost sequence numbers. */
   constructor(initialState: { readonly head: Cursor; readonly nextSequence?: number; readonly clients: ClientTable }) {
     this.head = initialState.head;
     this.nextSequence = initialState.nextSequence ?? initialState.head.sequence + 1;

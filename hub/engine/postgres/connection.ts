@@ -155,13 +155,13 @@ export class PgConnection {
     await this.query(TERMINATE_STALE_QUERY, [this.name]);
     if (serverInfo.standby) throw this.createUnreachableError('it is a read-only standby');
 
-    const standbyNote =
+    const standbyText =
       serverInfo.standbys === '' ? 'no synchronous standby' : `synchronous standbys ${serverInfo.standbys}`;
     const hiddenSettings = REQUIRED_SETTINGS.filter((_, index) => (serverInfo.settings[index] ?? '') === '').map(
       ([name]) => name,
     );
-    const unverifiedNote = hiddenSettings.length === 0 ? '' : ` (cannot verify ${hiddenSettings.join(' and ')})`;
-    this.description = `PostgreSQL ${serverInfo.version} at ${this.server.location}${unverifiedNote}, ${standbyNote}`;
+    const unverifiedText = hiddenSettings.length === 0 ? '' : ` (cannot verify ${hiddenSettings.join(' and ')})`;
+    this.description = `PostgreSQL ${serverInfo.version} at ${this.server.location}${unverifiedText}, ${standbyText}`;
 
     REQUIRED_SETTINGS.forEach(([name, allowedValues], index) => {
       const value = serverInfo.settings[index] ?? '';

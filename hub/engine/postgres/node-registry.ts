@@ -27,8 +27,9 @@ const LIVE_MS = 20_000;
  * transit.
  */
 const MAX_MISSED_NOTIFICATIONS = 3;
-/** The status note for a connection that drops notifications, such as PgBouncer in transaction mode. */
-const NO_NOTIFICATIONS_NOTE = "; notifications are not arriving, so other hubs' entries are delayed by up to a second";
+/** The end of the status text for a connection that drops notifications, such as PgBouncer in transaction mode. */
+const NO_NOTIFICATIONS_WARNING =
+  "; notifications are not arriving, so other hubs' entries are delayed by up to a second";
 /** The age at which rows left behind by dead processes are deleted. */
 const STALE_NODE_AGE_SQL = "interval '1 day'";
 
@@ -218,8 +219,9 @@ export class NodeRegistry implements HubProcesses {
 
   describe(): Pick<EngineStatus, 'engine' | 'database'> {
     const count = Math.max(1, this.liveNodes.length);
-    const notificationNote = this.missedNotifications >= MAX_MISSED_NOTIFICATIONS ? NO_NOTIFICATIONS_NOTE : '';
-    const database = `${this.serverDescription}; ${count} ${count === 1 ? 'hub process' : 'hub processes'}${notificationNote}`;
+    const deliveryWarning = this.missedNotifications >= MAX_MISSED_NOTIFICATIONS ? NO_NOTIFICATIONS_WARNING : '';
+    const noun = count === 1 ? 'hub process' : 'hub processes';
+    const database = `${this.serverDescription}; ${count} ${noun}${deliveryWarning}`;
     return { engine: 'postgres', database };
   }
 }

@@ -1,5 +1,7 @@
 /**
- * The PostgreSQL implementation of the shared log. A single row holds the log head, and every append updates that row.
+ * The PostgreSQL implementation of the shared log. A single row has the log head, and every append updates that row.
+ *
+ * A process's "turn" is a transaction in which it has locked that row, so that no other process can append.
  */
 
 import type { Cursor } from '../../../core/model/protocol/log-line';
@@ -38,8 +40,9 @@ const MIN_LINE_BYTES = 200;
 const MAX_ROWS = 10_000;
 
 /**
- * Builds SQL that overwrites each entry's content with spaces of the same byte length. Quotes inside content are
- * escaped.
+ * Builds SQL that overwrites each entry's content with spaces of the same byte length. The content lies between
+ * `"content":"`, which has 11 characters, and `","content_sha256":"`. The content itself can't contain either, because
+ * its quotes are escaped.
  */
 const buildBlankingSql = (schema: string, sequences: readonly number[]): string => `
   update ${schema}.entries set line = overlay(line placing repeat(' ', octet_length(text)) from first for length(text))

@@ -288,15 +288,16 @@ class SharedEngine {
     const { processes } = this.options;
     // Refresh the process list, because a hub that is too old for these commands may have just started or stopped.
     if (batch.some(({ command }) => getRequiredVersion(command) > 1)) await processes.refresh();
-    await this.settle(rejectUnsupported(batch, processes.listRunningNodes(), this.state.clients));
+    await this.storeWithRetries(rejectUnsupported(batch, processes.listRunningNodes(), this.state.clients));
   }
 
-  /** Settles every command with its result, or with an error if the log stays unreachable for too long. */
-  private async settle(commands: readonly QueuedCommand[]): Promise<void> {
+  /** Gives every command its result, or an error if the log stays unreachable for too long. */
+  private async storeWithRetries(commands: readonly QueuedCommand[]): Promise<void> {
     const { log, clock } = this.options;
     let batch = commands;
     let mayHaveSucceeded = false;
-    // Publishing usually succeeds without the write lock. Marks, client changes and a mirror's epoch depend on the current state.
+    // Publishing usually succeeds without the write lock. Marks, client changes and a mirror's epoch depend on the
+    // current state.
     let needsLock = batch.some(({ command }) => command.kind !== 'publish' || command.epoch !== undefined);
 
     while (batch.length > 0) {
@@ -375,8 +376,8 @@ class SharedEngine {
 }
 
 function createUnreachableError(error: LogUnreachableError, mayHaveSucceeded: boolean): HubError {
-  const outcomeNote = mayHaveSucceeded ? 'The request may still take effect. ' : '';
-  return new HubError('no_leader', `${error.message} ${outcomeNote}Try again.`, { cause: error });
+  const outcomeWarning = mayHaveSucceeded ? 'The request may still take effect. ' : '';
+  return new HubError('no_leader', `${error.message} ${outcomeWarning}Try again.`, { cause: error });
 }
 
 const createDivergedError = (): HubError =>

@@ -1,6 +1,10 @@
 /**
  * The interface for a log shared by several hub processes. It stores log lines
  * (docs/reference/protocol/entries.md#line) as opaque bytes.
+ *
+ * It also stores the client table, which has the hub's users and tokens, as one row per client, user or other item. A
+ * process's "turn" is the time for which it has the write lock. `shared-engine.ts` uses this interface, and
+ * `postgres/postgres-log.ts` implements it.
  */
 
 import type { Cursor } from '../../../core/model/protocol/log-line';
@@ -32,8 +36,8 @@ export interface Position {
 type Row = ClientRecord | PersonRecord | HashGroup | SharedItem | readonly EndedSession[];
 
 /**
- * The new state of a client, a user, a group of hashes or a shared item, which is absent if that was removed. A user's ID is
- * `person:<name>`, a group's is its key, and an item's is `item:<key>`.
+ * The new state of a client, a user, a group of hashes or a shared item, which is absent if that was removed. A user's
+ * ID is `person:<name>`, a group's is its key, and an item's is `item:<key>`.
  */
 export interface ClientChange {
   readonly id: string;

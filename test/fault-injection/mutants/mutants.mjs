@@ -336,7 +336,7 @@ export const mutants = [
   {
     name: "T08 a client can retract other users' entries",
     tests: ['test/unit/hub/engine/mark-entries.test.ts'],
-    edits: [['markEntries', 'selectPermitted(entries, author)', 'entries']],
+    edits: [['markAllVersions', 'selectPermitted(entries, author)', 'entries']],
   },
   {
     name: 'P4 delivers a batch to listeners out of order',

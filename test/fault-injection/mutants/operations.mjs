@@ -17,7 +17,7 @@ const MUTANTS = [
     name: 'notes: an erased answer revives its flag in older clients',
     tests: ['test/unit/hub/engine/mark-entries.test.ts'],
     grep: 'an erased answer is repeated',
-    edits: [['eraseNote', 'await isDeciding(eraser, note)', 'false']],
+    edits: [['eraseNote', 'await decidesFlag(eraser, note)', 'false']],
   },
   {
     name: 'a backup is enough to forge a session',
