@@ -1,4 +1,9 @@
-/** Adds inputs to a type's files in one pass, skipping duplicates, and returns a result for each input. */
+/**
+ * Adds inputs to a type's files in one pass, skipping duplicates, and returns a result for each input.
+ *
+ * An "input" is a new entry that isn't Markdown yet (`EntryInput`). This file only computes the files' new texts, and
+ * its callers write them. Start at `addInputs`.
+ */
 
 import { createLineCounter } from '../../base/blocks';
 import { HubError } from '../../base/errors';
@@ -45,7 +50,7 @@ export type AddOutcome = AddedEntry | HubError;
 interface TargetFile {
   readonly type: EntryType;
   readonly file: string;
-  /** Whether an entry with the same content but a different ID counts as a duplicate. */
+  /** Whether an entry with the same content but a different ID is a duplicate. */
   readonly matchContent: boolean;
   /**
    * Decides whether an input may replace an entry that has the same ID but different content. By default, entries are
@@ -247,7 +252,7 @@ export interface AddInputsOptions extends Omit<TargetFile, 'file'> {
 export interface FileChange {
   readonly file: string;
   readonly text: string;
-  /** The new text as it was read back, so that its next reader needn't parse it again. */
+  /** The new text as it was read back, so that the caller needn't parse it again. */
   readonly parsed?: ParsedText;
 }
 

@@ -1,4 +1,8 @@
-/** Reads and changes labeled paragraphs in a body where they are, and leaves the text around them as it is. */
+/**
+ * Reads and changes an entry's fields, which are labeled paragraphs such as `**Context**: …`, without moving them or
+ * changing the text around them. The "body" is the text below the entry's title. A field's `key` is its normalized
+ * label, such as `context`.
+ */
 
 import { HubError } from '../../base/errors';
 import type { EntryType } from '../entry/entry';
@@ -82,7 +86,7 @@ export function overrideBodyFields<D extends Pick<EntryInput, 'type' | 'fields' 
       throw new HubError('invalid', `The text has **${name}** more than once, so an option can't replace it.`);
     overriddenKeys.add(key);
 
-    // A status is one paragraph, and the author's prose may follow it.
+    // A status is one paragraph, and the author's prose may follow it. The prose starts at the first blank line.
     const prose = key === 'status' ? oldValue.slice(oldValue.search(/\n[ \t]*\n|$/)) : '';
     return value === '' ? prose.trimStart() : renderField(name, value) + prose;
   });

@@ -8,12 +8,15 @@ import { isPlaceholder } from './fields';
 import type { EntryInput } from './model';
 import { hasHeadingEntries } from './parse';
 
-/** Leaves out each empty label that only introduces the author's own, as `**Consequences**:` does above `**Good**:`. */
+/**
+ * Leaves out each empty label that only introduces the author's custom labels, as `**Consequences**:` does above
+ * `**Good**:`.
+ */
 export function omitGroupLabels(type: EntryInput['type'], fields: readonly Field[]): Field[] {
-  const isOwnLabel = (key: string): boolean => !isBookkeepingField(key) && !getTypeInfo(type).fields.includes(key);
+  const isCustomLabel = (key: string): boolean => !isBookkeepingField(key) && !getTypeInfo(type).fields.includes(key);
   return fields.filter(({ value }, index) => {
     const nextField = fields[index + 1];
-    return value !== '' || nextField === undefined || !isOwnLabel(nextField.key);
+    return value !== '' || nextField === undefined || !isCustomLabel(nextField.key);
   });
 }
 

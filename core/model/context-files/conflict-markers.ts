@@ -4,7 +4,7 @@ import { findLineSpans } from '../../base/blocks';
 import type { Span } from '../fields/fields';
 
 /**
- * Returns conflict regions, including their markers. Conflicts inside code blocks count too, as they do for Git, but
+ * Returns conflict regions, including their markers. Conflicts inside code blocks are found too, as Git sees them, but
  * indented example markers are ignored.
  */
 export function findConflicts(text: string): readonly Span[] {

@@ -78,7 +78,7 @@ const DATE_FORMATS: readonly RegExp[] = [
   // 2024-03-04, 2024/3/4 and 2024年3月4日
   /(?<![\d.])(?<year>\d{4})(?:[-/.]|年 ?)(?<month>\d{1,2})(?:[-/.]|月 ?)(?<day>\d{1,2})(?!\d)(?: ?日)?/gu,
   // 26/03/2018, 3-4-24 and 4.3.2024
-  /(?<![\d./-])(?<first>\d{1,2})(?<mark>[-/.])(?<second>\d{1,2})\k<mark>(?<year>\d{4}|\d{2})(?![\d/-]|\.\d)/gu,
+  /(?<![\d./-])(?<first>\d{1,2})(?<sep>[-/.])(?<second>\d{1,2})\k<sep>(?<year>\d{4}|\d{2})(?![\d/-]|\.\d)/gu,
   // 4 March 2024, 4. März 2024 and 4 de marzo de 2024
   new RegExp(String.raw`(?<!\d)${DAY}[ -]?(?:(?:de|of) )?${MONTH},?[ -](?:de )?(?<year>\d{4}|['’]\d\d)(?!\d)`, 'giu'),
   // March 4th, 2024
@@ -101,7 +101,7 @@ function interpretDate({
   month = '',
   day,
   first: firstNumber,
-  mark: separator,
+  sep: separator,
   second: secondNumber = '',
 }: Record<string, string>): DateReading {
   if (firstNumber === undefined) {

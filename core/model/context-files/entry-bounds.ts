@@ -1,6 +1,12 @@
 /**
  * Defines which text belongs to an entry, for sharing, editing and deleting (docs/reference/file-format.md).
  * Commented-out entries, the file's footer and other entries' link definitions don't.
+ *
+ * `parse.ts` calls this in two steps. It first finds each entry's "extent", which is where its text starts and ends.
+ * `findEntryBounds` then assigns the link definitions, such as `[spec]: https://…`, which may be anywhere in the file.
+ *
+ * A "separator" is the `---` line between entries. The "footer" is text below the last entry that is about the whole
+ * file, such as `---` followed by `*Last updated in May*`.
  */
 
 import { findLineSpans, type HeadingBlock, type MarkdownBlock } from '../../base/blocks';
@@ -102,6 +108,7 @@ export const findCommentedOutEntries = (
     ),
   );
 
+/** Matches a comment that starts with a list marker, such as `<!-- - [ ] Old task -->`. */
 const COMMENTED_ITEM = /^\s*<!-{2,}\s*(?:[-*+]|\d{1,9}[.)])[ \t]/;
 
 /** Finds the comments in a convention or task that start with a list item. */
@@ -115,6 +122,8 @@ const ENTRY_TEXT = new RegExp(String.raw`^(?:#{3,6}[ \t]|${buildLabelPattern(ENT
 
 /** Returns the offset of a block's `---` line, unless it has none, or the line underlines a title. */
 function findSeparator(text: string, block: MarkdownBlock): number | undefined {
+  // To Markdown, `---` directly below text makes that text a heading. It is meant as a separator if the text starts
+  // with `*` or `[`, has several lines, or ends like a sentence.
   const isBelowSentence =
     block.kind === 'heading' &&
     block.isSetext &&
@@ -133,7 +142,7 @@ export const findLastSeparator = (text: string, blocks: readonly MarkdownBlock[]
  */
 function findFooterStart(text: string, visibleEnd: number, blocks: readonly MarkdownBlock[]): number | undefined {
   const separator = findLastSeparator(text, blocks);
-  // `***` and `___` don't separate entries, so they count only below the last `---`.
+  // `***` and `___` don't separate entries, so they start a footer only below the last `---`.
   const otherRule = blocks.findLast(
     ({ kind, depth, start, end }) => kind === 'rule' && depth === 0 && start > (separator ?? 0) && end < visibleEnd,
   );
@@ -183,8 +192,8 @@ export function findHeadingExtent(
   }
 
   const commentedEntries = findCommentedOutEntries(text, range, outline.opaqueBlocks, heading.level);
-  const isOwnId = idSpan !== undefined && !isInside(idSpan.start, commentedEntries);
-  const minEnd = Math.max(heading.end, isOwnId ? idSpan.end : 0);
+  const hasIdOutsideComments = idSpan !== undefined && !isInside(idSpan.start, commentedEntries);
+  const minEnd = Math.max(heading.end, hasIdOutsideComments ? idSpan.end : 0);
   const otherSpans = mergeSpans([...commentedEntries, ...filterWithinSpan(outline.managedRegions, range)]);
   const invisibleSpans = mergeSpans([
     ...otherSpans,
@@ -193,10 +202,10 @@ export function findHeadingExtent(
   ]);
   let visibleEnd = findContentEnd(text, minEnd, limit, invisibleSpans);
 
-  const ownBlocks = (mayHaveFooter ? filterWithinSpan(outline.blocks, { start: minEnd, end: limit }) : []).filter(
+  const entryBlocks = (mayHaveFooter ? filterWithinSpan(outline.blocks, { start: minEnd, end: limit }) : []).filter(
     ({ end }) => !isInside(end - 1, otherSpans),
   );
-  const footerStart = findFooterStart(text, visibleEnd, ownBlocks);
+  const footerStart = findFooterStart(text, visibleEnd, entryBlocks);
   const footer = footerStart === undefined ? undefined : { start: footerStart, end: visibleEnd };
   if (footer !== undefined) visibleEnd = findContentEnd(text, minEnd, footer.start, invisibleSpans);
 
@@ -221,10 +230,16 @@ export interface EntryBounds extends EntryExtent {
   readonly borrowedDefinitions: readonly Span[];
 }
 
+/** Stands in for an entry's index, for text that is in no entry. */
+const OUTSIDE_ENTRIES = -1;
+
 /** Footnotes can use other definitions. Without a limit, every entry of a file could get a copy of all of them. */
 const MAX_INDIRECT_REFERENCES = 50;
 
-/** Creates a function that lists the definitions which some references need. */
+/**
+ * Creates a function that lists the definitions which an entry's references need. For each label, it prefers a
+ * definition in that entry, then one outside all entries, and then one in another entry.
+ */
 function createResolver(
   extents: readonly EntryExtent[],
   definitions: readonly LinkDefinition[],
@@ -236,16 +251,16 @@ function createResolver(
   const looseDefinitions = mapByLabel(definitions.filter(({ start }) => !isInside(start, entrySpans)));
   const allDefinitions = mapByLabel(definitions);
 
-  return (ownReferences: readonly LinkReference[], ownRange: Span): ReadonlySet<LinkDefinition> => {
-    const ownDefinitions = mapByLabel(filterWithinSpan(definitions, ownRange));
+  return (entryReferences: readonly LinkReference[], entryRange: Span): ReadonlySet<LinkDefinition> => {
+    const entryDefinitions = mapByLabel(filterWithinSpan(definitions, entryRange));
     const usedDefinitions = new Set<LinkDefinition>();
-    const queue = [...ownReferences];
-    const maxLength = ownReferences.length * (1 + MAX_INDIRECT_REFERENCES);
+    const queue = [...entryReferences];
+    const maxLength = entryReferences.length * (1 + MAX_INDIRECT_REFERENCES);
     for (const { label, isShortcut } of queue) {
       // Each entry numbers its own sources, so a bare `[1]` doesn't refer to another entry's.
       const isCitation = isShortcut && /^\d+$/.test(label);
       const definition =
-        ownDefinitions.get(label) ??
+        entryDefinitions.get(label) ??
         looseDefinitions.get(label) ??
         (isCitation ? undefined : allDefinitions.get(label));
       if (definition === undefined || usedDefinitions.has(definition)) continue;
@@ -282,10 +297,10 @@ export function findEntryBounds(
   const resolve = createResolver(extents, definitions, references);
 
   const entrySpans = extents.map(({ span }) => span);
-  // The references outside all entries get the index -1.
+  // Group the references by the index of their entry.
   const referencesByEntry = groupBy(
     references.filter(({ start }) => !isInside(start, definitions)),
-    ({ start }) => (isInside(start, entrySpans) ? findFirstIndexFrom(entrySpans, start + 1) - 1 : -1),
+    ({ start }) => (isInside(start, entrySpans) ? findFirstIndexFrom(entrySpans, start + 1) - 1 : OUTSIDE_ENTRIES),
   );
   const usedDefinitions = extents.map(({ span, limit }, index) =>
     resolve(referencesByEntry.get(index) ?? [], { start: span.start, end: limit }),
@@ -297,7 +312,7 @@ export function findEntryBounds(
       .sort((a, b) => a.start - b.start);
   const usedElsewhere = new Set([
     ...extents.flatMap(listBorrowed),
-    ...resolve(referencesByEntry.get(-1) ?? [], { start: 0, end: 0 }),
+    ...resolve(referencesByEntry.get(OUTSIDE_ENTRIES) ?? [], { start: 0, end: 0 }),
   ]);
 
   return extents.map((extent, index) => {

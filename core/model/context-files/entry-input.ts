@@ -1,4 +1,9 @@
-/** Parses, cleans and validates user or agent input to produce an {@link EntryInput}. */
+/**
+ * Parses, cleans and validates user or agent input to produce an {@link EntryInput}.
+ *
+ * `cleanInput` normalizes it, and `checkInput` rejects what is incomplete or wouldn't be read back as written. A "whole
+ * text" is an input whose fields are still in its body, as when it comes from a file.
+ */
 
 import { stripVTControlCharacters } from 'node:util';
 import { findLineSpans, scanBlocks } from '../../base/blocks';
@@ -306,12 +311,12 @@ export function copyEntryToInput(entry: UntrustedEntry, localIdentity: Pick<Entr
   const provenance = `${origin} #${sequence} (${client.replace(/@.*/, '')}, ${timestamp.slice(0, 10)})`;
 
   // Drop any existing "Copied from" field, which could be forged.
-  const ownText = replaceFields(body, readBodyFields(type, body), ({ key }) =>
+  const textWithoutProvenance = replaceFields(body, readBodyFields(type, body), ({ key }) =>
     key === COPIED_FROM_FIELD ? '' : undefined,
   );
 
   const copiedParts = hasHeadingEntries(type)
-    ? { fields: { [COPIED_FROM_FIELD]: provenance }, body: ownText, isWholeText: true }
+    ? { fields: { [COPIED_FROM_FIELD]: provenance }, body: textWithoutProvenance, isWholeText: true }
     : { fields: {}, body: `${renderField(COPIED_FROM_FIELD, provenance)}\n\n${body}` };
   const input = nestInput(cleanInput({ type, title, ...localIdentity, ...copiedParts }));
   checkInputStructure(input, (field) => field);

@@ -32,8 +32,8 @@ const PLACEHOLDERS: ReadonlySet<string> = new Set(
 );
 
 /**
- * Matches unfilled template text in brackets, such as `[why]`, `<context>` or `{{x}}`. Links and checkboxes don't
- * count.
+ * Matches unfilled template text in brackets, such as `[why]`, `<context>` or `{{x}}`. It doesn't match a link, or a
+ * checkbox with text after it.
  */
 const TEMPLATE_TEXT = /^(?:\[[^[\]]+\]|<[^<>]+>|\{+[^{}]+\}+)$/;
 

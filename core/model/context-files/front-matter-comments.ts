@@ -1,5 +1,8 @@
 /**
  * Removes the comments from front matter. It goes by lines, because front matter is often invalid. Runs in linear time.
+ *
+ * Front matter is the YAML or TOML block at the top of a page. For example, `owner: ada # ask first` becomes
+ * `owner: ada`, while `title: Fix #31` stays as it is.
  */
 
 import { LEADING_COMMENTS, splitFrontMatter } from './front-matter';
@@ -86,6 +89,7 @@ function removeComments(lines: readonly string[], isToml: boolean): string[] {
 function isProse(lines: readonly string[], body: string): boolean {
   const hasName = (line: string): boolean => VALUE_START.exec(line)?.[2] !== undefined;
   const hasSettings = lines.some(hasName);
+  // A sentence is an unindented line that has no name, and isn't a comment, a list item or a bracket.
   const hasSentence = lines.some((line) => /^[^\s#[\]{}-]/.test(line) && !hasName(line));
   if (hasSentence) return !hasSettings || lines.includes('');
 

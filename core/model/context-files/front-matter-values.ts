@@ -13,7 +13,7 @@ const MAX_ALIASES = 100;
 
 /**
  * Whether YAML may be nested too deeply to parse. This overestimates the depth: each level needs a bracket, an
- * indicator such as `- `, or more indentation, so it counts all of those.
+ * indicator such as `- `, or more indentation, so it adds up all of those.
  */
 export function isTooDeep(frontMatter: string): boolean {
   const estimateLineDepth = (line: string): number => line.search(/\S/) + line.split(/[-?:]\s/).length;

@@ -1,6 +1,10 @@
 /**
  * Computes where to insert new entries in a hand-edited file, in one pass. Each insertion is one splice, and all other
  * bytes are preserved (docs/reference/protocol/client-files.md#entry-ids-and-edits).
+ *
+ * A "splice" replaces one span of the text. Decisions and learnings are headings, which are sorted newest first.
+ * Conventions and tasks are list items, which go at the end of their section. Start at `insertEntries`. The end of this
+ * file finds and ticks tasks.
  */
 
 import { type MarkdownBlock, type HeadingBlock, type ItemBlock, getLineNumberAt } from '../../base/blocks';
@@ -90,8 +94,10 @@ const SEPARATOR = '\n\n---\n\n';
  */
 export function closeEntry(type: EntryType, markdown: string, precedingText: string, followingText: string): string {
   const [nextLine = ''] = /^.*/.exec(followingText.trimStart()) ?? [];
-  const mayHaveFooter = hasHeadingEntries(type) && precedingText.trim() !== '' && !/^#{1,2} \[/.test(nextLine);
+  const isAboveEntry = /^#{1,2} \[/.test(nextLine);
+  const mayHaveFooter = hasHeadingEntries(type) && precedingText.trim() !== '' && !isAboveEntry;
   if (!mayHaveFooter || isSeparator(nextLine)) return markdown;
+  // Parse it as a file's last entry, with and without a separator. It needs one only if that makes a difference.
   const readEntry = (text: string): string | undefined => parseContext(type, text).entries.at(-1)?.ownContent;
   const file = `# File\n\n${markdown}`;
   return readEntry(file) === readEntry(`${file}\n\n---`) ? markdown : `${markdown}\n\n---`;
@@ -349,13 +355,13 @@ export function findTask<T extends IdentifiedTask>(tasks: readonly T[], query: s
   );
 }
 
-const CHECKBOX_MARKS: Readonly<Record<TaskState, string>> = { open: ' ', done: 'x', skipped: '-' };
+const CHECKBOX_CHARACTERS: Readonly<Record<TaskState, string>> = { open: ' ', done: 'x', skipped: '-' };
 
 /**
  * Returns the splice that updates a task's checkbox.
  * @param text the file that the task was parsed from
  */
 export function setTaskState(text: string, { span }: ContextEntry, state: TaskState): Splice {
-  const markOffset = text.indexOf('[', span.start) + 1;
-  return { span: { start: markOffset, end: markOffset + 1 }, text: CHECKBOX_MARKS[state] };
+  const stateOffset = text.indexOf('[', span.start) + 1;
+  return { span: { start: stateOffset, end: stateOffset + 1 }, text: CHECKBOX_CHARACTERS[state] };
 }

@@ -7,7 +7,7 @@ import type { EntryInput } from './model';
 
 /**
  * Those versions sorted a text's fields, and copied a decision's title to `**Decision**`. They also merged repeated
- * labels, which changed the meaning, so such an entry doesn't count as the same.
+ * labels, which changed the meaning, so such an entry isn't treated as the same.
  */
 export function toLegacyInput(input: EntryInput): EntryInput {
   const { type, title, body = '', isWholeText } = input;

@@ -21,16 +21,21 @@ export const isFootnote = ({ label }: LinkDefinition): boolean => label.startsWi
 
 const LINE_BREAK = String.raw`[ \t]*(?:\r\n?|\n)[ \t]*`;
 const LINK_TITLE = String.raw`(?:"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|\([^()]*\))`;
+/**
+ * Matches `[spec]: https://example.com "Title"`, and captures the label. The URL and the title may each start a new
+ * line.
+ */
 const LINK_DEFINITION = new RegExp(
   String.raw`\[(?!\^)((?:[^[\]\\]|\\.){1,999})\]:(?:${LINE_BREAK}|[ \t]*)(?:<[^<>\r\n]*>|[^\s<]\S*)` +
     String.raw`(?:(?:${LINE_BREAK}|[ \t]+)${LINK_TITLE})?[ \t]*(?=[\r\n]|$)`,
   'y',
 );
+/** Matches `[^1]: Some text` with its further lines, up to the next definition. It captures `^1`. */
 const FOOTNOTE_DEFINITION = /\[(\^[^\s[\]]{1,999})\]:(?:[^\r\n]|(?:\r\n|\r(?!\n)|\n)(?![ \t]*\[[^[\]\r\n]+\]:))*/y;
 
 /**
- * Returns the text of a paragraph or heading. Headings count, because a `---` directly below a definition turns it into
- * one, although it is meant as a separator.
+ * Returns the text of a paragraph or heading. Headings are included, because a `---` directly below a definition turns
+ * it into one, although it is meant as a separator.
  */
 function getProse(block: MarkdownBlock): Span | undefined {
   if (block.kind === 'heading') return { start: block.textStart, end: block.textEnd };
@@ -82,7 +87,10 @@ export function listPossibleLabels(text: string): ReadonlySet<string> {
   return new Set(matches.map(([, label = '']) => normalizeLabel(label)));
 }
 
-/** Escapes and inline comments are matched too, so that the brackets in them are skipped. */
+/**
+ * Matches `[label]`, `[text][label]` and `[text](`. It captures the text in each pair of brackets, and the parenthesis.
+ * Escapes and inline comments are matched too, so that the brackets in them are skipped.
+ */
 const REFERENCE = /\\.|<!--[^]*?(?:-->|$)|\[((?:[^[\]\\]|\\.){1,999})\](?:\[((?:[^[\]\\]|\\.){0,999})\]|(\())?/g;
 /** Matches the text between a list marker and a checkbox. */
 const BEFORE_CHECKBOX = /[-*+.)] $/;

@@ -51,8 +51,11 @@ export interface EntryTail {
 /** Nothing can be nested below a heading of this level. */
 const MAX_LEVEL = 6;
 
-/** Matches a heading that is meant to start an entry, or a group of entries. */
-const OWN_HEADING = /^(?:\[\d{4}-\d|\d{4}-\d\d?-\d|\[YYYY|group:)/i;
+/**
+ * Matches a heading that is meant to start an entry or a group of entries: `[2027-01…`, `2027-01-04`, the template's
+ * `[YYYY…`, or `Group: …`.
+ */
+const ENTRY_OR_GROUP_HEADING = /^(?:\[\d{4}-\d|\d{4}-\d\d?-\d|\[YYYY|group:)/i;
 
 function startsWithDate(title: string): boolean {
   const date = findDate(title);
@@ -79,7 +82,7 @@ function standsAlone(text: string, heading: HeadingBlock, end: number, outline: 
   const title = getHeadingText(text, heading);
   const firstBlock = outline.blocks[findFirstIndexFrom(outline.blocks, heading.end)];
   return (
-    OWN_HEADING.test(title) ||
+    ENTRY_OR_GROUP_HEADING.test(title) ||
     startsWithDate(title) ||
     isInside(heading.start, outline.managedRegions) ||
     (isIndexSection(title) && firstBlock?.kind === 'item') ||
@@ -99,13 +102,13 @@ interface TextBetweenEntries {
 /** Reads the headings between an entry and the next one, up to a `---` or a heading that starts something else. */
 function readSections(
   text: string,
-  own: EntryHeading,
+  current: EntryHeading,
   next: EntryHeading | undefined,
   outline: Outline,
 ): TextBetweenEntries {
   const limit = next?.heading.start ?? text.length;
-  const headings = filterWithinSpan(outline.headings, { start: own.end, end: limit }).filter(
-    ({ level }) => level <= own.heading.level,
+  const headings = filterWithinSpan(outline.headings, { start: current.end, end: limit }).filter(
+    ({ level }) => level <= current.heading.level,
   );
   const sections: Omit<LooseSection, 'entries'>[] = [];
   for (const [index, heading] of headings.entries()) {
@@ -113,7 +116,7 @@ function readSections(
     const separator = findClosingSeparator(text, range, outline, next === undefined);
 
     // A heading directly above deeper entries, such as `# 2026`, groups them. Joining it would swallow those entries.
-    const groupLevel = separator === undefined ? heading.level : own.heading.level;
+    const groupLevel = separator === undefined ? heading.level : current.heading.level;
     const isGroup = range.end === limit && next !== undefined && next.heading.level > groupLevel;
 
     const title = getHeadingText(text, heading);
@@ -153,21 +156,21 @@ function continuesFields(earlierPositions: readonly number[], entry: ContextEntr
 
 /**
  * Says why the next entry may have been typed as a section.
- * @param isMarked whether the first entry has a date or an ID
+ * @param hasDateOrId whether the first entry has a date or an ID
  */
 function findSplitCause(
   text: string,
-  own: EntryHeading,
+  current: EntryHeading,
   next: EntryHeading,
-  isMarked: boolean,
+  hasDateOrId: boolean,
 ): SplitOffTitle['cause'] {
-  if (next.writtenDate === undefined) return isMarked ? 'fields' : undefined;
+  if (next.writtenDate === undefined) return hasDateOrId ? 'fields' : undefined;
 
-  const ownTitle = getHeadingText(text, own.heading);
+  const currentTitle = getHeadingText(text, current.heading);
   const nextTitle = getHeadingText(text, next.heading);
   // ctx puts an entry's date in brackets, but some files have a style of their own.
   const hasBareDate = (title: string): boolean => startsWithDate(title) && !hasBracketedDate(title);
-  return hasBareDate(nextTitle) && !hasBareDate(ownTitle) ? 'date' : undefined;
+  return hasBareDate(nextTitle) && !hasBareDate(currentTitle) ? 'date' : undefined;
 }
 
 /** Reads what follows the entry at an index. `entries` and `entryHeadings` are in the same order. */
@@ -178,14 +181,15 @@ function readTail(
   index: number,
   outline: Outline,
 ): EntryTail {
-  const own = getAt(entryHeadings, index);
+  const current = getAt(entryHeadings, index);
   const isUndated = (position: number): boolean =>
     position < entries.length && getAt(entryHeadings, position).writtenDate === undefined;
   const entry = getAt(entries, index);
   // If the entry's own heading has neither a date nor an ID, a section can't be told from the next entry.
-  const isMarked = own.writtenDate !== undefined || entry.id !== undefined;
-  const canJoin = isMarked && own.heading.level < MAX_LEVEL;
+  const hasDateOrId = current.writtenDate !== undefined || entry.id !== undefined;
+  const canJoin = hasDateOrId && current.heading.level < MAX_LEVEL;
 
+  // The parser may have cut the entry into several at its sections. Collect those parts.
   const parts = [entry];
   let nextIndex = index + 1;
   while (
@@ -197,13 +201,13 @@ function readTail(
 
   const next = entryHeadings[nextIndex];
   const nextEntry = entries[nextIndex];
-  const { sections, reachesNext, unreadTitle } = readSections(text, own, next, outline);
+  const { sections, reachesNext, unreadTitle } = readSections(text, current, next, outline);
   const firstWithText = sections.find(({ heading, end }) => end > heading.end);
   const findSplitOff = (): EntryTail['splitOff'] => {
     const title = (canJoin ? undefined : firstWithText?.title) ?? unreadTitle;
     if (title !== undefined) return { text: title };
     if (!reachesNext || next === undefined || nextEntry === undefined) return undefined;
-    const cause = findSplitCause(text, own, next, isMarked);
+    const cause = findSplitCause(text, current, next, hasDateOrId);
     return cause && { text: getHeadingText(text, next.heading), cause, entry: nextEntry };
   };
 
@@ -212,8 +216,8 @@ function readTail(
     entries: parts.filter(({ span }) => section.heading.start <= span.start && span.start < section.end),
   });
   return {
-    level: own.heading.level,
-    bodyStart: own.heading.end,
+    level: current.heading.level,
+    bodyStart: current.heading.end,
     sections: canJoin && firstWithText !== undefined ? sections.map(addEntries) : [],
     splitOff: findSplitOff(),
   };
@@ -227,11 +231,11 @@ export function findEntryTails(
 ): ReadonlyMap<ContextEntry, EntryTail> {
   const tails = new Map<ContextEntry, EntryTail>();
   const entryHeadings = hasHeadingEntries(type) ? findEntryHeadings(text, type, outline) : [];
-  for (const [index, own] of entryHeadings.entries()) {
+  for (const [index, current] of entryHeadings.entries()) {
     const entry = entries[index];
     if (entry === undefined) continue;
 
-    const gap = { start: entry.span.end, end: own.end };
+    const gap = { start: entry.span.end, end: current.end };
     const gapBlocks = filterWithinSpan(outline.blocks, gap).filter(isComment);
     const isClosed = subtractBlocks(text, gap, gapBlocks).some((part) => listLines(text, part).some(isSeparator));
     if (isClosed || entry.footer !== undefined) continue;

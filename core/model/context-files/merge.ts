@@ -75,6 +75,7 @@ function pickChangedSide(base: string | undefined, ours: string, theirs: string)
   return ours === base ? theirs : undefined;
 }
 
+/** Matches the start of a task such as `- [x]`, and captures the text before its state, and the state. */
 const CHECKBOX = /^([-*+] +\[)([ xX-])(?=\])/;
 
 /** Merges a task that one side completed while the other side edited its text. */
@@ -133,6 +134,18 @@ function joinPieces(pieces: readonly Piece[], ourPieces: readonly Piece[], type:
     return piece.isEntry ? entryGap : '\n';
   };
   return pieces.map((piece, index) => piece.text + getGapAfter(piece, pieces[index + 1])).join('');
+}
+
+/** Whether the joined text has exactly the entries that its pieces have on their own. */
+function areEntriesIntact(type: EntryType, pieces: readonly Piece[], text: string): boolean {
+  const listEntryTexts = (markdown: string): string[] =>
+    parseContext(type, markdown).entries.map(({ span }) => markdown.slice(span.start, span.end));
+  const expectedEntries = pieces.filter(({ isEntry }) => isEntry).flatMap((piece) => listEntryTexts(piece.text));
+  const mergedEntries = listEntryTexts(text);
+  return (
+    expectedEntries.length === mergedEntries.length &&
+    expectedEntries.every((entryText, index) => entryText === mergedEntries[index])
+  );
 }
 
 /**
@@ -195,13 +208,7 @@ export function mergeContext(
 
   // Joining pieces can change where an entry ends, so check that each one still reads as it did.
   const text = joinPieces(pieces, [...ourPieces.values()], type);
-  const listEntryTexts = (markdown: string): string[] =>
-    parseContext(type, markdown).entries.map(({ span }) => markdown.slice(span.start, span.end));
-  const expectedEntries = pieces.filter(({ isEntry }) => isEntry).flatMap((piece) => listEntryTexts(piece.text));
-  const mergedEntries = listEntryTexts(text);
-  const areEntriesIntact =
-    expectedEntries.length === mergedEntries.length &&
-    expectedEntries.every((entryText, index) => entryText === mergedEntries[index]);
-  if (isClean && !areEntriesIntact) return undefined;
+  const isIntact = areEntriesIntact(type, pieces, text);
+  if (isClean && !isIntact) return undefined;
   return { text: versions.ours.includes('\r\n') ? text.replaceAll('\n', '\r\n') : text, isClean };
 }

@@ -42,19 +42,19 @@ export function getBodyIndent(type: EntryType, text: string, { span }: ContextEn
 export function setMetadataFields(text: string, entry: ContextEntry, metadata: MetadataFields): Splice[] {
   const { type, span } = entry;
   const indent = getBodyIndent(type, text, entry);
-  const ownText = text.slice(span.start, span.end);
+  const fileText = text.slice(span.start, span.end);
 
   // Readers get a list item without its indentation. Moving that to the end of each line keeps the lines' offsets.
   const indentedLine = new RegExp(String.raw`^( {0,3}\t| {0,${indent.length}})(.*)`, 'gm');
-  const readerText = indent === '' ? ownText : ownText.replaceAll(indentedLine, '$2$1');
+  const dedentedText = indent === '' ? fileText : fileText.replaceAll(indentedLine, '$2$1');
   const title = { start: 0, end: entry.titleSpan.end - span.start };
-  const { spans, comments } = findLiteralText(ownText);
-  const entryText = readEntryText(readerText, { spans: [title, ...spans], comments });
+  const { spans, comments } = findLiteralText(fileText);
+  const entryText = readEntryText(dedentedText, { spans: [title, ...spans], comments });
 
   const splices: Splice[] = [];
   for (const [key, value] of Object.entries(metadata) as [MetadataFieldName, string][]) {
     const change = planFieldChange(entryText, key, value, indent);
-    const oldValue = removeLabel(ownText.slice(change.span.start, change.span.end)).replace(/^[ \t]+/, '');
+    const oldValue = removeLabel(fileText.slice(change.span.start, change.span.end)).replace(/^[ \t]+/, '');
     // A status of several lines is a history, which stays below the new one.
     const keepsHistory = key === 'status' && value !== '' && /[\r\n]/.test(oldValue.trim());
     const history = keepsHistory ? `\n\n${indent}${oldValue}` : '';

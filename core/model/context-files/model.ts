@@ -25,7 +25,7 @@ export interface ContextEntry {
   readonly tags: readonly string[];
   /** The normalized content for sharing (docs/reference/protocol/entries.md#content). */
   readonly content: string;
-  /** The content without the link definitions from elsewhere in the file. */
+  /** Only the entry's own text, which is `content` without the link definitions from elsewhere in the file. */
   readonly ownContent: string;
   /**
    * The content as earlier versions read it: with the titles in references and, like 0.4.0, with all text up to the next

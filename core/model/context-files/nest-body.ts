@@ -1,4 +1,8 @@
-/** Fits ordinary Markdown below an entry's heading, so that none of it ends the entry. */
+/**
+ * Fits ordinary Markdown below an entry's heading, so that none of it ends the entry.
+ *
+ * For example, a `## Rollout` in a new decision's text would end that decision, so it becomes `### Rollout`.
+ */
 
 import { findLineSpans, type HeadingBlock } from '../../base/blocks';
 import { HubError } from '../../base/errors';

@@ -14,8 +14,9 @@ import type { ContextSection } from './model';
 
 export interface Outline {
   readonly blocks: readonly MarkdownBlock[];
-  /** Top-level `#` headings. Underlined headings count as text, because `---` separates entries. */
+  /** Top-level `#` headings. Underlined headings are treated as text, because `---` separates entries. */
   readonly headings: readonly HeadingBlock[];
+  /** Code blocks and HTML, including comments. Nothing in them is a heading or a list item. */
   readonly opaqueBlocks: readonly OpaqueBlock[];
   /** Regions that other tools write between `<!-- NAME:START -->` and `<!-- NAME:END -->`, such as an index. */
   readonly managedRegions: readonly Span[];

@@ -1,4 +1,9 @@
-/** Parses a `.context` file into entries and sections, with offsets. Never fails: unrecognized content is ignored. */
+/**
+ * Parses a `.context` file into entries and sections, with offsets. Never fails: unrecognized content is ignored.
+ *
+ * Decisions and learnings are "heading entries", which start with `## [date] Title`. Conventions and tasks are "item
+ * entries", which are top-level list items. A "span" is a range of offsets in the file's text.
+ */
 
 import {
   type MarkdownBlock,
@@ -139,6 +144,7 @@ export function findHeadingEntryId(
 function removeIdLine(text: string, { start, end }: Span, idComment: IdComment | undefined): string {
   if (idComment === undefined || idComment.span.start < start || idComment.span.start >= end)
     return text.slice(start, end);
+  // Drop the comment's line ending, and the blank line after it if there is one.
   const textAfterId = text.slice(idComment.span.end, end).replace(/^(?:\r\n?|\n)(?:[ \t]*(?:\r\n?|\n))?/, '');
   return text.slice(start, idComment.span.start) + textAfterId;
 }
@@ -199,9 +205,9 @@ function parseHeadingEntry(
 
 const CHECKBOX = /^\[([ \u00A0xX-])\](?:[ \t\u00A0]+|$)/;
 
-function toTaskState(checkboxMark: string): TaskState {
-  if (checkboxMark.trim() === '') return 'open';
-  return checkboxMark === '-' ? 'skipped' : 'done';
+function toTaskState(stateCharacter: string): TaskState {
+  if (stateCharacter.trim() === '') return 'open';
+  return stateCharacter === '-' ? 'skipped' : 'done';
 }
 
 /** Finds the first ID comment at the end of a line in a list item, ignoring comments inside code. */
@@ -259,8 +265,8 @@ function parseItemEntry(
 ): ContextEntry | undefined {
   const { end, contentStart, indent } = item;
   const isTask = type === 'task';
-  const [checkbox = '', checkboxMark] = isTask ? (CHECKBOX.exec(text.slice(contentStart, end)) ?? []) : [];
-  if (isTask && checkboxMark === undefined) return undefined;
+  const [checkbox = '', stateCharacter] = isTask ? (CHECKBOX.exec(text.slice(contentStart, end)) ?? []) : [];
+  if (isTask && stateCharacter === undefined) return undefined;
 
   const textStart = contentStart + checkbox.length;
   const [firstBlock] = innerBlocks;
@@ -296,7 +302,7 @@ function parseItemEntry(
     titleSpan,
     fields: [],
     section,
-    state: checkboxMark === undefined ? undefined : toTaskState(checkboxMark),
+    state: stateCharacter === undefined ? undefined : toTaskState(stateCharacter),
     tags,
     ...readContents(text, title, bounds, bodySpan, readBody),
   };

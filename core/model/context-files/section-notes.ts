@@ -1,4 +1,7 @@
-/** The wording about sections that follow an entry, for the CLI, agents and the editor. */
+/**
+ * Formats the messages about "left-out sections", for the CLI, agents and the editor. Such a section was typed into an
+ * entry, but its heading ends that entry. See `loose-sections.ts`.
+ */
 
 import { toSingleLine } from '../entry/untrusted-text';
 

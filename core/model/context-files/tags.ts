@@ -39,7 +39,7 @@ function splitWords(line: string): Word[] {
 }
 
 /**
- * Selects the words that are tags. A `#name` without a value counts as a tag only at the start or end of a line, and is
+ * Selects the words that are tags. A `#name` without a value is a tag only at the start or end of a line, and is
  * treated as prose anywhere else.
  */
 function selectTagWords(words: readonly Word[]): ReadonlySet<Word> {
