@@ -20,10 +20,13 @@ const MAX_PAGES = 200;
 /** GitHub responds with 451 for a repository that it has taken down. */
 const MISSING_STATUSES: readonly number[] = [404, 410, 451];
 
+/** Stands in for an HTTP status if the request failed without a response. */
+const NO_RESPONSE = 0;
+
 type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
 
 interface ApiResponse {
-  /** 0 if there was no response. */
+  /** {@link NO_RESPONSE} if there was none. */
   readonly status: number;
   readonly headers: Headers;
   readonly text: string;
@@ -56,7 +59,7 @@ function isRateLimited({ status, headers, text }: ApiResponse): boolean {
   );
 }
 
-const isServerFailure = ({ status }: ApiResponse): boolean => status === 0 || status >= 500;
+const isServerFailure = ({ status }: ApiResponse): boolean => status === NO_RESPONSE || status >= 500;
 
 /** Returns how long the server asks us to wait. Uses the server's clock, because the runner's may differ. */
 function getRateLimitDelayMs({ headers }: ApiResponse): number {
@@ -108,7 +111,7 @@ export class ApiClient {
     await this.send(method, path, body);
   }
 
-  /** Yields each page, with the number of all items if the host states it. */
+  /** Yields each page, with the number of all items. That is NaN if the host doesn't state it. */
   async *listPages<T>(path: string, schema: z.ZodType<T>): AsyncGenerator<{ items: T[]; total: number }, void> {
     for (let page = 1; page <= MAX_PAGES; page++) {
       const response = await this.getPage(path, page);
@@ -167,8 +170,8 @@ export class ApiClient {
       const delayMs = getRetryDelayMs(method, response, attempt);
       if (delayMs === undefined || delayMs > MAX_DELAY_MS || attempt === MAX_ATTEMPTS) {
         const code = getErrorCode(response);
-        const statusNote = response.status === 0 ? '' : ` with status ${response.status}`;
-        const message = `${method} ${url} failed${statusNote}: ${toSingleLine(this.hideToken(response.text), 300)}`;
+        const statusText = response.status === NO_RESPONSE ? '' : ` with status ${response.status}`;
+        const message = `${method} ${url} failed${statusText}: ${toSingleLine(this.hideToken(response.text), 300)}`;
         if (code === 'rate_limited') {
           const retryAfterMs = getRateLimitDelayMs(response);
           const minutes = Math.max(1, Math.ceil(retryAfterMs / 60_000));
@@ -204,7 +207,7 @@ export class ApiClient {
       signal.throwIfAborted();
       const cause = error instanceof Error ? (error.cause ?? error) : error;
       return {
-        status: 0,
+        status: NO_RESPONSE,
         headers: new Headers(),
         text: getErrorMessage(cause),
         ...(hasUnknownCa(error) && { advice: UNKNOWN_CA_ADVICE }),

@@ -64,10 +64,10 @@ export function selectScopes(
 ): string {
   const { scopes_supported: supportedScopes } = provider.serverMetadata();
   // Some providers, such as Google, reject scopes that they don't know. Others have a scope for each claim.
-  const knownScopes = optionalScopes.filter(
+  const listedScopes = optionalScopes.filter(
     (scope) => Array.isArray(supportedScopes) && supportedScopes.includes(scope),
   );
-  return [...new Set(['openid', 'profile', 'email', ...knownScopes, ...extraScopes])].join(' ');
+  return [...new Set(['openid', 'profile', 'email', ...listedScopes, ...extraScopes])].join(' ');
 }
 
 /**

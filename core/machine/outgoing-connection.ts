@@ -129,8 +129,8 @@ interface ConnectionOptions {
   /** By default, the direct route is tried first, because a proxy is often set even if it can't reach a nearby server. */
   readonly alwaysUsesProxy?: boolean;
   /**
-   * Starts TLS and verifies the server. A route counts only after that, because a firewall may accept a connection and
-   * then block it. Without a handshake, a proxy isn't asked for a tunnel, and expects plain HTTP requests.
+   * Starts TLS and verifies the server. A route is chosen only after that, because a firewall may accept a connection
+   * and then block it. Without a handshake, a proxy isn't asked for a tunnel, and expects plain HTTP requests.
    */
   readonly handshake?: ((socket: net.Socket, signal: AbortSignal) => Promise<net.Socket>) | undefined;
   readonly signal: AbortSignal;

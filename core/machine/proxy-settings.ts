@@ -45,7 +45,8 @@ export function setEditorProxy(settings: Partial<Record<'proxy' | 'noProxy' | 'p
 export const getEditorProxyVariables = (): Readonly<Record<string, string>> => editorVariables ?? {};
 
 /**
- * Reads a setting from VS Code, or else from the variable in uppercase or lowercase. An empty value counts as unset.
+ * Reads a setting from VS Code, or else from the variable in uppercase or lowercase. An empty value is treated as
+ * unset.
  */
 const readProxyVariable = (env: Env, name: string): string =>
   [editorVariables?.[name], env[name], env[name.toLowerCase()]].find((value) => (value ?? '').trim() !== '') ?? '';
@@ -57,6 +58,7 @@ const readProxyVariable = (env: Env, name: string): string =>
 function matchesNoProxy({ host, port }: HubAddress, noProxyList: string): boolean {
   return noProxyList.split(/[\s,]+/).some((pattern) => {
     if (pattern === '*') return true;
+    // Split off a port, as in `example.com:8443` or `[::1]:8443`.
     const [, name = pattern, patternPort] = /^(\[.*\]|[^:]*):(\d+)$/.exec(pattern) ?? [];
     if (name === '' || (patternPort !== undefined && Number(patternPort) !== port)) return false;
     if (net.isIP(host) !== 0 && name.includes('/')) return isInRange(host, name);

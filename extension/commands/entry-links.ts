@@ -102,7 +102,12 @@ export async function openSentLink(app: App, uri: vscode.Uri): Promise<void> {
   const syncProblem = await vscode.window.withProgress(
     { location: vscode.ProgressLocation.Window, title: 'Opening entry' },
     () =>
-      catchUp(paths.root, { env, isReader: true, signal: AbortSignal.timeout(SYNC_TIMEOUT_MS), log: () => undefined })
+      catchUp(paths.root, {
+        env,
+        isReceiveOnly: true,
+        signal: AbortSignal.timeout(SYNC_TIMEOUT_MS),
+        log: () => undefined,
+      })
         .then(() => undefined)
         .catch(getErrorMessage),
   );

@@ -66,9 +66,10 @@ export class ActiveConnection {
    * `unknown`. The last answer is then kept, so that an outage doesn't turn a branch's drafts into current versions.
    */
   async saveDraftSupport({ hello }: HubSession): Promise<void> {
-    const drafts = hello.drafts === 'supported' || undefined;
+    // The connection file has each of these two fields only while it is true.
+    const drafts = hello.drafts === 'supported' ? true : undefined;
     if (hello.drafts !== 'unknown' && this.value?.drafts !== drafts) await this.save({ drafts });
-    const mirrored = hello.mirrored === true || undefined;
+    const mirrored = hello.mirrored === true ? true : undefined;
     if (this.value?.mirrored !== mirrored) await this.save({ mirrored });
   }
 
@@ -82,10 +83,10 @@ export class ActiveConnection {
     const { value: connection } = this;
     const { project, sharing: previousUsers } = connection;
 
-    const listNewPeople = (knownUsers: readonly string[]): string[] => {
-      const knownPeople = new Set(knownUsers.map(getPersonName));
+    const listNewPeople = (earlierUsers: readonly string[]): string[] => {
+      const earlierPeople = new Set(earlierUsers.map(getPersonName));
       const people = new Set(filterOtherUsers(users, connection).map(getPersonName));
-      return [...people].filter((name) => !knownPeople.has(name));
+      return [...people].filter((name) => !earlierPeople.has(name));
     };
     if (previousUsers !== undefined && listNewPeople(previousUsers).length === 0) return undefined;
 

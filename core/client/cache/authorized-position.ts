@@ -1,6 +1,9 @@
 /**
  * Records how far a project's token was allowed to read a cache that other projects also fill. If the token stops
  * working, the project keeps the entries up to there.
+ *
+ * The position is saved with the cache's "epoch", an ID that changes on each full resync, because a position from
+ * before a resync no longer applies.
  */
 
 import fs from 'node:fs';

@@ -38,7 +38,7 @@ export async function pruneCaches(env: Env, currentConnection?: Connection): Pro
     .concat(currentConnection ?? []);
   const usedFileNames = new Set(connections.map((connection) => path.basename(getCachePath(env, connection))));
 
-  // A rollback journal can outlive its database.
+  // A rollback journal can outlive its database, so `<hash>.db-journal` also stands for `<hash>.db`.
   const databaseNames = listDirectory(ctxHome(env, 'received'))
     .map((name) => /^\w{16}\.db(?=$|-journal$)/.exec(name)?.[0])
     .filter((name) => name !== undefined);

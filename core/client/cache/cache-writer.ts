@@ -2,6 +2,11 @@
  * Applies batches from the hub: stores entries in the local cache, records this project's entries in the ledger,
  * updates the journal and the Markdown export, and notifies the listener. Steps run one at a time, in order. Each
  * destination has its own cursor and skips entries that it already has.
+ *
+ * `sync-session.ts` passes it the batches. The "ledger" lists this project's versions that are on the hub. The
+ * "journal" is an optional file with a copy of every entry. A "mark" is a log line that redacts, hides, unhides or
+ * flags entries. A project whose token is rejected is "frozen": it keeps a private copy of the cache, which gets no
+ * more entries.
  */
 
 import { DAY_MS, pluralize } from '../../base/units';
@@ -229,7 +234,7 @@ export class CacheWriter {
     if (journal !== undefined && accessKey(journal.access) !== accessKey(access)) await journal.reset(access);
     if (accessKey(connection.access) !== accessKey(access)) {
       const hadSynced = this.progress?.cursor !== undefined;
-      // The cache may hold entries that this client can no longer read.
+      // The cache may contain entries that this client can no longer read.
       await releaseCache(env, this.cache);
       this.cache = createProjectCache(env, { ...connection, access }, log);
       await this.beginResync({ shouldNotify: hadSynced });
@@ -250,7 +255,10 @@ export class CacheWriter {
     this.exporter.schedule(isExportCurrent ? [] : ENTRY_TYPES);
   }
 
-  /** Records which projects are archived and which files are held, so that their entries are labeled offline too. */
+  /**
+   * Records which projects are archived and which files have a merged change that the mirror holds back, so that their
+   * entries are labeled offline too.
+   */
   async applyMirrorLabels(changes: MirrorLabels): Promise<void> {
     await this.cache.entries.saveMirrorLabels(changes);
     if (this.progress === undefined || hasMirrorLabels(this.progress, changes)) return;

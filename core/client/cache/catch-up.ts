@@ -13,7 +13,7 @@ import { SyncConnector, type SyncOptions } from './sync-connector';
 const SYNC_TIMEOUT_MS = 60_000;
 const TOTAL_TIMEOUT_FACTOR = 4;
 
-interface CatchUpOptions extends Pick<SyncOptions, 'env' | 'log' | 'isReader' | 'onShared'> {
+interface CatchUpOptions extends Pick<SyncOptions, 'env' | 'log' | 'isReceiveOnly' | 'onShared'> {
   readonly signal: AbortSignal;
   readonly onProgress?: ((snapshot: SyncSnapshot) => void) | undefined;
   /** How long to wait for the closing handshake. */
@@ -61,7 +61,8 @@ export async function catchUp(projectDir: string, options: CatchUpOptions): Prom
     },
     onChange: (snapshot) => {
       onProgress?.(snapshot);
-      if (snapshot.phase === 'live' && (options.isReader === true || isSendingFinished(snapshot))) finish(snapshot);
+      if (snapshot.phase === 'live' && (options.isReceiveOnly === true || isSendingFinished(snapshot)))
+        finish(snapshot);
     },
   });
 
@@ -117,7 +118,7 @@ export async function attemptSync(
       signal: signal === undefined ? timeoutController.signal : AbortSignal.any([timeoutController.signal, signal]),
       log,
       onProgress,
-      isReader: isReceiveOnly,
+      isReceiveOnly,
       closeGraceMs: 0,
     });
   } catch (error) {

@@ -34,7 +34,7 @@ type LinePredicate = (line: string) => boolean;
 
 interface StoredText {
   readonly id?: unknown;
-  /** The outbox and the ledger omit this field, because they hold only local entries. */
+  /** The outbox and the ledger omit this field, because they contain only local entries. */
   readonly origin?: unknown;
   readonly content?: unknown;
 }
@@ -173,8 +173,8 @@ export async function eraseRetracted(
 }
 
 /**
- * Applies a database's retractions to the user's other files, including retractions received by an earlier version of
- * ctx.
+ * Runs a "sweep": applies a database's retractions to the user's other files, including retractions received by an
+ * earlier version of ctx.
  */
 export async function sweepRetractions(
   folder: HubFolder,
@@ -193,7 +193,7 @@ export async function sweepRetractions(
   if (progress.swept === retractions.length) return;
   const failures = await eraseRetracted(folder.env, connection, retractions);
   for (const failure of failures) log(`Retracted text may remain in ${failure.path}: ${failure.reason}`);
-  if (failures.length === 0) await entries.markSwept(progress.epoch, retractions.length);
+  if (failures.length === 0) await entries.saveSweptCount(progress.epoch, retractions.length);
 }
 
 /** Whether a journal contains a retracted entry. Streams the file, because a journal is as large as the hub's log. */

@@ -2,6 +2,9 @@
  * Migrates the legacy mirror. Versions up to 0.1 stored received entries in each project's folder, as JSON Lines files
  * with a signed record of their lengths and hashes. These files are imported once, so that the entries don't have to be
  * downloaded again.
+ *
+ * This "mirror" was a project's copy of the hub's entries. It has nothing to do with a hub's mirror of a Git
+ * repository.
  */
 
 import fs from 'node:fs';
@@ -18,12 +21,12 @@ import { isValidEntry } from '../../model/sync/validate-incoming';
 import type { Connection } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
 
-interface FileRecord {
+interface FileChecksum {
   readonly bytes: number;
   readonly sha256: string;
 }
 
-type FileRecordsByType = Readonly<Partial<Record<EntryType, FileRecord>>>;
+type ChecksumsByType = Readonly<Partial<Record<EntryType, FileChecksum>>>;
 
 interface MirrorState {
   readonly hub_id: string;
@@ -36,14 +39,14 @@ interface MirrorState {
   readonly since?: string;
   readonly shown?: number;
   readonly flags?: EntryFlags;
-  readonly files: FileRecordsByType;
+  readonly files: ChecksumsByType;
   /** The expected file records after the update in progress. After a crash, a file may already match its new record. */
-  readonly next?: FileRecordsByType;
-  readonly archive: Readonly<Record<string, FileRecord>>;
+  readonly next?: ChecksumsByType;
+  readonly archive: Readonly<Record<string, FileChecksum>>;
 }
 
 /** Reads a file's entries, if its content matches one of the signed records. Returns undefined otherwise. */
-async function readVerifiedEntries(file: string, type: EntryType, records: readonly (FileRecord | undefined)[]) {
+async function readVerifiedEntries(file: string, type: EntryType, records: readonly (FileChecksum | undefined)[]) {
   const content = (await readRegularFile(file).catch(() => undefined))?.bytes ?? Buffer.alloc(0);
   const record = records.find((candidate) => candidate?.sha256 === sha256Hex(content.subarray(0, candidate?.bytes)));
   if (record === undefined) return undefined;
@@ -57,7 +60,7 @@ async function readAllEntries(dir: string, state: MirrorState): Promise<readonly
   for (const type of ENTRY_TYPES) {
     const files = Object.entries(state.archive)
       .filter(([name]) => name.startsWith(`${type}s-`))
-      .map(([name, record]): [string, (FileRecord | undefined)[]] => [path.join('archive', name), [record]]);
+      .map(([name, record]): [string, (FileChecksum | undefined)[]] => [path.join('archive', name), [record]]);
     if (state.files[type] !== undefined) files.push([`${type}s.jsonl`, [state.files[type], state.next?.[type]]]);
     for (const [name, records] of files) {
       const entries = await readVerifiedEntries(path.join(dir, name), type, records);

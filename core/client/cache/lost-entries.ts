@@ -1,4 +1,9 @@
-/** Detects that a hub has lost entries that it had acknowledged, which happens when it is restored from a backup. */
+/**
+ * Detects that a hub has lost entries that it had acknowledged, which happens when it is restored from a backup.
+ *
+ * `sync-session.ts` calls this at the start of each session. The "ledger" is this folder's list of what the hub has
+ * acknowledged. A "gap" is a range of sequence numbers that a repair of the hub's log has dropped.
+ */
 
 import { HubError, onHubError } from '../../base/errors';
 import type { Outbox } from '../outbox/outbox';

@@ -1,6 +1,9 @@
 /**
  * Exports recent entries from other projects to files for users, agents and other tools. ctx itself never loads entries
  * from these files.
+ *
+ * The files are in `.context/hub/received/`, with a Markdown file and a JSON Lines file for each entry type. The file
+ * `copied-to` has the export's state in three lines: its position, a fingerprint of the files, and what they contain.
  */
 
 import fs from 'node:fs';

@@ -45,8 +45,8 @@ async function isUnchanged({ hub_addr, trust, token }: Connection, etag: string,
 }
 
 /**
- * Loads the record of the last sync. Call this before opening a session, so that the next check detects changes made
- * during the session.
+ * Loads what was saved about the last sync. Call this before opening a session, so that the next check detects changes
+ * made during the session.
  */
 export async function loadLastSync(
   folder: HubFolder,

@@ -66,7 +66,7 @@ export function getBackoffPath(env: Env, connection: Connection): string {
 }
 
 /**
- * Part of the records that let a command skip its own session. Versions before 0.12.0 share the cache, but don't store
+ * Part of the hashes that let a command skip its own session. Versions before 0.12.0 share the cache, but don't store
  * notes, so this version can't rely on their sessions.
  */
 export const SESSION_FORMAT = 4;
@@ -130,7 +130,8 @@ export async function findProjectCache(paths: ProjectPaths, env: Env, onWarning:
 /** Returns the project names that this folder has used on the hub, starting with the current one. */
 function listProjectNames({ dir }: HubFolder, { hub_id, project }: Connection): readonly string[] {
   const files = fs.existsSync(dir) ? fs.readdirSync(dir) : [];
-  // Put a marker in place of the project's name, to get the text before and after it.
+  // Each previous name has left an archived ledger. Put a newline in place of the project's name, to get the text
+  // before and after it.
   const [prefix, suffix] = getArchivedLedgerName({ hub_id, project: '\n' }).split('\n') as [string, string];
   const archivedLedgers = files.filter((name) => name.startsWith(prefix) && name.endsWith(suffix));
   return [...new Set([project, ...archivedLedgers.map((name) => name.slice(prefix.length, -suffix.length))])];
@@ -141,7 +142,8 @@ function listProjectNames({ dir }: HubFolder, { hub_id, project }: Connection): 
  * same project name, and a repository may have been renamed. An entry is local if it is or was in the project's files,
  * or was sent from its folder. All other entries, such as those from a teammate's branch, are shown as received.
  * @param afterSequence only classify entries after this sequence number, such as a batch that just arrived
- * @param findsUnfiled whether to set `unfiledSequences`, which may need Git
+ * @param findsUnfiled whether to set `unfiledSequences`: the entries that this folder has sent, but that neither its
+ * files nor its branch's commits have. Finding them may need Git.
  */
 export async function buildCacheView(
   folder: HubFolder,

@@ -1,6 +1,9 @@
 /**
  * Stores what this user has read, in one file per hub (docs/reference/protocol/client-files.md#read-marks). All
  * projects, editor windows and terminals share the file, so an entry that was read in one place is read everywhere.
+ *
+ * A "read mark" says that all entries up to the sequence number `upTo` are read, and lists the later ones that are read
+ * too in `beyond`. "Mark" always means that here, and never a mark in the hub's log.
  */
 
 import fs from 'node:fs';
@@ -53,7 +56,7 @@ function isReadMark(value: unknown): value is StoredReadMark {
 }
 
 /**
- * A corrupt file counts as missing.
+ * Reads all marks. A corrupt file is treated as missing.
  * @returns `undefined` if a newer version wrote the file
  */
 async function readMarks(file: string): Promise<MarksByView | undefined> {
@@ -74,7 +77,7 @@ async function editMarks(file: string, edit: (marks: MarksByView) => Promise<Mar
   });
 }
 
-/** Counts everything that a hub has so far as read, unless this user has used the hub before. */
+/** Treats everything that a hub has so far as read, unless this user has used the hub before. */
 export async function startReadMarks(
   env: Env,
   { hub, head, time }: Pick<Hello, 'hub' | 'head' | 'time'>,

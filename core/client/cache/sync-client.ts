@@ -195,9 +195,9 @@ export class SyncClient {
   }
 
   private sendFromWorktrees(): void {
-    const { log, isReader } = this.options;
+    const { log, isReceiveOnly } = this.options;
     const { signal } = this.attemptController;
-    if (isReader === true) return;
+    if (isReceiveOnly === true) return;
     this.worktreeQueue
       .run(() => sendWorktreeOutboxes(this.connector.folder, { signal, log }))
       .catch((error: unknown) => {

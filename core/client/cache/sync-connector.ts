@@ -35,7 +35,7 @@ export interface SyncOptions extends CacheListener {
   readonly onRenewalFailed?: ((failure: HubError) => void) | undefined;
   readonly onShared?: ((outcome: BatchOutcome) => void) | undefined;
   /** If true, the client only receives entries and never sends queued ones. */
-  readonly isReader?: boolean | undefined;
+  readonly isReceiveOnly?: boolean | undefined;
   readonly random?: Random | undefined;
 }
 
@@ -182,8 +182,8 @@ export class SyncConnector {
     signal: AbortSignal,
   ): Promise<HubError | 'reconnect now'> {
     const { connection, status, outbox, sender } = this;
-    const { log, onSharing = log, isReader } = this.options;
-    const shouldSend = isReader !== true;
+    const { log, onSharing = log, isReceiveOnly } = this.options;
+    const shouldSend = isReceiveOnly !== true;
     const syncSession = new SyncSession(session, {
       connection,
       status,

@@ -13,13 +13,13 @@ export interface AlternativeTerms {
 }
 
 /**
- * Finds the indexed terms that are shorter or longer forms of a word, and other spellings unless the word `isKnown`.
- * Call `lookUpTerms` first, which creates the table of terms.
+ * Finds the indexed terms that are shorter or longer forms of a word, and other spellings unless the word itself
+ * `hasMatches`. Call `lookUpTerms` first, which creates the table of terms.
  * @returns `undefined` if the index has no such terms
  */
-export function lookUpAlternatives(sql: Sqlite, word: QueryWord, isKnown: boolean): AlternativeTerms | undefined {
+export function lookUpAlternatives(sql: Sqlite, word: QueryWord, hasMatches: boolean): AlternativeTerms | undefined {
   const terms = new Set(listShorterTerms(word));
-  if (!isKnown) for (const term of listRespelledTerms(word)) terms.add(term);
+  if (!hasMatches) for (const term of listRespelledTerms(word)) terms.add(term);
   terms.delete(word.term);
   const otherRows = sql.all(
     'select term, doc from json_each(?) cross join terms on term = value',

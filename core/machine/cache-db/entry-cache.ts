@@ -2,6 +2,13 @@
  * The local cache of entries received from a hub. Projects with the same access share one file, and any number of
  * processes can write to that file. The cache can always be rebuilt from the hub, so a corrupt file only requires a
  * resync.
+ *
+ * `schema.ts` describes the tables. Some terms:
+ *
+ * - A "mark" is a line in the hub's log that redacts, hides, unhides (`shown`) or flags entries.
+ * - A "note" is a flag on an entry, or the answer that clears it.
+ * - The "export" is the Markdown copy of recent entries in a project's folder.
+ * - A "legacy mirror" is the copy of the hub's entries that ctx 0.1 kept in each project.
  */
 
 import fs from 'node:fs';
@@ -18,7 +25,7 @@ import type { SequencedMark } from '../../model/sync/validate-incoming';
 import { Database } from '../database/database';
 import type { Sqlite } from '../database/sqlite';
 import { hasMarkAfter, saveMarkPosition, selectFlags } from './flag-queries';
-import { addToIndex, markStatusChecked, removeFromIndex, updateIndex, updateIndexUnlessReadOnly } from './index-writer';
+import { addToIndex, addCheckedStatus, removeFromIndex, updateIndex, updateIndexUnlessReadOnly } from './index-writer';
 import {
   applyNoteBatch,
   deleteVersionNotes,
@@ -63,6 +70,7 @@ export interface SyncProgress {
   readonly held?: HeldFiles | undefined;
 }
 
+/** What a hub's mirrors report about projects and entries, apart from the log. Readers see it as labels on entries. */
 export type MirrorLabels = Pick<SyncProgress, 'archived' | 'held'>;
 
 /** Whether the cache has only the entries that it copied from the previous subscription, and hasn't synced yet. */
@@ -156,7 +164,7 @@ const UPDATE_TOTALS = 'update totals set entries = entries + ?, length = length 
 
 /**
  * Gives a new version its predecessor's timestamp, because readers want to know when a decision was made, not when it
- * was edited. A version with a different title counts as a new decision.
+ * was edited. A version with a different title is treated as a new decision.
  */
 function withOriginalTimestamp(sql: Sqlite, entry: StoredEntry): StoredEntry {
   const { origin, supersedes } = entry;
@@ -190,7 +198,7 @@ function insertEntry(sql: Sqlite, receivedEntry: StoredEntry): boolean {
   sql.run(UPDATE_TOTALS, 1, entry.content.length);
   sql.run('insert into copied values (?, ?, ?, ?)', type, sequence, origin, Math.ceil(line.length / SLOT_LENGTH));
   addToIndex(sql, entry);
-  markStatusChecked(sql, sequence);
+  addCheckedStatus(sql, sequence);
   return true;
 }
 
@@ -246,6 +254,7 @@ function removeEntry(sql: Sqlite, origin: string, id: string): boolean {
 
 /** Recomputes version links after a removal, which can make an older version the newest again. */
 function relinkVersions(sql: Sqlite, origin: string): void {
+  // In both queries, `> ''` selects the rows in which the column is set.
   const versionRows = sql.all(
     'select id, supersedes from entries where origin = ? and supersedes > ? order by sequence',
     origin,
@@ -298,6 +307,15 @@ function applyMark(sql: Sqlite, sequencedMark: SequencedMark): void {
   }
   if (kind === 'redacted')
     sql.run('insert into taken_back values (?, ?, ?)', origin, sequencedMark.at, JSON.stringify(ids));
+}
+
+/** Finishes removing the entries that a batch has redacted or hidden. Call this after storing the batch's notes. */
+function cleanUpAfterRemovals(sql: Sqlite, appliedMarks: readonly SequencedMark[]): void {
+  // A version that was hidden in this batch was deleted before its notes were stored.
+  for (const { kind, origin, ids } of appliedMarks) if (kind === 'hidden') deleteVersionNotes(sql, origin, ids);
+
+  const removals = appliedMarks.filter(({ kind }) => kind === 'redacted' || kind === 'hidden');
+  for (const origin of new Set(removals.map((removal) => removal.origin))) relinkVersions(sql, origin);
 }
 
 export type Retraction = Pick<SequencedMark, 'origin' | 'ids' | 'at'>;
@@ -438,10 +456,7 @@ export class EntryCache {
       const appliedMarks = newMarks.filter(({ kind, sequence }) => kind !== 'hidden' || sequence > lastUnhideSequence);
       for (const appliedMark of appliedMarks) applyMark(sql, appliedMark);
       applyNoteBatch(sql, progress.epoch, { afterSequence, marks, cursor });
-      // A version that was hidden in this batch was deleted before its notes were stored.
-      for (const { kind, origin, ids } of appliedMarks) if (kind === 'hidden') deleteVersionNotes(sql, origin, ids);
-      const removals = appliedMarks.filter(({ kind }) => kind === 'redacted' || kind === 'hidden');
-      for (const origin of new Set(removals.map((removal) => removal.origin))) relinkVersions(sql, origin);
+      cleanUpAfterRemovals(sql, appliedMarks);
 
       this.countTerms(sql, entries.length);
       saveProgress(sql, { ...progress, cursor, at: new Date().toISOString() });
@@ -610,7 +625,7 @@ export class EntryCache {
   }
 
   /** Sets {@link SyncProgress.swept}, unless the database was emptied since `epoch`. */
-  markSwept(epoch: string, sweptCount: number): Promise<void> {
+  saveSweptCount(epoch: string, sweptCount: number): Promise<void> {
     return this.write((sql) => {
       const progress = selectSyncProgress(sql);
       if (progress?.epoch === epoch) saveProgress(sql, { ...progress, swept: sweptCount });

@@ -62,7 +62,10 @@ export interface EntryHistory extends Pick<Lifecycle, 'shown' | 'versions'> {
   readonly entry: ReceivedView;
   readonly newest: StoredEntry;
   readonly changes: VersionHistory;
-  /** The text that counts of the first entry that the `Replaces` field names, whether or not that has taken effect. */
+  /**
+   * The version that readers are shown of the first entry in the `Replaces` field, even if the replacement hasn't taken
+   * effect.
+   */
   readonly predecessor: Version | undefined;
 }
 
@@ -222,6 +225,7 @@ export class EntryReader {
     if (flag === undefined) return notes;
     const isFlagListed = notes.some(({ isOpen, client }) => isOpen && client === flag.client);
     if (isFlagListed) return notes;
+    // Such a flag has no stored position or time.
     return [...notes, { sequence: 0, kind: flag.kind, client: flag.client, at: '', text: flag.reason, isOpen: true }];
   }
 
@@ -270,7 +274,7 @@ export class EntryReader {
 
   private findLifecycle(row: CachedEntry, source: CachedVersions): Lifecycle {
     const versions = source.loadVersions(row);
-    const isKnown = versions?.some(({ id }) => id === row.entry.id) === true;
-    return isKnown ? source.lifecycles.describe(versions) : describeVersion(row.entry);
+    const includesRow = versions?.some(({ id }) => id === row.entry.id) === true;
+    return includesRow ? source.lifecycles.describe(versions) : describeVersion(row.entry);
   }
 }

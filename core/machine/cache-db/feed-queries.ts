@@ -1,4 +1,8 @@
-/** Queries the local cache in the order in which the hub received the entries. */
+/**
+ * Queries the local cache in the order in which the hub received the entries.
+ *
+ * An "arrival" is a version that may be news for a feed. The partial index `arrivals` selects them.
+ */
 
 import { entryKey, type EntryType, type StoredEntry } from '../../model/entry/entry';
 import { REPLACES_MARKER } from '../../model/fields/markers';

@@ -1,4 +1,8 @@
-/** Reads the current flags from the cache. Marks are stored per version, and combined per entry here. */
+/**
+ * Reads the current flags from the cache. A "flag" is a reader's report that an entry is outdated or wrong. A "mark" is
+ * the log line that sets or clears one. Each mark is stored for the version that it names, and this file combines the
+ * marks on all versions into the entry's one flag.
+ */
 
 import { groupBy } from '../../base/group-by';
 import { entryKey, type Flag, type StoredEntry } from '../../model/entry/entry';
@@ -10,7 +14,9 @@ import type { SequencedMark } from '../../model/sync/validate-incoming';
 import type { SqlRow, Sqlite } from '../database/sqlite';
 import { CachedVersions } from './version-source';
 
-/** A flag without its reason, and where in the log it was set. */
+/**
+ * A flag without its reason, and where in the log it was set.
+ */
 type PastFlag = Pick<Flag, 'kind' | 'client'> & { readonly sequence: number };
 
 /** Where in the log a version's flag was last set or cleared. Earlier releases stored only the type and sequence. */

@@ -1,4 +1,9 @@
-/** Builds documents and queries for the full-text index, using space-separated terms from `core/reading/search`. */
+/**
+ * Builds documents and queries for the full-text index, using space-separated terms from `core/reading/search`.
+ *
+ * An entry has two sets of terms. Its "basic" terms are those that every version of ctx indexes, so they must never
+ * change: an older version recomputes them to erase the entry. Its "extra" terms, such as German stems, may change.
+ */
 
 import { ENTRY_TYPES, type EntryType, type StoredEntry } from '../../model/entry/entry';
 import { findGermanLines, toCompoundNeedle, toCompoundSuffixes, toGermanStem } from '../../reading/search/german';

@@ -58,7 +58,7 @@ function fromImports(sql: Sqlite, scope: ImportScope) {
 const IS_DRAFT = `json_extract(line, '$.meta.draft') is not null`;
 
 /** Matches a `version` that is still in effect: it isn't a draft, and only drafts and repeats have followed it. */
-const STILL_COUNTS = `not exists (select 1 from entries
+const IS_STILL_IN_EFFECT = `not exists (select 1 from entries
     where sequence in (select head.sequence union all
       select sequence from entries indexed by replaced where origin = version.origin and newest = version.newest)
     and sequence > version.sequence and not ${IS_DRAFT} and ${REPEAT_CONDITION} is not true)
@@ -90,14 +90,17 @@ function selectCounts(sql: Sqlite, scope: ImportScope): readonly SqlRow[] {
   );
 }
 
-/** Selects the imported versions that still count although they have a newer one, each with that one's sequence number. */
+/**
+ * Selects the imported versions that are still in effect although they have a newer one, each with that one's sequence
+ * number.
+ */
 function selectRevised(sql: Sqlite, scope: ImportScope): readonly SqlRow[] {
   const { clauses, values } = fromImports(sql, scope);
   const query = `select key, version.origin, version.sequence last, 1 n, head.sequence, head.written,
       (select json_extract(line, '$.client') from entries where sequence = version.sequence) client, received_at
     from (select ${IMPORT_KEY} key, ${RECEIVED_TIME} received_at, sequence, origin, newest ${clauses} and newest is not null) version
     cross join entries head indexed by by_id on head.id = version.newest and head.origin = version.origin
-    where ${STILL_COUNTS}`;
+    where ${IS_STILL_IN_EFFECT}`;
   return sql.all(query, ...values);
 }
 

@@ -1,4 +1,9 @@
-/** Keeps the full-text index and the statuses in step with the cached entries, whichever version of ctx stored them. */
+/**
+ * Keeps the full-text index and the statuses in step with the cached entries, whichever version of ctx stored them.
+ *
+ * A "status" here is the stage that an entry's text declares, which is stored in the column `standing`. For basic and
+ * extra terms, see `full-text-index.ts`.
+ */
 
 import type { StoredEntry } from '../../model/entry/entry';
 import { toStanding } from '../../model/entry/standing';
@@ -27,7 +32,7 @@ export function addToIndex(sql: Sqlite, entry: StoredEntry): void {
   sql.run('update index_state set entries = entries + 1 where rowid = 1');
 }
 
-export function markStatusChecked(sql: Sqlite, sequence: number): void {
+export function addCheckedStatus(sql: Sqlite, sequence: number): void {
   sql.run('insert into checked_statuses values (?)', sequence);
   sql.run('update checked_count set entries = entries + 1 where rowid = 1');
 }
@@ -69,7 +74,7 @@ function updateStatuses(sql: Sqlite, totalCount: number): boolean {
     const entry = JSON.parse(String(line)) as StoredEntry;
     const checked = toStanding(getDeclaredStage(entry));
     if (checked !== standing) sql.run('update entries set standing = ? where sequence = ?', checked, entry.sequence);
-    markStatusChecked(sql, entry.sequence);
+    addCheckedStatus(sql, entry.sequence);
   }
   return batch.length === 0;
 }

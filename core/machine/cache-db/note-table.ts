@@ -1,6 +1,7 @@
 /**
- * Stores every flag and answer, whole. Older versions of ctx share the cache and advance its cursor without storing
- * them, so the table has a cursor of its own.
+ * Stores the cache's "notes". A note is a flag on an entry, or the answer that clears it, with its author and text.
+ * Each arrives as a "mark", which is a log line about other entries. Older versions of ctx share the cache and advance
+ * its cursor without storing notes, so the table has a cursor of its own.
  */
 
 import { changesFlag, type EntryType, type FlagChange, getPersonName } from '../../model/entry/entry';

@@ -1,4 +1,6 @@
-/** Resolves the paths and links in an entry or a guide to the project's records, its guides and its code host. */
+/**
+ * Resolves the paths and links in an entry or a guide to the project's ADRs ("records"), its guides and its code host.
+ */
 
 import { groupBy } from '../../base/group-by';
 import { lazy } from '../../base/lazy';
@@ -149,7 +151,7 @@ export function resolvePathTargets(
     if (place !== undefined) paths.set(href, place);
   }
 
-  // Add each place's URL on the code host, and the record or guide that its file holds.
+  // Add each place's URL on the code host, and the record or guide that is in its file.
   const toTarget = (linked: LinkedPlace): PathTarget => {
     const { path, heading, isUncertain } = linked;
     const fragment = heading === undefined ? '' : `#${encodeURIComponent(heading.toWellFormed())}`;

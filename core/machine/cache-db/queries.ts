@@ -53,7 +53,10 @@ export interface CacheView {
 
 const toPlaceholders = (values: readonly unknown[]): string => values.map(() => '?').join(', ');
 
-/** Selects the versions of rules. Their IDs share a prefix, so the query reads only indexes. */
+/**
+ * Selects the versions of rules. Their IDs share a prefix, so the query reads only indexes. `;` is the character after
+ * `:`, so the range has exactly the IDs that start with `rule:`.
+ */
 export const RULE_SEQUENCES = `select sequence from entries where id >= 'rule:' and id < 'rule;' union all
   select sequence from entries indexed by changes where supersedes is not null and supersedes glob 'rule:*'`;
 
@@ -391,6 +394,7 @@ function buildMatchCondition(
   }
   if (since !== undefined || until !== undefined) {
     condition += ' and rowid in (select sequence from entries where written between ? and ?)';
+    // As text, '' sorts before every time, and '~' after.
     values.push(since ?? '', until ?? '~');
   }
   return { condition, values };
@@ -564,19 +568,19 @@ function addAlternativeMatches(
 ): Pick<CorpusStats, 'knownTerms' | 'alternativeFrequencies'> {
   const { limit = Infinity } = filter;
 
-  const unknownWords = words.filter(({ term }) => {
+  const unmatchedWords = words.filter(({ term }) => {
     if (countOtherMatches(term, 1) > 0) return false;
     const lookup = lookups[terms.indexOf(term)];
     return lookup === undefined || lookup.count === 0 || !hasCurrentMatch(sql, lookup.match, filter, view);
   });
-  const knownWords = words.filter((word) => !unknownWords.includes(word));
+  const matchedWords = words.filter((word) => !unmatchedWords.includes(word));
   const hasFewResults = (term: string): boolean =>
     sequences.size < getMaxCandidates(limit) && countOtherMatches(term, limit) < limit;
-  const lastWords = knownWords.filter(({ isLast, term }) => isLast && hasFewResults(term));
+  const lastWords = matchedWords.filter(({ isLast, term }) => isLast && hasFewResults(term));
 
   const typedMatches = lookups.filter(({ count }) => count > 0 && count < MAX_RARE_COUNT).map(({ match }) => match);
   const alternativeFrequencies = new Map<string, number>();
-  for (const word of [...unknownWords.slice(-MAX_CORRECTED_WORDS), ...lastWords]) {
+  for (const word of [...unmatchedWords.slice(-MAX_CORRECTED_WORDS), ...lastWords]) {
     const alternatives = lookUpAlternatives(sql, word, lastWords.includes(word));
     if (alternatives === undefined) continue;
     for (const [term, count] of alternatives.counts) alternativeFrequencies.set(term, count);
@@ -585,7 +589,7 @@ function addAlternativeMatches(
     addBestMatches(sequences, sql, expression, filter, view, getMaxCandidates(limit));
   }
 
-  return { knownTerms: new Set(knownWords.map(({ term }) => term)), alternativeFrequencies };
+  return { knownTerms: new Set(matchedWords.map(({ term }) => term)), alternativeFrequencies };
 }
 
 /** Selects the records that a query names by number. Many entries contain a small number, so ranking could miss them. */

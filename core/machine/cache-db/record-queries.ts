@@ -1,4 +1,4 @@
-/** Finds the cached entries that come from decision records. */
+/** Finds the cached entries that come from ADRs ("records"). Such an entry names its file in a `Source` field. */
 
 import { groupBy } from '../../base/group-by';
 import type { StoredEntry } from '../../model/entry/entry';

@@ -90,7 +90,7 @@ export const CHECKED_COUNT_SCHEMA = `
  * When any version removes an entry, it erases only the basic terms from the index, and the trigger erases the rest:
  * 1. If the entry is still in the index, the whole cache is being cleared. The trigger then only drops its extra terms'
  *    row, which leaves nothing for the next steps to do.
- * 2. It inserts an empty row into the index, because FTS5 counts each `delete` as the removal of one row.
+ * 2. It inserts an empty row into the index, because FTS5 treats each `delete` as the removal of one row.
  * 3. It deletes the extra terms from the index, and then from their table.
  */
 export const EXTRA_TERMS_SCHEMA = `
@@ -108,7 +108,7 @@ export const EXTRA_TERMS_SCHEMA = `
   end;`;
 
 /**
- * Holds the term counts of long entries, and the sequence number up to which entries were counted. This isn't a
+ * Stores the term counts of long entries, and the sequence number up to which entries were counted. This isn't a
  * migration either. The trigger erases an entry's counts whichever version of ctx deletes it, and makes the counting
  * start over once the cache is cleared.
  */
@@ -122,9 +122,10 @@ export const TERM_COUNTS_SCHEMA = `
   end;`;
 
 /**
- * Holds the flags and answers, and the position in the log up to which they are complete. This isn't a migration either.
- * The triggers erase a version's notes whichever version of ctx deletes it or records its retraction. Deletion alone
- * isn't enough: notes also arrive for versions that the subscription doesn't cover, which have no row to delete.
+ * Stores the notes, which are the flags and their answers, and the position in the log up to which they are complete.
+ * This isn't a migration either. The triggers erase a version's notes whichever version of ctx deletes it or records
+ * its retraction. Deletion alone isn't enough: notes also arrive for versions that the subscription doesn't cover,
+ * which have no row to delete.
  */
 export const NOTES_SCHEMA = `
   create table notes (

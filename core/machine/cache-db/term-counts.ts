@@ -15,7 +15,7 @@ const MIN_LINE_LENGTH = 1_500;
 /** How many of the entries that an older version of ctx stored are counted per write. More would delay a command. */
 const CATCH_UP_ENTRIES = 50;
 
-function selectVersion(sql: Sqlite): number | undefined {
+function selectCountsVersion(sql: Sqlite): number | undefined {
   if (sql.all("select 1 from sqlite_master where name = 'term_counts_state'").length === 0) return undefined;
   return Number(sql.all('select version from term_counts_state')[0]?.['version']);
 }
@@ -25,7 +25,7 @@ function selectVersion(sql: Sqlite): number | undefined {
  * @param addedCount how many entries this transaction received
  */
 export function updateTermCounts(sql: Sqlite, addedCount: number): void {
-  const version = selectVersion(sql);
+  const version = selectCountsVersion(sql);
   if (version === undefined) sql.exec(TERM_COUNTS_SCHEMA);
   else if (version > INDEX_VERSION) return;
   if (version !== INDEX_VERSION)
@@ -48,9 +48,9 @@ export function selectTermCounts(
   sequences: readonly number[],
   terms: readonly string[],
 ): ReadonlyMap<number, readonly number[]> {
-  if (selectVersion(sql) !== INDEX_VERSION) return new Map();
-  const getReader = lazy(() => createCountReader(terms));
+  if (selectCountsVersion(sql) !== INDEX_VERSION) return new Map();
+  const getParser = lazy(() => createCountReader(terms));
   const query = 'select sequence, counts from json_each(?) cross join term_counts on sequence = value';
   const rows = sql.all(query, JSON.stringify(sequences));
-  return new Map(rows.map(({ sequence, counts }) => [Number(sequence), getReader()(String(counts))]));
+  return new Map(rows.map(({ sequence, counts }) => [Number(sequence), getParser()(String(counts))]));
 }

@@ -1,4 +1,9 @@
-/** Reads the versions and replacements of cached entries for `Lifecycles`, only as far as it asks for them. */
+/**
+ * Reads the versions and replacements of cached entries for `Lifecycles`, only as far as it asks for them.
+ *
+ * `Lifecycles` works out an entry's stage from those. A "claimant" is an entry whose `Replaces` field names another
+ * one, which is then "claimed".
+ */
 
 import { lazy } from '../../base/lazy';
 import { entryKey, type StoredEntry } from '../../model/entry/entry';
@@ -146,8 +151,8 @@ export class CachedVersions implements VersionSource {
   }
 
   /**
-   * Adds the newest version of each search candidate that is an earlier version, but still has the text that counts.
-   * The index finds a draft edit only by the words that it proposes.
+   * Adds the newest version of each search candidate that is an earlier version, but still has the text in effect. The
+   * index finds a draft edit only by the words that it proposes.
    */
   private addDraftEdits(candidates: readonly CachedEntry[]): readonly CachedEntry[] {
     const rows = new Map(candidates.map((candidate) => [entryKey(candidate.entry), candidate]));
@@ -155,8 +160,8 @@ export class CachedVersions implements VersionSource {
       const { origin, id } = candidate.entry;
       const newest = { origin, id: candidate.newestId ?? id };
       const versions = rows.has(entryKey(newest)) ? undefined : this.loadVersions(candidate);
-      const isCounted = versions !== undefined && this.lifecycles.describe(versions).shown.id === id;
-      const newestRow = isCounted ? this.sql && selectVersion(this.sql, newest) : undefined;
+      const isInEffect = versions !== undefined && this.lifecycles.describe(versions).shown.id === id;
+      const newestRow = isInEffect ? this.sql && selectVersion(this.sql, newest) : undefined;
       if (newestRow !== undefined) rows.set(entryKey(newest), newestRow);
     }
     return [...rows.values()];

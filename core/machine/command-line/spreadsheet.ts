@@ -1,4 +1,9 @@
-/** Reads the CSV and TSV files that commands accept, in the forms that spreadsheets save them. */
+/**
+ * Reads the CSV and TSV files that commands accept, in the forms that spreadsheets save them.
+ *
+ * Each row has a "key", such as an entry ID or a user's name, and values for it. A `SheetLayout` says how to recognize
+ * both. Start at `parseSpreadsheet`.
+ */
 
 import { CsvError, parse } from 'csv-parse/sync';
 import { BACKTICK_FENCE } from '../../base/code-fence';
@@ -35,9 +40,14 @@ interface SheetHeader {
   readonly names: readonly string[];
   /** The header of the key column, if the row has one. */
   readonly key: string | undefined;
-  /** 2 if the row names both the key column and a value column, and 1 if it names only one of them. */
+  /** {@link FULL_HEADER} or {@link PARTIAL_HEADER}. The higher score wins. */
   readonly score: number;
 }
+
+/** The score of a row that names both the key column and a value column. */
+const FULL_HEADER = 2;
+/** The score of a row that names only one of them. */
+const PARTIAL_HEADER = 1;
 
 const DELIMITERS = ['\t', ';', ','];
 /** The number of rows to search for the header, which may be below a title. */
@@ -117,7 +127,7 @@ function findHeader(rows: readonly SheetRow[], layout: SheetLayout): SheetHeader
     const key = keyHeaders.find((name) => names.includes(name));
     const hasKeyHeader = key !== undefined;
     const hasValueHeader = names.some((name) => valueHeader.test(name));
-    if (hasKeyHeader && hasValueHeader) return { line, names, key, score: 2 };
+    if (hasKeyHeader && hasValueHeader) return { line, names, key, score: FULL_HEADER };
 
     // A row that names only one kind of column may be a title, a comment, or a user who is named "user".
     const [firstCell = '', ...otherCells] = cells.filter((cell) => cell !== '');
@@ -125,7 +135,7 @@ function findHeader(rows: readonly SheetRow[], layout: SheetLayout): SheetHeader
     const isAboveValue = isValue(rows[index + 1]?.cells[0] ?? '');
     const mayBeHeader = !isBelowKey && !isComment(firstCell);
     const namesOneColumn = hasKeyHeader || (hasValueHeader && (hasSeveralCells || isAboveValue));
-    if (mayBeHeader && namesOneColumn) return { line, names, key, score: 1 };
+    if (mayBeHeader && namesOneColumn) return { line, names, key, score: PARTIAL_HEADER };
 
     // A key with more cells beside it is data. A key alone may be a title, so the search continues.
     if (isKey(firstCell) && hasSeveralCells) return undefined;
@@ -230,7 +240,7 @@ function readRecords(text: string, layout: SheetLayout): readonly SheetRecord[] 
 
   // Find the value columns. Unless the header names both kinds of column, look for the values by their content first.
   const { isValue } = layout;
-  const searchesContent = header?.score !== 2 && isValue !== undefined;
+  const searchesContent = header?.score !== FULL_HEADER && isValue !== undefined;
   const contentColumn = searchesContent ? findColumn(rows, columnCount, isValue) : columnCount;
   const isFoundByContent = contentColumn < columnCount && contentColumn !== keyColumn;
   const valueColumns = new Set(isFoundByContent ? [contentColumn] : findValueColumns(columnHeaders, keyColumn, layout));

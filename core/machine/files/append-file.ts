@@ -54,8 +54,8 @@ export async function appendLines(file: string, lines: readonly string[]): Promi
       const completeLength = await findCompleteLength(handle, stats.size);
       if (completeLength < stats.size) await handle.truncate(completeLength);
       await writeAt(handle, Buffer.from(`${lines.join('\n')}\n`), completeLength);
-      // Sync the directory if the file is new. A file that holds only a partial line from an earlier attempt also
-      // counts as new.
+      // Sync the directory if the file is new. A file with only a partial line from an earlier attempt is treated as
+      // new too.
       if (completeLength === 0) await syncDirectory(path.dirname(file));
     } finally {
       await handle.close();

@@ -90,7 +90,10 @@ function createExclusive(file: string, nonce: string, shouldFlush = false): bool
   return createOnce(file, JSON.stringify(holder), shouldFlush);
 }
 
-/** Parses a lock file. An unreadable one gives a holder with the PID 0 and no machine. */
+/** Stands in for the PID of a holder whose lock file can't be read. */
+const UNKNOWN_PID = 0;
+
+/** Parses a lock file. An unreadable one gives a holder with {@link UNKNOWN_PID} and no machine. */
 function parseHolder(text: string, modifiedMs: number): Holder {
   const {
     nonce,
@@ -112,7 +115,7 @@ function parseHolder(text: string, modifiedMs: number): Holder {
   }
   // The lock file is incomplete or wasn't written by ctx, so a missing heartbeat is the only way to tell that the
   // holder is dead. Use the modification time as the nonce.
-  return { nonce: Math.trunc(modifiedMs).toString(16), pid: 0, machine: '', modifiedMs };
+  return { nonce: Math.trunc(modifiedMs).toString(16), pid: UNKNOWN_PID, machine: '', modifiedMs };
 }
 
 async function readHolder(file: string): Promise<Holder | undefined> {
@@ -208,7 +211,8 @@ async function isDead(holder: Holder, readFileClock: FileClock): Promise<boolean
  * Watches a lock that was taken before a reboot or in another container on this machine. The holder's PID can't be
  * checked, so the holder is presumed dead only if it stops touching the lock file. Inactivity is measured with a
  * monotonic clock.
- * @returns a function that calculates when an inactive holder will be presumed dead
+ * @returns a function that calculates when an inactive holder will be presumed dead. It returns Infinity if the holder
+ * is active, or isn't one to watch.
  */
 function createHeartbeatWatcher(watchMs: number): (holder: Holder) => number {
   let watchedLock: { readonly holder: Holder; readonly sinceMs: number } | undefined;
@@ -303,7 +307,7 @@ const isHolderSuspended = ({ machine, pid }: Holder): boolean => machine === mac
 
 function createLockedError(file: string, holder: Holder, resourceName = file): HubError {
   const { pid } = holder;
-  const holderName = pid === 0 ? 'Another process' : `Process ${pid}`;
+  const holderName = pid === UNKNOWN_PID ? 'Another process' : `Process ${pid}`;
   if (isHolderSuspended(holder)) {
     const advice = `Resume it ("fg" in its terminal, or "kill -CONT ${pid}"), or terminate it.`;
     return new HubError('locked', `${holderName} was suspended while working on ${resourceName} (lock ${file}).`, {

@@ -3,7 +3,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 
-/** The debounce interval, so that a burst of events counts as one change. */
+/** The debounce interval, so that a burst of events is reported as one change. */
 const DEBOUNCE_MS = 50;
 const POLL_MS = 5_000;
 

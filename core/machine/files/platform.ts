@@ -104,7 +104,8 @@ export function isProcessAlive(pid: number): boolean {
   } catch (error) {
     return getErrorCode(error) === 'EPERM';
   }
-  // A zombie process counts as dead. In some containers, PID 1 is slow to reap zombies or never reaps them.
+  // A zombie process (state `Z`) is treated as dead. In some containers, PID 1 is slow to reap zombies or never reaps
+  // them.
   const state = readProcStat(pid)?.[0];
   return state !== 'Z' && state !== 'X';
 }
@@ -115,6 +116,7 @@ export const isSuspended = (pid: number): boolean => readProcStat(pid)?.[0] === 
 /** Whether this process is a background job of its terminal. Detected only on Linux. */
 export function isInBackground(): boolean {
   const [, , group, , , foregroundGroup] = readProcStat(process.pid) ?? [];
+  // A foreground group of -1 means that the process has no terminal.
   return foregroundGroup !== '-1' && group !== foregroundGroup;
 }
 

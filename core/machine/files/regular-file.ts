@@ -67,7 +67,7 @@ export function readRegularFile(file: string) {
   return readPromise.catch(ignoreErrno('ENOENT')).catch(rethrowFileError('read', file));
 }
 
-/** Lists a directory. A directory that is missing or can't be read counts as empty. */
+/** Lists a directory. A directory that is missing or can't be read is treated as empty. */
 export function listDirectory(dir: string): readonly string[] {
   try {
     return fs.readdirSync(dir);

@@ -1,4 +1,9 @@
-/** Finds the commits that a change is compared with, and explains what is missing from an incomplete clone. */
+/**
+ * Finds the commits that a change is compared with, and explains what is missing from an incomplete clone.
+ *
+ * Such a commit is a "baseline". There is usually one, but there are two during a merge, and none before the first
+ * commit.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';
@@ -15,7 +20,7 @@ export interface ChangeSelection {
   /** Compare with the commit at which HEAD branched off this ref. Defaults to HEAD. */
   readonly base?: string | undefined;
   readonly staged?: boolean | undefined;
-  /** Compare with these commits instead of HEAD. Content counts as new only if none of them has it. */
+  /** Compare with these commits instead of HEAD. Content is new only if none of them has it. */
   readonly baselines?: readonly string[] | undefined;
   /** Read the files from this commit ID instead of the working tree. `baselines` defaults to the commit's parents. */
   readonly commit?: string | undefined;
@@ -60,12 +65,12 @@ async function adviseOnMissingBase(repository: string, base: string, isShallow: 
 }
 
 /** Explains why there is no commit to compare with: the base is unknown, or it shares no history with HEAD. */
-async function createBaseError(repository: string, base: string, isBaseKnown: boolean): Promise<HubError> {
+async function createBaseError(repository: string, base: string, baseExists: boolean): Promise<HubError> {
   const isShallow = await isShallowRepository(repository);
   const fallbackAdvice = isShallow
     ? 'This is a shallow clone: run "git fetch --unshallow", or set "fetch-depth: 0" in GitHub Actions.'
     : 'Check the name, or run "git fetch".';
-  if (isBaseKnown)
+  if (baseExists)
     return new HubError('config', `"${base}" and HEAD have no commit in common.`, { advice: fallbackAdvice });
   const advice = (await adviseOnMissingBase(repository, base, isShallow)) ?? fallbackAdvice;
   return new HubError('config', `Can't find the commit or branch "${base}".`, { advice });

@@ -7,7 +7,7 @@ import { streamGit, tryGit } from './stream';
 /** The most commits to read, because more would take several seconds. A file that none of them changed gets no day. */
 const MAX_COMMITS = 20_000;
 /** Starts the field that describes a commit, to tell it from the file names that follow. */
-const COMMIT_MARK = '\u0001';
+const COMMIT_PREFIX = '\u0001';
 
 export interface LastChange {
   /** `YYYY-MM-DD` */
@@ -29,7 +29,7 @@ async function* listChanges(repository: string, prefix: string, commits: string)
     const fields = (rest + decoder.decode(chunk, { stream: true })).split('\0');
     rest = fields.pop() ?? '';
     for (const field of fields) {
-      if (field.startsWith(COMMIT_MARK)) [day = '', commit = ''] = field.slice(COMMIT_MARK.length).split(' ');
+      if (field.startsWith(COMMIT_PREFIX)) [day = '', commit = ''] = field.slice(COMMIT_PREFIX.length).split(' ');
       else yield { file: field.replace(/^\n/, ''), day, commit };
     }
   }

@@ -60,8 +60,18 @@ export async function readChangedLines(
       { ranges: [], lines: [], isUntracked: true },
     ]),
   ]);
-  if (names === '') return files;
+  if (names !== '') await addDiffLines(files, root, args, pathspecs, isWanted);
+  return files;
+}
 
+/** Reads the diff, and adds each file's changed lines to its item in `files`. */
+async function addDiffLines(
+  files: ReadonlyMap<string, ChangedFile>,
+  root: string,
+  args: readonly string[],
+  pathspecs: readonly string[],
+  isWanted: (text: string) => boolean,
+): Promise<void> {
   const format = ['--no-color', '--find-renames', '--src-prefix=a/', '--dst-prefix=b/', '--inter-hunk-context=0'];
   let file: ChangedFile | undefined;
   /** The number that the next line has in the new file. */
@@ -82,6 +92,7 @@ export async function readChangedLines(
       file = undefined;
       isInHeader = true;
     } else if (row.startsWith('@@')) {
+      // A hunk's header, such as `@@ -10,4 +12,5 @@`, has the first line's number in the new file after the `+`.
       line = Number(/\+(\d+)/.exec(row)?.[1]);
       isInHeader = false;
     } else if (isInHeader && /^(?:---|\+\+\+) /.test(row)) file = files.get(parseFileName(row.slice(4)) ?? '') ?? file;
@@ -92,5 +103,4 @@ export async function readChangedLines(
     }
   }
   if (hasRemoval && file !== undefined) addLine(file, line - 1, line);
-  return files;
 }

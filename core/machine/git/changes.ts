@@ -82,10 +82,10 @@ function parseRawDiff(output: string): DiffRecord[] {
 }
 
 /**
- * Marks the files of which only the mode has changed. Git's diff has no blob ID for a file in the working tree, so
- * those with a new mode are hashed here.
+ * Sets `isModeOnly` for the files of which only the mode has changed. Git's diff has no blob ID for a file in the
+ * working tree, so those with a new mode are hashed here.
  */
-async function markModeChanges(
+async function detectModeOnlyChanges(
   repository: string,
   configArgs: readonly string[],
   records: readonly DiffRecord[],
@@ -248,7 +248,11 @@ export async function listChangedFiles(
   const diffAgainst = async (baseline: string): Promise<ChangedFile[]> => {
     const sides = diffTarget === undefined ? [baseline] : [baseline, diffTarget];
     const diffArgs = [...configArgs, ...RAW_DIFF, ...DIFF_OPTIONS, ...sides, '--'];
-    const records = await markModeChanges(repository, configArgs, parseRawDiff(await readGit(repository, diffArgs)));
+    const records = await detectModeOnlyChanges(
+      repository,
+      configArgs,
+      parseRawDiff(await readGit(repository, diffArgs)),
+    );
     if (diffTarget === undefined) return addUntrackedFiles(repository, diffArgs, records, untrackedFiles);
     const unmergedRecord = records.find(({ isUnmerged }) => isUnmerged);
     if (unmergedRecord === undefined) return records;

@@ -14,7 +14,7 @@ const USUAL_REMOTES = ['origin', 'upstream'];
 const USUAL_BRANCHES = ['main', 'master', 'trunk', 'develop'];
 const LOCAL_PREFIX = 'refs/heads/';
 
-/** The branch that decides what counts as merged, for both checks and drafts. */
+/** The branch that work is merged into, for both checks and drafts. */
 export interface DefaultBranch {
   /** The full name of the remote's copy of the branch, or of the local branch if there is no such copy. */
   readonly ref: string;
@@ -106,7 +106,7 @@ function listSettingNames(settingName: string, remotes: readonly string[]): stri
 /**
  * Chooses the default branch from the first of these that has one:
  *
- * 1. `upstream`, or the remote that the local default branch tracks, unless that holds another project.
+ * 1. `upstream`, or the remote that the local default branch tracks, unless that is another project's repository.
  * 2. The remote that was cloned.
  * 3. The local branches.
  *

@@ -126,7 +126,7 @@ export async function findRemovedFiles(cwd: string, args: readonly string[]): Pr
 
   const listArgs = ['ls-files', '-z', '--full-name', '--exclude-standard'];
   const deletedFiles = new Set((await queryGit(cwd, [...listArgs, '--deleted', ':/'])).split('\0'));
-  const knownFiles = (await queryGit(cwd, [...listArgs, '--cached', '--others', ':/'])).split('\0');
+  const listedFiles = (await queryGit(cwd, [...listArgs, '--cached', '--others', ':/'])).split('\0');
 
   // If a removed file is now ignored, it was only untracked, not deleted. `git check-ignore` fails if none of the files
   // are ignored.
@@ -135,7 +135,7 @@ export async function findRemovedFiles(cwd: string, args: readonly string[]): Pr
     () => '',
   );
 
-  const currentFiles = knownFiles.filter((file) => !deletedFiles.has(file));
+  const currentFiles = listedFiles.filter((file) => !deletedFiles.has(file));
   return new FileHistory(
     [...currentFiles, ...splitNonEmpty(ignoredOutput, '\0').map((file) => file.slice(':/'.length))],
     removedFiles,

@@ -79,8 +79,8 @@ export async function isOtherProject(cwd: string, ref: string, ownRef: string): 
   if (!isInOther) return true;
 
   // Both have a `.context`, so their names decide. Until the project is pushed, its name is in the working tree.
-  const [other, own] = await Promise.all(
+  const [otherName, projectName] = await Promise.all(
     [ref, isPushed ? ownRef : undefined].map((commit) => readSetting(cwd, commit, root, 'name')),
   );
-  return other !== undefined && own !== undefined && other !== own;
+  return otherName !== undefined && projectName !== undefined && otherName !== projectName;
 }

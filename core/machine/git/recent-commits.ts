@@ -1,4 +1,9 @@
-/** Separates the commits that were just made in this working tree from those that were pulled or checked out. */
+/**
+ * Separates the commits that were just made in this working tree from those that were pulled or checked out.
+ *
+ * It reads Git's "reflog", the list of the moves of HEAD, in which each move has a message such as `commit: …` or
+ * `pull: …`.
+ */
 
 import { findRepositoryRoot } from './repository';
 import { resolveRevision } from './revisions';
@@ -85,7 +90,7 @@ export async function findCommitAt(root: string, timeMs: number): Promise<string
 }
 
 /**
- * Finds the commits to compare the working tree with, so that only work done here since `sinceMs` counts as a change.
+ * Finds the commits to compare the working tree with, so that only work done here since `sinceMs` shows as a change.
  * @param startCommit the commit that was checked out at that time
  * @returns undefined if HEAD hasn't moved
  */

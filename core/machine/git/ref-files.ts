@@ -36,7 +36,7 @@ async function readText(file: string): Promise<string> {
 const parseSymbolicRef = (text: string): string | undefined => /^ref: (\S+)/.exec(text)?.[1];
 
 /**
- * Finds the folders that hold `HEAD` and the branches.
+ * Finds the folders that contain `HEAD` and the branches.
  * @returns undefined without a readable repository, and for reftable, whose `HEAD` file is only a placeholder
  */
 function findRefFolders(cwd: string): { readonly gitDir: string; readonly commonDir: string } | undefined {

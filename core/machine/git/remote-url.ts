@@ -4,6 +4,7 @@ import path from 'node:path';
 import querystring from 'node:querystring';
 import { findRepositoryRoot, isRepositoryRoot } from './repository';
 
+/** Matches the start of a local path: `file://`, `/`, `.`, `~` or a drive such as `C:/`. */
 const LOCAL_PATH = /^(?:file:\/\/|[./~]|[a-z]:\/)/i;
 const trimRepositoryPath = (location: string): string => location.replace(/\/?(?:\.git)?\/?$/, '');
 
@@ -98,7 +99,7 @@ const isNamedAfter = (alias: string, host: string): boolean =>
 const mayBeAlias = (alias: string, host: string): boolean =>
   !alias.includes('.') ||
   isNamedAfter(alias, host) ||
-  ['-', '_', '.'].some((mark) => alias.startsWith(host + mark) || alias.endsWith(mark + host));
+  ['-', '_', '.'].some((separator) => alias.startsWith(host + separator) || alias.endsWith(separator + host));
 
 /** Matches a path at which a server is often installed, or Gerrit's `a/` for signing in. SSH addresses have neither. */
 const WEB_PREFIX = /^(?:(?:git|gitlab|gitea|forgejo|gerrit|r|tfs)\/)?(?:a\/)?$/;
@@ -112,7 +113,7 @@ const resolveDots = (location: string): string => (location === '' ? '' : path.p
 
 /**
  * Whether a remote leads to a recorded repository. Only SSH has aliases.
- * @param recorded a result of {@link normalizeRemoteUrl}. It lacks the scheme, so only an obvious alias counts.
+ * @param recorded a result of {@link normalizeRemoteUrl}. It lacks the scheme, so only an obvious alias is accepted.
  * @param url the remote's URL as Git has it
  */
 export function isSameRepository(recorded: string, url: string): boolean {

@@ -10,7 +10,7 @@ export const isRepositoryRoot = (dir: string): boolean => fs.existsSync(path.joi
 export const findRepositoryRoot = (dir: string): string | undefined =>
   [...walkUp(path.resolve(dir))].find(isRepositoryRoot);
 
-/** Returns the Git directory that holds a worktree's own `HEAD` and index. */
+/** Returns the Git directory that contains a worktree's own `HEAD` and index. */
 export function findGitDir(repository: string): string {
   const dotGitPath = path.join(repository, '.git');
   if (isDirectory(dotGitPath)) return dotGitPath;

@@ -74,8 +74,8 @@ export async function* streamGitLines(...args: Parameters<typeof streamGit>): As
 export const splitNul = (output: string): string[] => output.split('\0').slice(0, -1);
 
 /**
- * Runs a Git command that answers a yes-or-no question, and treats failure as "no". A broken repository is still
- * detected, because the next Git command fails too.
+ * Returns a Git command's trimmed output, or undefined if it fails, which is how many commands say "no". A broken
+ * repository is still detected, because the next Git command fails too.
  */
 export const tryGit = (repository: string, args: readonly string[]): Promise<string | undefined> =>
   readGit(repository, args).then(

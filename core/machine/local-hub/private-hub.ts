@@ -112,6 +112,7 @@ export const formatReopenAdvice = (dataDir: string, port: number, saved: SavedSt
 
 const MAX_NAMES = 3;
 
+/** A "lockout" is a hub that listens only on this machine, although it has users on others. */
 export function describeLockout(users: readonly string[]): string {
   const names = users.length > MAX_NAMES ? [...users.slice(0, MAX_NAMES), `${users.length - MAX_NAMES} more`] : users;
   return `This hub listens only on this machine, so ${new Intl.ListFormat('en-US').format(names)} can't reach it.`;

@@ -80,6 +80,7 @@ export async function loadRemoteUsers(dataDir: string): Promise<(members: Member
         signedInRemotely.has(`${name}@${machine.name}`) ||
         // An operator on this machine redeems an agent's invitation, which is recorded as "this machine".
         invitations.some(
+          // Only an IP address has a period or a colon.
           ({ used }) => used?.machine === machine.id && /[.:]/.test(used.from) && !isLoopbackHost(used.from),
         ),
     );

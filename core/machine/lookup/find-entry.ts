@@ -58,9 +58,9 @@ function matchRule(
   project: string | undefined,
   entries: readonly EntryView[],
   rules: RuleFiles | undefined,
-  ownProject: string,
+  currentProject: string,
 ): EntryView | undefined {
-  const getOrigin = ({ origin = ownProject }: EntryView): string => origin;
+  const getOrigin = ({ origin = currentProject }: EntryView): string => origin;
   const origin = project && (rules?.originsBySource.get(project) ?? project);
   const isMatch = (entry: EntryView): boolean =>
     getRuleEntryId(entry.id) === ruleId &&
@@ -69,8 +69,8 @@ function matchRule(
 
   const hubCopies = entries.filter(isMatch);
   const files = rules?.entries.filter(isMatch) ?? [];
-  const ownFiles = files.filter((file) => file.origin === undefined);
-  const candidates = [ownFiles, files, hubCopies].find((group) => group.length > 0) ?? [];
+  const projectFiles = files.filter((file) => file.origin === undefined);
+  const candidates = [projectFiles, files, hubCopies].find((group) => group.length > 0) ?? [];
 
   const names = new Set(candidates.map((entry) => `${getOrigin(entry)}/${getRuleKey(ruleId)}`));
   if (names.size > 1)
@@ -168,13 +168,14 @@ export async function lookUpEntries(
 
   const entries = await source.loadEntries(references);
   const versions = await source.checkout?.loadVersions();
-  const ownProject = source.checkout?.project ?? '';
+  const currentProject = source.checkout?.project ?? '';
 
   const lookUp = async (text: string): Promise<EntryView | undefined> => {
     const { project, id } = parseIdentifier(text);
     if (id === '') return undefined;
     const ruleId = toRuleId(id);
-    const isInProject = ({ origin = ownProject }: EntryView): boolean => project === undefined || origin === project;
+    const isInProject = ({ origin = currentProject }: EntryView): boolean =>
+      project === undefined || origin === project;
     const candidates = entries.filter(isInProject);
 
     // 1. A number or a complete ID.
@@ -183,7 +184,7 @@ export async function lookUpEntries(
 
     // 2. A rule's name.
     if (ruleId !== undefined) {
-      const rule = matchRule(ruleId, project, entries, await source.checkout?.loadRules(), ownProject);
+      const rule = matchRule(ruleId, project, entries, await source.checkout?.loadRules(), currentProject);
       if (rule !== undefined) return rule;
     }
 

@@ -41,14 +41,14 @@ export async function findRecord(source: EntrySource, text: string): Promise<Ent
   const references = parseRecordReferences(text);
   const typedPath = references[0]?.path;
   const here = `${toProjectPath('.')}/`;
-  const isOwn = ({ origin = project, isRecord }: EntryView): boolean => origin === project || isRecord === true;
+  const isLocal = ({ origin = project, isRecord }: EntryView): boolean => origin === project || isRecord === true;
   const readings: RecordReference[] =
     typedPath === undefined || source.checkout === undefined
       ? references
       : [{ path: toProjectPath(typedPath) }, ...references];
   for (const reference of readings) {
-    const matches = keepMeant(keepBest(await source.loadRecords(reference), isOwn), reference);
-    const candidates = matches.every(isOwn) ? keepNearest(matches, here) : matches;
+    const matches = keepMeant(keepBest(await source.loadRecords(reference), isLocal), reference);
+    const candidates = matches.every(isLocal) ? keepNearest(matches, here) : matches;
     if (candidates.length > 1) throw createAmbiguityError(text, candidates, project);
     if (candidates.length === 1) return candidates[0];
   }

@@ -21,11 +21,11 @@ export function exitWhenSafe(code?: number): void {
   void waitUntilSafeToExit().then(() => process.exit(code ?? process.exitCode));
 }
 
-/** Runs the work, and holds back {@link exitWhenSafe} and fatal signals until it ends or takes too long. */
+/** Runs the work, and delays {@link exitWhenSafe} and fatal signals until it ends or takes too long. */
 export async function guardFromExit<T>(work: () => Promise<T>): Promise<T> {
   let fatalSignal: NodeJS.Signals | undefined;
   // If the program has its own listener, that one decides how to exit. This one runs before a `once` listener is removed.
-  const holdSignal = (signal: NodeJS.Signals): void => {
+  const deferSignal = (signal: NodeJS.Signals): void => {
     if (process.listenerCount(signal) <= pendingTasks.size) fatalSignal = signal;
   };
 
@@ -34,14 +34,14 @@ export async function guardFromExit<T>(work: () => Promise<T>): Promise<T> {
   const release = (): void => {
     if (!pendingTasks.delete(task)) return;
     clearTimeout(timer);
-    for (const signal of SIGNALS) process.off(signal, holdSignal);
+    for (const signal of SIGNALS) process.off(signal, deferSignal);
     resolveTask();
     const signal = fatalSignal;
     if (signal !== undefined) void waitUntilSafeToExit().then(() => process.kill(process.pid, signal));
   };
 
   pendingTasks.add(task);
-  for (const signal of SIGNALS) process.prependListener(signal, holdSignal);
+  for (const signal of SIGNALS) process.prependListener(signal, deferSignal);
   const timer = setTimeout(release, MAX_DELAY_MS);
   try {
     return await work();

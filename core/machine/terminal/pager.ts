@@ -10,17 +10,19 @@ const NOT_RUN_CODES: readonly unknown[] = isWindows ? [1, 9009] : [126, 127];
 
 const ignore = (): void => undefined;
 
-/** Returns the pager's command, or an empty string if the text should be printed directly. */
-function findPager({ env, stdinIsTty, stdoutIsTty, stdoutRows = 0 }: ProgramIo, lineCount: number): string {
+/** Returns the pager's command, or undefined if the text should be printed directly. */
+function findPager({ env, stdinIsTty, stdoutIsTty, stdoutRows = 0 }: ProgramIo, lineCount: number): string | undefined {
   const rows = Number(env['LINES']) || stdoutRows;
   // The prompt takes a row too. A terminal without a size or a keyboard belongs to a program, which can't quit a pager.
-  if (!stdinIsTty || !stdoutIsTty || env['TERM'] === 'dumb' || rows <= 0 || lineCount < rows) return '';
-  return (env['CTX_PAGER'] ?? env['PAGER'] ?? (findCommand('less', env) === undefined ? '' : 'less')).trim();
+  if (!stdinIsTty || !stdoutIsTty || env['TERM'] === 'dumb' || rows <= 0 || lineCount < rows) return undefined;
+  const command = (env['CTX_PAGER'] ?? env['PAGER'] ?? (findCommand('less', env) === undefined ? '' : 'less')).trim();
+  // As in Git, an empty setting or `cat` turns the pager off.
+  return command === '' || command === 'cat' ? undefined : command;
 }
 
 export async function printPaged(text: string, io: ProgramIo): Promise<void> {
   const command = findPager(io, text.split('\n').length - 1);
-  if (command === '' || command === 'cat') {
+  if (command === undefined) {
     io.stdout(text);
     return;
   }

@@ -7,8 +7,8 @@ import type readline from 'node:readline';
 const FIRST_KEY_TIMEOUT_MS = 30_000;
 
 /** Makes the terminal mark pasted text, so that its line breaks don't answer the following questions. */
-const MARK_PASTES = '\u001b[?2004h';
-const STOP_MARKING_PASTES = '\u001b[?2004l';
+const ENABLE_BRACKETED_PASTE = '\u001b[?2004h';
+const DISABLE_BRACKETED_PASTE = '\u001b[?2004l';
 
 export const formatNoAnswer = (timeoutMs: number): string => `(no answer after ${timeoutMs / 1_000} seconds)`;
 
@@ -74,7 +74,7 @@ export class Prompter {
   private async open(): Promise<readline.Interface> {
     const { stdin, stderr, env } = process;
     const input = (await import('node:readline')).createInterface({ input: stdin, output: stderr, historySize: 0 });
-    const canMarkPastes = input.terminal && env['TERM'] !== 'dumb';
+    const usesBracketedPaste = input.terminal && env['TERM'] !== 'dumb';
 
     let isPasting = false;
     let lines: string[] = [];
@@ -83,7 +83,7 @@ export class Prompter {
       if (key?.name === 'paste-start' || key?.name === 'paste-end') isPasting = key.name === 'paste-start';
     };
     stdin.on('keypress', onKey);
-    if (canMarkPastes) stderr.write(MARK_PASTES);
+    if (usesBracketedPaste) stderr.write(ENABLE_BRACKETED_PASTE);
 
     input.on('line', (line) => {
       lines.push(line);
@@ -97,7 +97,7 @@ export class Prompter {
 
     input.once('close', () => {
       stdin.off('keypress', onKey);
-      if (canMarkPastes) stderr.write(STOP_MARKING_PASTES);
+      if (usesBracketedPaste) stderr.write(DISABLE_BRACKETED_PASTE);
       if (this.input !== input) return;
       this.hasEnded = true;
       stderr.write('\n');
