@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { readJoinedHubs, updateKnownHubs } from '../../core/client/state/joined-hubs';
+import { readJoinedHubs, updateSavedHubs } from '../../core/client/state/joined-hubs';
 import { DEFAULT_REDIRECT_URI } from '../../core/model/protocol/sign-in';
 import { parseSsoConfig, type SsoFlags } from '../../hub/config/sso-config';
 import { filesWith } from '../support/files-with';
@@ -108,7 +108,7 @@ describe("the web UI's own client", () => {
       await paste(await readSignInUrl(joining));
       if (needsNewCode) await paste((await joining.says(/code_challenge[^]*^(http\S+)\r?\n/m, 60_000))[1] ?? '');
       succeeded(await joining.finished);
-      await updateKnownHubs(env, (hubs) =>
+      await updateSavedHubs(env, (hubs) =>
         hubs.map((known) => ({ ...known, sign_in: known.sign_in && { ...known.sign_in, renew_at: 0 } })),
       );
       succeeded(await runCommand(['init', '--share', '--project', 'shop'], { cwd, env }));

@@ -1,6 +1,9 @@
 /**
  * `.context/imported.jsonl`, which records the source of each imported entry. The file is committed, so any later
  * import can distinguish changes in the source from local edits.
+ *
+ * Here, a "record" is a line of that file, and not an ADR. There is one for each entry, and each source file also has a
+ * line with the hash of its whole text.
  */
 
 import path from 'node:path';
@@ -20,7 +23,7 @@ export interface ImportRecord {
   readonly source: string;
   readonly sha256: string;
   readonly unformatted?: string | undefined;
-  /** The `unformatted` hash without the references to other records, if the content has any. */
+  /** The `unformatted` hash without the references to other ADRs, if the content has any. */
   readonly unlinked?: string | undefined;
 }
 
@@ -69,7 +72,7 @@ export const matchesImportRecord = (record: ImportRecord | undefined, content: s
 export const getImportHistoryPath = ({ contextDir }: ProjectPaths): string => path.join(contextDir, 'imported.jsonl');
 
 /**
- * Returns the line that records a source's text, so that readers can tell without parsing it that it hasn't changed.
+ * Returns the line that records a source's text, so that a query can tell without parsing it that it hasn't changed.
  */
 export const formatSourceLine = (source: string, text: string): string =>
   `${JSON.stringify({ source, file: hashContent(toLf(text)) })}\n`;
@@ -81,7 +84,7 @@ export const readImportHistoryText = async (paths: ProjectPaths): Promise<string
 export function parseImportHistory(text: string): ImportHistory {
   const lines = text.split('\n').filter((line) => line !== '');
   const records = lines.map(tryParseJson).filter(isImportRecord);
-  // Readers find a record by the start of its line, so the ID must be written first.
+  // `findImportRecord` finds a record by the start of its line, so the ID must be written first.
   return new Map(records.map(({ id, ...fields }) => [id, { id, ...fields }]));
 }
 

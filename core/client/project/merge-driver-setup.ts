@@ -1,5 +1,5 @@
 /**
- * Sets up the merge driver. `.gitattributes` selects the driver, and the repository's local config holds the command
+ * Sets up the merge driver. `.gitattributes` selects the driver, and the repository's local config has the command
  * for this machine. Without ctx, Git uses its normal text merge.
  */
 
@@ -47,10 +47,13 @@ function buildDriverCommand(script: string): string {
   return [...attempts, notice, 'git merge-file %A %O %B'].join('; ');
 }
 
-/** Matches the driver's command in Git's configuration file. Asking Git instead would slow down every ctx command. */
+/**
+ * Captures the value of `driver = …` in the section `[merge "ctx"]` of Git's configuration file. Asking Git instead
+ * would slow down every ctx command.
+ */
 const DRIVER_SETTING = /^\[merge "ctx"\].*\r?\n(?:(?![ \t]*\[).*\r?\n)*?[ \t]*driver[ \t]*=(.*)/m;
 /** Matches a command that any version of ctx has saved, and the paths in it. */
-const OWN_COMMAND =
+const CTX_DRIVER_COMMAND =
   /^ "(?:test -x .*?)?ELECTRON_RUN_AS_NODE=1 '(.+?)' '(.+?)' merge-file %A.*; git merge-file %A %O %B"$/;
 
 /** Undoes the escaping of a saved path: that of Git's configuration file, then the shell's, then Git's `%%`. */
@@ -59,7 +62,7 @@ const unquoteSavedPath = (text: string): string =>
 
 /** Whether ctx saved this command, and it no longer works or won't survive an update. A user's own command stays. */
 function needsRepair(command: string): boolean {
-  const savedPaths = OWN_COMMAND.exec(command)?.slice(1).map(unquoteSavedPath);
+  const savedPaths = CTX_DRIVER_COMMAND.exec(command)?.slice(1).map(unquoteSavedPath);
   if (savedPaths === undefined) return false;
   // Versions before 0.5.0 saved a command that tries only one installation.
   return !command.includes('ctx-hub merge-file') || savedPaths.some((file) => !fs.existsSync(file));

@@ -35,7 +35,10 @@ export function projectPaths(root: string): ProjectPaths {
   return { root, contextDir, files, entriesDir, entryFolders, hubDir, filesLock: path.join(hubDir, '.files.lock') };
 }
 
-/** Whether a file in one of the entry folders holds entries. Hidden files are editors' lock files and the like. */
+/**
+ * Whether a file in one of the entry folders contains entries: any `.md` file but a README or a hidden file. Hidden
+ * files are editors' lock files and the like.
+ */
 export const isEntryFileName = (name: string): boolean => /^(?!\.|readme\.md$).*\.md$/i.test(name);
 
 /** Finds the nearest folder that contains `.context`. The search stops at the repository root or home folder. */

@@ -38,6 +38,12 @@ export interface ProjectRecord extends RecordedLocation {
   readonly name: string;
 }
 
+/** Returns a remote's URL in the form that the file stores, or undefined if it has no such form. */
+function toOrigin(url: string): string | undefined {
+  const origin = normalizeRemoteUrl(url);
+  return origin === '' ? undefined : origin;
+}
+
 /** Reads the project's remote and its folder in the repository. Of several addresses, it prefers the recorded one. */
 export async function readProjectLocation(
   { root }: ProjectPaths,
@@ -46,9 +52,10 @@ export async function readProjectLocation(
   const urls = await listMainRemoteUrls(root);
   const url = urls.find((candidate) => isSameRepository(record?.origin ?? '', candidate)) ?? urls[0] ?? '';
   const prefix = await readFolderPrefix(root).catch(() => '');
+  const folder = prefix.replace(/\/$/, '');
   return {
-    origin: normalizeRemoteUrl(url) || undefined,
-    folder: prefix.replace(/\/$/, '') || undefined,
+    origin: toOrigin(url),
+    folder: folder === '' ? undefined : folder,
     remoteUrl: url,
   };
 }
@@ -73,7 +80,7 @@ export async function readProjectFile({ root }: ProjectPaths): Promise<ProjectRe
   if (read('name') === undefined && hasOtherSetting) return undefined;
   const name = normalizeProjectName(read('name') ?? '');
   if (!isProjectName(name)) throw createError('has no valid "name"');
-  return { name, origin: normalizeRemoteUrl(read('origin') ?? '') || undefined, folder: read('folder') };
+  return { name, origin: toOrigin(read('origin') ?? ''), folder: read('folder') };
 }
 
 export async function writeProjectFile({ root }: ProjectPaths, { name, origin, folder }: ProjectRecord): Promise<void> {

@@ -14,9 +14,10 @@ import { formatSourceLine, type ImportRecord, parseImportHistory, readImportHist
 import { listNewAdrs } from './new-records';
 import type { ProjectPaths } from './project-directory';
 
-/** The most new records to read. A folder that has more is no longer imported, or only in part. */
-const MAX_NEW_RECORDS = 50;
+/** The most new ADRs to read. A folder that has more is no longer imported, or only in part. */
+const MAX_NEW_ADRS = 50;
 
+/** Finds an entry's line in the text of the import history, without parsing the other lines. */
 export function findImportRecord(historyText: string, id: string): ImportRecord | undefined {
   const start = historyText.lastIndexOf(`{"id":${JSON.stringify(id)},`);
   if (start === -1) return undefined;
@@ -35,15 +36,16 @@ export async function readImportSource(root: string, source: string): Promise<st
 }
 
 /** Reads the ADRs in a folder that were never imported, by path. */
-async function readNewRecords(root: string, folder: string, historyText: string): Promise<Map<string, string>> {
-  // Search the JSON as text, without parsing each line. The prefix is a JSON string without its closing quote.
+async function readNewAdrs(root: string, folder: string, historyText: string): Promise<Map<string, string>> {
+  // Find each `"source":"…"` in the text, without parsing each line, and keep the paths directly in the folder. The
+  // prefix is a JSON string without its closing quote.
   const prefix = JSON.stringify(folder === '.' ? '' : `${folder}/`).slice(0, -1);
   const importedSources = (historyText.match(/(?<="source":)"(?:[^"\\\n]|\\.)*"/g) ?? [])
     .filter((json) => json.startsWith(prefix) && !json.includes('/', prefix.length))
     .map((json) => String(tryParseJson(json)));
 
   const texts = new Map<string, string>();
-  for (const source of listNewAdrs(root, folder, importedSources).slice(-MAX_NEW_RECORDS)) {
+  for (const source of listNewAdrs(root, folder, importedSources).slice(-MAX_NEW_ADRS)) {
     const text = await readImportSource(root, source);
     if (text !== undefined) texts.set(source, text);
   }
@@ -52,7 +54,7 @@ async function readNewRecords(root: string, folder: string, historyText: string)
 
 /**
  * @param ids the IDs of entries in the project's files
- * @returns for each entry that is behind, the file that has changed it: its source, or a new record that replaces it
+ * @returns for each entry that is behind, the file that has changed it: its source, or a new ADR that replaces it
  */
 export async function findStaleCopies(paths: ProjectPaths, ids: readonly string[]): Promise<Map<string, string>> {
   const changedFiles = new Map<string, string>();
@@ -62,7 +64,7 @@ export async function findStaleCopies(paths: ProjectPaths, ids: readonly string[
   const allRecords = ids.map((id) => findImportRecord(historyText, id)).filter((record) => record !== undefined);
   for (const [folder, folderRecords] of groupBy(allRecords, ({ source }) => path.posix.dirname(source))) {
     const isInProject = !folder.startsWith('..');
-    const newTexts = isInProject ? await readNewRecords(paths.root, folder, historyText) : new Map<string, string>();
+    const newTexts = isInProject ? await readNewAdrs(paths.root, folder, historyText) : new Map<string, string>();
 
     const sources = [];
     for (const [source, records] of groupBy(folderRecords, (record) => record.source)) {

@@ -21,7 +21,7 @@ import { deriveNonce, formatPublicAddress, type PublicAddress } from '../../mode
 import { type ProviderSettings, SIGN_IN_PATH, signedInSchema, type SignInSettings } from '../../model/protocol/sign-in';
 import { CERTIFICATE_AUTHORITY, parseToken } from '../../model/protocol/token';
 import { startReadMarks } from '../cache/read-marks';
-import { type JoinedHub, type KnownHub, readJoinedHubs, type SignInState, updateKnownHubs } from '../state/joined-hubs';
+import { type JoinedHub, type SavedHub, readJoinedHubs, type SignInState, updateSavedHubs } from '../state/joined-hubs';
 import { filterUsableAddresses, openFirstReachable } from '../transport/address-failover';
 import { withSession } from '../transport/hub-session';
 import { scheduleRenewal, withRenewalLock } from '../transport/sign-in-renewal';
@@ -68,6 +68,7 @@ async function listenForRedirect(registeredUri: string, state: string): Promise<
   const redirectPromise = new Promise<URL>((resolve) => (onRedirect = resolve));
   const acceptRedirect = (text: string): boolean => {
     // A pasted address may be wrapped over several lines, or have quotes or angle brackets around it.
+    // The query is the text after `?`, up to the fragment or a closing quote or bracket.
     const query = /\?([^#"'<>]*)/.exec(text.replaceAll(/\s/g, ''))?.[1] ?? '';
     const parameters = new URLSearchParams(query);
     // The address of the sign-in page has the same state, and is likely to be on the clipboard.
@@ -211,12 +212,12 @@ async function requestProviderTokens(
 }
 
 /**
- * Whether a known hub is the one at this address. A pinned key is proof enough. A certificate authority vouches for
- * many hubs, so there the addresses must be the known ones too.
+ * Whether a saved hub is the one at this address. A pinned key is proof enough. A certificate authority vouches for
+ * many hubs, so there the addresses must be the saved ones too.
  */
-const isSameHub = (knownHub: KnownHub, { trust, addresses }: PublicAddress): boolean =>
-  knownHub.trust === trust &&
-  (trust !== CERTIFICATE_AUTHORITY || addresses.every((address) => knownHub.addresses.includes(address)));
+const isSameHub = (savedHub: SavedHub, { trust, addresses }: PublicAddress): boolean =>
+  savedHub.trust === trust &&
+  (trust !== CERTIFICATE_AUTHORITY || addresses.every((address) => savedHub.addresses.includes(address)));
 
 /**
  * Signs in. A machine that has joined the hub before keeps its name and its projects' tokens.
@@ -261,10 +262,10 @@ export async function signInWithBrowser(
   };
 
   await withRenewalLock(env, LOCK_TIMEOUT_MS, () =>
-    updateKnownHubs(env, (hubs) => [...hubs.filter((knownHub) => !isSameHub(knownHub, hub)), joinedHub]),
+    updateSavedHubs(env, (hubs) => [...hubs.filter((savedHub) => !isSameHub(savedHub, hub)), joinedHub]),
   );
   if (previousToken === undefined) {
-    // The sign-in has succeeded either way. Without a mark, the first feed estimates one.
+    // The sign-in has succeeded either way. Without a read mark, the first feed estimates one.
     const sessionPromise = openFirstReachable(joinedHub.addresses, joinedHub, REQUEST_TIMEOUT_MS, signal);
     await withSession(sessionPromise, ({ hello }) => startReadMarks(env, hello)).catch(onHubError(() => undefined));
   }

@@ -2,6 +2,8 @@
  * Keeps retracted text from being shared under a project's new name. The text is still in the project's files or their
  * history, where it would look like an entry that was never shared. So each retracted ID is taken in the new project by
  * a placeholder, which is retracted too. That way every clone and CI job learns of it, whatever its version of ctx.
+ *
+ * `registration.ts` calls this when a folder connects under another project name.
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
@@ -35,6 +37,7 @@ export async function readProjectIds(session: HubSession, project: string): Prom
     // Whatever the filter, the hub also sends other projects' marks, and the entries of the token's own project.
     for (const { id, origin, supersedes = id, content, mark } of entries) {
       if (isMark(mark)) {
+        // A mark is a log line about other entries. Only this project's redactions matter here.
         const ids = mark.kind === 'redacted' && mark.origin === project ? mark.ids : [];
         for (const retractedId of ids) retractedTypes.set(retractedId, mark.type);
       } else if (origin === project && content.trim() !== '' && content !== PLACEHOLDER_TEXT) {
@@ -107,7 +110,7 @@ export async function carryRetractions(
   const { readableIds, retractedTypes } = await readProjectIds(session, project);
   // The new project may be an existing one, whose entries must stay as they are.
   const records = allRecords.filter(({ id }) => !readableIds.has(id));
-  // A reader can't publish a placeholder, but can't share the text either.
+  // A user with the role `reader` can't publish a placeholder, but can't share the text either.
   const { identity } = session.hello;
   if (identity.kind === 'client' && identity.role === 'reader') return records;
 

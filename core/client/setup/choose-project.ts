@@ -1,4 +1,7 @@
-/** Decides which project on the hub a folder connects to, and records the name for other clones. */
+/**
+ * Decides which project on the hub a folder connects to, and saves the name for other clones in the "project file",
+ * `.context/project.yml`. A `ProjectRecord` is that file's content. `registration.ts` calls `chooseProject`.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';
@@ -95,27 +98,27 @@ async function chooseRequestedName(
   // An invalid file is replaced.
   const record = await readProjectFile(paths).catch(onHubError(() => undefined, 'config'));
   const location = await readProjectLocation(paths, record);
-  const isOwnRecord = record !== undefined && describeMismatch(record, location, record.name) === undefined;
-  const ownName = connectedName ?? (isOwnRecord ? record.name : undefined);
-  const knownName = ownName ?? record?.name;
-  const formerName = knownName === name ? undefined : knownName;
+  const matchesLocation = record !== undefined && describeMismatch(record, location, record.name) === undefined;
+  const currentName = connectedName ?? (matchesLocation ? record.name : undefined);
+  const previousName = currentName ?? record?.name;
+  const formerName = previousName === name ? undefined : previousName;
 
   // A contributor's fork must not change the file for the original repository.
-  const isRecorded = record?.name === name && record.origin !== undefined;
+  const isAlreadyInFile = record?.name === name && record.origin !== undefined;
   const moveHint = `If the project has moved for good, set "origin" in ${PROJECT_FILE} to its new address, so that other clones aren't asked.`;
-  const unchangedNotice = isRecorded && !isOwnRecord && connectedName === undefined ? moveHint : undefined;
+  const unchangedNotice = isAlreadyInFile && !matchesLocation && connectedName === undefined ? moveHint : undefined;
 
   // Leaving an empty project for an existing one corrects a mistake, and nothing stays behind.
   const leavesProject =
-    ownName !== undefined &&
-    ownName !== name &&
-    ((await findUse(name)) === 'unused' || (await findUse(ownName)) !== 'unused');
+    currentName !== undefined &&
+    currentName !== name &&
+    ((await findUse(name)) === 'unused' || (await findUse(currentName)) !== 'unused');
 
   return {
     name,
     formerName,
-    record: isRecorded ? undefined : toRecord(name, location),
-    notice: leavesProject ? describeSecondProject(name, ownName) : unchangedNotice,
+    record: isAlreadyInFile ? undefined : toRecord(name, location),
+    notice: leavesProject ? describeSecondProject(name, currentName) : unchangedNotice,
   };
 }
 
@@ -150,8 +153,8 @@ async function chooseFolderName(request: ChoiceRequest, location: ProjectLocatio
   const { paths, findUse } = request;
   const name = getDefaultProjectName(paths.root);
   const mirroredNames = await request.listMirroredNames();
-  const knownName = [getOriginName(location), name].find((candidate = '') => mirroredNames.includes(candidate));
-  if (knownName !== undefined) return { name: knownName };
+  const mirroredName = [getOriginName(location), name].find((candidate = '') => mirroredNames.includes(candidate));
+  if (mirroredName !== undefined) return { name: mirroredName };
 
   // A fork has the same first commit, so only the user can tell.
   if (mirroredNames[0] !== undefined)
@@ -204,7 +207,7 @@ export async function chooseProject(request: ChoiceRequest): Promise<ProjectChoi
  * Writes the project file if it should change.
  * @returns whether it did
  */
-export async function recordChoice(paths: ProjectPaths, { record }: ProjectChoice): Promise<boolean> {
+export async function saveProjectChoice(paths: ProjectPaths, { record }: ProjectChoice): Promise<boolean> {
   if (record === undefined) return false;
   const currentRecord = await readProjectFile(paths).catch(onHubError(() => undefined));
   if (JSON.stringify(currentRecord) === JSON.stringify(record)) return false;

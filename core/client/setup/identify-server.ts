@@ -1,4 +1,9 @@
-/** Finds out which of this machine's hubs is at a new address. Sends no token, because the server could be anyone's. */
+/**
+ * Finds out which of this machine's hubs is at a new address. Sends no token, because the server could be anyone's.
+ *
+ * `move-hub.ts` calls this. A "key" is the public key of a hub's TLS certificate. A `Trust` says how to verify a
+ * server: it is either the hash of that key (its "pin"), or `CERTIFICATE_AUTHORITY`.
+ */
 
 import { createPublicKey, randomBytes, verify } from 'node:crypto';
 import { HubError, onHubError } from '../../base/errors';
@@ -109,7 +114,7 @@ export async function identifyServer(
     }, 'wrong_hub'),
   );
 
-  // The signature counts only if it also covers this address.
+  // The signature is proof only if it also covers this address.
   const signer = proof?.addresses.includes(address) === true ? proof.signer : undefined;
   const provenKey = isPinned ? trust : signer;
   const isProven = (hub: UsedHub): boolean =>

@@ -17,7 +17,7 @@ import { startReadMarks } from '../cache/read-marks';
 import { requireProject } from '../project/project-directory';
 import { writeConnection } from '../state/connection-file';
 import { getMoveStamp } from '../state/hub-moves';
-import { type JoinedHub, readJoinedHubs, type KnownHub, updateKnownHubs } from '../state/joined-hubs';
+import { type JoinedHub, readJoinedHubs, type SavedHub, updateSavedHubs } from '../state/joined-hubs';
 import { openFirstReachable, filterUsableAddresses } from '../transport/address-failover';
 import { type HubSession, withSession } from '../transport/hub-session';
 import { openWithRenewal } from '../transport/sign-in-renewal';
@@ -62,19 +62,19 @@ export async function openJoinedSession(hub: JoinedHub, { env, signal }: JoinCon
 }
 
 const saveAddresses = ({ token }: JoinedHub, addresses: string[], env: Env): Promise<void> =>
-  updateKnownHubs(env, (hubs) =>
-    hubs.map((knownHub) => (knownHub.token === token ? { ...knownHub, addresses } : knownHub)),
+  updateSavedHubs(env, (hubs) =>
+    hubs.map((savedHub) => (savedHub.token === token ? { ...savedHub, addresses } : savedHub)),
   );
 
 /** Saves the new secret before using it, so that the request can be repeated if its response is lost. */
-async function prepareKnownHub(invitation: Invitation, invitationToken: Token, env: Env): Promise<KnownHub> {
+async function saveHubBeforeJoining(invitation: Invitation, invitationToken: Token, env: Env): Promise<SavedHub> {
   const token = mintToken('mac').text();
   const { addresses, trust } = invitation;
-  let hub: KnownHub = { invitation: invitationToken.id, addresses: [...addresses], trust, token };
-  await updateKnownHubs(env, (knownHubs) => {
-    const existingHub = knownHubs.find(({ invitation: id }) => id === invitationToken.id);
+  let hub: SavedHub = { invitation: invitationToken.id, addresses: [...addresses], trust, token };
+  await updateSavedHubs(env, (savedHubs) => {
+    const existingHub = savedHubs.find(({ invitation: id }) => id === invitationToken.id);
     hub = existingHub ?? hub;
-    return existingHub === undefined ? [...knownHubs, hub] : knownHubs;
+    return existingHub === undefined ? [...savedHubs, hub] : savedHubs;
   });
   return hub;
 }
@@ -82,7 +82,7 @@ async function prepareKnownHub(invitation: Invitation, invitationToken: Token, e
 /** @throws HubError `forbidden` (if the invitation has been used or has expired), `unreachable` or `unauthenticated` */
 export async function joinWithInvitation(invitation: Invitation, { env, signal }: JoinContext): Promise<JoinedHub> {
   const invitationToken = deriveInvitationToken(invitation.code, sha256Hex);
-  const hub = await prepareKnownHub(invitation, invitationToken, env);
+  const hub = await saveHubBeforeJoining(invitation, invitationToken, env);
   const { addresses: invitationAddresses, trust } = invitation;
   const sessionPromise = openFirstReachable(
     invitationAddresses,
@@ -100,14 +100,14 @@ export async function joinWithInvitation(invitation: Invitation, { env, signal }
     const joinedHub = { ...hub, hub_id, client, addresses };
 
     const isPinned = hub.trust !== CERTIFICATE_AUTHORITY;
-    const isReplaced = (knownHub: KnownHub): boolean => {
-      // This is the record that `prepareKnownHub` saved.
-      if (knownHub.invitation === invitationToken.id) return true;
-      if (knownHub.hub_id !== hub_id) return false;
+    const isReplaced = (savedHub: SavedHub): boolean => {
+      // This is the item that `saveHubBeforeJoining` saved.
+      if (savedHub.invitation === invitationToken.id) return true;
+      if (savedHub.hub_id !== hub_id) return false;
       // Anyone can create a hub with this ID, so the key or the address must match too.
-      return (isPinned && knownHub.trust === hub.trust) || knownHub.addresses.includes(session.address);
+      return (isPinned && savedHub.trust === hub.trust) || savedHub.addresses.includes(session.address);
     };
-    await updateKnownHubs(env, (knownHubs) => [...knownHubs.filter((knownHub) => !isReplaced(knownHub)), joinedHub]);
+    await updateSavedHubs(env, (savedHubs) => [...savedHubs.filter((savedHub) => !isReplaced(savedHub)), joinedHub]);
     await startReadMarks(env, session.hello);
     return joinedHub;
   });
@@ -140,8 +140,8 @@ export async function joinWithToken(
     return joinedHub;
   }
 
-  await updateKnownHubs(env, (knownHubs) => [
-    ...knownHubs.filter((knownHub) => knownHub.hub_id !== hub_id || knownHub.trust !== trust),
+  await updateSavedHubs(env, (savedHubs) => [
+    ...savedHubs.filter((savedHub) => savedHub.hub_id !== hub_id || savedHub.trust !== trust),
     joinedHub,
   ]);
   return joinedHub;

@@ -23,7 +23,7 @@ import type { ConnectedProject } from '../state/connected-projects';
 import { readFolderConnection, writeConnection } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
 import { isMoveOf, listHubNames, readHubMoves, saveHubMove } from '../state/hub-moves';
-import { updateKnownHubs } from '../state/joined-hubs';
+import { updateSavedHubs } from '../state/joined-hubs';
 import { filterUsableAddresses } from '../transport/address-failover';
 import { openSession } from '../transport/hub-session';
 import { type IdentifiedServer, identifyServer } from './identify-server';
@@ -170,10 +170,10 @@ async function probeOldAddresses(hub: UsedHub, { env, signal }: MoveOptions) {
   return (await Promise.all(probes)).flat();
 }
 
-/** Leaves one record of the hub in the list of joined hubs: the latest, which has the newest token. */
+/** Leaves one item for the hub in the list of joined hubs: the latest, which has the newest token. */
 function moveJoins({ joins }: UsedHub, { addresses, trust }: PublicAddress, env: Env): Promise<void> {
   const tokens = joins.map(({ token }) => token);
-  return updateKnownHubs(env, (hubs) => {
+  return updateSavedHubs(env, (hubs) => {
     const latest = hubs.findLast(({ token }) => tokens.includes(token));
     const keptHubs = hubs.filter((hub) => hub === latest || !tokens.includes(hub.token));
     return keptHubs.map((hub) => (hub === latest ? { ...hub, addresses, trust } : hub));
@@ -271,11 +271,11 @@ async function moveTo(
   );
   const isKept = (route: PublicAddress): boolean =>
     keptRoutes.some((kept) => kept.trust === route.trust && route.addresses.includes(kept.address));
-  const isSettled =
+  const needsNoChange =
     hello === undefined
       ? isAtTarget
       : result.oldCopies.length === 0 && hub.routes.every(isKept) && !(await hasUnfinishedMove(hub, env));
-  if (keepsWorkingRoutes && isSettled) return { ...result, hasMoved: false, projects: [] };
+  if (keepsWorkingRoutes && needsNoChange) return { ...result, hasMoved: false, projects: [] };
 
   // Save the move, and then update everything that refers to the hub.
   const addresses = [...new Set([...target.addresses, ...filterUsableAddresses(hello?.cluster ?? [])])];
@@ -323,7 +323,7 @@ async function identifyFirst({ addresses, trust, hub_id: joinedId }: MoveTarget,
 /**
  * Lists the hubs whose tokens the server rejects. This machine may know several hubs with one ID, and one of them may
  * be a stranger's. The user has vouched for the server, but not for each of those. If a stranger's hub were merged with
- * the real one, its key or address would from then on count as proof of being the real hub.
+ * the real one, its key or address would from then on be taken as proof of being the real hub.
  */
 async function listRejectedHubs(hubs: readonly UsedHub[], { address, trust }: IdentifiedServer, signal: AbortSignal) {
   const results = hubs.map((hub) =>

@@ -44,7 +44,7 @@ export async function migrateMovedProject(previousFolder: HubFolder, env: Env): 
  */
 export async function findOrphanedOutboxes(folder: HubFolder, origin: string) {
   const pendingEntries = await new Outbox(folder).listPending();
-  const knownIds = new Set([...(await readLedger(folder)).keys(), ...pendingEntries.map(({ id }) => id)]);
+  const accountedIds = new Set([...(await readLedger(folder)).keys(), ...pendingEntries.map(({ id }) => id)]);
   const outboxTasks = listOtherFolders(folder.project, folder).map(async (name) => {
     const file = path.join(folder.project.hubDir, name, OUTBOX_FILE);
     const text = (await readRegularFile(file).catch(() => undefined))?.bytes.toString('utf8') ?? '';
@@ -52,7 +52,7 @@ export async function findOrphanedOutboxes(folder: HubFolder, origin: string) {
     const entries = lines
       .filter((line) => line !== 'foreign')
       .filter((line): line is Exclude<typeof line, HubError> => !(line instanceof HubError))
-      .filter(({ id }) => !knownIds.has(id));
+      .filter(({ id }) => !accountedIds.has(id));
     return { file, entries };
   });
   return (await Promise.all(outboxTasks)).filter(({ entries }) => entries.length > 0);

@@ -1,6 +1,9 @@
 /**
  * Lets a user who has joined or started a hub read its entries from any folder, through a read-only project in
  * `~/.ctx`.
+ *
+ * That project has no name and no entries of its own. The "reader project" is the one whose cache a command reads: the
+ * current project if it is connected, and otherwise that read-only one.
  */
 
 import fs from 'node:fs';
@@ -50,7 +53,7 @@ export async function ensureReadOnlyProject(env: Env): Promise<ProjectPaths | un
 }
 
 /**
- * Whether a project has a connection. An unusable one counts too, because its error is reported when the entries are
+ * Whether a project has a connection. That includes an unusable one, because its error is reported when the entries are
  * loaded.
  */
 const isConnected = (paths: ProjectPaths, env: Env): Promise<boolean> =>

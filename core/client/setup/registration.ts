@@ -1,4 +1,8 @@
-/** Connects a project to a hub: requests a token, verifies it, and saves the signed connection. */
+/**
+ * Connects a project to a hub: requests a token, verifies it, and saves the signed connection.
+ *
+ * There are two ways to get a token: `registerWithAdminToken` and `registerWithJoinedHub`. Both run `saveRegistration`.
+ */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { HubError, onHubError } from '../../base/errors';
@@ -32,7 +36,7 @@ import type { JoinedHub } from '../state/joined-hubs';
 import { openProjectSession } from '../transport/address-failover';
 import { type HubSession, withSession, openSession } from '../transport/hub-session';
 import { carryRetractions, readProjectIds } from './carry-retractions';
-import { chooseProject, type ProjectChoice, recordChoice } from './choose-project';
+import { chooseProject, type ProjectChoice, saveProjectChoice } from './choose-project';
 import { openJoinedSession } from './join';
 import { type FindProjectUse, findUseByClients, findUseByEntries } from './project-use';
 
@@ -77,7 +81,7 @@ export interface RegistrationResult {
   readonly replaced: boolean;
   /** Other users who share under the same project name. */
   readonly others: readonly string[];
-  /** Set if another repository uses the same project name. */
+  /** Set if another repository uses the same project name: its users, and a suggestion for another name. */
   readonly taken?: { readonly by: readonly string[]; readonly free: string } | undefined;
 }
 
@@ -142,6 +146,35 @@ async function protectRetractedText(
   });
 }
 
+/** Builds the connection to save. It keeps the previous subscription, apart from the changes in `subscription`. */
+function buildConnection(
+  issuedToken: IssuedToken,
+  hello: HubSession['hello'],
+  previousConnection: Connection | undefined,
+  subscription: Subscription | undefined,
+): Connection {
+  const { choice, token, hub, client, address, peers, trust, others: sharingUsers } = issuedToken;
+  return {
+    hub_addr: address,
+    token,
+    project: choice.name,
+    client,
+    hub_id: hub,
+    types: previousConnection?.types,
+    origins: previousConnection?.origins,
+    days: previousConnection?.days,
+    ...subscription,
+    peers: [...new Set([...peers, ...hello.cluster])].filter((peer) => peer !== address),
+    trust,
+    admin_token_file: issuedToken.adminTokenFile,
+    semantic_machine: hello.semantic_search?.machine,
+    guides_machine: hello.guide_search?.machine,
+    drafts: hello.drafts === 'supported' ? true : undefined,
+    mirrored: hello.mirrored === true ? true : undefined,
+    ...(sharingUsers === undefined ? {} : { sharing: sharingUsers }),
+  };
+}
+
 interface TokenRequest {
   readonly previousConnection: Connection | undefined;
   readonly repository: string | undefined;
@@ -187,12 +220,8 @@ async function saveRegistration(
   const issuedToken = await issueToken({ previousConnection, repository, choose });
   const {
     choice: { name: project, formerName },
-    token,
     hub,
     client,
-    address,
-    peers,
-    trust,
     wasRegistered,
     others: sharingUsers,
     strangers: otherRepositoryUsers = [],
@@ -209,25 +238,7 @@ async function saveRegistration(
     previousConnection !== undefined && (previousConnection.hub_id !== hub || previousConnection.project !== project);
   if (isDifferentTarget) archiveLedger(ensureHubFolder(paths, env), previousConnection);
 
-  const connection: Connection = {
-    hub_addr: address,
-    token,
-    project,
-    client,
-    hub_id: hub,
-    types: previousConnection?.types,
-    origins: previousConnection?.origins,
-    days: previousConnection?.days,
-    ...subscription,
-    peers: [...new Set([...peers, ...hello.cluster])].filter((peer) => peer !== address),
-    trust,
-    admin_token_file: issuedToken.adminTokenFile,
-    semantic_machine: hello.semantic_search?.machine,
-    guides_machine: hello.guide_search?.machine,
-    drafts: hello.drafts === 'supported' || undefined,
-    mirrored: hello.mirrored === true || undefined,
-    ...(sharingUsers === undefined ? {} : { sharing: sharingUsers }),
-  };
+  const connection = buildConnection(issuedToken, hello, previousConnection, subscription);
 
   await new Outbox(ensureHubFolder(paths, env)).recordRetracted(retractedRecords);
   await replaceConnection(paths, env, previousConnection, connection);
@@ -239,17 +250,17 @@ async function saveRegistration(
   }
 
   const otherUsers = filterOtherUsers(sharingUsers ?? [], connection);
-  // Record the name only if the user chose it, or nobody else uses it: a project without readable entries looks new,
-  // but its first user may be about to commit the file. A mirrored project needs no file, because the hub tells clones
-  // the name, and an untracked file would block a pull that brings one.
+  // Save the name in the project file only if the user chose it, or nobody else uses it: a project without readable
+  // entries looks new, but its first user may be about to commit the file. A mirrored project needs no file, because
+  // the hub tells clones the name, and an untracked file would block a pull that brings one.
   const isNamedByMirror = hello.mirrored === true && !(await isProjectFileCommitted(paths));
-  const mayRecord = !isNamedByMirror && (requestedName !== undefined || otherUsers.length === 0);
-  const wasRecorded =
-    mayRecord &&
-    (await recordChoice(paths, issuedToken.choice).catch(
+  const maySaveName = !isNamedByMirror && (requestedName !== undefined || otherUsers.length === 0);
+  const wasNameSaved =
+    maySaveName &&
+    (await saveProjectChoice(paths, issuedToken.choice).catch(
       onHubError(({ message }) => notify(`Other clones won't know the name ${project}. ${message}`)),
     ));
-  if (wasRecorded === true)
+  if (wasNameSaved === true)
     log?.(`Recorded the name ${project} in ${PROJECT_FILE}. Commit it, so that every clone uses this name.`);
 
   const nameConflict =

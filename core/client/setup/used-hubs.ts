@@ -1,4 +1,9 @@
-/** Lists the hubs that this machine uses, whether it joined them or connected projects with the admin token. */
+/**
+ * Lists the hubs that this machine uses, whether it joined them or connected projects with the admin token.
+ *
+ * `move-hub.ts` uses the list to decide which tokens a server at a new address may get. A hub's ID alone proves
+ * nothing, because anyone can copy it.
+ */
 
 import type { Env } from '../../machine/files/platform';
 import type { PublicAddress } from '../../model/protocol/public-address';
@@ -16,7 +21,7 @@ export interface UsedHub {
   readonly hubId: string;
   /** The hub's keys and certified addresses, past and present. */
   readonly names: readonly string[];
-  /** How each of the following reaches the hub today. */
+  /** How each of the joins and projects below reaches the hub today. */
   readonly routes: readonly Route[];
   readonly joins: readonly JoinedHub[];
   readonly projects: readonly ConnectedProject[];
@@ -36,8 +41,8 @@ export async function listUsedHubs(env: Env): Promise<readonly UsedHub[]> {
   // Adds a route, and merges it with the hubs that have the same ID and one of the same keys or addresses.
   const add = (hubId: string, route: Route, users: Pick<UsedHub, 'joins' | 'projects'>): void => {
     // The other addresses are only the hub's own claims, so they can't vouch for it.
-    const ownNames = listHubNames({ trust: route.trust, addresses: route.addresses.slice(0, 1) });
-    const names = moves.find((move) => isMoveOf(move, hubId, ownNames))?.names ?? ownNames;
+    const routeNames = listHubNames({ trust: route.trust, addresses: route.addresses.slice(0, 1) });
+    const names = moves.find((move) => isMoveOf(move, hubId, routeNames))?.names ?? routeNames;
     const sameHubs = hubs.filter((hub) => hub.hubId === hubId && hub.names.some((name) => names.includes(name)));
     const merged = [...sameHubs, { hubId, names, routes: [route], ...users }].reduce(mergeHubs);
     hubs = [...hubs.filter((hub) => !sameHubs.includes(hub)), merged];

@@ -45,11 +45,14 @@ export interface Connection extends Subscription {
   readonly project: string;
   readonly client: string;
   readonly hub_id: string;
+  /** The hub's other addresses. */
   readonly peers?: readonly string[] | undefined;
   readonly trust: Trust;
   /** The path of this user's admin token file. The token itself isn't stored here. */
   readonly admin_token_file?: string | undefined;
+  /** Set if the connection already takes the hub's last move into account. See `hub-moves.ts`. */
   readonly move?: MoveStamp | undefined;
+  /** The users who have been seen sharing under this project's name, so that each is reported only once. */
   readonly sharing?: readonly string[] | undefined;
   /** The client's read limits, as last reported by the hub. Absent if the client has no limits. */
   readonly access?: ClientAccess | undefined;
@@ -67,7 +70,7 @@ export interface Connection extends Subscription {
   readonly borrowed?: { readonly by: string; readonly from: string } | undefined;
 }
 
-interface ConnectionRecord {
+interface ConnectionLine {
   /** The real path of the project when the connection was saved. */
   readonly place: string;
   readonly connection: Connection;
@@ -78,7 +81,7 @@ export const getClientId = ({ token }: Pick<Connection, 'token'>): string => par
 
 export async function readFolderConnection({ connection, signer, env }: HubFolder): Promise<Connection | undefined> {
   const { values, unverifiedLines } = await connection.read();
-  const [record] = values as readonly ConnectionRecord[];
+  const [record] = values as readonly ConnectionLine[];
   if (record !== undefined)
     return applyMove(env, { ...record.connection, token: signer.decrypt(record.connection.token) });
   if (unverifiedLines.length === 0) return undefined;
@@ -122,7 +125,10 @@ export async function readConnection(paths: ProjectPaths, env: Env): Promise<Con
   return { ...connection, peers: [...peers] };
 }
 
-/** Like {@link readConnection}, for commands that revoke or delete the connection, which a borrower must not do. */
+/**
+ * Like {@link readConnection}, for commands that revoke or delete the connection, which a worktree must not do to the
+ * one that it borrows from its main checkout.
+ */
 export async function readOwnConnection(paths: ProjectPaths, env: Env): Promise<Connection | undefined> {
   const connection = await readConnection(paths, env);
   return connection?.borrowed === undefined ? connection : undefined;
@@ -135,8 +141,8 @@ export function filterOtherUsers(
   names: readonly string[],
   { client, project }: Pick<Connection, 'client' | 'project'>,
 ): readonly string[] {
-  const ownNames = [getPersonName(client), repositoryClientName(project)];
-  return names.filter((name) => !ownNames.includes(name) && toUserAndMachine(name) !== toUserAndMachine(client));
+  const excludedNames = [getPersonName(client), repositoryClientName(project)];
+  return names.filter((name) => !excludedNames.includes(name) && toUserAndMachine(name) !== toUserAndMachine(client));
 }
 
 /** Builds a folder-specific client name, for users who connect several folders under the same project name. */
@@ -181,7 +187,7 @@ export async function readProjectName(
 /** Reads the location that a hub folder's connection was created at. The value isn't verified. */
 async function readStoredRoot({ hubDir }: ProjectPaths, name: string): Promise<unknown> {
   const [record] = await readValues(path.join(hubDir, name, CONNECTION_FILE)).catch(() => []);
-  return ((record ?? {}) as Partial<Record<keyof ConnectionRecord, unknown>>).place;
+  return ((record ?? {}) as Partial<Record<keyof ConnectionLine, unknown>>).place;
 }
 
 /** Whether the project is connected with a token for CI jobs, which can only share the project's own entries. */
@@ -269,7 +275,7 @@ export async function writeConnection(paths: ProjectPaths, env: Env, connection:
   const mainFolder = findMainFolder(folder);
   if (mainFolder !== undefined) await linkWorktree(folder, mainFolder, connection, { isBorrowing: false });
   const move = await getMoveStamp(env, connection);
-  const record: ConnectionRecord = {
+  const record: ConnectionLine = {
     place: realRoot,
     connection: { ...connection, borrowed: undefined, token: signer.encrypt(connection.token), move },
   };

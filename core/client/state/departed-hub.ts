@@ -1,4 +1,7 @@
-/** Recognizes a data directory that holds an old copy of a hub that has moved. */
+/**
+ * Recognizes a data directory that contains an old copy of a hub that has moved, so that ctx uses the hub at its new
+ * address instead.
+ */
 
 import path from 'node:path';
 import { HubError, onHubError } from '../../base/errors';
@@ -30,7 +33,7 @@ export interface DepartedHub {
   readonly notice: string;
 }
 
-/** @returns where the hub went, if this data directory holds an old copy of it */
+/** @returns where the hub went, if this data directory contains an old copy of it */
 export async function findDepartedHub(env: Env, dataDir: string): Promise<DepartedHub | undefined> {
   const moves = await readHubMoves(env);
   if (moves.length === 0) return undefined;

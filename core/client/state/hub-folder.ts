@@ -1,7 +1,10 @@
 /**
- * A user's folder in `.context/hub`, which holds the connection, outbox and ledger. There is one folder for each
+ * A user's folder in `.context/hub`, which contains the connection, outbox and ledger. There is one folder for each
  * combination of user key and project location, because a host and a container may share a working tree but have
  * different keys.
+ *
+ * The "user key" is the secret in `~/.ctx` with which these files are signed. The folder's name is derived from it and
+ * from the project's path, and has 16 hex digits.
  */
 
 import fs from 'node:fs';
@@ -59,6 +62,7 @@ export function buildHubFolder(project: ProjectPaths, env: Env, key: Uint8Array,
     ledger: createSignedFile('shared.jsonl'),
     /** The entry IDs from the current branch's history. They are cached so that Git runs only once per commit. */
     branchIds: createSignedFile('branch.jsonl'),
+    /** What an older version of ctx has listed. It is read only to estimate a first read mark. */
     readSequences: createSignedFile('seen.jsonl'),
     /** The state of the legacy mirror, which was written by older versions of ctx. */
     mirrorState: createSignedFile('mirror.jsonl'),

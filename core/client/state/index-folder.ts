@@ -1,4 +1,6 @@
-/** `~/.ctx/index`, which holds what is slow to work out from a project's files. Deleting it never changes an answer. */
+/**
+ * `~/.ctx/index`, which caches what is slow to work out from a project's files. Deleting it never changes an answer.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';
@@ -32,7 +34,7 @@ function removeExpiredFiles(dir: string): void {
 }
 
 /** Whether this user owns a folder. sudo can keep $HOME, and root's files would then be in its owner's way. */
-function isOwnFolder(dir: string): boolean {
+function isOwnedByUser(dir: string): boolean {
   const { uid } = fs.statSync(dir);
   return process.getuid === undefined || uid === process.getuid();
 }
@@ -49,8 +51,8 @@ export async function saveInIndexFolder(
   const dir = path.dirname(file);
   const home = path.dirname(dir);
   try {
-    if (createsHome && !fs.existsSync(home) && isOwnFolder(path.dirname(home))) await createPrivateDir(home);
-    if (!isOwnFolder(home)) return;
+    if (createsHome && !fs.existsSync(home) && isOwnedByUser(path.dirname(home))) await createPrivateDir(home);
+    if (!isOwnedByUser(home)) return;
     await createPrivateDir(dir);
     await writeFileAtomic(file, encode(), { mode: PRIVATE_FILE_MODE });
     removeExpiredFiles(dir);

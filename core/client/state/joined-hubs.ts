@@ -45,7 +45,10 @@ const isSignInState = objectOf<SignInState>({
   problem: optional(isString),
 });
 
-export interface KnownHub {
+/**
+ * An item in `hubs.json`. It is saved before the join request is sent, and is a `JoinedHub` once the hub has responded.
+ */
+export interface SavedHub {
   /** The ID of the invitation's token. Empty if the hub was joined with a token or by signing in. */
   readonly invitation: string;
   /**
@@ -62,7 +65,7 @@ export interface KnownHub {
   readonly sign_in?: SignInState | undefined;
 }
 
-const isKnownHub = objectOf<KnownHub>({
+const isSavedHub = objectOf<SavedHub>({
   invitation: isString,
   hub_id: optional(isString),
   addresses: arrayOf(isString, 1),
@@ -73,22 +76,22 @@ const isKnownHub = objectOf<KnownHub>({
 });
 
 /** Unknown fields are preserved, because a newer version of ctx may use the same file. */
-const isHubsFile = objectOf({ format: (value: unknown) => value === 1, hubs: arrayOf(isKnownHub) });
+const isHubsFile = objectOf({ format: (value: unknown) => value === 1, hubs: arrayOf(isSavedHub) });
 
-export type JoinedHub = KnownHub & { readonly hub_id: string; readonly client: string };
+export type JoinedHub = SavedHub & { readonly hub_id: string; readonly client: string };
 
 export const joinedHubsPath = (env: Env): string => ctxHome(env, 'hubs.json');
 
 const createSigner = (env: Env): Signer => new Signer(ensureUserKey(env), 'joined hubs');
 
 /** Encrypts or decrypts a hub's secrets. */
-function mapSecrets(hub: KnownHub, convert: (secret: string) => string): KnownHub {
+function mapSecrets(hub: SavedHub, convert: (secret: string) => string): SavedHub {
   const { token, sign_in } = hub;
   if (sign_in?.refresh_token === undefined) return { ...hub, token: convert(token) };
   return { ...hub, token: convert(token), sign_in: { ...sign_in, refresh_token: convert(sign_in.refresh_token) } };
 }
 
-async function readKnownHubs(env: Env): Promise<readonly KnownHub[]> {
+async function readSavedHubs(env: Env): Promise<readonly SavedHub[]> {
   const file = joinedHubsPath(env);
   const text = (await readRegularFile(file))?.bytes.toString('utf8');
   if (text === undefined) return [];
@@ -108,23 +111,23 @@ async function readKnownHubs(env: Env): Promise<readonly KnownHub[]> {
  * Updates the list of joined hubs under a lock. An editor and a terminal command may join hubs at the same time, and an
  * overwritten token can't be recovered because invitations are single-use.
  */
-export async function updateKnownHubs(
+export async function updateSavedHubs(
   env: Env,
-  updateHubs: (hubs: readonly KnownHub[]) => readonly KnownHub[],
+  updateHubs: (hubs: readonly SavedHub[]) => readonly SavedHub[],
 ): Promise<void> {
   const signer = createSigner(env);
   const file = joinedHubsPath(env);
   await withLock(`${file}.lock`, { resourceName: file }, async () => {
-    const hubs = updateHubs(await readKnownHubs(env)).map((hub) => mapSecrets(hub, (secret) => signer.encrypt(secret)));
+    const hubs = updateHubs(await readSavedHubs(env)).map((hub) => mapSecrets(hub, (secret) => signer.encrypt(secret)));
     const text = `${JSON.stringify({ format: 1, hubs }, undefined, 2)}\n`;
     await writeFileAtomic(file, text, { mode: PRIVATE_FILE_MODE, forceMode: true });
   });
 }
 
-const isJoined = (hub: KnownHub): hub is JoinedHub => hub.hub_id !== undefined && hub.client !== undefined;
+const isJoined = (hub: SavedHub): hub is JoinedHub => hub.hub_id !== undefined && hub.client !== undefined;
 
 export const readJoinedHubs = async (env: Env): Promise<readonly JoinedHub[]> =>
-  (await readKnownHubs(env)).filter(isJoined);
+  (await readSavedHubs(env)).filter(isJoined);
 
 /**
  * Finds the hub at `address`. Without an address, returns the project's usual hub or the only joined hub.

@@ -10,7 +10,7 @@ import { sha256Hex } from '../../machine/files/sha256';
 import { identifyHub } from '../../model/protocol/token';
 import type { Connection } from './connection-file';
 
-/** The command that changes each answer. A yes to one purpose never counts for another. */
+/** The command that changes each answer. A yes to one purpose never applies to another. */
 export const CONSENT_COMMANDS = {
   'semantic-search': 'ctx connection semantic-search',
   'guide-search': 'ctx connection guide-search',

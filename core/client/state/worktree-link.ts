@@ -1,6 +1,6 @@
 /**
- * Records that a folder is a linked worktree of a connected project. The record is backed up in `~/.ctx` along with the
- * worktree's outbox, so the main checkout finds both after the worktree has been removed.
+ * Saves a `WorktreeLink`, which says that a folder is a linked Git worktree of a connected project. The link is backed
+ * up in `~/.ctx` along with the worktree's outbox, so the main checkout finds both after the worktree has been removed.
  */
 
 import fs from 'node:fs';
@@ -84,7 +84,7 @@ async function seedLedger(folder: HubFolder, mainFolder: HubFolder): Promise<voi
 }
 
 /**
- * Creates or updates the record.
+ * Creates or updates the link.
  * @param isBorrowing whether the worktree uses the main checkout's connection
  */
 export async function linkWorktree(
@@ -95,7 +95,7 @@ export async function linkWorktree(
 ): Promise<void> {
   const link: WorktreeLink = { place: folder.realRoot, main: mainFolder.realRoot, hub_id, trust, project };
   if (JSON.stringify(await readWorktreeLink(folder)) === JSON.stringify(link)) return;
-  // This also restores the record and the ledger after `git clean`.
+  // This also restores the link and the ledger after `git clean`.
   await createHubFolder(folder);
 
   const oldLink = await readWorktreeLink(folder);

@@ -20,7 +20,7 @@ import {
   joinedHubsPath,
   readJoinedHubs,
   type SignInState,
-  updateKnownHubs,
+  updateSavedHubs,
 } from '../state/joined-hubs';
 import type { HubSession } from './hub-session';
 
@@ -107,7 +107,7 @@ async function renewIfDue(env: Env, machine: Machine, { hasExpired = false } = {
     if (state.expires_at !== stateBeforeLock.expires_at) return;
 
     const saveState = (change: Partial<SignInState>): Promise<void> =>
-      updateKnownHubs(env, (hubs) =>
+      updateSavedHubs(env, (hubs) =>
         hubs.map((savedHub) =>
           savedHub.token === hub.token
             ? { ...savedHub, sign_in: { ...(savedHub.sign_in ?? state), ...change } }

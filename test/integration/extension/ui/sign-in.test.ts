@@ -5,7 +5,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import type { Page } from 'playwright-core';
 import { DAY_MS } from '../../../../core/base/units';
-import { updateKnownHubs } from '../../../../core/client/state/joined-hubs';
+import { updateSavedHubs } from '../../../../core/client/state/joined-hubs';
 import { buildInvitationLink } from '../../../../core/model/protocol/invitation-link';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { removeTempDirs, until } from '../../../support/processes';
@@ -113,7 +113,7 @@ story('company sign-in', function () {
 
   it('warns about a refused renewal while the sign-in still works, and signs in again from there', async () => {
     provider.disabledUsers.add('ada');
-    await updateKnownHubs({ CTX_HOME: path.join(bench.home, '.ctx') }, (hubs) =>
+    await updateSavedHubs({ CTX_HOME: path.join(bench.home, '.ctx') }, (hubs) =>
       hubs.map((known) => (known.sign_in ? { ...known, sign_in: { ...known.sign_in, renew_at: 0 } } : known)),
     );
     await editor.page.reload({ waitUntil: 'commit' });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
-import { updateKnownHubs, readJoinedHubs, joinedHubsPath } from '../../../../../core/client/state/joined-hubs';
+import { updateSavedHubs, readJoinedHubs, joinedHubsPath } from '../../../../../core/client/state/joined-hubs';
 import { removeTempDirs, tempDir } from '../../../../support/processes';
 
 const HUB = { invitation: 'i', hub_id: 'h', addresses: ['hub:9900'], trust: 'ca', client: 'ada@laptop', token: 't' };
@@ -10,7 +10,7 @@ describe('joined hubs file', () => {
 
   it('is reported as corrupt if any field is malformed', async () => {
     const env = { CTX_HOME: tempDir() };
-    await updateKnownHubs(env, () => [HUB]);
+    await updateSavedHubs(env, () => [HUB]);
     assert.deepEqual(await readJoinedHubs(env), [HUB]);
     const file = joinedHubsPath(env);
     const [hub] = (JSON.parse(fs.readFileSync(file, 'utf8')) as { readonly hubs: readonly object[] }).hubs;
