@@ -31,7 +31,7 @@ async function filledFolder(env: NodeJS.ProcessEnv, type: EntryType): Promise<Re
   const planted = (id: string): PublishedEntry => shared(`${type}-${id}`, { type, content: `Planted ${id}` });
   await outbox.add([planted('waits'), planted('was-refused')]);
   const error = new HubError('invalid', 'Planted reason');
-  await outbox.settle({
+  await outbox.applyBatchOutcome({
     sharedResults: [{ entry: planted('was-shared'), sequence: 1, duplicate: false }],
     rejectedResults: [{ entry: planted('was-refused'), error }],
   });

@@ -102,7 +102,7 @@ export class Member {
       return { entry, sequence: line.sequence, duplicate };
     });
     assert.notEqual(sharedResults.length, 0, `${this.client} had nothing to share`);
-    await this.outbox.settle({ sharedResults, rejectedResults: [] });
+    await this.outbox.applyBatchOutcome({ sharedResults, rejectedResults: [] });
   }
 
   /** Lists the hub's versions of an item, oldest first. */

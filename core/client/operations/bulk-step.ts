@@ -7,8 +7,9 @@ import type { Step } from './change';
 import { requireWholeEntry, toSendingStep, toStep } from './share-rules';
 
 /**
- * A section below an entry that readers already have holds nothing back, so it mustn't fail every later script or job.
- * That step has only a notice in `held`, and the sections, which a person can still join.
+ * Plans sending one item of a bulk share. An entry is normally refused if sections below it would be left out. But if
+ * readers already have the entry's text, nothing is waiting, and a refusal would fail every later script or job. The
+ * step then has only a notice in `held`, and the sections, which a person can still join.
  */
 export function toBulkStep(item: ProjectItem, version: PublishedEntry): Step {
   const { title, state, versions, leftOutSections, awaitedId } = item;

@@ -1,6 +1,10 @@
 /**
  * The changes that a surface (the CLI, the MCP server or the editor) can ask for, and the plans and results that it
  * gets. All of it is plain data.
+ *
+ * A user asks for a `Change`. `Checkout.plan` turns it into a `Plan`, which has a `Step` for each item that it touches.
+ * An "item" is one of the project's entries, ADRs or rules. `Checkout.apply` carries the plan out, and returns a
+ * `ChangeResult`.
  */
 
 import { type ErrorCode, HubError } from '../../base/errors';
@@ -35,7 +39,7 @@ export interface NewEntry extends Pick<EntryInput, 'title' | 'body' | 'isWholeTe
     | {
         readonly text: string;
         readonly hasTitle: boolean;
-        /** What was given beside it, and starts the body. */
+        /** Text that the user gave in addition to the Markdown. It starts the body. */
         readonly message?: string | undefined;
         /** Its path, with `/` separators. It starts at the project's root, if the project has the file. */
         readonly file?: string | undefined;
@@ -51,6 +55,7 @@ export interface NewEntry extends Pick<EntryInput, 'title' | 'body' | 'isWholeTe
   readonly replaces?: readonly EntryReference[] | undefined;
 }
 
+/** The result of reviewing an entry: it still applies, or it doesn't. `by` is the entry that replaces it. */
 export type Verdict =
   | { readonly kind: 'confirm' }
   | { readonly kind: 'retire'; readonly reason?: string | undefined; readonly by?: EntryReference | undefined };
@@ -100,9 +105,9 @@ export interface ChangeArguments {
   readonly edit: { readonly item: ProjectItem; readonly text: string };
   /** Changes parts of entries, and shares only those changes. */
   readonly update: { readonly updates: readonly EntryUpdate[]; readonly isLocal?: boolean };
-  /** Makes a proposal, a draft or an obsolete entry current, and retires what that leaves no room for. */
+  /** Makes a proposal, a draft or an obsolete entry current, and retires the entries that compete with it. */
   readonly accept: { readonly id: string };
-  /** Makes the drafts that the default branch has count. */
+  /** Puts the drafts that were merged into the default branch into effect, so that readers get their text. */
   readonly promote: object;
   /**
    * Makes the entries that another one replaced current again.
@@ -158,7 +163,7 @@ export interface Policy extends LookupPolicy {
   readonly sharesTaskState: boolean;
   /** Whether confirming or retiring an entry also sends its unshared edits, unless the user objects. */
   readonly sendsEditsWithVerdict: boolean;
-  /** Whether an entry that isn't in the files can be retired, or kept, which also makes a draft count. */
+  /** Whether an entry that isn't in the files can be retired, or kept, which also puts a draft into effect. */
   readonly decidesWithoutFile: boolean;
 }
 
@@ -198,7 +203,7 @@ export interface RecordEdit {
   readonly text: string;
   /** Undefined for a new file. */
   readonly previousText?: string;
-  /** A new file's path up to the end of its number, which no other record may start with. */
+  /** A new file's path up to the end of its number, such as `docs/adr/0007`. No other ADR's path may start with it. */
   readonly numbered?: string | undefined;
 }
 
@@ -230,11 +235,14 @@ export interface Step extends Pick<ProjectItem, 'id' | 'type' | 'title'> {
   readonly refusal?: Refusal | undefined;
   /** Set if the refusal is about these sections. `Checkout.joinSections` offers to join them. */
   readonly leftOutSections?: LeftOutSections | undefined;
-  /** Tells the user why readers don't get the change yet, although nothing has failed. */
+  /**
+   * A message that tells the user why the change is held back from readers, although nothing has failed. For example, a
+   * retirement waits until its replacement is shared.
+   */
   readonly held?: string | undefined;
   readonly version?: PublishedEntry | undefined;
   /** Set if the version is current for readers at once, and not a draft, even if it is shared from a branch. */
-  readonly countsNow?: boolean;
+  readonly takesEffectNow?: boolean;
   /** Set if readers may not get what the user expects. `onNotice` gets the same text when it is sent. */
   readonly warning?: string | undefined;
   /** The newest version when the step was planned. The step fails if that was retracted or replaced here since. */
@@ -242,11 +250,13 @@ export interface Step extends Pick<ProjectItem, 'id' | 'type' | 'title'> {
   /** The item without which this version isn't sent. */
   readonly awaitedId?: string | undefined;
   /**
-   * Set if the entry is flagged, and the change answers the flag: either by its version, or by a request of its own.
+   * Set if a reader has flagged the entry as outdated or wrong, and this change clears the flag. With `version`, the
+   * new version clears it. With `request`, a separate request to the hub does.
    */
   readonly clearsFlag?: 'version' | 'request' | undefined;
 }
 
+/** What a change would do. It can be shown to the user, and then applied or dropped. */
 export interface Plan {
   readonly steps: readonly Step[];
   /** Whether the hub may already have the versions, or newer ones. They keep the `meta` that they have. */
@@ -267,7 +277,7 @@ export interface StepResult extends Step {
   readonly outcome?: ShareOutcome | undefined;
 }
 
-/** A draft that has started to count. */
+/** A draft that has taken effect, because it was merged. */
 export interface MergedDraft {
   readonly title: string;
   /** Whether it has retired or deleted its entry. */

@@ -10,9 +10,10 @@
  * The invariants of this folder:
  *
  * 1. Planning changes no entry and stores nothing on the hub, so a surface can show a plan and then drop it.
- * 2. A step fails with `locked` if its base was retracted, or another version was queued, since it was planned. One
- *    that writes a file or has asked a question also fails if the text has changed. Otherwise, it could overwrite an
- *    edit, or send text that was just retracted. The outbox's sender checks for teammates' versions.
+ * 2. A step fails with `locked` if its base (the newest version that it knew of) was retracted, or another version was
+ *    queued, since it was planned. One that writes a file or has asked a question also fails if the text has changed.
+ *    Otherwise, it could overwrite an edit, or send text that was just retracted. The outbox's sender checks for
+ *    teammates' versions.
  * 3. Files are written first, and a version is in the outbox before it is sent, so an unreachable hub loses nothing.
  * 4. A change queues only itself, because an earlier edit in the same file may be private, and retracted text must not
  *    return. `share-rules.ts` and `Policy` say when such an edit goes along.
@@ -290,7 +291,8 @@ export class Checkout {
   }
 
   /**
-   * Offers to join the sections that hold entries back, and writes those that the user agrees to.
+   * Offers to make the sections that follow an entry part of it, and writes those that the user agrees to. Such
+   * sections keep the entry from being shared, because readers would get only a part of its text.
    * @returns the plan, in which those entries are shared whole
    * @throws HubError `locked` if one of those entries has changed since the plan was made
    */
@@ -592,7 +594,10 @@ export class Checkout {
   }
 }
 
-/** Whether a plan has written nothing when it fails with `locked`: it has a single update, or only decision records. */
+/**
+ * Whether a plan is safe to retry, because it has written nothing when it fails with `locked`. That is true of a single
+ * update, and of edits to ADRs only, which are undone on failure.
+ */
 function isAllOrNothing({ steps }: Plan): boolean {
   if (steps.length === 1 && steps[0]?.edit?.kind === 'update') return true;
   return steps.length > 0 && steps.every(({ edit }) => edit?.kind === 'record');

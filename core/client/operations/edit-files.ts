@@ -1,4 +1,8 @@
-/** Makes a step's edit to the project's files, unless the item's text has changed since the step was planned. */
+/**
+ * Makes a step's edit to the project's files, unless the item's text has changed since the step was planned.
+ *
+ * `Checkout.apply` calls this for each step, before anything is sent.
+ */
 
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
@@ -66,7 +70,7 @@ async function editRule(
  * @throws HubError `invalid` if the new text is invalid, or `locked` if the item has changed
  */
 export async function editFiles(loaded: LoadedProject, step: Step): Promise<StepResult> {
-  const { paths, project, options } = loaded;
+  const { paths, options } = loaded;
   const { edit, location } = step;
   const writeOptions = options.signal === undefined ? {} : { signal: options.signal };
 
@@ -89,6 +93,18 @@ export async function editFiles(loaded: LoadedProject, step: Step): Promise<Step
     return { ...step, isChanged: true, ruleUpdate };
   }
 
+  return editEntry(loaded, step, edit, location);
+}
+
+/** Deletes, replaces or updates an entry in its file. */
+async function editEntry(
+  { paths, project, options }: LoadedProject,
+  step: Step,
+  edit: Exclude<FileEdit, { kind: 'add' | 'record' }>,
+  location: ItemLocation,
+): Promise<StepResult> {
+  const writeOptions = options.signal === undefined ? {} : { signal: options.signal };
+  // An update can move the entry within its file, and can change an ID that is derived from the heading.
   let saved = { id: step.id, location };
   const { changed } = await updateLocalEntry(paths, step.type, { project, ...writeOptions }, (entries) => {
     const match = selectUnchanged(entries, step);

@@ -1,5 +1,8 @@
 /**
  * Finds the entries that still contain the title or text of a retracted entry, and tells users how to remove that text.
+ *
+ * For example, an entry that replaces the retracted one may have its title in the `Replaces` field. A "quote key"
+ * identifies the entry that such a copy was taken from.
  */
 
 import path from 'node:path';
@@ -48,12 +51,12 @@ export async function findQuotingEntries(
   const isCopy = (content: string): boolean => findQuotedKeys(content, origin).some((key) => quoteKeys.has(key));
 
   const localEntries = await readLocalEntries(paths, origin, { skipsUnreadable: true });
+  const isReportedByHub = (sequence: number | undefined): boolean =>
+    hubCopies.some((hubCopy) => hubCopy.sequence === sequence);
   const sentCopies = [...new Set(versions.values())]
     .flat()
-    .filter(
-      ({ entry, sequence }) =>
-        entry && isCopy(entry.content) && !hubCopies.some((hubCopy) => hubCopy.sequence === sequence),
-    );
+    .filter(({ entry, sequence }) => entry && isCopy(entry.content) && !isReportedByHub(sequence));
+
   return [
     ...localEntries
       // Unlike the content, the file has titles in its references.

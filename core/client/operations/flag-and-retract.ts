@@ -1,4 +1,9 @@
-/** Retracts a project's own entries from the hub, and flags entries as outdated or wrong. */
+/**
+ * Retracts a project's own entries from the hub, and flags entries as outdated or wrong.
+ *
+ * Both ask the hub to append a "mark", which is a log line that changes the state of other entries. `Checkout.retract`
+ * and `Checkout.flag` call this.
+ */
 
 import { HubError, onHubError } from '../../base/errors';
 import { MAX_REASON_LENGTH, REQUEST_TIMEOUT_MS } from '../../base/limits';

@@ -1,4 +1,7 @@
-/** Finds which of a project's own entries and rules an identifier means, even if only the hub or the outbox has it. */
+/**
+ * Finds the entry or rule that a user means by an identifier, such as `#12`, `ADR-3`, an ID or a part of one. It also
+ * finds this project's entries that only the hub or the outbox has. `Checkout.identify` calls this.
+ */
 
 import { onHubError } from '../../base/errors';
 import { type LookupPolicy, matchEntry, parseIdentifier, toRuleId } from '../../machine/lookup/find-entry';
@@ -16,7 +19,10 @@ export type Identity =
   | {
       readonly owner: 'this project';
       readonly id: string;
-      /** Whether the text is only a prefix that no list prints, as a mistyped number or the word "rule" can be. */
+      /**
+       * Whether the match may be an accident, because the text is only a part of an ID. For example, a mistyped number
+       * can be the start of some ID, and the word "rule" is the start of every rule's ID.
+       */
       readonly isLoose: boolean;
     }
   | { readonly owner: 'another project'; readonly entry: EntryView };
@@ -52,7 +58,7 @@ async function listCandidates(loaded: LoadedProject) {
  * part of the ID.
  * @param allowsShortPart also accepts a very short part. Pass this only once no other project's entry has matched.
  */
-async function matchOwn(loaded: LoadedProject, text: string, policy: LookupPolicy, allowsShortPart: boolean) {
+async function matchInProject(loaded: LoadedProject, text: string, policy: LookupPolicy, allowsShortPart: boolean) {
   const candidates = await listCandidates(loaded);
   const versions = await loaded.readVersions();
   const exactMatch = matchEntry(candidates, text, ['number', 'id'], versions);
@@ -103,12 +109,15 @@ export async function identify(
   const { project = initial.project, id: text } = parseIdentifier(reference);
   if (text === '') return undefined;
 
-  const findOwn = async (loaded: LoadedProject, { allowsShortPart = false } = {}): Promise<Identity | undefined> => {
-    const match = project === loaded.project ? await matchOwn(loaded, text, policy, allowsShortPart) : undefined;
+  const findInProject = async (
+    loaded: LoadedProject,
+    { allowsShortPart = false } = {},
+  ): Promise<Identity | undefined> => {
+    const match = project === loaded.project ? await matchInProject(loaded, text, policy, allowsShortPart) : undefined;
     return match && { owner: 'this project', ...match };
   };
-  const knownMatch = await findOwn(initial);
-  if (knownMatch !== undefined) return knownMatch;
+  const matchBeforeSync = await findInProject(initial);
+  if (matchBeforeSync !== undefined) return matchBeforeSync;
 
   const loaded = await receive();
   const findAnywhere = async ({ requiresFullId = false } = {}): Promise<Identity | undefined> => {
@@ -118,9 +127,9 @@ export async function identify(
     return { owner: 'this project', id: entry.id, isLoose: !requiresFullId };
   };
   return (
-    (await findOwn(loaded)) ??
+    (await findInProject(loaded)) ??
     (await findAnywhere({ requiresFullId: true })) ??
-    (await findOwn(loaded, { allowsShortPart: true })) ??
+    (await findInProject(loaded, { allowsShortPart: true })) ??
     (policy.requiresFullId === true ? undefined : await findAnywhere())
   );
 }

@@ -1,5 +1,9 @@
 /**
  * Imports entries from other files, updates them when their source changes, and reports those that are gone from it.
+ *
+ * A "source" is such a file, for example an ADR or `AGENTS.md`. An "input" is an entry as the source has it now. The
+ * "import history" is `.context/imported.jsonl`. Its row for each entry, an `ImportRecord`, has the hash of the
+ * imported text, which shows whether the entry was edited since. Start at `importSources`.
  */
 
 import fs from 'node:fs';
@@ -63,7 +67,7 @@ export interface ImportInput extends ParsedSources {
 
 export interface ImportedEntry extends Pick<LinkedInput, 'source' | 'input' | 'linkedSources'> {
   readonly addedEntry: AddedEntry;
-  /** Whether the user didn't ask for this record, but it replaces an imported one, or is replaced by one. */
+  /** Whether the user didn't ask for this ADR, but it replaces an imported one, or is replaced by one. */
   readonly isLinked?: boolean;
 }
 
@@ -83,8 +87,8 @@ export interface ImportResult {
 }
 
 /**
- * Gives each record that was imported before the ID of its existing entry. The ID must survive a rename of the source
- * file, because other records refer to it.
+ * Gives each ADR that was imported before the ID of its existing entry. The ID must survive a rename of the source
+ * file, because other ADRs refer to it.
  */
 function reuseIds(
   { root }: ProjectPaths,
@@ -126,7 +130,7 @@ interface ImportRun extends LinkScope {
   readonly paths: ProjectPaths;
   readonly options: ImportOptions;
   /** The import history to save for the next run. */
-  readonly records: Map<string, ImportRecord>;
+  readonly newHistory: Map<string, ImportRecord>;
   readonly removedEntries: ImportResult['removedEntries'][number][];
   readonly conflicts: string[];
   readonly entries: ImportedEntry[];
@@ -155,7 +159,10 @@ async function readExistingEntries({ paths, history }: ImportRun, type: EntryTyp
   });
 }
 
-/** Gives an entry from a theme file the ID that it had before it was moved there, so that readers keep one copy. */
+/**
+ * Gives an entry from a theme file, such as one in `.context/decisions/`, the ID that it had before it was moved there,
+ * so that readers keep one copy.
+ */
 function keepFormerIds(
   { history, options }: ImportRun,
   existingEntries: readonly { readonly entry: ContextEntry; readonly source: string | undefined }[],
@@ -188,19 +195,19 @@ function keepFormerIds(
   });
 }
 
-/** Carries an entry's record over to the new history, unless this import has written a newer one. */
-function keepRecord({ history, records }: ImportRun, id: string): void {
-  const record = history.get(id);
-  if (record !== undefined && !records.has(id)) records.set(id, record);
+/** Carries an entry's row over to the new history, unless this import has written a newer one. */
+function keepHistoryRow({ history, newHistory }: ImportRun, id: string): void {
+  const row = history.get(id);
+  if (row !== undefined && !newHistory.has(id)) newHistory.set(id, row);
 }
 
-function recordSkip(run: ImportRun, source: string, reason: string, { isQuiet = false } = {}): void {
+function addSkippedSource(run: ImportRun, source: string, reason: string, { isQuiet = false } = {}): void {
   const skippedSource = { source, reason, isError: false };
   run.skippedSources.push(skippedSource);
   if (isQuiet) run.quietItems.add(skippedSource);
 }
 
-function recordImportedEntry(
+function addImportedEntry(
   run: ImportRun,
   sourceInput: Omit<LinkedInput, 'key' | 'sourceText'>,
   addedEntry: AddedEntry,
@@ -212,38 +219,38 @@ function recordImportedEntry(
   // A copy of the same text in another file doesn't become the entry's source.
   const isSource = addedEntry.id === input.id || addedEntry.added || addedEntry.updated;
   if (!isSource) {
-    keepRecord(run, addedEntry.id);
+    keepHistoryRow(run, addedEntry.id);
     return;
   }
   const unlinkedContent = unlinkedInput && predictContent(unlinkedInput);
-  run.records.set(
+  run.newHistory.set(
     addedEntry.id,
     createImportRecord(addedEntry.id, source, addedEntry.entry.ownContent, unlinkedContent),
   );
 }
 
-function recordFailure(run: ImportRun, sourceInput: Omit<LinkedInput, 'key' | 'sourceText'>, error: HubError): void {
+function addFailure(run: ImportRun, sourceInput: Omit<LinkedInput, 'key' | 'sourceText'>, error: HubError): void {
   const { source, input, unlinkedInput } = sourceInput;
   const { id } = input;
   if (error.code !== 'id_conflict') {
     run.skippedSources.push({ source, reason: error.message, isError: true });
-    keepRecord(run, id);
+    keepHistoryRow(run, id);
     return;
   }
 
   const record = run.history.get(id);
   const isSourceUnchanged = listContentVariants(sourceInput).some((text) => matchesImportRecord(record, text));
   const reason = `Already imported as ${id}, but the source or the entry has changed since. The entry was not updated.`;
-  recordSkip(run, source, reason, { isQuiet: isSourceUnchanged });
+  addSkippedSource(run, source, reason, { isQuiet: isSourceUnchanged });
   if (!isSourceUnchanged && record !== undefined) run.conflicts.push(source);
-  run.records.set(
+  run.newHistory.set(
     id,
     createImportRecord(id, source, predictContent(input), unlinkedInput && predictContent(unlinkedInput)),
   );
 }
 
-/** Creates a function that finds the record of an input that was imported before, and whose entry was deleted. */
-function createDeletedRecordFinder(
+/** Creates a function that finds the history row of an input that was imported before, and whose entry was deleted. */
+function createDeletedRowFinder(
   { history, namedSources }: ImportRun,
   existingEntries: readonly ContextEntry[],
 ): (sourceInput: SourceInput) => ImportRecord | undefined {
@@ -260,7 +267,7 @@ function createDeletedRecordFinder(
 }
 
 /**
- * Imports the inputs of one entry type: settles their IDs, links them, skips those that were deleted locally, writes
+ * Imports the inputs of one entry type: chooses their IDs, links them, skips those that were deleted locally, writes
  * the new and changed ones, and records each outcome in `run`.
  */
 async function importType(type: EntryType, allInputs: readonly InputFromSource[], run: ImportRun): Promise<void> {
@@ -275,7 +282,7 @@ async function importType(type: EntryType, allInputs: readonly InputFromSource[]
   run.notices.push(...linked.notices);
   for (const folder of new Set(linked.unlinkedSources.map((source) => path.posix.dirname(source)))) {
     const reason = "Some records here replace each other, but weren't linked when they were imported.";
-    recordSkip(run, folder, `${reason} To link them, import them by name.`);
+    addSkippedSource(run, folder, `${reason} To link them, import them by name.`);
   }
 
   const inputs = linked.inputs
@@ -292,52 +299,55 @@ async function importType(type: EntryType, allInputs: readonly InputFromSource[]
     // Sort oldest first, because each entry is inserted above the previous ones.
     .sort((a, b) => compareStrings(a.input.date, b.input.date));
 
-  const findDeletedRecord = createDeletedRecordFinder(run, entries);
+  const findDeletedRow = createDeletedRowFinder(run, entries);
   const matches = matchInputs(inputs, existingEntries).filter((match) => {
-    const record = match.kind === 'write' ? findDeletedRecord({ ...match.sourceInput, input: match.input }) : undefined;
+    const record = match.kind === 'write' ? findDeletedRow({ ...match.sourceInput, input: match.input }) : undefined;
     if (record === undefined) return true;
     const { source, input } = match.sourceInput;
     const advice = 'To restore it, import this file by name.';
-    recordSkip(run, source, `Skipped "${input.title}" because it was deleted locally. ${advice}`, { isQuiet: true });
-    keepRecord(run, record.id);
+    addSkippedSource(run, source, `Skipped "${input.title}" because it was deleted locally. ${advice}`, {
+      isQuiet: true,
+    });
+    keepHistoryRow(run, record.id);
     return false;
   });
 
   const mayReplace = (id: string, content: string): boolean => matchesImportRecord(history.get(id), content);
   const inputsToWrite = matches.filter((match) => match.kind === 'write').map(({ input }) => input);
   const outcomes = await addEntries(paths, type, inputsToWrite, { ...options, matchContent: true, mayReplace });
+  // There is one outcome for each match that had to be written, in the same order.
   let outcomeIndex = 0;
   for (const match of matches) {
     const { sourceInput } = match;
     if (match.kind === 'unchanged') {
       const { id = sourceInput.input.id, entry, file, line } = match.entry;
-      recordImportedEntry(run, sourceInput, { id, entry, file, line, added: false, updated: false });
+      addImportedEntry(run, sourceInput, { id, entry, file, line, added: false, updated: false });
       continue;
     }
     const outcome = outcomes[outcomeIndex++];
-    if (outcome instanceof HubError) recordFailure(run, { ...sourceInput, input: match.input }, outcome);
-    else if (outcome !== undefined) recordImportedEntry(run, sourceInput, outcome);
+    if (outcome instanceof HubError) addFailure(run, { ...sourceInput, input: match.input }, outcome);
+    else if (outcome !== undefined) addImportedEntry(run, sourceInput, outcome);
   }
 }
 
 /** Keeps the history of files that this import got nothing from, or their deleted entries would come back later. */
-function keepRecordsOfOtherSources(inputs: readonly InputFromSource[], run: ImportRun): void {
+function keepHistoryOfOtherSources(inputs: readonly InputFromSource[], run: ImportRun): void {
   const importedSources = new Set(inputs.map(({ source }) => source));
   for (const { id, source } of run.history.values()) {
-    if (!importedSources.has(source) && fs.existsSync(path.join(run.paths.root, source))) keepRecord(run, id);
+    if (!importedSources.has(source) && fs.existsSync(path.join(run.paths.root, source))) keepHistoryRow(run, id);
   }
 }
 
 /** Reports entries that are no longer in their source file. */
 async function reportRemovedEntries(notices: ImportNotice[], run: ImportRun): Promise<void> {
-  const { paths, history, records } = run;
+  const { paths, history, newHistory } = run;
   if (history.size === 0) return;
 
-  const sourcesWithEntries = new Set([...records.values(), ...run.entries].map(({ source }) => source));
+  const sourcesWithEntries = new Set([...newHistory.values(), ...run.entries].map(({ source }) => source));
   for (const type of ENTRY_TYPES) {
     for (const { id = '', title, file, line, source } of await readExistingEntries(run, type)) {
-      if (source === undefined || records.has(id)) continue;
-      keepRecord(run, id);
+      if (source === undefined || newHistory.has(id)) continue;
+      keepHistoryRow(run, id);
       if (!run.sources.has(source) && fs.existsSync(path.join(paths.root, source))) continue;
       // Deleting or emptying a whole source file usually means that the team has switched to `.context`.
       if (sourcesWithEntries.has(source)) run.removedEntries.push({ id, type, source });
@@ -346,6 +356,38 @@ async function reportRemovedEntries(notices: ImportNotice[], run: ImportRun): Pr
       notices.push({ source, text, needsReview: true });
     }
   }
+}
+
+/** Adds the notices about unchanged sources, and about index files, to the run's `quietItems`. */
+function silenceRepeatedNotices(run: ImportRun, reportedItems: readonly (SkippedSource | ImportNotice)[]): void {
+  const { entries, history, quietItems } = run;
+  const unchangedSources = new Set([...entries, ...history.values()].map(({ source }) => source));
+  for (const { source, addedEntry } of entries)
+    if (addedEntry.added || addedEntry.updated) unchangedSources.delete(source);
+  for (const notice of [...reportedItems, ...run.notices])
+    if (unchangedSources.has(notice.source) || isIndexFile(path.posix.basename(notice.source))) quietItems.add(notice);
+}
+
+/**
+ * Moves handwritten `.context` files out of the way, before their entries are written in ctx's format.
+ * @returns a notice for each of those files
+ */
+function moveHandwrittenFiles(
+  paths: ProjectPaths,
+  files: ImportInput['files'],
+  inputs: readonly InputFromSource[],
+  options: ImportOptions,
+): ImportNotice[] {
+  const notices: ImportNotice[] = [];
+  for (const { file, source, willMove } of files) {
+    if (willMove !== true || !inputs.some((sourceInput) => sourceInput.source === source)) continue;
+    const destination = path.resolve(paths.root, source);
+    notices.push({ source, text: `contains the original handwritten ${path.basename(file)}`, needsReview: true });
+    if (fs.existsSync(destination))
+      throw new HubError('cannot_create', `${destination} already exists. Rename it and try again.`);
+    if (!options.dryRun) fs.renameSync(file, destination);
+  }
+  return notices;
 }
 
 /**
@@ -364,15 +406,7 @@ export async function importSources(
   const reportedItems = [...skippedSources, ...notices];
   const namedSources = new Set(files.filter(({ isNamed }) => isNamed).map(({ source }) => source));
 
-  // Move handwritten files out of the way before their entries are written.
-  for (const { file, source, willMove } of files) {
-    if (willMove !== true || !inputs.some((sourceInput) => sourceInput.source === source)) continue;
-    const destination = path.resolve(paths.root, source);
-    notices.push({ source, text: `contains the original handwritten ${path.basename(file)}`, needsReview: true });
-    if (fs.existsSync(destination))
-      throw new HubError('cannot_create', `${destination} already exists. Rename it and try again.`);
-    if (!options.dryRun) fs.renameSync(file, destination);
-  }
+  notices.push(...moveHandwrittenFiles(paths, files, inputs, options));
 
   const run: ImportRun = {
     paths,
@@ -381,7 +415,7 @@ export async function importSources(
     isRequested,
     sources: new Set(files.map(({ source }) => source)),
     history,
-    records: new Map(),
+    newHistory: new Map(),
     entries: [],
     removedEntries: [],
     conflicts: [],
@@ -393,21 +427,16 @@ export async function importSources(
   for (const type of ENTRY_TYPES) await importType(type, allInputs, run);
   notices.push(...run.notices);
   await reportRemovedEntries(notices, run);
-  keepRecordsOfOtherSources(inputs, run);
+  keepHistoryOfOtherSources(inputs, run);
 
-  const { entries, records, removedEntries, conflicts, quietItems } = run;
+  const { entries, newHistory, removedEntries, conflicts, quietItems } = run;
   const textsBySource = new Map(inputs.map(({ source, sourceText }) => [source, sourceText]));
   // These files still differ from their entries.
   for (const { source } of [...removedEntries, ...skippedSources.filter(({ isError }) => isError)])
     textsBySource.delete(source);
-  if (!options.dryRun) await writeImportHistory(paths, records, textsBySource);
+  if (!options.dryRun) await writeImportHistory(paths, newHistory, textsBySource);
 
-  // Don't repeat the notices about sources that haven't changed, or about index files.
-  const unchangedSources = new Set([...entries, ...history.values()].map(({ source }) => source));
-  for (const { source, addedEntry } of entries)
-    if (addedEntry.added || addedEntry.updated) unchangedSources.delete(source);
-  for (const notice of [...reportedItems, ...run.notices])
-    if (unchangedSources.has(notice.source) || isIndexFile(path.posix.basename(notice.source))) quietItems.add(notice);
+  silenceRepeatedNotices(run, reportedItems);
   return { entries, removedEntries, conflicts, skippedSources, notices, quietItems };
 }
 

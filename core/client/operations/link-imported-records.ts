@@ -1,4 +1,7 @@
-/** Decides which imported records get links to the records that they replace or are replaced by. */
+/**
+ * Decides which imported ADRs get "links", which are references to the ADRs that they replace or are replaced by.
+ * `import-entries.ts` calls this before it writes their entries.
+ */
 
 import { groupBy } from '../../base/group-by';
 import type { InputFromSource, ImportNotice } from '../../integrations/import/convert-sources';
@@ -29,8 +32,8 @@ function addLinkedSources(sources: Set<string>, inputs: readonly LinkedInput[]):
 }
 
 /**
- * Links this import's records and those that are linked to them. An upgrade must not change or publish anything, so
- * what an earlier version imported without links stays as it is until one of those files changes or is asked for.
+ * Links this import's ADRs and those that are linked to them. An upgrade must not change or publish anything, so what
+ * an earlier version imported without links stays as it is until one of those files changes or is asked for.
  * @param inputs including those of the other files that were imported before
  */
 export function linkImportedRecords(

@@ -1,6 +1,9 @@
 /**
- * Marks what is shared from a branch as a draft. Readers don't get a draft as the entry's current text until it is
- * merged. A version that isn't a draft is said to "count".
+ * Decides which versions of a plan are drafts. `Checkout.plan` calls this last.
+ *
+ * A "draft" is a version that is shared from a branch before it is merged. It has the branch's name in `meta.draft`, or
+ * an empty string if no name can be given. Readers keep getting the version "in effect" as the entry's text, until the
+ * draft is merged or accepted.
  */
 
 import { lazy } from '../../base/lazy';
@@ -31,11 +34,11 @@ import { MergedTexts } from '../share-states/drafts';
 import { SharedTexts } from '../share-states/shared-texts';
 import type { Plan, Step } from './change';
 import type { LoadedProject } from './loaded-project';
-import { buildCountingVersion } from './plan-promotion';
+import { buildVersionInEffect } from './plan-promotion';
 
 /**
- * The types whose new entries are drafts on a branch. New learnings and tasks count at once, and rules have a stricter
- * review of their own.
+ * The types whose new entries are drafts on a branch. New learnings and tasks take effect at once, and rules have a
+ * stricter review of their own.
  */
 const DRAFTED_TYPES: readonly EntryType[] = ['decision', 'convention'];
 
@@ -89,7 +92,7 @@ async function findDraftBranch({
 
 /**
  * Predicts the branch of which a new entry that replaces nothing would be a draft.
- * @returns undefined if it would count
+ * @returns undefined if it would take effect at once
  */
 export async function predictDraft(loaded: LoadedProject, type: EntryType): Promise<string | undefined> {
   if (await loaded.isMirrored()) return (await findDraftBranch(loaded)).branch ?? '';
@@ -99,12 +102,12 @@ export async function predictDraft(loaded: LoadedProject, type: EntryType): Prom
 /**
  * Whether a text newly replaces a decision or convention. A learning or task that does so must wait for its merge too.
  * Another project's entry has an unknown type, so it is assumed to be one.
- * @param countedContent the text that readers have now, whose replacements aren't new
+ * @param contentInEffect the text that readers have now, whose replacements aren't new
  */
-async function replacesDraftedType(loaded: LoadedProject, content: string, countedContent = ''): Promise<boolean> {
-  const countedReferences = findReplacedReferences(countedContent);
+async function replacesDraftedType(loaded: LoadedProject, content: string, contentInEffect = ''): Promise<boolean> {
+  const referencesInEffect = findReplacedReferences(contentInEffect);
   for (const { origin, id } of findReplacedReferences(content)) {
-    if (countedReferences.some((reference) => reference.origin === origin && reference.id === id)) continue;
+    if (referencesInEffect.some((reference) => reference.origin === origin && reference.id === id)) continue;
     const type = origin === undefined ? (await loaded.findItem(id))?.type : undefined;
     if (type === undefined || DRAFTED_TYPES.includes(type)) return true;
   }
@@ -128,7 +131,7 @@ async function renewEndedDraft(loaded: LoadedProject, step: Step): Promise<Step>
   const versions = (await loaded.readVersions()).get(base.id) ?? [];
   const newest = versions.slice(-1);
   if ((await SharedTexts.load(loaded.getFolder(), newest)).dropEndedDrafts(newest).length > 0) return step;
-  return { ...step, version: buildCountingVersion({ ...version, id, versions }) };
+  return { ...step, version: buildVersionInEffect({ ...version, id, versions }) };
 }
 
 const withDraft = (version: PublishedEntry, draft: string | undefined): PublishedEntry =>
@@ -167,8 +170,8 @@ export async function markDrafts<P extends Plan>(loaded: LoadedProject, plan: P)
   return markUnmerged(loaded, { ...plan, steps });
 }
 
-function mayBecomeDraft({ id, type, version, base, countsNow }: Step): boolean {
-  if (version === undefined || countsNow === true || isRuleEntryId(id)) return false;
+function mayBecomeDraft({ id, type, version, base, takesEffectNow }: Step): boolean {
+  if (version === undefined || takesEffectNow === true || isRuleEntryId(id)) return false;
   return DRAFTED_TYPES.includes(type) || base !== undefined || version.content.includes(REPLACES_MARKER);
 }
 
@@ -191,17 +194,18 @@ class DraftMarker {
       const draft = texts.getDraft(newest);
       // Sharing a draft's text again promotes it if it was merged. Otherwise, it stays a draft, even if the hub has
       // lost it.
-      const startsToCount = draft !== undefined && (await this.isMerged(step, content, versions));
-      if (startsToCount) return { ...step, version: buildCountingVersion({ ...version, versions }) };
+      const takesEffect = draft !== undefined && (await this.isMerged(step, content, versions));
+      if (takesEffect) return { ...step, version: buildVersionInEffect({ ...version, versions }) };
       return { ...step, version: withDraft(version, draft) };
     }
 
     const needsMerge = await this.needsMerge(step, version, versions);
     const { branch, warning: branchWarning } = needsMerge ? await this.readBranch() : {};
-    const warning = [step.warning, branchWarning].filter((text) => text !== undefined).join(' ') || undefined;
+    const warnings = [step.warning, branchWarning].filter((text) => text !== undefined).join(' ');
+    const warning = warnings === '' ? undefined : warnings;
     if (branch === undefined) return { ...step, warning };
 
-    // Deleting an entry that has never counted takes nothing from its readers.
+    // Deleting an entry that was never in effect takes nothing from its readers.
     const isHarmless = isRemoval(content) && texts.dropLastDrafts(versions).length === 0;
     if (isHarmless || (await this.isMerged(step, content, versions))) return step;
 
@@ -213,7 +217,7 @@ class DraftMarker {
     return { ...step, warning, version: isRepeated ? undefined : withDraft(version, branch) };
   }
 
-  /** Whether a version counts only once the default branch has it. */
+  /** Whether a version takes effect only once the default branch has it. */
   private async needsMerge(step: Step, version: PublishedEntry, versions: readonly EntryVersion[]): Promise<boolean> {
     const { loaded, texts } = this;
     if (version.meta?.via === VIA_NO_FILE) return false;
@@ -226,8 +230,8 @@ class DraftMarker {
       if (await wasMerged(loaded, step, versions)) return true;
     }
 
-    const counted = texts.dropLastDrafts(versions).at(-1);
-    return replacesDraftedType(loaded, version.content, counted && texts.getContent(counted));
+    const versionInEffect = texts.dropLastDrafts(versions).at(-1);
+    return replacesDraftedType(loaded, version.content, versionInEffect && texts.getContent(versionInEffect));
   }
 
   private async isMerged(step: Step, content: string, versions: readonly EntryVersion[]): Promise<boolean> {

@@ -1,6 +1,8 @@
 /**
  * Lists the user's drafts, and finds those that seem abandoned. That is only ever a reason to offer a withdrawal,
  * because the work may continue in a fork or on another machine. See ADR-10.
+ *
+ * A "draft" is a version that was shared from a branch before it was merged. `Checkout.listOwnDrafts` calls this.
  */
 
 import { lazy } from '../../base/lazy';
@@ -21,7 +23,7 @@ import type { LoadedProject } from './loaded-project';
 
 export interface OwnDraft extends Pick<DraftEntry, 'id' | 'type' | 'title' | 'number' | 'isReworded'>, DraftEnd {
   readonly content: string;
-  /** Empty if it has none. */
+  /** The branch that it was shared from. Empty if the draft names none, as with a detached commit. */
   readonly branch: string;
   readonly abandoned: Abandonment | undefined;
 }
@@ -38,6 +40,7 @@ function isOpenBranch(branch: Branch, allBranches: readonly Branch[]): boolean {
   return allBranches.find((other) => other.name === branch.name)?.ref === branch.ref;
 }
 
+/** Looks for a draft's text in the working files, branches and stashes. It caches Git's answers. */
 class DraftLocator {
   private readonly tips = new Map<string, MergedTexts>();
 
@@ -66,16 +69,16 @@ class DraftLocator {
     // Is the text still on the draft's own branch?
     const branchName = draft.meta?.draft === '' ? main.name : draft.meta?.draft;
     const isCheckedOut = branchName === current;
-    const ownBranch = branches.find((branch) => branch.name === branchName && isOpenBranch(branch, branches));
+    const draftBranch = branches.find((branch) => branch.name === branchName && isOpenBranch(branch, branches));
     const hasDraft = createDraftTest(entry, draft);
-    if (ownBranch !== undefined && hasDraft(await this.readTip(entry, ownBranch.ref))) return undefined;
+    if (draftBranch !== undefined && hasDraft(await this.readTip(entry, draftBranch.ref))) return undefined;
 
-    // Is it in the working files? That doesn't count if the user is still on a branch that has been closed.
+    // Is it in the working files? That is ignored if the user is still on a branch that has been closed.
     const { content } = (await this.loaded.findItem(entry.id)) ?? {};
     const fileTexts = content === undefined ? [] : [removeFormatting(content)];
     const draftText = removeFormatting(draft.content);
     const isInFiles = isCheckedOut ? hasDraft(fileTexts) : fileTexts.includes(draftText);
-    const isOnClosedBranch = isCheckedOut && ownBranch === undefined;
+    const isOnClosedBranch = isCheckedOut && draftBranch === undefined;
     if (isInFiles && !isOnClosedBranch) return undefined;
 
     // Is it anywhere else? The commit may have been merged or cherry-picked, or its branch renamed.
@@ -88,15 +91,15 @@ class DraftLocator {
       const isAtTip = isDeletion ? tipTexts?.length === 0 : tipTexts?.includes(draftText) === true;
       if (isAtTip) return undefined;
     }
-    if (ownBranch === undefined) return 'branch_gone';
+    if (draftBranch === undefined) return 'branch_gone';
 
     // The branch exists without the text. That is a revert only if the branch or this checkout once had the text.
     // Otherwise, it may be waiting for its first commit in another checkout of that branch.
     const wasSharedFromHere =
       isCheckedOut && entry.versions.some((version) => version.id === draft.id && version.entry !== undefined);
     const wasCommitted = isDeletion
-      ? await isDeletedInCommits(this.loaded.paths, entry, [ownBranch.ref])
-      : branchesWithText.some(({ ref }) => ref === ownBranch.ref);
+      ? await isDeletedInCommits(this.loaded.paths, entry, [draftBranch.ref])
+      : branchesWithText.some(({ ref }) => ref === draftBranch.ref);
     return wasSharedFromHere || wasCommitted ? 'reverted' : undefined;
   }
 

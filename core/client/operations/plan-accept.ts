@@ -1,8 +1,8 @@
 /**
  * Plans making an entry current in one step. The entry may be:
  *
- * - a draft, which was shared from a branch that isn't merged. It is sent again as a version that "counts", which means
- *   that it is in effect for readers.
+ * - a draft, which was shared from a branch that isn't merged. It is sent again as a version that isn't a draft, which
+ *   puts it into effect for readers.
  * - a proposal or an earlier decision. Its status is changed, and the entries that compete with it are retired.
  */
 
@@ -27,7 +27,7 @@ import { type SharedText, SharedTexts } from '../share-states/shared-texts';
 import { type Change, type EntryUpdate, type Plan, type Policy, type Step, toError } from './change';
 import type { LoadedProject } from './loaded-project';
 import { assertNotRecord } from './mirrored-records';
-import { buildCountingVersion } from './plan-promotion';
+import { buildVersionInEffect } from './plan-promotion';
 import { planUpdates } from './plan-update';
 import { toSendingStep } from './share-rules';
 
@@ -41,6 +41,7 @@ export interface AcceptPlan extends Plan {
   readonly note?: string | undefined;
 }
 
+/** Only a decision says that it is accepted. For other types, the empty status removes the field. */
 const getAcceptedStatus = ({ type }: ProjectItem): string => (type === 'decision' ? 'Accepted' : '');
 
 /**
@@ -91,8 +92,8 @@ async function findReplacedRecords(loaded: LoadedProject, { content = '' }: Proj
 }
 
 /**
- * Finds the draft to accept, among those since the last version that counts. If several branches have drafts, it takes
- * the latest one of the branch that has the file's text.
+ * Finds the draft to accept, among those since the version in effect. If several branches have drafts, it takes the
+ * latest one of the branch that has the file's text.
  */
 async function findDraft(
   loaded: LoadedProject,
@@ -119,10 +120,11 @@ async function findDraft(
 }
 
 /**
- * Plans making an item's draft count, if it has one. It sends the draft's text, and no unshared edit from the file.
+ * Plans putting an item's draft into effect, if it has one. It sends the draft's text, and no unshared edit from the
+ * file.
  * @param select returns the text to send, or undefined to leave the draft as it is
  */
-async function planCounting(
+async function planTakingEffect(
   loaded: LoadedProject,
   item: ProjectItem,
   draft: SharedText | undefined,
@@ -135,15 +137,17 @@ async function planCounting(
   if (isWithheldText(text, await loaded.readVersions())) throw new HubError('invalid', 'This text was retracted.');
   const isInFile = item.location !== undefined && item.newerVersion === undefined && state !== 'deleted';
   const version = {
-    ...buildCountingVersion(text),
+    ...buildVersionInEffect(text),
     meta: { tool: ACCEPT_TOOL, ...(!isInFile && { via: VIA_NO_FILE }) },
   };
-  return { ...toSendingStep(item, version), location: isInFile ? item.location : undefined, countsNow: true };
+  return { ...toSendingStep(item, version), location: isInFile ? item.location : undefined, takesEffectNow: true };
 }
 
-/** Plans accepting a draft. If the entries that it replaces were retired in drafts too, those count along with it. */
+/**
+ * Plans accepting a draft. If the entries that it replaces were retired in drafts too, those take effect along with it.
+ */
 async function planDraft(loaded: LoadedProject, item: ProjectItem, draft: SharedText): Promise<readonly Step[]> {
-  const step = await planCounting(loaded, item, draft, () => {
+  const step = await planTakingEffect(loaded, item, draft, () => {
     const status = getDeclaredStage(draft);
     if (status === 'obsolete') return undefined;
     return status === 'proposed' ? setField(draft.content, 'status', getAcceptedStatus(item)) : draft.content;
@@ -159,7 +163,7 @@ async function planDraft(loaded: LoadedProject, item: ProjectItem, draft: Shared
     if (predecessor === undefined) continue;
 
     const predecessorDraft = await findDraft(loaded, predecessor);
-    const retirement = await planCounting(loaded, predecessor, predecessorDraft, ({ content }) =>
+    const retirement = await planTakingEffect(loaded, predecessor, predecessorDraft, ({ content }) =>
       isSupersededBy(content, ids) ? content : undefined,
     );
     if (retirement !== undefined) steps.push({ ...retirement, awaitedId: item.id });

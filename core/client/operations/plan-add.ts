@@ -24,9 +24,10 @@ import type { Change, EntryUpdate, NewEntry, Plan, Policy, Step } from './change
 import type { LoadedProject } from './loaded-project';
 
 /** Returns the body, with its status in the field that readers use. */
-async function settleBody({ type, title, body = '', fields = {}, source }: NewEntry): Promise<string> {
-  // A reason without sections isn't a document, and may only quote a status.
-  const isDocument = source !== undefined || /^#{1,6} /m.test(body);
+async function normalizeBodyStatus({ type, title, body = '', fields = {}, source }: NewEntry): Promise<string> {
+  // A plain text without headings isn't a document. If it mentions a status, it may only be quoting one.
+  const hasHeading = /^#{1,6} /m.test(body);
+  const isDocument = source !== undefined || hasHeading;
   if (!hasHeadingEntries(type) || !isDocument) return body;
   const { readStatedStatus, removeStatements, settleStatus } =
     await import('../../documents/authoring/document-status');
@@ -56,7 +57,7 @@ export async function planAddition(
   policy: Policy,
 ): Promise<Plan> {
   const replaces = await Promise.all((entry.replaces ?? []).map((reference) => loaded.addTitle(reference)));
-  const input = buildInput({ ...entry, body: await settleBody(entry), replaces });
+  const input = buildInput({ ...entry, body: await normalizeBodyStatus(entry), replaces });
   checkInput(input, formatLabel);
   const { id, type, title } = input;
   const addition: Step = { id, type, title, edit: { kind: 'add', input } };

@@ -1,6 +1,9 @@
 /**
  * Plans `ctx share --merged`, which the CI job runs to make the hub match the branch. Unlike the other plans, this one
  * includes new and deleted entries, and may override a draft that was shared from another branch.
+ *
+ * Comments here call that CI job "the job". A "draft" is a version that was shared from a branch before it was merged,
+ * and the version "in effect" is the last one before the drafts.
  */
 
 import { HubError } from '../../base/errors';
@@ -83,7 +86,7 @@ class MergePlanner {
     const { content, sendableContent } = lastCommit;
     const isAllowed =
       (await history.findBase({ ...item, content }, item.versions)) !== 'older' ||
-      (await this.isBasedOnCounted(item, content)) ||
+      (await this.isBasedOnVersionInEffect(item, content)) ||
       (await this.mayOverride(item));
     if (!isAllowed) return undefined;
 
@@ -98,10 +101,11 @@ class MergePlanner {
     if (wasRetracted(versions, sha256Hex(getComparedText(item) ?? ''))) return false;
 
     if (state === 'diverged') {
-      if (await this.isBasedOnCounted(item, content)) return true;
+      if (await this.isBasedOnVersionInEffect(item, content)) return true;
       if (await this.mayOverride(item)) return true;
     }
 
+    // The newest version may be this very text marked as removed. The entry was then deleted, and is back.
     const wasRestored = listForms({ ...item, content }).some(
       (text) => versions.at(-1)?.sha256 === sha256Hex(setStatusField(text, REMOVED_STATUS)),
     );
@@ -129,7 +133,7 @@ class MergePlanner {
    * Whether the newest version is a draft, and the text is based on the last version before it. The default branch's
    * text may always replace a draft.
    */
-  private async isBasedOnCounted(item: ProjectItem, content: string): Promise<boolean> {
+  private async isBasedOnVersionInEffect(item: ProjectItem, content: string): Promise<boolean> {
     if (item.draft === undefined) return false;
     const texts = await SharedTexts.load(this.loaded.getFolder(), item.versions);
     const base = await this.history.findBase({ ...item, content }, texts.dropLastDrafts(item.versions));
@@ -191,7 +195,7 @@ export async function planMergeShare(loaded: LoadedProject, { imports }: Change<
   const ruleSteps = (rulePlan?.entries ?? []).map(toVersionStep);
 
   return {
-    steps: [...promotions, ...steps, ...ruleSteps].map((step) => ({ ...step, countsNow: true })),
+    steps: [...promotions, ...steps, ...ruleSteps].map((step) => ({ ...step, takesEffectNow: true })),
     skipped: {
       // The job's log is for the whole team.
       items: [...skippedItems, ...(rulePlan?.skipped.items ?? [])].map((item) => ({ ...item, isColleagues: false })),

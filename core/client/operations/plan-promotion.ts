@@ -15,9 +15,10 @@ import type { Plan, Step } from './change';
 import type { LoadedProject } from './loaded-project';
 
 /**
- * Builds the version that makes a draft's text count. If that looks like a secret, its author has already allowed it.
+ * Builds a new version that repeats a draft's text without being a draft, which puts that text into effect. If the text
+ * looks like a secret, its author has already allowed it.
  */
-export const buildCountingVersion = (text: Parameters<typeof buildVersion>[0]): PublishedEntry => ({
+export const buildVersionInEffect = (text: Parameters<typeof buildVersion>[0]): PublishedEntry => ({
   ...buildVersion(text, new Date(), { restates: true }),
   ...(findSecret(text.content) !== undefined && { allow_secret: true }),
 });
@@ -27,11 +28,13 @@ function toPromotion({ type, title, versions, merged }: DraftEntry, index: Versi
   if (merged === undefined || id === undefined) return undefined;
   const text = { id, type, content: merged.content, versions };
   if (isWithheldText(text, index)) return undefined;
-  const version = { ...buildCountingVersion(text), meta: { tool: MERGE_TOOL, via: merged.meta?.via ?? VIA_NO_FILE } };
-  return { id, type, title, version, base: { id, isRetracted: false }, countsNow: true };
+  const version = { ...buildVersionInEffect(text), meta: { tool: MERGE_TOOL, via: merged.meta?.via ?? VIA_NO_FILE } };
+  return { id, type, title, version, base: { id, isRetracted: false }, takesEffectNow: true };
 }
 
-/** @param isMerged whether the files themselves are the default branch's, as in the job */
+/**
+ * @param isMerged whether the files themselves are the default branch's, as in the CI job that shares what is merged
+ */
 export async function planPromotions(loaded: LoadedProject, { isMerged = false } = {}): Promise<Plan> {
   // The hub publishes what is merged itself.
   if (await loaded.isMirrored()) return { steps: [] };

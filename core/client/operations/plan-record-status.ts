@@ -1,4 +1,10 @@
-/** Plans accepting, retiring and replacing decision records, which changes only their status lines. */
+/**
+ * Plans accepting, retiring and replacing ADRs, which changes only their status lines. The planners in
+ * `plan-accept.ts`, `plan-update.ts` and `plan-record.ts` call this.
+ *
+ * "Record" always means an ADR here. A record's `key` tells it apart from others in the same file, and is empty if the
+ * record is the whole file.
+ */
 
 import path from 'node:path';
 import { HubError } from '../../base/errors';
@@ -17,12 +23,12 @@ import type { RecordEdit, Step, Verdict } from './change';
 import type { LoadedProject } from './loaded-project';
 import { formatPath, isMarkdown, previewRecords, readRecordText } from './record-files';
 import { readNeighbors } from './record-neighbors';
-import { holdRetirement, planOwnChange, toStep } from './share-rules';
+import { deferRetirement, planPartialChange, toStep } from './share-rules';
 
 /** A decision that a record's status refers to. */
 export interface Target {
   readonly title: string;
-  /** Undefined for another project's. */
+  /** Undefined for another project's decision. */
   readonly id?: string | undefined;
   readonly path?: string | undefined;
   readonly label?: string | undefined;
@@ -64,6 +70,7 @@ export async function findTarget(loaded: LoadedProject, { origin, id, title }: E
  */
 export function toMention({ title, path: file, label }: Target, from: string): Mention {
   if (file === undefined) return { markdown: escapeInline(title), plain: title };
+  // Percent-encode the characters that would end or change a Markdown link, so a space becomes `%20`.
   const url = path.posix
     .relative(path.posix.dirname(from), file)
     .replaceAll(/[ ()<>#?%]/g, (character) => `%${character.charCodeAt(0).toString(16)}`);
@@ -88,7 +95,8 @@ function toEdit(
   if (!isMarkdown(record.path)) throw createStatusError(record, "isn't Markdown, the only format that ctx writes");
   if (record.key !== '') throw createStatusError(record, 'holds several ADRs');
   const previousText = readRecordText(root, record.path);
-  if (/^<{7} /m.test(previousText)) throw createStatusError(record, 'has a merge conflict', 'Resolve it first.');
+  const hasConflictMarker = /^<{7} /m.test(previousText);
+  if (hasConflictMarker) throw createStatusError(record, 'has a merge conflict', 'Resolve it first.');
 
   const mention = successor && toMention(successor, record.path);
   const baseText = mention === undefined ? previousText : removeSupersedes(previousText, mention);
@@ -115,14 +123,14 @@ export async function planStatusShare(loaded: LoadedProject, item: ProjectItem, 
     };
   if (items.isConverted(after))
     return { ...toStep(item), held: `Readers get the change to ${formatPath(after.path)} once it is merged.` };
-  return planOwnChange(loaded, {
+  return planPartialChange(loaded, {
     item: { ...item, content },
     after: { id, content: items.getContent(after) },
     fields: ['status'],
   });
 }
 
-const findAgain = (
+const findSameRecord = (
   records: readonly DecisionRecord[],
   { path: file, key }: DecisionRecord,
 ): DecisionRecord | undefined => records.find((candidate) => candidate.path === file && candidate.key === key);
@@ -140,7 +148,7 @@ function mayStayUnmarked(root: string, { record, kind, reason }: StatusChange): 
 
 /** Whether the successor's own text already makes the record read as replaced. */
 const isClaimed = (records: readonly DecisionRecord[], { record, successor }: StatusChange): boolean =>
-  findAgain(records, record)?.replacedBy.some((location) => location.path === successor?.path) === true;
+  findSameRecord(records, record)?.replacedBy.some((location) => location.path === successor?.path) === true;
 
 /**
  * Plans the status edits, and checks them by parsing the records as they would be afterward.
@@ -163,15 +171,16 @@ export async function planStatusChanges(
     return previewRecords(loaded, allEdits);
   };
 
-  const optional = changes.filter((change) => mayStayUnmarked(root, change));
-  let preview = await previewEdits(changes.filter((change) => !optional.includes(change)));
-  const unclaimed = optional.filter((change) => !isClaimed(preview, change));
-  if (unclaimed.length > 0) preview = await previewEdits(unclaimed);
+  // Edit the files that must change first. Edit the others only if the successor's text doesn't already retire them.
+  const optionalChanges = changes.filter((change) => mayStayUnmarked(root, change));
+  let preview = await previewEdits(changes.filter((change) => !optionalChanges.includes(change)));
+  const unclaimedChanges = optionalChanges.filter((change) => !isClaimed(preview, change));
+  if (unclaimedChanges.length > 0) preview = await previewEdits(unclaimedChanges);
 
   const steps: Step[] = [];
   for (const change of changes) {
     const { record, kind, successor } = change;
-    const after = findAgain(preview, record);
+    const after = findSameRecord(preview, record);
     if (after === undefined || getRecordStage(after) !== (kind === 'accepted' ? 'current' : 'obsolete'))
       throw createStatusError(record, `wouldn't read as ${kind}, because another line or ADR contradicts that`);
 
@@ -183,7 +192,7 @@ export async function planStatusChanges(
       item.versions.length > 0 &&
       !(await loaded.findItem(awaitedId))?.versions.length;
     const step = isWaiting
-      ? holdRetirement(item, successor?.label ?? awaitedId)
+      ? deferRetirement(item, successor?.label ?? awaitedId)
       : await planStatusShare(loaded, item, after);
 
     const edit = edits.get(change);
@@ -270,6 +279,7 @@ export async function planRecordAcceptance(
 
 /** Lists the current entries in `.context` that a record says it supersedes. */
 export async function listReplacedEntryIds(loaded: LoadedProject, record: DecisionRecord): Promise<string[]> {
+  // Lines such as "Supersedes [Use Redis](…)" or "- **Supersedes:** …".
   const claims = record.document
     .split('\n')
     .filter((line) => /^\W*supersedes\b/i.test(line))
@@ -278,6 +288,7 @@ export async function listReplacedEntryIds(loaded: LoadedProject, record: Decisi
   const ids: string[] = [];
   for (const { id, file, entry } of await loaded.readEntries()) {
     const { markdown } = toMention({ title: entry.title, path: toRelativePath(loaded.paths.root, file) }, record.path);
+    // The link may also be in a quoted string, where its quotes and backslashes are escaped.
     const isNamed = [markdown, JSON.stringify(markdown).slice(1, -1)].some((text) => claims.includes(text));
     if (isNamed && getDeclaredStage(entry) === 'current') ids.push(id);
   }

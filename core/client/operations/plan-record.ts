@@ -1,4 +1,7 @@
-/** Plans a new decision record, and the status changes of the decisions that it replaces. */
+/**
+ * Plans a new ADR (a "record"), and the status changes of the decisions that it replaces (its "targets"). The new file
+ * copies the style of its "neighbors", the ADRs that are already in its folder or series.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';
@@ -93,6 +96,7 @@ async function buildFile(
   };
 }
 
+/** Plans marking the replaced decisions as superseded, whether they are ADRs or entries in `.context`. */
 async function planRetirements(
   loaded: LoadedProject,
   targets: readonly Target[],
@@ -118,7 +122,7 @@ async function planRetirements(
 }
 
 /** Says what is left for the user to do. */
-function listNotes(
+function listFollowUps(
   root: string,
   { entry, isUnfinished }: Addition,
   folder: string,
@@ -143,6 +147,7 @@ function listNotes(
   return notes;
 }
 
+/** Explains why a replaced ADR's file stays unchanged. Returns no message if the step edits it. */
 function describeUnmarked({ id, edit }: Step, targets: readonly Target[]): string[] {
   if (edit !== undefined) return [];
   const { label, path: file } = targets.find((target) => target.id === id) ?? {};
@@ -150,7 +155,7 @@ function describeUnmarked({ id, edit }: Step, targets: readonly Target[]): strin
   return name === undefined ? [] : [`${formatPath(name)} is now replaced. It has no status, so its file is unchanged.`];
 }
 
-function listFormatNotes([latest]: readonly DecisionRecord[]): string[] {
+function describeOtherFormat([latest]: readonly DecisionRecord[]): string[] {
   if (latest === undefined || isMarkdown(latest.path)) return [];
   const extension = formatPath(path.extname(latest.path));
   return [`The latest ADR is a ${extension} file, but ctx writes only Markdown. Convert this one.`];
@@ -192,8 +197,8 @@ export async function planRecord(loaded: LoadedProject, change: Addition, policy
     ...retirements
       .filter((step) => items.find(step.id) !== undefined)
       .flatMap((step) => describeUnmarked(step, targets)),
-    ...listNotes(root, change, folder, targets, edit.text),
-    ...listFormatNotes(neighbors),
+    ...listFollowUps(root, change, folder, targets, edit.text),
+    ...describeOtherFormat(neighbors),
   ];
   const added = {
     id,

@@ -1,4 +1,9 @@
-/** Plans the changes that send: one item, all edits, a deletion, or text without a file. */
+/**
+ * Plans the changes that send: one item, all edits, a deletion, or text without a file.
+ *
+ * `Checkout.plan` calls this. A "retirement" is a version that marks an entry as superseded. It is sent together with
+ * the entry that replaces it, and waits until then (`awaitedId`).
+ */
 
 import fs from 'node:fs';
 import { v7 as uuid } from 'uuid';
@@ -18,7 +23,7 @@ import { isNewAndCurrent, type ProjectStates } from '../share-states/project-sta
 import { toBulkStep } from './bulk-step';
 import type { Change, Plan, Policy, Step } from './change';
 import type { LoadedProject } from './loaded-project';
-import { type ItemWithText, planOwnChange, planWholeText, requireWholeEntry, toVersionStep } from './share-rules';
+import { type ItemWithText, planPartialChange, planWholeText, requireWholeEntry, toVersionStep } from './share-rules';
 import { listReplacedIds, listRetirements, type Replacement } from './superseded-entries';
 
 /** Plans the change `share`: one step for each item, and the retirements of the entries that those items replace. */
@@ -54,7 +59,7 @@ async function planById(loaded: LoadedProject, id: string, change: Change<'share
   if (item?.content !== undefined) {
     const itemWithText = await addText(item);
     const step = await planWholeText(loaded, itemWithText, change);
-    return noteImages(loaded, item, requireWholeEntry(item, step));
+    return addImageWarning(loaded, item, requireWholeEntry(item, step));
   }
   if (isRuleEntryId(id)) return planMissingRule(loaded, id, item, change);
   return planStoredCopy(loaded, id, item);
@@ -65,7 +70,7 @@ const IMAGE_NOTICE = 'The hub stores only text. Readers get the images from the 
 /**
  * Adds a warning if the entry links to local images. Decision records get none, because a mirror serves their images.
  */
-function noteImages({ paths }: LoadedProject, { record, location }: ProjectItem, step: Step): Step {
+function addImageWarning({ paths }: LoadedProject, { record, location }: ProjectItem, step: Step): Step {
   if (step.version === undefined || record !== undefined || location === undefined) return step;
   if (listLocalImages(paths, step.version.content, location.file).length === 0) return step;
   return { ...step, warning: [step.warning, IMAGE_NOTICE].filter(Boolean).join(' ') };
@@ -126,8 +131,8 @@ async function addRetirements(loaded: LoadedProject, steps: readonly Step[], pol
     const { id, edit, contents } = retirement;
     const verdict = updates[index]?.verdict;
     const awaitedId = verdict?.kind === 'retire' ? verdict.by?.id : undefined;
-    const ownStep = stepsById.get(id);
-    if (ownStep?.version === undefined || contents === undefined) {
+    const plannedStep = stepsById.get(id);
+    if (plannedStep?.version === undefined || contents === undefined) {
       stepsById.set(id, { ...retirement, awaitedId });
       continue;
     }
@@ -135,7 +140,7 @@ async function addRetirements(loaded: LoadedProject, steps: readonly Step[], pol
     const item = await loaded.requireItem(id);
     const retiredText = { ...item, content: contents.after, legacyContent: undefined };
     const version = buildVersion(retiredText, new Date());
-    stepsById.set(id, { ...ownStep, edit, contents, awaitedId, version });
+    stepsById.set(id, { ...plannedStep, edit, contents, awaitedId, version });
   }
   return [...stepsById.values()];
 }
@@ -164,7 +169,7 @@ async function planWaitingRetirements(loaded: LoadedProject, steps: readonly Ste
     const isWaiting = newIds.has(awaitedId) || (candidate.state === 'retracted' && isReplaced(candidate.content));
     if (!isWaiting || plannedIds.has(id)) continue;
     const item = await addText(candidate);
-    const retirement = await planOwnChange(loaded, { item, after: item, fields: ['status'] });
+    const retirement = await planPartialChange(loaded, { item, after: item, fields: ['status'] });
     retirements.push({ ...retirement, awaitedId });
   }
   return retirements;
@@ -204,7 +209,7 @@ async function listReplacements(loaded: LoadedProject, steps: readonly Step[]): 
 }
 
 export interface EditsPlan extends Plan {
-  /** The items that the steps send, or hold back because of their sections. */
+  /** The items that the steps send, or can't send because of the sections that follow them. */
   readonly items: readonly ProjectItem[];
   /** The items of the requested kinds that were never shared, and are obsolete or only of local use. */
   readonly leftOutItems: readonly ProjectItem[];

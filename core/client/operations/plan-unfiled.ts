@@ -59,10 +59,15 @@ async function hasCommittedText({ file, text }: ItemLocation): Promise<boolean> 
 const dropLastDrafts = async (loaded: LoadedProject, { versions }: ProjectItem): Promise<ProjectItem['versions']> =>
   (await SharedTexts.load(loaded.getFolder(), versions)).dropLastDrafts(versions);
 
-/** Returns the versions up to the one whose text readers get, which is a draft only if there is no other. */
+/**
+ * Returns the versions up to the one that readers are shown. That is the version in effect, or the newest draft if
+ * there is none or it was retracted.
+ */
 async function listThroughShown(loaded: LoadedProject, item: ProjectItem): Promise<ProjectItem['versions']> {
-  const finalVersions = await dropLastDrafts(loaded, item);
-  return finalVersions.length === 0 || finalVersions.at(-1)?.redacted === true ? item.versions : finalVersions;
+  const versionsBeforeDrafts = await dropLastDrafts(loaded, item);
+  return versionsBeforeDrafts.length === 0 || versionsBeforeDrafts.at(-1)?.redacted === true
+    ? item.versions
+    : versionsBeforeDrafts;
 }
 
 export async function isCurrentOnHub(loaded: LoadedProject, item: ProjectItem): Promise<boolean> {

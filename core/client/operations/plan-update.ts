@@ -1,4 +1,9 @@
-/** Plans the changes to parts of entries: a task's state, a correction, a verdict, or a field that ctx maintains. */
+/**
+ * Plans the changes to parts of entries: a task's state, a correction, a verdict, or a field that ctx maintains.
+ *
+ * A "verdict" confirms that an entry still applies, or retires it. Start at `planUpdates`, which plans each update by
+ * where its item is: in an entry file, in an ADR, or only on the hub.
+ */
 
 import { HubError, onHubError } from '../../base/errors';
 import { shellCommand } from '../../base/shell-quote';
@@ -21,7 +26,7 @@ import { requireConnection } from '../state/connection-file';
 import type { Change, EntryUpdate, Plan, Policy, Step, Verdict } from './change';
 import type { LoadedProject } from './loaded-project';
 import { assertNotRecord, findRecord } from './mirrored-records';
-import { holdRetirement, type ItemWithText, planOwnChange, toStep } from './share-rules';
+import { deferRetirement, type ItemWithText, planPartialChange, toStep } from './share-rules';
 import { findPreviousStatus, hasLostReplacement, listRetirements, selectSuperseded } from './superseded-entries';
 
 const getToday = (): string => formatLocalDay(new Date());
@@ -103,11 +108,11 @@ async function planInFile(
     if (!isChanged || isLocal || (isTaskStateOnly && !policy.sharesTaskState)) return toStep(item);
     const awaitedId = item.versions.length === 0 ? undefined : await findAwaitedId(loaded, verdict);
     if (awaitedId !== undefined && sentIds?.has(awaitedId) !== true && item.state !== 'retracted')
-      return holdRetirement(item, awaitedId);
+      return deferRetirement(item, awaitedId);
 
     const names = Object.keys(fields) as (keyof MetadataFields)[];
     if (state !== undefined) names.push('status');
-    return planOwnChange(loaded, {
+    return planPartialChange(loaded, {
       item,
       after,
       fields: names,

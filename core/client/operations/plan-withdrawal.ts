@@ -1,4 +1,9 @@
-/** Plans withdrawing one branch's draft of an entry. `core/model/lifecycle/draft-ends.ts` reads the result. */
+/**
+ * Plans withdrawing one branch's draft of an entry. `core/model/lifecycle/draft-ends.ts` reads the result.
+ *
+ * A "draft" is a version that was shared before it was merged. A withdrawal is one more version, with the draft's text
+ * and branch, and with `WITHDRAW_TOOL` in its `meta`. It takes the draft out of feeds and searches, but erases nothing.
+ */
 
 import { HubError } from '../../base/errors';
 import { shellCommand } from '../../base/shell-quote';
@@ -15,7 +20,7 @@ import { type DraftEntry, listDrafts } from '../share-states/drafts';
 import { requireConnection } from '../state/connection-file';
 import type { Change, Plan, Step } from './change';
 import type { LoadedProject } from './loaded-project';
-import { buildCountingVersion } from './plan-promotion';
+import { buildVersionInEffect } from './plan-promotion';
 
 export interface WithdrawalPlan extends Plan {
   /** The first step withdraws this draft. The others withdraw the retirements in its favor. */
@@ -35,7 +40,7 @@ function listWithdrawable({ received, openDrafts }: DraftEntry, branch: string |
 function toWithdrawal({ id, versions }: DraftEntry, draft: Version): Step {
   const { type, content } = draft;
   const version = addBacklogMark({
-    ...buildCountingVersion({ id, type, content, versions }),
+    ...buildVersionInEffect({ id, type, content, versions }),
     meta: { tool: WITHDRAW_TOOL, via: VIA_NO_FILE, draft: getBranch(draft) },
   });
   return { id, type, title: getTitle(content), version, base: { id: versions.at(-1)?.id ?? id, isRetracted: false } };

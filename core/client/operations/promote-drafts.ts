@@ -1,6 +1,7 @@
 /**
- * Promotes merged drafts after a sync. Most syncs only compare a few file stamps with those of the last check, and find
- * nothing to do.
+ * Promotes merged drafts after a sync, which means sending their text again so that it takes effect for readers. Most
+ * syncs only compare the stamps of the ledger and of Git's ref files with those of the last check, and find nothing to
+ * do.
  */
 
 import path from 'node:path';

@@ -1,4 +1,7 @@
-/** Reads and writes the files of decision records. A change to several of them happens completely or not at all. */
+/**
+ * Reads and writes the files of ADRs ("records"). The planners use it to preview their edits, and `Checkout.apply` to
+ * write them. A change to several files happens completely or not at all.
+ */
 
 import { isUtf8 } from 'node:buffer';
 import fs from 'node:fs';
@@ -112,7 +115,8 @@ async function createRecord(root: string, { path: name, text, numbered }: Record
   undos.push(() => fs.rmSync(file, { force: true }));
   if (numbered === undefined) return;
 
-  // Another process may have taken the same number for another title, so count the names that start with it.
+  // Another process may have taken the same number for another title, so count the names that start with it. For
+  // `0007`, `0007-use-redis.md` is such a name, but `00071-other.md` isn't.
   const parent = path.join(root, path.dirname(numbered));
   const start = path.basename(numbered);
   const rivals = listDirectory(parent).filter(

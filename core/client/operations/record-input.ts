@@ -32,6 +32,7 @@ function readDocument(input: EntryInput, source: NewEntry['source']): EntryInput
   }
 
   const body = input.body ?? '';
+  // The stand-in title makes the body's headings read as sections.
   const { sections } = outlineRecord(`# Title\n\n${body}`);
   if (findSection(sections, 'decision') !== undefined) return input;
 

@@ -1,4 +1,7 @@
-/** Reads what a record takes its style from: its neighbors, and the folder's template. */
+/**
+ * Reads what a new ADR (a "record") takes its style from: the folder's template, and its "neighbors", which are the
+ * latest ADRs beside it.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';
@@ -82,17 +85,19 @@ export function readTemplate(root: string, folder: string, home = folder): strin
       .filter((name) => pattern.test(name))
       .sort((a, b) => a.length - b.length)
       .map((name) => posix.join(dir, name));
-  const series = /rfc|^text$/i.test(folder) ? /rfc|0000/i : /adr|decision/i;
+  // For a folder such as `rfcs` or `text`, a template further up is named like `0000-template.md`.
+  const seriesName = /rfc|^text$/i.test(folder) ? /rfc|0000/i : /adr|decision/i;
   const [file] = [
     ...list(folder, /^[._]?templates?$/).flatMap((dir) => [...list(dir), ...list(dir, /^(?:adr|decision)\.md$/)]),
     ...list(folder),
     ...list(home),
-    ...[posix.dirname(folder), '.'].flatMap((dir) => list(dir)).filter((name) => series.test(posix.basename(name))),
+    ...[posix.dirname(folder), '.'].flatMap((dir) => list(dir)).filter((name) => seriesName.test(posix.basename(name))),
   ];
   if (file === undefined) return undefined;
 
   const text = readLinkedText(root, file);
-  if (outlineRecord(text).sections.length > 0 && !/^<{7} /m.test(text)) return text;
+  const hasConflictMarker = /^<{7} /m.test(text);
+  if (outlineRecord(text).sections.length > 0 && !hasConflictMarker) return text;
   throw new HubError('bad_data', `The template ${formatPath(file)} has no section headings, or has a merge conflict.`, {
     advice: 'Fix it, or delete it to follow the other ADRs.',
   });

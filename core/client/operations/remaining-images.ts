@@ -17,7 +17,7 @@ export async function listRemainingImages(
   versions: readonly EntryVersion[],
 ): Promise<string[]> {
   const { paths, options } = loaded;
-  // An unreadable file must not hold up a retraction.
+  // An unreadable file must not block a retraction.
   const item = await loaded.findItem(id).catch(onHubError(() => undefined));
   const file = item?.location?.file ?? paths.files.decision;
 

@@ -1,5 +1,7 @@
 /**
- * Decides whether the text in an item's file may be sent. A bulk share gets the same answers from the items' states:
+ * Decides whether the text in an item's file may be sent. The planners call `planWholeText` to send all of it, and
+ * `planPartialChange` to send a change that ctx has made to a few fields. ("Rules" in this file's name are the ones
+ * below, and not a project's rule files.) A bulk share gets the same answers from the items' states:
  * - After a retraction, sharing the entry again is a deliberate act.
  * - A change sends only itself, and not an edit that the user hasn't shared.
  * - An edit replaces a version only if it is based on it, or if that version is a draft.
@@ -71,7 +73,7 @@ export function toVersionStep(version: PublishedEntry): Step {
   return { id, type, title: getTitle(content), version };
 }
 
-const sendText = (item: ItemWithText): Step => toSendingStep(item, buildVersion(item, new Date()));
+const toTextStep = (item: ItemWithText): Step => toSendingStep(item, buildVersion(item, new Date()));
 
 const quote = ({ title }: ProjectItem): string => `"${toSingleLine(title)}"`;
 
@@ -101,7 +103,7 @@ export async function planWholeText(
   if (blocker !== undefined && !isJustAdded)
     return { ...toStep(item), refusal: { code: 'bad_data', problem: blocker } };
 
-  const step = sendText(item);
+  const step = toTextStep(item);
   const repeatsNewest = step.version?.id === versions.at(-1)?.id;
   if (repeatsNewest && state !== 'retracted') return step;
 
@@ -112,9 +114,10 @@ export async function planWholeText(
   }
   if (state === 'retracted') return planAfterRetraction(loaded, item, options);
 
-  // A mirrored project shares only drafts. They never conflict, because Git resolves conflicts before anything counts.
+  // A mirrored project shares only drafts. They never conflict, because Git resolves conflicts before anything takes
+  // effect.
   if (await loaded.isMirrored()) {
-    const repetition = await findCountedRepetition(loaded, item);
+    const repetition = await planRepeatingTextInEffect(loaded, item);
     return repetition ?? step;
   }
 
@@ -181,18 +184,18 @@ async function planAfterRetraction(
   const { id, versions } = item;
   const newestId = versions.at(-1)?.id ?? '';
   const isOwn = isOwnRetraction(versions) && (await loaded.knewOfRetraction(newestId));
-  if (isDeliberate && (shouldReplace || isOwn)) return sendText(item);
+  if (isDeliberate && (shouldReplace || isOwn)) return toTextStep(item);
   const problem = `${nameRetracted(id)} was retracted, so your text wasn't shared.`;
   const advice = formatRetractionAdvice(id, versions);
   if (!isDeliberate) return { ...toStep(item), refusal: { problem, advice, code: 'invalid' } };
-  return { ...sendText(item), question: 'reshare', refusal: { problem, advice, code: 'id_conflict' } };
+  return { ...toTextStep(item), question: 'reshare', refusal: { problem, advice, code: 'id_conflict' } };
 }
 
 /**
  * Plans repeating the last version that isn't a draft, if the file has its text and a teammate has shared a draft
  * since. A new version with that text would hide the teammate's draft. The user's own draft may be undone that way.
  */
-async function findCountedRepetition(loaded: LoadedProject, item: ItemWithText): Promise<Step | undefined> {
+async function planRepeatingTextInEffect(loaded: LoadedProject, item: ItemWithText): Promise<Step | undefined> {
   if (item.isColleagues !== true) return undefined;
   const texts = await SharedTexts.load(loaded.getFolder(), item.versions);
   const versions = texts.dropLastDrafts(item.versions);
@@ -206,7 +209,7 @@ async function findCountedRepetition(loaded: LoadedProject, item: ItemWithText):
   return { ...step, warning };
 }
 
-export interface OwnChange {
+export interface PartialChange {
   /** The item before the change. */
   readonly item: ItemWithText;
   /** The ID and the text after the change. */
@@ -218,11 +221,11 @@ export interface OwnChange {
 }
 
 /** Plans sending a change to a part of an entry, if the entry was shared. */
-export async function planOwnChange(
+export async function planPartialChange(
   loaded: LoadedProject,
-  { item, after, fields, sendsEdits = false }: OwnChange,
+  { item, after, fields, sendsEdits = false }: PartialChange,
 ): Promise<Step> {
-  const { id, type, blocker, state, versions, leftOutSections } = item;
+  const { id, blocker, state, versions, leftOutSections } = item;
   const step = toStep(item);
   if (versions.length === 0) return step;
   if (state === 'retracted')
@@ -238,14 +241,29 @@ export async function planOwnChange(
   if (version.id === versions.at(-1)?.id) return step;
 
   const unseenIds = await loaded.readUnseenIds();
-  const knownVersions = recognizeUnseenVersion(item, after.content, unseenIds);
-  if (isRevertedToRetracted(item) || wasRetracted(knownVersions, sha256Hex(after.content)))
+  const recognizedVersions = recognizeUnseenVersion(item, after.content, unseenIds);
+  if (isRevertedToRetracted(item) || wasRetracted(recognizedVersions, sha256Hex(after.content)))
     return { ...step, held: `${nameRetracted(id)} has text that was retracted, so this change wasn't shared.` };
   if (state === 'shared' || state === 'pending') return sendingStep;
 
+  return guardPartialChange(loaded, { item, fields, sendsEdits }, sendingStep);
+}
+
+/**
+ * Decides about a partial change to an entry whose file may differ from the shared text in other ways too. A version
+ * has the whole text, so sending it could undo a newer version, or publish an edit that the user hasn't shared.
+ * @param sendingStep the step to return if sending does neither
+ */
+async function guardPartialChange(
+  loaded: LoadedProject,
+  { item, fields, sendsEdits }: Required<Omit<PartialChange, 'after'>>,
+  sendingStep: Step,
+): Promise<Step> {
+  const { id, type, versions, leftOutSections } = item;
+  const step = toStep(item);
   const newestText = await loaded.getHistory().readNewestText(versions, item);
-  const onlyNewestCounts = item.newerVersion?.merged === true && item.isMirrored !== true;
-  const otherTexts = onlyNewestCounts ? [] : await readTextsSinceCounted(loaded, item);
+  const comparesOnlyNewest = item.newerVersion?.merged === true && item.isMirrored !== true;
+  const otherTexts = comparesOnlyNewest ? [] : await readTextInEffectAndDrafts(loaded, item);
   const sharedTexts = [newestText, ...otherTexts].filter((text) => text !== undefined);
 
   if (lacksNewestVersion(item)) {
@@ -265,23 +283,23 @@ export async function planOwnChange(
   return maySendEdits ? { ...sendingStep, question: 'unshared edits', held } : { ...step, held };
 }
 
-/** Returns the last text that counts and the drafts that follow it, if a change to any of them may be sent. */
-async function readTextsSinceCounted(loaded: LoadedProject, { versions }: ProjectItem): Promise<readonly string[]> {
+/** Returns the text in effect and the drafts that follow it, if a change to any of them may be sent. */
+async function readTextInEffectAndDrafts(loaded: LoadedProject, { versions }: ProjectItem): Promise<readonly string[]> {
   const texts = await SharedTexts.load(loaded.getFolder(), versions);
   const getContents = (selection: ProjectItem['versions']): string[] =>
     selection.map((version) => texts.getContent(version)).filter((text) => text !== undefined);
-  // In a mirrored project, an older text holds nothing private, and a draft of it overwrites nothing.
+  // In a mirrored project, an older text contains nothing private, and a draft of it overwrites nothing.
   if (await loaded.isMirrored()) return getContents(versions);
 
-  const finalCount = texts.dropLastDrafts(versions).length;
-  if (finalCount === 0 || finalCount === versions.length) return [];
+  const countBeforeDrafts = texts.dropLastDrafts(versions).length;
+  if (countBeforeDrafts === 0 || countBeforeDrafts === versions.length) return [];
   // A change would take a queued draft's place, which only a change on the default branch may do.
   const isNewestQueued = versions.at(-1)?.sequence === undefined;
   if (isNewestQueued) {
     const isDefaultBranch = await isOnDefaultBranch(loaded.paths.root, loaded.askGit);
     if (!isDefaultBranch) return [];
   }
-  return getContents(versions.slice(finalCount - 1));
+  return getContents(versions.slice(countBeforeDrafts - 1));
 }
 
 /** Whether an item's text differs from each of the shared texts in more than these fields and its formatting. */
@@ -302,7 +320,7 @@ function stripFields(text: string, fields: readonly FieldName[]): string {
 }
 
 /** Plans a retirement that waits for its replacement. */
-export function holdRetirement(item: ProjectItem, replacementId: string): Step {
+export function deferRetirement(item: ProjectItem, replacementId: string): Step {
   const condition =
     item.isMirrored === true
       ? 'its replacement is merged.'

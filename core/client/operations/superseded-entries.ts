@@ -35,6 +35,7 @@ export async function listRetirements(
   loaded: LoadedProject,
   replacements: readonly Replacement[],
 ): Promise<EntryUpdate[]> {
+  // For each entry to retire, the ID of the entry that replaces it.
   const successorIds = new Map<string, string>();
   for (const replacement of replacements) {
     const replacedIds = listReplacedIds(replacement).filter((id) => replacement.earlierIds?.includes(id) !== true);
@@ -66,7 +67,9 @@ export function hasLostReplacement(entries: readonly LocalEntry[], content: stri
   return entry === undefined || isRetiredButNotSuperseded(entry);
 }
 
-/** Returns the status that an entry had before it became obsolete. An empty status removes the field. */
+/**
+ * Returns the status that an entry had before it became obsolete. An empty status removes the field.
+ */
 export async function findPreviousStatus(
   folder: HubFolder,
   type: EntryType,

@@ -41,9 +41,9 @@ export async function unqueueVersions(folder: HubFolder, ids: readonly string[])
 /** Removes every version of an entry from the rejected list, and returns how many there were. */
 export async function dropRejected(folder: HubFolder, id: string): Promise<number> {
   const outbox = new Outbox(folder);
-  const knownIds = new Set([id, ...((await readVersions(folder)).get(id) ?? []).map((version) => version.id)]);
+  const versionIds = new Set([id, ...((await readVersions(folder)).get(id) ?? []).map((version) => version.id)]);
   const ids = (await outbox.listRejected())
-    .filter(({ entry }) => knownIds.has(entry.id) || knownIds.has(entry.supersedes ?? entry.id))
+    .filter(({ entry }) => versionIds.has(entry.id) || versionIds.has(entry.supersedes ?? entry.id))
     .map(({ entry }) => entry.id);
   await outbox.forgetRejected(ids);
   return ids.length;

@@ -48,7 +48,7 @@ async function findEditsOfUnseen(outbox: Outbox, ids: readonly string[]): Promis
 
 /**
  * Erases retracted versions from a folder's ledger and outbox. Doing so again changes nothing.
- * @returns the queued versions that won't be sent. Their text may hold the same secret, so it isn't stored.
+ * @returns the queued versions that won't be sent. Their text may contain the same secret, so it isn't stored.
  */
 export async function applyRetraction(outbox: Outbox, ids: readonly string[]): Promise<readonly RejectedResult[]> {
   const hasQueued = (await outbox.count()) > 0;

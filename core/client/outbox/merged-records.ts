@@ -1,6 +1,7 @@
 /**
- * Finds the queued drafts of new ADRs that were merged under another name while they waited. No later merge could end
- * such a draft, and readers would get the decision twice.
+ * Finds the queued drafts of new ADRs ("records") that were merged under another name while they waited, for example
+ * because `0007-use-redis.md` was renumbered to `0008-use-redis.md`. No later merge could end such a draft, and readers
+ * would get the decision twice. `outdated-versions.ts` calls this before sending.
  */
 
 import fs from 'node:fs';
@@ -36,6 +37,7 @@ async function fetchRecords(session: HubSession, origin: string, sinceMs: number
       else recordsByPath.set(record.path, record);
     }
   }
+  // An empty `key` means that the ADR is a whole file.
   return { records: [...recordsByPath.values()].map((record) => ({ ...record, key: '' })), storedIds };
 }
 

@@ -3,6 +3,10 @@
  * attempt to send them. An entry moves to the ledger once the hub accepts it. A permanently rejected entry moves to the
  * rejected list, along with the reason for the rejection. Every change is made under one short-lived lock, so any
  * number of processes can share and send concurrently.
+ *
+ * The "ledger" lists this project's versions that are known to be on the hub, with one `SharedRecord` for each. A
+ * "tombstone" is an outbox line that cancels an earlier one, so that the file needn't be rewritten for each batch. All
+ * three files are signed line by line, and a line without a valid signature is "unverified" and is never sent.
  */
 
 import fs from 'node:fs';
@@ -51,7 +55,10 @@ export const toStoredCopy = ({ entry, draft }: SharedResult): PublishedEntry =>
 type OutboxLine = PublishedEntry | Tombstone | ReplacedVersion;
 
 interface Tombstone {
-  /** The ID of an entry that is no longer queued. */
+  /**
+   * The ID of an entry that is no longer queued. This field name is on disk, and has nothing to do with the share state
+   * "settled".
+   */
   readonly settled: string;
 }
 
@@ -145,7 +152,7 @@ const onlyRetiresProposal = (entry: PublishedEntry, old: PublishedEntry): boolea
 
 /** Whether an edit may take the place of the unsent version that it supersedes. */
 function mayTakePlaceOf(old: PublishedEntry, edit: PublishedEntry): boolean {
-  // A draft may never be merged, so readers still need the text that counts.
+  // A draft may never be merged, so readers still need the queued text that isn't a draft.
   if (isDraft(edit) && !isDraft(old)) return false;
   // If the retirement is unqueued, only the old version shows that the entry was never accepted.
   return !onlyRetiresProposal(edit, old);
@@ -328,7 +335,7 @@ export class Outbox {
    * Removes the entries that the hub has accepted or rejected. The ledger and rejected list are written first, so a
    * crash in between only causes a resend, which the hub deduplicates.
    */
-  async settle(batchOutcome: {
+  async applyBatchOutcome(batchOutcome: {
     readonly sharedResults: readonly SharedResult[];
     readonly rejectedResults: readonly RejectedResult[];
   }): Promise<void> {
@@ -339,7 +346,7 @@ export class Outbox {
       await this.appendToLedger(sharedResults);
       await this.appendRejections(rejectedResults, contents);
       const sentEntries = [...sharedResults, ...rejectedResults].map(({ entry }) => entry);
-      await this.removeSettled(sentEntries, contents);
+      await this.removeSent(sentEntries, contents);
 
       // An edit is rejected under the first version's ID if the folder didn't know yet that the hub has the entry.
       const acceptedIds = sharedResults.flatMap(({ entry }) => [entry.id, entry.supersedes ?? entry.id]);
@@ -369,22 +376,22 @@ export class Outbox {
     await this.folder.rejected.append(rejections);
   }
 
-  private async removeSettled(sentEntries: readonly PublishedEntry[], contents: OutboxContents): Promise<void> {
+  private async removeSent(sentEntries: readonly PublishedEntry[], contents: OutboxContents): Promise<void> {
     const { outbox } = this.folder;
     // If an entry was replaced while its old version was in flight, the new version stays queued.
-    const settledEntries = sentEntries.filter((entry) => isSameEntry(contents.pendingById.get(entry.id), entry));
+    const finishedEntries = sentEntries.filter((entry) => isSameEntry(contents.pendingById.get(entry.id), entry));
     const pendingById = new Map(contents.pendingById);
-    for (const { id } of settledEntries) pendingById.delete(id);
+    for (const { id } of finishedEntries) pendingById.delete(id);
     const replacedVersions = contents.replacedVersions.filter(({ replacement }) => pendingById.has(replacement));
 
     // Append tombstones while most lines are live, and rewrite the file otherwise. This keeps the total work linear.
-    let lineCount = contents.lineCount + settledEntries.length;
+    let lineCount = contents.lineCount + finishedEntries.length;
     const shouldRewrite = pendingById.size * 2 < lineCount;
     if (shouldRewrite) {
       await outbox.replace([...replacedVersions, ...pendingById.values()]);
       lineCount = pendingById.size;
     } else {
-      const tombstones = settledEntries.map(({ id }) => ({ settled: id }));
+      const tombstones = finishedEntries.map(({ id }) => ({ settled: id }));
       await outbox.append(tombstones);
     }
     // Update the cache, to avoid rereading the whole file after each batch.
@@ -402,6 +409,7 @@ export class Outbox {
     await this.eraseIds(new Set(redactedIds));
   }
 
+  /** Adds this project's versions that the hub has to the ledger, without their text. */
   async recordSeen(entries: readonly Parameters<typeof createSeenRecord>[0][]): Promise<void> {
     const records = entries.map((entry) => ({ ...createSeenRecord(entry), redacted: false }));
     if (entries.length > 0) await this.withOutboxLock(() => this.folder.ledger.append(records));
@@ -457,7 +465,8 @@ export class Outbox {
 
   private async eraseIds(idsToErase: ReadonlySet<string>): Promise<void> {
     if (idsToErase.size === 0) return;
-    // The outbox comes first: what is queued once the ledger knows of a retraction counts as a deliberate correction.
+    // The outbox comes first: what is queued once the ledger knows of a retraction is taken for a deliberate
+    // correction.
     await this.rewriteFile<OutboxLine>(this.folder.outbox, (lines) => {
       const remainingLines = lines.filter((line) => isTombstone(line) || !idsToErase.has(line.id));
       if (remainingLines.length === lines.length) return undefined;
@@ -494,7 +503,7 @@ export class Outbox {
       if (entriesToResend.length > 0) await startResend(this.folder);
       await this.folder.outbox.append(entriesToResend);
 
-      // A correction of retracted text must still count as one when the retraction arrives again.
+      // A correction of retracted text must still be recognized as one when the retraction arrives again.
       const queuedEntries = [...entriesToResend, ...pendingById.values()];
       const baseIds = new Set(queuedEntries.map(({ supersedes }) => supersedes));
       const retractedBases = records.filter(({ id, redacted }) => redacted === true && baseIds.has(id));
@@ -507,7 +516,10 @@ export class Outbox {
     });
   }
 
-  /** Records which of the entries that this machine has sent are in the gaps of the hub's log. */
+  /**
+   * Records which of the entries that this machine has sent are in the gaps of the hub's log. A gap is a range of
+   * sequence numbers that a repair has dropped.
+   */
   recordDropped(isInGap: (sequence: number) => boolean): Promise<void> {
     return this.withOutboxLock(async () => {
       const ledger = await readLedger(this.folder);

@@ -59,8 +59,8 @@ const listBaseIds = (entries: readonly PublishedEntry[]): string[] =>
   entries.map(({ supersedes }) => supersedes).filter((id) => id !== undefined);
 
 /**
- * Lists the earlier versions of the queued drafts. Only the hub's copies show whether any of them has counted, and
- * whether the ID of a queued first version is taken.
+ * Lists the earlier versions of the queued drafts. Only the hub's copies show whether any of them has been in effect,
+ * and whether the ID of a queued first version is taken.
  */
 function listDraftAncestors(pendingEntries: readonly PublishedEntry[], ledger: Ledger): string[] {
   const ids = new Set(listBaseIds(pendingEntries.filter(isDraft)));
@@ -105,7 +105,7 @@ export class OutdatedVersions {
    * The queued entries in which the last check found no conflict. This is set only if they are versions of different
    * entries, so that sending some doesn't affect the others. It stays valid until the hub receives any other entry.
    */
-  private clearedIds: ReadonlySet<string> = new Set();
+  private conflictFreeIds: ReadonlySet<string> = new Set();
 
   constructor(
     private readonly session: HubSession,
@@ -163,15 +163,15 @@ export class OutdatedVersions {
     const { folder } = this.outbox;
     const isResend = isResending(folder);
 
-    // Start with the checks that can settle the matter without comparing versions.
+    // Start with the checks that can decide without comparing versions.
     if (!isResend) {
       const findingMerged = rejectMergedRecords(this.session, folder, pendingEntries);
       const mergedRecords = await findingMerged.catch(onHubError(() => [], 'forbidden'));
       if (mergedRecords.length > 0) return mergedRecords;
       // Only an edit can be outdated.
       if (pendingEntries.every(({ supersedes }) => supersedes === undefined)) return [];
-      const isStillCleared = await this.isStillCleared(pendingEntries);
-      if (isStillCleared) return [];
+      const isStillConflictFree = await this.isStillConflictFree(pendingEntries);
+      if (isStillConflictFree) return [];
       const orphanedEdits = await rejectOrphanedEdits(this.outbox, pendingEntries);
       if (orphanedEdits.length > 0) return orphanedEdits;
     }
@@ -199,17 +199,17 @@ export class OutdatedVersions {
     const conflicts = this.findConflicts(pendingEntries, ledger);
     const hasConflicts = conflicts.outdatedEntries.length + conflicts.gaps.length > 0;
     const hasReadHub = this.cursor !== undefined;
-    if (!hasConflicts && hasReadHub && areUnrelated(pendingEntries, ledger)) this.clearedIds = pendingIds;
+    if (!hasConflicts && hasReadHub && areUnrelated(pendingEntries, ledger)) this.conflictFreeIds = pendingIds;
     return this.resolveConflicts(conflicts);
   }
 
   /** Whether the last check found no conflict in these entries, and the hub has received nothing else since. */
-  private async isStillCleared(pendingEntries: readonly PublishedEntry[]): Promise<boolean> {
-    const areCleared = (): boolean => pendingEntries.every(({ id }) => this.clearedIds.has(id));
-    if (!areCleared()) return false;
-    // Fetching empties `clearedIds` if it finds any other entry.
+  private async isStillConflictFree(pendingEntries: readonly PublishedEntry[]): Promise<boolean> {
+    const areConflictFree = (): boolean => pendingEntries.every(({ id }) => this.conflictFreeIds.has(id));
+    if (!areConflictFree()) return false;
+    // Fetching empties `conflictFreeIds` if it finds any other entry.
     await this.fetchVersions(undefined).catch(onHubError(() => undefined, 'forbidden'));
-    return areCleared();
+    return areConflictFree();
   }
 
   /**
@@ -219,8 +219,8 @@ export class OutdatedVersions {
   private async applyNewRetractions(ledger: Ledger): Promise<RejectedResult[]> {
     const retractedEdits: RejectedResult[] = [];
     for (const { ids } of this.retractions) {
-      const isKnown = ids.every((id) => ledger.get(id)?.redacted === true);
-      if (isKnown) continue;
+      const isInLedger = ids.every((id) => ledger.get(id)?.redacted === true);
+      if (isInLedger) continue;
       const edits = await applyRetraction(this.outbox, ids);
       retractedEdits.push(...edits);
     }
@@ -271,7 +271,7 @@ export class OutdatedVersions {
     this.trackedIds = new Set(ids);
     this.cursor = undefined;
     this.hasWholeLog = false;
-    this.clearedIds = new Set();
+    this.conflictFreeIds = new Set();
   }
 
   private findConflicts(entries: readonly PublishedEntry[], ledger: Ledger): VersionConflicts {
@@ -305,7 +305,7 @@ export class OutdatedVersions {
     for await (const page of readSyncPages(this.session, { ...filter, since: startTime, cursor: this.cursor })) {
       for (const entry of page.entries) {
         const { type, mark } = entry;
-        if (!this.clearedIds.has(entry.id)) this.clearedIds = new Set();
+        if (!this.conflictFreeIds.has(entry.id)) this.conflictFreeIds = new Set();
 
         // A "mark" is a log line that changes other entries, for example by erasing or hiding them.
         if (mark?.origin === origin && (mark.kind === 'redacted' || mark.kind === 'hidden')) {

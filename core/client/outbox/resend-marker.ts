@@ -1,5 +1,5 @@
 /**
- * A marker file that exists while the outbox holds previously shared entries, such as after a hub restore. The hub may
+ * A marker file that exists while the outbox has previously shared entries, such as after a hub restore. The hub may
  * have a newer version of any of these entries. While the marker exists, the sender therefore checks the hub for newer
  * versions of every queued entry, including entries that don't supersede an earlier version.
  */

@@ -1,4 +1,8 @@
-/** Sends a project's queued entries over an open session. This is the only code that empties the outbox. */
+/**
+ * Sends a project's queued entries over an open session. This is the only code that empties the outbox.
+ *
+ * `send-outbox.ts` calls it for a single command, and `background-sender.ts` for a sync.
+ */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { HubError, onHubError } from '../../base/errors';
@@ -40,7 +44,7 @@ export async function sendBatches(
 ): Promise<HubError | undefined> {
   const lockOptions = { timeoutMs: LOCK_TIMEOUT_MS, signal, resourceName: 'sending the outbox' };
   let outdatedVersions = new OutdatedVersions(session, outbox);
-  // If one entry makes a whole batch fail, that many entries are sent singly to find it.
+  // If one entry makes a whole batch fail, a batch's worth of entries is sent one by one to find it.
   let remainingSingleSends = 0;
   const sendNext = () => sendNextBatch(session, outbox, outdatedVersions, remainingSingleSends > 0);
 
@@ -102,7 +106,7 @@ async function sendNextBatch(
   let outcome: BatchOutcome = { sharedResults: [], rejectedResults: rejections, nextStep: 'continue' };
   if (rejections.length === 0 && isStillQueued) outcome = await publishBatch(session, batch, outdatedVersions);
   if (session.hello.mirrored === true) outcome = await requeueIdConflicts(outbox, outcome);
-  await outbox.settle(outcome);
+  await outbox.applyBatchOutcome(outcome);
   if (wasResending && (await outbox.count()) === 0) endResend(outbox.folder);
   return outcome;
 }

@@ -125,12 +125,12 @@ class OutboxSender {
     this.lastNode = node;
     const hasOtherNode = listAddresses(connection).length > 1 || session.hello.cluster.length > 1;
 
-    const onBatch = (outcome: BatchOutcome): void => this.noteBatch(outcome);
+    const onBatch = (outcome: BatchOutcome): void => this.handleBatch(outcome);
     const error = await sendBatches(session, this.outbox, { ...this.options, signal, onBatch });
     return { error, hasOtherNode };
   }
 
-  private noteBatch(outcome: BatchOutcome): void {
+  private handleBatch(outcome: BatchOutcome): void {
     if (outcome.sharedResults.length > 0) {
       this.failureCount = 0;
       this.hasShared = true;

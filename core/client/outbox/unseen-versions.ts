@@ -1,6 +1,9 @@
 /**
  * Recognizes retracted text that a folder got only through Git. The folder knows only that version's ID, which is
  * derived from its text and from the ID of the version before it.
+ *
+ * Such a version is "unseen": the hub withheld it before this folder could receive it. To test a text, the functions
+ * here derive the ID that the text would have, and look for that among the unseen IDs.
  */
 
 import { sha256Hex } from '../../machine/files/sha256';

@@ -38,7 +38,7 @@ const TABLE_MUTANTS = [
     name: 'plan table: a change sends a private edit',
     tests: [PLANS],
     grep: 'an agent corrects',
-    edits: [['planOwnChange', '!differsApartFrom(fields, item, sharedTexts)', 'true']],
+    edits: [['guardPartialChange', '!differsApartFrom(fields, item, sharedTexts)', 'true']],
   },
   {
     name: 'plan table: an edit shares a retracted entry again',

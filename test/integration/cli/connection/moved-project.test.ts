@@ -61,7 +61,7 @@ describe('a connected project', () => {
     const refused = shared('refused', { content: 'Only here' });
     const outbox = new Outbox(ensureHubFolder(projectPaths(project.dir), project.env));
     await outbox.add([refused]);
-    await outbox.settle({
+    await outbox.applyBatchOutcome({
       sharedResults: [],
       rejectedResults: [{ entry: refused, error: new HubError('invalid', 'No') }],
     });

@@ -40,7 +40,10 @@ describe('local entry share states', () => {
         `# Decisions\n\n## [2026-01-01-120000] ${content}\n<!-- ctx:id=a -->\n`,
       );
     const share = (published: PublishedEntry, sequence: number): Promise<void> =>
-      outbox.settle({ sharedResults: [{ entry: published, sequence, duplicate: false }], rejectedResults: [] });
+      outbox.applyBatchOutcome({
+        sharedResults: [{ entry: published, sequence, duplicate: false }],
+        rejectedResults: [],
+      });
     await share(first, 1);
     await share(second, 2);
     save(second);
@@ -49,7 +52,7 @@ describe('local entry share states', () => {
     assert.deepEqual(await now(), ['edited', '2026-01-02']);
     await outbox.add([third]);
     assert.deepEqual(await now(), ['pending', '2026-01-03']);
-    await outbox.settle({
+    await outbox.applyBatchOutcome({
       sharedResults: [],
       rejectedResults: [{ entry: third, error: new HubError('invalid', 'No.') }],
     });

@@ -111,7 +111,10 @@ describe('a change that is sent late (needs Git)', () => {
     const checkout = await ada.open();
     const plan = await checkout.plan(change);
     const [entry = assert.fail()] = await ada.outbox.listPending();
-    await ada.outbox.settle({ sharedResults: [], rejectedResults: [{ entry, error: new HubError('invalid', 'No.') }] });
+    await ada.outbox.applyBatchOutcome({
+      sharedResults: [],
+      rejectedResults: [{ entry, error: new HubError('invalid', 'No.') }],
+    });
 
     const [outcome] = (await checkout.apply(plan, { timeoutMs: 60_000 })).outcomes;
     assert.match(outcome?.kind === 'refused' ? outcome.error.message : '', /Share it again/);

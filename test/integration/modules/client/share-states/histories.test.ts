@@ -204,7 +204,7 @@ const STEPS: Readonly<Record<string, (user: Member, item: Item, ...words: string
   async reject({ outbox }) {
     const error = new HubError('invalid', 'The hub rejected it.');
     const rejectedResults = (await outbox.listPending()).map((entry) => ({ entry, error }));
-    await outbox.settle({ sharedResults: [], rejectedResults });
+    await outbox.applyBatchOutcome({ sharedResults: [], rejectedResults });
   },
   share: (user) => user.share({ kind: 'share edits' }),
   'share-id': (user, { id }) => user.share({ kind: 'share', ids: [id], isDeliberate: true }),

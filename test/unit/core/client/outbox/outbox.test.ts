@@ -43,7 +43,7 @@ describe('outbox', () => {
     await small.add([entry('a')]);
     await small.add([entry('c')]);
     await assert.rejects(small.add([entry('d')]), full);
-    await small.settle({ sharedResults: [shared(entry('a'))], rejectedResults: [] });
+    await small.applyBatchOutcome({ sharedResults: [shared(entry('a'))], rejectedResults: [] });
     await small.add([entry('d')]);
     assert.deepEqual(
       (await small.listPending()).map(({ id }) => id),
@@ -58,7 +58,10 @@ describe('outbox', () => {
   it('compacts a ledger with many redundant records without changing its meaning', async () => {
     const ids = Array.from({ length: 20 }, (_, i) => `e-${i}`);
     for (let round = 0; round < 40; round++) {
-      await outbox.settle({ sharedResults: ids.map((id, i) => shared(entry(id), i + 1)), rejectedResults: [] });
+      await outbox.applyBatchOutcome({
+        sharedResults: ids.map((id, i) => shared(entry(id), i + 1)),
+        rejectedResults: [],
+      });
     }
     const lines = (): number => fs.readFileSync(project.folder.ledger.file, 'utf8').split('\n').length - 1;
     assert.equal(lines(), 800);
@@ -88,7 +91,7 @@ describe('outbox', () => {
     await outbox.add([entry('a'), entry('b'), entry('c'), entry('d')]);
     await outbox.add([entry('c', 'newer')]);
     const error = new HubError('id_conflict', 'other content');
-    await outbox.settle({
+    await outbox.applyBatchOutcome({
       sharedResults: [shared(entry('a'), 7), shared(entry('c'), 8)],
       rejectedResults: [{ entry: entry('b'), error }],
     });
@@ -105,10 +108,10 @@ describe('outbox', () => {
   it('removes a retried entry from the rejected list, permanently once it is shared', async () => {
     const error = new HubError('invalid', 'no');
     await outbox.add([entry('a')]);
-    await outbox.settle({ sharedResults: [], rejectedResults: [{ entry: entry('a'), error }] });
+    await outbox.applyBatchOutcome({ sharedResults: [], rejectedResults: [{ entry: entry('a'), error }] });
     await outbox.add([entry('a')]);
     assert.deepEqual(await outbox.listRejected(), []);
-    await outbox.settle({ sharedResults: [shared(entry('a'))], rejectedResults: [] });
+    await outbox.applyBatchOutcome({ sharedResults: [shared(entry('a'))], rejectedResults: [] });
     assert.deepEqual(await outbox.listRejected(), []);
     assert.equal(await outbox.count(), 0);
   });
@@ -139,8 +142,8 @@ describe('outbox', () => {
     fs.appendFileSync(project.folder.outbox.file, strange.map((line) => `${line}\n`).join(''));
     assert.deepEqual(await told.listPending(), [entry('a'), entry('b')]);
     assert.deepEqual(await told.listUnverifiedLines(), strange);
-    await told.settle({ sharedResults: [shared(entry('a'))], rejectedResults: [] });
-    await told.settle({ sharedResults: [shared(entry('b'), 2)], rejectedResults: [] });
+    await told.applyBatchOutcome({ sharedResults: [shared(entry('a'))], rejectedResults: [] });
+    await told.applyBatchOutcome({ sharedResults: [shared(entry('b'), 2)], rejectedResults: [] });
     assert.deepEqual([await told.listPending(), await told.listUnverifiedLines()], [[], []]);
     const aside = path.join(project.folder.quarantineDir, 'outbox.jsonl');
     assert.deepEqual(fs.readFileSync(aside, 'utf8').trimEnd().split('\n'), strange);
@@ -152,7 +155,10 @@ describe('outbox', () => {
     await project.connect();
     await outbox.add([entry('a'), entry('b'), entry('c'), entry('d', 'a secret')]);
     const error = new HubError('invalid', 'no');
-    await outbox.settle({ sharedResults: [shared(entry('a'))], rejectedResults: [{ entry: entry('b'), error }] });
+    await outbox.applyBatchOutcome({
+      sharedResults: [shared(entry('a'))],
+      rejectedResults: [{ entry: entry('b'), error }],
+    });
     await outbox.eraseText(['d']);
     for (let round = 0; round < 2; round++) {
       fs.rmSync(project.paths.hubDir, { recursive: true });
@@ -177,7 +183,10 @@ describe('outbox', () => {
 
   it('refill requeues every entry that this machine sent, once and unchanged', async () => {
     await outbox.add([entry('a'), entry('b'), entry('c')]);
-    await outbox.settle({ sharedResults: [shared(entry('a'), 1), shared(entry('b'), 2)], rejectedResults: [] });
+    await outbox.applyBatchOutcome({
+      sharedResults: [shared(entry('a'), 1), shared(entry('b'), 2)],
+      rejectedResults: [],
+    });
     const seen = {
       ...entry('z'),
       origin: 'alpha',
@@ -198,7 +207,9 @@ describe('outbox', () => {
     await Promise.all(boxes.map((box, i) => box.add(Array.from({ length: 10 }, (_, n) => entry(`${i}-${n}`)))));
     const gone = Array.from({ length: 4 }, (_, i) => entry(`${i}-3`));
     await Promise.all(
-      boxes.map((box, i) => box.settle({ sharedResults: [shared(gone[i] ?? entry('x'))], rejectedResults: [] })),
+      boxes.map((box, i) =>
+        box.applyBatchOutcome({ sharedResults: [shared(gone[i] ?? entry('x'))], rejectedResults: [] }),
+      ),
     );
     const left = (await outbox.listPending()).map(({ id }) => id);
     assert.equal(left.length, 36);
@@ -225,7 +236,7 @@ describe('outbox', () => {
             await box.add([published]);
           } else {
             if (model.get(id)?.content === text) model.delete(id);
-            await box.settle({ sharedResults: [shared(published)], rejectedResults: [] });
+            await box.applyBatchOutcome({ sharedResults: [shared(published)], rejectedResults: [] });
           }
         }
         assert.deepEqual(await new Outbox(its.folder).listPending(), [...model.values()]);
