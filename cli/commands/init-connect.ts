@@ -7,7 +7,7 @@ import type { Program, ProgramIo } from '../../core/base/program-io';
 import { shellCommand } from '../../core/base/shell-quote';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { isProjectFileCommitted } from '../../core/client/project/project-file';
-import { readJoinedHubs } from '../../core/client/state/joined-hubs';
+import { readAvailableHubs } from '../../core/client/state/joined-hubs';
 import { PROJECT_FILE } from '../../core/machine/git/project-settings';
 import { defaultDataDir } from '../../core/machine/local-hub/default-data-dir';
 import { mayInheritHost } from '../../core/machine/local-hub/private-hub';
@@ -86,7 +86,7 @@ export async function connectToHub(
 
   // A usage error means that there is no single hub to use.
   const addresses =
-    exitCode === USAGE_EXIT_CODE ? (await readJoinedHubs(io.env)).map((hub) => hub.addresses[0] ?? '') : [];
+    exitCode === USAGE_EXIT_CODE ? (await readAvailableHubs(io.env)).map((hub) => hub.addresses[0] ?? '') : [];
   if (exitCode !== USAGE_EXIT_CODE || addresses.length === 1) {
     io.stderr(errorOutput);
     return exitCode;

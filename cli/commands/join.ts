@@ -119,7 +119,7 @@ Ask a hub operator for an invitation. Each invitation works once, on one
 machine. Before sending anything, ctx verifies that it is connected to the hub
 that issued the invitation.
 
-If the hub has company sign-in, pass its public address instead, as printed by
+If the hub has single sign-on, pass its public address instead, as printed by
 "ctx hub address". ctx opens your browser. On a server, it shows an address to
 open elsewhere. Run the same command when your sign-in has expired.
 

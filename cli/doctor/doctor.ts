@@ -147,7 +147,7 @@ const HELP = `
 Checks, in order: version, permissions, disk space, local hub, key file,
 ADRs, guides, project files, Git, imports, connection, address, DNS, TCP, TLS,
 HTTP, authentication, protocol, role, history, clock, outbox, AI agents, and
-which ctx is first on your PATH. For a hub with company sign-in, also checks the
+which ctx is first on your PATH. For a hub with single sign-on, also checks the
 issuer, clocks, client ID and redirect address. Makes no changes, except to
 renew your sign-in.
 
@@ -166,7 +166,7 @@ Examples:
 export function addTo(program: Command, context: DoctorContext): void {
   const summary = 'Diagnose setup problems';
   addCommand(program, 'doctor', summary, HELP)
-    .option('--hub <address>', "Check company sign-in at this hub's public address")
+    .option('--hub <address>', "Check single sign-on at this hub's public address")
     .option('--json', 'Print the result as JSON')
     .action((flags: DoctorFlags) => runDoctor(flags, context));
 }

@@ -15,7 +15,7 @@ import {
   wasConnectedWithAnotherKey,
 } from '../../core/client/state/connection-file';
 import { findDepartedHub } from '../../core/client/state/departed-hub';
-import { readJoinedHubs } from '../../core/client/state/joined-hubs';
+import { readAvailableHubs } from '../../core/client/state/joined-hubs';
 import { listAddresses, saveAdvertisedAddresses } from '../../core/client/transport/address-failover';
 import { STEP_ADVICE } from '../../core/client/transport/connect';
 import { type HubSession, withSession, openSession } from '../../core/client/transport/hub-session';
@@ -70,7 +70,7 @@ export async function findHubToCheck(
 ): Promise<PublicAddress | undefined> {
   if (connection !== undefined && !(connection instanceof HubError))
     return { addresses: listAddresses(connection), trust: connection.trust };
-  const [joinedHub] = await readJoinedHubs(env).catch(onHubError(() => []));
+  const [joinedHub] = await readAvailableHubs(env).catch(onHubError(() => []));
   if (joinedHub !== undefined) return joinedHub;
   const localHub = await findLocalHub(defaultDataDir(env)).catch(onHubError(() => undefined));
   return localHub?.kind === 'running'

@@ -1,4 +1,4 @@
-/** The `ctx doctor` checks for company sign-in: the hub's provider, and the renewal of this machine's sign-in. */
+/** The `ctx doctor` checks for single sign-on: the hub's provider, and the renewal of this machine's sign-in. */
 
 import { HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
@@ -42,12 +42,12 @@ function fetchFromAnyAddress({ addresses, trust }: PublicAddress, signal: AbortS
     .finally(() => attemptController.abort());
 }
 
-/** @param isRequested whether the user named the hub. Otherwise, a hub without company sign-in gets no results. */
+/** @param isRequested whether the user named the hub. Otherwise, a hub without single sign-on gets no results. */
 export async function checkSignIn(hub: PublicAddress, isRequested: boolean, io: ProgramIo): Promise<CheckResults> {
   const settings = await fetchFromAnyAddress(hub, io.signal);
   if (settings instanceof HubError) return isRequested ? { 'sso issuer': errorResult(settings) } : {};
   if (settings.provider === undefined)
-    return isRequested ? { 'sso issuer': skippedResult('this hub has no company sign-in') } : {};
+    return isRequested ? { 'sso issuer': skippedResult('this hub has no single sign-on') } : {};
   const hubOffsetMs = Date.parse(settings.time) - Date.now();
   // Loaded on demand, because most hubs don't need the OpenID library.
   const { checkProvider } = await import('./provider-checks');

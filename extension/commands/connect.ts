@@ -23,7 +23,7 @@ import {
 } from '../../core/client/setup/registration';
 import { buildFolderClientName, getDefaultNames, requireConnection } from '../../core/client/state/connection-file';
 import { type DepartedHub, explainDepartedHub } from '../../core/client/state/departed-hub';
-import { type JoinedHub, readJoinedHubs } from '../../core/client/state/joined-hubs';
+import { type JoinedHub, readAvailableHubs } from '../../core/client/state/joined-hubs';
 import { listAddresses } from '../../core/client/transport/address-failover';
 import { findRenewalFailure } from '../../core/client/transport/sign-in-renewal';
 import { listDirectory } from '../../core/machine/files/regular-file';
@@ -277,7 +277,7 @@ export async function ensureConnected(
 ): Promise<boolean> {
   if (project.connection !== undefined) return true;
 
-  const joinedHubs = await readJoinedHubs(env);
+  const joinedHubs = await readAvailableHubs(env);
   // The user may have invited teammates to an existing hub.
   const departedHub = await app.hub.findDeparted();
   const isLocalHubNew = departedHub === undefined && (await app.hub.localId()) === undefined;
@@ -377,7 +377,7 @@ export async function signInAgain(app: App, projectId: unknown): Promise<void> {
  * Prompts for an invitation or a hub address. Also prompts for the admin token if this machine hasn't joined the hub.
  */
 export async function connectToRemoteHub(app: App, project: Project): Promise<void> {
-  const joinedHubs = await readJoinedHubs(env);
+  const joinedHubs = await readAvailableHubs(env);
   const defaultAddress = joinedHubs[0]?.addresses[0] ?? getSetting('ctxHub.connection.defaultAddress');
   const input = await promptStep(1, {
     prompt: `Paste your invitation or your hub's public address, or enter its host name. ${TEAM_AUDIENCE}`,

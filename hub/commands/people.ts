@@ -64,7 +64,7 @@ async function requestInvitation(
   if (project !== undefined) {
     throw new HubError(
       'usage',
-      `${name} is not a user name. For a CI token, run: ctx hub invite --repository ${project}`,
+      `${name} is not a user name. For a repository token, run: ctx hub invite --repository ${project}`,
     );
   }
 
@@ -381,7 +381,7 @@ export function addPeopleCommands(hub: Command, context: HubCommandContext): voi
   )
     .option('--from <file>', 'Invite the users listed in a file. Each line has a name and an optional role')
     .option('--role <role>', `One of ${ROLES.join(', ')} (default: writer)`)
-    .option('--repository <project>', 'Create a CI token that can only share entries for this project')
+    .option('--repository <project>', 'Create a repository token, with which CI shares for this project')
     .option('--browser', 'Create a one-time link that opens the web UI without ctx, read-only')
     .option('--agent', 'Create a read-only token for an AI agent or CI job')
     .option('--no-input', 'Never prompt')

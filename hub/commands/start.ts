@@ -71,7 +71,7 @@ export function addStartCommand(hub: Command, context: HubCommandContext): void 
     .option('--tls-cert <file>', "PEM certificate chain for browsers (ctx clients don't need one)")
     .option('--tls-key <file>', 'PEM private key for the certificate')
     .option('--behind-proxy <range>', 'Address or range of a proxy that terminates TLS (repeatable)', collectValues)
-    .optionsGroup('Company sign-in:')
+    .optionsGroup('Single sign-on:')
     .option('--sso-issuer <url>', "Issuer of your company's OpenID provider")
     .option('--sso-client-id <id>', 'Client ID of the native app that you registered there')
     .option('--sso-require <claim=value>', 'Claim that every user must have (repeatable)', collectValues)

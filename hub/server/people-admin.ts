@@ -109,7 +109,7 @@ export class PeopleAdmin {
     const address = formatPublicAddress(this.deps.getConnectionInfo());
     return new HubError(
       'forbidden',
-      `This hub requires company sign-in. To join it, run: ctx join ${shellQuote(address)}`,
+      `This hub requires single sign-on. To join it, run: ctx join ${shellQuote(address)}`,
     );
   }
 
@@ -245,7 +245,7 @@ export class PeopleAdmin {
     if (userOptions.some((option) => option !== undefined)) {
       throw new HubError(
         'invalid',
-        `${request.name} is not a user name. For a CI token, run: ctx hub invite --repository ${project}`,
+        `${request.name} is not a user name. For a repository token, run: ctx hub invite --repository ${project}`,
       );
     }
     const { clientAdmin, getConnectionInfo } = this.deps;

@@ -143,7 +143,7 @@ export class WebUiSignIn {
     };
   }
 
-  /** @throws HubError `sign_in_expired` if the company sign-in behind a genuine session has expired */
+  /** @throws HubError `sign_in_expired` if the single sign-on behind a genuine session has expired */
   rejectIfExpired(headers: IncomingHttpHeaders): void {
     const identity = this.verify(this.readSession(headers))?.identity;
     if (identity?.expiresAt !== undefined && hasExpired(identity.expiresAt))
@@ -159,7 +159,7 @@ export class WebUiSignIn {
   }
 
   /**
-   * Builds the record that ends a valid session. This also works after the company sign-in has expired, because ctx
+   * Builds the record that ends a valid session. This also works after the single sign-on has expired, because ctx
    * could renew that and so bring the session back.
    */
   prepareSignOut(

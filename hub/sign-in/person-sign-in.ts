@@ -17,7 +17,7 @@ import { SignInError } from './sign-in-error';
 
 export const SSO_OFF_ERROR = new HubError(
   'forbidden',
-  'This hub has no company sign-in. Ask an operator for an invitation, or to start the hub with --sso-issuer.',
+  'This hub has no single sign-on. Ask an operator for an invitation, or to start the hub with --sso-issuer.',
 );
 
 export const listClaimNames = ({ requiredClaims }: SsoConfig): readonly string[] => [

@@ -210,7 +210,7 @@ const NOTES_VERSION = 10;
 export function describeRestrictions(version: number): string {
   if (version >= ARCHIVE_VERSION) return 'archived projects, which need ctx 0.8.0';
   if (version >= MIRROR_VERSION) return 'mirrored projects, which need ctx 0.7.0';
-  if (version >= SIGN_IN_VERSION) return 'linked repositories or company sign-in, which need ctx 0.3.0';
+  if (version >= SIGN_IN_VERSION) return 'linked repositories or single sign-on, which need ctx 0.3.0';
   return 'agent, repository or guest tokens';
 }
 

@@ -116,7 +116,7 @@ interface SignInOptions {
 /** @throws HubError if people can't sign in to the hub now */
 export function requireProvider({ provider }: SignInSettings): ProviderSettings {
   if (provider === undefined)
-    throw new HubError('forbidden', 'This hub has no company sign-in. Ask an operator for an invitation.');
+    throw new HubError('forbidden', 'This hub has no single sign-on. Ask an operator for an invitation.');
   if (provider.problem === undefined) return provider;
   throw new HubError('unreachable', provider.problem, {
     advice: 'Try again later, or ask an operator to run: ctx doctor',

@@ -130,11 +130,28 @@ export const readJoinedHubs = async (env: Env): Promise<readonly JoinedHub[]> =>
   (await readSavedHubs(env)).filter(isJoined);
 
 /**
+ * Returns the address at which a hub responded when it was joined, if that is known. A hub can claim any other address,
+ * including that of another hub. Joining with an invitation puts the responding address first.
+ */
+function findProvenAddress({ invitation, addresses }: JoinedHub): string | undefined {
+  return invitation !== '' || addresses.length === 1 ? addresses[0] : undefined;
+}
+
+/** Lists the hubs that a project can connect to. A hub is left out if a later one has taken its address. */
+export async function readAvailableHubs(env: Env): Promise<readonly JoinedHub[]> {
+  const hubs = await readJoinedHubs(env);
+  return hubs.filter(({ addresses }, index) => {
+    const laterHubs = hubs.slice(index + 1);
+    return !laterHubs.some((laterHub) => findProvenAddress(laterHub) === addresses[0]);
+  });
+}
+
+/**
  * Finds the hub at `address`. Without an address, returns the project's usual hub or the only joined hub.
  * @throws HubError `usage`
  */
 export async function findJoinedHub(env: Env, address?: string, preferredAddress = ''): Promise<JoinedHub | undefined> {
-  const hubs = await readJoinedHubs(env);
+  const hubs = await readAvailableHubs(env);
   const normalizedAddress = address === undefined ? undefined : parseHubAddress(address).text;
   const candidates =
     normalizedAddress === undefined ? hubs : hubs.filter(({ addresses }) => addresses.includes(normalizedAddress));

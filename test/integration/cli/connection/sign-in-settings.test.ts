@@ -1,4 +1,4 @@
-/** The operator's side of company sign-in: the `--sso` flags, and what `ctx doctor` says about them. */
+/** The operator's side of single sign-on: the `--sso` flags, and what `ctx doctor` says about them. */
 
 import assert from 'node:assert/strict';
 import { on } from 'node:events';
@@ -40,7 +40,7 @@ async function registerThroughProxy({ address, adminToken }: HubProcess): Promis
   return response.toString();
 }
 
-describe('the settings for company sign-in', () => {
+describe('the settings for single sign-on', () => {
   let provider: CompanyProvider;
   const hubs: HubProcess[] = [];
 
@@ -119,7 +119,7 @@ describe('the settings for company sign-in', () => {
     const args = ['--behind-proxy', '127.0.0.1', ...provider.hubFlags];
     assert.match(await registerThroughProxy(await start({ args })), /"token"/);
     const strictHub = await start({ args: [...args, '--sso-required'] });
-    assert.match(await registerThroughProxy(strictHub), /This hub requires company sign-in/);
+    assert.match(await registerThroughProxy(strictHub), /This hub requires single sign-on/);
   });
 
   it('changes nothing without the flags, and closes the other ways in with --sso-required', async () => {
@@ -130,12 +130,12 @@ describe('the settings for company sign-in', () => {
     const invitation = await invited(hub, 'dennis');
     assert.deepEqual(await runDoctor(ken), []);
     assert.doesNotMatch(succeeded(await operate('people')).stdout, /expire/);
-    assert.match((await newMachine().run('.', 'join', getAddress(hub))).stderr, /no company sign-in.*invitation/);
+    assert.match((await newMachine().run('.', 'join', getAddress(hub))).stderr, /no single sign-on.*invitation/);
 
     await hub.stop();
     const args = [...provider.hubFlags, '--sso-required', '--port', String(hub.port)];
     hub = await start({ dataDir, args });
-    const refusal = /This hub requires company sign-in\. To join it, run: ctx join /;
+    const refusal = /This hub requires single sign-on\. To join it, run: ctx join /;
     assert.match((await newMachine().run('.', 'join', invitation)).stderr, refusal);
     assert.match((await operate('invite', 'brian')).stderr, refusal);
     await registerClient(hub, 'local');

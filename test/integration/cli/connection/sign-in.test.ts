@@ -24,7 +24,7 @@ import { type PageVisitor, visitPage } from '../../../support/web-ui-client';
 /** Longer than the default maximum age. */
 const EIGHT_DAYS_MS = 8 * DAY_MS;
 
-describe('company sign-in', () => {
+describe('single sign-on', () => {
   let provider: CompanyProvider;
   let clock: MovableClock;
   let hub: HubProcess;

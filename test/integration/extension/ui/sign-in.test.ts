@@ -1,4 +1,4 @@
-/** UI tests for company sign-in in a remote window, using the packaged VSIX and a real OpenID provider. */
+/** UI tests for single sign-on in a remote window, using the packaged VSIX and a real OpenID provider. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -19,7 +19,7 @@ import { shareAs } from '../support/team-hub';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
 
-story('company sign-in', function () {
+story('single sign-on', function () {
   this.timeout(300_000);
   const { shots, ...setup } = uiSetup();
   let provider: CompanyProvider;
