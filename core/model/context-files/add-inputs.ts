@@ -16,6 +16,7 @@ import type { ContextDocument, ContextEntry, EntryInput, Splice } from './model'
 import { type Outline, buildOutline } from './outline';
 import { buildDocument, hasContent } from './parse';
 import { renderInput } from './render';
+import { FORMAT_HINTS } from './unparsed-text';
 
 export interface ParsedText {
   /** Includes the byte order mark, if there is one. */
@@ -84,7 +85,10 @@ function applyVerifiedSplices(
   );
 }
 
-/** A new link definition would become part of an older entry that has the same label in brackets. */
+/**
+ * A new link definition would become part of an older entry that has the same label in brackets. And a new heading would
+ * end an entry that has a `#` heading, such as a file's title with a status below it.
+ */
 function assertOthersUnchanged(
   oldEntries: readonly ContextEntry[],
   newEntries: readonly ContextEntry[],
@@ -93,7 +97,10 @@ function assertOthersUnchanged(
   const otherEntries = newEntries.filter((entry) => !inputs.some(({ id }) => id === entry.id));
   const oldEntry = oldEntries.find(({ content }, index) => content !== otherEntries[index]?.content);
   if (oldEntry === undefined) return;
-  const advice = 'It defines a link label that the other entry uses too. Choose another label.';
+  const definesLink = inputs.some((input) => renderInput(input).includes(']:'));
+  const advice = definesLink
+    ? 'It defines a link label that the other entry uses too. Choose another label.'
+    : `The new entry would go inside it. Edit the file so that each entry starts with ${FORMAT_HINTS[oldEntry.type]}.`;
   throw new HubError('invalid', `Adding this text would change the ${oldEntry.type} "${oldEntry.title}". ${advice}`);
 }
 
