@@ -117,3 +117,24 @@ describe('addInputs, in a list that ends in a merge conflict', () => {
     }
   });
 });
+
+describe('an addition that would change another entry', () => {
+  function describeRefusal(text: string, body: string): string {
+    const file = 'DECISIONS.md';
+    const input = { type: 'decision', id: 'new', title: 'New', date: '2027-01-01-120000', body, fields: {} } as const;
+    const options = { type: input.type, matchContent: false, getNewFile: () => file, template: '' };
+    const { changes, outcomes } = addInputs([{ file, ...parseText(input.type, text) }], [input], options);
+    assert.deepEqual(changes, []);
+    return String(outcomes[0]);
+  }
+
+  it('is refused if it defines a link that the other entry uses', () => {
+    const refusal = describeRefusal('## [2026-01-01] Old\n\nSee [spec].\n', 'Why.\n\n[spec]: https://example.org');
+    assert.match(refusal, /change the decision "Old".*Choose another label/);
+  });
+
+  it('is refused if it would split an entry that takes up the whole file', () => {
+    const refusal = describeRefusal('# Decisions\n\nStatus: accepted\n\n## ADR-001: Bash\n\nUse Bash.\n', 'Why.');
+    assert.match(refusal, /change the decision "Decisions".*would go inside it.*## \[YYYY-MM-DD\] Title/);
+  });
+});
