@@ -1,4 +1,9 @@
-/** The alert and the metrics for mirrors. Neither names a project, because users with read limits see alerts too. */
+/**
+ * The alerts and the metrics for mirrors. None names a project, because users with read limits see alerts too.
+ *
+ * A mirror is the hub's copy of a repository, and a "pass" is one update of it, which publishes what was merged. A pass
+ * reports the entries that it has `held` back, for example because they may have a secret.
+ */
 
 import { pluralize } from '../../core/base/units';
 import type { MirrorService } from '../mirror/mirror-service';

@@ -27,22 +27,23 @@ const TOOL_FOLDERS = new Set([
 
 /**
  * Creates a function that says why a page may not show an image.
- * @param leftOut the pages that aren't guides
+ * @param omissions the pages that aren't guides, each with the reason why it is left out
  */
 export function createImageGuard(
   { settings }: Pages,
-  leftOut: ReadonlyMap<string, Omission>,
+  omissions: ReadonlyMap<string, Omission>,
 ): (image: string, page: string) => string | undefined {
   const isExcluded = (path: string): boolean => settings.excluded.some(({ matches }) => matches(path));
 
   // Hugo keeps a page's images beside its index file.
   const unpublishedFolders = new Set<string>();
-  for (const [page, omission] of leftOut)
-    if (omission.leftOut === 'unpublished' && isIndexName(getName(page))) unpublishedFolders.add(getParent(page));
+  for (const [page, { leftOut: reason }] of omissions)
+    if (reason === 'unpublished' && isIndexName(getName(page))) unpublishedFolders.add(getParent(page));
 
   const findLabel = (folder: string): string | undefined => {
     const name = getName(folder);
-    // A glob such as `internal/**/*.md` means the images there too.
+    // A glob such as `internal/**/*.md` means the images there too, although it doesn't match them. To find such a
+    // glob, test a made-up page in the folder. Its name is literally `*.md`, so a glob for one page doesn't match.
     if (isExcluded(`${folder}/*.md`)) return getReasonLabel('excluded');
     if (unpublishedFolders.has(folder) || /^_?unpublished$/i.test(name)) return 'unpublished';
     const isHidden = name.startsWith('.') && !TOOL_FOLDERS.has(name.toLowerCase());

@@ -5,9 +5,14 @@
  * `0002-buy/README.md` is held back, and is then deleted. The pages beside it would now look like records or guides of
  * their own, and would be published only because of the deletion.
  *
- * The hub's log knows a record that was published and then withheld. It doesn't know one that was never published, so
- * each pass stores those for the next. A record is also treated as deleted if its file is no longer a record, or has
- * only a stub such as "This was removed".
+ * A record is "unpublished" if readers don't get it. That has two causes:
+ *
+ * - It is "withheld": it was published, and then retracted, redacted or hidden. The hub's log knows those records.
+ * - It is "held back": the mirror didn't publish it, for example because it has a secret. The log may know nothing of
+ *   it, so each pass (one update of the mirror) stores the paths for the next.
+ *
+ * A record is "deleted" if its file is gone, is no longer a record, or has only a stub such as "This was removed".
+ * "Discovery" is the search for records among a repository's files.
  */
 
 import { onHubError } from '../../../core/base/errors';
@@ -31,10 +36,16 @@ const PLACEHOLDER_RECORD = Buffer.from(
   '# Withheld\n\n## Status\n\nAccepted\n\n## Context\n\nNone.\n\n## Decision\n\nNone.\n',
 );
 
-/** Lists the files that are records or may be, with and without `--records`. */
+/**
+ * Lists the files that are records or may be. Discovery runs both with the folders that the operator chose
+ * (`--records`) and without them, because a record outside those folders can have chapters too.
+ */
 async function listPossibleRecords({ records }: Tip): Promise<readonly string[]> {
-  // If discovery exceeds a limit, go on with what is known. That only stops the guides, whose plan reports it.
-  return listRecordFiles(await records.listReadings().catch(onHubError(() => [records.files], 'too_large')));
+  // If that exceeds a size limit, use the records that this pass has already found. The limit stops only the guides,
+  // and planning those reports it.
+  const useKnownFiles = onHubError(() => [records.files], 'too_large');
+  const readings = await records.listReadings().catch(useKnownFiles);
+  return listRecordFiles(readings);
 }
 
 /** A decision that is written as one paragraph, such as a Y-statement, has at least this many words. */
@@ -96,37 +107,38 @@ export async function findWithheldRecords(
   items: readonly TipItem[],
 ): Promise<readonly string[]> {
   // Find the withheld records that match nothing at the tip.
-  const lostChains = new Set<Chain | undefined>(chains.all.filter(isLastTextWithheld));
-  for (const { id } of items) lostChains.delete(chains.find(id));
-  if (lostChains.size === 0) return [];
+  const unmatchedChains = new Set<Chain | undefined>(chains.all.filter(isLastTextWithheld));
+  for (const { id } of items) unmatchedChains.delete(chains.find(id));
+  if (unmatchedChains.size === 0) return [];
 
-  // Try every path that is gone, under each of its names, to see whether it gives the ID of one of them.
+  // Try every deleted path, under each of its names, to see whether it gives the ID of one of them.
   const pathsInHistory = (await listVersions()).map(({ path }) => path);
   const paths = new Set([...pathsInHistory, ...guessMainFiles(tip.files.paths)]);
-  const missingPaths = await listDeleted(tip, [...paths]);
-  const { formerPaths } = await readHistory(missingPaths);
-  const isLost = (path: string): boolean => lostChains.has(chains.find(deriveRecordId({ path, key: '' }, sha256)));
-  return missingPaths.filter((path) => [path, ...(formerPaths.get(path) ?? [])].some(isLost));
+  const deletedPaths = await listDeleted(tip, [...paths]);
+  const { formerPaths } = await readHistory(deletedPaths);
+  const hasUnmatchedChain = (path: string): boolean =>
+    unmatchedChains.has(chains.find(deriveRecordId({ path, key: '' }, sha256)));
+  return deletedPaths.filter((path) => [path, ...(formerPaths.get(path) ?? [])].some(hasUnmatchedChain));
 }
 
 /**
  * Lists the records with chapters that readers don't get after this pass, including those that were deleted.
- * @param missingRecords the records that the last pass listed, and that have been deleted since
+ * @param deletedRecords the records that the last pass listed, and that have been deleted since
  */
 export async function listUnpublishedRecords(
   tip: Tip,
   readHistory: HistoryReader,
   unpublishedFiles: ReadonlySet<string>,
-  missingRecords: readonly string[],
+  deletedRecords: readonly string[],
 ): Promise<readonly string[]> {
   const { files, records } = tip;
   const published = new Set(records.all.map(({ path }) => path).filter((path) => !unpublishedFiles.has(path)));
   const existingUnpublished = (await listPossibleRecords(tip)).filter((path) => !published.has(path));
 
-  // A missing record isn't deleted if it was only renamed, and is published under its new name.
-  const { formerPaths } = await readHistory(missingRecords.length === 0 ? [] : [...published]);
+  // Leave out a record that was only renamed, and is published under its new name.
+  const { formerPaths } = await readHistory(deletedRecords.length === 0 ? [] : [...published]);
   const renamed = new Set([...formerPaths.values()].flat());
-  const unpublished = [...existingUnpublished, ...missingRecords.filter((path) => !renamed.has(path))];
+  const unpublished = [...existingUnpublished, ...deletedRecords.filter((path) => !renamed.has(path))];
   return unpublished.length === 0 ? [] : listRecordsWithChapters(unpublished, files.paths.filter(isImportable));
 }
 

@@ -1,12 +1,20 @@
 /**
  * Decides what a mirror does with "legacy entries" after an upgrade of ctx.
  *
- * An import or a mirror of 0.7.0 took each record (an ADR) apart into fields, whereas later versions publish it as a
- * whole document. So that the upgrade alone doesn't publish everything again, a legacy entry "waits": readers keep its
- * old text until its file changes, or an operator runs `ctx hub mirror --reread`.
+ * A legacy entry is a record (an ADR) that ctx 0.7.0 took apart into fields. A mirror now publishes a record as a whole
+ * document, so every such text differs from the one on the hub. The upgrade alone must not publish them all again.
  *
- * An "item" is an entry, record or rule in the branch's newest commit, and a "chain" is all versions of one entry on
- * the hub (see `tip.ts`). The "baseline" is the point at which the mirror was upgraded (see `baseline.ts`).
+ * For example, take `0002-buy.md`, which the hub has as a legacy entry:
+ *
+ * 1. The file in the branch's newest commit is an "item", and the entry's versions on the hub are its "chain". Readers
+ *    get the chain's `shown` version, which has the old fields (see `tip.ts`).
+ * 2. The upgrade sets a "baseline": that moment's commit and log position. Its `keepsText` is set (see `baseline.ts`).
+ * 3. While the file is as it was at the baseline, the item "waits": the mirror leaves the old text in place. It only
+ *    updates the status, if an edit to another record replaces this one (`updateStatus`).
+ * 4. The whole document is published once the file is edited, or an operator clears `keepsText` with `--reread`. If the
+ *    record wasn't edited, the item gets `isReread`, so that readers don't see it as news.
+ *
+ * A file that was split into several entries leaves chains without an item. `findLeftover` decides about those.
  */
 
 import { groupBy } from '../../../core/base/group-by';
@@ -43,13 +51,24 @@ export interface Leftover {
 const listPaths = ({ file, record }: TipItem): readonly string[] => [file, ...(record?.formerPaths ?? [])];
 const findShownPath = ({ shown }: Chain): string | undefined => shown && findRecordPath(shown);
 
+/** Whether a record fills its file. Only one in a decision log, a file with several records, has a key. */
+const isWholeFile = (record: TipItem['record']): boolean => record?.key === '';
+
+/** The entry that replaces another: its chain, or only its ID if the hub doesn't have it. */
+type Successor = Chain | string | undefined;
+
+const isOnHub = (successor: Successor): successor is Chain => typeof successor === 'object';
+
 export class Upgrade {
   private readonly itemsByChain: ReadonlyMap<Chain | undefined, TipItem>;
   private readonly recordsByPath: ReadonlyMap<string, TipItem>;
   private readonly chainsByPath: ReadonlyMap<string | undefined, readonly Chain[]>;
   /** The records in folders from which readers have no record yet. See `listNewFolderItems`. */
   private readonly newFolderItems: ReadonlySet<TipItem>;
-  /** The withheld versions that belong to no item. An erased text doesn't say which file it was a part of. */
+  /**
+   * The withheld (retracted, redacted or hidden) versions that belong to no item. An erased text doesn't say which file
+   * it was a part of.
+   */
   private readonly orphanIds: readonly string[];
 
   constructor(private readonly input: UpgradeInput) {
@@ -68,7 +87,8 @@ export class Upgrade {
   /** Returns the items with the flags that say how each may be published, such as `waits`. See `TipItem`. */
   markItems(): readonly TipItem[] {
     const { items, chains, isSameRecord, hadRecord, wasMirrored } = this.input;
-    // A record that the first import has left out, such as one that was held back, belongs to it.
+    // A record is "overdue" if the hub lacks it although it was merged before the baseline, for example because it had
+    // a secret. It is published as backlog, not as news. If nothing was mirrored before, it must also be unedited.
     const wasMerged = wasMirrored ? hadRecord : isSameRecord;
     return items.map((item) => {
       const chain = chains.find(item.id, item.kind);
@@ -84,44 +104,58 @@ export class Upgrade {
 
   /** Says what to do with a chain that has no item. Returns undefined if it is an ordinary deletion. */
   findLeftover(chain: Chain): Leftover | undefined {
-    const { baseline, isSameFile, isReadable, nonRecords } = this.input;
-
-    // The entry was published as a whole document, but its file is no longer taken for a record. A template could pass
-    // for record 0, and an explanation has no number. A file with a real number may just have been overwritten.
-    const published = parseRecordContent(chain.shown?.content ?? '');
-    if (published !== undefined && nonRecords.has(published.path) && !isRealNumber(parseLabel(published.label ?? '')))
-      return { file: published.path, waits: false, wasNeverRecord: true };
+    const nonRecordFile = this.findNonRecordFile(chain);
+    if (nonRecordFile !== undefined) return { file: nonRecordFile, waits: false, wasNeverRecord: true };
 
     const file = findLegacyPath(chain);
     const meta = parseMirrorMeta(chain.shown ?? {});
-    // A mirror of 0.7.0 left what users had shared alone while the branch had no `.context`.
-    if (baseline.keepsText && meta === undefined)
+    // An entry without a mirror's metadata was shared by a user. The upgrade alone must not retire it, even if the
+    // branch has no `.context` that could contain it.
+    if (this.input.baseline.keepsText && meta === undefined)
       return { file: file ?? '.context', waits: true, wasNeverRecord: false };
     if (file === undefined) return undefined;
 
-    // The entry's file has no record now. If the file is still readable, the old mirror took it for one by mistake.
-    const { record } = this.recordsByPath.get(file) ?? {};
+    return this.findLegacyLeftover(chain, file, meta?.isRecord === true);
+  }
+
+  /** Returns the file of an entry that was published as a whole document, but is a template or an explanation. */
+  private findNonRecordFile({ shown }: Chain): string | undefined {
+    const published = parseRecordContent(shown?.content ?? '');
+    if (published === undefined || !this.input.nonRecords.has(published.path)) return undefined;
+
+    // A template can pass for record 0, and an explanation has no number. A file with a real number was a record, and
+    // may just have been overwritten.
+    return isRealNumber(parseLabel(published.label ?? '')) ? undefined : published.path;
+  }
+
+  /** Says what to do with a legacy entry that has no item, depending on what its file is now. */
+  private findLegacyLeftover(chain: Chain, file: string, wasMirroredAsRecord: boolean): Leftover | undefined {
+    const { baseline, isSameFile, isReadable } = this.input;
+    const record = this.recordsByPath.get(file)?.record;
+
+    // The file has no record. If it is still readable, the mirror took it for one by mistake.
     if (record === undefined) {
-      if (meta?.isRecord !== true || !isReadable(file)) return undefined;
+      if (!wasMirroredAsRecord || !isReadable(file)) return undefined;
       return { file, waits: baseline.keepsText, wasNeverRecord: true };
     }
 
-    // The entry's file has a record, so the entry may be an old part of it. But a handwritten entry isn't, even if it
-    // names that file as its `Source`.
-    if (meta?.isRecord !== true && !isDerivedId(chain.id)) return undefined;
+    // The file has a record, so the entry may be an old part of it. But a handwritten entry isn't, even if it names
+    // that file as its `Source`.
+    if (!wasMirroredAsRecord && !isDerivedId(chain.id)) return undefined;
     const isSame = isSameFile(file);
-    return { file: record.path, waits: baseline.keepsText && isSame, wasNeverRecord: record.key === '' || isSame };
+    return { file: record.path, waits: baseline.keepsText && isSame, wasNeverRecord: isWholeFile(record) || isSame };
   }
 
   /** Returns a waiting entry's text with a new status, if a change to another record has replaced or restored it. */
   updateStatus(chain: Chain): string | undefined {
     const { shown, lastFinal } = chain;
     const file = findLegacyPath(chain);
-    if (file === undefined || shown === undefined || shown !== lastFinal) return undefined;
+    const isNewestWithheld = shown !== lastFinal;
+    if (file === undefined || shown === undefined || isNewestWithheld) return undefined;
 
     // Find the entry's record. An entry that is only a part of a file takes the record of the whole file.
     const itemInFile = this.recordsByPath.get(file);
-    const wholeFileItem = itemInFile?.record?.key === '' ? itemInFile : undefined;
+    const wholeFileItem = isWholeFile(itemInFile?.record) ? itemInFile : undefined;
     const item = this.itemsByChain.get(chain) ?? wholeFileItem;
     if (item?.record === undefined) return undefined;
 
@@ -131,7 +165,7 @@ export class Upgrade {
 
     // The status is updated only if the difference comes from an edit to the new or the old successor's file.
     const isReplaced = this.hasChanged(item.record.replacedBy[0]?.path);
-    const isRestored = typeof oldSuccessor === 'object' && this.hasChanged(findShownPath(oldSuccessor), oldSuccessor);
+    const isRestored = isOnHub(oldSuccessor) && this.hasChanged(findShownPath(oldSuccessor), oldSuccessor);
     if (!isReplaced && !isRestored) return undefined;
     return setStatusField(shown.content, parseRecordContent(item.content)?.fields.get('Status') ?? 'Accepted');
   }
@@ -140,7 +174,7 @@ export class Upgrade {
    * Finds the entry that a text names as its replacement. Two IDs may name the same entry, so this returns its chain,
    * and the ID only if the hub has no such chain.
    */
-  private findSuccessor(content: string): Chain | string | undefined {
+  private findSuccessor(content: string): Successor {
     const id = findSuccessorReference(content)?.id;
     return this.input.chains.find(id ?? '') ?? id;
   }
@@ -178,7 +212,8 @@ export class Upgrade {
       return isSameFile(item.file) && parseRecordContent(shown.content) === undefined;
     }
 
-    // An untouched entry whose text readers lack is one that 0.7.0 held back, because its scanner saw more secrets.
+    // If readers lack the text of an untouched entry, the mirror didn't publish it before the upgrade, because it
+    // seemed to have a secret. A secret scanner that now accepts the text is no reason to publish it.
     const isUntouched = isSameFile(item.file) && versions.every(({ sequence }) => sequence <= baseline.sequence);
     return (
       item.kind === 'entry' &&
@@ -224,7 +259,7 @@ export class Upgrade {
     if (parseRecordContent(chain.shown.content) !== undefined) return false;
 
     const wasWhole = chain.versions.some(({ id }) => id === presentId || formerIds.includes(id));
-    const hasSiblings = record.key === '' && (this.chainsByPath.get(findShownPath(chain))?.length ?? 0) > 1;
+    const hasSiblings = isWholeFile(record) && (this.chainsByPath.get(findShownPath(chain))?.length ?? 0) > 1;
     return !wasWhole || hasSiblings || isRemoval(chain.shown.content);
   }
 }
