@@ -154,12 +154,12 @@ function readClaims(
   const [restOfLine = ''] = rest.split('\n', 1);
   // "Superseded" and "Deprecated, see below" name no record.
   const expectsReference = isExplicit && (replaces !== undefined || (hasPreposition && !/^s/i.test(word ?? '')));
-  const { references, length } = readReferences(rest, links, { isExplicit, allowsTitle: expectsReference });
+  const { references, end } = readReferences(rest, links, { isExplicit, allowsTitle: expectsReference });
   if (references.length === 0 || (references[0]?.isText === true && (NOTHING.test(rest) || isPlaceholder(restOfLine))))
     return [];
 
   // 4. Decide whether the whole record is replaced, or only a part of it.
-  const [remainder = ''] = rest.slice(length).split(/\n|\.\s/, 1);
+  const [remainder = ''] = rest.slice(end).split(/\n|\.\s/, 1);
   const isLimit = (words: string): boolean =>
     isPartialReplacement(`superseded by it${words}`) || (replaces !== undefined && LIMITING_WORDS.test(words));
   const isAllPartial =
@@ -178,7 +178,7 @@ function readClaims(
     text:
       group.length < references.length
         ? ''
-        : links.rewrite(text.slice(Math.max(Math.min(index, listStart), label.length), listStart + length)),
+        : links.rewrite(text.slice(Math.max(Math.min(index, listStart), label.length), listStart + end)),
     references: group,
   }));
 }

@@ -13,6 +13,7 @@ import { findHabit, isUsual, type RecordStyle } from './style';
 
 /** The parts of a record's name and status that a field's value may repeat, as `slug: 0012-queue` does. */
 interface Identity {
+  /** The file's name without its extension, such as `0012-queue`. */
   readonly stem?: string | undefined;
   readonly digits: string | undefined;
   readonly status: string | undefined;
@@ -22,7 +23,10 @@ interface Identity {
 const FIRST_SLOT = 0xe000;
 const SLOT = /[\uE000-\uE004]/g;
 
-/** Lists the stem, the slug, the padded and the plain number, and the status. Each may contain a later one. */
+/**
+ * Lists a record's parts, such as `0012-queue`, `queue`, `0012`, `12` and `Accepted`. `toPattern` replaces them in this
+ * order, so a part comes before those that it contains. Otherwise, `0012-queue` would never be found as a whole.
+ */
 function listParts({ stem, digits, status }: Identity): readonly (string | undefined)[] {
   return [stem, stem && parseName(`${stem}.md`).slug, digits, digits && String(Number(digits)), status];
 }
@@ -46,6 +50,9 @@ function toPattern(value: string, identity: Identity): string {
 const FACT_NAME =
   /review|approv|consult|inform|sign|stake|people|particip|attend|super[sc]ed|replac|relat|implement|ticket|issue|date|_at$/i;
 
+/** Whether a YAML value opens a list or a map with `[` or `{`, and doesn't end with `]` or `}`. */
+const continuesOnNextLine = (value: string): boolean => /^[[{]/.test(value) && !/[\]}]$/.test(value);
+
 /**
  * Returns the value of a field that only repeats its record's number, name or status, as in `slug: 12`, or that all of
  * the latest records have in their front matter.
@@ -68,14 +75,14 @@ export function findSharedValue(
     );
   });
 
+  // The usual pattern is the one that the very latest neighbors agree on, or else the one that most have.
   const usual = findHabit(patterns);
   // In YAML, `|` or `>` only announces a value on the following lines.
   if (!usual || FACT_NAME.test(name) || /^[|>]/.test(usual)) return undefined;
 
   // A value without slots is copied as it is, if it is a whole value and all neighbors have it.
   if (usual.search(SLOT) === -1) {
-    const isComplete = !/^[[{]/.test(usual) || /[\]}]$/.test(usual);
-    if (form !== 'front matter' || !isComplete) return undefined;
+    if (form !== 'front matter' || continuesOnNextLine(usual)) return undefined;
     return neighbors.every((neighbor) => read(neighbor) === usual) ? usual : undefined;
   }
 
@@ -86,9 +93,15 @@ export function findSharedValue(
   return canFillAll ? usual.replaceAll(SLOT, (slot) => getPart(slot) ?? '') : undefined;
 }
 
-/** A component, an import, a shortcode or a link back to the index. */
-const SITE_MARKUP =
-  /^(?:<[A-Z].*(?:\/>|><\/\w+>)|import .* from .*|\{[{%].*[%}]\}|\[[^[\]]+\]\((?:\.{1,2}\/)*(?:readme|index)\.\w+\))$/i;
+/** `<Banner />` or `<Banner></Banner>` */
+const COMPONENT = String.raw`<[A-Z].*(?:\/>|><\/\w+>)`;
+/** `import Banner from './banner'` */
+const IMPORT = 'import .* from .*';
+/** `{{< toc >}}` or `{% include toc.html %}` */
+const SHORTCODE = String.raw`\{[{%].*[%}]\}`;
+/** `[All decisions](../README.md)` */
+const INDEX_LINK = String.raw`\[[^[\]]+\]\((?:\.{1,2}\/)*(?:readme|index)\.\w+\)`;
+const SITE_MARKUP = new RegExp(`^(?:${COMPONENT}|${IMPORT}|${SHORTCODE}|${INDEX_LINK})$`, 'i');
 
 /** Whether a line is a website's markup that the neighbors usually have above their first section. */
 export const isSharedMarkup = ({ text }: Line, { neighbors }: RecordStyle): boolean =>
