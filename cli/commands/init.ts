@@ -71,7 +71,8 @@ async function connect(
 ): Promise<number | undefined> {
   await requireCheckedOut(paths.contextDir);
   await createHubDir(paths);
-  // A repository token can't register again, so connecting would move the project to a new local hub.
+  // A repository token can't register again. `connectToHub` would then find no hub, and fall back to starting a local
+  // one, to which the project would move.
   if (await usesRepositoryToken(paths, io.env)) {
     io.stderr(
       'This project is already connected with a repository token. To connect as yourself, run "ctx connection unregister" first.\n',
@@ -91,46 +92,70 @@ async function suggestMirror(paths: ProjectPaths, io: ProgramIo): Promise<void> 
   );
 }
 
-async function runInit(folder: string | undefined, flags: InitFlags, { io, exit, run }: CommandContext): Promise<void> {
-  if (flags.project !== undefined && flags.share !== true) throw new HubError('usage', '--project needs --share.');
-  // Check the name first, because a usage error from registering is taken to mean that there is no hub yet.
-  const project = flags.project === undefined ? undefined : requireProjectName(flags.project);
+/** Returns the project in the given folder, or else the one around the working directory, or else a new one. */
+function choosePaths(folder: string | undefined, io: ProgramIo): ProjectPaths {
+  if (folder !== undefined) return projectPaths(path.resolve(io.cwd, folder));
+  return findProject(io.cwd, userHome(io.env)) ?? projectPaths(chooseProjectRoot(io.cwd));
+}
 
-  const requestedPaths =
-    folder === undefined ? findProject(io.cwd, userHome(io.env)) : projectPaths(path.resolve(io.cwd, folder));
-  const paths = requestedPaths ?? projectPaths(chooseProjectRoot(io.cwd));
-  const isNewSubproject = !fs.existsSync(paths.root) && findProject(io.cwd, userHome(io.env)) !== undefined;
-
-  const projectIo = { ...io, stdout: flags.json === true ? io.stderr : io.stdout, cwd: paths.root };
-  const exitCode =
-    flags.share === true ? await connect(paths, () => connectToHub(run, projectIo, flags, project), io) : undefined;
+/** @returns the files that were created */
+async function createFiles(paths: ProjectPaths, flags: InitFlags, hasMirror: boolean): Promise<readonly string[]> {
+  if (hasMirror && fs.existsSync(path.join(paths.contextDir, '.gitattributes'))) installMergeDriver(paths);
 
   // A mirrored project gets no empty entry files. Every clone runs this command, and those files would make `git pull`
   // fail once a teammate commits theirs.
-  const hasMirror = flags.share === true && (await isMirrored(paths, io.env));
-  if (hasMirror && fs.existsSync(path.join(paths.contextDir, '.gitattributes'))) installMergeDriver(paths);
   const createdFiles = hasMirror ? [] : [...(await createContextFiles(paths))];
   if (flags.oneFilePerEntry === true) createdFiles.push(...(await enableOneFilePerEntry(paths)));
+  return createdFiles;
+}
 
-  const text = createdFiles.map((file) => `Created ${sanitizeLine(path.relative(io.cwd, file))}\n`).join('');
-  printResult(flags, io, 'initialized', { project: paths.root, created: createdFiles }, text);
-  if (flags.json !== true && flags.share !== true && createdFiles.length === 0)
+function printCreatedFiles(paths: ProjectPaths, files: readonly string[], flags: InitFlags, io: ProgramIo): void {
+  const text = files.map((file) => `Created ${sanitizeLine(path.relative(io.cwd, file))}\n`).join('');
+  printResult(flags, io, 'initialized', { project: paths.root, created: files }, text);
+  if (flags.json !== true && flags.share !== true && files.length === 0)
     io.stderr(`${sanitizeLine(paths.contextDir)} already exists. No files were changed.\n`);
-  if (flags.json !== true && isNewSubproject) {
-    const name = sanitizeLine(path.basename(paths.root));
-    io.stderr(
-      `${name} is a new folder with its own project. To name this project instead: ctx init --share --project ${shellQuote(name)}\n`,
-    );
-  }
+}
 
+/** Points out that the argument was taken as a folder, in case the user meant it as the project's name. */
+function printSubprojectNotice(paths: ProjectPaths, io: ProgramIo): void {
+  const name = sanitizeLine(path.basename(paths.root));
+  io.stderr(
+    `${name} is a new folder with its own project. To name this project instead: ctx init --share --project ${shellQuote(name)}\n`,
+  );
+}
+
+async function printAdvice(paths: ProjectPaths, flags: InitFlags, io: ProgramIo): Promise<void> {
   const advice = flags.oneFilePerEntry === true ? ONE_FILE_NOTE : await suggestOneFilePerEntry(paths);
   if (flags.json !== true && advice !== undefined) io.stderr(`${advice}\n`);
   await warnIfIgnored(paths, Object.values(paths.files), io);
   await warnAboutThemes(paths, io);
   if (flags.json !== true) await (await import('../import/guideline-advice')).printGuidelineAdvice(paths.root, io);
+}
 
-  exit.code = exitCode ?? 0;
-  if (exitCode !== 0) return;
+async function runInit(folder: string | undefined, flags: InitFlags, { io, exit, run }: CommandContext): Promise<void> {
+  if (flags.project !== undefined && flags.share !== true) throw new HubError('usage', '--project needs --share.');
+  // Check the name first. `connectToHub` takes a usage error from registering to mean that there is no hub yet, so an
+  // invalid name would make it start one.
+  const project = flags.project === undefined ? undefined : requireProjectName(flags.project);
+
+  const paths = choosePaths(folder, io);
+  const isNewSubproject = !fs.existsSync(paths.root) && findProject(io.cwd, userHome(io.env)) !== undefined;
+
+  // The exit code is undefined if there was no attempt to connect.
+  const projectIo = { ...io, stdout: flags.json === true ? io.stderr : io.stdout, cwd: paths.root };
+  const connectExitCode =
+    flags.share === true ? await connect(paths, () => connectToHub(run, projectIo, flags, project), io) : undefined;
+
+  const hasMirror = flags.share === true && (await isMirrored(paths, io.env));
+  const createdFiles = await createFiles(paths, flags, hasMirror);
+
+  printCreatedFiles(paths, createdFiles, flags, io);
+  if (flags.json !== true && isNewSubproject) printSubprojectNotice(paths, io);
+  await printAdvice(paths, flags, io);
+  exit.code = connectExitCode ?? 0;
+
+  const hasJustConnected = connectExitCode === 0;
+  if (!hasJustConnected) return;
   if (!hasMirror) await suggestMirror(paths, io);
   await printNewestEntries(projectIo);
 }

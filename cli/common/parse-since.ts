@@ -23,9 +23,13 @@ const PERIOD = /^(?:(\d{1,5})[ .]?|(?:last|a) )([a-z]+)(?:[ .]ago)?$/;
 const DATE_WITH_OPTIONAL_TIME = /^(\d{4})[-/.](\d\d?)[-/.](\d\d?)(?:[ T]((?:[01]\d|2[0-3]):[0-5]\d(?::[0-5]\d)?))?$/;
 
 function parseDuration(words: string): number | undefined {
-  const [, count = '1', unit = ''] = PERIOD.exec(words) ?? [];
-  const [, unitMs] = UNITS.find(([pattern]) => pattern.test(unit)) ?? [];
-  return unitMs && Number(count) * unitMs;
+  const [, count = '1', unit] = PERIOD.exec(words) ?? [];
+  if (unit === undefined) return undefined;
+
+  for (const [pattern, unitMs] of UNITS) {
+    if (pattern.test(unit)) return Number(count) * unitMs;
+  }
+  return undefined;
 }
 
 /** Returns how many days ago `today`, `yesterday` or a weekday such as `mon` or `last monday` was. */

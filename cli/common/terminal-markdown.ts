@@ -26,6 +26,8 @@ const MIN_WIDTH = 20;
  */
 const MAX_DEPTH = 2 * MAX_MARKDOWN_DEPTH;
 const COLUMN_GAP = '  ';
+/** Enough for the longest field label: a name of 62 characters, its asterisks and its colon. */
+const MAX_LABEL_LENGTH = 70;
 
 const INLINE_COLORS: Readonly<Partial<Record<string, Color>>> = { strong: 'bold', em: 'italic' };
 
@@ -33,7 +35,7 @@ const INLINE_COLORS: Readonly<Partial<Record<string, Color>>> = { strong: 'bold'
 function isFieldLabel(source: string, offset: number): boolean {
   const startsLine = offset === 0 || source[offset - 1] === '\n';
   if (!startsLine) return false;
-  const key = readLabelKey(source.slice(offset, offset + 70));
+  const key = readLabelKey(source.slice(offset, offset + MAX_LABEL_LENGTH));
   return /^\p{L}/u.test(key);
 }
 
@@ -87,10 +89,12 @@ function toElementParts(element: ElementToken, style: TextStyle, depth: number, 
 function toDocumentParts(token: AnyToken, style: TextStyle, depth: number, color?: Color): RowPart[] | undefined {
   const { type, raw, text = '' } = token;
   if (type === 'element') return toElementParts(token as ElementToken, style, depth, color);
+  // A setting is markup that only configures the document's website, and says nothing to readers.
   if (type === 'setting') return [];
   if (type === 'escape') return [[printEscape(token), color]];
   if (type === 'wikiLink') return [toPart(text, color)];
   if (type === 'footnoteUse') return [[raw.replace('^', ''), 'dim']];
+  // A leading `{` starts a MyST role, such as {file}`a.ts` or {doc}`setup`. The role's name isn't shown.
   if (type === 'codespan' && raw.startsWith('{')) return [toPart(`\`${text}\``, 'cyan')];
   if (type === 'link' && /^[{<]/.test(raw)) {
     const href = String(token['href']).replace(/^mailto:/, '');
@@ -99,6 +103,52 @@ function toDocumentParts(token: AnyToken, style: TextStyle, depth: number, color
   if (type === 'span') return toParts(token, style, depth + 1, color);
   if (type === 'text') return [toPart(replaceSymbols(decodeText({ raw, text })), color)];
   return undefined;
+}
+
+/** Converts bold, italic or struck text. It keeps its delimiters, such as `**`, unless it is a field's label. */
+function toEmphasisParts(token: Token, isLabel: boolean, style: TextStyle, depth: number, color?: Color): RowPart[] {
+  const { type, raw } = token;
+  const { text = '' } = token as InlineText;
+  const delimiter = raw.slice(0, (raw.length - text.length) / 2);
+  if (delimiter + text + delimiter !== raw) return [toPart(raw, color)];
+
+  const parts = toParts(token as InlineText, style, depth + 1, INLINE_COLORS[type] ?? color);
+  return isLabel ? parts : [[delimiter, color], ...parts, [delimiter, color]];
+}
+
+/** An inline token, with the text of all its siblings, and its own offset in that text. */
+interface PlacedToken {
+  readonly token: Token;
+  readonly source: string;
+  readonly start: number;
+}
+
+function toTokenParts(
+  { token, source, start }: PlacedToken,
+  style: TextStyle,
+  depth: number,
+  color?: Color,
+): RowPart[] {
+  const documentParts = style.isDocument ? toDocumentParts(token, style, depth, color) : undefined;
+  if (documentParts !== undefined) return documentParts;
+
+  const { type, raw } = token;
+  if (type === 'strong' || type === 'em' || type === 'del')
+    return toEmphasisParts(token, isFieldLabel(source, start), style, depth, color);
+
+  const previousCharacter = source[start - 1];
+  const isLinkOrImage = type === 'link' || type === 'image';
+  if (isLinkOrImage && isWrittenAsLink(token as Tokens.Link, previousCharacter, style.isDocument)) {
+    const label = toParts(token, style, depth + 1, color);
+    return toLinkParts(label, token as Tokens.Link, type === 'image');
+  }
+
+  // A backslash at the end of a line continues a shell command, unless it follows a word directly.
+  if (type === 'br') {
+    const isPlainBreak = style.isDocument && previousCharacter !== ' ';
+    return [[isPlainBreak ? '\n' : raw, color]];
+  }
+  return [toPart(raw, type === 'codespan' ? 'cyan' : color)];
 }
 
 /** Converts inline Markdown to pieces of text, each with a color. */
@@ -116,36 +166,10 @@ function toParts(
   if (depth > MAX_DEPTH) return [toPart(style.isDocument ? getShownText(tokens) : source, color)];
 
   let end = 0;
-  return shownTokens.flatMap((token): RowPart[] => {
-    const { type, raw } = token;
+  return shownTokens.flatMap((token) => {
     const start = end;
-    end += raw.length;
-
-    const documentParts = style.isDocument ? toDocumentParts(token, style, depth, color) : undefined;
-    if (documentParts !== undefined) return documentParts;
-
-    if (type === 'strong' || type === 'em' || type === 'del') {
-      const { text = '' } = token as InlineText;
-      // Keep the delimiters, such as the `**` on each side of bold text, unless the text is a field label.
-      const delimiter = raw.slice(0, (raw.length - text.length) / 2);
-      if (delimiter + text + delimiter !== raw) return [toPart(raw, color)];
-      const parts = toParts(token, style, depth + 1, INLINE_COLORS[type] ?? color);
-      return isFieldLabel(source, start) ? parts : [[delimiter, color], ...parts, [delimiter, color]];
-    }
-
-    const previousCharacter = source[start - 1];
-    const isLinkOrImage = type === 'link' || type === 'image';
-    if (isLinkOrImage && isWrittenAsLink(token as Tokens.Link, previousCharacter, style.isDocument)) {
-      const label = toParts(token, style, depth + 1, color);
-      return toLinkParts(label, token as Tokens.Link, type === 'image');
-    }
-
-    // A backslash at the end of a line continues a shell command, unless it follows a word directly.
-    if (type === 'br') {
-      const isPlainBreak = style.isDocument && previousCharacter !== ' ';
-      return [[isPlainBreak ? '\n' : raw, color]];
-    }
-    return [toPart(raw, type === 'codespan' ? 'cyan' : color)];
+    end += token.raw.length;
+    return toTokenParts({ token, source, start }, style, depth, color);
   });
 }
 
@@ -224,8 +248,8 @@ function renderList({ ordered, start, items, loose }: Tokens.List, style: TextSt
 const renderVerbatim = (text: string, color: Color, style: TerminalStyle): string[] =>
   text.split('\n').map((line) => paint(line, color, style));
 
-/** A note looks like a quote with a title. */
-function renderNote({ alert, title, tokens }: NoteToken, style: TextStyle, depth: number): string[] {
+/** Renders a `note` token: a callout such as a warning, which looks like a quote with a title, or a tab or a card. */
+function renderCallout({ alert, title, tokens }: NoteToken, style: TextStyle, depth: number): string[] {
   if (title.length === 0) return renderBlocks(tokens, style, depth);
   const color = alert === 'warning' || alert === 'caution' ? 'yellow' : undefined;
   const heading = wrapParts(toParts({ tokens: title }, narrow(style, 2), depth, color ?? 'bold'), narrow(style, 2));
@@ -245,7 +269,7 @@ function renderBlock(token: Token, style: TextStyle, depth: number): string[] {
     case 'verbatim':
       return token.raw.split('\n');
     case 'note':
-      return renderNote(token as NoteToken, style, depth + 1);
+      return renderCallout(token as NoteToken, style, depth + 1);
     case 'footnote': {
       // `[^1]: text` is shown as `[1] text`.
       const labelStart = token.raw.trimStart().split(']', 1)[0]?.replace('^', '');

@@ -91,7 +91,7 @@ export const mutants = [
   {
     name: 'drops the asterisks of a command in a terminal',
     tests: ['test/unit/cli/terminal-markdown.test.ts'],
-    edits: [['toParts', 'isFieldLabel(source, start)', 'true']],
+    edits: [['toTokenParts', 'isFieldLabel(source, start)', 'true']],
   },
   {
     name: 'shares a commented-out entry along with its neighbor',
