@@ -24,40 +24,52 @@ const SQL_KEYWORDS = keywords(
   is join key left limit not on or order primary references returning select set table union unique update values where with`,
 );
 
-/**
- * For each family of languages: a pattern for their names, and one for their tokens. The token pattern joins the listed
- * parts. Each part is a named group, and that name becomes the token's CSS class, such as `code-comment`.
- */
-const FAMILIES: readonly (readonly [languages: RegExp, pattern: RegExp])[] = (
-  [
-    [
-      /^(?:ya?ml|toml|ini|properties)$/,
-      HASH_COMMENT,
-      String.raw`(?<key>(?<=^[ \t-]{0,60})\w[\w./-]{0,100}(?=:(?!\S)| ?=))`,
-      STRING,
-      LITERAL,
-    ],
-    [/^json[5c]?$/, SLASH_COMMENT, String.raw`(?<key>"[^"\n]{0,100}"(?= ?:))`, STRING, LITERAL],
-    [/^(?:(?:ba|z)?sh|shell|dockerfile|hcl|terraform)$/, HASH_COMMENT, STRING],
-    [/^(?:py|python|ruby|rb)$/, HASH_COMMENT, STRING, CODE_KEYWORDS, LITERAL],
-    [
-      /^(?:go|golang|java|kotlin|scala|[jt]sx?|(?:java|type)script|c|cpp|cs|csharp|rust|swift|php|proto(?:buf)?)$/,
-      SLASH_COMMENT,
-      STRING,
-      CODE_KEYWORDS,
-      LITERAL,
-    ],
-    [/^sql$/, '(?<comment>--.*)', STRING, SQL_KEYWORDS, LITERAL],
-    [/^(?:xml|html)$/, '(?<comment><!--[^]*?(?:-->|(?![^])))', String.raw`(?<key>(?<=</?)[\w:.-]+)`, STRING],
-    [/^(?:diff|patch)$/, String.raw`(?<added>^\+.*)`, '(?<removed>^-.*)'],
-  ] as const
-).map(([languages, ...parts]) => [languages, new RegExp(parts.join('|'), languages.test('sql') ? 'gim' : 'gm')]);
+/** The `name` in `name: value` or `name = value`, at the start of a line or a list item. */
+const CONFIG_KEY = String.raw`(?<key>(?<=^[ \t-]{0,60})\w[\w./-]{0,100}(?=:(?!\S)| ?=))`;
+/** The `"name"` in `"name": value`. */
+const JSON_KEY = String.raw`(?<key>"[^"\n]{0,100}"(?= ?:))`;
+const SQL_COMMENT = '(?<comment>--.*)';
+/** `<!-- comment -->`, which may be unclosed. */
+const XML_COMMENT = '(?<comment><!--[^]*?(?:-->|(?![^])))';
+/** The `name` in `<name>` or `</name>`. */
+const XML_TAG_NAME = String.raw`(?<key>(?<=</?)[\w:.-]+)`;
+const ADDED_LINE = String.raw`(?<added>^\+.*)`;
+const REMOVED_LINE = '(?<removed>^-.*)';
+
+interface Family {
+  /** Matches the names of its languages. */
+  readonly languages: RegExp;
+  readonly tokenPattern: RegExp;
+}
+
+/** @param tokens each is a named group, whose name becomes the token's CSS class, such as `code-comment` */
+function createFamily(languages: RegExp, tokens: readonly string[], { ignoresCase = false } = {}): Family {
+  return { languages, tokenPattern: new RegExp(tokens.join('|'), ignoresCase ? 'gim' : 'gm') };
+}
+
+const FAMILIES: readonly Family[] = [
+  createFamily(/^(?:ya?ml|toml|ini|properties)$/, [HASH_COMMENT, CONFIG_KEY, STRING, LITERAL]),
+  createFamily(/^json[5c]?$/, [SLASH_COMMENT, JSON_KEY, STRING, LITERAL]),
+  createFamily(/^(?:(?:ba|z)?sh|shell|dockerfile|hcl|terraform)$/, [HASH_COMMENT, STRING]),
+  createFamily(/^(?:py|python|ruby|rb)$/, [HASH_COMMENT, STRING, CODE_KEYWORDS, LITERAL]),
+  createFamily(
+    /^(?:go|golang|java|kotlin|scala|[jt]sx?|(?:java|type)script|c|cpp|cs|csharp|rust|swift|php|proto(?:buf)?)$/,
+    [SLASH_COMMENT, STRING, CODE_KEYWORDS, LITERAL],
+  ),
+  createFamily(/^sql$/, [SQL_COMMENT, STRING, SQL_KEYWORDS, LITERAL], { ignoresCase: true }),
+  createFamily(/^(?:xml|html)$/, [XML_COMMENT, XML_TAG_NAME, STRING]),
+  createFamily(/^(?:diff|patch)$/, [ADDED_LINE, REMOVED_LINE]),
+];
 
 export function colorCode(code: string, language: string): ComponentChildren {
-  const [, pattern] = FAMILIES.find(([languages]) => languages.test(language)) ?? [];
+  const family = FAMILIES.find(({ languages }) => languages.test(language));
+  if (family === undefined) return [code];
+
   const children: ComponentChildren[] = [];
   let offset = 0;
-  for (const { 0: text, index, groups = {} } of pattern === undefined ? [] : code.matchAll(pattern)) {
+  for (const match of code.matchAll(family.tokenPattern)) {
+    const [text] = match;
+    const { index, groups = {} } = match;
     const kind = Object.keys(groups).find((name) => groups[name] !== undefined);
     children.push(code.slice(offset, index), <span class={`code-${kind ?? ''}`}>{text}</span>);
     offset = index + text.length;

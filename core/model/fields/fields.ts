@@ -19,7 +19,33 @@ export interface Field {
   readonly span: Span;
 }
 
+interface Label {
+  readonly name: string;
+  readonly start: number;
+  /** Includes the indentation before the label, and the spaces after it. */
+  readonly length: number;
+}
+
+/** Matches a label at the start of a line. Captures the indentation, and then (in `buildLabelPattern`) the name. */
 const LABELS = new RegExp(String.raw`^([ \t]*)${buildLabelPattern()}[ \t]*`, 'gm');
+
+function findLabels(text: string, span: Span, skippedBlocks: readonly Span[], mayBeIndented: boolean): Label[] {
+  const labels: Label[] = [];
+  let blockIndex = 0;
+  for (const match of text.slice(span.start, span.end).matchAll(LABELS)) {
+    const [label, indent, writtenName = ''] = match;
+    const start = span.start + match.index;
+
+    // Labels and blocks are both in order, so a block that ends before this label can't contain a later one.
+    let block = skippedBlocks[blockIndex];
+    while (block !== undefined && block.end < start) block = skippedBlocks[++blockIndex];
+    const isInBlock = block !== undefined && block.start <= start;
+
+    if (isInBlock || (indent !== '' && !mayBeIndented)) continue;
+    labels.push({ name: writtenName.replace(/:$/, ''), start, length: label.length });
+  }
+  return labels;
+}
 
 /**
  * Finds the fields in a span of the text. Each runs from its label to the next label, or to the end of the span.
@@ -27,23 +53,16 @@ const LABELS = new RegExp(String.raw`^([ \t]*)${buildLabelPattern()}[ \t]*`, 'gm
  * @param mayBeIndented whether a label inside a list item is accepted too
  */
 export function findFields(text: string, span: Span, skippedBlocks: readonly Span[], mayBeIndented = false): Field[] {
-  let blockIndex = 0;
-  const labels = [...text.slice(span.start, span.end).matchAll(LABELS)].filter(({ 1: indent, index }) => {
-    const start = span.start + index;
-    while ((skippedBlocks[blockIndex]?.end ?? Infinity) < start) blockIndex++;
-    return (mayBeIndented || indent === '') && start < (skippedBlocks[blockIndex]?.start ?? Infinity);
-  });
-  return labels.map(({ 0: label, 2: writtenName = '', index }, position) => {
-    const name = writtenName.replace(/:$/, '');
-    const start = span.start + index;
-    const next = labels[position + 1];
-    const field = text.slice(start, next === undefined ? span.end : span.start + next.index).trimEnd();
-    const value = field.slice(label.length).replaceAll(/\r\n?/g, '\n').trim();
+  const labels = findLabels(text, span, skippedBlocks, mayBeIndented);
+  return labels.map(({ name, start, length: labelLength }, index) => {
+    const end = labels[index + 1]?.start ?? span.end;
+    const field = text.slice(start, end).trimEnd();
+    const value = field.slice(labelLength).replaceAll(/\r\n?/g, '\n').trim();
     return {
       name,
       key: toFieldKey(name),
       value,
-      valueStart: start + label.length,
+      valueStart: start + labelLength,
       span: { start, end: start + field.length },
     };
   });

@@ -1,6 +1,9 @@
 /**
- * Lays out untrusted Markdown as a code host would. It builds every element itself, so the text can create only those
- * that this folder lists. Agents read the raw text, so what a code host hides is collapsed instead.
+ * Turns untrusted Markdown into a tree of HTML elements, laid out as a code host such as GitHub would.
+ *
+ * The author's HTML is never passed through. This code builds every element itself, so a text can create only the
+ * elements that it allows. A code host hides some text, such as comments and unused link definitions. AI agents read
+ * the raw Markdown and would still see that, so the page shows it collapsed, where a person can check it.
  */
 
 import { slug } from 'github-slugger';
@@ -40,7 +43,8 @@ export interface PageSource {
   /**
    * - `document` is a record or a guide, in which a bold label is only text.
    * - `fields` is the whole text of any other entry.
-   * - `value` is one field of such an entry. It shows HTML and destinations as written, and has no anchors.
+   * - `value` is one field of such an entry. Its HTML is shown as text, its links show their destinations, and its
+   *   headings get no anchors to link to.
    */
   readonly form: 'document' | 'fields' | 'value';
   readonly text: string;
@@ -64,7 +68,8 @@ export interface Page {
 }
 
 interface Scope extends LinkScope {
-  readonly depth: number;
+  /** How deeply the current token is nested. The page's top-level blocks are at 1. */
+  readonly nestingDepth: number;
   readonly source: PageSource;
   readonly passage: PageBlock | undefined;
   readonly outline: Outline;
@@ -120,12 +125,12 @@ const markPassage = (block: PageBlock, node: PageNode, { passage }: Scope): Page
   block === passage ? element('div', { class: 'passage' }, node) : node;
 
 function buildHeading(
-  { depth, tokens, anchor }: Pick<HeadingToken, 'depth' | 'tokens' | 'anchor'>,
+  { depth: writtenLevel, tokens, anchor }: Pick<HeadingToken, 'depth' | 'tokens' | 'anchor'>,
   scope: Scope,
 ): PageNode {
   const { form } = scope.source;
   if (form === 'value') return element('h3', {}, buildTokens(tokens, scope));
-  const { level, id } = scope.outline.add(depth, getShownText(tokens).trim());
+  const { level, id } = scope.outline.add(writtenLevel, getShownText(tokens).trim());
   // The page's title is the only first-level heading, and an entry's headings rank below the names of its fields.
   const tag = `h${form === 'document' ? Math.min(level + 2, 6) : 4}`;
   const target = anchor === undefined || toAnchorId(anchor) === id ? [] : buildTarget(anchor);
@@ -135,7 +140,7 @@ function buildHeading(
 /** Puts a field's name on its own line above the value. */
 function buildParagraph(paragraph: Tokens.Paragraph, scope: Scope): PageNode {
   const { form, buildReferences } = scope.source;
-  const fields = form === 'fields' && scope.depth === 1 ? splitFields(paragraph) : [];
+  const fields = form === 'fields' && scope.nestingDepth === 1 ? splitFields(paragraph) : [];
   if (fields.length === 0) return element('p', {}, buildTokens(paragraph.tokens, scope));
   return fields.map(({ name, value, tokens }) => [
     element('h3', { id: scope.outline.add(0, name).id, class: 'field' }, buildInline(name, scope)),
@@ -160,12 +165,18 @@ function buildList({ ordered, start, items }: Tokens.List, scope: Scope): PageNo
 const buildScrollingTable = (rows: PageNode): PageNode =>
   element('div', { class: 'wide', tabindex: 0, role: 'group', 'aria-label': 'Table' }, element('table', {}, rows));
 
+/** @returns false if the cell needs no class */
+function chooseCellClass(text: string): string | false {
+  if (text.length > LONG_CELL_LENGTH) return 'long';
+  // A browser would break a date such as `2026-01-31` at its hyphens.
+  const isHyphenatedWord = /^[^\s-]*-\S+$/.test(text);
+  return isHyphenatedWord ? 'word' : false;
+}
+
 function buildTable({ header, rows }: Tokens.Table, scope: Scope): PageNode {
   const buildCell = ({ tokens, align, header: isHeader }: Tokens.TableCell): PageNode => {
-    const text = getLabel(tokens);
-    // A browser would break a date at its hyphens.
-    const kind = text.length > LONG_CELL_LENGTH ? 'long' : /^[^\s-]*-\S+$/.test(text) && 'word';
-    return element(isHeader ? 'th' : 'td', { align: align ?? undefined, class: kind }, buildTokens(tokens, scope));
+    const attributes = { align: align ?? undefined, class: chooseCellClass(getLabel(tokens)) };
+    return element(isHeader ? 'th' : 'td', attributes, buildTokens(tokens, scope));
   };
   const buildRow = (cells: readonly Tokens.TableCell[]): PageNode =>
     element('tr', { class: cells === scope.passage && 'passage' }, cells.map(buildCell));
@@ -189,7 +200,9 @@ const buildLabeledLink = (link: Omit<Destination, 'text'>, tokens: readonly Toke
 
 /** Builds an author's HTML element. Links, images and headings become the page's own, and others lose attributes. */
 function buildElement({ name, attributes, tokens }: ElementToken, scope: Scope): PageNode {
-  const { href, title, src = '', alt = '', width, name: anchor, id = anchor } = Object.fromEntries(attributes);
+  const { href, title, src = '', alt = '', width } = Object.fromEntries(attributes);
+  // A link can lead to either `<a id="x">` or `<a name="x">`.
+  const id = attributes.get('id') ?? attributes.get('name');
   const target = buildTarget(id);
   if (href !== undefined) return [target, buildLabeledLink({ href, title }, tokens, scope)];
   if (name === 'img') return [target, buildImage({ href: src, title, text: alt }, scope, width)];
@@ -205,15 +218,17 @@ function buildElement({ name, attributes, tokens }: ElementToken, scope: Scope):
     id: id && toAnchorId(id),
     title,
     open: attributes.has('open'),
-    tabindex: name === 'pre' && 0,
+    // Keyboard users must be able to focus a code block to scroll it. `false` leaves the attribute out.
+    tabindex: name === 'pre' ? 0 : false,
   };
-  // The page's own landmarks are the only ones.
-  return element(/^(?:article|aside|section)$/.test(name) ? 'div' : name, { ...kept, ...addedAttributes }, children);
+  // Screen readers navigate by landmark elements. An author's must not pass for a part of the page around the text.
+  const isLandmark = /^(?:article|aside|section)$/.test(name);
+  return element(isLandmark ? 'div' : name, { ...kept, ...addedAttributes }, children);
 }
 
 function buildToken(token: AnyToken, scope: Scope): PageNode {
   const { type, raw, tokens = [], text = '' } = token;
-  if (scope.depth > MAX_DEPTH) return raw.startsWith('<') ? getLabel([token]) : raw;
+  if (scope.nestingDepth > MAX_DEPTH) return raw.startsWith('<') ? getLabel([token]) : raw;
   switch (type) {
     case 'space':
       return [];
@@ -281,7 +296,7 @@ function buildToken(token: AnyToken, scope: Scope): PageNode {
 }
 
 function buildTokens(tokens: readonly Token[], outerScope: Scope): PageNode {
-  const scope = { ...outerScope, depth: outerScope.depth + 1 };
+  const scope = { ...outerScope, nestingDepth: outerScope.nestingDepth + 1 };
   const nested = scope.source.form === 'value' ? tokens : nestElements(tokens);
   return nested.map((token) => markPassage(token, buildToken(token, scope), scope));
 }
@@ -322,7 +337,7 @@ export function buildPage(source: PageSource, links: TextLinks): Page {
   const scope: Scope = {
     ...links,
     source,
-    depth: 0,
+    nestingDepth: 0,
     showsDestinations: form === 'value',
     passage: passageLine === undefined ? undefined : findBlockAt(tokens, expandTemplateLinks(text), passageLine),
     outline: new Outline(),
@@ -333,7 +348,7 @@ export function buildPage(source: PageSource, links: TextLinks): Page {
 
   const body = [
     buildTokens(tokens, scope),
-    scope.footnotes.buildList((footnote) => buildTokens(footnote, { ...scope, depth: 1 })),
+    scope.footnotes.buildList((footnote) => buildTokens(footnote, { ...scope, nestingDepth: 1 })),
     buildDefinitions(scope),
     buildCollapsed(
       'Site settings',

@@ -17,6 +17,7 @@ import type { Hit } from './rank';
 export interface GuidePassage extends Passage {
   /** The line of the file on which the match starts. */
   readonly line: number;
+  /** The same line in the guide's `document`, whose lines may be shifted against the file's. See `line-map.ts`. */
   readonly documentLine: number;
 }
 
@@ -33,7 +34,9 @@ export function findGuidePassage({ entry, match, via }: Hit<GuideView>, position
   const search: PartSearch = {
     match,
     isGuide: true,
+    // How many characters of the guide fit into the result. That depends on its position in the list.
     room: getSourceLength(position),
+    // If no sentence matches, any may start the passage. Only entries have bookkeeping fields to skip.
     isOpening: () => true,
     findBest: (sentences, startsPage) =>
       findBestMatch(sentences, match, getMatchLength(position), {
@@ -42,18 +45,19 @@ export function findGuidePassage({ entry, match, via }: Hit<GuideView>, position
       }),
   };
 
-  // A guide that only the hub's model found shows the part that the model matched.
+  // If only semantic search found the guide, and no keyword, show the part that the hub found similar to the query.
   const similarLine = via === 'meaning' ? entry.similar?.line : undefined;
   const similarPart =
     similarLine === undefined ? undefined : readPartAt(document, toDocumentLine(lineMap, similarLine), search);
   const part = similarPart ?? readBestPart(document, search);
 
-  const { sentences = [], matching: best = [] } = part ?? {};
-  const matching = best.length > 0 ? best : sentences.slice(0, 1);
-  const documentLine = (matching[0] && part?.findLine(matching[0])) ?? 1;
-  return {
-    ...buildPassage(sentences, matching, match, position),
-    line: matching.length === 0 ? 1 : toFileLine(lineMap, documentLine),
-    documentLine,
-  };
+  // Show the sentences that match the query, or else the part's first sentence.
+  const { sentences = [], matching = [] } = part ?? {};
+  const shownSentences = matching.length > 0 ? matching : sentences.slice(0, 1);
+  const passage = buildPassage(sentences, shownSentences, match, position);
+
+  const [firstSentence] = shownSentences;
+  if (part === undefined || firstSentence === undefined) return { ...passage, line: 1, documentLine: 1 };
+  const documentLine = part.findLine(firstSentence);
+  return { ...passage, line: toFileLine(lineMap, documentLine), documentLine };
 }

@@ -39,6 +39,7 @@ const FILTERS: { readonly [Name in FilterName]: Predicate<Name> } = {
   since: ({ createdAt }, since) => createdAt !== undefined && Date.parse(createdAt) >= since.getTime(),
   until: ({ createdAt }, until) => createdAt !== undefined && Date.parse(createdAt) <= until.getTime(),
   stage: (entry, stage) => entry.stage === stage,
+  // `author` is the client that shared the entry, and `authors` are the people whom a record names as its writers.
   author: ({ author, authors = [] }, name) =>
     (author !== undefined && [author, getPersonName(author)].includes(name)) ||
     authors.some((fullName) => toWords(fullName).includes(toWords(name))),
@@ -47,14 +48,20 @@ const FILTERS: { readonly [Name in FilterName]: Predicate<Name> } = {
 type Filters = { readonly [Name in FilterName]?: FilterValues[Name] | undefined };
 
 export interface EntryQuery extends Filters {
-  /** Makes the source `local` include the checkout's decision records. */
+  /** Widens the source `local` from the entries in `.context` to the whole checkout, with its decision records. */
   readonly includesRecords?: boolean | undefined;
   readonly includesEarlierVersions?: boolean | undefined;
   /** Includes expired and withdrawn drafts. By default, only a query for drafts, an author or earlier versions does. */
   readonly includesDormant?: boolean | undefined;
-  /** Makes a list include the received entries that are too old for the export. A search always does. */
+  /**
+   * Makes a list include all received entries. By default, it has only the newest ones, which are also in the Markdown
+   * export in `.context/hub/received/`. A search always includes all.
+   */
   readonly includesOlder?: boolean | undefined;
-  /** Lets a list skip entries whose text fails this test, before the slow work of describing them. It may keep some. */
+  /**
+   * A quick test that lets a list skip entries before the slow work of describing them. This only saves time: the list
+   * may still have entries whose text fails the test, so the caller must check the result itself.
+   */
   readonly isCandidate?: ((text: string) => boolean) | undefined;
   /** Keeps the newest entries of a list, or the best of a search. */
   readonly limit?: number | undefined;
@@ -103,6 +110,7 @@ export function sortNewestFirst<E extends EntryView>(entries: readonly E[]): E[]
   return entries.toSorted((a, b) => {
     const timeA = a.createdAt ?? '';
     const timeB = b.createdAt ?? '';
-    return Number(timeB > timeA) - Number(timeB < timeA) || getOrder(b) - getOrder(a);
+    if (timeA === timeB) return getOrder(b) - getOrder(a);
+    return timeA > timeB ? -1 : 1;
   });
 }

@@ -22,7 +22,10 @@ export interface SyntaxToken {
   readonly enter?: readonly Mode[];
   /** The number of modes to pop. */
   readonly leave?: number;
-  /** Whether the token ends a literal that lacks its closing delimiter. Such a string counts as code. */
+  /**
+   * Whether the token ends a literal that lacks its closing delimiter. If the mode that it leaves is a string, the
+   * lexer turns that string back into code. Other modes end as usual.
+   */
   readonly isCutoff?: true;
   /** Returns what the closing delimiter has to repeat, such as the name of a here document. */
   readonly getTag?: (match: RegExpExecArray) => string;
@@ -35,10 +38,16 @@ export const ignore = (pattern: RegExp): SyntaxToken => ({ pattern });
 
 export const close = (pattern: RegExp): SyntaxToken => ({ pattern, leave: 1 });
 
-export const ESCAPE = ignore(/\\[^]/);
+/** Unlike `.`, this matches a line break too. */
+const ANY_CHARACTER = '[^]';
+/** `$` won't do, because it matches at the end of each line. */
+const END_OF_TEXT = `(?!${ANY_CHARACTER})`;
+
+/** Consumes a backslash and the character after it. */
+export const ESCAPE = ignore(new RegExp(String.raw`\\${ANY_CHARACTER}`));
 
 /** Ends a single-line literal that was never closed, so that one stray quote affects only its own line. */
-export const LINE_END: SyntaxToken = { ...close(/(?=\n)|(?![^])/), isCutoff: true };
+export const LINE_END: SyntaxToken = { ...close(new RegExp(String.raw`(?=\n)|${END_OF_TEXT}`)), isCutoff: true };
 
 /** Matches a variable that is interpolated without brackets, such as `$name`. */
 export const VARIABLE: SyntaxToken = { pattern: /\$[A-Za-z_]\w*/, kind: 'code' };
@@ -59,9 +68,11 @@ export const string = (start: RegExp, end: RegExp, ...innerTokens: SyntaxToken[]
 /** Creates a mode that ends at `end`, unless that closes a nested `opener`, as the first `}` in `{ {} }` does. */
 export function balanced(mode: Mode, opener: RegExp, end: RegExp): Mode {
   const tokens = [...mode.tokens, close(end)];
-  const nestedMode = { ...mode, tokens };
-  tokens.push({ pattern: opener, enter: [nestedMode] });
-  return nestedMode;
+  const balancedMode = { ...mode, tokens };
+  // Each opener pushes this same mode again, so the next `end` pops only that level. The token refers to the mode that
+  // contains it, so it can be added only after the mode exists.
+  tokens.push({ pattern: opener, enter: [balancedMode] });
+  return balancedMode;
 }
 
 export const STAR_COMMENT = blockComment(/\/\*/, /\*\//);
@@ -101,7 +112,8 @@ export function tagged(
 /** A here document. Its text starts on the next line, and the rest of the opening line is still code. */
 export function hereDocument(start: RegExp, end: RegExp, ...innerTokens: SyntaxToken[]): SyntaxToken {
   const token = tagged('string', start, end, /\w[\w-]*/, ...innerTokens);
-  // Of two here documents on one line, the second is read as code.
+  // The opener pushes two modes: the string, and on top of it the rest of the line. The line's end pops that one, and
+  // leaves the lexer in the string. A second `<<` on the line is ignored, so its here document is read as code.
   const restOfLine: Mode = { ...EXPRESSION, tokens: [LINE_END, ignore(/<</)] };
   return { ...token, kind: 'string', enter: [...(token.enter ?? []), restOfLine] };
 }
