@@ -29,7 +29,10 @@ const IMPORTING_FILES = ['CLAUDE.md', '.claude/CLAUDE.md', 'GEMINI.md'];
 const toByteString = (text: string): string => Buffer.from(text).toString('latin1');
 const fromByteString = (text: string): string => Buffer.from(text, 'latin1').toString();
 
-/** @param buildIndex returns the index, or undefined to keep the current one */
+/**
+ * Creates the edit that sets the index part of one file's ctx block.
+ * @param buildIndex returns the part's new lines, an empty list to remove the part, or undefined to keep it as it is
+ */
 function createIndexTarget(
   root: string,
   name: string,
@@ -42,6 +45,12 @@ function createIndexTarget(
     return replaceAgentBlock(text, { index: index.map(toByteString) });
   };
   return createBlockTarget(root, name, { insert, remove: (text) => text });
+}
+
+/** Builds what one of the `IMPORTING_FILES` has in place of the index: a line that imports `AGENTS.md`. */
+function buildImportLines(name: string): readonly string[] {
+  const importPath = path.posix.relative(path.posix.dirname(`/${name}`), `/${MAIN_INSTRUCTION_FILE}`);
+  return [RULE_INDEX_MARKER, '', `@${importPath}`, ''];
 }
 
 export interface IndexUpdate {
@@ -60,6 +69,8 @@ export async function updateRuleIndex(root: string, env: Env, dryRun = false): P
     return { files: [], problems: [new HubError('bad_data', message)] };
   }
 
+  // The other files need an import only if `AGENTS.md` gets an index, which is known once that file is edited.
+  // `applyAgentEdits` edits the targets one after another, so `mainTarget` must be the first.
   let hasIndex = false;
   const mainTarget = createIndexTarget(root, MAIN_INSTRUCTION_FILE, (block) => {
     const index = buildRuleIndex(ruleSet, config.indexLines, block?.instructions ?? []);
@@ -68,9 +79,9 @@ export async function updateRuleIndex(root: string, env: Env, dryRun = false): P
   });
   const importTargets = IMPORTING_FILES.filter((name) => fs.existsSync(path.join(root, name))).map((name) =>
     createIndexTarget(root, name, (_block, text) => {
+      // Without an index, remove the import.
       if (!hasIndex) return [];
-      const importPath = path.posix.relative(path.posix.dirname(`/${name}`), `/${MAIN_INSTRUCTION_FILE}`);
-      return importsMainFile(text) ? undefined : [RULE_INDEX_MARKER, '', `@${importPath}`, ''];
+      return importsMainFile(text) ? undefined : buildImportLines(name);
     }),
   );
 

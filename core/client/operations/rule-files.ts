@@ -12,12 +12,15 @@ import { loadLocalRules } from '../rules/rule-files';
 /** @returns each rule's path within the project, by the rule's ID */
 export function listRuleFiles(root: string): ReadonlyMap<string, string> {
   const { rules, files } = loadLocalRules(root);
-  const namedFiles = files.map(({ file, pathInFolder }) => ({ file, name: getRuleNameFromPath(pathInFolder) ?? '' }));
-  // If two files have the same name, the one that is in effect wins.
   const filesById = new Map<string, string>();
-  for (const { name, file } of [...namedFiles, ...rules]) {
+  const setFile = (name: string, file: string): void => {
     if (name !== '') filesById.set(toRuleEntryId(name, sha256Hex), file);
-  }
+  };
+
+  // Start with all rule files, including those that yield no rule.
+  for (const { file, pathInFolder } of files) setFile(getRuleNameFromPath(pathInFolder) ?? '', file);
+  // If two files have the same name, the one whose rule is in effect wins.
+  for (const { name, file } of rules) setFile(name, file);
   return filesById;
 }
 

@@ -19,12 +19,13 @@ export type FindProjectUse = (project: string) => Promise<ProjectUse>;
 /**
  * Tells who uses a name from the project's entries. This is for a machine that has joined the hub, which can't list
  * clients.
+ * @param ownClient the name that this user is about to register with, such as `ada@laptop`
  */
 export async function findUseByEntries(
   session: HubSession,
   paths: ProjectPaths,
   project: string,
-  client: string,
+  ownClient: string,
 ): Promise<ProjectUse> {
   const localIds = new Set([
     // An unreadable file must not keep the project from connecting.
@@ -34,8 +35,13 @@ export async function findUseByEntries(
 
   let use: ProjectUse = 'unused';
   for await (const { entries } of readSyncPages(session, { origins: [project] })) {
-    for (const { id, client: author } of entries.filter(({ mark }) => !isMark(mark))) {
-      if (getPersonName(author) === getPersonName(client) || localIds.has(getRuleEntryId(id) ?? id)) return 'ours';
+    for (const { id, client: author, mark } of entries) {
+      // A mark is a log line that redacts, hides or flags entries, so its author may be from another project.
+      if (isMark(mark)) continue;
+
+      const isByThisUser = getPersonName(author) === getPersonName(ownClient);
+      const isInThisFolder = localIds.has(getRuleEntryId(id) ?? id);
+      if (isByThisUser || isInThisFolder) return 'ours';
       use = 'others';
     }
   }
@@ -43,8 +49,12 @@ export async function findUseByEntries(
 }
 
 /** Tells who uses a name from the project's clients. This is for the admin token, which can't read entries. */
-export function findUseByClients(clients: readonly ClientInfo[], project: string, client: string): ProjectUse {
-  const names = clients.filter((clientInfo) => clientInfo.project === project).map((clientInfo) => clientInfo.client);
+export function findUseByClients(registrations: readonly ClientInfo[], project: string, ownClient: string): ProjectUse {
+  const names = registrations.filter((registration) => registration.project === project).map(({ client }) => client);
   if (names.length === 0) return 'unused';
-  return filterOtherUsers(names, { client, project }).length < names.length ? 'ours' : 'others';
+
+  // The filter removes this user and the repository's CI jobs.
+  const otherNames = filterOtherUsers(names, { client: ownClient, project });
+  const includesUs = otherNames.length < names.length;
+  return includesUs ? 'ours' : 'others';
 }

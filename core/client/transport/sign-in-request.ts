@@ -50,7 +50,8 @@ function parseResponse<T>(address: string, trust: Trust, { status, body }: HttpR
     );
 
   const { error } = errorBodySchema.safeParse(value).data ?? {};
-  // The origin guard's rejections have no outcome, unlike a refused sign-in.
+  // The hub's origin guard rejects a request, for example for its host name, before sign-in sees it. That can point to
+  // a misconfigured proxy. The guard's errors have no `outcome` field, unlike a refused sign-in.
   const isFromGuard = error !== undefined && !body.includes('"outcome"');
   const proxyError =
     error === undefined || isFromGuard ? findProxyError(address, trust, status, error?.message) : undefined;
@@ -70,16 +71,17 @@ async function sendToAddress<T>(addressText: string, { trust }: PublicAddress, c
     body: call.body && JSON.stringify(call.body),
     token: call.token,
   };
-  const response = await withTimeout(
-    RESPONSE_TIMEOUT_MS,
-    () => createConnectTimeoutError(addressText, 'http', RESPONSE_TIMEOUT_MS),
-    call.signal,
-    (signal) => raceAbort(signal, exchangeHttp(socket, request, signal), () => socket.destroy()),
-  ).catch((error: unknown) => {
-    throw error instanceof HubError
-      ? error
-      : createConnectError(addressText, 'http', describeSocketError(error), error);
-  });
+  const exchange = (signal: AbortSignal): Promise<HttpResponse> =>
+    raceAbort(signal, exchangeHttp(socket, request, signal), () => socket.destroy());
+  const createTimeoutError = (): HubError => createConnectTimeoutError(addressText, 'http', RESPONSE_TIMEOUT_MS);
+
+  let response: HttpResponse;
+  try {
+    response = await withTimeout(RESPONSE_TIMEOUT_MS, createTimeoutError, call.signal, exchange);
+  } catch (error) {
+    if (error instanceof HubError) throw error;
+    throw createConnectError(addressText, 'http', describeSocketError(error), error);
+  }
 
   return parseResponse(addressText, trust, response, call.responseSchema);
 }
@@ -107,7 +109,7 @@ export async function sendSignInRequest<T>(
       }
     }
 
-    // An error that a hub returned says more than a failed connection.
+    // An error that a hub returned says more than a failed connection. Only a failed connection has a `step`.
     const failure = failures.find(({ step }) => step === undefined) ?? failures[0];
     if (failure === undefined) throw new HubError('config', 'The hub has no address.');
     const retryDelayMs = failure.retryAfterMs ?? RETRY_DELAY_MS;
