@@ -21,6 +21,7 @@ export interface LinkedDocument {
   readonly links: readonly FileLink[];
 }
 
+/** Whether the user's settings let ctx show entries in code editors. */
 export const isShownInCode = (): boolean => getSetting('ctxHub.editor.showFileEntries');
 
 export class DocumentLinks implements vscode.Disposable {

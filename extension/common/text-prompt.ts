@@ -33,6 +33,7 @@ interface PromptOptions {
   readonly saved: SavedText;
   /** @returns the problem that keeps a text from being accepted */
   readonly validate?: (text: string) => string | undefined;
+  /** Gets the "early text": what the user typed after answering the previous prompt, but before this one opened. */
   readonly takeEarlyText?: TakeEarlyText | undefined;
 }
 
@@ -72,6 +73,7 @@ export async function askText(options: PromptOptions): Promise<PromptAnswer | un
 
   setContext('ctxHub.takesShiftEnter', shiftEnterButton !== undefined);
   inputBox.show();
+  // Read the input through `text`, which puts the early text in front. That is complete once `text.arrived` resolves.
   const text = new EarlyText(inputBox, takeEarlyText, (value) => (saved.value = value));
   const listeners: vscode.Disposable[] = [];
   const answer = new Promise<PromptAnswer | undefined>((resolve) => {

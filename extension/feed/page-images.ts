@@ -1,7 +1,7 @@
 /** Reads the images on an entry's page. The page gets their bytes, so it needs no access to any file or address. */
 
 import path from 'node:path';
-import { HubError, onHubError } from '../../core/base/errors';
+import { HubError } from '../../core/base/errors';
 import { withFileErrors } from '../../core/machine/files/file-errors';
 import { readChecked } from '../../core/machine/files/regular-file';
 import type { PageImage } from '../../core/reading/page/links';
@@ -23,6 +23,7 @@ const MEDIA_TYPES: Readonly<Partial<Record<string, string>>> = {
 };
 
 const GIT_LFS_POINTER = 'version https://git-lfs';
+const NO_EXTRA_OPEN_FLAGS = 0;
 
 /** @returns a function that reads one page's images, by their real paths in a checkout */
 export function createImageReader(): (file: string) => PageImage {
@@ -32,7 +33,7 @@ export function createImageReader(): (file: string) => PageImage {
     if (type === undefined) return { problem: 'not a supported image' };
     try {
       const { bytes } = withFileErrors('read', file, () =>
-        readChecked(file, 0, ({ size }) => {
+        readChecked(file, NO_EXTRA_OPEN_FLAGS, ({ size }) => {
           if (size > remainingBytes) throw new HubError('too_large', `${file} is too large to show.`);
         }),
       );
@@ -41,9 +42,8 @@ export function createImageReader(): (file: string) => PageImage {
         return { problem: 'not downloaded from Git LFS' };
       return { uri: `data:image/${type};base64,${bytes.toString('base64')}` };
     } catch (error) {
-      return onHubError(({ code }) => ({ problem: code === 'too_large' ? 'too large to show' : "can't be read" }))(
-        error,
-      );
+      if (!(error instanceof HubError)) throw error;
+      return { problem: error.code === 'too_large' ? 'too large to show' : "can't be read" };
     }
   };
 }

@@ -1,4 +1,11 @@
-/** Renders the cards of the What's New page, and runs their actions, which are those of their rows in the feed. */
+/**
+ * Renders the cards of the What's New page, and runs their actions, which are those of their rows in the feed.
+ *
+ * - A "row" is an item in the feed's tree view. A "stub" identifies an entry whose text and row aren't loaded yet.
+ * - A `source` identifies the workspace project through whose connection an entry was received.
+ * - A "concern" is the reason why an entry is listed under "For you", such as a mention.
+ * - "Steps" are the actions that a row shows as buttons. The first is the suggested next step.
+ */
 
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
@@ -117,6 +124,7 @@ export class WhatsNewCards implements WhatsNewSource {
     return new Map(await Promise.all(cards));
   }
 
+  /** Lists the entries to remove from the unread cards: those no longer stored, and those now under "For you". */
   async listRemoved(entries: readonly EntryStub[]): Promise<readonly EntryStub[]> {
     const isForYou = this.services.view.model.createForYouTest();
     const batches = [...groupBy(entries, ({ source }) => source)].map(async ([source, batch]) => {
@@ -185,11 +193,12 @@ export class WhatsNewCards implements WhatsNewSource {
     const { projects, view } = this.services;
     const project = projects.byId(source);
     if (project === undefined) return '';
-    const { mark, reader } = view.model.getQuery(source);
+    const { mark: readMark, reader } = view.model.getQuery(source);
     return renderListedEntry(project, entry, {
       highlight: this.highlight,
-      // A flag is about the whole text, and the last edit would only distract from it.
-      mark: concern?.kind === 'flag' ? undefined : mark,
+      // With the read mark, the card shows what has changed since the user read the entry. A flag is about the whole
+      // text, and the last edit would only distract from it.
+      mark: concern?.kind === 'flag' ? undefined : readMark,
       omitsProject: concern === undefined,
       note: renderAnswer(concern),
       mentioned: concern?.kind === 'mention' ? reader.client : undefined,

@@ -16,12 +16,15 @@ import { takeEarlyText } from '../share/start-writing';
 
 type NewRecord = Change<'add record'>['entry'];
 
+/** Where a new decision is written. */
 interface Place {
-  /** Undefined for `.context`. */
+  /** The ADR folder, or undefined for an entry in `.context`. */
   readonly folder?: string | undefined;
   /** Whether the user just chose where new decisions go. Save that choice last, so that a failure changes nothing. */
   readonly isNewChoice?: boolean;
 }
+
+const CONTEXT_PLACE: Place = {};
 
 /**
  * Checks whether the project keeps entries in `.context`. The folder alone doesn't show that, because connecting a
@@ -31,7 +34,9 @@ const usesContext = async (checkout: Checkout): Promise<boolean> =>
   fs.existsSync(checkout.paths.files.decision) || (await checkout.listEntries()).length > 0;
 
 /**
- * @param typing absent if the user must not be asked whether to use `.context`
+ * Chooses between `.context` and the project's ADR folders, and asks the user if necessary.
+ * @param typing the title prompt, which stays open to catch what the user types early, before the next prompt or the
+ * document appears. Without it, a project that has both ADRs and `.context`, and no setting, uses `.context` unasked.
  * @returns undefined if the user canceled
  */
 export async function choosePlace(
@@ -41,10 +46,12 @@ export async function choosePlace(
 ): Promise<Place | undefined> {
   const near = vscode.window.activeTextEditor?.document.uri.fsPath;
   const place = await checkout.findDecisionPlace({ ...entry, near });
-  const usual = entry.replaces === undefined ? place.usual : 'adr';
-  if (usual === 'context' || (usual === 'undecided' && typing === undefined)) return {};
+  // A decision that replaces an ADR is always an ADR too.
+  const defaultPlace = entry.replaces === undefined ? place.usual : 'adr';
+  const mayAskAboutContext = typing !== undefined;
+  if (defaultPlace === 'context' || (defaultPlace === 'undecided' && !mayAskAboutContext)) return CONTEXT_PLACE;
 
-  const isNewChoice = usual === 'undecided' && (await usesContext(checkout));
+  const isNewChoice = defaultPlace === 'undecided' && (await usesContext(checkout));
   const items: (Place & vscode.QuickPickItem)[] = place.folders.map((folder) => ({
     label: withoutIcons(escapeLine(folder)),
     description: 'as the next ADR',
@@ -87,7 +94,10 @@ function findFirstGap(text: string): number {
   return text.slice(0, nextSection?.heading.start).trimEnd().length;
 }
 
-/** Lets the empty feed offer to share the record instead of starting another one, until it is saved or left. */
+/**
+ * Sets `ctxHub.isDrafting` until the user saves the record or switches to another editor. While that is set, the empty
+ * feed's welcome text (in `package.json`) offers to share this record instead of starting another one.
+ */
 function trackUnsavedRecord(document: vscode.TextDocument): void {
   const stop = (): void => {
     setContext('ctxHub.isDrafting', false);
@@ -103,7 +113,8 @@ function trackUnsavedRecord(document: vscode.TextDocument): void {
 /** Opens a new record, and puts the cursor where the first sentence goes. */
 export async function openNewRecord(file: string, typing: EarlyTyping): Promise<void> {
   const document = await vscode.workspace.openTextDocument(file);
-  // Inserting the snippet moves the focus, so no key can reach the file before that.
+  // Leave the focus in the title prompt, which catches early typing, so that no key lands at the top of the file.
+  // Inserting the snippet then places the cursor, and moves the focus to the editor.
   const editor = await vscode.window.showTextDocument(document, { preview: false, preserveFocus: true });
   const gap = document.positionAt(findFirstGap(document.getText()));
   const options = { undoStopBefore: true, undoStopAfter: true, keepWhitespace: true };

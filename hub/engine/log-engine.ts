@@ -3,6 +3,8 @@
  *
  * A "command" is any change to the hub, such as publishing entries or revoking a token. There are three engines:
  * `file-engine.ts` for a single hub, Raft in `hub/cluster`, and `postgres/`. The rest of the hub uses this interface.
+ *
+ * With Raft or PostgreSQL, several hub processes serve one log. Each is a "node", so both words mean the same here.
  */
 
 import type { HubError } from '../../core/base/errors';

@@ -107,6 +107,7 @@ export interface LogReader {
   /** Whether the cursor is a position in this log, at or before its head. */
   readonly hasCursor: (cursor: Cursor) => Promise<boolean>;
   readonly find: (entry: Pick<LogLine, 'origin' | 'id'>) => Promise<LogLine | undefined>;
+  /** Reads the marks: the log lines that aren't entries, but act on entries, such as by redacting them. */
   readonly marks: () => Promise<readonly LogLine[]>;
   /**
    * Calls the listener with the lines of each committed batch.
