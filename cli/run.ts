@@ -102,8 +102,8 @@ async function buildProgram(args: readonly string[], context: CommandContext): P
 }
 
 /**
- * These commands ask Git each question once, and keep the answer until they end. Don't add a command that may wait for the
- * user between two questions, or that runs until it is stopped, because the user may switch branches in the meantime.
+ * These commands ask Git each question once, and keep the answer until they end. Don't add a command that may wait for
+ * the user between two questions, or that runs until it is stopped, because the user may switch branches meanwhile.
  */
 const QUICK_COMMANDS = ['init', 'list', 'show', 'history', 'feed', 'search', 'why', 'projects', 'sync'];
 

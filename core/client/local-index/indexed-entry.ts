@@ -116,8 +116,8 @@ function hasOnlyNewTop(bytes: Buffer, { text, entry }: FileTop, known: IndexedFi
 }
 
 /**
- * Updates what is known of a file without parsing all of it. That is possible if it is unchanged, or only has a new entry
- * at the top, which moves the others down.
+ * Updates what is known of a file without parsing all of it. That is possible if it is unchanged, or only has a new
+ * entry at the top, which moves the others down.
  */
 async function reuseKnownFile(known: IndexedFile, project: string): Promise<IndexedFile | undefined> {
   const contents = await readRegularFile(known.file);

@@ -309,6 +309,7 @@ async function describeOmittedFooters(paths: ProjectPaths, entries: readonly Pub
   const types = entries.map((entry) => entry.type).filter(hasHeadingEntries);
   for (const type of new Set(types)) {
     const file = paths.files[type];
+    // For one new entry, the top of the file is usually enough to show that it has no footer.
     const [firstEntry, secondEntry] = entries;
     const isSingle = firstEntry !== undefined && secondEntry === undefined;
     const reading = isSingle ? readFileAround(file, type, firstEntry.id) : readContextFile(file, type);

@@ -78,7 +78,7 @@ export async function readContextFile(
 const parseTopCached = createParseCache<FileTop | undefined>();
 
 /**
- * Parses only the top of a file (see `file-top.ts`). The result isn't a `ContextFile`, so that it can't be written back.
+ * Parses only the top of a file (see `file-top.ts`). The result isn't a `ContextFile`, so it can't be written back.
  * @returns undefined if the file has to be parsed whole
  */
 export function parseTopOf(file: string, type: EntryType, bytes: Buffer): (ParsedFile & FileTop) | undefined {

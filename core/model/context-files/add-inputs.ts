@@ -86,8 +86,8 @@ function applyVerifiedSplices(
 }
 
 /**
- * A new link definition would become part of an older entry that has the same label in brackets. And a new heading would
- * end an entry that has a `#` heading, such as a file's title with a status below it.
+ * A new link definition would become part of an older entry that has the same label in brackets. And a new heading
+ * would end an entry that has a `#` heading, such as a file's title with a status below it.
  */
 function assertOthersUnchanged(
   oldEntries: readonly ContextEntry[],

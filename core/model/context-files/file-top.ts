@@ -1,6 +1,6 @@
 /**
- * Parses the top of a decisions or learnings file, and none of the rest. The top is the file's introduction and its first
- * entry, which is where ctx adds a new one:
+ * Parses the top of a decisions or learnings file, and none of the rest. The top is the file's introduction and its
+ * first entry, which is where ctx adds a new one:
  *
  *     # Decisions                          <- the top
  *     ## [2027-01-04] Queue emails
@@ -8,8 +8,8 @@
  *     ---
  *     ## [2026-11-20] Use PostgreSQL       <- the rest
  *
- * Markdown lets one part of a file change the meaning of another, for example with a link definition. If that may be the
- * case, the caller gets no result, and parses the whole file.
+ * Markdown lets one part of a file change the meaning of another, for example with a link definition. If that may be
+ * the case, the caller gets no result, and parses the whole file.
  */
 
 import type { EntryType } from '../entry/entry';

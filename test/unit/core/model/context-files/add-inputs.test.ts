@@ -125,7 +125,9 @@ describe('an addition that would change another entry', () => {
     const options = { type: input.type, matchContent: false, getNewFile: () => file, template: '' };
     const { changes, outcomes } = addInputs([{ file, ...parseText(input.type, text) }], [input], options);
     assert.deepEqual(changes, []);
-    return String(outcomes[0]);
+    const [outcome] = outcomes;
+    assert.ok(outcome instanceof HubError);
+    return outcome.message;
   }
 
   it('is refused if it defines a link that the other entry uses', () => {
