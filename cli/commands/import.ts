@@ -4,6 +4,7 @@ import path from 'node:path';
 import type { Command } from 'commander';
 import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
 import { groupBy } from '../../core/base/group-by';
+import { getFolderPrefix } from '../../core/base/parent-folder';
 import type { ProgramIo } from '../../core/base/program-io';
 import type { ShareOutcome } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
@@ -113,13 +114,11 @@ const joinNonzeroCounts = (parts: readonly (readonly [count: number, text: strin
     .map(([, text]) => text)
     .join(', ');
 
-const getSourceFolder = (source: string): string => source.slice(0, source.lastIndexOf('/') + 1);
-
 /** Builds the preview's rows. Several files from the same directory are combined into one row. */
 function buildPreviewRows(entries: readonly ImportedEntry[]): string[][] {
-  const filesByFolder = groupBy(new Set(entries.map(({ source }) => source)), getSourceFolder);
+  const filesByFolder = groupBy(new Set(entries.map(({ source }) => source)), getFolderPrefix);
   const groups = groupBy(entries, ({ source }) => {
-    const folder = getSourceFolder(source);
+    const folder = getFolderPrefix(source);
     const fileCount = filesByFolder.get(folder)?.length ?? 0;
     return folder !== '' && fileCount > 1 ? folder : source;
   });

@@ -4,6 +4,7 @@
  */
 
 import { groupBy } from '../base/group-by';
+import { getFolderPrefix } from '../base/parent-folder';
 import { pluralize } from '../base/units';
 import { type AgentBlock, formatAgentBlock, RULE_INDEX_MARKER } from './base/agent-block';
 import { formatGlobs, toCodeSpan, toInlineText } from './base/inline-markdown';
@@ -31,7 +32,7 @@ function formatShortList(items: readonly string[], limit = MAX_LISTED_ITEMS): st
  */
 function formatLocations(rules: readonly Rule[]): string {
   const files = [...new Set(rules.map(({ file }) => file))];
-  const folders = [...new Set(files.map((file) => file.slice(0, file.lastIndexOf('/') + 1) || './'))];
+  const folders = [...new Set(files.map((file) => getFolderPrefix(file) || './'))];
   return `${pluralize(rules.length, 'rule')} in ${formatShortList(files.length > MAX_LISTED_ITEMS ? folders : files)}`;
 }
 

@@ -2,6 +2,7 @@
 
 import type * as vscode from 'vscode';
 import { groupBy } from '../../core/base/group-by';
+import { getFolderPrefix } from '../../core/base/parent-folder';
 import { pluralize } from '../../core/base/units';
 import type { StaleSource } from '../../core/integrations/import/stale-source';
 import { isRecord, suggestImports } from '../../core/integrations/import/suggested-imports';
@@ -29,7 +30,7 @@ export function formatCounts(entries: ImportResult['entries']): string {
 }
 
 /** Returns a file's folder, such as `docs/adr/`. A file in the project's root is a group of its own. */
-const getFolder = (source: string): string => source.slice(0, source.lastIndexOf('/') + 1) || source;
+const getFolder = (source: string): string => getFolderPrefix(source) || source;
 
 /** Builds one quick pick item per folder, with counts of new entries and any import warnings. */
 export function createFolderItems(

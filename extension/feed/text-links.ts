@@ -1,5 +1,6 @@
 /** Turns the targets of an entry's or a guide's paths and citations into the links on its page. */
 
+import { getFolderPrefix } from '../../core/base/parent-folder';
 import type { LocalPathTargets } from '../../core/client/catalog/local-paths';
 import { getTitle } from '../../core/model/entry/entry';
 import { toPlainTitle } from '../../core/model/entry/untrusted-text';
@@ -58,7 +59,7 @@ export function createMentionFinder(mentioned: readonly EntryView[], page: Linki
   if (mentioned.length === 0) return undefined;
   const { source, origin, path = '' } = page;
   const records = new CitedRecords(mentioned);
-  const folder = path.slice(0, path.lastIndexOf('/') + 1);
+  const folder = getFolderPrefix(path);
   return (citation, line) => {
     const [record, other] = isExternalNumber(citation, line, origin)
       ? []

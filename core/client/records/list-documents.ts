@@ -9,6 +9,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { onHubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
+import { getFolderPrefix } from '../../base/parent-folder';
 import { isPage } from '../../documents/guides/page-names';
 import { isRecordSetting, isRecordCandidate, isUnreadableDocument } from '../../documents/records/paths';
 import { walkUp, isDirectory } from '../../machine/files/folders';
@@ -188,7 +189,7 @@ export function createPathTest(root: string, { folders }: DocumentList): (file: 
   const getFolders = lazy(() => new Set(folders.map(([name]) => name)));
   return (file) => {
     if (getFolders().has(`${file}/`)) return true;
-    const parentFolder = file.slice(0, file.lastIndexOf('/') + 1);
+    const parentFolder = getFolderPrefix(file);
     return getFolders().has(parentFolder) && fs.existsSync(`${root}/${file}`) && !isDirectory(`${root}/${file}`);
   };
 }

@@ -1,5 +1,6 @@
 /** Finds when files arrived on the default branch. */
 
+import { getFolderPrefix } from '../../base/parent-folder';
 import { findDefaultBranch } from './default-branch';
 import { PLAIN_LOG } from './query';
 import { splitNul, tryGit } from './stream';
@@ -10,7 +11,7 @@ export async function findMergeTimes(root: string, files: readonly string[]): Pr
   if (files.length === 0) return times;
   const { ref = 'HEAD' } = (await findDefaultBranch(root)) ?? {};
   const options = ['--first-parent', '-m', '--no-renames', '--diff-filter=A', '--relative', '--name-only', '-z'];
-  const folders = new Set(files.map((file) => `:(literal)${file.slice(0, file.lastIndexOf('/') + 1) || file}`));
+  const folders = new Set(files.map((file) => `:(literal)${getFolderPrefix(file) || file}`));
   const output = await tryGit(root, [...PLAIN_LOG, ...options, '--format=/%ct', ref, '--', ...folders]);
   let timeMs = 0;
   for (const field of splitNul(output ?? '').map((text) => text.trim())) {
