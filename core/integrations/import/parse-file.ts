@@ -32,6 +32,7 @@ import {
   isDecisionsName,
 } from '../../documents/records/formats/source-locations';
 import { normalizeText } from '../../documents/records/formats/source-text';
+import { getName } from '../../documents/records/paths';
 import { removeHtmlComments } from '../../model/context-files/comments';
 import { splitContent } from '../../model/context-files/entry-input';
 import { parseContext } from '../../model/context-files/parse';
@@ -117,9 +118,6 @@ function stripAgentBlock(text: string): string {
   return start === -1 ? text : text.slice(0, start) + text.slice(end + AGENT_BLOCK_END.length);
 }
 
-/** Matches the ID that Notion appends to the name of each exported file and folder. */
-const NOTION_ID = / [0-9a-f]{32}(?=\.\w+$|$)/;
-
 /**
  * Parses a file for import.
  * @param file the `/`-separated path, used to detect the format
@@ -127,10 +125,7 @@ const NOTION_ID = / [0-9a-f]{32}(?=\.\w+$|$)/;
  * @throws HubError `bad_data` if parsing fails
  */
 export function parseImportFile(file: string, text: string, isOneRecord = false): ParsedEntries {
-  const [fileName = '', folder = ''] = file
-    .split('/')
-    .map((part) => part.replace(NOTION_ID, ''))
-    .reverse();
+  const [fileName = '', folder = ''] = file.split('/').map(getName).reverse();
   const { markdown, skippedTexts: hiddenTexts } = convertToMarkdown(
     fileName,
     normalizeText(isGuidelineFile(file) ? stripAgentBlock(text) : text),
