@@ -4,9 +4,10 @@
  */
 
 import { compareNaturally } from '../../core/base/compare-naturally';
+import { getParent } from '../../core/base/parent-folder';
 import type { Catalog } from '../../core/client/catalog/catalog';
 import { checkRecords } from '../../core/client/records/load-records';
-import { getFolderStatus, getName, getParent, isInFolder } from '../../core/documents/records/paths';
+import { getFolderStatus, getName, isInFolder } from '../../core/documents/records/paths';
 import { type DecisionRecord, getRecordStage } from '../../core/documents/records/record';
 import { classifyStatusText } from '../../core/model/fields/status';
 import type { EntryView } from '../../core/reading/view/entry-view';

@@ -6,6 +6,7 @@
  * A "statement" is one place that states the status. The "field" is the `**Status**: …` paragraph of an entry.
  */
 
+import { getParent } from '../../base/parent-folder';
 import { nestBody } from '../../model/context-files/nest-body';
 import { separateStatus } from '../../model/context-files/separate-status';
 import { type EntryType, normalizeContent } from '../../model/entry/entry';
@@ -13,7 +14,7 @@ import type { Field, Span } from '../../model/fields/fields';
 import { renderField } from '../../model/fields/labels';
 import { parseEntryText } from '../../model/fields/parse';
 import { classifyStatusText, type DeclaredStage } from '../../model/fields/status';
-import { findHome, getName, getParent } from '../records/paths';
+import { findHome, getName } from '../records/paths';
 import { readRecordFile } from '../records/read-file';
 import { type Field as Statement, type Outline, outlineRecord, replaceSpans } from '../records/writing/outline';
 import { locateStatuses } from '../records/writing/status-style';

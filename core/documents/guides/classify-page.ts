@@ -6,7 +6,8 @@
  * `page-marks.ts`).
  */
 
-import { getName, getParent } from '../records/paths';
+import { getParent } from '../../base/parent-folder';
+import { getName } from '../records/paths';
 import type { PageMarks } from './page-marks';
 import { toWords } from './page-names';
 import { type PageTree, isManualName } from './page-tree';

@@ -3,7 +3,8 @@
  * `drafts`, or one that `excludeGuides` lists. `plan-images.ts` calls this.
  */
 
-import { getName, getParent, isInFolder, listParents } from '../records/paths';
+import { getParent } from '../../base/parent-folder';
+import { getName, isInFolder, listParents } from '../records/paths';
 import type { Pages } from './find-guides';
 import { isIndexName } from './page-names';
 import { findSensitiveFolderReason } from './path-rules';

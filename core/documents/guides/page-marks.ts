@@ -10,10 +10,11 @@ import { blankFencedCode } from '../../base/code-fence';
 import { detectBomEncoding } from '../../base/decode';
 import { groupBy } from '../../base/group-by';
 import { looksEnglish } from '../../base/looks-english';
+import { getParent } from '../../base/parent-folder';
 import { toLf } from '../../model/context-files/fields';
 import { splitPageByLines } from '../../model/context-files/front-matter-lines';
 import { splitPage } from '../../model/context-files/read-front-matter';
-import { getName, getParent } from '../records/paths';
+import { getName } from '../records/paths';
 import { hasDraftName, hasUnpublishedField, hasUnpublishedLine, isDraftTitle } from './draft-marks';
 
 type FolderReason = 'generated' | 'data';

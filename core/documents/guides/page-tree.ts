@@ -7,7 +7,8 @@
 
 import { compareNaturally } from '../../base/compare-naturally';
 import { groupBy } from '../../base/group-by';
-import { getName, getParent, listParents } from '../records/paths';
+import { getParent } from '../../base/parent-folder';
+import { getName, listParents } from '../records/paths';
 import { hasDate, isIndexName, removeExtension, toWords } from './page-names';
 
 const MANUAL_FOLDER =

@@ -5,6 +5,7 @@
 
 import { scanBlocks } from '../../base/blocks';
 import { HubError } from '../../base/errors';
+import { getParent } from '../../base/parent-folder';
 import { removeDocumentComments } from '../../model/context-files/comments';
 import { findConflicts } from '../../model/context-files/conflict-markers';
 import { toLf } from '../../model/context-files/fields';
@@ -17,7 +18,7 @@ import { convertToMarkdown } from '../records/formats/markup-to-markdown';
 import { decodeSource, isOnlyPointer, normalizeText } from '../records/formats/source-text';
 import { convertFileNameToTitle } from '../records/formats/titles';
 import { expandToctrees } from '../records/formats/toctree';
-import { getName, getParent } from '../records/paths';
+import { getName } from '../records/paths';
 import { createHelperPrinter } from './erb-helpers';
 import type { Guide } from './guide';
 import { buildLineMap } from './line-map';

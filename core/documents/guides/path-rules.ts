@@ -4,8 +4,9 @@
  * would rule out a folder among code are only topics, as in `docs/examples`.
  */
 
+import { getParent } from '../../base/parent-folder';
 import { isAgentInstructions, isRuleFile } from '../records/formats/source-locations';
-import { getName, getParent, listParents } from '../records/paths';
+import { getName, listParents } from '../records/paths';
 import { hasDate, isIndexName, removeExtension, toWords } from './page-names';
 import { isVersionName, type PageTree } from './page-tree';
 import type { Omission, Reason } from './reasons';

@@ -10,6 +10,7 @@
  */
 
 import { groupBy } from '../../base/group-by';
+import { getParent } from '../../base/parent-folder';
 import { isImportable, SAMPLE_FOLDER } from './formats/source-locations';
 import { getNameNumber } from './number';
 import {
@@ -17,7 +18,6 @@ import {
   type FolderKind,
   getFolderStatus,
   getName,
-  getParent,
   isLogName,
   mayHaveTeamRecords,
   isSerialName,

@@ -6,9 +6,10 @@
  * must look like records. In an accepted folder, `createFileJudge` then rules out templates, notes and indexes.
  */
 
+import { getParent } from '../../base/parent-folder';
 import { type Candidate, isGeneralFolder } from './candidates';
 import { getNameNumber } from './number';
-import { getName, getParent, isDatedName, isLogName, isSerialName, toNameWords, toNumberKey } from './paths';
+import { getName, isDatedName, isLogName, isSerialName, toNameWords, toNumberKey } from './paths';
 import type { FileFacts } from './read-file';
 
 export interface ReadCandidate extends Candidate {

@@ -7,11 +7,12 @@
 import { HubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
 import { MAX_CONTENT_BYTES } from '../../base/limits';
+import { getParent } from '../../base/parent-folder';
 import { findConflicts } from '../../model/context-files/conflict-markers';
 import type { Candidate } from './candidates';
 import type { ReadCandidate } from './discover';
 import { decodeSource } from './formats/source-text';
-import { getName, getParent } from './paths';
+import { getName } from './paths';
 import { type FileFacts, readRecordFile } from './read-file';
 import type { FileTree } from './record';
 

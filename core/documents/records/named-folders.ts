@@ -5,8 +5,9 @@
 
 import path from 'node:path';
 import { HubError } from '../../base/errors';
+import { getParent } from '../../base/parent-folder';
 import { decodeSource } from './formats/source-text';
-import { getName, getParent, isRecordSetting } from './paths';
+import { getName, isRecordSetting } from './paths';
 import type { FileTree, SkippedFile } from './record';
 import { parseSettings } from './settings';
 

@@ -17,8 +17,6 @@ import {
 } from './formats/source-locations';
 import { getNameNumber } from './number';
 
-export { getParent };
-
 /** Lists a path's folders, nearest first, without the root. */
 export function listParents(file: string): string[] {
   const parents: string[] = [];

@@ -9,6 +9,7 @@
 
 import { blankLooseFence } from '../../base/code-fence';
 import { HubError } from '../../base/errors';
+import { getParent } from '../../base/parent-folder';
 import { removeDocumentComments } from '../../model/context-files/comments';
 import type { FoundDate } from '../../model/context-files/dates';
 import { toLf } from '../../model/context-files/fields';
@@ -31,7 +32,7 @@ import { createLinkResolver } from './formats/rewrite-links';
 import { findHeadings } from './formats/section-tree';
 import { isOnlyPointer, normalizeText } from './formats/source-text';
 import { getLogNumber } from './number';
-import { getName, getParent, isLogName, isSerialName } from './paths';
+import { getName, isLogName, isSerialName } from './paths';
 import { readAbout, readAuthors } from './properties';
 import type { DecisionRecord } from './record';
 import { type DateOrder, findDateOrder } from './record-date';

@@ -6,6 +6,7 @@
  */
 
 import { groupBy } from '../../base/group-by';
+import { getParent } from '../../base/parent-folder';
 import { compareStrings } from '../../model/context-files/fields';
 import { capitalize } from '../../model/fields/labels';
 import { classifyStatusText } from '../../model/fields/status';
@@ -15,7 +16,7 @@ import { type FactsCache, FileReader } from './file-reader';
 import { isUnsupportedFormat } from './formats/source-locations';
 import { listNamedFolders, type NamedFolder } from './named-folders';
 import { formatLabel, getFolderSeries } from './number';
-import { getParent, isHistoricFolder, isUnreadableDocument } from './paths';
+import { isHistoricFolder, isUnreadableDocument } from './paths';
 import type { RecordFacts } from './read-file';
 import type {
   DecisionRecord,

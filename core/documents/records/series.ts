@@ -6,7 +6,8 @@
  */
 
 import { groupBy } from '../../base/group-by';
-import { findHome, getFolderStatus, getName, getParent, isLogName, isSerialName } from './paths';
+import { getParent } from '../../base/parent-folder';
+import { findHome, getFolderStatus, getName, isLogName, isSerialName } from './paths';
 
 export interface NamedRecord {
   readonly path: string;

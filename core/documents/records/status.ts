@@ -6,6 +6,7 @@
  * obsolete) and a short wording, and also looks at notices in the record and at the name of its folder.
  */
 
+import { getParent } from '../../base/parent-folder';
 import { isPlaceholder } from '../../model/context-files/fields';
 import { getDeclaredStage } from '../../model/entry/status';
 import { capitalize, renderField } from '../../model/fields/labels';
@@ -14,7 +15,7 @@ import { classifyStatusText, type DeclaredStage, unwrapLines } from '../../model
 import { findMissingStatus, type RecordParts } from './formats/decision-record';
 import { classifyFieldName } from './formats/field-names';
 import { findEmbeddedStatus } from './formats/labels';
-import { findHome, getFolderStatus, getParent } from './paths';
+import { findHome, getFolderStatus } from './paths';
 import { toPlainText } from './plain-text';
 
 interface RecordStatus {

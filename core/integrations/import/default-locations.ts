@@ -3,11 +3,11 @@
  * needed for ignored files, which the import doesn't read.
  */
 
+import { getParent } from '../../base/parent-folder';
 import { isAgentInstructions } from '../../documents/records/formats/source-locations';
 import {
   findHome,
   getName,
-  getParent,
   isLogName,
   isRecordCandidate,
   isSerialName,

@@ -5,11 +5,12 @@
  */
 
 import { findFencedCode, splitFence } from '../../base/code-fence';
+import { getParent } from '../../base/parent-folder';
 import { normalizeFieldName } from '../../documents/records/formats/field-names';
 import type { ParsedEntries, ParsedEntry } from '../../documents/records/formats/parsed-entries';
 import { isGuidelineFile, isIndexFile } from '../../documents/records/formats/source-locations';
 import { formatLabel, getFileNumber } from '../../documents/records/number';
-import { findHome, getName, getParent, isLogName, isSerialName, isTopicLogName } from '../../documents/records/paths';
+import { findHome, getName, isLogName, isSerialName, isTopicLogName } from '../../documents/records/paths';
 import { readRecordFile, type RecordFacts } from '../../documents/records/read-file';
 import { getDeclaredStage } from '../../model/entry/status';
 import { renderField } from '../../model/fields/labels';

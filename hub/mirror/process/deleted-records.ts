@@ -17,9 +17,9 @@
 
 import { onHubError } from '../../../core/base/errors';
 import { groupBy } from '../../../core/base/group-by';
+import { getParent } from '../../../core/base/parent-folder';
 import { isImportable } from '../../../core/documents/records/formats/source-locations';
 import { deriveRecordId } from '../../../core/documents/records/identity';
-import { getParent } from '../../../core/documents/records/paths';
 import { readRecords } from '../../../core/documents/records/read-records';
 import type { DecisionRecord, FileTree } from '../../../core/documents/records/record';
 import { sha256 } from '../../../core/machine/files/sha256';

@@ -3,13 +3,14 @@
  * its operator repeats the option. Any change to the result could publish a page that nobody agreed to.
  */
 
+import { getParent } from '../../../core/base/parent-folder';
 import type { Pages } from '../../../core/documents/guides/find-guides';
 import {
   isAgentInstructions,
   isImportable,
   isProjectFolder,
 } from '../../../core/documents/records/formats/source-locations';
-import { findHome, getName, getParent } from '../../../core/documents/records/paths';
+import { findHome, getName } from '../../../core/documents/records/paths';
 import { compareStrings } from '../../../core/model/context-files/fields';
 
 /** Builds a pattern that matches a whole name. Most patterns below are tested on the result of `toWords`. */

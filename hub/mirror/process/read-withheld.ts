@@ -5,10 +5,11 @@
  * version, and those of the project's ADR template.
  */
 
+import { getParent } from '../../../core/base/parent-folder';
 import { convertToMarkdown } from '../../../core/documents/records/formats/markup-to-markdown';
 import { isImportable } from '../../../core/documents/records/formats/source-locations';
 import { decodeSource, normalizeText } from '../../../core/documents/records/formats/source-text';
-import { findHome, getParent, isInFolder } from '../../../core/documents/records/paths';
+import { findHome, isInFolder } from '../../../core/documents/records/paths';
 import { sha256Hex } from '../../../core/machine/files/sha256';
 import { listComparableLines } from '../../withholding/comparable-lines';
 import { WithheldText, type WithheldVersion } from '../../withholding/withheld-text';

@@ -7,11 +7,12 @@
  */
 
 import { groupBy } from '../../../core/base/group-by';
+import { getParent } from '../../../core/base/parent-folder';
 import { isIndexName, removeExtension } from '../../../core/documents/guides/page-names';
 import type { GuideGlob } from '../../../core/documents/guides/settings';
 import { ATTACHMENTS, listAncestors } from '../../../core/documents/records/candidates';
 import { getNameNumber } from '../../../core/documents/records/number';
-import { findHome, getName, getParent, isSerialName, listParents } from '../../../core/documents/records/paths';
+import { findHome, getName, isSerialName, listParents } from '../../../core/documents/records/paths';
 import type { RecordFiles } from '../../../core/documents/records/record';
 
 /** Matches a name that starts with a year and a month, such as `2024-03-15-queue.md`. That isn't a record's number. */

@@ -12,7 +12,7 @@
 
 import { posix } from 'node:path';
 import { lazy } from '../../../core/base/lazy';
-import { getParent } from '../../../core/documents/records/paths';
+import { getParent } from '../../../core/base/parent-folder';
 import { sha256Hex } from '../../../core/machine/files/sha256';
 import { ImageHistory } from '../../../core/machine/git/image-history';
 import { ImageFinder } from '../../../core/reading/page/image-finder';
