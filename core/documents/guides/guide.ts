@@ -99,8 +99,10 @@ export const describeLaterVersion = ({ changed = '' }: Pick<Guide, 'changed'>): 
 
 export const isGuideView = (result: { readonly type: string }): result is GuideView => result.type === 'guide';
 
+const CONTENTS_STEM = 'summary|toc|table[-_ ]of[-_ ]contents|contents|sidebar|nav(?:bar)?';
+const FILE_EXTENSION = String.raw`\.[^/]+`;
 /** Matches `SUMMARY.md`, `docs/toc.md` or `_sidebar.md`. */
-const CONTENTS_NAME = /(?:^|\/)_?(?:summary|toc|table[-_ ]of[-_ ]contents|contents|sidebar|nav(?:bar)?)\.[^/]+$/i;
+const CONTENTS_NAME = new RegExp(`(?:^|/)_?(?:${CONTENTS_STEM})${FILE_EXTENSION}$`, 'i');
 /** Matches a line that is neither blank nor a heading. */
 const TEXT_LINE = /^\s*[^\s#]/;
 const ITEM_OR_LINK_START = /^\s*(?:[-*+]|\d+\.|\[)/;

@@ -94,11 +94,17 @@ const LINE_COMMENT = /^\/\/(?!\/)/;
 /** The line below a title, such as `-----`. */
 const UNDERLINE = /^([-=~^+])\1+$/;
 
+/** Matches and captures a label, such as `Status` or `Superseded by`. */
+const LABEL = String.raw`(\p{L}[\p{L} ]{0,40})`;
+/** Matches the `:: {status}` after a label, and captures the attribute's name. */
+const REFERENCE_VALUE = String.raw`\W{1,5}\{([\w-]{1,80})\}`;
+/** Matches the colon after a label, any emphasis marks around it, and the value's first letter. */
+const TEXT_VALUE = String.raw`[*_]{0,2}:[*_: ]{1,5}\p{L}`;
 /**
  * Matches `* Status: approved` and `Status:: {status}`. It captures the label, and the attribute's name if there is
  * one.
  */
-const STATED_PROPERTY = /^\W{0,9}(\p{L}[\p{L} ]{0,40})(?:\W{1,5}\{([\w-]{1,80})\}|[*_]{0,2}:[*_: ]{1,5}\p{L})/u;
+const STATED_PROPERTY = new RegExp(String.raw`^\W{0,9}${LABEL}(?:${REFERENCE_VALUE}|${TEXT_VALUE})`, 'u');
 
 /** Reads the source line by line, and sorts the lines into shown text, hidden text, settings and includes. */
 class Preprocessor {

@@ -26,8 +26,19 @@ export function decodeSource(bytes: Uint8Array): string {
 export const normalizeText = (text: string): string =>
   normalizeMarkerSpaces(toLf(text.replace(/^\uFEFF/, '')).replaceAll(/[\u2028\u2029]/g, '\n'));
 
+const INCLUDE_START = [
+  // reStructuredText: .. include:: ../README.rst
+  String.raw`\.\. (?:md)?include::`,
+  // AsciiDoc: include::setup.adoc[]
+  'include::',
+  // MkDocs snippets: --8<-- "README.md"
+  '--8<--',
+  // Templates: {% include setup.md %} or {{#include setup.md}}
+  String.raw`\{[%{][# ]?include`,
+].join('|');
+const MARKDOWN_PATH = String.raw`[\w./-]+\.md`;
 /** Matches `.. include:: ../README.rst`, `{% include setup.md %}`, or just a path such as `../README.md`. */
-const ONLY_POINTER = /^(?:(?:\.\. (?:md)?include::|include::|--8<--|\{[%{][# ]?include).*|[\w./-]+\.md)$/;
+const ONLY_POINTER = new RegExp(`^(?:(?:${INCLUDE_START}).*|${MARKDOWN_PATH})$`);
 
 /** Whether a page only includes another file, or is a symlink that was checked out as text. */
 export const isOnlyPointer = (text: string): boolean => ONLY_POINTER.test(text.trim());
