@@ -21,7 +21,7 @@ import { listNeighbors, splitRecordPath } from '../records/numbering';
 import type { ProjectItem } from '../share-states/project-item';
 import type { RecordEdit, Step, Verdict } from './change';
 import type { LoadedProject } from './loaded-project';
-import { formatPath, isMarkdown, previewRecords, readRecordText } from './record-files';
+import { formatPath, hasConflictStart, isMarkdown, previewRecords, readRecordText } from './record-files';
 import { readNeighbors } from './record-neighbors';
 import { deferRetirement, planPartialChange, toStep } from './share-rules';
 
@@ -95,8 +95,7 @@ function toEdit(
   if (!isMarkdown(record.path)) throw createStatusError(record, "isn't Markdown, the only format that ctx writes");
   if (record.key !== '') throw createStatusError(record, 'holds several ADRs');
   const previousText = readRecordText(root, record.path);
-  const hasConflictMarker = /^<{7} /m.test(previousText);
-  if (hasConflictMarker) throw createStatusError(record, 'has a merge conflict', 'Resolve it first.');
+  if (hasConflictStart(previousText)) throw createStatusError(record, 'has a merge conflict', 'Resolve it first.');
 
   const mention = successor && toMention(successor, record.path);
   const baseText = mention === undefined ? previousText : removeSupersedes(previousText, mention);

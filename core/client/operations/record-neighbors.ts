@@ -17,7 +17,7 @@ import { listDirectory } from '../../machine/files/regular-file';
 import { findRepositoryRoot } from '../../machine/git/repository';
 import { toLf } from '../../model/context-files/fields';
 import { splitRecordPath } from '../records/numbering';
-import { formatPath, isMarkdown, readRecordText } from './record-files';
+import { formatPath, hasConflictStart, isMarkdown, readRecordText } from './record-files';
 
 const { posix } = path;
 /** Only the latest records are read, because older ones may follow a style that the team has left. */
@@ -96,8 +96,7 @@ export function readTemplate(root: string, folder: string, home = folder): strin
   if (file === undefined) return undefined;
 
   const text = readLinkedText(root, file);
-  const hasConflictMarker = /^<{7} /m.test(text);
-  if (outlineRecord(text).sections.length > 0 && !hasConflictMarker) return text;
+  if (outlineRecord(text).sections.length > 0 && !hasConflictStart(text)) return text;
   throw new HubError('bad_data', `The template ${formatPath(file)} has no section headings, or has a merge conflict.`, {
     advice: 'Fix it, or delete it to follow the other ADRs.',
   });
