@@ -20,7 +20,7 @@ const MAX_PAGES = 200;
 /** GitHub responds with 451 for a repository that it has taken down. */
 const MISSING_STATUSES: readonly number[] = [404, 410, 451];
 
-/** Stands in for an HTTP status if the request failed without a response. */
+/** The HTTP status used for a request that failed without a response. */
 const NO_RESPONSE = 0;
 
 type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';

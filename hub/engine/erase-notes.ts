@@ -71,7 +71,7 @@ async function loadVersions({ engine, summary }: NoteEraser, { entry }: NoteLine
 }
 
 function toFlagMark({ entry, sequence, kind, client }: NoteLine): FlagMark {
-  // The note's sequence number stands in for its reason, so that `decidesFlag` can tell which note is the current flag.
+  // Use the note's sequence number as its reason, so that `decidesFlag` can tell which note is the current flag.
   return { id: entry.id, sequence, flag: isFlagKind(kind) ? { kind, client, reason: String(sequence) } : undefined };
 }
 

@@ -4,7 +4,7 @@
 import path from 'node:path';
 
 const RELATIVE_LINK = /(!?)\[([^[\]]*)\]\((?!https?:|#)([^)\s]+)\)/g;
-/** A comment with a text drawing, which stands in for the image above it. */
+/** A comment with a text drawing, which replaces the image above it if the repository isn't public. */
 const IMAGE_SUBSTITUTE = /<!-- without images\n([^]*?)\n-->/g;
 
 /**

@@ -86,7 +86,7 @@ trust_level = "trusted"
 `,
     },
   }),
-  // The flag stands in for the user who reviews the hooks that the test has just installed.
+  // The flag skips the user's review of the hooks that the test has just installed.
   args: ['exec', '--dangerously-bypass-hook-trust', '--sandbox', 'workspace-write'],
   callTool: (name, input) => [callFromScript(`mcp__ctx__${name}`, input)],
   runShell: (cmd) => callFromScript('exec_command', { cmd }),

@@ -56,7 +56,7 @@ export function readRecordInput({
   const cleanedInput = cleanInput(needsLabelsRead ? readInputParts(input) : (document ?? input));
   const { title, fields, body: text = '' } = cleanedInput;
 
-  // An unfinished record may lack a body, so its title stands in for one during the check.
+  // An unfinished record may lack a body, so the check uses its title as the body.
   checkCompleteness({ ...cleanedInput, isWholeText: false, ...(isUnfinished && { body: title }) }, formatLabel);
 
   const blocks = [text, ...Object.values(fields)].flatMap(scanBlocks);

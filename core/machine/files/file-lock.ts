@@ -90,7 +90,7 @@ function createExclusive(file: string, nonce: string, shouldFlush = false): bool
   return createOnce(file, JSON.stringify(holder), shouldFlush);
 }
 
-/** Stands in for the PID of a holder whose lock file can't be read. */
+/** The PID used for a holder whose lock file can't be read. */
 const UNKNOWN_PID = 0;
 
 /** Parses a lock file. An unreadable one gives a holder with {@link UNKNOWN_PID} and no machine. */

@@ -230,7 +230,7 @@ export interface EntryBounds extends EntryExtent {
   readonly borrowedDefinitions: readonly Span[];
 }
 
-/** Stands in for an entry's index, for text that is in no entry. */
+/** The entry index used for text that is in no entry. */
 const OUTSIDE_ENTRIES = -1;
 
 /** Footnotes can use other definitions. Without a limit, every entry of a file could get a copy of all of them. */

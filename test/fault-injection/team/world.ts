@@ -41,7 +41,7 @@ auto = false
 [core]
 editor = true
 `;
-/** Stands in for the editor of `ctx edit`. */
+/** The script that `ctx edit` runs as its editor. */
 const EDITOR_SCRIPT = '#!/bin/sh\nsed "s/Says w[0-9]*/Says $NEW_WORD/" "$1" > "$1.new" && mv "$1.new" "$1"\n';
 /** Success, and the expected ways to refuse or postpone something. */
 const EXPECTED_EXIT_CODES = new Set<number | null>([0, 65, 69, 75, 77]);

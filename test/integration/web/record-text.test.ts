@@ -1,4 +1,4 @@
-/** A record's text and diagrams in a real browser. A server on this machine stands in for an attacker's. */
+/** A record's text and diagrams in a real browser. A server on this machine simulates an attacker's server. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

@@ -1,4 +1,4 @@
-# Stands in for the `gh` commands in docs/using/rollout.md. Requests go to the stand-in host at $GH_API_URL.
+# Simulates the `gh` commands in docs/using/rollout.md. Requests go to the fake host at $GH_API_URL.
 # Secrets and workflow runs are only recorded, in ~/gh.log.
 
 gh_request() {

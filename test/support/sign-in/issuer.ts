@@ -1,4 +1,4 @@
-/** An OpenID issuer on loopback that signs whatever a test asks for. It stands in for GitHub and GitLab. */
+/** An OpenID issuer on loopback that signs whatever a test asks for. It simulates GitHub and GitLab. */
 
 import { generateKeyPairSync, randomUUID } from 'node:crypto';
 import { once } from 'node:events';

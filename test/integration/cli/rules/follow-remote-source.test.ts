@@ -1,4 +1,4 @@
-/** Tests how ctx reaches a remote Git source. A script stands in for ssh, and runs Git on this machine. */
+/** Tests how ctx reaches a remote Git source. A script replaces ssh, and runs Git on this machine. */
 
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
