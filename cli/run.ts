@@ -7,11 +7,11 @@ import type { Command } from 'commander';
 import type { ProgramIo } from '../core/base/program-io';
 import { type CommandGroups, printError, createProgram, groupCommands } from '../core/machine/command-line/program';
 import { warnIfHomeIsRelative } from '../core/machine/files/home-warning';
-import { rememberAnswers } from '../core/machine/git/answers';
 import { createProcessIo } from '../core/machine/terminal/process-io';
 import type { CommandContext } from './commands/command-context';
 import { SUMMARIES } from './commands/summaries';
 import { loadHubBundle } from './common/bundles';
+import { withGitMemory } from './common/git-memory';
 import { HELP_TOPICS } from './help-topics';
 
 declare const CTX_VERSION: string;
@@ -101,15 +101,8 @@ async function buildProgram(args: readonly string[], context: CommandContext): P
   return program.addHelpText('after', FOOTER);
 }
 
-/**
- * These commands ask Git each question once, and keep the answer until they end. Don't add a command that may wait for
- * the user between two questions, or that runs until it is stopped, because the user may switch branches meanwhile.
- */
+/** These commands remember Git's answers in all of their forms. Others may call `withGitMemory` themselves. */
 const QUICK_COMMANDS = ['init', 'list', 'show', 'history', 'feed', 'search', 'why', 'projects', 'sync'];
-
-/** Copies the getters instead of their values, because reading some of them slows down startup. */
-const withGitMemory = (io: ProgramIo): ProgramIo =>
-  Object.defineProperties({ askGit: rememberAnswers() }, Object.getOwnPropertyDescriptors(io)) as ProgramIo;
 
 export async function run(argv: readonly string[], io: ProgramIo = createProcessIo()): Promise<number> {
   const topic = argv[0] === 'help' ? HELP_TOPICS.get(argv[1] ?? '') : undefined;

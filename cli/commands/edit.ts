@@ -188,6 +188,7 @@ async function runEdit(reference: string, flags: EditFlags, context: CommandCont
     io,
     prompter,
   );
+  if (flags.share === true) checkout.keepGitAnswers();
 
   const isChanged = result !== undefined;
   const { files: updatedFiles = [], warnings = [] } = result?.steps[0]?.ruleUpdate ?? {};

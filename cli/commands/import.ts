@@ -2,6 +2,7 @@
 
 import path from 'node:path';
 import type { Command } from 'commander';
+import type { AskGit } from '../../core/base/ask-git';
 import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
 import { groupBy } from '../../core/base/group-by';
 import { getFolderPrefix } from '../../core/base/parent-folder';
@@ -18,6 +19,7 @@ import {
 } from '../../core/client/project/project-directory';
 import { readProjectName } from '../../core/client/state/connection-file';
 import { userHome } from '../../core/machine/files/platform';
+import { rememberAnswers } from '../../core/machine/git/answers';
 import { promptConfirm } from '../../core/machine/terminal/process-io';
 import { formatLocalDate } from '../../core/model/context-files/entry-input';
 import { renderInput } from '../../core/model/context-files/render';
@@ -283,13 +285,14 @@ async function findFiles(
   pathArguments: readonly string[],
   { changed: isChangedOnly }: ImportFlags,
   cwd: string,
+  askGit: AskGit,
 ): Promise<readonly SourceFile[]> {
   if (pathArguments.length > 0) {
     if (isChangedOnly === true) throw new HubError('usage', '--changed cannot be combined with a path.');
     return findSourceFiles(paths, pathArguments, cwd);
   }
   const importedFiles = await findImportedFiles(paths, history);
-  const discoveredFiles = isChangedOnly === true ? [] : await findSourceFiles(paths, pathArguments, cwd);
+  const discoveredFiles = isChangedOnly === true ? [] : await findSourceFiles(paths, pathArguments, cwd, askGit);
   // A file that was once imported is kept current, even if discovery leaves it out.
   const importedSources = new Set(importedFiles.map(({ source }) => source));
   const standardFiles = discoveredFiles.filter(({ source, isIgnored, skipReason }) => {
@@ -323,6 +326,7 @@ async function runImport(
   pathArguments: readonly string[],
   flags: ImportFlags,
   { io, exit }: CommandContext,
+  askGit: AskGit,
 ): Promise<void> {
   const dryRun = flags.dryRun === true;
   const paths = findTargetProject(flags, io);
@@ -332,7 +336,7 @@ async function runImport(
   const project = await readProjectName(paths, io.env, () => undefined);
   const options = { now: formatLocalDate(new Date()), dryRun, project, signal: io.signal };
   const history = await readImportHistory(paths);
-  const files = await findFiles(paths, history, pathArguments, flags, io.cwd);
+  const files = await findFiles(paths, history, pathArguments, flags, io.cwd, askGit);
   const parsedSources = await readSources(paths, files, options);
   // A new record may replace one that was imported earlier.
   const hasDecisions = parsedSources.inputs.some(({ input }) => input.type === 'decision');
@@ -418,9 +422,11 @@ export function addTo(program: Command, context: CommandContext): void {
     .option('--json', 'Print the result as JSON')
     .addHelpText('after', HELP)
     .action(async (pathArguments: readonly string[], flags: ImportFlags) => {
-      await runImport(pathArguments, flags, context);
+      // Only the list of files is remembered. The branch may change while the user reads the preview.
+      const askGit = rememberAnswers();
+      await runImport(pathArguments, flags, context, askGit);
       if (flags.changed === true || (flags.json === true && pathArguments.length > 0)) return;
       const { printGuidelineAdvice } = await import('../import/guideline-advice');
-      await printGuidelineAdvice(findTargetProject(flags, context.io).root, context.io);
+      await printGuidelineAdvice(findTargetProject(flags, context.io).root, context.io, askGit);
     });
 }

@@ -8,7 +8,6 @@ import type { ProgramIo } from '../../core/base/program-io';
 import { shellQuote } from '../../core/base/shell-quote';
 import type { Checkout } from '../../core/client/operations/checkout';
 import { findReadableProject } from '../../core/client/records/find-project';
-import type { AskGit } from '../../core/machine/git/answers';
 import { getRuleEntryId, getRuleKey } from '../../core/model/entry/rule-id';
 import type { EntryReference } from '../../core/model/lifecycle/references';
 import type { EntryView } from '../../core/reading/view/entry-view';
@@ -20,13 +19,9 @@ import { type CommandContext, requireCurrentProject } from './command-context';
 import { createUnknownIdError } from './entry-lookup';
 
 /** Opens the project, which may be a repository that has only ADRs. */
-export async function openCurrentCheckout(
-  { io }: Pick<CommandContext, 'io'>,
-  needsHub?: boolean,
-  askGit?: AskGit,
-): Promise<Checkout> {
+export async function openCurrentCheckout({ io }: Pick<CommandContext, 'io'>, needsHub?: boolean): Promise<Checkout> {
   const paths = (await findReadableProject(io.cwd, io.env)) ?? requireCurrentProject({ io }, needsHub);
-  return openCommandCheckout(paths, io, askGit);
+  return openCommandCheckout(paths, io);
 }
 
 /** The words of the command, before the identifier. */

@@ -4,9 +4,9 @@ import path from 'node:path';
 import type { Command } from 'commander';
 import { HubError, onHubError } from '../../core/base/errors';
 import type { Checkout } from '../../core/client/operations/checkout';
-import { rememberAnswers } from '../../core/machine/git/answers';
 import { findTask } from '../../core/model/context-files/insert';
 import type { TaskState } from '../../core/model/context-files/model';
+import { withGitMemory } from '../common/git-memory';
 import { printResult, type JsonFlag, sanitizeLine } from '../common/output';
 import type { CommandContext } from './command-context';
 import { findOwnId, openCurrentCheckout } from './own-item';
@@ -64,7 +64,7 @@ export function addTo(program: Command, context: CommandContext): void {
       .option('--json', 'Print the result as JSON')
       .addHelpText('after', `${HELP}\n\nExample:\n  $ ctx task ${verb} "signing key"`)
       .action(async (words: readonly string[], flags: JsonFlag) => {
-        const checkout = await openCurrentCheckout(context, false, rememberAnswers());
+        const checkout = await openCurrentCheckout({ io: withGitMemory(io) });
         const update = { id: await findTaskId(checkout, words.join(' '), verb, state), state };
         const [step] = (await checkout.change({ kind: 'update', updates: [update] })).steps;
         if (step?.location === undefined) throw new Error('expected a task in a file');

@@ -15,7 +15,7 @@ export interface CacheFreshness {
   readonly failure?: string | undefined;
 }
 
-type SyncIo = Pick<ProgramIo, 'env' | 'stderr'>;
+type SyncIo = Pick<ProgramIo, 'env' | 'stderr' | 'askGit'>;
 
 /** Syncs for as long as it takes, and shows the progress. */
 export async function syncOnce(projectDir: string, io: ProgramIo): Promise<CatchUpResult> {
@@ -24,6 +24,7 @@ export async function syncOnce(projectDir: string, io: ProgramIo): Promise<Catch
   return catchUp(projectDir, {
     env: io.env,
     signal: io.signal,
+    askGit: io.askGit,
     log: (message) => {
       progress.end();
       io.stderr(`${message}\n`);
@@ -35,10 +36,11 @@ export async function syncOnce(projectDir: string, io: ProgramIo): Promise<Catch
 /** See {@link attemptSync}. */
 export const trySync = (
   projectDir: string,
-  { env, stderr, signal }: SyncIo & Partial<Pick<ProgramIo, 'signal'>>,
+  { env, stderr, signal, askGit }: SyncIo & Partial<Pick<ProgramIo, 'signal'>>,
   timeoutMs?: number,
   isReceiveOnly?: boolean,
-) => attemptSync(projectDir, { env, signal, log: (message) => stderr(`${message}\n`) }, timeoutMs, isReceiveOnly);
+) =>
+  attemptSync(projectDir, { env, signal, askGit, log: (message) => stderr(`${message}\n`) }, timeoutMs, isReceiveOnly);
 
 /** Idle sessions are closed after this time, because they count against the hub's session limit. */
 const IDLE_TIMEOUT_MS = 60_000;

@@ -13,8 +13,8 @@ import { escapeLine } from '../../core/model/entry/untrusted-text';
 import { toCheckoutOptions } from './checkout-options';
 import { createNoticePrinter } from './output';
 
-export const openCommandCheckout = (paths: ProjectPaths, io: ProgramIo, askGit = io.askGit): Promise<Checkout> =>
-  openCheckout(paths, { ...toCheckoutOptions(io, 'ctx'), cwd: io.cwd, askGit }, PERSON_POLICY);
+export const openCommandCheckout = (paths: ProjectPaths, io: ProgramIo): Promise<Checkout> =>
+  openCheckout(paths, { ...toCheckoutOptions(io, 'ctx'), cwd: io.cwd }, PERSON_POLICY);
 
 /** Rules work without a hub, so this reports no problem with the connection. */
 export const openRuleCheckout = (paths: ProjectPaths, io: ProgramIo): Promise<Checkout> =>

@@ -3,6 +3,7 @@
  * advice.
  */
 
+import type { AskGit } from '../../core/base/ask-git';
 import type { ProgramIo } from '../../core/base/program-io';
 import { pluralize } from '../../core/base/units';
 import { findGuidelineSources } from '../../core/client/project/guideline-sources';
@@ -19,8 +20,12 @@ function formatPathList(paths: readonly string[]): string {
 }
 
 /** @returns paragraphs of lines, which aren't sanitized yet */
-export async function listGuidelineAdvice(root: string, projectRules = loadProjectRules(root)): Promise<string[][]> {
-  const { instructionFiles, ruleFolders } = await findGuidelineSources(root);
+export async function listGuidelineAdvice(
+  root: string,
+  projectRules = loadProjectRules(root),
+  askGit?: AskGit,
+): Promise<string[][]> {
+  const { instructionFiles, ruleFolders } = await findGuidelineSources(root, askGit);
   const configuredFolders = projectRules.config.folders.map(({ path }) => path);
   const unusedFolders = ruleFolders.filter(
     (folder) => !configuredFolders.some((path) => `${path}/`.startsWith(`${folder}/`)),
@@ -43,6 +48,7 @@ export async function listGuidelineAdvice(root: string, projectRules = loadProje
   return sections;
 }
 
-export async function printGuidelineAdvice(root: string, io: ProgramIo): Promise<void> {
-  for (const lines of await listGuidelineAdvice(root)) io.stderr(`\n${lines.map(sanitizeLine).join('\n')}\n`);
+export async function printGuidelineAdvice(root: string, io: ProgramIo, askGit = io.askGit): Promise<void> {
+  const sections = await listGuidelineAdvice(root, loadProjectRules(root), askGit);
+  for (const lines of sections) io.stderr(`\n${lines.map(sanitizeLine).join('\n')}\n`);
 }

@@ -3,6 +3,7 @@
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
+import type { AskGit } from '../../core/base/ask-git';
 import { HubError } from '../../core/base/errors';
 import { groupBy } from '../../core/base/group-by';
 import { readContextFile } from '../../core/client/project/context-file';
@@ -150,9 +151,9 @@ async function findRecordFiles(
 }
 
 /** Finds importable files in the project's well-known locations. */
-async function findDefaultFiles(paths: ProjectPaths): Promise<readonly FoundFile[]> {
+async function findDefaultFiles(paths: ProjectPaths, askGit?: AskGit): Promise<readonly FoundFile[]> {
   const { root, files } = paths;
-  const allFiles = await listSearchedFiles(root);
+  const allFiles = await listSearchedFiles(root, askGit);
   const contextFiles = Object.values(files);
   const foundFiles: FoundFile[] = contextFiles.map((file) => ({ file, isNamed: false }));
 
@@ -228,8 +229,13 @@ export async function findImportedFiles(
  * @param requestedPaths files and folders; if empty, well-known locations are searched
  * @throws HubError if a path doesn't exist or a listed file is already in `.context`
  */
-export async function findSourceFiles(paths: ProjectPaths, requestedPaths: readonly string[], cwd: string) {
-  const allFiles = requestedPaths.length === 0 ? [...(await findDefaultFiles(paths))] : [];
+export async function findSourceFiles(
+  paths: ProjectPaths,
+  requestedPaths: readonly string[],
+  cwd: string,
+  askGit?: AskGit,
+) {
+  const allFiles = requestedPaths.length === 0 ? [...(await findDefaultFiles(paths, askGit))] : [];
   for (const name of requestedPaths) allFiles.push(...(await expandPath(path.resolve(cwd, name), paths.root)));
 
   const filesByPath = new Map<string, SourceFile>();

@@ -160,6 +160,7 @@ async function runRegister(
     project,
     subscription: parseSubscriptionFlags(flags),
     signal,
+    askGit: io.askGit,
     onNotice: createNoticePrinter(io),
     log: (message: string) => io.stderr(`${message}\n`),
   };

@@ -19,7 +19,6 @@ import { requireConnection } from '../../../core/client/state/connection-file';
 import { ensureHubFolder, type HubFolder } from '../../../core/client/state/hub-folder';
 import { formatStaleSource } from '../../../core/integrations/import/stale-source';
 import { rethrowFileError } from '../../../core/machine/files/file-errors';
-import { rememberAnswers } from '../../../core/machine/git/answers';
 import { parseIdentifier } from '../../../core/machine/lookup/find-entry';
 import { showProgress } from '../../../core/machine/terminal/process-io';
 import { createPrompter, type InputFlags } from '../../../core/machine/terminal/prompts';
@@ -39,6 +38,7 @@ import { chooseWording, RELEASED_WORDING, WORDING } from '../../../core/model/en
 import { parseRecordReferences } from '../../../core/reading/view/record-reference';
 import { parseKind, parseType } from '../../common/entry-options';
 import { offerToClearFlags } from '../../common/flag-offer';
+import { withGitMemory } from '../../common/git-memory';
 import { trySync } from '../../common/hub-operations';
 import { offerToJoin } from '../../common/join-offer';
 import { sendFromWorktrees } from '../../common/open-checkout';
@@ -121,10 +121,10 @@ export async function runShare(
   if (isOnlyArgument && isRecordName(type))
     return runShare(undefined, undefined, { ...flags, id: type }, commandContext);
 
-  const { io } = commandContext;
+  const io = withGitMemory(commandContext.io);
   checkFlags(type, flags);
   const { id, from: sourceFile, changed, rules, merged } = flags;
-  const checkout = await openCurrentCheckout({ io }, true, rememberAnswers());
+  const checkout = await openCurrentCheckout({ io }, true);
   const context = { checkout, folder: ensureHubFolder(checkout.paths, io.env), flags, io };
 
   const modes = [type, id, sourceFile, changed, rules, merged, flags.type];

@@ -21,7 +21,7 @@ import { ensureHubFolder, type HubFolder } from '../../../core/client/state/hub-
 import { openProjectSession } from '../../../core/client/transport/address-failover';
 import { withSession } from '../../../core/client/transport/hub-session';
 import type { StaleSource } from '../../../core/integrations/import/stale-source';
-import { type AskGit, rememberAnswers } from '../../../core/machine/git/answers';
+import { askAfresh } from '../../../core/machine/git/answers';
 import { findBranchProblem, formatBranchProblem } from '../../../core/machine/git/branch-problems';
 import { getWaitMs } from '../../../core/machine/wait-setting';
 import { getTitle } from '../../../core/model/entry/entry';
@@ -33,6 +33,7 @@ import type { MirrorInfo } from '../../../core/model/protocol/mirror';
 import { formatReadLimits, formatPendingApproval } from '../../../core/model/protocol/read-access';
 import { LEADERLESS_WARNING } from '../../../core/model/sync/sync-state';
 import { toCheckoutOptions } from '../../common/checkout-options';
+import { withGitMemory } from '../../common/git-memory';
 import { trySync } from '../../common/hub-operations';
 import { openCommandCheckout } from '../../common/open-checkout';
 import {
@@ -94,12 +95,11 @@ async function receiveUnlessCurrent(
  * @param isBrief true for `ctx status`, which syncs before it compares entries
  */
 async function collectStatus(
-  { io }: CommandContext,
+  io: ProgramIo,
   { isBrief, isText }: Readonly<Record<'isBrief' | 'isText', boolean>>,
   staleImports: readonly StaleSource[],
-  askGit: AskGit,
 ) {
-  const { env, signal } = io;
+  const { env, signal, askGit = askAfresh } = io;
   const paths = await requireHubProject(io.cwd, env);
   const connection = await requireConnection(paths, env);
   const nameWarning = explainWorktreeName(paths, connection.project);
@@ -137,7 +137,7 @@ async function collectStatus(
     for (const { message } of await fetchWithheldRules({ paths, env, signal })) createNoticePrinter(io)(message);
   }
   const isCurrent = syncResult !== undefined && syncResult.failure === undefined;
-  if (isCurrent) await promoteDrafts(paths, { ...toCheckoutOptions(io, 'ctx'), askGit });
+  if (isCurrent) await promoteDrafts(paths, toCheckoutOptions(io, 'ctx'));
 
   // Read what there is to report. `held` has the entries whose merged text the mirror hasn't published.
   const isMirrored = isOnline ? hub.hello.mirrored === true : connection.mirrored === true;
@@ -152,7 +152,7 @@ async function collectStatus(
     wording: chooseWording(io),
     names: needsNames ? await readVersionNames(folder) : undefined,
     unpublishedCount: Object.keys(held).filter((key) => key.startsWith(`${connection.project}/`)).length,
-    drafts: await (await openCommandCheckout(paths, io, askGit)).listOwnDrafts(),
+    drafts: await (await openCommandCheckout(paths, io)).listOwnDrafts(),
     connection,
     cursor,
     hub,
@@ -381,16 +381,16 @@ function formatSummary(status: ProjectStatus, cloneLines: readonly string[] | un
 }
 
 async function showStatus({ json, brief: isBrief }: JsonFlag & { readonly brief?: boolean }, context: CommandContext) {
-  const printLines = (lines: readonly string[]): void => context.io.stdout(`${lines.join('\n')}\n`);
-  if (isBrief === true) await warnAboutNestedProjects('status', context.io);
-  if (isBrief === true && (await showRecordStatus(json === true, context.io))) return;
+  const io = withGitMemory(context.io);
+  const printLines = (lines: readonly string[]): void => io.stdout(`${lines.join('\n')}\n`);
+  if (isBrief === true) await warnAboutNestedProjects('status', io);
+  if (isBrief === true && (await showRecordStatus(json === true, io))) return;
 
-  const paths = await requireHubProject(context.io.cwd, context.io.env);
-  const staleImports = await findStaleSources(paths, context.io.signal);
-  const cloneLines = isBrief === true && json !== true ? await describeClone(paths, context.io) : undefined;
-  const askGit = rememberAnswers();
+  const paths = await requireHubProject(io.cwd, io.env);
+  const staleImports = await findStaleSources(paths, io.signal);
+  const cloneLines = isBrief === true && json !== true ? await describeClone(paths, io) : undefined;
   const form = { isBrief: isBrief === true, isText: json !== true };
-  const status = await collectStatus(context, form, staleImports, askGit).catch((error: unknown) => {
+  const status = await collectStatus(io, form, staleImports).catch((error: unknown) => {
     for (const line of cloneLines ?? []) printLines([line]);
     // Imports don't need a hub, so report them even if the project isn't connected.
     if (json !== true && staleImports.length > 0) printLines(formatStaleImports(staleImports).slice(1));
@@ -398,13 +398,13 @@ async function showStatus({ json, brief: isBrief }: JsonFlag & { readonly brief?
   });
 
   const displayState = { ...status, states: await omitStaleImports(paths, status.states, staleImports) };
-  if (json === true) context.io.stdout(formatJsonOutput('connection_status', statusToJson(status)));
+  if (json === true) io.stdout(formatJsonOutput('connection_status', statusToJson(status)));
   else if (isBrief === true) printLines(formatSummary(displayState, cloneLines));
   else printLines(formatDetails(displayState));
 
   const hasDraftsWithoutMirror = status.drafts.length > 0 && status.mirror === undefined;
-  const branchProblem = hasDraftsWithoutMirror ? await findBranchProblem(paths.root, askGit) : undefined;
-  if (branchProblem !== undefined) createNoticePrinter(context.io)(formatBranchProblem(branchProblem));
+  const branchProblem = hasDraftsWithoutMirror ? await findBranchProblem(paths.root, io.askGit) : undefined;
+  if (branchProblem !== undefined) createNoticePrinter(io)(formatBranchProblem(branchProblem));
   // A repository that was never connected doesn't depend on the hub that its user happens to run.
   if (status.connection.own_hub === true && cloneLines !== undefined) return;
   context.exit.code = status.hub instanceof HubError ? status.hub.codeInfo.exit : 0;

@@ -13,7 +13,7 @@ import { SyncConnector, type SyncOptions } from './sync-connector';
 const SYNC_TIMEOUT_MS = 60_000;
 const TOTAL_TIMEOUT_FACTOR = 4;
 
-interface CatchUpOptions extends Pick<SyncOptions, 'env' | 'log' | 'isReceiveOnly' | 'onShared'> {
+interface CatchUpOptions extends Pick<SyncOptions, 'env' | 'log' | 'isReceiveOnly' | 'onShared' | 'askGit'> {
   readonly signal: AbortSignal;
   readonly onProgress?: ((snapshot: SyncSnapshot) => void) | undefined;
   /** How long to wait for the closing handshake. */
@@ -93,7 +93,12 @@ export async function catchUp(projectDir: string, options: CatchUpOptions): Prom
  */
 export async function attemptSync(
   projectDir: string,
-  { env, log, signal }: Pick<SyncOptions, 'env' | 'log'> & { readonly signal?: AbortSignal | undefined },
+  {
+    env,
+    log,
+    askGit,
+    signal,
+  }: Pick<SyncOptions, 'env' | 'log' | 'askGit'> & { readonly signal?: AbortSignal | undefined },
   timeoutMs = SYNC_TIMEOUT_MS,
   isReceiveOnly = false,
 ): Promise<{ readonly snapshot?: SyncSnapshot; readonly failure?: string; readonly isTimeout?: boolean }> {
@@ -117,6 +122,7 @@ export async function attemptSync(
       env,
       signal: signal === undefined ? timeoutController.signal : AbortSignal.any([timeoutController.signal, signal]),
       log,
+      askGit,
       onProgress,
       isReceiveOnly,
       closeGraceMs: 0,

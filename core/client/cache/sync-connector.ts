@@ -4,10 +4,12 @@
  */
 
 import fs from 'node:fs';
+import type { AskGit } from '../../base/ask-git';
 import { type ErrorCode, HubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import type { Random } from '../../base/program-io';
 import { asHubError } from '../../machine/files/file-errors';
+import { askAfresh } from '../../machine/git/answers';
 import type { BatchOutcome } from '../../model/sync/outbox-batches';
 import type { SyncSnapshot } from '../../model/sync/sync-state';
 import { BackgroundSender } from '../outbox/background-sender';
@@ -37,6 +39,8 @@ export interface SyncOptions extends CacheListener {
   /** If true, the client only receives entries and never sends queued ones. */
   readonly isReceiveOnly?: boolean | undefined;
   readonly random?: Random | undefined;
+  /** Set by a command that syncs once. A client that keeps on syncing must not remember Git's answers. */
+  readonly askGit?: AskGit | undefined;
 }
 
 interface SessionHooks {
@@ -84,8 +88,8 @@ export class SyncConnector {
     private readonly options: SyncOptions,
     private readonly hooks: SessionHooks = {},
   ) {
-    const { env, log, onShared, projectDir, random = Math.random } = options;
-    this.folder = ensureHubFolder(projectPaths(projectDir), env);
+    const { env, log, onShared, projectDir, random = Math.random, askGit = askAfresh } = options;
+    this.folder = { ...ensureHubFolder(projectPaths(projectDir), env), askGit };
     this.connection = new ActiveConnection(this.folder);
     this.outbox = new Outbox(this.folder, { onNotice: log });
     this.failover = new SyncFailover(random);

@@ -5,13 +5,14 @@
  */
 
 import fs from 'node:fs';
+import type { AskGit } from '../../base/ask-git';
 import { onHubError, type HubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
 import { EntryReader, type CheckoutFacts } from '../../machine/cache-db/entry-reader';
 import { type CacheView, createExportLineLookup } from '../../machine/cache-db/queries';
 import type { Sqlite } from '../../machine/database/sqlite';
 import { type Env, userHome } from '../../machine/files/platform';
-import { askAfresh, type AskGit } from '../../machine/git/answers';
+import { askAfresh } from '../../machine/git/answers';
 import { entryKey, type StoredEntry } from '../../model/entry/entry';
 import { ENTRY_TYPES, mapEntryTypes } from '../../model/entry/entry-types';
 import { getRuleEntryId } from '../../model/entry/rule-id';

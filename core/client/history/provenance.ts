@@ -20,19 +20,22 @@ import { SignedFile } from '../state/signed-file';
 export const VIA_NO_FILE = 'no file';
 
 /** Returns the repository's ID. It is saved, because finding it means walking the whole history. */
-export async function readCachedRepositoryId({ project, dir, signer }: HubFolder): Promise<string | undefined> {
+export async function readCachedRepositoryId({ project, dir, signer, askGit }: HubFolder): Promise<string | undefined> {
   if (findRepositoryRoot(project.root) === undefined) return undefined;
   const file = new SignedFile(path.join(dir, 'repository.jsonl'), signer);
   const [saved] = ((await file.read().catch(onHubError(() => undefined)))?.values ?? []) as { id: string }[];
   if (saved !== undefined) return saved.id;
-  const id = await readRepositoryId(project.root);
+  const id = await readRepositoryId(project.root, askGit);
   if (id !== undefined) await file.replace([{ id }], { isLockHeld: false }).catch(() => undefined);
   return id;
 }
 
 /** Returns the `meta.via` for versions that are shared from this folder's files. */
 export async function describeFileProvenance(folder: HubFolder): Promise<string> {
-  const [repository, filesUrl] = await Promise.all([readCachedRepositoryId(folder), findFilesUrl(folder.project.root)]);
+  const [repository, filesUrl] = await Promise.all([
+    readCachedRepositoryId(folder),
+    findFilesUrl(folder.project.root, folder.askGit),
+  ]);
   return formatFileVia({ repository, filesUrl });
 }
 

@@ -24,6 +24,7 @@
 
 import { HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
+import { rememberAnswers } from '../../machine/git/answers';
 import { findRepositoryRoot } from '../../machine/git/repository';
 import { getSharedContent } from '../../model/context-files/parse';
 import type { LeftOutSections } from '../../model/context-files/section-notes';
@@ -144,6 +145,11 @@ export class Checkout {
   /** Call this after something else has changed the files. */
   reload(): void {
     this.loaded = this.loaded.reload();
+  }
+
+  /** Reloads, and from then on asks Git each question only once. Call this when the user has finished typing. */
+  keepGitAnswers(): void {
+    this.loaded = this.loaded.reload(rememberAnswers());
   }
 
   /**

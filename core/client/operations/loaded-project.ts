@@ -1,9 +1,10 @@
 /** Loads what a change needs to know about a project: each thing once, and only when it is needed. */
 
+import type { AskGit } from '../../base/ask-git';
 import { HubError, onHubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
 import type { Env } from '../../machine/files/platform';
-import { type AskGit, rememberAnswers } from '../../machine/git/answers';
+import { rememberAnswers } from '../../machine/git/answers';
 import { getTitle } from '../../model/entry/entry';
 import { getRuleEntryId, getRuleKey } from '../../model/entry/rule-id';
 import { getSourcePath } from '../../model/fields/parse';
@@ -70,8 +71,9 @@ export class LoadedProject {
     this.askGit = options.askGit ?? rememberAnswers();
   }
 
-  reload(): LoadedProject {
-    return new LoadedProject(this.paths, this.project, this.options, this.earlierVersions);
+  /** @param askGit keeps Git's answers for this and all later snapshots */
+  reload(askGit = this.options.askGit): LoadedProject {
+    return new LoadedProject(this.paths, this.project, { ...this.options, askGit }, this.earlierVersions);
   }
 
   /**
@@ -192,11 +194,15 @@ export class LoadedProject {
 
     const earlierVersions = this.earlierVersions ?? (await this.readVersions());
     const { attemptSync } = await import('../cache/catch-up');
-    const { failure } = await attemptSync(this.paths.root, { env, log, signal }, timeoutMs, true);
-    return {
-      loaded: new LoadedProject(this.paths, this.project, this.options, earlierVersions),
-      isCurrent: failure === undefined,
-    };
+    // The new snapshot loads nothing until it is used, which is after the sync.
+    const loaded = new LoadedProject(this.paths, this.project, this.options, earlierVersions);
+    const { failure } = await attemptSync(
+      this.paths.root,
+      { env, log, signal, askGit: loaded.askGit },
+      timeoutMs,
+      true,
+    );
+    return { loaded, isCurrent: failure === undefined };
   }
 
   /**

@@ -6,6 +6,7 @@
  * draft is merged or accepted.
  */
 
+import type { AskGit } from '../../base/ask-git';
 import { lazy } from '../../base/lazy';
 import { MAX_META_VALUE_BYTES } from '../../base/limits';
 import { shellCommand } from '../../base/shell-quote';
@@ -46,8 +47,8 @@ const DRAFTED_TYPES: readonly EntryType[] = ['decision', 'convention'];
  * Returns a warning if the clone fetches only some branches, which explains a missing default branch. A clone that
  * fetches every branch gets none, because its repository may really have only this one.
  */
-async function describeSingleBranchClone(root: string): Promise<string | undefined> {
-  const remote = await findMainRemote(root);
+async function describeSingleBranchClone(root: string, askGit: AskGit): Promise<string | undefined> {
+  const remote = await askGit(findMainRemote, root);
   const refspecs = remote === undefined ? [] : await listFetchRefspecs(root, remote);
   if (refspecs.length === 0 || refspecs.some((refspec) => refspec.includes('*'))) return undefined;
   const command = shellCommand`git remote set-branches ${remote ?? ''} "*"`;
@@ -86,7 +87,7 @@ async function findDraftBranch({
   const warning = problem && formatBranchProblem(problem);
   // Without the default branch, its name is still enough to tell that this is another one.
   if (defaultBranch === undefined && (await askGit(readBranchSetting, root)) === undefined)
-    return { warning: warning ?? (await describeSingleBranchClone(root)) };
+    return { warning: warning ?? (await describeSingleBranchClone(root, askGit)) };
   return { branch: toDraftName(branch), warning };
 }
 

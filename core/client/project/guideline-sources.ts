@@ -2,6 +2,7 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
+import type { AskGit } from '../../base/ask-git';
 import {
   getAgentRuleFolder,
   isAgentInstructions,
@@ -46,16 +47,16 @@ function omitLinkedCopies(root: string, files: readonly string[]): string[] {
 const isTeamSkill = (file: string): boolean => isProjectSkill(file) && !CTX_SKILL.test(file);
 
 /** Finds the files in which a project has written down its guidelines, with the shallowest first. */
-async function listGuidelineFiles(root: string): Promise<string[]> {
+async function listGuidelineFiles(root: string, askGit?: AskGit): Promise<string[]> {
   const getDepth = (file: string): number => file.split('/').length;
-  const files = (await listSearchedFiles(root))
+  const files = (await listSearchedFiles(root, askGit))
     .filter((file) => isAgentInstructions(file) || isContributorGuide(file) || isTeamSkill(file))
     .sort((a, b) => getDepth(a) - getDepth(b) || compareStrings(a, b));
   return omitLinkedCopies(root, files);
 }
 
-export async function findGuidelineSources(root: string): Promise<GuidelineSources> {
-  const files = await listGuidelineFiles(root);
+export async function findGuidelineSources(root: string, askGit?: AskGit): Promise<GuidelineSources> {
+  const files = await listGuidelineFiles(root, askGit);
   const agentFiles = files.filter(isAgentInstructions);
   const otherFiles = files.filter((file) => !isAgentInstructions(file));
   const ruleFolders = agentFiles.map((file) => getAgentRuleFolder(file)).filter((folder) => folder !== undefined);

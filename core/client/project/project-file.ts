@@ -5,10 +5,12 @@
 
 import path from 'node:path';
 import { stringify } from 'yaml';
+import type { AskGit } from '../../base/ask-git';
 import { HubError, onHubError } from '../../base/errors';
 import { OPTION_KEYS, updateSettings } from '../../documents/records/settings';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { readRegularFile } from '../../machine/files/regular-file';
+import { askAfresh } from '../../machine/git/answers';
 import { isFileCommitted } from '../../machine/git/committed-files';
 import { listMainRemoteUrls } from '../../machine/git/default-branch';
 import { readFolderPrefix } from '../../machine/git/file-history';
@@ -48,10 +50,11 @@ function toOrigin(url: string): string | undefined {
 export async function readProjectLocation(
   { root }: ProjectPaths,
   record: ProjectRecord | undefined,
+  askGit: AskGit = askAfresh,
 ): Promise<ProjectLocation> {
-  const urls = await listMainRemoteUrls(root);
+  const urls = await listMainRemoteUrls(root, askGit);
   const url = urls.find((candidate) => isSameRepository(record?.origin ?? '', candidate)) ?? urls[0] ?? '';
-  const prefix = await readFolderPrefix(root).catch(() => '');
+  const prefix = await askGit(readFolderPrefix, root).catch(() => '');
   const folder = prefix.replace(/\/$/, '');
   return {
     origin: toOrigin(url),

@@ -2,7 +2,9 @@
 
 import fsp from 'node:fs/promises';
 import path from 'node:path';
+import type { AskGit } from '../../base/ask-git';
 import { getErrno, toFileError } from '../../machine/files/file-errors';
+import { askAfresh } from '../../machine/git/answers';
 import { listGitFiles } from '../../machine/git/file-history';
 import { compareStrings } from '../../model/context-files/fields';
 
@@ -37,5 +39,5 @@ export const searchFolder = (folder: string): Promise<string[]> =>
   listFilesRecursively(folder, SKIPPED_FOLDER, MAX_DEPTH);
 
 /** Lists the project's files, except for the ones that Git ignores. */
-export const listSearchedFiles = async (root: string): Promise<readonly string[]> =>
-  (await listGitFiles(root)) ?? (await searchFolder(root));
+export const listSearchedFiles = async (root: string, askGit: AskGit = askAfresh): Promise<readonly string[]> =>
+  (await askGit(listGitFiles, root)) ?? (await searchFolder(root));

@@ -5,6 +5,7 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
+import type { AskGit } from '../../base/ask-git';
 import { HubError, onHubError } from '../../base/errors';
 import type { Env } from '../../machine/files/platform';
 import { PROJECT_FILE } from '../../machine/git/project-settings';
@@ -43,6 +44,7 @@ export class ProjectChoiceError extends HubError {
 interface ChoiceRequest {
   readonly paths: ProjectPaths;
   readonly env: Env;
+  readonly askGit?: AskGit;
   /** The name that the user gave. */
   readonly requestedName: string | undefined;
   /** The name under which this folder is already connected. */
@@ -93,11 +95,11 @@ const describeSecondProject = (name: string, formerName: string): string =>
 /** Uses the name that the user gave, and decides whether to record it and what to warn about. */
 async function chooseRequestedName(
   name: string,
-  { paths, connectedName, findUse }: ChoiceRequest,
+  { paths, connectedName, findUse, askGit }: ChoiceRequest,
 ): Promise<ProjectChoice> {
   // An invalid file is replaced.
   const record = await readProjectFile(paths).catch(onHubError(() => undefined, 'config'));
-  const location = await readProjectLocation(paths, record);
+  const location = await readProjectLocation(paths, record, askGit);
   const matchesLocation = record !== undefined && describeMismatch(record, location, record.name) === undefined;
   const currentName = connectedName ?? (matchesLocation ? record.name : undefined);
   const previousName = currentName ?? record?.name;
@@ -198,7 +200,7 @@ export async function chooseProject(request: ChoiceRequest): Promise<ProjectChoi
   if (movedConnection !== undefined) return { name: movedConnection.project };
 
   const record = await readProjectFile(paths);
-  const location = await readProjectLocation(paths, record);
+  const location = await readProjectLocation(paths, record, request.askGit);
   if (record === undefined) return chooseFolderName(request, location);
   return confirmRecordedName(record, request, location, previousFolder?.realRoot);
 }

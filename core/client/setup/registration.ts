@@ -5,10 +5,12 @@
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
+import type { AskGit } from '../../base/ask-git';
 import { HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { pluralize } from '../../base/units';
 import type { Env } from '../../machine/files/platform';
+import { rememberAnswers } from '../../machine/git/answers';
 import { readRepositoryId } from '../../machine/git/file-history';
 import { PROJECT_FILE } from '../../machine/git/project-settings';
 import { toUserAndMachine } from '../../model/entry/entry';
@@ -50,6 +52,7 @@ interface RegistrationOptions {
   /** Changes to the subscription. Setting a field to `undefined` removes that filter. */
   readonly subscription?: Subscription;
   readonly signal?: AbortSignal | undefined;
+  readonly askGit?: AskGit | undefined;
 }
 
 /** A registration that uses the admin token, which is never stored. Addresses must be normalized. */
@@ -188,7 +191,7 @@ interface TokenRequest {
 async function saveRegistration(
   paths: ProjectPaths,
   env: Env,
-  { project: requestedName, subscription, signal, onNotice, log }: RegistrationOptions,
+  { project: requestedName, subscription, signal, onNotice, log, askGit = rememberAnswers() }: RegistrationOptions,
   issueToken: (request: TokenRequest) => Promise<IssuedToken>,
 ): Promise<RegistrationResult> {
   const previousConnection = await readPreviousConnection(paths, env);
@@ -198,7 +201,7 @@ async function saveRegistration(
   else await writeConnection(paths, env, previousConnection);
 
   const notify = (message: string | undefined): void => (message === undefined ? undefined : onNotice?.(message));
-  const repository = await readRepositoryId(paths.root);
+  const repository = await readRepositoryId(paths.root, askGit);
   const choose = async (session: HubSession, findUse: FindProjectUse): Promise<ProjectChoice> => {
     const listMirroredNames = async (): Promise<readonly string[]> => {
       if (repository === undefined) return [];
@@ -208,6 +211,7 @@ async function saveRegistration(
     const choice = await chooseProject({
       paths,
       env,
+      askGit,
       requestedName,
       connectedName: previousConnection?.project,
       findUse,

@@ -6,10 +6,11 @@
  * A `chain` is the list of one entry's shared versions, oldest first. An "own" version is one that this folder shared.
  */
 
+import type { AskGit } from '../../base/ask-git';
 import { onHubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
 import { sha256Hex } from '../../machine/files/sha256';
-import { type AskGit, rememberAnswers } from '../../machine/git/answers';
+import { rememberAnswers } from '../../machine/git/answers';
 import { readCurrentBranch } from '../../machine/git/default-branch';
 import { listStashCommits } from '../../machine/git/revisions';
 import { removeFormatting } from '../../model/context-files/formatting';

@@ -48,10 +48,7 @@ export function buildHubFolder(project: ProjectPaths, env: Env, key: Uint8Array,
     realRoot,
     signer,
     dir,
-    /**
-     * Runs Git queries. A command replaces this with a version that caches the answers. A sync client doesn't, because
-     * it keeps its folder for days.
-     */
+    /** Runs Git queries. A command replaces this with a version that remembers the answers. */
     askGit: askAfresh,
     connection: createSignedFile(CONNECTION_FILE),
     /** See `worktree-link.ts`. */

@@ -21,5 +21,3 @@ export function rememberAnswers(askOthers: AskGit = askAfresh): AskGit {
     return answer as ReturnType<typeof question>;
   };
 }
-
-export type { AskGit };

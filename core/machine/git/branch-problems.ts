@@ -1,8 +1,9 @@
 /** Explains why ctx may be waiting for a merge into the wrong branch. Only the remote could tell for sure. */
 
+import type { AskGit } from '../../base/ask-git';
 import { shellCommand } from '../../base/shell-quote';
 import { toSingleLine } from '../../model/entry/untrusted-text';
-import { type AskGit, rememberAnswers } from './answers';
+import { rememberAnswers } from './answers';
 import { type DefaultBranch, findDefaultBranch, listFetchedBranches, readCurrentBranch } from './default-branch';
 import { findGitFailure } from './git-failure';
 import { PROJECT_FILE, readBranchSetting, readSavedBranchSetting } from './project-settings';

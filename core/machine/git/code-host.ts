@@ -2,6 +2,7 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
+import type { AskGit } from '../../base/ask-git';
 import { toRelativePath } from '../files/relative-path';
 import { findDefaultBranch, readMainRemoteUrl } from './default-branch';
 import { parseRemoteUrl, toWebHostname } from './remote-url';
@@ -74,13 +75,13 @@ export async function buildFilesUrl({
 }
 
 /** Like {@link buildFilesUrl}, for a checkout's folder on the default branch. */
-export async function findFilesUrl(folder: string): Promise<string | undefined> {
+export async function findFilesUrl(folder: string, askGit?: AskGit): Promise<string | undefined> {
   const repositoryRoot = findRepositoryRoot(folder);
   if (repositoryRoot === undefined) return undefined;
   return buildFilesUrl({
-    remoteUrl: (await readMainRemoteUrl(repositoryRoot)) ?? '',
+    remoteUrl: (await readMainRemoteUrl(repositoryRoot, askGit)) ?? '',
     folder: toRelativePath(repositoryRoot, folder),
     hasPath: toPathTest(repositoryRoot),
-    findBranch: async (acceptsHead) => (acceptsHead ? 'HEAD' : (await findDefaultBranch(repositoryRoot))?.name),
+    findBranch: async (acceptsHead) => (acceptsHead ? 'HEAD' : (await findDefaultBranch(repositoryRoot, askGit))?.name),
   });
 }

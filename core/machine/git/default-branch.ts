@@ -2,7 +2,8 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { askAfresh, type AskGit } from './answers';
+import type { AskGit } from '../../base/ask-git';
+import { askAfresh } from './answers';
 import { findGitFailure } from './git-failure';
 import { isOtherProject, readBranchSetting, readSavedBranchSetting } from './project-settings';
 import { PLAIN_LOG } from './query';
@@ -38,8 +39,8 @@ export const findMainRemote = async (cwd: string): Promise<string | undefined> =
  * Lists the main remote's addresses, starting with the one that teammates know. `url.<base>.insteadOf` can expand an
  * abbreviation such as `gh:acme/shop`, but it can also replace a complete address with that of one user's mirror.
  */
-export async function listMainRemoteUrls(cwd: string): Promise<readonly string[]> {
-  const remote = await findMainRemote(cwd);
+export async function listMainRemoteUrls(cwd: string, askGit: AskGit = askAfresh): Promise<readonly string[]> {
+  const remote = await askGit(findMainRemote, cwd);
   if (remote === undefined) return [];
   const [writtenUrls, rewritten] = await Promise.all([
     readGitLines(cwd, ['config', '--get-all', `remote.${remote}.url`]),
@@ -49,7 +50,8 @@ export async function listMainRemoteUrls(cwd: string): Promise<readonly string[]
   return parseRemoteUrl(written)?.hostname.includes('.') === true ? [written, ...rewritten] : rewritten;
 }
 
-export const readMainRemoteUrl = async (cwd: string): Promise<string | undefined> => (await listMainRemoteUrls(cwd))[0];
+export const readMainRemoteUrl = async (cwd: string, askGit?: AskGit): Promise<string | undefined> =>
+  (await listMainRemoteUrls(cwd, askGit))[0];
 
 async function readRemoteUrls(cwd: string): Promise<ReadonlyMap<string, string>> {
   const lines = (await readGitLines(cwd, ['remote', '--verbose'])).filter((line) => !line.endsWith(' (push)'));

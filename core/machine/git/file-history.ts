@@ -1,8 +1,10 @@
 /** Reads a project's Git history: its files, when they were added or removed, and the repository's identity. */
 
 import path from 'node:path';
+import type { AskGit } from '../../base/ask-git';
 import { type MissingFile, FileHistory } from '../../reading/review/missing-files';
 import { sha256Hex } from '../files/sha256';
+import { askAfresh } from './answers';
 import { isShallowClone } from './process';
 import { queryGit, PLAIN_LOG } from './query';
 import { tryGit } from './stream';
@@ -179,9 +181,16 @@ export async function listFileVersions(
 }
 
 /** Lists the IDs that a repository has had, one for each root commit. A shallow clone has none. */
-export async function listRepositoryIds(root: string, folderPrefix?: string): Promise<readonly string[]> {
+export async function listRepositoryIds(
+  root: string,
+  folderPrefix?: string,
+  askGit: AskGit = askAfresh,
+): Promise<readonly string[]> {
   try {
-    const [isShallow, prefix] = await Promise.all([hasShallowHistory(root), folderPrefix ?? readFolderPrefix(root)]);
+    const [isShallow, prefix] = await Promise.all([
+      askGit(hasShallowHistory, root),
+      folderPrefix ?? askGit(readFolderPrefix, root),
+    ]);
     if (isShallow) return [];
     const rootCommits = (await queryGit(root, ['rev-list', '--max-parents=0', 'HEAD'])).trim().split('\n');
     return rootCommits.map((commit) => sha256Hex(`${commit} ${prefix}`).slice(0, 16));
@@ -194,8 +203,8 @@ export async function listRepositoryIds(root: string, folderPrefix?: string): Pr
  * Returns an ID that is the same in every clone, so that the hub can detect when two different repositories use the
  * same project name.
  */
-export const readRepositoryId = async (root: string, folderPrefix?: string): Promise<string | undefined> =>
-  (await listRepositoryIds(root, folderPrefix)).at(-1);
+export const readRepositoryId = async (root: string, askGit?: AskGit): Promise<string | undefined> =>
+  (await listRepositoryIds(root, undefined, askGit)).at(-1);
 
 /** Returns a commit's time in epoch milliseconds, or NaN if Git fails. */
 export const readCommitTime = async (cwd: string, commit: string): Promise<number> =>

@@ -5,9 +5,9 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { findGitOnPath } from '../../../../core/machine/git/process';
 import { useDraftTeam } from '../../../support/draft-team';
-import { commit, git } from '../../../support/git';
+import { clone, commit, git } from '../../../support/git';
 import { CTX, run, tempDir } from '../../../support/processes';
-import { type CliProject, succeeded } from '../../../support/projects';
+import { type CliProject, connect, newProject, succeeded } from '../../../support/projects';
 import { output } from '../../../support/two-clones';
 
 /** Starts a process, because ctx looks for Git in its own environment. */
@@ -76,6 +76,36 @@ describe('the questions that ctx asks Git (needs Git and a POSIX shell)', () => 
     await output(ada, 'add', 'task', 'Rotate the key', '--share');
     commit(ada);
     assert.deepEqual(await listRepeatedQuestions(ada, 'task', 'done', 'Rotate'), []);
+  });
+
+  it('are not repeated by connecting a new clone, or by its first share', async () => {
+    const { ada, bob } = await team.setUp();
+    await output(ada, ...addDecision('Not pushed yet'));
+    const { address, adminTokenFile } = team.hub;
+    const register = ['connection', 'register', address, '--token-file', adminTokenFile, '--project', team.project];
+    assert.deepEqual(await listRepeatedQuestions(clone(bob), ...register), []);
+    assert.deepEqual(await listRepeatedQuestions(bob, ...addDecision('Use a queue')), []);
+  });
+
+  it('are not repeated before the first commit, or by an import', async () => {
+    const project = await newProject('blank');
+    git(project, 'init', '-q');
+    await connect(project, team.hub);
+    await output(project, 'add', 'learning', 'Retries pile up', '-m', 'We saw it twice.');
+    await output(project, 'list');
+    assert.deepEqual(await listRepeatedQuestions(project, ...addDecision('Use a queue')), []);
+    assert.deepEqual(await listRepeatedQuestions(project, 'import'), []);
+  });
+
+  it('are not repeated by an edit, except that the editor may have changed the branch', async () => {
+    const { ada, id } = await team.setUp();
+    const editor = path.join(tempDir(), 'append');
+    // Only the questions that follow the editor stay in the log.
+    const script = '#!/bin/sh\necho More. >> "$1"\ngit switch -qc idea\n: > "$CTX_GIT.log"\n';
+    fs.writeFileSync(editor, script, { mode: 0o755 });
+    const withEditor = { ...ada, env: { ...ada.env, VISUAL: editor } };
+    assert.deepEqual(await listRepeatedQuestions(withEditor, 'edit', id, '--share'), []);
+    assert.match(await output(team.reader, 'list', '--project', team.project), /\[draft edit\]/);
   });
 
   it('are asked again by the next command of the same process', async () => {
