@@ -20,23 +20,24 @@ export interface Shares {
 
 export const NO_SHARES: Shares = { pending: 0, states: {}, fileIds: new Map() };
 
-function toSavedShare({ type, state, content = '', versions, newerVersion, rejection }: ProjectItem): SavedShare {
+function describeVersions(versions: ProjectItem['versions']): Pick<SavedShare, 'newest' | 'number'> {
   const newest = versions.at(-1);
+  if (newest === undefined) return {};
+  const { id, sequence, entry } = newest;
+  return {
+    newest: { id, sequence, sentAt: entry?.timestamp, draft: entry?.meta?.draft },
+    number: getFirstNumber(versions),
+  };
+}
+
+function toSavedShare({ type, state, content = '', versions, newerVersion, rejection }: ProjectItem): SavedShare {
   const { content: _content, ...version } = newerVersion ?? { id: '' };
   return {
     type,
     state,
     sha256: sha256Hex(content),
-    ...(newest && {
-      newest: {
-        id: newest.id,
-        sequence: newest.sequence,
-        sentAt: newest.entry?.timestamp,
-        draft: newest.entry?.meta?.draft,
-      },
-      number: getFirstNumber(versions),
-      label: describeRecord({ type, content })?.label,
-    }),
+    ...describeVersions(versions),
+    label: versions.length === 0 ? undefined : describeRecord({ type, content })?.label,
     newerVersion: newerVersion && version,
     rejection,
   };
@@ -52,9 +53,13 @@ export const toSavedShares = (items: readonly ProjectItem[]): SavedShares =>
 export async function readShares(folder: HubFolder): Promise<Shares> {
   const { project: paths, env } = folder;
   const catalog = new Catalog({ paths, env, project: await readProjectName(paths, env, () => undefined) });
-  const items = await catalog.listShareStates();
-  const fileIds = items
-    .filter(({ content }) => content !== undefined)
-    .flatMap((item) => [item, ...item.versions].map(({ id }) => [id, item.id] as const));
-  return { pending: await viewOutbox(folder).count(), states: toSavedShares(items), fileIds: new Map(fileIds) };
+  const { settledEntries, items } = await catalog.listShareStates();
+
+  const states = { ...toSavedShares(items) };
+  for (const { id, type, sha256, label, versions } of settledEntries)
+    states[id] = { type, state: 'shared', sha256, label, ...describeVersions(versions) };
+
+  const fileItems = [...settledEntries, ...items.filter(({ content }) => content !== undefined)];
+  const fileIds = fileItems.flatMap((item) => [item, ...item.versions].map(({ id }) => [id, item.id] as const));
+  return { pending: await viewOutbox(folder).count(), states, fileIds: new Map(fileIds) };
 }

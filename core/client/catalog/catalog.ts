@@ -50,11 +50,11 @@ import {
 import { createProjectCache } from '../cache/project-cache';
 import type { ProgressListener } from '../guides/indexed-guide';
 import { toFileEntry } from '../local-index/indexed-entry';
-import { readVersions } from '../outbox/entry-versions';
+import type { VersionIndex } from '../outbox/entry-versions';
 import type { ProjectPaths } from '../project/project-directory';
 import { findStaleCopies } from '../project/stale-copies';
-import { readEntryStates } from '../share-states/entry-states';
-import type { ProjectItem } from '../share-states/project-item';
+import { readShareStates, type ShareStates } from '../share-states/indexed-states';
+import { readIndexedVersions } from '../share-states/unsettled-states';
 import type { Connection } from '../state/connection-file';
 import { findHubFolder } from '../state/hub-folder';
 import { type AnswerOptions, answerQuery } from './answer-query';
@@ -363,13 +363,17 @@ export class Catalog {
   }
 
   /** Lists how each entry in the files, and each that is missing from them, relates to its shared versions. */
-  async listShareStates(): Promise<readonly ProjectItem[]> {
+  async listShareStates(): Promise<ShareStates> {
     const folder = findHubFolder(this.paths, this.options.env);
-    const { project } = this;
-    if (folder === undefined) return [];
-    const entries = await this.listFiles();
-    const versions = await readVersions(folder);
-    return readEntryStates({ folder, project, versions, entries, types: ENTRY_TYPES });
+    if (folder === undefined) return { settledEntries: [], items: [] };
+    const { entries } = await this.source.loadIndex();
+    return readShareStates(folder, this.project, sortInFileOrder(entries, this.paths));
+  }
+
+  /** Reads the project's shared and queued versions. Those of an entry that is shared as it is may lack their text. */
+  async readIndexedVersions(): Promise<VersionIndex> {
+    const folder = findHubFolder(this.paths, this.options.env);
+    return folder === undefined ? new Map() : readIndexedVersions(folder, this.project, this.source.loadIndex());
   }
 
   /*

@@ -293,7 +293,7 @@ export async function readBranchIds(
   if (cached?.key === cacheKey) return cached.ids && new Set(cached.ids);
 
   const patchesByType = await Promise.all(
-    ENTRY_TYPES.map((type) => readPatches(root, getEntryPaths(paths, type))),
+    ENTRY_TYPES.map((type) => readPatches(root, head, getEntryPaths(paths, type))),
   ).catch(onHubError(() => undefined));
   for (const [typeIndex, type] of ENTRY_TYPES.entries()) {
     for (const id of listIdsInPatches(patchesByType?.[typeIndex] ?? '', type, projectNames)) ids.add(id);

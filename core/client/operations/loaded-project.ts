@@ -10,7 +10,7 @@ import { getRuleEntryId, getRuleKey } from '../../model/entry/rule-id';
 import { getSourcePath } from '../../model/fields/parse';
 import type { EntryReference } from '../../model/lifecycle/references';
 import { Catalog } from '../catalog/catalog';
-import { readVersions, type VersionIndex } from '../outbox/entry-versions';
+import { assertVersionsReadable, readVersions, type VersionIndex } from '../outbox/entry-versions';
 import { listUnseenIds } from '../outbox/unseen-versions';
 import { getTextForms } from '../project/legacy-text';
 import { type LocalEntry, readLocalEntries } from '../project/local-entries';
@@ -20,7 +20,6 @@ import { findLeftOutText } from '../share-states/left-out-text';
 import type { ItemFacts, ProjectItem } from '../share-states/project-item';
 import { addRuleStates, type ProjectStates, readProjectEntryStates } from '../share-states/project-states';
 import { SharedTexts } from '../share-states/shared-texts';
-import { readIndexedVersions } from '../share-states/unsettled-states';
 import { VersionHistory } from '../share-states/version-base';
 import { isMirrored, readConnection } from '../state/connection-file';
 import { ensureHubFolder, findHubFolder, type HubFolder } from '../state/hub-folder';
@@ -99,10 +98,7 @@ export class LoadedProject {
   });
 
   /** Like {@link readVersions}, but the versions may lack their text. It is faster if the local index is up to date. */
-  readonly readIndexedVersions = lazy((): Promise<VersionIndex> => {
-    const folder = findHubFolder(this.paths, this.options.env);
-    return folder === undefined ? Promise.resolve(new Map()) : readIndexedVersions(folder, this.project);
-  });
+  readonly readIndexedVersions = lazy(() => this.getCatalog().readIndexedVersions());
 
   readonly readUnseenIds = lazy(async () => listUnseenIds((await this.readVersions()).values()));
 
@@ -133,17 +129,23 @@ export class LoadedProject {
     }),
   );
 
+  /** Reads the decision records. Unlike {@link readRecords}, it doesn't look for their shared versions. */
+  readonly readRecordCollection = lazy(async () => {
+    const { env, onNotice } = this.options;
+    const folder = findHubFolder(this.paths, env);
+    // A damaged outbox must not block a local write. Sharing reads the versions itself, and fails then.
+    if (folder !== undefined)
+      await assertVersionsReadable(folder).catch(onHubError(({ message }) => onNotice?.(message)));
+
+    const { loadRecords } = await import('../records/load-records');
+    return loadRecords(this.paths, env, this.readIndexedVersions);
+  });
+
   readonly readRecords = lazy(async () => {
     const { RecordItems } = await import('../share-states/record-items');
-    // A damaged outbox must not block a local write. Sharing reads the versions itself, and fails then.
-    const tryReadingVersions = (): Promise<VersionIndex> =>
-      this.readVersions().catch(
-        onHubError(({ message }): VersionIndex => {
-          this.options.onNotice?.(message);
-          return new Map();
-        }),
-      );
-    return RecordItems.load(this.paths, this.options.env, tryReadingVersions);
+    const collection = await this.readRecordCollection();
+    const tryReadingVersions = () => this.readVersions().catch(onHubError((): VersionIndex => new Map()));
+    return RecordItems.load(this.paths, this.options.env, tryReadingVersions, collection);
   });
 
   readonly readRuleStates = lazy(() => addRuleStates(this.getFolder(), NO_STATES));

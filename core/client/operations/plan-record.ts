@@ -56,7 +56,7 @@ async function buildFile(
 ): Promise<{ readonly edit: RecordEdit; readonly neighbors: readonly DecisionRecord[] }> {
   const { root } = loaded.paths;
   const now = new Date();
-  const { collection } = await loaded.readRecords();
+  const collection = await loaded.readRecordCollection();
   const records = collection.records.filter(({ key }) => key === '');
   const targetFiles = targets.map((target) => target.path).filter((file) => file !== undefined);
   const series = chooseSeries(records, folder, targetFiles);

@@ -4,6 +4,7 @@
  */
 
 import path from 'node:path';
+import type { AskGit } from '../../base/ask-git';
 import { getLineNumberAt } from '../../base/blocks';
 import { HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
@@ -11,6 +12,7 @@ import { formatSeconds } from '../../base/program-io';
 import { raceAbort, withTimeout } from '../../machine/deadline';
 import { asHubError } from '../../machine/files/file-errors';
 import type { Env } from '../../machine/files/platform';
+import { askAfresh } from '../../machine/git/answers';
 import { localAddress } from '../../machine/local-hub/control-client';
 import { defaultDataDir } from '../../machine/local-hub/default-data-dir';
 import { readHubFile } from '../../machine/local-hub/hub-file';
@@ -59,6 +61,7 @@ export type ShareOutcome =
 
 interface ShareOptions {
   readonly env: Env;
+  readonly askGit?: AskGit | undefined;
   /** The program that wrote the entries, which is recorded with them. */
   readonly tool?: 'ctx' | 'mcp' | 'vscode' | undefined;
   /** The total timeout for locking, connecting and waiting for the hub's response. Defaults to 5 seconds. */
@@ -115,8 +118,8 @@ export async function queueAndSend(
   entries: readonly PublishedEntry[],
   options: ShareOptions,
 ): Promise<ShareResult> {
-  const { env, onNotice } = options;
-  const folder = ensureHubFolder(projectPaths(projectDir), env);
+  const { env, onNotice, askGit = askAfresh } = options;
+  const folder = { ...ensureHubFolder(projectPaths(projectDir), env), askGit };
   const outbox = new Outbox(folder, { onNotice });
 
   let versions = await addProvenance(folder, entries, options);

@@ -70,7 +70,7 @@ export function readRecordText(root: string, file: string): string {
 /** Returns the working tree as it would be after the edits. */
 export async function openTree(loaded: LoadedProject, edits: readonly RecordEdit[]): Promise<FileTree> {
   const { root } = loaded.paths;
-  const { records } = (await loaded.readRecords()).collection;
+  const { records } = await loaded.readRecordCollection();
   const documents = await listDocuments(loaded.paths, loaded.options.env);
   const hasPath = createPathTest(root, documents);
   const edited = new Map(edits.map((edit) => [edit.path, Buffer.from(edit.text)]));

@@ -20,6 +20,7 @@ import { toRelativePath } from '../../machine/files/relative-path';
 import { PROJECT_FILE } from '../../machine/git/project-settings';
 import { formatLocalDay } from '../../model/context-files/entry-input';
 import { RECORD_EXTENSION } from '../../model/entry/record-source';
+import type { EntryReference } from '../../model/lifecycle/references';
 import { getScopeDepth, keepBest } from '../../reading/view/record-reference';
 import { createHubDir } from '../project/hub-directory';
 import { CONTEXT_DIR, type ProjectPaths } from '../project/project-directory';
@@ -145,7 +146,7 @@ function takesAcceptedRecords(folder: string): boolean {
 
 /** Lists the folders that take new records, including one that has only a setting or a template so far. */
 async function listFolders(loaded: LoadedProject): Promise<readonly string[]> {
-  const { folders, records, skipped } = (await loaded.readRecords()).collection;
+  const { folders, records, skipped } = await loaded.readRecordCollection();
   const recordFiles = records.filter(isWholeFile).map((record) => record.path);
   const usedFolders = folders
     .map((folder) => folder || '.')
@@ -162,6 +163,14 @@ async function listFolders(loaded: LoadedProject): Promise<readonly string[]> {
   return currentFolders.length > 0 ? currentFolders : usedFolders;
 }
 
+/** Lists the files of this project's records that a new decision replaces. */
+async function listReplacedFiles(loaded: LoadedProject, replaces: readonly EntryReference[]): Promise<string[]> {
+  const ownReferences = replaces.filter(({ origin }) => origin === undefined);
+  if (ownReferences.length === 0) return [];
+  const items = await loaded.readRecords();
+  return ownReferences.map(({ id }) => items.find(id)?.path).filter((file) => file !== undefined);
+}
+
 /**
  * Finds where a new decision goes. The `decisions` setting wins, except that a replacement goes next to the records
  * that it replaces. Without it, the ADR folders nearest to the user's files are offered.
@@ -172,7 +181,6 @@ export async function findDecisionPlace(
 ): Promise<DecisionPlace> {
   const { root, contextDir } = loaded.paths;
   const setting = await readDecisionsSetting(loaded);
-  const items = await loaded.readRecords();
   const folders = await listFolders(loaded);
   const namedFolder = setting === undefined || isInFolder(setting, CONTEXT_DIR) ? undefined : setting;
 
@@ -181,17 +189,13 @@ export async function findDecisionPlace(
   else if (setting !== undefined || folders.length === 0) usual = 'context';
   else usual = fs.existsSync(contextDir) ? 'undecided' : 'adr';
 
-  // The files of this project's records that the new decision replaces.
-  const predecessors = replaces
-    .filter(({ origin }) => origin === undefined)
-    .map(({ id }) => items.find(id)?.path)
-    .filter((file) => file !== undefined);
+  const predecessors = await listReplacedFiles(loaded, replaces);
   if (namedFolder !== undefined && predecessors.length === 0) return { usual, folders: [namedFolder] };
   if (folders.length === 0) return { usual, folders: [namedFolder ?? DEFAULT_FOLDER] };
 
   // Offer the folders nearest to the replaced records, or else to where the user works and what the decision is about.
   const files = predecessors.length > 0 ? predecessors : [toRelativePath(root, near ?? root), ...about];
-  const records = items.collection.records.filter(isWholeFile);
+  const records = (await loaded.readRecordCollection()).records.filter(isWholeFile);
   const recordFiles = records.map((record) => record.path);
   const topics = selectNearest(folders, files).flatMap((folder) => selectTopics(folder, records, files));
   return { usual, folders: topics.map((topic) => getAcceptedFolder(topic, recordFiles)) };

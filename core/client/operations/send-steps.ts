@@ -173,6 +173,7 @@ async function shareVersions(
     supersedes === undefined ? !earlierVersions.has(id) : isMergeTool(meta?.tool);
   return queueAndSend(loaded.paths.root, versions, {
     ...loaded.options,
+    askGit: loaded.askGit,
     // Without a tool, resent versions keep the `meta` that they have.
     tool: isResend ? undefined : loaded.options.tool,
     timeoutMs: options.timeoutMs,

@@ -1,5 +1,6 @@
 /** Tracks the shared and queued versions of a project's entries and rules. */
 
+import { readRegularFile } from '../../machine/files/regular-file';
 import { sha256Hex } from '../../machine/files/sha256';
 import { isRevisionId } from '../../model/context-files/model';
 import { isAdoptionEntry } from '../../model/entry/adoption-id';
@@ -36,6 +37,12 @@ export function buildVersionIndex(shared: readonly SharedRecord[], queued: reado
 export async function readVersions(folder: HubFolder): Promise<VersionIndex> {
   const ledger = await readLedger(folder);
   return buildVersionIndex([...ledger.values()], await readQueuedVersions(folder));
+}
+
+/** @throws HubError if {@link readVersions} would. This is faster, because it verifies no line of the ledger. */
+export async function assertVersionsReadable(folder: HubFolder): Promise<void> {
+  await readRegularFile(folder.ledger.file);
+  await readQueuedVersions(folder);
 }
 
 type VersionLink = Pick<EntryVersion, 'id' | 'supersedes'>;

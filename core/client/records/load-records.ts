@@ -11,7 +11,7 @@ import { sha256Hex } from '../../machine/files/sha256';
 import type { ProjectPaths } from '../project/project-directory';
 import { IndexPart } from '../state/index-folder';
 import { listDocuments, createPathTest, type DocumentList } from './list-documents';
-import type { TreeReading, TreeSummary } from './read-tree';
+import type { TreeReading, TreeSummary, VersionReader } from './read-tree';
 import { readHistoryHead } from './record-history';
 import { digestProjectFile, refreshStamps } from './watched-paths';
 
@@ -41,11 +41,14 @@ async function findValidSummary(
   return saved;
 }
 
-/** Finds out whether anything has changed since the records were last read, and reads them only if so. */
-export async function checkRecords(paths: ProjectPaths, env: Env): Promise<RecordSet> {
+/**
+ * Finds out whether anything has changed since the records were last read, and reads them only if so.
+ * @param versionReader a faster way to find the retracted records, which ctx must not cache
+ */
+export async function checkRecords(paths: ProjectPaths, env: Env, versionReader?: VersionReader): Promise<RecordSet> {
   const documents = await listDocuments(paths, env);
   // The parsers are slow to load.
-  const read = lazy(async () => (await import('./read-tree')).readTree(paths, env, documents));
+  const read = lazy(async () => (await import('./read-tree')).readTree(paths, env, documents, versionReader));
 
   if (!documents.mayHaveRecords)
     return {
@@ -67,5 +70,8 @@ export async function checkRecords(paths: ProjectPaths, env: Env): Promise<Recor
 }
 
 /** Parses only the files that have changed since the last call, in any process. */
-export const loadRecords = async (paths: ProjectPaths, env: Env): Promise<RecordCollection> =>
-  (await (await checkRecords(paths, env)).read()).collection;
+export const loadRecords = async (
+  paths: ProjectPaths,
+  env: Env,
+  versionReader?: VersionReader,
+): Promise<RecordCollection> => (await (await checkRecords(paths, env, versionReader)).read()).collection;

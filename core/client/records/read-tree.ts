@@ -12,10 +12,10 @@ import { readRecords } from '../../documents/records/read-records';
 import type { FileTree, RecordCollection, RecordFiles, RecordNote } from '../../documents/records/record';
 import type { Env } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
-import { readVersions } from '../outbox/entry-versions';
+import { readVersions, type VersionIndex } from '../outbox/entry-versions';
 import { wasRetracted } from '../outbox/share-ledger';
 import type { ProjectPaths } from '../project/project-directory';
-import { findHubFolder } from '../state/hub-folder';
+import { findHubFolder, type HubFolder } from '../state/hub-folder';
 import { IndexPart } from '../state/index-folder';
 import { createPathTest, type DocumentList } from './list-documents';
 import { readOnDemand, readRecordBytes } from './record-bytes';
@@ -133,9 +133,17 @@ function listProblems({ skipped, doubtful }: RecordCollection, { unreadableFolde
   };
 }
 
-async function listRetractedPaths(paths: ProjectPaths, env: Env, { records }: RecordCollection): Promise<Set<string>> {
+/** Reads the project's shared versions. They need no text. */
+export type VersionReader = (folder: HubFolder) => Promise<VersionIndex>;
+
+async function listRetractedPaths(
+  paths: ProjectPaths,
+  env: Env,
+  { records }: RecordCollection,
+  versionReader: VersionReader,
+): Promise<Set<string>> {
   const folder = records.length === 0 ? undefined : findHubFolder(paths, env);
-  const versions = folder && (await readVersions(folder).catch(onHubError(() => undefined)));
+  const versions = folder && (await versionReader(folder).catch(onHubError(() => undefined)));
   const retracted = records.filter((record) => {
     const chain = versions?.get(getRecordId(record)) ?? [];
     if (!chain.some(({ redacted }) => redacted === true)) return false;
@@ -145,10 +153,15 @@ async function listRetractedPaths(paths: ProjectPaths, env: Env, { records }: Re
   return new Set(retracted.map(({ path }) => path));
 }
 
-export async function readTree(paths: ProjectPaths, env: Env, documents: DocumentList): Promise<TreeReading> {
+export async function readTree(
+  paths: ProjectPaths,
+  env: Env,
+  documents: DocumentList,
+  versionReader: VersionReader = readVersions,
+): Promise<TreeReading> {
   const tree = new WorkingTree(paths, env, documents);
   const collection = await readRecords(tree, { cache: tree });
-  const retractedPaths = await listRetractedPaths(paths, env, collection);
+  const retractedPaths = await listRetractedPaths(paths, env, collection, versionReader);
   const facts = [...tree.facts].filter(([file]) => tree.watched.has(file) && !retractedPaths.has(file));
 
   const { length: count } = collection.records;

@@ -111,13 +111,17 @@ export class RecordItems {
     }
   }
 
-  /** @param readVersions is called only if the project has records */
+  /**
+   * @param readVersions is called only if the project has records
+   * @param preloaded the records, if the caller has already read them
+   */
   static async load(
     paths: ProjectPaths,
     env: Env,
     readVersions: () => VersionIndex | Promise<VersionIndex>,
+    preloaded?: RecordCollection,
   ): Promise<RecordItems> {
-    const collection = await loadRecords(paths, env);
+    const collection = preloaded ?? (await loadRecords(paths, env));
     const folder = findHubFolder(paths, env);
     const mayHaveShared = folder !== undefined && collection.records.length > 0;
     const chains = mayHaveShared ? await listChains(folder, await readVersions()) : [];

@@ -4,6 +4,7 @@
  * have to be parsed.
  */
 
+import { onHubError } from '../../base/errors';
 import { sha256Hex } from '../../machine/files/sha256';
 import { type IndexedEntry, type IndexedFile, toFileEntry } from '../local-index/indexed-entry';
 import { isSettled } from '../local-index/indexed-versions';
@@ -102,9 +103,16 @@ async function readLeftOutText(
 
 /**
  * Like `readVersions`, but verifies only the ledger's new lines. The versions of a settled entry may lack their text.
+ * @param loading the project's index, if the caller loads it anyway
  */
-export async function readIndexedVersions(folder: HubFolder, project: string): Promise<VersionIndex> {
-  return (await LocalIndex.load(folder.project, project, folder.env)).versions ?? readVersions(folder);
+export async function readIndexedVersions(
+  folder: HubFolder,
+  project: string,
+  loading = LocalIndex.load(folder.project, project, folder.env),
+): Promise<VersionIndex> {
+  // An unreadable entry file says nothing about the versions.
+  const index = await loading.catch(onHubError(() => undefined));
+  return index?.versions ?? readVersions(folder);
 }
 
 /**

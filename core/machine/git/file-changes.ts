@@ -52,11 +52,11 @@ export async function findAddedAndRemovedFiles(
 }
 
 /**
- * Returns all of the current branch's patches, without context lines.
+ * Returns the patches of a commit and its ancestors, without context lines.
  * @throws HubError `config`
  */
-export const readPatches = (root: string, pathspecs: readonly string[]): Promise<string> =>
-  queryGit(root, [...PLAIN_LOG, '-p', '--unified=0', '--format=', 'HEAD', '--', ...pathspecs]);
+export const readPatches = (root: string, commit: string, pathspecs: readonly string[]): Promise<string> =>
+  queryGit(root, [...PLAIN_LOG, '-p', '--unified=0', '--format=', commit, '--', ...pathspecs]);
 
 /**
  * Like {@link readPatches}, but for a history of any size. It detects renames, and lists a commit before its parents.

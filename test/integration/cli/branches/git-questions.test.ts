@@ -84,6 +84,8 @@ describe('the questions that ctx asks Git (needs Git and a POSIX shell)', () => 
     const { address, adminTokenFile } = team.hub;
     const register = ['connection', 'register', address, '--token-file', adminTokenFile, '--project', team.project];
     assert.deepEqual(await listRepeatedQuestions(clone(bob), ...register), []);
+    // A clone's first entry installs the merge driver. That changes Git's settings, and so what it may ignore.
+    await output(bob, 'add', 'task', 'Rotate the key');
     assert.deepEqual(await listRepeatedQuestions(bob, ...addDecision('Use a queue')), []);
   });
 
@@ -91,8 +93,7 @@ describe('the questions that ctx asks Git (needs Git and a POSIX shell)', () => 
     const project = await newProject('blank');
     git(project, 'init', '-q');
     await connect(project, team.hub);
-    await output(project, 'add', 'learning', 'Retries pile up', '-m', 'We saw it twice.');
-    await output(project, 'list');
+    await output(project, 'add', 'task', 'Rotate the key');
     assert.deepEqual(await listRepeatedQuestions(project, ...addDecision('Use a queue')), []);
     assert.deepEqual(await listRepeatedQuestions(project, 'import'), []);
   });

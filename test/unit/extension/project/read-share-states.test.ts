@@ -1,7 +1,9 @@
 /** The share state of local entries that have several versions. */
 
 import assert from 'node:assert/strict';
+import crypto from 'node:crypto';
 import fs from 'node:fs';
+import { mock } from 'node:test';
 import { HubError } from '../../../../core/base/errors';
 import { Outbox } from '../../../../core/client/outbox/outbox';
 import type { PublishedEntry } from '../../../../core/model/entry/entry';
@@ -61,5 +63,27 @@ describe('local entry share states', () => {
     save(fourth);
     await share(fourth, 3);
     assert.deepEqual(await now(), ['shared', '2026-01-04']);
+  });
+
+  it('take no hash of an entry that is shared as it is, and still have its hash and number', async () => {
+    const { folder } = makeProject();
+    const entries = Array.from({ length: 100 }, (_, index) => ({
+      ...entry(`e${index}`),
+      timestamp: entry('a').timestamp,
+    }));
+    const sections = entries.map(({ id, content }) => `## [2026-01-01-120000] ${content}\n<!-- ctx:id=${id} -->\n`);
+    fs.writeFileSync(folder.project.files.decision, `# Decisions\n\n${sections.join('\n---\n\n')}`);
+    await new Outbox(folder).applyBatchOutcome({
+      sharedResults: entries.map((published, index) => ({ entry: published, sequence: index + 1, duplicate: false })),
+      rejectedResults: [],
+    });
+    await readShares(folder);
+
+    const hash = mock.method(crypto, 'hash');
+    const { states, fileIds } = await readShares(folder).finally(() => hash.mock.restore());
+    assert.ok(hash.mock.callCount() < 20, `${hash.mock.callCount()} hashes`);
+    const { state, number, sha256 } = states['e7'] ?? {};
+    assert.deepEqual([state, number, sha256], ['shared', 8, crypto.hash('sha256', 'Version e7')]);
+    assert.equal(fileIds.size, 100);
   });
 });
