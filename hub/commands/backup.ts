@@ -124,6 +124,12 @@ const MAX_RETAINED_BACKUPS = 10_000;
 /** Matches the timestamped directories that `--keep` creates, such as `ctx-hub-20260314T093000123Z`. */
 const TIMESTAMPED_NAME = /^ctx-hub-\d{8}T\d{9}Z$/;
 
+/** Lists the paths of the backups that `--keep` has created in a directory, oldest first. */
+export function listTimestampedBackups(parentDir: string): string[] {
+  const names = fs.readdirSync(parentDir).filter((name) => TIMESTAMPED_NAME.test(name));
+  return names.sort().map((name) => path.join(parentDir, name));
+}
+
 function parseKeepCount(text: string): number {
   const keepCount = /^\d{1,5}$/.test(text) ? Number(text) : 0;
   if (keepCount >= 1 && keepCount <= MAX_RETAINED_BACKUPS) return keepCount;
@@ -151,9 +157,8 @@ async function runBackup(run: BackupRun, destination: string): Promise<void> {
 
   // Prune only timestamped backups, and only after the new backup is complete.
   if (keepCount !== undefined) {
-    const backupNames = fs.readdirSync(destinationPath).filter((name) => TIMESTAMPED_NAME.test(name));
-    for (const name of backupNames.sort().slice(0, -keepCount)) {
-      fs.rmSync(path.join(destinationPath, name), { recursive: true, force: true });
+    for (const backupDir of listTimestampedBackups(destinationPath).slice(0, -keepCount)) {
+      fs.rmSync(backupDir, { recursive: true, force: true });
     }
   }
 

@@ -3,6 +3,7 @@
  * in effect.
  */
 
+import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import type { Command } from 'commander';
@@ -16,13 +17,14 @@ import { readSavedStart, savedStartPath } from '../../core/machine/local-hub/sav
 import { promptConfirm } from '../../core/machine/terminal/process-io';
 import { assertNotClusterNode } from '../cluster/node-data';
 import { describeActiveClients } from '../data-dir/clients-file';
-import { prepareDataDirectory } from '../data-dir/data-directory';
+import { dataFiles, prepareDataDirectory } from '../data-dir/data-directory';
 import { readDatabaseMarker } from '../data-dir/database-marker';
 import { asIoError, nodeDisk } from '../data-dir/disk';
 import { replayMarks } from '../engine/replay-marks';
 import { type WithheldEntries, readWithheldEntries } from '../store/import';
 import type { RedoItem } from '../store/replay/redo';
 import { planRestore, applyRestore, type RestorePlan } from '../store/restore';
+import { listTimestampedBackups } from './backup';
 import { addHubCommand, type HubCommandContext, type CommandFlags, type CommandRun } from './command-helpers';
 
 type RestoreRun = CommandRun<CommandFlags<never, 'force' | 'yes'> & { readonly auditFile?: readonly string[] }>;
@@ -89,6 +91,21 @@ async function rejectDatabaseHub(backupDir: string, dataDir: string): Promise<vo
   throw new HubError('config', message, { advice });
 }
 
+/** Rejects a path that has no backup. If it is the parent directory of `--keep`, the error names the newest backup. */
+async function requireBackup(backupDir: string): Promise<void> {
+  let advice = 'Specify a directory that "ctx hub backup" created.';
+  if ((await nodeDisk.stat(backupDir))?.kind === 'folder') {
+    // An incomplete backup is reported when it is verified.
+    const { meta, entries } = dataFiles(backupDir);
+    if ((await nodeDisk.stat(meta)) !== undefined || (await nodeDisk.stat(entries)) !== undefined) return;
+
+    const newestBackup = listTimestampedBackups(backupDir).findLast((dir) => fs.existsSync(dataFiles(dir).meta));
+    if (newestBackup !== undefined)
+      advice = `Specify one of the backups inside it, such as the newest: ${shellQuote(newestBackup)}`;
+  }
+  throw new HubError('usage', `${backupDir} does not contain a backup.`, { advice });
+}
+
 async function runRestore(run: RestoreRun, backupDir: string): Promise<void> {
   const { io, flags, dataDir, printResult } = run;
   const failureMessage = `The backup ${backupDir} cannot be restored`;
@@ -97,6 +114,7 @@ async function runRestore(run: RestoreRun, backupDir: string): Promise<void> {
   const restorePromise = run.withLock(async () => {
     await rejectDatabaseHub(backupDir, dataDir);
     if (flags.force !== true) await assertNotClusterNode(nodeDisk, dataDir, CLUSTER_NODE_ADVICE);
+    await requireBackup(path.resolve(io.cwd, backupDir));
 
     const auditFiles = (flags.auditFile ?? []).map((file) => path.resolve(io.cwd, file));
     const plan = await run.withProgress('Reading', failureMessage, (update) =>

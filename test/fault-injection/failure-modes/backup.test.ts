@@ -146,6 +146,24 @@ describe('FM-29: backup', () => {
     assert.equal(fs.existsSync(parent), false);
   });
 
+  it('says that a folder to restore has no backup, and names the newest complete one inside it', async () => {
+    const dataDir = await filledData(1);
+    const folder = path.join(tempDir('ctx-backup'), 'nightly');
+    const assertRejected = async (message: string): Promise<void> => {
+      const { code, stderr } = await hubCommand(dataDir, 'restore', folder, '--yes');
+      assert.deepEqual([code, stderr.includes(message), stderr.includes('--data-dir')], [64, true, false], stderr);
+    };
+    await assertRejected(`${folder} does not contain a backup.`);
+    fs.mkdirSync(folder);
+    await assertRejected(`${folder} does not contain a backup.`);
+
+    for (let count = 0; count < 2; count++) await hubCommand(dataDir, 'backup', folder, '--keep', '2');
+    const newestName = fs.readdirSync(folder).sort()[1] ?? '';
+    // An interrupted backup leaves a directory without meta.json.
+    fs.mkdirSync(path.join(folder, 'ctx-hub-29990101T000000000Z'));
+    await assertRejected(`such as the newest: ${path.join(folder, newestName)}`);
+  });
+
   it('never overwrites existing files', async () => {
     const dataDir = await filledData(1);
     const target = tempDir('ctx-backup');
