@@ -56,14 +56,17 @@ async function repeatWithholding(
   // Collect withheld entries from the log that this restore replaced, and from any logs that were replaced by earlier,
   // interrupted restores.
   let withheld: WithheldEntries = new Map();
+  const replacedLogs: string[] = [];
   for (const name of (await nodeDisk.list(dataDir))
     .filter((fileName) => fileName.startsWith('before-restore-'))
     .sort()) {
     const logFile = path.join(dataDir, name, 'entries.jsonl');
-    if ((await nodeDisk.stat(logFile)) !== undefined) withheld = await readWithheldEntries(logFile, withheld);
+    if ((await nodeDisk.stat(logFile)) === undefined) continue;
+    replacedLogs.push(logFile);
+    withheld = await readWithheldEntries(logFile, withheld);
   }
   if (withheld.size === 0 && history.lines.length === 0) return [];
-  const { count, redoItems } = await withEngine((engine) => replayMarks(engine, withheld, history));
+  const { count, redoItems } = await withEngine((engine) => replayMarks(engine, withheld, replacedLogs, history));
   if (count > 0) io.stderr(`Redacted or hid ${pluralize(count, 'entry', 'entries')} again.\n`);
   return redoItems;
 }

@@ -9,7 +9,8 @@
 import { HubError } from '../../core/base/errors';
 import { HOUR_MS } from '../../core/base/units';
 import { changesFlag, entryKey, type StampedEntry } from '../../core/model/entry/entry';
-import { type LogLine, parseMark, parseLineTail } from '../store/log-reader';
+import { type LogLine, parseMark, parseStoredEntry } from '../store/log-reader';
+import { REAPPLIED_REASON } from '../store/mark-record';
 import type { LogEngine } from './log-engine';
 
 /**
@@ -30,6 +31,8 @@ export class HiddenEntries {
   private readonly noteSequences = new Map<string, number[]>();
   /** Redaction times in milliseconds, by entry key. */
   private readonly redactedAt = new Map<string, number>();
+  /** The keys of the entries that a restore has redacted again. */
+  private readonly reappliedKeys = new Set<string>();
   /**
    * Maps each version that {@link checkVersion} rejected to the redaction time that caused the rejection. Later
    * versions of the same entry may still arrive, and are checked against that time too.
@@ -66,8 +69,10 @@ export class HiddenEntries {
     if (redactedAtMs === undefined || Date.parse(timestamp) > redactedAtMs) return;
     if (this.rejectedVersions.size >= MAX_REJECTED_VERSIONS) this.rejectedVersions.clear();
     this.rejectedVersions.set(entryKey({ origin, id }), redactedAtMs);
-    const message = `Entry ${id} was written before its previous version ${supersedes} was retracted. Check that it contains no secrets, then share it again.`;
-    throw new HubError('invalid', message);
+    const problem = this.reappliedKeys.has(previousKey)
+      ? `The hub was restored from a backup, and can't rule out that entry ${id} repeats retracted text.`
+      : `Entry ${id} was written before its previous version ${supersedes} was retracted.`;
+    throw new HubError('invalid', `${problem} Check that it contains no secrets, then share it again.`);
   }
 
   isRedacted(entry: Pick<StampedEntry, 'origin' | 'id'>): boolean {
@@ -106,10 +111,15 @@ export class HiddenEntries {
     }
 
     // Remember when entries were redacted. A mark with `notes` erases only notes, and no entry.
-    const { client, received_at } = parseLineTail(line);
+    const { client, content, timestamp, received_at } = parseStoredEntry(line);
     const redactedAtMs = Date.parse(received_at);
     if (kind === 'redacted' && notes === undefined) {
-      for (const key of keys) this.redactedAt.set(key, redactedAtMs);
+      // A restore dates the redactions that it repeats. See `redaction-times.ts`.
+      const isReapplied = content === REAPPLIED_REASON;
+      for (const key of keys) {
+        this.redactedAt.set(key, isReapplied ? Date.parse(timestamp) : redactedAtMs);
+        if (isReapplied) this.reappliedKeys.add(key);
+      }
       if (redactedAtMs > Date.now() - HOUR_MS)
         this.recentRedactions.push({ client, redactedAtMs, entryCount: ids.length });
     }

@@ -5,6 +5,7 @@
 
 import { randomUUID } from 'node:crypto';
 import { HubError } from '../../core/base/errors';
+import { groupBy } from '../../core/base/group-by';
 import { MAX_MARK_IDS } from '../../core/base/limits';
 import { shellCommand } from '../../core/base/shell-quote';
 import { formatLabel, parseLabel } from '../../core/documents/records/number';
@@ -31,6 +32,7 @@ import { isRuleName } from '../../core/rules/formats/model';
 import { createUnknownEntryError } from '../state/hub-state';
 import type { WithheldEntries } from '../store/import';
 import { type LogLine, readPages, StoredLine, parseLineTail, parseStoredEntry } from '../store/log-reader';
+import { REAPPLIED_REASON } from '../store/mark-record';
 import { eraseNote, eraseNotesOf, listNotesWithText, type NoteEraser } from './erase-notes';
 import { executeCommand, type LogEngine } from './log-engine';
 import { LogSummary, type NoteLine } from './log-summary';
@@ -272,11 +274,11 @@ async function proposeMark(
   request: MarkRequest,
   { client, ownership }: MarkAuthor,
   target: MarkTarget,
+  timestamp = new Date().toISOString(),
 ): Promise<void> {
   const { mark: kind } = request;
   const content = getMarkContent(request);
   checkContent(content);
-  const timestamp = new Date().toISOString();
   const origin = ownership?.project ?? target.origin;
   const mark = { id: randomUUID(), origin, client, timestamp, content, mark: { kind, ...target } };
   await executeCommand(engine, { kind: 'mark', mark }, 'marked');
@@ -483,15 +485,20 @@ function createNoEntriesError({ origin, id, person }: Selection): HubError {
 
 /**
  * After a restore, reapplies the marks from the replaced log.
+ * @param redactionTimes the time from which each redaction counts, by entry key. The default is now.
  * @returns the number of marked entries
  */
-export async function withholdAgain(engine: LogEngine, withheld: WithheldEntries): Promise<number> {
+export async function withholdAgain(
+  engine: LogEngine,
+  withheld: WithheldEntries,
+  redactionTimes: ReadonlyMap<string, string>,
+): Promise<number> {
   const entries = (await scanEntries(engine, {})).filter(({ isRedacted }) => !isRedacted);
   const eraser = {
     engine,
     summary: new LogSummary(engine),
     client: OPERATOR.client,
-    content: 'Reapplied after a restore',
+    content: REAPPLIED_REASON,
   };
 
   let count = 0;
@@ -500,7 +507,9 @@ export async function withholdAgain(engine: LogEngine, withheld: WithheldEntries
     const request = { mark, reason: eraser.content, of: {} };
     // Record the lines as a writer's, because a writer may have erased them. Only an operator's lines hold back rules.
     if (mark === 'redacted') await rememberLines(engine, unmarkedEntries, 'writer');
-    for (const target of groupIntoMarks(unmarkedEntries)) await proposeMark(engine, request, OPERATOR, target);
+    for (const [time, datedEntries] of groupBy(unmarkedEntries, (entry) => redactionTimes.get(entryKey(entry)))) {
+      for (const target of groupIntoMarks(datedEntries)) await proposeMark(engine, request, OPERATOR, target, time);
+    }
     if (mark === 'redacted') await eraseNotesOf(eraser, unmarkedEntries, 'unsupported_version');
     count += unmarkedEntries.length;
   }

@@ -12,12 +12,13 @@ import type { AuditLine } from '../../core/model/protocol/responses';
 import { MARK_STATE } from '../monitoring/audit-log';
 import type { WithheldEntries } from '../store/import';
 import { parseLineTail } from '../store/log-reader';
-import { type MarkRecord, toMarkRecord } from '../store/mark-record';
+import { type MarkRecord, REAPPLIED_REASON, toMarkRecord } from '../store/mark-record';
 import { type AuditHistory, getTextField } from '../store/replay/audit-history';
 import type { RedoItem } from '../store/replay/redo';
 import { HiddenEntries } from './hidden-entries';
 import type { LogEngine } from './log-engine';
 import { markEntries, OPERATOR, withholdAgain } from './mark-entries';
+import { findRedactionTimes } from './redaction-times';
 
 const markRequestSchema = z.object(markRequestFields);
 const recordSchema = z.object({
@@ -83,7 +84,7 @@ async function replayEvent(
   const selection = { origin, id, person, since };
   const request = markRequestSchema.safeParse({
     mark: line['mark'],
-    reason: 'Reapplied after a restore',
+    reason: REAPPLIED_REASON,
     of: selection,
   }).data;
   if (request?.mark !== 'redacted' && request?.mark !== 'hidden') return [];
@@ -104,11 +105,13 @@ async function replayEvent(
 /**
  * Replays the marks.
  * @param replacedWithheldEntries the entries that were redacted or hidden in the logs that the restore replaced
+ * @param replacedLogs the paths of those logs
  * @returns `count`, the number of newly marked entries
  */
 export async function replayMarks(
   engine: LogEngine,
   replacedWithheldEntries: WithheldEntries,
+  replacedLogs: readonly string[],
   { lines, corruptLines }: Pick<AuditHistory, 'lines' | 'corruptLines'>,
 ): Promise<{ readonly count: number; readonly redoItems: readonly RedoItem[] }> {
   const backupEndTime = await getLastReceivedAt(engine);
@@ -122,27 +125,40 @@ export async function replayMarks(
     if (withheld.get(key) !== 'redacted') withheld.set(key, mark);
   }
 
-  // Mark those entries, except the ones that the restored log has marked already.
+  // Leave out the entries that the restored log has marked already.
   for (const [key, mark] of foldMarks(backupMarks)) {
     if (withheld.get(key) === mark) withheld.delete(key);
   }
-  const count = withheld.size === 0 ? 0 : await withholdAgain(engine, withheld);
 
-  // Remind the operator of the entries that aren't in the backup, and so couldn't be marked.
+  // Remind the operator of the entries that aren't in the backup, and so can't be marked.
   const redoItems: RedoItem[] = [];
+  const missingKeys: string[] = [];
   for (const [key, mark] of withheld) {
     // No client resends a note.
     if (mark === 'erased_note') continue;
     const [origin = '', id = ''] = key.split('/');
-    if ((await engine.find({ origin, id })) === undefined) redoItems.push(createRedoItem(mark, key));
+    if ((await engine.find({ origin, id })) !== undefined) continue;
+    missingKeys.push(key);
+    redoItems.push(createRedoItem(mark, key));
   }
 
-  // Replay the requests since the backup whose exact marks may be missing from the audit log.
-  const hiddenEntries = await HiddenEntries.follow(engine);
-  for (const line of lines) {
+  // Find the requests since the backup whose exact marks may be missing from the audit log.
+  const unrecordedRequests = lines.filter((line) => {
     const isRecorded = line['recorded'] !== undefined && corruptLines.length === 0;
-    if (line.event !== 'mark' || line.at < backupEndTime || isRecorded) continue;
-    redoItems.push(...(await replayEvent(engine, hiddenEntries, line)));
+    return line.event === 'mark' && line.at >= backupEndTime && !isRecorded;
+  });
+
+  // Mark the entries. A redaction can keep its original time only if all later marks are known.
+  let count = 0;
+  if (withheld.size > 0) {
+    const areMarksKnown = unrecordedRequests.length === 0 && corruptLines.length === 0;
+    const redactionTimes = areMarksKnown
+      ? await findRedactionTimes(withheld, missingKeys, thisHubsAuditMarks, replacedLogs)
+      : new Map<string, string>();
+    count = await withholdAgain(engine, withheld, redactionTimes);
   }
+
+  const hiddenEntries = await HiddenEntries.follow(engine);
+  for (const line of unrecordedRequests) redoItems.push(...(await replayEvent(engine, hiddenEntries, line)));
   return { count, redoItems };
 }

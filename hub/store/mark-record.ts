@@ -6,6 +6,9 @@
 import { entryKey, type Mark } from '../../core/model/entry/entry';
 import { type LogLine, parseMark, parseLineTail } from './log-reader';
 
+/** The content of a mark that a restore has repeated. A repeated redaction counts from its `timestamp`. */
+export const REAPPLIED_REASON = 'Reapplied after a restore';
+
 export interface MarkRecord extends Pick<Mark, 'origin' | 'ids'>, Pick<LogLine, 'id' | 'sequence'> {
   /** For `erased_note`, `ids` has the key of each note's line, which may be of any project. */
   readonly kind: 'redacted' | 'hidden' | 'shown' | 'erased_note';

@@ -221,7 +221,7 @@ export function formatChangeLines(
       correctedAfterOwnRetraction.map((item) => toRetractedRow(item, wording)),
     ),
     ...formatSection(
-      `Retracted on another machine. If your text is safe to share: ctx share --id ${formatId(correctedAfterOtherRetraction)} --replace`,
+      `Retracted. If your text is safe to share: ctx share --id ${formatId(correctedAfterOtherRetraction)} --replace`,
       correctedAfterOtherRetraction.map((item) => toRetractedRow(item, wording)),
     ),
     ...formatSection(
