@@ -12,7 +12,7 @@ import type { HubFolder } from '../state/hub-folder';
 import { readEntryStates } from './entry-states';
 import type { ProjectItem } from './project-item';
 
-export interface SettledEntry extends Pick<IndexedEntry, 'id' | 'type' | 'sha256' | 'label'> {
+interface SettledEntry extends Pick<IndexedEntry, 'id' | 'type' | 'sha256' | 'label'> {
   readonly versions: readonly EntryVersion[];
 }
 
