@@ -74,21 +74,29 @@ export async function findRedactionTimes(
   const markTimesMs = findFirstMarkTimes([...auditMarks, ...marks], withheld);
 
   const earliestMsByProject = new Map<string, number>();
+  const undatableProjects = new Set<string>();
   for (const key of missingKeys) {
+    const origin = getOrigin(key);
     const version = versions.get(key);
     const isFirstVersion = version !== undefined && version.supersedes === undefined;
     if (isFirstVersion) continue;
+
     // The mark's time isn't enough, because the author's clock may be ahead. The audit log lacks the author's time.
-    const writtenAtMs = version === undefined ? Infinity : Date.parse(version.timestamp);
-    const origin = getOrigin(key);
-    const earliestMs = Math.max(earliestMsByProject.get(origin) ?? 0, writtenAtMs, markTimesMs.get(key) ?? Infinity);
+    const markedAtMs = markTimesMs.get(key);
+    if (version === undefined || markedAtMs === undefined) {
+      undatableProjects.add(origin);
+      continue;
+    }
+    const earliestMs = Math.max(earliestMsByProject.get(origin) ?? 0, Date.parse(version.timestamp), markedAtMs);
     earliestMsByProject.set(origin, earliestMs);
   }
 
   const times = new Map<string, string>();
   for (const [key, markedAtMs] of markTimesMs) {
-    const timeMs = Math.max(markedAtMs, earliestMsByProject.get(getOrigin(key)) ?? 0);
-    if (withheld.get(key) === 'redacted' && timeMs < Date.now()) times.set(key, new Date(timeMs).toISOString());
+    const origin = getOrigin(key);
+    if (withheld.get(key) !== 'redacted' || undatableProjects.has(origin)) continue;
+    const timeMs = Math.max(markedAtMs, earliestMsByProject.get(origin) ?? 0);
+    if (timeMs < Date.now()) times.set(key, new Date(timeMs).toISOString());
   }
   return times;
 }

@@ -50,11 +50,9 @@ import {
 import { createProjectCache } from '../cache/project-cache';
 import type { ProgressListener } from '../guides/indexed-guide';
 import { toFileEntry } from '../local-index/indexed-entry';
-import type { VersionIndex } from '../outbox/entry-versions';
 import type { ProjectPaths } from '../project/project-directory';
 import { findStaleCopies } from '../project/stale-copies';
 import { readShareStates, type ShareStates } from '../share-states/indexed-states';
-import { readIndexedVersions } from '../share-states/unsettled-states';
 import type { Connection } from '../state/connection-file';
 import { findHubFolder } from '../state/hub-folder';
 import { type AnswerOptions, answerQuery } from './answer-query';
@@ -368,12 +366,6 @@ export class Catalog {
     if (folder === undefined) return { settledEntries: [], items: [] };
     const { entries } = await this.source.loadIndex();
     return readShareStates(folder, this.project, sortInFileOrder(entries, this.paths));
-  }
-
-  /** Reads the project's shared and queued versions. Those of an entry that is shared as it is may lack their text. */
-  async readIndexedVersions(): Promise<VersionIndex> {
-    const folder = findHubFolder(this.paths, this.options.env);
-    return folder === undefined ? new Map() : readIndexedVersions(folder, this.project, this.source.loadIndex());
   }
 
   /*

@@ -149,7 +149,7 @@ export class Checkout {
 
   /** Reloads, and from then on asks Git each question only once. Call this when the user has finished typing. */
   keepGitAnswers(): void {
-    this.loaded = this.loaded.reload(rememberAnswers());
+    this.loaded = this.loaded.reload({ askGit: rememberAnswers() });
   }
 
   /**
@@ -315,7 +315,8 @@ export class Checkout {
     }
 
     if (ids.length === 0) return plan;
-    this.reload();
+    // The user may have switched branches while the question was open.
+    this.loaded = this.loaded.reload({ askGit: undefined });
     const joinedPlan = await this.plan({ ...plan.shareOptions, kind: 'share', ids });
     // A joined entry's new step takes the place of its old one.
     const stepsById = new Map(plan.steps.map((step) => [step.id, step]));

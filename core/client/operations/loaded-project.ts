@@ -20,6 +20,7 @@ import { findLeftOutText } from '../share-states/left-out-text';
 import type { ItemFacts, ProjectItem } from '../share-states/project-item';
 import { addRuleStates, type ProjectStates, readProjectEntryStates } from '../share-states/project-states';
 import { SharedTexts } from '../share-states/shared-texts';
+import { readIndexedVersions } from '../share-states/unsettled-states';
 import { VersionHistory } from '../share-states/version-base';
 import { isMirrored, readConnection } from '../state/connection-file';
 import { ensureHubFolder, findHubFolder, type HubFolder } from '../state/hub-folder';
@@ -33,7 +34,7 @@ export interface CheckoutOptions {
   readonly signal?: AbortSignal | undefined;
   /** Receives warnings for the user. */
   readonly onNotice?: ((message: string) => void) | undefined;
-  /** Set by a command that keeps Git's first answers until it ends, even across a prompt. */
+  /** Set by a command that keeps Git's answers across reloads. */
   readonly askGit?: AskGit | undefined;
   /** Receives the messages of a sync. */
   readonly log?: ((message: string) => void) | undefined;
@@ -70,9 +71,9 @@ export class LoadedProject {
     this.askGit = options.askGit ?? rememberAnswers();
   }
 
-  /** @param askGit keeps Git's answers for this and all later snapshots */
-  reload(askGit = this.options.askGit): LoadedProject {
-    return new LoadedProject(this.paths, this.project, { ...this.options, askGit }, this.earlierVersions);
+  /** @param changes apply to the new snapshot, and to all later ones */
+  reload(changes: Pick<CheckoutOptions, 'askGit'> = {}): LoadedProject {
+    return new LoadedProject(this.paths, this.project, { ...this.options, ...changes }, this.earlierVersions);
   }
 
   /**
@@ -98,7 +99,10 @@ export class LoadedProject {
   });
 
   /** Like {@link readVersions}, but the versions may lack their text. It is faster if the local index is up to date. */
-  readonly readIndexedVersions = lazy(() => this.getCatalog().readIndexedVersions());
+  readonly readIndexedVersions = lazy((): Promise<VersionIndex> => {
+    const folder = findHubFolder(this.paths, this.options.env);
+    return folder === undefined ? Promise.resolve(new Map()) : readIndexedVersions(folder, this.project);
+  });
 
   readonly readUnseenIds = lazy(async () => listUnseenIds((await this.readVersions()).values()));
 
@@ -138,7 +142,8 @@ export class LoadedProject {
       await assertVersionsReadable(folder).catch(onHubError(({ message }) => onNotice?.(message)));
 
     const { loadRecords } = await import('../records/load-records');
-    return loadRecords(this.paths, env, this.readIndexedVersions);
+    // The versions are read afresh, so that a record that was just retracted isn't cached.
+    return loadRecords(this.paths, env, (hubFolder) => readIndexedVersions(hubFolder, this.project));
   });
 
   readonly readRecords = lazy(async () => {

@@ -103,15 +103,10 @@ async function readLeftOutText(
 
 /**
  * Like `readVersions`, but verifies only the ledger's new lines. The versions of a settled entry may lack their text.
- * @param loading the project's index, if the caller loads it anyway
  */
-export async function readIndexedVersions(
-  folder: HubFolder,
-  project: string,
-  loading = LocalIndex.load(folder.project, project, folder.env),
-): Promise<VersionIndex> {
+export async function readIndexedVersions(folder: HubFolder, project: string): Promise<VersionIndex> {
   // An unreadable entry file says nothing about the versions.
-  const index = await loading.catch(onHubError(() => undefined));
+  const index = await LocalIndex.load(folder.project, project, folder.env).catch(onHubError(() => undefined));
   return index?.versions ?? readVersions(folder);
 }
 

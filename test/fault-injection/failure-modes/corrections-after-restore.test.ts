@@ -121,6 +121,21 @@ describe('a corrected entry after a restore (needs Git)', () => {
     assert.ok(!readLog().includes(LEAK));
   });
 
+  it('needs --replace if only the audit log knows of another retracted entry', async () => {
+    const { ada, id } = await createTwoClones(hub, 'shop');
+    const backup = await backUp();
+    await output(ada, 'retract', id);
+    await shareEdit(ada, id, LEAK, 'a while');
+    await output(ada, 'add', 'learning', 'Retries pile up', '-m', 'We saw it twice.', '--id', 'retries', '--share');
+    await output(ada, 'retract', 'retries');
+
+    await restore(backup, { isDataLost: true });
+    await ada.ctx(['sync']);
+    assert.match(await output(ada, 'status'), new RegExp(`ctx share --id ${id} --replace$`, 'm'));
+    await output(ada, 'share', '--id', id, '--replace');
+    assert.match(readLog(), /a while/);
+  });
+
   for (const isDataLost of [false, true]) {
     const source = isDataLost ? 'the audit log' : 'the replaced log';
     it(`rejects a correction that was redacted too according to ${source}, and explains why`, async () => {
