@@ -61,7 +61,8 @@ export function toSharedForm(record: DecisionRecord, getId: RecordItems['getId']
 
 /** Lists the project's shared decisions, each with its versions and the path and title that readers see. */
 async function listChains(folder: HubFolder, index: VersionIndex): Promise<SharedChain[]> {
-  const chains = [...new Set(index.values())].filter(([first]) => first?.type === 'decision');
+  // The first version may be a placeholder for a withheld one, whose type is unknown.
+  const chains = [...new Set(index.values())].filter((chain) => chain.some(({ type }) => type === 'decision'));
   const texts = await SharedTexts.load(folder, chains.flat());
   return chains.map((versions) => {
     const contents = versions.map((version) => texts.getContent(version)).filter((text) => text !== undefined);

@@ -4,11 +4,11 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { filesWith } from '../../support/files-with';
-import { commit, edit } from '../../support/git';
+import { clone, commit, edit } from '../../support/git';
 import { backupTarget, hubCommand, logText } from '../../support/hub-log';
 import { type HubProcess, startHub } from '../../support/hub-process';
 import { hasGit, removeTempDirs, tempDir } from '../../support/processes';
-import { type CliProject, succeeded } from '../../support/projects';
+import { type CliProject, connect, succeeded } from '../../support/projects';
 import { joinTeam, readDecisions, startProject } from '../../support/team';
 import { createTwoClones, output } from '../../support/two-clones';
 
@@ -105,6 +105,27 @@ describe('a corrected entry after a restore (needs Git)', () => {
     await restore(backup);
     await output(ada, 'sync');
     assert.match(readLog(), /a while/);
+  });
+
+  it('still knows the file of a corrected ADR, and so does a new clone', async () => {
+    const { ada } = await createTwoClones(hub, 'shop');
+    await output(ada, 'add', 'decision', 'Switch vendors', '-m', 'We leave zanzibar.', '--adr', '--share');
+    const backup = await backUp();
+    await output(ada, 'retract', 'ADR-1');
+    edit(ada, '../docs/adr/0001-switch-vendors.md', 'zanzibar', 'our vendor');
+    commit(ada);
+    await output(ada, 'share', 'ADR-1');
+
+    await restore(backup);
+    await output(ada, 'sync');
+    const job = clone(ada);
+    await connect(job, hub, ['--client', 'job@shop', '--project', 'shop']);
+    for (const project of [ada, job]) {
+      assert.doesNotMatch(await output(project, 'status'), /Deleted/);
+      await output(project, 'share', '--merged');
+    }
+    assert.match(readLog(), /our vendor/);
+    assert.doesNotMatch(readLog(), /Deprecated|Obsolete|Removed/i);
   });
 
   it('drops an edit of the retracted text that a stale clone queued after the retraction', async () => {
