@@ -118,7 +118,8 @@ async function editRecord(
 
   await editFile(file, `Edit ${name} directly, and merge the change.`, flags, io);
   const changed = (await readText()) !== oldText;
-  checkout.reload();
+  if (flags.share === true) checkout.keepGitAnswers();
+  else checkout.reload();
 
   const isMirrored = await checkout.isMirrored();
   const text = changed

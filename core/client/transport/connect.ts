@@ -38,7 +38,7 @@ export const STEP_ADVICE: Readonly<Record<ConnectStep, string>> = {
   tls: 'Check that the address and port are correct and that the hub is running.',
   http: 'Check that the address is a ctx hub and not another service.',
   // The hub doesn't reveal why it rejects a token.
-  auth: 'If you were removed from the hub, ask an operator for a new invitation. Otherwise, run: ctx connection register.',
+  auth: 'Run "ctx connection register". If that fails too, ask an operator for a new invitation.',
   protocol: 'Upgrade the hub or ctx so that both support the same protocol version.',
 };
 

@@ -117,7 +117,7 @@ describe('output that could mislead', () => {
     succeeded(await machine.run('app', 'connection', 'register'));
     await operate(hub, 'remove', 'grace');
     const { stdout } = await machine.run('app', 'status');
-    assert.match(stdout, /removed from the hub, ask an operator for a new invitation/);
+    assert.match(stdout, /If that fails too, ask an operator for a new invitation/);
   });
 
   it("doesn't report a project as up to date if new entries can't be stored (Windows has no ENOTDIR)", async function () {
