@@ -156,7 +156,7 @@ describe('FM-60: connection diagnostics identify the failing step', () => {
       if ((revoked_at ?? null) === null)
         succeeded(await project.ctx(['hub', 'client', 'revoke', client_id, '--data-dir', hub.dataDir]));
     }
-    await names('auth', 77, /new invitation.*ctx connection register/);
+    await names('auth', 77, /ctx connection register.*new invitation/);
   });
 
   it('protocol: the hub uses another version', async () => {
