@@ -10,6 +10,7 @@ import type { Credential, Identity } from './authenticator';
 import type { ClientAdmin } from './client-admin';
 import type { EntryMarker } from './entry-marker';
 import type { HubContext } from './hub-context';
+import { listUserNames } from './mention-names';
 import type { MirrorAdmin } from './mirror-admin';
 import type { AdminResponse, PeopleAdmin } from './people-admin';
 import { linkAccount, linkRepository } from './sign-in-admin';
@@ -90,6 +91,11 @@ export const ADMIN_REQUESTS: { readonly [K in AdminRequestKind]: AdminRequestRul
   person_list: {
     permissions: OPERATORS,
     handle: ({ peopleAdmin }) => peopleAdmin.describePeople(),
+  },
+  user_names: {
+    permissions: { client: 'reader', machine: 'reader' },
+    cost: 1,
+    handle: (context, _request, caller) => ({ kind: 'user_names', names: listUserNames(context, caller) }),
   },
   person_role: {
     permissions: OPERATORS,

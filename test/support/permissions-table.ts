@@ -235,6 +235,7 @@ const DOING: Readonly<Record<'project' | 'machine', Deeds>> = {
     join: 'nobody',
     register: 'nobody',
     address: 'reader',
+    user_names: 'reader',
     link: 'nobody',
     person_identity: 'nobody',
     ...FOR_OPERATORS,
@@ -249,11 +250,15 @@ const DOING: Readonly<Record<'project' | 'machine', Deeds>> = {
     join: 'nobody',
     register: 'reader',
     address: 'reader',
+    user_names: 'reader',
     link: 'operator',
     person_identity: 'operator',
     ...FOR_OPERATORS,
   },
 };
+
+/** The requests that are denied to a user with read limits, whatever their role. */
+const NEEDS_FULL_ACCESS: ReadonlySet<string> = new Set(['link', 'user_names']);
 
 const NOBODY = 'f'.repeat(16);
 /** Builds requests that do no harm if the hub allows them. */
@@ -270,6 +275,7 @@ const requestsOf = (name: string): Readonly<Record<RequestKind, object>> => ({
   client_revoke: { client_id: NOBODY },
   person_invite: { name: `guest-of-${name}` },
   person_list: {},
+  user_names: {},
   person_role: { name: 'not-there', role: 'reader' },
   person_remove: { name: 'not-there' },
   audit: {},
@@ -437,7 +443,7 @@ export function rightsTable(layout: () => Layout): void {
             const may = ([kind, who]: readonly [string, Who]): boolean =>
               who !== 'nobody' &&
               includesRole(person.role, who) &&
-              !(kind === 'link' && Object.keys(person.limits).length > 0);
+              !(NEEDS_FULL_ACCESS.has(kind) && Object.keys(person.limits).length > 0);
             wanted.set(
               person.name,
               Object.entries(deeds)

@@ -187,6 +187,8 @@ const requestSchemas = [
     browser: z.literal(true).optional(),
   }),
   z.object(envelopeFields('person_list')),
+  /** Returns the names that a text can mention. */
+  z.object(envelopeFields('user_names')),
   z.object({ ...envelopeFields('person_role'), name: z.string(), role: z.enum(ROLES) }),
   /**
    * Removes a user. If `machine` is set, only that machine is removed. If `invited` is set, everyone the user invited

@@ -386,6 +386,7 @@ const responseSchemas = {
       /** The tokens that never expire. Present only if the hub uses sign-in. */
       no_expiry: z.array(z.string()).optional(),
     }),
+  user_names: () => z.object({ ...envelopeFields('user_names'), names: z.array(z.string()) }),
   identity: () => z.object({ ...envelopeFields('identity'), expires_at: z.string() }),
   linked: () => z.object({ ...envelopeFields('linked'), client_id: z.string(), revoked_token: z.boolean() }),
   address: () => z.object({ ...envelopeFields('address'), address: z.string().regex(/^[\w.:,[\]/-]+$/) }),
