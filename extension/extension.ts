@@ -45,6 +45,7 @@ import { provideTextsInFile } from './share/changed-entry';
 import { provideDocumentHints } from './share/document-hints';
 import { provideDocumentLenses } from './share/document-lenses';
 import { EntryDocuments } from './share/entry-documents';
+import { provideMentionCompletion } from './share/mention-completion';
 import { Sharing } from './share/sharing';
 import { provideWritingView } from './share/writing-view';
 
@@ -227,6 +228,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
     documents,
     provideDocumentLenses(documents, projects, hub),
     provideDocumentHints(documents, log),
+    provideMentionCompletion(documents, projects),
     provideTextsInFile(),
     watchDocuments(documents, projects, (rows) => view.showDocuments(rows), log),
     recordsView,

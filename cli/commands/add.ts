@@ -7,6 +7,7 @@ import { shellCommand } from '../../core/base/shell-quote';
 import {
   type AddedItem,
   type ChangeResult,
+  listSharedTexts,
   type NewEntry,
   requireAddedEntry,
 } from '../../core/client/operations/change';
@@ -36,7 +37,7 @@ import { asksForAdr, choosePlace } from './add-place';
 import { formatAddition, formatAdditionJson, formatSimilarEntries, reportRecordChanges } from './add-report';
 import { type CommandContext, requireCurrentProject } from './command-context';
 import { requireReference } from './own-item';
-import { reportHeld, reportRejections, reportShares, shareOutcomeToJson } from './share-report';
+import { reportHeld, reportMentions, reportRejections, reportShares, shareOutcomeToJson } from './share-report';
 import { SUMMARIES } from './summaries';
 
 type AddInput = NewEntry &
@@ -220,6 +221,7 @@ async function shareNewEntry(
     const entryExitCode = reportShares(entryOutcomes, io, options.json);
     const retirementExitCode = reportRejections(retirements, io);
     reportHeld(result, io);
+    await reportMentions(checkout, listSharedTexts(result), io);
     const exitCode = Math.max(entryExitCode, retirementExitCode);
     const [json] = entryOutcomes.map(shareOutcomeToJson);
     return { exitCode, json };

@@ -5,7 +5,7 @@ import type { Command } from 'commander';
 import { HubError, onHubError } from '../../core/base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../core/base/limits';
 import type { ProgramIo } from '../../core/base/program-io';
-import type { ChangeResult, ShareOutcome } from '../../core/client/operations/change';
+import { type ChangeResult, listSharedTexts, type ShareOutcome } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
 import { isQueuedFromElsewhere, type ProjectItem } from '../../core/client/share-states/project-item';
 import { requireConnection } from '../../core/client/state/connection-file';
@@ -32,7 +32,14 @@ import {
 } from '../common/output';
 import type { CommandContext } from './command-context';
 import { openCurrentCheckout, requireOwnId } from './own-item';
-import { printShareHint, reportHeld, reportShares, reportSuperseded, shareOutcomeToJson } from './share-report';
+import {
+  printShareHint,
+  reportHeld,
+  reportMentions,
+  reportShares,
+  reportSuperseded,
+  shareOutcomeToJson,
+} from './share-report';
 import { SUMMARIES } from './summaries';
 
 interface EditFlags extends InputFlags {
@@ -93,6 +100,7 @@ async function shareEdit(
   const result = await checkout.apply(await offerToJoin(checkout, plan, flags, io));
   reportSuperseded(result, io);
   reportHeld(result, io);
+  await reportMentions(checkout, listSharedTexts(result), io);
   return result.outcomes;
 }
 

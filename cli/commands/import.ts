@@ -7,7 +7,7 @@ import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
 import { groupBy } from '../../core/base/group-by';
 import { getFolderPrefix } from '../../core/base/parent-folder';
 import type { ProgramIo } from '../../core/base/program-io';
-import type { ShareOutcome } from '../../core/client/operations/change';
+import { listSharedTexts, type ShareOutcome } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
 import { type ImportResult, type ImportedEntry, previewImport } from '../../core/client/operations/import-entries';
 import { type ImportHistory, readImportHistory } from '../../core/client/project/import-history';
@@ -39,7 +39,14 @@ import { readSources } from '../import/read-sources';
 import { findImportedFiles, findSourceFiles, type SourceFile } from '../import/source-files';
 import { listStaleSources } from '../import/stale-imports';
 import { type CommandContext, requireCurrentProject } from './command-context';
-import { printShareHint, reportHeld, reportShares, reportSuperseded, shareOutcomeToJson } from './share-report';
+import {
+  printShareHint,
+  reportHeld,
+  reportMentions,
+  reportShares,
+  reportSuperseded,
+  shareOutcomeToJson,
+} from './share-report';
 
 interface ImportFlags extends JsonFlag {
   readonly dryRun?: boolean;
@@ -88,6 +95,7 @@ async function shareImportedEntries(
       io.stderr(`${sanitizeLine(source)} is unchanged, and the hub has a newer version, so it wasn't shared.\n`);
   reportSuperseded(result, io);
   reportHeld(result, io);
+  await reportMentions(checkout, listSharedTexts(result), io);
 
   const outcomes: ShareOutcome[] = [];
   for (const { id, outcome } of result.steps) {

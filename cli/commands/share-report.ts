@@ -49,6 +49,13 @@ export function reportHeld({ steps }: ChangeResult, io: ProgramIo): void {
   }
 }
 
+/** Says whom shared texts mention, and warns about a mention that matches no user. */
+export async function reportMentions(checkout: Checkout, texts: readonly string[], io: ProgramIo): Promise<void> {
+  const { summary, warning } = await checkout.describeMentions(texts);
+  if (summary !== undefined) io.stderr(`${sanitizeLine(summary)}\n`);
+  if (warning !== undefined) createNoticePrinter(io)(warning);
+}
+
 /** Says which files a share has changed, because the user has yet to commit them. */
 export function reportSuperseded({ steps }: Pick<ChangeResult, 'steps'>, io: ProgramIo): void {
   for (const { isChanged, title, location } of steps) {

@@ -16,6 +16,7 @@ import { describeNewAudience } from '../share/audience';
 import { addCodeSelection, type CodeSelection, describeCodeSelection } from '../share/code-selection';
 import { EarlyTyping } from '../share/early-typing';
 import { addLocally, toNewEntry } from '../share/local-entry';
+import { listUserNames } from '../share/mentions';
 import { SavedEntry } from '../share/saved-entry';
 import { type App, ensureContextFolder } from './app';
 import { shareWrittenEntry } from './share-written';
@@ -138,7 +139,7 @@ class EntryPrompts {
     try {
       // An ADR opens right after its title, without a second prompt.
       const expectsRecord = type === 'decision' && project.records.all.length > 0;
-      const title = await typing.askTitle(this.heading, !expectsRecord);
+      const title = await typing.askTitle(this.heading, () => listUserNames(project), !expectsRecord);
       if (title === undefined) return undefined;
       await options.setup?.catch(() => undefined);
 
@@ -191,7 +192,8 @@ class EntryPrompts {
       if (this.code !== undefined) buttons.push(OMIT_CODE_BUTTON);
       buttons.push(EDITOR_BUTTON);
       const prompt = `${audience}${this.describeCode()}${moreHint}`;
-      return askText({ ...options, prompt, buttons, shiftEnterButton: EDITOR_BUTTON, takeEarlyText });
+      const listNames = (): Promise<readonly string[]> => listUserNames(this.project);
+      return askText({ ...options, prompt, buttons, listNames, shiftEnterButton: EDITOR_BUTTON, takeEarlyText });
     };
 
     const answer = await ask(typing.stop);

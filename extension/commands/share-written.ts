@@ -6,9 +6,10 @@ import { toPlainTitle } from '../../core/model/entry/untrusted-text';
 import { createAction, showInfo, showSuccess } from '../common/vscode-helpers';
 import type { SelectedEntry } from '../feed/entry-actions';
 import type { Project } from '../project/project';
+import { addMentionSummary } from '../share/mentions';
 import { offerPredecessors } from '../share/predecessors';
 import { shareLocalEntry } from '../share/share-entry';
-import { describeShared } from '../share/sharing';
+import { describeShared, type ReportedOutcome } from '../share/sharing';
 import type { App } from './app';
 import { ensureConnected } from './connect';
 
@@ -26,7 +27,7 @@ export interface WrittenEntry {
  * Shows a message for the outcome, because nothing else on the screen shows the entry. `Sharing` reports rejections and
  * outages.
  */
-function reportOutcome(selected: SelectedEntry, outcome: ShareOutcome | undefined): void {
+function reportOutcome(selected: SelectedEntry, outcome: ReportedOutcome | undefined): void {
   const open = createAction('Open', 'ctxHub.feed.openEntry', selected);
   const title = toPlainTitle(selected.entry.title, 60);
   if (outcome === undefined) {
@@ -35,7 +36,7 @@ function reportOutcome(selected: SelectedEntry, outcome: ShareOutcome | undefine
     showSuccess(`Saved in .context, and queued: ${title}`);
   } else if (outcome.kind === 'shared') {
     const copyLink = createAction('Copy Link', 'ctxHub.feed.copyLink', selected);
-    void showInfo(describeShared(outcome, title), open, copyLink);
+    void showInfo(addMentionSummary(describeShared(outcome, title), outcome.mentionSummary), open, copyLink);
   }
 }
 

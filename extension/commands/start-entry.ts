@@ -12,6 +12,7 @@ import { addRecord, choosePlace, openNewRecord } from '../records/new-record';
 import { addCodeSelection, type CodeSelection } from '../share/code-selection';
 import type { DocumentPurpose } from '../share/document-store';
 import { EarlyTyping } from '../share/early-typing';
+import { listUserNames } from '../share/mentions';
 import type { SavedEntry } from '../share/saved-entry';
 import { startWriting } from '../share/start-writing';
 import type { App } from './app';
@@ -53,7 +54,7 @@ export async function startDecision(
   const typing = new EarlyTyping(getQuestion('decision', 'title'), saved);
   try {
     let title = values['title'];
-    title ??= await typing.askTitle(`Replace ${predecessorName}`);
+    title ??= await typing.askTitle(`Replace ${predecessorName}`, () => listUserNames(project));
     if (title === undefined) return;
 
     const optionsWithTitle = { ...options, values: { ...values, title } };

@@ -3,6 +3,7 @@
 import * as vscode from 'vscode';
 import { lazy } from '../../core/base/lazy';
 import { EarlyText, type TakeEarlyText } from './early-text';
+import { type ListNames, showMentionHints } from './mention-hints';
 import { toMessageText } from './safe-text';
 import { setContext } from './vscode-helpers';
 
@@ -35,6 +36,8 @@ interface PromptOptions {
   readonly validate?: (text: string) => string | undefined;
   /** Gets the "early text": what the user typed after answering the previous prompt, but before this one opened. */
   readonly takeEarlyText?: TakeEarlyText | undefined;
+  /** Set if the text can mention users. The names that match are then listed below the prompt. */
+  readonly listNames?: ListNames | undefined;
 }
 
 export interface PromptAnswer {
@@ -82,6 +85,7 @@ export async function askText(options: PromptOptions): Promise<PromptAnswer | un
       resolve({ text: text.read().trim(), button });
     };
     inputBox.onDidChangeValue(() => (inputBox.validationMessage = undefined));
+    if (options.listNames !== undefined) showMentionHints(inputBox, options.listNames);
     inputBox.onDidAccept(async () => {
       await text.arrived;
       const value = text.read().trim();

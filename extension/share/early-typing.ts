@@ -6,6 +6,7 @@
 import * as vscode from 'vscode';
 import { isPlaceholder } from '../../core/model/context-files/fields';
 import { EarlyText, type TakeEarlyText } from '../common/early-text';
+import { type ListNames, showMentionHints } from '../common/mention-hints';
 import { setContext } from '../common/vscode-helpers';
 import type { SavedEntry } from './saved-entry';
 
@@ -84,13 +85,14 @@ export class EarlyTyping {
    * The box stays open afterward, since the user may type on.
    * @returns undefined if the user canceled
    */
-  askTitle(heading: string, isFirstOfTwo = false): Promise<string | undefined> {
+  askTitle(heading: string, listNames: ListNames, isFirstOfTwo = false): Promise<string | undefined> {
     const { inputBox } = this;
     Object.assign(inputBox, { title: heading, prompt: 'Enter a title', busy: false });
     if (isFirstOfTwo) Object.assign(inputBox, { step: 1, totalSteps: 2 });
     return new Promise((resolve) => {
       inputBox.onDidHide(() => resolve(undefined));
       inputBox.onDidChangeValue(() => (inputBox.validationMessage = undefined));
+      showMentionHints(inputBox, listNames);
       inputBox.onDidAccept(() => {
         if (!inputBox.busy) this.acceptTitle(resolve);
       });

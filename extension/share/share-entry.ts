@@ -1,9 +1,8 @@
 /** Shares an entry that is in its file. */
 
-import type { ShareOutcome } from '../../core/client/operations/change';
 import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';
-import type { Sharing } from './sharing';
+import type { ReportedOutcome, Sharing } from './sharing';
 
 interface ShareOptions {
   /** The entry's content before an edit that ctx has just made. */
@@ -20,7 +19,7 @@ export async function shareLocalEntry(
   project: Project,
   id: string,
   options: ShareOptions = {},
-): Promise<ShareOutcome | undefined> {
+): Promise<ReportedOutcome | undefined> {
   const { originalText, isAddition = false, isSuccessReported = false } = options;
   const checkout = await openEditorCheckout(project.paths);
   const plan = await checkout.plan({ kind: 'share', ids: [id], isDeliberate: true, isAddition, originalText });

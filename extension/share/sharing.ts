@@ -9,6 +9,7 @@ import { pluralize } from '../../core/base/units';
 import {
   type ChangeResult,
   getSharedName,
+  listSharedTexts,
   type Plan,
   type Question,
   type SharedOutcome,
@@ -40,6 +41,7 @@ import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
 import { showFollowUpOffers } from './follow-up-offers';
 import { saveEntryFiles } from './local-entry';
+import { addMentionSummary, warnAboutMentions } from './mentions';
 import { confirmStep, offerToJoin } from './share-questions';
 
 const TRUSTED_HUBS_KEY = 'namedHubs';
@@ -55,6 +57,9 @@ export const createConnectActions = (project?: Project): readonly MessageAction[
 ];
 
 export const CONNECT_ACTIONS = createConnectActions();
+
+/** An outcome, with the sentence that says whom the shared text mentions. */
+export type ReportedOutcome = ShareOutcome & { readonly mentionSummary?: string };
 
 export class Sharing {
   /** The IDs of hubs that the user has already been warned about during the current outage. */
@@ -87,7 +92,7 @@ export class Sharing {
     project: Project,
     firstPlan: Plan,
     { isSuccessReported = false } = {},
-  ): Promise<ShareOutcome | undefined> {
+  ): Promise<ReportedOutcome | undefined> {
     const { connection } = project;
     if (connection === undefined) {
       this.reportNotConnected(project);
@@ -108,14 +113,18 @@ export class Sharing {
     project.syncNow();
     await project.refreshShares();
 
-    if (!isSuccessReported) reportSuccess(result);
+    const mentions = await checkout.describeMentions(listSharedTexts(result));
+    if (!isSuccessReported) reportSuccess(result, mentions.summary);
+    warnAboutMentions(mentions);
     this.reportProblems(result);
     this.reportEarlierRejections(result);
     if (result.outcomes.some(({ kind }) => kind === 'shared')) this.shareEmitter.fire(project);
     if (pendingOutcome !== undefined && !wasRestarted) this.reportPending(project, connection, pendingOutcome.reason);
     const logError = (error: unknown): void => this.log.warn(`${project.name}: ${getErrorMessage(error)}`);
     void showFollowUpOffers(project, result).catch(logError);
-    return result.steps[0]?.outcome;
+    const outcome = result.steps[0]?.outcome;
+    if (outcome === undefined || mentions.summary === undefined) return outcome;
+    return { ...outcome, mentionSummary: mentions.summary };
   }
 
   /**
@@ -234,17 +243,18 @@ async function applyPlan(project: Project, checkout: Checkout, plan: Plan): Prom
   return vscode.window.withProgress(progress, () => checkout.apply(plan, { ask, timeoutMs }));
 }
 
-function reportSuccess(result: ChangeResult): void {
+function reportSuccess(result: ChangeResult, mentionSummary: string | undefined): void {
   const sharedOutcomes = result.outcomes.filter((outcome) => outcome.kind === 'shared');
   const firstDraft = sharedOutcomes.find(({ draft }) => draft !== undefined);
   const shownOutcome = firstDraft ?? sharedOutcomes[0];
   if (shownOutcome === undefined) return;
   if (sharedOutcomes.length > 1) {
-    showSuccess(`Shared ${sharedOutcomes.length} entries${describeReach(shownOutcome)}`);
+    const message = `Shared ${sharedOutcomes.length} entries${describeReach(shownOutcome)}`;
+    showSuccess(addMentionSummary(message, mentionSummary));
     return;
   }
   const title = mapTitles(result).get(shownOutcome.id) ?? '';
-  showSuccess(describeShared(shownOutcome, title));
+  showSuccess(addMentionSummary(describeShared(shownOutcome, title), mentionSummary));
 }
 
 export function describeShared(outcome: SharedOutcome, title: string): string {

@@ -9,7 +9,7 @@ import type { Command } from 'commander';
 import { ERROR_CODE_INFO, HubError } from '../../../core/base/errors';
 import { MAX_BATCH_ENTRIES, REQUEST_TIMEOUT_MS } from '../../../core/base/limits';
 import type { ProgramIo } from '../../../core/base/program-io';
-import { type ChangeResult, type Plan, toError } from '../../../core/client/operations/change';
+import { type ChangeResult, listSharedTexts, type Plan, toError } from '../../../core/client/operations/change';
 import type { Checkout, SendOptions } from '../../../core/client/operations/checkout';
 import { viewOutbox } from '../../../core/client/outbox/outbox-view';
 import { describeHiddenEntries } from '../../../core/client/share-states/overshared-text';
@@ -58,6 +58,7 @@ import { findOwnId, openCurrentCheckout } from '../own-item';
 import {
   formatMergedDrafts,
   reportHeld,
+  reportMentions,
   reportShares,
   reportSuperseded,
   getShareExitCode,
@@ -444,6 +445,7 @@ async function sendAndPrintOutcomes(plan: Plan, context: ShareContext, jsonField
   if (flags.json !== true) reportShares(outcomes, io, false, result.steps);
   else io.stdout(formatJsonOutput('shared', { entries: outcomes.map(shareOutcomeToJson), ...jsonFields }));
   reportHeld(result, io);
+  await reportMentions(checkout, listSharedTexts(result), io);
   await offerToClearFlags(checkout, outcomes, flags, io);
   return getShareExitCode(outcomes);
 }

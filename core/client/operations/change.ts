@@ -18,6 +18,7 @@ import type { Correction, PartEdit } from '../../model/context-files/update-entr
 import type { EntryType, PublishedEntry } from '../../model/entry/entry';
 import type { EntryKind } from '../../model/entry/entry-kind';
 import { formatEntryName } from '../../model/entry/entry-name';
+import { getDeclaredStage } from '../../model/entry/status';
 import type { UntrustedEntry } from '../../model/entry/untrusted-text';
 import type { EntryReference } from '../../model/lifecycle/references';
 import type { ItemLocation, ProjectItem } from '../share-states/project-item';
@@ -305,4 +306,14 @@ export interface ChangeResult {
 export function requireAddedEntry({ steps: [step] }: ChangeResult): AddedItem {
   if (step?.added === undefined) throw new Error('expected an added entry');
   return step.added;
+}
+
+/** Lists the texts that a change has brought to readers. A retirement or a new status only repeats an earlier text. */
+export function listSharedTexts({ steps }: Pick<ChangeResult, 'steps'>): string[] {
+  const texts: string[] = [];
+  for (const { version, outcome, contents } of steps) {
+    if (version === undefined || outcome?.kind !== 'shared' || outcome.duplicate) continue;
+    if (contents === undefined && getDeclaredStage(version) !== 'obsolete') texts.push(version.content);
+  }
+  return texts;
 }

@@ -55,6 +55,7 @@ import { assertUnambiguous, editFiles } from './edit-files';
 import type { Identity } from './identify';
 import type { ImportInput, ImportResult } from './import-entries';
 import { type CheckoutOptions, LoadedProject } from './loaded-project';
+import type { MentionNotice } from './mention-notice';
 import type { OwnDraft } from './own-drafts';
 import type { DecisionPlace, PlaceHints } from './record-folders';
 import type { SendOptions } from './send-steps';
@@ -466,6 +467,20 @@ export class Checkout {
     return sendWorktreeOutboxes(this.loaded.getFolder(), { signal, log });
   }
 
+  /** Lists the users that a text can mention. If the hub doesn't give their names, lists those in the cache. */
+  async listUserNames(): Promise<readonly string[]> {
+    const { loadUserNames } = await import('./mention-notice');
+    const { names } = await loadUserNames(this.loaded);
+    return names;
+  }
+
+  /** Says whom the texts mention. Call it once they are shared. It asks the hub only if they mention anyone. */
+  async describeMentions(texts: readonly string[]): Promise<MentionNotice> {
+    if (!texts.some((text) => text.includes('@'))) return {};
+    const { describeMentions } = await import('./mention-notice');
+    return describeMentions(this.loaded, texts);
+  }
+
   /** Sets or clears any project's flag, and then receives it, so that it shows at once. */
   async flag(entry: EntryName, flag: FlagChange, reason = ''): Promise<void> {
     const { flagEntry } = await import('./flag-and-retract');
@@ -620,4 +635,4 @@ function refuseSteps(steps: readonly StepResult[], error: HubError): StepResult[
   });
 }
 
-export type { CheckoutOptions, OwnDraft, RuleChange, RuleChangeResult, SendOptions };
+export type { CheckoutOptions, MentionNotice, OwnDraft, RuleChange, RuleChangeResult, SendOptions };

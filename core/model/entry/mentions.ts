@@ -1,4 +1,4 @@
-/** Finds `@ada` in an entry's text. */
+/** Finds `@ada` in the text of an entry or a reply. */
 
 import { scanBlocks } from '../../base/blocks';
 import { blankFencedCode } from '../../base/code-fence';
@@ -7,8 +7,15 @@ import { blankSpans, findLiteralText } from '../fields/literal-text';
 import { splitDocument, parseRecordContent } from '../fields/record-content';
 import { getPersonName } from './entry';
 
-/** Returns how a text mentions a client's user: `@ada` for `ada@laptop`. */
-export const toMention = (client: string): string => `@${getPersonName(client)}`;
+const NAME_SEPARATOR = /[._-]/;
+
+const getFirstName = (user: string): string => user.split(NAME_SEPARATOR)[0] ?? user;
+
+/** Returns the shortest mention of a client's user, with which the longer one starts: `@ada` for `ada-king@laptop`. */
+export const toMention = (client: string): string => `@${getFirstName(getPersonName(client))}`;
+
+/** Lists the names that mention a user after an `@`: the whole name, and its first part. */
+export const listNamesOf = (user: string): string[] => [user, getFirstName(user)];
 
 /**
  * Matches a whole name in lowercase text, because Unicode classes that ignore case are slow to compile.
@@ -29,22 +36,56 @@ function listProseBlocks(text: string): string[] {
     .map(({ start, end }) => visibleText.slice(start, end));
 }
 
-/** Whether an entry mentions a client's user, outside code, comments, addresses and package names. */
-export function mentionsUser(content: string, client: string): boolean {
-  const mention = toMention(client);
-  const hasName = (text: string): boolean => text.includes('@') && text.toLowerCase().includes(mention);
-  if (client === '' || !hasName(content)) return false;
+/**
+ * Lists the names that a text mentions outside code, comments, addresses and package names, in lowercase.
+ * @param prefix skips the paragraphs without it, which is faster
+ */
+export function listMentions(content: string, prefix = '@'): string[] {
+  const hasPrefix = (text: string): boolean => text.includes('@') && text.toLowerCase().includes(prefix);
+  if (!hasPrefix(content)) return [];
 
   const document = parseRecordContent(content)?.document;
   const text = document === undefined ? content : splitDocument(document).body;
-  return listProseBlocks(text)
-    .filter(hasName)
-    .map((block) => blankSpans(block, findCodeSpans(block)).toLowerCase().replaceAll(ADDRESS, ' '))
-    .some((prose) => [...prose.matchAll(MENTION)].some(([match]) => match === mention));
+  const names = new Set<string>();
+  for (const block of listProseBlocks(text).filter(hasPrefix)) {
+    const prose = blankSpans(block, findCodeSpans(block)).toLowerCase().replaceAll(ADDRESS, ' ');
+    for (const [, name = ''] of prose.matchAll(MENTION)) names.add(name);
+  }
+  return [...names];
+}
+
+/** Whether an entry or a reply mentions a client's user. */
+export function mentionsUser(content: string, client: string): boolean {
+  if (client === '') return false;
+  const names = listNamesOf(getPersonName(client));
+  return listMentions(content, toMention(client)).some((name) => names.includes(name));
 }
 
 /** Finds the first line below an entry's title that mentions a client's user. */
 export function findMentionLine(content: string, client: string): string | undefined {
   const [, ...lines] = blankFencedCode(content).split('\n');
   return lines.find((line) => mentionsUser(line, client));
+}
+
+/**
+ * Finds the mention that is being typed at the end of a line.
+ * @returns what follows its `@` so far, in lowercase
+ */
+export function findTypedMention(line: string): string | undefined {
+  const start = line.lastIndexOf('@');
+  const typed = line.slice(start + 1).toLowerCase();
+  if (start === -1 || !/^[a-z0-9._-]*$/.test(typed)) return undefined;
+
+  // Let the reader of mentions judge the place, with a name that no one has. It can't see an unclosed code span.
+  const before = line.slice(0, start).trimStart();
+  const isInCode = before.split('`').length % 2 === 0;
+  const probe = 'typed-mention';
+  return !isInCode && listMentions(`${before}@${probe}`).includes(probe) ? typed : undefined;
+}
+
+/** Lists the users whose name starts with the typed text, and then those with a later part that does. */
+export function completeMention(typed: string, users: readonly string[]): string[] {
+  const byStart = users.filter((user) => user.startsWith(typed));
+  const byPart = users.filter((user) => user.split(NAME_SEPARATOR).some((part) => part.startsWith(typed)));
+  return [...new Set([...byStart, ...byPart])];
 }

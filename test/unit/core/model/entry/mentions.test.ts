@@ -1,5 +1,10 @@
 import assert from 'node:assert/strict';
-import { mentionsUser } from '../../../../../core/model/entry/mentions';
+import {
+  completeMention,
+  findTypedMention,
+  listMentions,
+  mentionsUser,
+} from '../../../../../core/model/entry/mentions';
 import { recordContent } from '../../../../support/record-content';
 
 const MENTIONS = [
@@ -54,6 +59,30 @@ describe('a mention', () => {
   it('can be in the title, or in a decision record', () => {
     assert.ok(mentionsUser('A question for @ada.l', 'ada.l@laptop'));
     assert.ok(mentionsUser(`${recordContent({ label: 'ADR-1' })}\n\nAsk @ada first.`, 'ada@laptop'));
+  });
+
+  it('can be the first part of a name, but no other part of it', () => {
+    for (const client of ['ada-king@laptop', 'ada.king.l@laptop', 'ada_king@laptop', 'ada-king']) {
+      assert.ok(mentionsUser('Ask @Ada.', client), client);
+      for (const text of ['@king', '@ad', '@ada-k', '@ada-lovelace']) assert.ok(!mentionsUser(text, client), text);
+    }
+    assert.ok(mentionsUser('Ask @ada.king.l.', 'ada.king.l@laptop'));
+    assert.ok(!mentionsUser('Ask @ada.king.', 'ada.king.l@laptop'));
+  });
+
+  it('is listed once, in the order of the text', () => {
+    assert.deepEqual(listMentions('For @Bob\n\n@ada, `@cy` and @bob'), ['bob', 'ada']);
+  });
+
+  it('is completed while it is typed, but not in an address or in code', () => {
+    const typed = ['@', 'Ask @Ca', '(@carol-', '@ada/@b'].map(findTypedMention);
+    assert.deepEqual(typed, ['', 'ca', 'carol-', 'b']);
+    for (const text of ['Ask', '@ada ', 'bob@', 'https://example.org/@a', 'node_modules/@ty', 'Run `npm i @ty', '\\@'])
+      assert.equal(findTypedMention(text), undefined, text);
+  });
+
+  it('is completed from the start of a name first, and then from its later parts', () => {
+    assert.deepEqual(completeMention('di', ['carol-diaz', 'dina', 'nadia']), ['dina', 'carol-diaz']);
   });
 
   it('needs a user', () => assert.ok(!mentionsUser('Title @ all', '')));

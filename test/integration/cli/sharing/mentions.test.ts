@@ -1,0 +1,111 @@
+/** A mention reaches the users that it names, and its writer learns whom it names. */
+
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { openSession, withSession } from '../../../../core/client/transport/hub-session';
+import { type HubProcess, registerClient, startHub } from '../../../support/hub-process';
+import { invited, operate } from '../../../support/people';
+import { removeTempDirs } from '../../../support/processes';
+import { succeeded } from '../../../support/projects';
+import { type Folder, joinTeam, startProject } from '../../../support/team';
+
+interface Feed {
+  readonly entries: readonly { readonly title: string; readonly mentions_you?: true }[];
+}
+
+const askForNames = (hub: HubProcess, token: string): Promise<unknown> =>
+  withSession(openSession({ address: hub.address, token }), (session) =>
+    session.request({ kind: 'user_names' }, 'user_names'),
+  );
+
+/** @returns what the command says besides its result */
+async function share(folder: Folder, title: string, text: string, ...flags: readonly string[]): Promise<string> {
+  return succeeded(await folder.run('add', 'learning', title, '-m', text, '--share', ...flags)).stderr;
+}
+
+describe('mentions', () => {
+  let hub: HubProcess;
+  let ada: Folder;
+  let carol: Folder;
+  let hostToken: string;
+
+  before(async () => {
+    hub = await startHub({ args: ['--no-rate-limit'] });
+    ada = await startProject(await joinTeam(hub, 'ada'), 'shop');
+    carol = await startProject(await joinTeam(hub, 'carol-diaz'), 'web');
+    carol.env['CTX_WAIT_SECONDS'] = '20';
+    await joinTeam(hub, 'carol.wu');
+    hostToken = (await registerClient(hub, 'tools', 'hal@desk')).token;
+
+    await invited(hub, 'ivy');
+    await joinTeam(hub, 'rex');
+    await operate(hub, 'remove', 'rex');
+    await operate(hub, 'invite', 'robot', '--agent');
+    await operate(hub, 'invite', '--repository', 'shop');
+  });
+  after(async () => {
+    await hub.stop();
+    removeTempDirs();
+  });
+
+  it('the hub gives only the names of those who have joined and remain, without agents and CI jobs', async () => {
+    assert.deepEqual(await askForNames(hub, hostToken), {
+      kind: 'user_names',
+      request: 1,
+      names: ['ada', 'carol-diaz', 'carol.wu', 'hal'],
+    });
+  });
+
+  it('a client that awaits approval gets no names, and is not among them', async () => {
+    const careful = await startHub({ args: ['--approve-registrations'] });
+    try {
+      const eve = await registerClient(careful, 'alpha', 'eve@desk');
+      await registerClient(careful, 'beta', 'max@desk');
+      await assert.rejects(askForNames(careful, eve.token), { code: 'forbidden' });
+      await operate(careful, 'client', 'approve', eve.clientId);
+      assert.deepEqual(await askForNames(careful, eve.token), { kind: 'user_names', request: 1, names: ['eve'] });
+    } finally {
+      await careful.stop();
+    }
+  });
+
+  it('a first name mentions everyone who has it', async () => {
+    const notice = await share(ada, 'Keys rotate weekly', '@Carol, can you confirm this?');
+    assert.equal(notice, 'Mentions carol-diaz and carol.wu.\n');
+    const { entries } = await carol.json<Feed>('feed');
+    assert.equal(entries.find(({ title }) => title === 'Keys rotate weekly')?.mentions_you, true);
+  });
+
+  it('a share succeeds and names each mention that matches no user, also with --json', async () => {
+    const notice = await share(ada, 'Logs are kept', 'Ask @hal, @carl or @rex.', '--json');
+    assert.equal(notice, 'Mentions hal.\nctx: warning: @carl and @rex match no user on this hub.\n');
+  });
+
+  it('text without a mention gets no notice', async () => {
+    assert.equal(await share(ada, 'Mail bounces', 'Write to ops@example.org about `@types/node`.'), '');
+  });
+
+  it('sharing later, and sharing an edit, give the notice too', async () => {
+    const args = ['add', 'learning', 'Builds are cached', '-m', 'Says @zed.', '--id', 'cached'];
+    assert.equal(succeeded(await ada.run(...args)).stderr, '');
+    assert.match(succeeded(await ada.run('share', '--id', 'cached')).stderr, /@zed matches no user/);
+
+    const files = fs.readdirSync(path.join(ada.cwd, '.context'), { recursive: true, withFileTypes: true });
+    for (const entry of files.filter(({ name, parentPath }) => name.endsWith('.md') && !parentPath.includes('hub'))) {
+      const file = path.join(entry.parentPath, entry.name);
+      fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace('@zed', '@carol-diaz'));
+    }
+    assert.equal(succeeded(await ada.run('share', '--changed')).stderr, 'Mentions carol-diaz.\n');
+  });
+
+  it('a user with read limits learns only the names in their cache, and gets no warning', async () => {
+    await share(ada, 'Tests are quick', 'They take a minute.');
+    const lou = await startProject(await joinTeam(hub, 'lou'), 'docs');
+    await operate(hub, 'client', 'grant', 'lou', '--origins', 'shop');
+    await lou.print('sync');
+    const notice = await share(lou, 'Pages are built nightly', '@ada, @carol and @nobody should know.');
+    await operate(hub, 'remove', 'lou');
+    assert.equal(notice, 'Mentions ada.\n');
+  });
+});
