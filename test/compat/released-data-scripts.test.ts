@@ -49,6 +49,8 @@ for (const [release, checkCount] of [
   ['4a09717', 26],
   // Kept lines, held and released images, a user's own hub, entries with sections, and read marks.
   ['be4bf72', 22],
+  // Flags with notes and answers, erased notes, a crashed cluster, pasted images and converted statuses.
+  ['f6ba083', 39],
 ] as const)
   describe(`data of release ${release}`, () => {
     let releasePorts: (() => void) | undefined;

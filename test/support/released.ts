@@ -35,9 +35,13 @@ const RELEASES = [
   '19596d6',
   '4a09717',
   'be4bf72',
+  'f6ba083',
 ] as const;
 /** The full commits of the releases whose programs the tests build. The earlier programs are archived. */
-const BUILT_RELEASES: Partial<Record<Release, string>> = { be4bf72: 'be4bf72c048b361d34d0098885ccd72a6758307a' };
+const BUILT_RELEASES: Partial<Record<Release, string>> = {
+  be4bf72: 'be4bf72c048b361d34d0098885ccd72a6758307a',
+  f6ba083: 'f6ba083645a3d05bb17c662dfe58b19860349ab2',
+};
 /** The releases to run beside this version. The oldest needs a process for each command, so only the campaign runs it. */
 export const MIXED_RELEASES = RELEASES.slice(scaled(1, 0));
 export const RELEASES_BEFORE_RULES = ['21d5981', 'a40b16b'] as const;
