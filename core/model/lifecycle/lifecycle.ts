@@ -12,7 +12,7 @@
  *   status.
  *
  * Invariants of this folder:
- * - The result depends only on the versions that the reader may see. Shared entries get the same result in whichever
+ * - The result depends only on the versions that the reader may see. Entries get the same result in whichever
  *   order they are asked about. Otherwise, a list and a search could disagree.
  * - A draft never changes what readers get as current. A retirement waits until its successor is neither a draft nor a
  *   proposal.
@@ -477,10 +477,16 @@ export class Lifecycles {
   /**
    * Whether one step of a cycle took effect after another. Both can come from one version, which replaces an entry and
    * also says that it was superseded. Its status then decides, so that the result doesn't depend on which entry is
-   * described first.
+   * described first. Unshared entries have no order in the log, so the later date decides, and then the ID.
    */
   private isLaterStep(step: Step, other: Step): boolean {
-    if (step.since !== other.since || !Number.isFinite(step.since)) return step.since > other.since;
+    if (step.since !== other.since) return step.since > other.since;
+    if (!Number.isFinite(step.since)) {
+      const target = getNewest(step.target);
+      const otherTarget = getNewest(other.target);
+      if (target.timestamp === otherTarget.timestamp) return target.id > otherTarget.id;
+      return target.timestamp > otherTarget.timestamp;
+    }
     return other.target.some(({ sequence }) => sequence === other.since);
   }
 

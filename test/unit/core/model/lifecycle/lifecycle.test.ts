@@ -8,7 +8,7 @@ import { buildVersionHistory } from '../../../../../core/model/lifecycle/version
 
 const STATUSES: Record<string, string> = { ok: 'Accepted', proposed: 'Proposed', retired: 'Retired on 2026-01-02' };
 
-/** A step is `<entry> <status or >successor> [<predecessor] [draft] [/branch] [withdraw] [reread] [@user] [=text]`. */
+/** A step is `<entry> <status or >successor> [<predecessor] [draft] [/branch] [withdraw] [reread] [unshared] [@user] [=text]`. */
 function replay(log: string, days = 0) {
   const chains = new Map<string, Version[]>();
   for (const [index, step] of log.split(', ').entries()) {
@@ -20,7 +20,8 @@ function replay(log: string, days = 0) {
     chain.push({
       origin: 'shop',
       type: 'decision',
-      sequence: index + 1,
+      sequence: words.includes('unshared') ? Infinity : index + 1,
+      isInFile: words.includes('unshared'),
       timestamp: '2026-01-01',
       received_at: '2026-01-01',
       id: chain.length === 0 ? name : `${name}.${index}`,
@@ -83,6 +84,12 @@ const CASES: readonly (readonly [title: string, log: string, expected: string])[
   ['a cycle that one version closes and gives up', 'A ok <B, B >A <A', 'current obsolete>A'],
   ['a longer such cycle', 'A ok <B, C ok <A, B >A <C', 'current obsolete>A obsolete>A'],
   ['an edit in a cycle', 'A ok, B ok <A, A ok <B, B ok <A =typo', 'current obsolete>A'],
+  ['a cycle of unshared entries', 'A >B <B unshared, B >A <A unshared', 'obsolete>B obsolete'],
+  [
+    'a longer cycle of unshared entries',
+    'A >C unshared, B >A unshared, C >B unshared',
+    'obsolete>C obsolete>C obsolete',
+  ],
   ['an entry that replaces itself', 'A ok <A', 'current'],
   ['a successor that the reader lacks', 'A >Z', 'obsolete'],
 ];
