@@ -121,7 +121,7 @@ export async function run(argv: readonly string[], io: ProgramIo = createProcess
     // The hub and the MCP server have their own entry points, which print this warning.
     if (commandName !== 'mcp') warnIfHomeIsRelative(io);
     if (commandName === 'merge-file')
-      return (await import('./commands/git-merge-driver')).runMergeDriver(commandArgs, io.cwd);
+      return (await import('./commands/git-merge-driver')).runMergeDriver(commandArgs, io);
     if (['status', 'sync', 'doctor'].includes(commandName))
       (await import('../core/client/project/merge-driver-setup')).repairMergeDriver(io.cwd);
     await (await buildProgram(args, context)).parseAsync(args, { from: 'user' });

@@ -1,80 +1,85 @@
 /** A Git merge driver that merges `.context` files entry by entry. */
 
+import { isUtf8 } from 'node:buffer';
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';
-import { findDuplicateIds } from '../../core/client/project/duplicate-ids';
+import type { ProgramIo } from '../../core/base/program-io';
 import { CONFLICT_EXIT_CODE } from '../../core/client/project/merge-driver-setup';
+import { withFileErrors } from '../../core/machine/files/file-errors';
 import { mergeByLines } from '../../core/machine/git/merge-driver';
 import { requireGit } from '../../core/machine/git/process';
-import { mergeContext, type MergeLines } from '../../core/model/context-files/merge';
-import { parseContext } from '../../core/model/context-files/parse';
+import { findConflicts } from '../../core/model/context-files/conflict-markers';
+import { toLf } from '../../core/model/context-files/fields';
+import { mergeContext, type MergeLines, type MergeResult } from '../../core/model/context-files/merge';
+import type { ThreeVersions } from '../../core/model/context-files/merge-matches';
 import { ENTRY_TYPES, type EntryType } from '../../core/model/entry/entry';
 import { getTypeInfo } from '../../core/model/entry/entry-types';
+import { sanitizeLine } from '../common/output';
 
-const readText = (file: string): string => fs.readFileSync(file, 'utf8');
-
-function listRepeatedIds(type: EntryType, text: string): readonly string[] {
-  const ids: { id: string; file: string }[] = [];
-  for (const { id } of parseContext(type, text).entries) {
-    if (id !== undefined) ids.push({ id, file: '' });
-  }
-  return findDuplicateIds(ids)
-    .map(([first]) => first?.id)
-    .filter((id) => id !== undefined);
+/** Returns a file's text, unless it isn't UTF-8 text, or has conflict markers that hide where its entries end. */
+function readMergeableText(file: string): string | undefined {
+  const bytes = withFileErrors('read', file, () => fs.readFileSync(file));
+  if (!isUtf8(bytes) || bytes.includes(0)) return undefined;
+  const text = bytes.toString();
+  return findConflicts(text).length === 0 ? text : undefined;
 }
 
-/** Whether a line merge has duplicated an entry, which happens if both sides add it in different places. */
-function repeatsEntry(type: EntryType, mergedText: string, sideFiles: readonly string[]): boolean {
-  const repeatedIds = listRepeatedIds(type, mergedText);
-  if (repeatedIds.length === 0) return false;
-  const earlierIds = sideFiles.flatMap((file) => listRepeatedIds(type, readText(file)));
-  return repeatedIds.some((id) => !earlierIds.includes(id));
-}
-
-/** Merges a file entry by entry. Git merges the lines within an entry, and needs temporary files for that. */
-function mergeByEntries(
-  gitProgram: string,
-  type: EntryType,
-  { baseFile, oursFile, theirsFile }: Readonly<Record<'baseFile' | 'oursFile' | 'theirsFile', string>>,
-): ReturnType<typeof mergeContext> {
+/** Merges three texts with Git, which needs temporary files for that. */
+function mergeTexts(gitProgram: string, texts: ThreeVersions<string>): ReturnType<MergeLines> {
   const tempFolder = fs.mkdtempSync(path.join(os.tmpdir(), 'ctx-merge-'));
-  const mergeLines: MergeLines = (...texts) => {
-    const [baseCopy, oursCopy, theirsCopy] = texts.map((text, index) => {
-      const file = path.join(tempFolder, String(index));
-      fs.writeFileSync(file, `${text}\n`);
-      return file;
-    }) as [string, string, string];
-    const mergeResult = mergeByLines(gitProgram, oursCopy, baseCopy, theirsCopy);
-    return { ...mergeResult, text: mergeResult.text.replace(/\n$/, '') };
-  };
+  const getCopy = (name: string): string => path.join(tempFolder, name);
   try {
-    const texts = { base: readText(baseFile), ours: readText(oursFile), theirs: readText(theirsFile) };
-    return mergeContext(type, texts, mergeLines);
+    for (const [name, text] of Object.entries(texts)) fs.writeFileSync(getCopy(name), text);
+    const outcome = mergeByLines(gitProgram, getCopy('ours'), getCopy('base'), getCopy('theirs'));
+    return { text: fs.readFileSync(getCopy('ours'), 'utf8'), isClean: outcome === 'clean' };
   } finally {
     fs.rmSync(tempFolder, { recursive: true, force: true });
   }
 }
 
+function mergeByEntries(gitProgram: string, type: EntryType, texts: ThreeVersions<string>): MergeResult {
+  const mergeLines: MergeLines = (base, ours, theirs) => {
+    const { text, isClean } = mergeTexts(gitProgram, { base: `${base}\n`, ours: `${ours}\n`, theirs: `${theirs}\n` });
+    return { text: text.replace(/\n$/, ''), isClean };
+  };
+  const entryMerge = mergeContext(type, texts, mergeLines);
+  const lineMerge = mergeTexts(gitProgram, texts);
+  if (entryMerge !== undefined) {
+    // If Git agrees, use its text, in which each line has kept its own line ending.
+    return toLf(lineMerge.text) === toLf(entryMerge.text) ? { ...entryMerge, text: lineMerge.text } : entryMerge;
+  }
+
+  // A clean line merge would change an entry or its heading. Without a base, Git marks every difference.
+  const { text } = lineMerge.isClean ? mergeTexts(gitProgram, { ...texts, base: '' }) : lineMerge;
+  return { text, isClean: false, reasons: ["together, the two sides' changes would alter an entry or its heading"] };
+}
+
 /**
- * Runs the `merge=ctx` driver. If Git's line merge is sound, its result is used unchanged.
+ * Runs the `merge=ctx` driver.
  * @returns the exit code
  */
-export function runMergeDriver(args: readonly string[], cwd: string): number {
-  const [oursFile, baseFile, theirsFile, targetPath] = args.map((arg) => path.resolve(cwd, arg));
+export function runMergeDriver(args: readonly string[], io: ProgramIo): number {
+  const [oursFile, baseFile, theirsFile, targetPath] = args.map((arg) => path.resolve(io.cwd, arg));
   if (oursFile === undefined || baseFile === undefined || theirsFile === undefined || targetPath === undefined) {
     throw new HubError('usage', 'Git runs this command to merge .context files: ctx merge-file %A %O %B %P');
   }
-
   const gitProgram = requireGit('ctx needs Git to merge files. Install Git and try again.');
-  const lineMerge = mergeByLines(gitProgram, oursFile, baseFile, theirsFile);
-  const type = ENTRY_TYPES.find((entryType) => getTypeInfo(entryType).file === path.basename(targetPath));
+  const report = (message: string): void =>
+    io.stderr(`ctx: ${sanitizeLine(`${path.relative(io.cwd, targetPath)}: ${message}`)}.\n`);
 
-  let result = lineMerge;
-  if (type !== undefined && (!lineMerge.isClean || repeatsEntry(type, lineMerge.text, [oursFile, theirsFile]))) {
-    result = mergeByEntries(gitProgram, type, { baseFile, oursFile, theirsFile }) ?? lineMerge;
+  const type = ENTRY_TYPES.find((entryType) => getTypeInfo(entryType).file === path.basename(targetPath));
+  const [base, ours, theirs] = [baseFile, oursFile, theirsFile].map(readMergeableText);
+  if (type === undefined || base === undefined || ours === undefined || theirs === undefined) {
+    const outcome = mergeByLines(gitProgram, oursFile, baseFile, theirsFile);
+    if (outcome === 'failed') report("Git can't merge a binary file, and has kept our version. Save it as UTF-8");
+    else if (type !== undefined) report("merged line by line, because a version isn't UTF-8 or has conflict markers");
+    return outcome === 'clean' ? 0 : CONFLICT_EXIT_CODE;
   }
+
+  const result = mergeByEntries(gitProgram, type, { base, ours, theirs });
   fs.writeFileSync(oursFile, result.text);
+  for (const reason of result.reasons) report(reason);
   return result.isClean ? 0 : CONFLICT_EXIT_CODE;
 }

@@ -23,26 +23,23 @@ export const removeMergeDriver = (repository: string): Promise<string> =>
   queryGit(repository, ['config', '--local', '--remove-section', 'merge.ctx']);
 
 /**
- * Merges line by line with `git merge-file`.
- * @returns the merged text, and whether it is free of conflicts
+ * Merges line by line with `git merge-file`, which writes the result to `oursFile` in whatever encoding it has.
+ * @returns `failed` if Git has left the file alone, as it does with a binary file
  */
 export function mergeByLines(
   gitProgram: string,
   oursFile: string,
   baseFile: string,
   theirsFile: string,
-): { text: string; isClean: boolean } {
+): 'clean' | 'conflict' | 'failed' {
   const labelArgs = ['-L', 'ours', '-L', 'base', '-L', 'theirs'];
   try {
-    return {
-      text: runGitSync(gitProgram, ['merge-file', '-p', ...labelArgs, oursFile, baseFile, theirsFile]),
-      isClean: true,
-    };
+    runGitSync(gitProgram, ['merge-file', ...labelArgs, oursFile, baseFile, theirsFile], { stdio: 'pipe' });
+    return 'clean';
   } catch (error) {
-    const { status, stdout } = error as { readonly status?: number | null; readonly stdout?: Buffer };
+    const { status } = error as { readonly status?: number | null };
+    if (typeof status !== 'number') throw error;
     // The exit code is the number of conflicts, up to 127. Higher codes are errors.
-    const isConflict = typeof status === 'number' && status < 128;
-    if (isConflict && stdout !== undefined) return { text: stdout.toString(), isClean: false };
-    throw error;
+    return status < 128 ? 'conflict' : 'failed';
   }
 }

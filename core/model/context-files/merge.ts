@@ -1,79 +1,31 @@
 /**
- * Merges two versions of a `.context` file entry by entry when Git's line-based merge produces a conflict. The merge
- * preserves entries that either side added, as well as edits to adjacent entries.
+ * Merges two versions of a `.context` file entry by entry. It keeps each side's additions, edits, deletions, moves and
+ * sections, and resolves only what is certain. Anything else is a conflict.
+ *
+ * The steps: split each version into pieces (`merge-pieces.ts`), find the pieces that are the same (`merge-matches.ts`),
+ * decide where each goes (`merge-layout.ts`), and write them (`merge-text.ts`).
  */
 
-import { findLineSpans } from '../../base/blocks';
 import type { EntryType } from '../entry/entry';
-import { compareNewestFirst, type DatedEntry } from '../entry/entry-time';
-import type { Span } from '../fields/fields';
-import { parseIdComment } from './comments';
-import { parseHeadingDate } from './entry-headings';
 import { toLf } from './fields';
-import { hasHeadingEntries, getEntryHeading, parseContext } from './parse';
+import { Layout, type Placement } from './merge-layout';
+import { type Match, Matches, SIDES, type ThreeVersions } from './merge-matches';
+import { type Piece, splitIntoPieces } from './merge-pieces';
+import { MergedText, pickChangedSide } from './merge-text';
 
-interface MergeResult {
+interface LineMerge {
   readonly text: string;
   /** False if the text contains conflict markers that need manual resolution. */
   readonly isClean: boolean;
 }
 
+export interface MergeResult extends LineMerge {
+  /** A sentence about each conflict whose markers don't show the reason. */
+  readonly reasons: readonly string[];
+}
+
 /** Performs a three-way line merge of one entry, adding conflict markers where needed. */
-export type MergeLines = (base: string, ours: string, theirs: string) => MergeResult;
-
-/** The unit of the merge: an entry, or one line outside the entries. */
-interface Piece {
-  /** Identifies the piece across all versions of the file. */
-  readonly key: string;
-  readonly text: string;
-  readonly isEntry: boolean;
-  /** Blank lines and the separator between this piece and the next one. */
-  readonly gap: string;
-  /** The key of the next piece, or `undefined` for the last one. */
-  readonly nextKey: string | undefined;
-}
-
-/** Splits text into entries and the lines between them. Joining the pieces and their gaps reproduces the text. */
-function splitIntoPieces(type: EntryType, text: string): readonly Piece[] {
-  const pieceSpans: (Span & { readonly key: string; readonly isEntry: boolean })[] = [];
-  const countsByLabel = new Map<string, number>();
-  const addPiece = (label: string, { start, end }: Span, isEntry: boolean): void => {
-    const occurrence = (countsByLabel.get(label) ?? 0) + 1;
-    countsByLabel.set(label, occurrence);
-    pieceSpans.push({ key: `${occurrence} ${label}`, start, end, isEntry });
-  };
-
-  /**
-   * Turns each line outside an entry into a separate piece. This lets both sides add rows to the same index, for
-   * example.
-   */
-  const addLinePieces = (startOffset: number, endOffset: number): void => {
-    for (const [start, end] of findLineSpans(text, startOffset, endOffset)) {
-      const line = text.slice(start, end);
-      if (line.trim() !== '' && !/^\s*---\s*$/.test(line)) addPiece(`text ${line}`, { start, end }, false);
-    }
-  };
-
-  let offset = 0;
-  for (const entry of parseContext(type, text).entries) {
-    addLinePieces(offset, entry.span.start);
-    addPiece(entry.id === undefined ? `heading ${getEntryHeading(entry)}` : `id ${entry.id}`, entry.span, true);
-    offset = entry.span.end;
-  }
-  addLinePieces(offset, text.length);
-
-  return pieceSpans.map(({ key, start, end, isEntry }, index) => {
-    const nextPiece = pieceSpans[index + 1];
-    const gap = text.slice(end, nextPiece?.start);
-    return { key, text: text.slice(index === 0 ? 0 : start, end), isEntry, gap, nextKey: nextPiece?.key };
-  });
-}
-
-/** Returns the text from the side that changed, or `undefined` if the two sides made different changes. */
-function pickChangedSide(base: string | undefined, ours: string, theirs: string): string | undefined {
-  if (ours === theirs || theirs === base) return ours;
-  return ours === base ? theirs : undefined;
-}
+export type MergeLines = (base: string, ours: string, theirs: string) => LineMerge;
 
 /** Matches the start of a task such as `- [x]`, and captures the text before its state, and the state. */
 const CHECKBOX = /^([-*+] +\[)([ xX-])(?=\])/;
@@ -91,124 +43,151 @@ function mergeTask(base: string, ours: string, theirs: string): string | undefin
   return state === undefined ? undefined : text?.replace(CHECKBOX, `$1${state}`);
 }
 
-/** Reads the ID and the date that an entry is sorted by. The ID is in its first or second line. */
-function toDatedEntry({ text }: Piece): DatedEntry {
-  const [firstLine = '', secondLine = ''] = text.split(/[\r\n]+/, 2);
-  const idComment = parseIdComment(firstLine) ?? parseIdComment(secondLine);
-  return { id: idComment?.id, date: parseHeadingDate(text.replace(/^#+ /, '')) };
-}
+const listSidePieces = (match: Match): Piece[] => SIDES.flatMap((side) => match[side] ?? []);
 
-/**
- * Inserts a new piece after the piece that preceded it on the side that added it. If several new entries follow the
- * same piece, the newest comes first.
- */
-function insertPiece(
-  pieces: Piece[],
-  piece: Piece,
-  previousKey: string | undefined,
-  isNew: (piece: Piece) => boolean,
-): void {
-  let index = previousKey === undefined ? 0 : pieces.findIndex(({ key }) => key === previousKey) + 1;
-  for (
-    let nextPiece = pieces[index];
-    nextPiece !== undefined && nextPiece.isEntry && isNew(nextPiece);
-    nextPiece = pieces[++index]
+class FileMerge {
+  private readonly matches: Matches;
+  private readonly layout: Layout;
+  /** The reason for each conflict in which each side keeps its own version of a piece, in its own place. */
+  private readonly conflicts = new Map<Match, string>();
+  private readonly lineMerges = new Map<Match, LineMerge>();
+
+  constructor(
+    private readonly type: EntryType,
+    files: ThreeVersions<readonly Piece[]>,
+    private readonly mergeLines: MergeLines,
   ) {
-    const newEntry = toDatedEntry(piece);
-    if (newEntry.date !== undefined && compareNewestFirst(newEntry, toDatedEntry(nextPiece)) <= 0) break;
+    this.matches = new Matches(files);
+    this.layout = new Layout(type, this.matches);
   }
-  pieces.splice(index, 0, piece);
+
+  run(): MergeResult | undefined {
+    const { files } = this.matches;
+    const allMatches = new Set([...files.ours, ...files.theirs].map((piece) => this.matches.get(piece)));
+    for (const match of allMatches) {
+      const reason = this.findContradiction(match);
+      if (reason !== undefined) this.conflicts.set(match, reason);
+    }
+    if (this.splitsSection()) return undefined;
+
+    for (const placement of this.layout.place(this.conflicts)) {
+      if (!this.conflicts.has(placement.match) && this.isMisfiled(placement))
+        this.conflicts.set(placement.match, 'was put under a heading that the other side removed or renamed');
+    }
+    if (this.splitsSection()) return undefined;
+
+    const placements = this.layout.place(this.conflicts);
+    const placedMatches = new Set(placements.map(({ match }) => match));
+    // Two sections that were moved into each other are no longer under any heading of the file.
+    const isKept = ({ base, ours, theirs }: Match): boolean => base === undefined || (ours && theirs) !== undefined;
+    if ([...allMatches].some((match) => isKept(match) && !placedMatches.has(match))) return undefined;
+
+    const text = new MergedText(this.type, files, (match) => this.mergeText(match)).join(placements);
+    const isClean = this.conflicts.size === 0 && [...this.lineMerges.values()].every((merge) => merge.isClean);
+    if (isClean && !this.readsAsPlanned(text, placements)) return undefined;
+    return { text, isClean, reasons: this.listReasons() };
+  }
+
+  private listReasons(): string[] {
+    return [...this.conflicts].map(([match, reason]) => {
+      const [firstLine] = (listSidePieces(match)[0]?.title ?? '').split('\n', 1);
+      return `"${firstLine ?? ''}" ${reason}`;
+    });
+  }
+
+  /** Says why the two sides' changes to a piece can't both be kept. */
+  private findContradiction(match: Match): string | undefined {
+    const { base } = match;
+    const pieces = listSidePieces(match);
+    if (this.layout.isMovedApart(match)) return 'was put in a different place on each side';
+    if (base === undefined) return undefined;
+
+    // Renaming a heading looks the same as moving all its entries to a new section.
+    const isRefiled = (piece: Piece): boolean => piece.parent?.title !== base.parent?.title;
+    const hasTwoHeadings = match.ours?.parent?.title !== match.theirs?.parent?.title;
+    const isMoved = pieces.some((piece) => this.matches.isFiledBy(piece));
+    if (base.kind === 'entry' && pieces.length === 2 && pieces.every(isRefiled) && hasTwoHeadings && isMoved)
+      return 'was moved out of a section that the other side renamed';
+
+    const isChanged = (piece: Piece): boolean => piece.text !== base.text || this.matches.isFiledBy(piece);
+    if (!pieces.every(isChanged)) return undefined;
+    if (pieces.length === 1) return 'was deleted on one side, and changed or moved on the other';
+    const isUncertain = match.isGuess === true && base.kind === 'entry';
+    return isUncertain ? 'has no ID, and seems to have been changed on both sides' : undefined;
+  }
+
+  /** Whether both sides have a heading that is in conflict. Markers around it couldn't say what happens to its section. */
+  private splitsSection(): boolean {
+    return [...this.conflicts.keys()].some(({ ours, theirs }) => ours?.kind === 'heading' && theirs !== undefined);
+  }
+
+  /** Whether a piece would end up under other headings than the side that added or moved it chose. */
+  private isMisfiled({ match, piece, path, conflictSides, isUnderConflict }: Placement): boolean {
+    if (conflictSides !== undefined) return false;
+    if (isUnderConflict) return true;
+    // What seems to be a rewording may be an addition.
+    const mayBeNew = (own: Piece): boolean => match.isGuess === true && own.title !== match.base?.title;
+    const filedPieces = listSidePieces(match).filter((own) => this.matches.isFiledBy(own) || mayBeNew(own));
+    return piece.kind !== 'text' && filedPieces.some((own) => own.path !== path);
+  }
+
+  private mergeText(match: Match): string {
+    const base = match.base?.text;
+    const [ours = '', theirs = ours] = listSidePieces(match).map(({ text }) => text);
+    const text = pickChangedSide(base, ours, theirs) ?? mergeTask(base ?? '', ours, theirs);
+    if (text !== undefined) return text;
+
+    const lineMerge = this.lineMerges.get(match) ?? this.mergeLines(base ?? '', ours, theirs);
+    this.lineMerges.set(match, lineMerge);
+    return lineMerge.text;
+  }
+
+  /**
+   * Whether the text has exactly the planned entries, under the planned headings. New neighbors can change where an
+   * entry ends, comment it out, or give its links another target.
+   */
+  private readsAsPlanned(text: string, placements: readonly Placement[]): boolean {
+    const planned = placements.filter(({ piece }) => piece.kind === 'entry');
+    const entries = splitIntoPieces(this.type, text).filter(({ kind }) => kind === 'entry');
+    if (entries.length !== planned.length) return false;
+
+    return planned.every(({ match, path }, index) => {
+      const merged = entries[index];
+      if (merged?.text !== this.mergeText(match) || merged.path !== path) return false;
+      const [ours, theirs = ours] = listSidePieces(match).map(({ entry }) => entry?.content);
+      const content = pickChangedSide(match.base?.entry?.content, ours, theirs);
+      return content === undefined || content === merged.entry?.content;
+    });
+  }
 }
 
-/** Joins pieces. Newly adjacent pieces get the same gap that the file uses between other entries. */
-function joinPieces(pieces: readonly Piece[], ourPieces: readonly Piece[], type: EntryType): string {
-  const existingGap = ourPieces.find((piece, index) => piece.isEntry && ourPieces[index + 1]?.isEntry === true)?.gap;
-  const entryGap = existingGap ?? (hasHeadingEntries(type) ? '\n\n---\n\n' : '\n');
-  const getGapAfter = (piece: Piece, nextPiece: Piece | undefined): string => {
-    // The separator below the last entry tells its text from the file's footer.
-    const endsLastEntry = piece.isEntry && (nextPiece === undefined ? piece.nextKey === undefined : !nextPiece.isEntry);
-    if (endsLastEntry && piece.gap.includes('---')) return piece.gap;
-    if (nextPiece === undefined) return ourPieces.at(-1)?.gap ?? '\n';
-    if (piece.nextKey === nextPiece.key) return piece.gap;
-    if (piece.isEntry !== nextPiece.isEntry) return '\n\n';
-    return piece.isEntry ? entryGap : '\n';
-  };
-  return pieces.map((piece, index) => piece.text + getGapAfter(piece, pieces[index + 1])).join('');
-}
+const BOM = '\uFEFF';
 
-/** Whether the joined text has exactly the entries that its pieces have on their own. */
-function areEntriesIntact(type: EntryType, pieces: readonly Piece[], text: string): boolean {
-  const listEntryTexts = (markdown: string): string[] =>
-    parseContext(type, markdown).entries.map(({ span }) => markdown.slice(span.start, span.end));
-  const expectedEntries = pieces.filter(({ isEntry }) => isEntry).flatMap((piece) => listEntryTexts(piece.text));
-  const mergedEntries = listEntryTexts(text);
-  return (
-    expectedEntries.length === mergedEntries.length &&
-    expectedEntries.every((entryText, index) => entryText === mergedEntries[index])
-  );
-}
+const mapVersions = <T, U>(versions: ThreeVersions<T>, map: (version: T) => U): ThreeVersions<U> => ({
+  base: map(versions.base),
+  ours: map(versions.ours),
+  theirs: map(versions.theirs),
+});
 
 /**
  * Merges two versions of a file.
- * @returns `undefined` if both sides changed text outside entries, or if an entry would be split
+ * @returns `undefined` if the changes contradict each other in a way that concerns more than single entries
  */
 export function mergeContext(
   type: EntryType,
-  versions: { readonly base: string; readonly ours: string; readonly theirs: string },
+  versions: ThreeVersions<string>,
   mergeLines: MergeLines,
 ): MergeResult | undefined {
-  const indexPieces = (text: string): ReadonlyMap<string, Piece> =>
-    new Map(splitIntoPieces(type, toLf(text)).map((piece) => [piece.key, piece]));
-  const basePieces = indexPieces(versions.base);
-  const ourPieces = indexPieces(versions.ours);
-  const theirPieces = indexPieces(versions.theirs);
-
-  // A line's text is its key, so an edited line looks deleted and added. Two different edits can't be merged.
-  const joinAddedLineKeys = (side: ReadonlyMap<string, Piece>): string =>
-    [...side.values()]
-      .filter(({ key, isEntry }) => !isEntry && !basePieces.has(key))
-      .map(({ key }) => key)
-      .join('\n');
-  const isLineChangedOnBothSides = [...basePieces.values()].some(
-    ({ key, isEntry }) => !isEntry && !ourPieces.has(key) && !theirPieces.has(key),
+  const files = mapVersions(versions, (text) =>
+    splitIntoPieces(type, toLf(text.startsWith(BOM) ? text.slice(1) : text)),
   );
-  if (isLineChangedOnBothSides && joinAddedLineKeys(ourPieces) !== joinAddedLineKeys(theirPieces)) return undefined;
+  const result = new FileMerge(type, files, mergeLines).run();
+  if (result === undefined) return undefined;
 
-  // Start with our pieces, and merge their edits into them.
-  const pieces: Piece[] = [];
-  let isClean = true;
-  for (const piece of ourPieces.values()) {
-    const basePiece = basePieces.get(piece.key);
-    const theirPiece = theirPieces.get(piece.key);
-    if (theirPiece === undefined) {
-      // If one side deleted a piece and the other edited it, keep the edit.
-      if (basePiece?.text !== piece.text) pieces.push(piece);
-      continue;
-    }
-
-    const versionTexts = [basePiece?.text ?? '', piece.text, theirPiece.text] as const;
-    let text = pickChangedSide(basePiece?.text, piece.text, theirPiece.text) ?? mergeTask(...versionTexts);
-    if (text === undefined) {
-      const lineMerge = mergeLines(...versionTexts);
-      isClean &&= lineMerge.isClean;
-      text = lineMerge.text;
-    }
-    pieces.push({ ...piece, text });
-  }
-
-  // Add the pieces that only they have: new ones, and those that they edited and we deleted.
-  const isOnlyOurs = ({ key }: Piece): boolean => !basePieces.has(key) && !theirPieces.has(key);
-  const keptKeys = new Set(pieces.map(({ key }) => key));
-  let previousKey: string | undefined;
-  for (const piece of theirPieces.values()) {
-    const isAdded = !ourPieces.has(piece.key) && basePieces.get(piece.key)?.text !== piece.text;
-    if (isAdded) insertPiece(pieces, piece, previousKey, isOnlyOurs);
-    if (isAdded || keptKeys.has(piece.key)) previousKey = piece.key;
-  }
-
-  // Joining pieces can change where an entry ends, so check that each one still reads as it did.
-  const text = joinPieces(pieces, [...ourPieces.values()], type);
-  const isIntact = areEntriesIntact(type, pieces, text);
-  if (isClean && !isIntact) return undefined;
-  return { text: versions.ours.includes('\r\n') ? text.replaceAll('\n', '\r\n') : text, isClean };
+  const mergeSetting = (isSet: (text: string) => boolean): boolean => {
+    const { base, ours, theirs } = mapVersions(versions, isSet);
+    return ours === base ? theirs : ours;
+  };
+  const text = mergeSetting((version) => version.includes('\r\n')) ? result.text.replaceAll('\n', '\r\n') : result.text;
+  return { ...result, text: mergeSetting((version) => version.startsWith(BOM)) ? BOM + text : text };
 }

@@ -190,6 +190,39 @@ describe('branches (needs Git)', () => {
     assert.match(shop.read('ours'), /^<{7} [^]*tabs[^]*spaces[^]*^>{7} /m);
   });
 
+  it('stops a merge and a rebase that would file an addition under a renamed heading, and says why', async () => {
+    const write = (text: string) => () => fs.writeFileSync(shop.file('CONVENTIONS.md'), `# Conventions\n\n${text}`);
+    write('## Sandbox\n\n- One\n- Two\n')();
+    commit(shop);
+    // These changes are far enough apart for Git's own merge to be clean.
+    await onBranches(write('## Live\n\n- One\n- Two\n'), write('## Sandbox\n\n- One\n- Two\n- Wipe it\n'));
+    for (const command of ['merge', 'rebase']) {
+      const { status, stderr } = tryGit(shop, command, 'one');
+      assert.equal(status, 1);
+      assert.match(stderr, /"Wipe it" was put under a heading that the other side removed or renamed/);
+      assert.match(
+        shop.read('CONVENTIONS.md'),
+        /- Two\n<{7} ours\n(?:- Wipe it\n={7}|={7}\n- Wipe it)\n>{7} theirs\n$/,
+      );
+      git(shop, command, '--abort');
+    }
+  });
+
+  it("gives a file that isn't UTF-8 Git's own merge, byte for byte", async () => {
+    const merge = async (encoding: BufferEncoding): Promise<{ code: unknown; stderr: string; text: string }> => {
+      const versions = { ours: '- Tea\n- Café\n- B\n', base: '- A\n- Café\n- B\n', theirs: '- A\n- Café\n- Milk\n' };
+      for (const [name, text] of Object.entries(versions)) fs.writeFileSync(shop.file(name), text, encoding);
+      const files = [...Object.keys(versions), 'CONVENTIONS.md'].map(shop.file);
+      const { code, stderr } = await shop.ctx(['merge-file', ...files]);
+      return { code, stderr, text: fs.readFileSync(shop.file('ours'), encoding) };
+    };
+    const latin = await merge('latin1');
+    assert.deepEqual([latin.code, latin.text], [0, '- Tea\n- Café\n- Milk\n']);
+    const wide = await merge('utf16le');
+    assert.deepEqual([wide.code, wide.text], [3, '- Tea\n- Café\n- B\n']);
+    assert.match(wide.stderr, /^ctx: [^\n]*binary file[^\n]*\n$/);
+  });
+
   it('shares nothing from a file with an unresolved conflict, and adds nothing between the markers', async () => {
     const hub = await startHub();
     await connect(shop, hub);

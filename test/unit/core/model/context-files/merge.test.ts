@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { applySplices, insertEntries, setTaskState } from '../../../../../core/model/context-files/insert';
-import { mergeContext, type MergeLines } from '../../../../../core/model/context-files/merge';
+import { mergeContext, type MergeLines, type MergeResult } from '../../../../../core/model/context-files/merge';
 import type { EntryInput } from '../../../../../core/model/context-files/model';
 import { parseContext } from '../../../../../core/model/context-files/parse';
 import { getFileTemplate } from '../../../../../core/model/context-files/render';
@@ -50,7 +50,7 @@ const side = fc.record({
 });
 
 describe('merging .context files', () => {
-  it('preserves entries that either side added or changed, and drops deleted ones', () => {
+  it('keeps additions, edits and deletions, and stops if both sides changed one entry', () => {
     fc.assert(
       fc.property(fc.constantFrom(...ENTRY_TYPES), fc.nat(5), side, side, (type, size, one, two) => {
         const old = Array.from({ length: size }, (_, index) => inputOf(type, `old-${index}`, 5 * (index + 1)));
@@ -65,16 +65,13 @@ describe('merging .context files', () => {
         const theirs = change(two, 'theirs');
         const merged = mergeContext(type, { base, ours, theirs }, conflict);
         assert.ok(merged !== undefined);
-        const isContested = one.edited !== null && one.edited === two.edited && one.edited < size;
+        const contests = ({ edited }: typeof one, other: typeof one): boolean =>
+          edited !== null && edited < size && (edited === other.edited || edited === other.deleted);
+        const isContested = contests(one, two) || contests(two, one);
         assert.equal(merged.isClean, !isContested, merged.text);
         if (!merged.isClean) return;
         const gone = new Set(
-          [one, two].flatMap((branch, index) => {
-            const other = index === 0 ? two : one;
-            const isKept =
-              branch.deleted === null || branch.deleted === branch.edited || branch.deleted === other.edited;
-            return isKept ? [] : [`old-${branch.deleted}`];
-          }),
+          [one, two].flatMap(({ deleted, edited }) => (deleted === edited ? [] : [`old-${deleted ?? -1}`])),
         );
         const wanted = new Set([...idsIn(type, ours), ...idsIn(type, theirs)].filter((id) => !gone.has(id)));
         assert.deepEqual(idsIn(type, merged.text).sort(), [...wanted].sort(), merged.text);
@@ -103,10 +100,110 @@ describe('merging .context files', () => {
     assert.equal(merged?.isClean, true);
   });
 
-  it('leaves conflicting text between entries to Git', () => {
-    const base = '# Tasks\n\nOld words\n\n- [ ] One\n';
-    const ours = base.replace('Old', 'New');
-    const theirs = base.replace('Old', 'Other');
-    assert.equal(mergeContext('task', { base, ours, theirs }, conflict), undefined);
+  /** Merges conventions, and checks that the other direction is just as clean. */
+  function mergeConventions(base: string, ours: string, theirs: string): MergeResult | undefined {
+    const merged = mergeContext('convention', { base, ours, theirs }, conflict);
+    assert.equal(mergeContext('convention', { base, ours: theirs, theirs: ours }, conflict)?.isClean, merged?.isClean);
+    return merged;
+  }
+  const markers = (ours: string, theirs: string): string => `<<<<<<< ours\n${ours}=======\n${theirs}>>>>>>> theirs\n`;
+  const LIVE = '# Conventions\n\nIntro\n\n## Live\n\n- Back up\n- Page someone\n';
+  const FILE = `${LIVE}\n## Sandbox\n\n- Fake names\n- No mail\n`;
+
+  for (const [name, ours, theirs, expected] of [
+    [
+      'an edit and a deletion',
+      FILE.replace('Back up\n', 'Back up\n  daily\n'),
+      FILE.replace('- Back up\n', ''),
+      FILE.replace('- Back up\n', markers('- Back up\n  daily\n', '')),
+    ],
+    [
+      'two rewordings of an entry without an ID',
+      FILE.replace('Back up', 'Make copies'),
+      FILE.replace('Back up', 'Back up daily'),
+      FILE.replace('- Back up\n', markers('- Make copies\n', '- Back up daily\n')),
+    ],
+    [
+      'an addition under a removed heading',
+      LIVE,
+      `${FILE}- Wipe\n`,
+      `${LIVE}\n${markers('', '## Sandbox\n\n- Wipe\n')}`,
+    ],
+    [
+      'an addition under a renamed heading',
+      FILE.replace('Sandbox', 'Staging'),
+      `${FILE}- Wipe\n`,
+      FILE.replace('Sandbox', 'Staging') + markers('', '- Wipe\n'),
+    ],
+    [
+      'two names for one heading',
+      FILE.replace('Sandbox', 'Staging'),
+      FILE.replace('Sandbox', 'Demo'),
+      FILE.replace('## Sandbox\n', markers('## Staging\n', '## Demo\n')),
+    ],
+    [
+      'two rewordings of the text between entries',
+      FILE.replace('Intro', 'Hello'),
+      FILE.replace('Intro', 'Welcome'),
+      FILE.replace('Intro\n', markers('Hello\n', 'Welcome\n')),
+    ],
+  ] as const) {
+    it(`puts markers around just ${name}`, () => {
+      const merged = mergeConventions(FILE, ours, theirs);
+      assert.deepEqual([merged?.text, merged?.isClean], [expected, false]);
+    });
+  }
+
+  const addIndex = (rows: string): string => FILE.replace('Intro', `<!-- INDEX:START -->\n${rows}<!-- INDEX:END -->`);
+  const SWAPPED = FILE.replace('- Back up\n- Page someone\n', '- Page someone\n- Back up\n');
+  for (const [name, ours, theirs, expected] of [
+    ['a new order and an addition', SWAPPED, `${FILE}- Wipe\n`, `${SWAPPED}- Wipe\n`],
+    ['a new order and a rewording', SWAPPED, FILE.replace('someone', 'Ada'), SWAPPED.replace('someone', 'Ada')],
+    [
+      'a renamed heading and a deletion under it',
+      FILE.replace('Sandbox', 'Staging'),
+      FILE.replace('- No mail\n', ''),
+      FILE.replace('Sandbox', 'Staging').replace('- No mail\n', ''),
+    ],
+    [
+      'a new section and an addition above it',
+      `${FILE}\n## Demo\n\n- Smile\n`,
+      `${FILE}- Wipe\n`,
+      `${FILE}- Wipe\n\n## Demo\n\n- Smile\n`,
+    ],
+    [
+      'additions to the same new section',
+      `${FILE}\n## Demo\n\n- Smile\n`,
+      `${FILE}\n## Demo\n\n- Wave\n`,
+      `${FILE}\n## Demo\n\n- Smile\n- Wave\n`,
+    ],
+    ['the same rewording on both sides', ...Array<string>(3).fill(FILE.replace('Back up', 'Copy'))],
+    [
+      'CRLF, a BOM and an addition',
+      `\uFEFF${FILE.replaceAll('\n', '\r\n')}`,
+      `${FILE}- Wipe\n`,
+      `\uFEFF${FILE}- Wipe\n`.replaceAll('\n', '\r\n'),
+    ],
+  ] as const) {
+    it(`keeps ${name}`, () => {
+      const merged = mergeConventions(FILE, ours, theirs);
+      assert.deepEqual([merged?.text, merged?.isClean], [expected, true]);
+    });
+  }
+
+  it('keeps the rows that both sides add to an index', () => {
+    const merged = mergeConventions(addIndex('| a |\n'), addIndex('| a |\n| b |\n'), addIndex('| a |\n| c |\n'));
+    assert.equal(merged?.text, addIndex('| a |\n| b |\n| c |\n'));
+  });
+
+  it('tells apart the copies of an entry that several sections have', () => {
+    const base = FILE.replace('No mail', 'Back up');
+    const merged = mergeConventions(base, base.replace('- Back up\n', ''), base.replace(/up\n$/, 'up weekly\n'));
+    assert.equal(merged?.text, FILE.replace('- Back up\n', '').replace('No mail', 'Back up weekly'));
+  });
+
+  it("doesn't give a new entry's link the other side's target", () => {
+    const addLink = (name: string): string => `${FILE}- Read [${name}][spec]\n\n[spec]: https://example.org/${name}\n`;
+    assert.equal(mergeConventions(FILE, addLink('one'), addLink('two')), undefined);
   });
 });
