@@ -26,7 +26,10 @@ export const MAX_UNAUTHENTICATED = 100;
 export const UNAUTHENTICATED_GRACE_MS = 5_000;
 /** The timeout for receiving the request headers, including for WebSocket upgrades. */
 export const UPGRADE_TIMEOUT_MS = 5_000;
-export const MAX_HEADER_BYTES = 8 * 1024;
+/** A browser also sends the cookies of the other applications in its domain. */
+export const MAX_HEADER_BYTES = 16 * 1024;
+/** How long a trusted proxy's idle connection stays open. Load balancers commonly reuse one for 60 seconds. */
+export const PROXY_IDLE_MS = 75_000;
 /** The maximum size of a control request. An import batch is at most one frame. */
 export const MAX_CONTROL_BODY_BYTES = MAX_FRAME_BYTES;
 

@@ -29,21 +29,41 @@ const LOOPBACK_HOST = /^((?:[a-z0-9-]+\.)*localhost|127\.0\.0\.1|\[::1\])(:\d{1,
 
 const isEncrypted = ({ socket }: ReceivedRequest): boolean => socket instanceof TLSSocket;
 
-function isFromProxy({ proxies }: OriginGuard, request: ReceivedRequest): boolean {
-  const address = normalizeIp(request.socket.remoteAddress ?? '');
+/** Matches the names of the headers that proxies add. ctx itself sends none of them. */
+const FORWARDING_HEADER = /^(?:x-forwarded-.+|forwarded|x-real-ip|via)$/;
+
+export function hasProxyAddress({ proxies }: OriginGuard, { socket }: Pick<ReceivedRequest, 'socket'>): boolean {
+  const address = normalizeIp(socket.remoteAddress ?? '');
   // The address is unknown if the connection has just closed.
   const family = net.isIP(address);
-  return !isEncrypted(request) && family !== 0 && proxies.check(address, family === 6 ? 'ipv6' : 'ipv4');
+  return family !== 0 && proxies.check(address, family === 6 ? 'ipv6' : 'ipv4');
 }
 
-/** Returns the sender's address. A forwarded address is trusted only from the operator's proxy. */
-export function getRemoteAddress(guard: OriginGuard, request: ReceivedRequest): string {
+/** A proxy on the hub's machine shares its address with the operator's commands, which use TLS and forward nothing. */
+function isFromProxy(guard: OriginGuard, request: ReceivedRequest): boolean {
+  if (!hasProxyAddress(guard, request)) return false;
+  return !isEncrypted(request) || Object.keys(request.headers).some((name) => FORWARDING_HEADER.test(name));
+}
+
+/** Where a request came from, as the logs record it. */
+export type Sender = Readonly<{
+  /** An address that the client can't choose, so limits can rely on it. */
+  from: string;
+  /** The client's address according to a header that may be forged. */
+  forwarded_for?: string;
+}>;
+
+/** A forwarded address is trusted only from the operator's proxy, and only if that proxy has terminated TLS. */
+export function getSender(guard: OriginGuard, request: ReceivedRequest): Sender {
   const socketAddress = normalizeIp(request.socket.remoteAddress ?? '');
-  if (!isFromProxy(guard, request)) return socketAddress;
+  if (!isFromProxy(guard, request)) return { from: socketAddress };
+
   // Each proxy appends the address that it saw. Only the last one is from the trusted proxy, and others may be forged.
   const forwardedFor = String(request.headers['x-forwarded-for'] ?? '');
   const lastHop = forwardedFor.slice(forwardedFor.lastIndexOf(',') + 1).trim();
-  return net.isIP(lastHop) === 0 ? socketAddress : lastHop;
+  if (net.isIP(lastHop) === 0) return { from: socketAddress };
+  // A proxy may pass a client's TLS connection through, and the client has then written the header.
+  return isEncrypted(request) ? { from: socketAddress, forwarded_for: lastHop } : { from: lastHop };
 }
 
 /** Whether the request is local. If both ends have the same address, the response can't leave this machine. */

@@ -65,7 +65,7 @@ export function createControlActions(deps: ControlDeps): ReadonlyMap<string, Con
     kind,
     (parameters) => {
       const request = parseRequest({ ...parameters, kind, request: 0 }) as HubAdminRequest;
-      return handleAdminRequest(deps, request, LOCAL_OPERATOR, 'this machine');
+      return handleAdminRequest(deps, request, LOCAL_OPERATOR, { from: 'this machine' });
     },
   ]);
 

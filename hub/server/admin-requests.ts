@@ -4,6 +4,7 @@ import { formatPublicAddress, type PublicAddress } from '../../core/model/protoc
 import type { Request, RequestKind } from '../../core/model/protocol/requests';
 import type { Role } from '../../core/model/protocol/roles';
 import { reportUnconfirmedNodes } from '../engine/log-engine';
+import type { Sender } from '../network/origin-guard';
 import type { ProviderKeys } from '../sign-in/provider-keys';
 import type { AuditReader } from './audit-reader';
 import type { Credential, Identity } from './authenticator';
@@ -48,7 +49,7 @@ interface AdminRequestRule<K extends AdminRequestKind> extends AccessRule {
     context: AdminContext,
     request: AdminRequests[K],
     caller: Identity,
-    remoteAddress: string,
+    sender: Sender,
   ) => AdminResponse | Promise<AdminResponse>;
 }
 
@@ -67,8 +68,7 @@ export const ADMIN_REQUESTS: { readonly [K in AdminRequestKind]: AdminRequestRul
   },
   join: {
     permissions: { invitation: 'reader' },
-    handle: ({ peopleAdmin }, { machine }, caller, remoteAddress) =>
-      peopleAdmin.redeemInvitation(machine, caller, remoteAddress),
+    handle: ({ peopleAdmin }, { machine }, caller, sender) => peopleAdmin.redeemInvitation(machine, caller, sender),
   },
   client_list: {
     permissions: OPERATORS,
@@ -86,7 +86,7 @@ export const ADMIN_REQUESTS: { readonly [K in AdminRequestKind]: AdminRequestRul
     permissions: OPERATORS,
     cost: 5,
     isInWebUi: true,
-    handle: ({ peopleAdmin }, request, caller, remoteAddress) => peopleAdmin.invite(request, caller, remoteAddress),
+    handle: ({ peopleAdmin }, request, caller, sender) => peopleAdmin.invite(request, caller, sender),
   },
   person_list: {
     permissions: OPERATORS,
@@ -152,7 +152,7 @@ export async function handleAdminRequest<K extends AdminRequestKind>(
   context: AdminContext,
   request: AdminRequests[K] & { readonly kind: K },
   caller: Identity,
-  remoteAddress: string,
+  sender: Sender,
 ): Promise<AdminResponse> {
-  return ADMIN_REQUESTS[request.kind].handle(context, request, caller, remoteAddress);
+  return ADMIN_REQUESTS[request.kind].handle(context, request, caller, sender);
 }

@@ -9,6 +9,7 @@ import { finished } from 'node:stream/promises';
 import { HubError } from '../../core/base/errors';
 import { toWireError } from '../../core/model/protocol/responses';
 import { parseStrictJson } from '../../core/model/protocol/strict-json';
+import { MAX_HEADER_BYTES } from '../config/limits';
 
 const REJECTIONS = {
   400: { code: 'invalid', message: 'Invalid request.' },
@@ -16,9 +17,14 @@ const REJECTIONS = {
   403: { code: 'forbidden', message: 'This token or session is not allowed to make this request.' },
   404: { code: 'invalid', message: 'Not found.' },
   405: { code: 'invalid', message: 'Method not allowed.' },
+  408: { code: 'timeout', message: 'The request did not arrive in time.' },
   413: { code: 'too_large', message: 'The request is too large.' },
   426: { code: 'unsupported_version', message: 'Use the WebSocket subprotocol ctx-hub.v1.' },
   429: { code: 'rate_limited', message: 'This token has too many open sessions.' },
+  431: {
+    code: 'too_large',
+    message: `The request's headers are larger than ${MAX_HEADER_BYTES / 1024} KiB. Delete this site's cookies, and try again.`,
+  },
   503: { code: 'going_away', message: 'The hub cannot check this request right now. Try again, or use another node.' },
 } as const;
 
@@ -41,15 +47,25 @@ function buildRejection(status: RejectionStatus, reason: string | HubError = REJ
   return { body, headers };
 }
 
+function formatRejection(status: RejectionStatus, reason?: string | HubError): string {
+  const { body, headers } = buildRejection(status, reason);
+  const headerLines = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`);
+  const statusLine = `HTTP/1.1 ${status} ${http.STATUS_CODES[status] ?? ''}\r\n`;
+  return `${statusLine}${headerLines.join('')}\r\n${body}`;
+}
+
 /**
  * Rejects a WebSocket upgrade and closes the connection.
  * @param reason overrides the default message
  */
 export function rejectUpgrade(stream: Duplex, status: RejectionStatus, reason?: string | HubError): void {
-  const { body, headers } = buildRejection(status, reason);
-  const headerLines = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`);
-  const statusLine = `HTTP/1.1 ${status} ${http.STATUS_CODES[status] ?? ''}\r\n`;
-  stream.end(`${statusLine}${headerLines.join('')}\r\n${body}`, () => stream.destroy());
+  stream.end(formatRejection(status, reason), () => stream.destroy());
+}
+
+/** Rejects a request that couldn't be parsed, and closes the connection without waiting for the client to read. */
+export function rejectUnreadable(stream: Duplex, status: RejectionStatus): void {
+  if (stream.writable && stream.writableLength === 0) stream.write(formatRejection(status));
+  stream.destroy();
 }
 
 /** @param message overrides the default message */

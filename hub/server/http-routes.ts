@@ -57,17 +57,29 @@ const NODE_ACTION = 'audit_here';
 /** Matches the paths that need a token. For `/v1/control/stop`, the group captures the action, `stop`. */
 const KNOWN_PATH = /^\/(?:readyz|metrics|v1\/(?:hello|status)|v1\/control\/([a-z_]+))$/;
 
-function sendReadiness({ isReady }: Routes, response: ServerResponse): void {
+/** Load balancers differ in the method that they probe with. HAProxy's default is OPTIONS. */
+const PROBE_METHODS = ['GET', 'HEAD', 'OPTIONS'];
+
+function answerProbe({ method = '' }: IncomingMessage, response: ServerResponse, isOk: boolean, body: object): void {
+  response.setHeader('allow', PROBE_METHODS.join(', '));
+  if (PROBE_METHODS.includes(method)) sendJson(response, isOk ? 200 : 503, body);
+  else rejectRequest(response, 405);
+}
+
+function sendReadiness({ isReady }: Routes, request: IncomingMessage, response: ServerResponse): void {
   const ready = isReady();
-  sendJson(response, ready ? 200 : 503, { ready });
+  answerProbe(request, response, ready, { ready });
 }
 
 /**
  * Probes from Kubernetes and load balancers have no credentials, and use plain HTTP by default. They skip the origin
  * guard, because they send no secret and learn only whether the hub is ready.
  */
-const isReadinessProbe = ({ method, url, headers }: IncomingMessage): boolean =>
-  method === 'GET' && url === '/readyz' && headers.authorization === undefined && headers.origin === undefined;
+const isReadinessProbe = ({ method = '', url, headers }: IncomingMessage): boolean =>
+  PROBE_METHODS.includes(method) &&
+  url === '/readyz' &&
+  headers.authorization === undefined &&
+  headers.origin === undefined;
 
 async function sendMetrics(renderMetrics: () => Promise<string>, response: ServerResponse): Promise<Reply> {
   sendText(response, 200, 'text/plain; version=0.0.4', await renderMetrics());
@@ -106,8 +118,10 @@ function isAllowed(
 async function handleRequest(routes: Routes, request: IncomingMessage, response: ServerResponse): Promise<Reply> {
   const { gate, status, metrics } = routes;
   const path = request.url ?? '';
-  if (path === '/metrics' && metrics !== undefined && routes.hasMetricsToken?.(request) === true)
+  if (path === '/metrics' && metrics !== undefined && routes.hasMetricsToken?.(request) === true) {
+    gate.onAuthenticated(request);
     return sendMetrics(metrics, response);
+  }
 
   const identity = await gate.identify(request);
   if (identity === 503) return 503;
@@ -117,11 +131,11 @@ async function handleRequest(routes: Routes, request: IncomingMessage, response:
   if (!isAllowed(routes, identity, request, action)) return 403;
   if (action !== undefined) return handleControl(routes.control.get(action), request, response);
 
-  if (request.method !== 'GET') return allowOnly(response, 'GET');
   if (path === '/readyz') {
-    sendReadiness(routes, response);
+    sendReadiness(routes, request, response);
     return undefined;
   }
+  if (request.method !== 'GET') return allowOnly(response, 'GET');
 
   const trustError = routes.findTrustError?.(identity);
   if (trustError !== undefined) throw trustError;
@@ -135,7 +149,7 @@ async function handleRequest(routes: Routes, request: IncomingMessage, response:
 export function createHttpHandler(routes: Routes): (request: IncomingMessage, response: ServerResponse) => void {
   return (request, response) => {
     request.on('error', () => response.destroy());
-    if (isReadinessProbe(request)) return sendReadiness(routes, response);
+    if (isReadinessProbe(request)) return sendReadiness(routes, request, response);
     if (!routes.gate.passesGuard(request)) {
       if (isFromBrowser(request) && request.headers.origin === undefined) return sendGuardPage(request, response);
       return rejectRequest(response, 403, routes.gate.describeGuardViolation(request));
@@ -143,8 +157,7 @@ export function createHttpHandler(routes: Routes): (request: IncomingMessage, re
 
     if (request.url === '/healthz') {
       const health = routes.health();
-      if (request.method !== 'GET') return rejectRequest(response, allowOnly(response, 'GET'));
-      return sendJson(response, health.ok ? 200 : 503, health);
+      return answerProbe(request, response, health.ok, health);
     }
     if (request.url === SIGN_IN_PATH || request.url === JOB_SIGN_IN_PATH || request.url === IDENTITY_PATH) {
       const handle = request.url === IDENTITY_PATH ? routes.proveIdentity : routes.openIdSignIn;

@@ -1,7 +1,7 @@
 /** The hub's network server. It handles HTTP requests and turns each WebSocket connection into a session. */
 
 import { once } from 'node:events';
-import http, { type IncomingMessage } from 'node:http';
+import http, { type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { Logger } from 'pino';
@@ -13,20 +13,20 @@ import { isPeerPath, type PeerServer } from '../cluster/peers/peer-server';
 import {
   CLOSE_TIMEOUT_MS,
   MAX_HEADER_BYTES,
-  MAX_UNAUTHENTICATED,
+  PROXY_IDLE_MS,
   type ServerLimits,
-  UNAUTHENTICATED_GRACE_MS,
   UPGRADE_TIMEOUT_MS,
 } from '../config/limits';
 import { type Alerts, formatAlert } from '../monitoring/alerts';
-import { getRemoteAddress, isFromThisMachine } from '../network/origin-guard';
+import { getSender, hasProxyAddress, isFromThisMachine } from '../network/origin-guard';
 import { addTls, type Certificate } from '../network/tls-certificate';
 import type { SessionIdentity } from './authenticator';
-import { type RejectionStatus, rejectUpgrade } from './http-responses';
+import { type RejectionStatus, rejectUnreadable, rejectUpgrade } from './http-responses';
 import { createHttpHandler, type Routes } from './http-routes';
 import { Session, type SessionContext, type SessionPeer } from './session';
 import { SessionSocket } from './session-socket';
 import type { SessionTable } from './session-table';
+import { UnauthenticatedConnections } from './unauthenticated-connections';
 
 interface HubServerDeps {
   readonly routes: Routes;
@@ -62,6 +62,15 @@ function createListenError(error: NodeJS.ErrnoException, host: string, port: num
   return new HubError('cannot_create', message, { cause: error });
 }
 
+/** Node has one keep-alive timeout for the whole server, and only a proxy may hold a connection for this long. */
+function extendKeepAlive(socket: Socket, response: ServerResponse): void {
+  response.setHeader('keep-alive', `timeout=${PROXY_IDLE_MS / 1_000}`);
+  response.once('finish', () => {
+    // Node has just set a timeout if the connection is idle, and clears it when the next request arrives.
+    if ((socket.timeout ?? 0) > 0) socket.setTimeout(PROXY_IDLE_MS);
+  });
+}
+
 export class HubServer {
   private readonly httpServer: http.Server;
   readonly useCertificate: (certificate: Certificate) => void;
@@ -70,7 +79,10 @@ export class HubServer {
 
   constructor(private readonly deps: HubServerDeps) {
     this.connections = new UnauthenticatedConnections(deps.limits.maxSessions);
-    this.httpServer = http.createServer(HTTP_OPTIONS, createHttpHandler(deps.routes));
+    deps.context.gate.onAuthenticated = (request) => this.connections.markAuthenticated(request);
+    this.httpServer = http.createServer(HTTP_OPTIONS);
+    this.httpServer.on('request', (request, response) => this.trackRequest(request, response));
+    this.httpServer.on('request', createHttpHandler(deps.routes));
     this.useCertificate = addTls(this.httpServer, deps.hubCertificate);
     this.wsServer = new WebSocketServer({
       noServer: true,
@@ -81,9 +93,9 @@ export class HubServer {
       ...({ closeTimeout: CLOSE_TIMEOUT_MS } as object),
       handleProtocols: (protocols) => (protocols.has(SUBPROTOCOL) ? SUBPROTOCOL : false),
     });
-    this.httpServer.on('connection', (socket: Socket) => this.connections.add(socket, performance.now()));
+    this.httpServer.on('connection', (socket: Socket) => this.connections.add(socket));
     this.httpServer.on('upgrade', (request, stream, head) => this.upgrade(request, stream, head));
-    this.httpServer.on('checkContinue', (request: IncomingMessage) => request.socket.destroy());
+    this.httpServer.on('clientError', (error, socket) => this.handleClientError(error, socket as Socket));
   }
 
   async listen(host: string, port: number): Promise<number> {
@@ -106,6 +118,21 @@ export class HubServer {
     await closePromise;
   }
 
+  private trackRequest(request: IncomingMessage, response: ServerResponse): void {
+    const isFromProxy = hasProxyAddress(this.deps.context.gate.guard, request);
+    this.connections.startRequest(request, isFromProxy);
+    response.once('close', () => this.connections.endRequest(request));
+    if (isFromProxy && response.shouldKeepAlive) extendKeepAlive(request.socket, response);
+  }
+
+  private handleClientError({ code }: NodeJS.ErrnoException, socket: Socket): void {
+    const { gate } = this.deps.context;
+    if (code === 'HPE_HEADER_OVERFLOW') {
+      gate.recordRejection(getSender(gate.guard, { headers: {}, socket }), 'headers too large');
+      rejectUnreadable(socket, 431);
+    } else rejectUnreadable(socket, code === 'ERR_HTTP_REQUEST_TIMEOUT' ? 408 : 400);
+  }
+
   private upgrade(request: IncomingMessage, stream: Duplex, head: Buffer): void {
     stream.on('error', () => stream.destroy());
     const { peerServer, context } = this.deps;
@@ -113,7 +140,7 @@ export class HubServer {
     if (!context.gate.passesGuard(request))
       return rejectUpgrade(stream, 403, context.gate.describeGuardViolation(request));
     if (peerServer !== undefined && isPeerPath(url)) {
-      return peerServer.upgrade(request, stream, head, () => this.connections.markAuthenticated(request.socket));
+      return peerServer.upgrade(request, stream, head, () => this.connections.markAuthenticated(request));
     }
     // A token in the URL is ignored.
     if (url !== '/' && url !== '') return rejectUpgrade(stream, url.startsWith('/?') ? 401 : 404);
@@ -147,9 +174,8 @@ export class HubServer {
     if (context.isStopping() || sessions.size >= limits.maxSessions)
       return rejectUpgrade(stream, 503, this.getBusyMessage());
     if (sessions.isFull(identity, limits.maxSessionsPerToken)) return rejectUpgrade(stream, 429);
-    this.connections.markAuthenticated(request.socket);
     const { guard } = context.gate;
-    const peer = { address: getRemoteAddress(guard, request), isLocal: isFromThisMachine(guard, request) };
+    const peer = { sender: getSender(guard, request), isLocal: isFromThisMachine(guard, request) };
     this.wsServer.handleUpgrade(request, stream, head, (ws) => this.openSession(ws, stream, identity, peer));
   }
 
@@ -178,50 +204,5 @@ export class HubServer {
       log.info({ client_id: identity.id, code, sessions: sessions.size }, 'session closed');
     });
     session.start();
-  }
-}
-
-/**
- * Returns a key that identifies a connection. The socket object can't be the key, because a TLS connection has separate
- * socket objects for TCP and TLS.
- */
-const getConnectionKey = ({ remoteAddress = '', remotePort }: Socket): string => `${remoteAddress} ${remotePort ?? ''}`;
-
-/** Tracks unauthenticated connections and limits their number, so that they can't crowd out real clients. */
-class UnauthenticatedConnections {
-  /** The unauthenticated connections, oldest first. A Map preserves insertion order. */
-  private readonly unauthenticatedSockets = new Map<
-    string,
-    { readonly socket: Socket; readonly connectedAt: number }
-  >();
-
-  constructor(private readonly hardLimit: number) {}
-
-  get count(): number {
-    return this.unauthenticatedSockets.size;
-  }
-
-  add(socket: Socket, nowMs: number): void {
-    const key = getConnectionKey(socket);
-    this.unauthenticatedSockets.set(key, { socket, connectedAt: nowMs });
-    socket.once('close', () => {
-      if (this.unauthenticatedSockets.get(key)?.socket === socket) this.unauthenticatedSockets.delete(key);
-    });
-    // If the limit is exceeded, close the oldest connections, but give each one a grace period to authenticate.
-    for (const [oldestKey, { socket: oldestSocket, connectedAt }] of this.unauthenticatedSockets) {
-      const isInGracePeriod =
-        nowMs - connectedAt < UNAUTHENTICATED_GRACE_MS && this.unauthenticatedSockets.size <= this.hardLimit;
-      if (this.unauthenticatedSockets.size <= MAX_UNAUTHENTICATED || isInGracePeriod) return;
-      this.unauthenticatedSockets.delete(oldestKey);
-      oldestSocket.destroy();
-    }
-  }
-
-  markAuthenticated(socket: Socket): void {
-    this.unauthenticatedSockets.delete(getConnectionKey(socket));
-  }
-
-  destroyAll(): void {
-    for (const { socket } of this.unauthenticatedSockets.values()) socket.destroy();
   }
 }

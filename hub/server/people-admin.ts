@@ -28,6 +28,7 @@ import { executeCommand } from '../engine/log-engine';
 import { isClientOf } from '../engine/mark-entries';
 import { findCertifiedAddress, isLoopbackOnly } from '../network/advertised-addresses';
 import { findLinkOrigin } from '../network/link-origin';
+import type { Sender } from '../network/origin-guard';
 import { createLinkSecret, deriveLinkRecord, LINKS_DISABLED } from '../sign-in/browser-link';
 import { BROWSER_VERSION, RESTRICTED_TOKEN_VERSION } from '../state/commands';
 import { isActiveLink } from '../state/links';
@@ -92,10 +93,10 @@ function findAgentAddress(addresses: readonly string[], trust: Invitation['trust
 export class PeopleAdmin {
   constructor(private readonly deps: PeopleAdminDeps) {}
 
-  redeemInvitation(machine: JoiningMachine, caller: Identity, remoteAddress: string): Promise<AdminResponse> {
+  redeemInvitation(machine: JoiningMachine, caller: Identity, sender: Sender): Promise<AdminResponse> {
     if (caller.kind !== 'invitation') throw new Error('expected an invitation token after the permission check');
     if (this.deps.sso?.isRequired === true) throw this.createSignInRequiredError();
-    return this.join(machine, caller.id, remoteAddress);
+    return this.join(machine, caller.id, sender);
   }
 
   describePeople(): AdminResponse {
@@ -113,24 +114,20 @@ export class PeopleAdmin {
     );
   }
 
-  private async join(machine: JoiningMachine, invitationId: string, remoteAddress: string) {
+  private async join(machine: JoiningMachine, invitationId: string, sender: Sender) {
     const { engine, audit } = this.deps;
     const name = isPersonName(machine.name) ? machine.name : 'machine';
     const machineRecord = { ...machine, name, joined_at: nowAsIso() };
     const isRepeated = engine.clients.machine(machine.id) !== undefined;
-    const command = { kind: 'join', invitationId, machine: machineRecord, from: remoteAddress } as const;
+    const command = { kind: 'join', invitationId, machine: machineRecord, from: sender.from } as const;
     const { person } = await executeCommand(engine, command, 'person');
     const machineName = person.machines.find(({ id }) => id === machine.id)?.name ?? name;
-    if (!isRepeated) audit.note('join', { by: person.name, machine: machineName, from: remoteAddress });
+    if (!isRepeated) audit.note('join', { by: person.name, machine: machineName, ...sender });
     return { kind: 'joined', client: `${person.name}@${machineName}`, role: person.role } as const;
   }
 
   /** Creates an invitation for a user's machine, a sign-in link for a browser, or a token for an agent or a CI job. */
-  async invite(
-    request: RequestOfKind<'person_invite'>,
-    caller: Identity,
-    remoteAddress: string,
-  ): Promise<AdminResponse> {
+  async invite(request: RequestOfKind<'person_invite'>, caller: Identity, sender: Sender): Promise<AdminResponse> {
     const { name, valid_ms = DEFAULT_INVITATION_TTL_MS } = request;
     const { engine, audit, getConnectionInfo } = this.deps;
     // Validate the whole request before changing anything, so that a failed invitation has no effect.
@@ -197,7 +194,7 @@ export class PeopleAdmin {
     });
     // A request with a machine is for an agent's token, so redeem the invitation at once.
     const joinResult =
-      request.machine && (await this.join({ ...request.machine, is_agent: true }, invitation.id, remoteAddress));
+      request.machine && (await this.join({ ...request.machine, is_agent: true }, invitation.id, sender));
 
     const { addresses, trust, certificate } = getConnectionInfo();
     const inviteAddresses = requestedAddresses.length === 0 ? addresses : requestedAddresses;

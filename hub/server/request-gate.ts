@@ -10,7 +10,7 @@ import { onHubError } from '../../core/base/errors';
 import { AUTH_FAILURE_DELAY_MS, FREE_AUTH_FAILURES_PER_MINUTE, MAX_DELAYED_AUTH_FAILURES } from '../config/limits';
 import type { AuditLog } from '../monitoring/audit-log';
 import { RejectionLog } from '../monitoring/logger';
-import { findGuardViolation, getRemoteAddress, type OriginGuard } from '../network/origin-guard';
+import { findGuardViolation, getSender, type OriginGuard, type Sender } from '../network/origin-guard';
 import {
   type Authenticator,
   createSignInExpiredError,
@@ -37,7 +37,9 @@ export class RequestGate {
    */
   private readonly failureLimiter = new RateLimiter(FREE_AUTH_FAILURES_PER_MINUTE, FREE_AUTH_FAILURES_PER_MINUTE / 60);
   /** Merges identical rejections into one log line, so that a flood can't fill the disk. */
-  readonly rejections: RejectionLog;
+  private readonly rejections: RejectionLog;
+  /** Called when a request has shown a valid credential. */
+  onAuthenticated: (request: IncomingMessage) => void = () => undefined;
 
   constructor(
     readonly guard: OriginGuard,
@@ -50,7 +52,7 @@ export class RequestGate {
   ) {
     this.rejections = new RejectionLog(({ from, reason, count, details }) => {
       audit.note('refused', { from, why: reason, times: count, ...details });
-      log.warn({ from, why: reason, times: count }, 'requests rejected');
+      log.warn({ from, forwarded_for: details['forwarded_for'], why: reason, times: count }, 'requests rejected');
     });
   }
 
@@ -58,12 +60,19 @@ export class RequestGate {
     this.rejections.close();
   }
 
+  recordRejection(
+    { from, ...forwarded }: Sender,
+    reason: string,
+    details: Readonly<Record<string, string | number>> = {},
+  ): void {
+    this.rejections.record(from, reason, { ...forwarded, ...details });
+  }
+
   /** Whether the request passes the origin guard, which protects against malicious websites and eavesdropping. */
   passesGuard(request: IncomingMessage): boolean {
     const { host = '', origin = '' } = request.headers;
     const violation = findGuardViolation(this.guard, request);
-    if (violation !== undefined)
-      this.rejections.record(getRemoteAddress(this.guard, request), violation, { host, origin });
+    if (violation !== undefined) this.recordRejection(getSender(this.guard, request), violation, { host, origin });
     return violation === undefined;
   }
 
@@ -77,7 +86,13 @@ export class RequestGate {
    * Authenticates by token, web UI cookie or tab session.
    * @returns undefined if the credential is invalid, or 503 if it can't be checked now
    */
-  async identify({ headers }: IncomingMessage): Promise<Identity | undefined | 503> {
+  async identify(request: IncomingMessage): Promise<Identity | undefined | 503> {
+    const identity = await this.checkCredential(request);
+    if (identity !== undefined && identity !== 503) this.onAuthenticated(request);
+    return identity;
+  }
+
+  private async checkCredential({ headers }: IncomingMessage): Promise<Identity | undefined | 503> {
     const hasWebSession = headers.cookie !== undefined || readTabSession(headers) !== undefined;
     const usesWebSession = headers.authorization === undefined && hasWebSession;
     const findIdentity = (): Identity | undefined =>
@@ -100,17 +115,17 @@ export class RequestGate {
    * @throws HubError `sign_in_expired` if the token is right, but its user has to sign in again
    */
   async rejectUnauthenticated(request: IncomingMessage): Promise<401> {
-    const remoteAddress = getRemoteAddress(this.guard, request);
+    const sender = getSender(this.guard, request);
     const owner = this.auth.authenticateEvenIfExpired(request.headers.authorization);
     if (owner?.expiresAt !== undefined && hasExpired(owner.expiresAt) && !isJob(owner)) {
       const person = getAuditName(owner);
-      this.rejections.record(remoteAddress, `sign-in of ${person} expired`, { person });
+      this.recordRejection(sender, `sign-in of ${person} expired`, { person });
       throw createSignInExpiredError(owner.expiresAt);
     }
 
     this.failureCount++;
-    this.rejections.record(remoteAddress, 'token');
-    if (this.failureLimiter.tryConsume(remoteAddress, 1, performance.now()) === 0) return 401;
+    this.recordRejection(sender, 'token');
+    if (this.failureLimiter.tryConsume(sender.from, 1, performance.now()) === 0) return 401;
 
     if (this.delayedResponseCount >= MAX_DELAYED_AUTH_FAILURES) {
       request.socket.destroy();

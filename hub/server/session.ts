@@ -13,6 +13,7 @@ import { parseRequest, type Request } from '../../core/model/protocol/requests';
 import { type HubResponse, type Hello, type StatusInfo, toWireError } from '../../core/model/protocol/responses';
 import { parseStrictJson } from '../../core/model/protocol/strict-json';
 import { MAX_PENDING_REQUEST_BYTES, MAX_PENDING_REQUESTS, MAX_UNSENT_RESPONSE_BYTES } from '../config/limits';
+import type { Sender } from '../network/origin-guard';
 import type { ProjectNote } from '../state/client-directory';
 import { type AdminContext, handleAdminRequest, type HubAdminRequest, isAdminRequest } from './admin-requests';
 import { type ClientIdentity, findTrustError, getAuditName, hasExpired, type SessionIdentity } from './authenticator';
@@ -69,7 +70,7 @@ const REVOKED_ERROR = new HubError('unauthenticated', 'This token was revoked or
 const EXPIRED_ERROR = new HubError('going_away', 'The sign-in has expired. Reconnect to continue.');
 
 export interface SessionPeer {
-  readonly address: string;
+  readonly sender: Sender;
   /** Whether the client runs on the hub's machine. */
   readonly isLocal: boolean;
 }
@@ -314,7 +315,7 @@ export class Session {
     const { identity, peer } = this;
     this.isRevokingAccess = request.kind === 'person_remove' || request.kind === 'person_role';
     try {
-      const response = await handleAdminRequest(this.context, request, identity, peer.address);
+      const response = await handleAdminRequest(this.context, request, identity, peer.sender);
       this.respond({ ...response, request: request.request });
     } finally {
       this.isRevokingAccess = false;
@@ -469,7 +470,7 @@ export class Session {
     }
     this.context.countEvent('error', error.code);
     if (error.code === 'forbidden') {
-      this.context.gate.rejections.record(this.peer.address, `forbidden to ${getAuditName(this.identity)}`, {
+      this.context.gate.recordRejection(this.peer.sender, `forbidden to ${getAuditName(this.identity)}`, {
         message: error.message,
       });
     }

@@ -5,7 +5,7 @@ import { HubError, onHubError } from '../../core/base/errors';
 import { type SignedOut, type SignInOptions, SSO_START_PATH } from '../../core/model/protocol/browser-sign-in';
 import type { SignedIn } from '../../core/model/protocol/web-api';
 import { executeCommand } from '../engine/log-engine';
-import { getRemoteAddress, needsTabSession } from '../network/origin-guard';
+import { getSender, needsTabSession, type Sender } from '../network/origin-guard';
 import { LINKS_DISABLED, redeemLink } from '../sign-in/browser-link';
 import { BrowserSso, createAttempt, parseAttempt } from '../sign-in/browser-sso';
 import type { SignInContext } from '../sign-in/sign-in-context';
@@ -20,19 +20,19 @@ import { sendMessagePage, sendRedirect, SHELL_PATH } from './web-ui-files';
 import type { Redemption } from './web-ui-sign-in';
 
 const MAX_BODY_BYTES = 16 * 1024;
-/** The page's address has to fit in a cookie. */
-const MAX_PAGE_LENGTH = 2_000;
+/** The page's address goes into a cookie, and nginx by default accepts only 4 KiB of response headers. */
+const MAX_PAGE_LENGTH = 1_500;
 /** Per address. Anyone can send a callback, and each one can cause a request to the provider. */
 const CALLBACK_BURST = 120;
 const CALLBACKS_PER_SECOND = 2;
 
-/** Returns the path and query of a page of the web UI, or undefined for any other address. */
+/** Returns as much of a web UI page's path and query as fits in a cookie, or undefined for any other address. */
 function parsePage(text: string): string | undefined {
   const origin = 'https://hub.invalid';
   if (!text.startsWith('/') || !URL.canParse(text, origin)) return undefined;
   const url = new URL(text, origin);
   if (url.origin !== origin || !SHELL_PATH.test(url.pathname)) return undefined;
-  return [url.pathname + url.search, url.pathname].find((page) => page.length <= MAX_PAGE_LENGTH);
+  return [url.pathname + url.search, url.pathname].find((page) => page.length <= MAX_PAGE_LENGTH) ?? '/';
 }
 
 /**
@@ -90,7 +90,7 @@ export class WebSignInRoutes {
 
     const redemption =
       typeof link === 'string'
-        ? await this.redeemLink(link, getRemoteAddress(gate.guard, request))
+        ? await this.redeemLink(link, getSender(gate.guard, request))
         : await this.redeemCode(typeof code === 'string' ? code : '');
     if (redemption === undefined) return gate.rejectUnauthenticated(request);
 
@@ -119,10 +119,10 @@ export class WebSignInRoutes {
     const attempt =
       attempts.find((candidate) => this.sso?.isResponseTo(candidate, query) === true) ?? attempts[0] ?? '';
     const page = parsePage(parseAttempt(attempt).page) ?? '/';
-    return this.runSsoStep(request, response, page, async (sso, remoteAddress) => {
-      if (this.callbackLimiter.tryConsume(remoteAddress, 1, performance.now()) > 0)
+    return this.runSsoStep(request, response, page, async (sso, sender) => {
+      if (this.callbackLimiter.tryConsume(sender.from, 1, performance.now()) > 0)
         throw new HubError('rate_limited', 'There were too many sign-ins from your address. Try again in a minute.');
-      const result = await sso.finish(attempt, query, remoteAddress);
+      const result = await sso.finish(attempt, query, sender);
       if ('retryWith' in result)
         return this.openAttempt(sso, createAttempt(page, this.context.now(), result.retryWith), request, response);
       const { cookie } = this.startBrowserSession(result.machineId);
@@ -148,11 +148,11 @@ export class WebSignInRoutes {
     request: IncomingMessage,
     response: ServerResponse,
     page: string,
-    step: (sso: BrowserSso, remoteAddress: string) => Promise<string>,
+    step: (sso: BrowserSso, sender: Sender) => Promise<string>,
   ): Promise<Reply> {
     if (request.method !== 'GET') return allowOnly(response, 'GET');
     const { gate } = this.context;
-    const remoteAddress = getRemoteAddress(gate.guard, request);
+    const sender = getSender(gate.guard, request);
 
     const redirect = async (): Promise<void> => {
       if (this.sso === undefined)
@@ -160,12 +160,12 @@ export class WebSignInRoutes {
           'forbidden',
           "Single sign-on is off for this hub's web UI. An operator can turn it on with --sso-web-redirect-uri.",
         );
-      sendRedirect(response, await step(this.sso, remoteAddress));
+      sendRedirect(response, await step(this.sso, sender));
     };
 
     await redirect().catch(
       onHubError((error) => {
-        recordRejection(gate, remoteAddress, 'browser sign-in', error);
+        recordRejection(gate, sender, 'browser sign-in', error);
         const link = { href: page, label: 'Back to the hub' };
         sendMessagePage(response, error.codeInfo.http, { title: 'You weren’t signed in', text: error.message, link });
       }),
@@ -192,14 +192,14 @@ export class WebSignInRoutes {
     return redemption;
   }
 
-  private async redeemLink(secret: string, remoteAddress: string): Promise<Redemption | undefined> {
+  private async redeemLink(secret: string, sender: Sender): Promise<Redemption | undefined> {
     const { context } = this;
     try {
       if (context.sso?.isRequired === true) throw new HubError('forbidden', LINKS_DISABLED);
-      const machineId = await redeemLink(context, secret, remoteAddress);
+      const machineId = await redeemLink(context, secret, sender);
       return machineId === undefined ? undefined : this.startBrowserSession(machineId);
     } catch (error) {
-      if (error instanceof HubError) recordRejection(context.gate, remoteAddress, 'sign-in link', error);
+      if (error instanceof HubError) recordRejection(context.gate, sender, 'sign-in link', error);
       throw error;
     }
   }

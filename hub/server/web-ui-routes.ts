@@ -4,7 +4,7 @@
  */
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { HubError } from '../../core/base/errors';
+import { HubError, onHubError } from '../../core/base/errors';
 import { normalizeProjectName, parseProjectFilter } from '../../core/machine/lookup/typed-names';
 import { isEntryType, isProjectName } from '../../core/model/entry/entry';
 import { isEntryKind } from '../../core/model/entry/entry-kind';
@@ -34,7 +34,7 @@ import {
 } from '../../core/model/protocol/web-api';
 import type { ReadableGuides } from '../guides/readable-guides';
 import type { AgentQuery } from '../mcp/mcp-route';
-import { isSharedHostName, getRemoteAddress, needsTabSession } from '../network/origin-guard';
+import { isSharedHostName, getSender, needsTabSession } from '../network/origin-guard';
 import type { SemanticService } from '../semantic/semantic-service';
 import { describeMirror } from '../state/mirrors';
 import { AdoptionIndex } from '../web-data/adoption-index';
@@ -70,6 +70,7 @@ const DATA_PATH =
   /^\/v1\/(page\/sign-in|entries(?:\/\d{1,16}(?:\/mentions)?)?|overview|projects(?:\/[\w.-]+)?|guide|image|rules|hub)$/;
 const DAY_PATTERN = /^\d{4}-\d{2}-\d{2}$/;
 const WEB_SIGN_IN_PATH = '/v1/page/sign-in';
+const JSON_RPC_PARSE_ERROR = -32_700;
 const MAX_QUERY_LENGTH = 400;
 const MAX_BODY_BYTES = 16 * 1024;
 /** The maximum number of queued queries per user. A browser sends only a few at a time. */
@@ -284,8 +285,16 @@ export class WebUiRoutes {
     if (typeof identity === 'number') return identity;
 
     // The body may be an array, because MCP revision 2025-03-26 allows batches.
-    const message = await readJsonValue(request, MAX_BODY_BYTES);
+    const message = await readJsonValue(request, MAX_BODY_BYTES).catch(onHubError((error) => error, 'invalid'));
     if (message === undefined) return 413;
+    if (message instanceof HubError) {
+      sendJson(response, 400, {
+        jsonrpc: '2.0',
+        id: null,
+        error: { code: JSON_RPC_PARSE_ERROR, message: message.problem },
+      });
+      return undefined;
+    }
     lastSeen.record(identity.id);
 
     // Import lazily, because most hubs have no remote MCP clients.
@@ -318,7 +327,7 @@ export class WebUiRoutes {
     const adminRequest = parseRequest({ ...parameters, request: 0 });
     if (!isAdminRequest(adminRequest) || ADMIN_REQUESTS[adminRequest.kind].isInWebUi !== true) return 400;
     rateLimiter.spend(identity, getRequestCost(adminRequest.kind, identity), performance.now());
-    return handleAdminRequest(this.context, adminRequest, identity, getRemoteAddress(gate.guard, request));
+    return handleAdminRequest(this.context, adminRequest, identity, getSender(gate.guard, request));
   }
 
   private async runQuery(

@@ -3,6 +3,7 @@
 import { randomBytes, timingSafeEqual } from 'node:crypto';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { LINK_SECRET_PREFIX } from '../../core/model/protocol/browser-sign-in';
+import type { Sender } from '../network/origin-guard';
 import { withJoined } from '../state/people';
 import type { InvitationRecord, MachineRecord } from '../state/records';
 import { proposeIfEffective, type SignInContext } from './sign-in-context';
@@ -35,11 +36,7 @@ export const createBrowserMachine = (now: Date): MachineRecord => ({
  * @returns the new machine's ID, or undefined if the hub doesn't know the link
  * @throws HubError if the link was used or has expired
  */
-export async function redeemLink(
-  context: SignInContext,
-  secret: string,
-  remoteAddress: string,
-): Promise<string | undefined> {
+export async function redeemLink(context: SignInContext, secret: string, sender: Sender): Promise<string | undefined> {
   const { engine, audit } = context;
   const { id, token_digest } = deriveLinkRecord(secret);
   // Another node may just have created the link.
@@ -48,8 +45,8 @@ export async function redeemLink(
   if (invitation === undefined || !timingSafeEqual(Buffer.from(invitation.token_digest), Buffer.from(token_digest)))
     return undefined;
   const machine = createBrowserMachine(context.now());
-  await proposeIfEffective(context, { kind: 'join', invitationId: id, machine, from: remoteAddress }, withJoined);
+  await proposeIfEffective(context, { kind: 'join', invitationId: id, machine, from: sender.from }, withJoined);
   const { name } = engine.clients.machine(machine.id) ?? machine;
-  audit.note('join', { by: invitation.person.name, machine: name, from: remoteAddress });
+  audit.note('join', { by: invitation.person.name, machine: name, ...sender });
   return machine.id;
 }

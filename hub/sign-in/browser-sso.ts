@@ -16,6 +16,7 @@ import {
   SpentGrantError,
 } from '../../core/machine/token-request';
 import type { SsoConfig, WebClient } from '../config/sso-config';
+import type { Sender } from '../network/origin-guard';
 import { SIGN_IN_WINDOW_MS } from '../state/identities';
 import { enrollBrowser, listClaimNames } from './person-sign-in';
 import type { SignInContext } from './sign-in-context';
@@ -118,7 +119,7 @@ export class BrowserSso {
   async finish(
     attempt: string,
     query: URLSearchParams,
-    remoteAddress: string,
+    sender: Sender,
   ): Promise<{ readonly machineId: string } | { readonly retryWith: SecretMethod }> {
     this.checkAttempt(attempt, query);
     const { context, config } = this;
@@ -149,7 +150,7 @@ export class BrowserSso {
       if (method !== undefined) throw this.describeFailure(error.cause);
       return { retryWith: error.method };
     }
-    return { machineId: await enrollBrowser(context, config, { idToken, nonce, clientId }, remoteAddress) };
+    return { machineId: await enrollBrowser(context, config, { idToken, nonce, clientId }, sender) };
   }
 
   private describeFailure(error: unknown): SignInError {

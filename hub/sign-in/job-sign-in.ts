@@ -8,6 +8,7 @@ import { toProjectName } from '../../core/model/entry/entry';
 import { escapeLine } from '../../core/model/entry/untrusted-text';
 import { AUDIENCE_PREFIX, formatPublicAddress, parsePublicAddress } from '../../core/model/protocol/public-address';
 import type { JobSignInRequest, SignedInJob } from '../../core/model/protocol/sign-in';
+import type { Sender } from '../network/origin-guard';
 import { isActiveLink, type LinkRecord, withJob } from '../state/links';
 import { type Claims, isOwnAddress, MAX_TOKEN_AGE_MS, readUnverifiedClaims, verifyIdToken } from './id-token';
 import { authorizeJob, readJobClaims } from './job-claims';
@@ -73,7 +74,7 @@ const listLinks = ({ engine }: SignInContext, issuer: unknown): readonly LinkRec
 export async function signInJob(
   context: SignInContext,
   request: JobSignInRequest,
-  remoteAddress: string,
+  sender: Sender,
 ): Promise<SignedInJob> {
   const { id_token, purpose, folder, token } = request;
   const { engine, keys, audit } = context;
@@ -125,7 +126,7 @@ export async function signInJob(
       trigger,
       ref,
       run: runId,
-      from: remoteAddress,
+      ...sender,
     });
   }
   return {

@@ -7,6 +7,7 @@ import { deriveNonce, formatPublicAddress, parsePublicAddress } from '../../core
 import { isPersonName } from '../../core/model/protocol/roles';
 import type { SignedInMachine, SignInRequest, SignInSettings } from '../../core/model/protocol/sign-in';
 import type { SsoConfig } from '../config/sso-config';
+import type { Sender } from '../network/origin-guard';
 import { withEnrolled, withRenewed } from '../state/identities';
 import { createBrowserMachine } from './browser-link';
 import { createChallenge, isRecentChallenge } from './challenge';
@@ -110,7 +111,7 @@ export async function enrollBrowser(
   context: SignInContext,
   sso: SsoConfig,
   { idToken, nonce, clientId }: Readonly<Record<'idToken' | 'nonce' | 'clientId', string>>,
-  remoteAddress: string,
+  sender: Sender,
 ): Promise<string> {
   const { claims, account, expires_at, enforceRateLimit } = await admitToken(context, sso, idToken, clientId);
   await context.engine.catchUp();
@@ -118,7 +119,7 @@ export async function enrollBrowser(
   const command = { kind: 'enroll', account, preferredName: suggestUserName(claims), nonce, machine } as const;
   await proposeIfEffective(context, command, withEnrolled, enforceRateLimit);
   const { name, person } = requireMachine(context, machine.id);
-  context.audit.note('sign_in', { by: person.name, machine: name, ...account, expires_at, from: remoteAddress });
+  context.audit.note('sign_in', { by: person.name, machine: name, ...account, expires_at, ...sender });
   return machine.id;
 }
 
@@ -129,7 +130,7 @@ function requireMachine({ engine }: SignInContext, id: string) {
 }
 
 interface Caller {
-  readonly remoteAddress: string;
+  readonly sender: Sender;
   /** Returns the machine whose secret the request contains, even if its sign-in has expired. */
   readonly findMachineId: () => string | undefined;
 }
@@ -139,7 +140,7 @@ export async function signInPerson(
   context: SignInContext,
   sso: SsoConfig,
   { id_token, enroll: enrollment }: SignInRequest,
-  { remoteAddress, findMachineId }: Caller,
+  { sender, findMachineId }: Caller,
 ): Promise<SignedInMachine> {
   const { engine, audit } = context;
   const { claims, account, expires_at, enforceRateLimit } = await admitToken(
@@ -168,8 +169,7 @@ export async function signInPerson(
   const machine = requireMachine(context, enrolledMachineId ?? enrollment?.machine.id ?? '');
   const { name: userName, role } = machine.person;
   const event = enrolledMachineId === undefined ? 'sign_in' : 'renew';
-  if (isChanged)
-    audit.note(event, { by: userName, machine: machine.name, ...account, expires_at, from: remoteAddress });
+  if (isChanged) audit.note(event, { by: userName, machine: machine.name, ...account, expires_at, ...sender });
   return {
     hub: engine.hubId,
     cluster: engine.addresses(),

@@ -73,6 +73,7 @@ const PROGRAMS = {
   cc: 'gcc',
   'mkfs.ext4': 'e2fsprogs',
   'firefox-esr': 'firefox-esr',
+  haproxy: 'haproxy',
   tinyproxy: 'tinyproxy-bin',
 };
 

@@ -70,10 +70,10 @@ export function createMemoryHub(issuer: TestIssuer, trust = 'h'.repeat(43)) {
       ),
     remove: (name: string, machine?: string) =>
       executeCommand(engine, { kind: 'remove', name, machine, at: now() }, 'person'),
-    signInJob: (request: JobSignInRequest) => signInJob(context, request, 'here'),
+    signInJob: (request: JobSignInRequest) => signInJob(context, request, { from: 'here' }),
     signInPerson: (request: SignInRequest, token?: string) =>
       signInPerson(context, sso, request, {
-        remoteAddress: 'here',
+        sender: { from: 'here' },
         findMachineId: () => {
           const identity = auth.authenticateEvenIfExpired(`Bearer ${token}`);
           return identity?.kind === 'machine' ? identity.id : undefined;

@@ -9,7 +9,7 @@ import {
   isFromThisMachine,
   type ReceivedRequest,
   findGuardViolation,
-  getRemoteAddress,
+  getSender,
   type OriginGuard,
 } from '../../../../hub/network/origin-guard';
 import type { SessionIdentity } from '../../../../hub/server/authenticator';
@@ -149,7 +149,7 @@ describe('web guard', () => {
   it('accepts a forwarded client address only from a trusted proxy', () => {
     const forwarded = { 'x-forwarded-for': '6.6.6.6, 1.2.3.4' };
     const sender = (from: string, headers = forwarded): string =>
-      getRemoteAddress(guardOf('10.0.0.9'), received(headers, from));
+      getSender(guardOf('10.0.0.9'), received(headers, from)).from;
     assert.equal(sender('10.0.0.9'), '1.2.3.4');
     assert.equal(sender('10.0.0.8'), '10.0.0.8');
     assert.equal(sender('10.0.0.9', { 'x-forwarded-for': 'nonsense' }), '10.0.0.9');

@@ -15,7 +15,7 @@ const IDENTITY: SessionIdentity = {
   digest: 'b'.repeat(64),
 };
 
-const PEER = { address: '127.0.0.1', isLocal: true };
+const PEER = { sender: { from: '127.0.0.1' }, isLocal: true };
 
 describe('session', () => {
   it('charges a publish request to the quota in bytes, not characters', () => {
