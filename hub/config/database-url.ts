@@ -9,7 +9,13 @@ import { readSmallFile } from '../../core/machine/files/regular-file';
 import { isLoopbackHost } from '../../core/model/protocol/hub-address';
 
 export type DatabaseUrl = Readonly<ReturnType<typeof parseDatabaseUrl>>;
-export type DatabaseServer = Readonly<ReturnType<typeof parseServer>>;
+
+export interface DatabaseServer extends Readonly<ReturnType<typeof parseServer>> {
+  /** The start of each connection's application name. */
+  readonly application: string;
+  /** Whether `sslmode` asks to connect without TLS if the server has none. */
+  readonly expectsFallback: boolean;
+}
 
 const DEFAULT_SCHEMA = 'ctx_hub';
 const DEFAULT_PORT = '5432';
@@ -21,6 +27,11 @@ const EXAMPLE_URL = 'postgres://user:password@db.example.org/ctx?sslmode=verify-
 const URL_PATTERN = /^(postgres(?:ql)?:\/\/(?:[^@/?#]*@)?)([^@/?#]*)(\/[^@?#]*)?(\?[^#]*)?$/;
 /** The `sslmode` values allowed for remote servers. */
 const SAFE_MODES: ReadonlySet<string> = new Set(['verify-full', 'verify-ca', 'disable']);
+/** With these values, libpq falls back to plain text, but the client library requires TLS. */
+const FALLBACK_MODES: ReadonlySet<string> = new Set(['prefer', 'allow']);
+const DEFAULT_APPLICATION = 'ctx-hub';
+/** PostgreSQL cuts an application name at 63 bytes, and each connection adds up to 31 of its own. */
+const MAX_APPLICATION_LENGTH = 32;
 const SCHEMA_PATTERN = /^[a-z_][a-z0-9_]{0,62}$/;
 
 const createUrlError = (problem: string): HubError =>
@@ -85,6 +96,11 @@ function parseServer(schemeAndUser: string, host: string, databasePath: string, 
   return { url, location: `${isSocket ? hostName : `${urlHost}:${port}`}${databasePath}` };
 }
 
+/** Returns a name that PostgreSQL stores unchanged. It rewrites anything but printable ASCII. */
+function toApplicationName(name: string): string {
+  return name === '' ? DEFAULT_APPLICATION : name.replaceAll(/[^ -~]/g, '?').slice(0, MAX_APPLICATION_LENGTH);
+}
+
 export function parseDatabaseUrl(text: string, env: ProgramIo['env'] = {}) {
   const [, schemeAndUser, hosts = '', databasePath = '', search = ''] = URL_PATTERN.exec(text) ?? [];
   if (schemeAndUser === undefined) throw createUrlError('is invalid');
@@ -96,10 +112,15 @@ export function parseDatabaseUrl(text: string, env: ProgramIo['env'] = {}) {
   if (!SCHEMA_PATTERN.test(schema))
     throw createUrlError(`has the invalid schema name "${schema}" (allowed characters: a-z, 0-9 and _)`);
 
+  // The client library would let this name replace those by which the hub finds its stale connections.
+  const application = toApplicationName(query.get('application_name') ?? '');
+  query.delete('application_name');
+
   normalizeSslOptions(query, env);
+  const expectsFallback = FALLBACK_MODES.has(query.get('sslmode') ?? env['PGSSLMODE'] ?? '');
   const servers: readonly DatabaseServer[] = hosts
     .split(',')
-    .map((host) => parseServer(schemeAndUser, host, databasePath, query));
+    .map((host) => ({ ...parseServer(schemeAndUser, host, databasePath, query), application, expectsFallback }));
   return {
     location: `${servers.map(({ location }) => location).join(', ')} (schema ${schema})`,
     /** Each hub has its own schema, so a database can contain several hubs. */

@@ -95,7 +95,10 @@ function describeDeployment(proxy: Proxy, usesTls: boolean): void {
   async function send(method: string, url: string, headers: Record<string, string> = {}, body?: string) {
     const options = { method, ca: fs.readFileSync(caFile), servername: 'localhost', agent: false, family: 4 };
     const browserHeaders = { host: 'hub.example.org', 'sec-fetch-site': 'same-origin' };
-    const request = https.request(`https://${address}${url}`, { ...options, headers: { ...browserHeaders, ...headers } });
+    const request = https.request(`https://${address}${url}`, {
+      ...options,
+      headers: { ...browserHeaders, ...headers },
+    });
     if (headers['expect'] === undefined) request.end(body);
     else request.once('continue', () => request.end(body));
     const [response] = (await once(request, 'response')) as [http.IncomingMessage];

@@ -1,5 +1,6 @@
 /** A PostgreSQL connection that detects disconnects promptly. On its own, the client library could wait forever. */
 
+import { randomBytes } from 'node:crypto';
 import net from 'node:net';
 import { Client, DatabaseError, type QueryResultRow } from 'pg';
 import { HubError } from '../../../core/base/errors';
@@ -30,16 +31,28 @@ export const isUniqueViolation = (error: unknown): boolean =>
 export const lacksPrivilege = ({ cause }: HubError): boolean =>
   cause instanceof DatabaseError && cause.code === INSUFFICIENT_PRIVILEGE;
 
+/** The client library has no code for this error. */
+const NO_TLS_MESSAGE = 'The server does not support SSL connections';
+
 /**
- * Terminates this process's stale connections. A backend that is waiting for a standby doesn't notice when its client
- * disconnects, so each retry would otherwise leak a connection.
+ * Terminates stale connections. A backend that is waiting for a standby doesn't notice when its client disconnects, so
+ * each retry and each restart would otherwise leak connections. Another process's connection is stale only if its query
+ * has timed out, because a cloned machine may run a hub with the same node ID.
  */
 const TERMINATE_STALE_QUERY = `select pg_terminate_backend(pid) from pg_stat_activity
-  where application_name = $1 and pid <> pg_backend_pid()`;
+  where pid <> pg_backend_pid() and usename = session_user and (application_name = $1
+    or strpos(application_name, $2) > 0 and state = 'active' and query_start < now() - interval '${QUERY_TIMEOUT_MS} ms')`;
+
+/** Returns a name for this process, which starts with its node's ID. */
+export const createProcessName = (nodeId = ''): string => nodeId + randomBytes(4).toString('hex');
 
 export interface PgConnectionOptions {
-  /** A unique application name. Opening a connection terminates older connections with the same name. */
+  /** A unique name of at most 30 ASCII characters. Opening a connection terminates older ones with the same name. */
   readonly name: string;
+  /** If the name has this ID, the connections that the node's earlier processes left behind are terminated too. */
+  readonly nodeId?: string | undefined;
+  /** Called with each warning that the server sends at login. */
+  readonly warn?: ((message: string) => void) | undefined;
   /** Runs first on each new connection. If it fails, the connection is discarded. */
   readonly initialize: (connection: PgConnection) => Promise<unknown>;
   readonly queryTimeoutMs?: number;
@@ -73,6 +86,13 @@ const SERVER_INFO_QUERY = `select pg_is_in_recovery() as standby, current_settin
   coalesce(current_setting('neon.timeline_id', true), '') <> '' as neon,
   array(select current_setting(name, true) from unnest($1::text[]) as name) as settings`;
 
+function createNoTlsError(servers: readonly DatabaseServer[]): HubError {
+  const locations = servers.map(({ location }) => location).join(', ');
+  const problem = `The database at ${locations} has no TLS, and the hub doesn't fall back to plain text with sslmode=prefer or allow.`;
+  const advice = 'Put sslmode=disable in the URL, or turn on TLS and use sslmode=verify-full or verify-ca.';
+  return new HubError('config', problem, { advice });
+}
+
 export class PgConnection {
   private readonly socket = new net.Socket();
   private readonly client: Client;
@@ -81,25 +101,34 @@ export class PgConnection {
   private rejectOnLoss: (error: LogUnreachableError) => void = () => undefined;
   private readonly queryQueue = new SerialQueue();
   private hasWarning = false;
+  private isLoggedIn = false;
+  private lacksTls = false;
+  private readonly name: string;
+  private readonly queryTimeoutMs: number;
   /** The server's version, location and durability, for the hub's status. */
   description = '';
 
   private constructor(
     readonly server: DatabaseServer,
-    private readonly name: string,
-    private readonly queryTimeoutMs: number,
+    private readonly options: PgConnectionOptions,
   ) {
+    this.name = `${server.application} ${options.name}`;
+    this.queryTimeoutMs = options.queryTimeoutMs ?? QUERY_TIMEOUT_MS;
     this.client = new Client({
       connectionString: server.url,
       stream: () => this.socket,
       connectionTimeoutMillis: QUERY_TIMEOUT_MS,
-      application_name: name,
+      application_name: this.name,
     });
     this.lossPromise = new Promise((_, reject) => (this.rejectOnLoss = reject));
     this.lossPromise.catch(() => undefined);
     this.client.on('error', (error) => this.disconnect(error.message));
     this.client.on('end', () => this.disconnect('the connection was closed'));
-    this.client.on('notice', ({ code }) => (this.hasWarning ||= code?.startsWith(WARNING_CLASS) === true));
+    this.client.on('notice', ({ code, message = '', hint = '' }) => {
+      if (code?.startsWith(WARNING_CLASS) !== true) return;
+      if (this.isLoggedIn) this.hasWarning = true;
+      else options.warn?.(`The database at ${server.location} warns at login: ${message}. ${hint}`.trim());
+    });
     this.socket.on('timeout', () => this.disconnect(`no response for ${this.queryTimeoutMs / 1_000} s`));
   }
 
@@ -107,23 +136,23 @@ export class PgConnection {
    * Connects to the first server that accepts writes.
    * @throws LogUnreachableError, or HubError for permanent errors
    */
-  static async open(
-    servers: readonly DatabaseServer[],
-    { name, initialize, queryTimeoutMs = QUERY_TIMEOUT_MS }: PgConnectionOptions,
-  ) {
+  static async open(servers: readonly DatabaseServer[], options: PgConnectionOptions) {
     const reasons: string[] = [];
+    let needsFallback = true;
     for (const server of servers) {
-      const connection = new PgConnection(server, name, queryTimeoutMs);
+      const connection = new PgConnection(server, options);
       try {
         await connection.connect();
-        await initialize(connection);
+        await options.initialize(connection);
         return connection;
       } catch (error) {
         connection.disconnect('not used');
         if (!(error instanceof LogUnreachableError)) throw error;
         reasons.push(error.message);
+        needsFallback &&= connection.lacksTls && server.expectsFallback;
       }
     }
+    if (needsFallback) throw createNoTlsError(servers);
     throw new LogUnreachableError(reasons.join(' '));
   }
 
@@ -150,10 +179,11 @@ export class PgConnection {
 
   private async connect(): Promise<void> {
     await this.runGuarded(() => this.client.connect());
+    this.isLoggedIn = true;
     const [serverInfo] = await this.query<ServerInfo>(SERVER_INFO_QUERY, [REQUIRED_SETTINGS.map(([name]) => name)]);
     if (serverInfo === undefined) throw this.createUnreachableError('it returned no server information');
-    await this.query(TERMINATE_STALE_QUERY, [this.name]);
-    if (serverInfo.standby) throw this.createUnreachableError('it is a read-only standby');
+    await this.query(TERMINATE_STALE_QUERY, [this.name, this.options.nodeId ?? null]);
+    if (serverInfo.standby) throw this.createReadOnlyError('it is a standby');
 
     const standbyText =
       serverInfo.standbys === '' ? 'no synchronous standby' : `synchronous standbys ${serverInfo.standbys}`;
@@ -209,13 +239,15 @@ export class PgConnection {
 
   private translateError(error: unknown): unknown {
     if (!(error instanceof Error) || error instanceof LogUnreachableError || error instanceof HubError) return error;
+    this.lacksTls = error.message === NO_TLS_MESSAGE;
     if (!(error instanceof DatabaseError)) return this.disconnect(error.message);
     const { code = '', message } = error;
     if (code === UNIQUE_VIOLATION) return error;
     const subject = `The database at ${this.server.location}`;
     if (code === DISK_FULL)
       return new HubError('disk_full', `${subject} is out of disk space. Free up space, then try again.`);
-    if (code === READ_ONLY || TRANSIENT_SQLSTATE.test(code)) return this.disconnect(message, code !== READ_ONLY);
+    if (code === READ_ONLY) return this.disconnectWith(this.createReadOnlyError(message));
+    if (TRANSIENT_SQLSTATE.test(code)) return this.disconnect(message);
     const errorCode = ACCESS_DENIED.test(code) ? 'config' : 'store_failed';
     return new HubError(errorCode, `${subject} returned an error: ${message} (SQLSTATE ${code}).`, { cause: error });
   }
@@ -227,9 +259,17 @@ export class PgConnection {
     );
   }
 
-  private disconnect(reason: string, mayHaveSucceeded = true): LogUnreachableError {
+  private createReadOnlyError(reason: string): LogUnreachableError {
+    return new LogUnreachableError(`The database at ${this.server.location} is read-only: ${reason}.`);
+  }
+
+  private disconnect(reason: string): LogUnreachableError {
+    return this.disconnectWith(this.createUnreachableError(reason, true));
+  }
+
+  private disconnectWith(error: LogUnreachableError): LogUnreachableError {
     if (this.lossError !== undefined) return this.lossError;
-    this.lossError = this.createUnreachableError(reason, mayHaveSucceeded);
+    this.lossError = error;
     this.rejectOnLoss(this.lossError);
     this.socket.destroy();
     return this.lossError;

@@ -93,7 +93,7 @@ export async function importHub(url: DatabaseUrl, hub: HubDump, beforeCommit: ()
   const initialize = (connection: PgConnection): Promise<string> => openSchema(connection, url.schema, true);
   try {
     const connection = await PgConnection.open(url.servers, {
-      name: `ctx hub move ${hub.hubId}`,
+      name: `move ${hub.hubId.slice(0, 18)}`,
       initialize,
       queryTimeoutMs: QUERY_TIMEOUT_MS,
     });

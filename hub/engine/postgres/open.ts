@@ -1,13 +1,12 @@
 /** Opens the PostgreSQL engine. Any number of stateless hub processes can share one database. */
 
-import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { HubError, getErrorMessage, onHubError } from '../../../core/base/errors';
 import type { DatabaseUrl } from '../../config/database-url';
 import type { LogEngine } from '../log-engine';
 import { openSharedEngine } from '../shared-log/shared-engine';
 import { LogUnreachableError } from '../shared-log/shared-log';
-import { PgConnection } from './connection';
+import { createProcessName, PgConnection } from './connection';
 import { NodeRegistry, type LocalNode } from './node-registry';
 import { PostgresLog } from './postgres-log';
 import { addMissingTables, openSchema } from './schema';
@@ -39,9 +38,11 @@ async function connectFirstTime({ url, localNode, warn, signal }: PostgresEngine
     if (localNode !== undefined)
       await addMissingTables(connection, url.schema).catch(onHubError(({ message }) => warn(message)));
   };
+  const nodeId = localNode?.id;
+  const name = `${createProcessName(nodeId)} start`;
   for (let attempt = 0; ; attempt++) {
     try {
-      const connection = await PgConnection.open(url.servers, { name: `ctx-hub ${randomUUID()}`, initialize });
+      const connection = await PgConnection.open(url.servers, { name, nodeId, warn, initialize });
       await connection.close();
       return hubId;
     } catch (error) {
@@ -54,16 +55,26 @@ async function connectFirstTime({ url, localNode, warn, signal }: PostgresEngine
   }
 }
 
+function skipRepeats(warn: (message: string) => void): (message: string) => void {
+  const loggedMessages = new Set<string>();
+  return (message) => {
+    if (!loggedMessages.has(message)) warn(message);
+    loggedMessages.add(message);
+  };
+}
+
 /**
  * Opens the engine.
  * @throws HubError that explains why the hub can't start and what to do
  */
 export async function openPostgresEngine(options: PostgresEngineOptions): Promise<LogEngine> {
-  const { url, localNode, maxAuthAgeMs, warn, crash } = options;
-  const hubId = await connectFirstTime(options);
+  const { url, localNode, maxAuthAgeMs, crash } = options;
+  // The server repeats its warnings for every connection.
+  const warn = skipRepeats(options.warn);
+  const hubId = await connectFirstTime({ ...options, warn });
   const processes = new NodeRegistry(url.schema, localNode);
   const clock = { now: Date.now, monotonic: () => performance.now(), pause: (ms: number) => delay(ms) };
-  const log = new PostgresLog(url, hubId, processes);
+  const log = new PostgresLog(url, hubId, processes, warn);
   const engine = await openSharedEngine({ log, processes, maxAuthAgeMs, crash, clock });
   if (localNode === undefined) return engine;
 

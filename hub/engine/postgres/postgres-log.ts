@@ -18,6 +18,7 @@ import {
   type SharedLog,
 } from '../shared-log/shared-log';
 import {
+  createProcessName,
   isUniqueViolation,
   PgConnection,
   type PgConnectionOptions,
@@ -52,6 +53,14 @@ const buildBlankingSql = (schema: string, sequences: readonly number[]): string 
     where sequence in (${sequences.join()})
   ) as found where sequence = at`;
 
+type PositionRow = Readonly<{
+  sequence: string;
+  digest: string;
+  clients: string;
+  own: string | null;
+  read_only: boolean;
+}>;
+
 class Statements implements LogStatements {
   /**
    * @param lockedConnection the connection that holds the write lock. All statements must use this connection, because
@@ -65,16 +74,17 @@ class Statements implements LogStatements {
   readonly readPosition = (cursor: Cursor): Promise<Position> =>
     this.read(async (connection) => {
       const { schema, hubId, nodes } = this.log;
-      const [row] = await connection.query<{ sequence: string; digest: string; clients: string; own: string | null }>(
-        `select sequence, digest, clients, (select digest from ${schema}.entries where sequence = $1) as own
+      const [row] = await connection.query<PositionRow>(
+        `select sequence, digest, clients, (select digest from ${schema}.entries where sequence = $1) as own,
+           current_setting('transaction_read_only') = 'on' as read_only
          from ${schema}.hub where id = $2 and command_version <= $3`,
         [cursor.sequence, hubId, COMMAND_VERSION],
       );
       if (row === undefined) return { head: cursor, clientsVersion: 0, isSameHistory: false };
       const isSameHistory = cursor.sequence === 0 || row.own === cursor.digest;
       // After a failover, the former primary still serves reads but can't commit. Attempt a write, which fails and
-      // closes the connection if this server is the former primary.
-      if (!isSameHistory) await nodes.recordHeartbeat(connection);
+      // closes the connection if this server is the former primary. It also reports a read-only server at every poll.
+      if (!isSameHistory || row.read_only) await nodes.recordHeartbeat(connection);
       const head = { sequence: Number(row.sequence), digest: row.digest };
       return { head, clientsVersion: Number(row.clients), isSameHistory };
     });
@@ -222,11 +232,14 @@ export class PostgresLog implements SharedLog {
     url: DatabaseUrl,
     readonly hubId: string,
     readonly nodes: NodeRegistry,
+    warn?: (message: string) => void,
   ) {
     this.schema = url.schema;
     let { servers } = url;
-    const open = async (name: string, initialize: PgConnectionOptions['initialize']): Promise<PgConnection> => {
-      const connection = await PgConnection.open(servers, { name: `ctx-hub ${nodes.id} ${name}`, initialize });
+    const { nodeId } = nodes;
+    const processName = createProcessName(nodeId);
+    const open = async (role: string, initialize: PgConnectionOptions['initialize']): Promise<PgConnection> => {
+      const connection = await PgConnection.open(servers, { name: `${processName} ${role}`, nodeId, warn, initialize });
       // The next connection tries this server first.
       servers = [connection.server, ...servers.filter((server) => server !== connection.server)];
       return connection;
