@@ -79,7 +79,8 @@ describe('a hub behind a load balancer (needs Linux)', () => {
     assert.ok(pooled.seconds > 60, `${pooled.seconds} s`);
     await crowd();
 
-    const [slow, stranger] = [await probe('127.0.0.1'), await probe(STRANGER)];
+    const slow = await probe('127.0.0.1');
+    const stranger = await probe(STRANGER);
     slow.socket.write('GET /readyz HTTP/1.1\r\nX-');
     await until('both have timed out', () => slow.socket.closed && stranger.socket.closed, 15_000);
     assert.equal(pooled.socket.closed, false);

@@ -36,9 +36,8 @@ describe('conditions of a PostgreSQL server (not run where there is none: instal
   }
 
   it('logs a warning at login once, and works (needs PostgreSQL 15)', async function () {
-    const [{ server_version_num: version = '' } = {}] =
-      await server.ask<Record<string, string>>('show server_version_num');
-    if (Number(version) < 150_000) this.skip();
+    const [row] = await server.ask<{ server_version_num: string }>('show server_version_num');
+    if (Number(row?.server_version_num) < 150_000) this.skip();
     await server.ask("create database updated locale_provider icu icu_locale 'en-US' template template0");
     // This is what an update of the operating system leaves behind.
     await server.ask("update pg_database set datcollversion = '1.0' where datname = 'updated'");
