@@ -11,7 +11,7 @@ import { showConfirmation, showInfo, showSuccess, showWarning } from '../common/
 import { listCopyTargets, type SelectedEntry } from '../feed/entry-actions';
 import { readEntry } from '../feed/entry-reader';
 import { entryUri, findTab, MISSING_ENTRY_MESSAGE, parseEntryUri, showEntry } from '../feed/entry-uri';
-import type { ProjectGroupNode } from '../feed/feed-view';
+import type { UnreadGroupNode } from '../feed/feed-view';
 import { setPlace } from '../feed/page-places';
 import { openEditorCheckout } from '../project/open-checkout';
 import type { RuleTarget } from '../rules/rule-rows';
@@ -71,7 +71,7 @@ export async function openLinkedEntry(
 
 /** @param node is `undefined` if the group was being redrawn */
 export async function markGroupRead({ feed }: App, node: unknown): Promise<void> {
-  const { unread } = (node ?? {}) as Partial<ProjectGroupNode>;
+  const { unread } = (node ?? {}) as Partial<UnreadGroupNode>;
   if (unread === undefined) return void showInfo('Select the group in the feed, and try again.');
   await feed.markGroupRead(unread);
 }

@@ -4,7 +4,7 @@ import * as vscode from 'vscode';
 
 const SCHEME = 'ctx-hub-badge';
 /** VS Code allows two characters in a badge. */
-export const MAX_BADGE_COUNT = 99;
+const MAX_BADGE_COUNT = 99;
 
 /**
  * Returns the resource that gives a row its badge. The URI contains the badge and its color, so a decoration never has

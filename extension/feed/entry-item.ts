@@ -6,7 +6,7 @@ import { getKindInfo } from '../../core/model/entry/entry-kind';
 import { type EntryWarning, getWarnings, listLabels } from '../../core/model/entry/entry-warnings';
 import { getBehindLabel } from '../../core/model/entry/share-notes';
 import { getStateLabel, hasDraftChange } from '../../core/model/entry/stage';
-import { getStageNotes } from '../../core/model/entry/stage-notes';
+import { getStageNotes, listCredits } from '../../core/model/entry/stage-notes';
 import { escapeLine, toPlainTitle, toSingleLine } from '../../core/model/entry/untrusted-text';
 import { capitalize } from '../../core/model/fields/labels';
 import { formatLabeledTitle } from '../../core/reading/code-links/link-text';
@@ -168,7 +168,9 @@ export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, isIn
   const details = labels.filter((label) => !repeatsCaveat(label));
   if (reason !== undefined) details.unshift(reason);
   if (isInFeed && caveat === undefined && entry.edited !== undefined) details.push('updated');
-  if (namesProject) details.push(escapeLine(origin));
+
+  const authors = namesProject ? listCredits({ ...entry, edited: undefined }) : [];
+  const source = namesProject ? [escapeLine(origin), ...authors] : [];
 
   // In the feed, a record's number, such as `ADR-007`, goes after the title instead of before it.
   const movesNumber = isInFeed && title !== entry.title;
@@ -192,11 +194,11 @@ export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, isIn
   return Object.assign(new vscode.TreeItem(caveat === undefined ? rowTitle : `${capitalize(caveat)} · ${rowTitle}`), {
     id: row.key,
     resourceUri: hasBadge ? getBadgeUri(badge, color) : undefined,
-    description: [...details, ...number, prefix + formatShortAge(...timeArguments)].join(' · '),
+    description: [...source, ...details, ...number, prefix + formatShortAge(...timeArguments)].join(' · '),
     iconPath: new vscode.ThemeIcon(chooseIconName(row, warnings.length > 0), iconColor),
     contextValue: getEntryContextValue(row, projects),
     accessibilityInformation: {
-      label: `${kind} from ${escapeLine(origin)}, ${[...spokenDetails, ...details].join(', ')}: ${toPlainTitle(title)}`,
+      label: `${kind} from ${escapeLine(origin)}, ${[...spokenDetails, ...details, ...authors].join(', ')}: ${toPlainTitle(title)}`,
     },
     command: createOpenCommand(row),
   });

@@ -2,6 +2,7 @@
 
 import type { PagePlace } from '../../core/documents/guides/guide';
 import { wrapInFence, toPlainTitle } from '../../core/model/entry/untrusted-text';
+import { capitalize } from '../../core/model/fields/labels';
 import { splitAtReferences } from '../../core/model/lifecycle/references';
 import { buildPage } from '../../core/reading/page/build-page';
 import { buildAnchor, type TextLinks } from '../../core/reading/page/links';
@@ -60,13 +61,25 @@ function buildReferences(name: string, value: string, { resolve, getHref }: Entr
   });
 }
 
-function renderByline({ lead, byline, sections }: PageParts): string {
-  const status = lead === undefined ? '' : `<span class="status ${lead.tone}">${escapeHtml(lead.status)}</span> `;
+function renderLabels({ lead, draftLabel }: PageParts): string {
+  const labels: string[] = [];
+  const draftText = draftLabel && capitalize(draftLabel.label);
+  if (lead !== undefined && lead.status !== draftText)
+    labels.push(`<span class="status ${lead.tone}">${escapeHtml(lead.status)}</span> `);
+  if (draftLabel !== undefined)
+    labels.push(
+      `<span class="status uncertain" title="${escapeHtml(draftLabel.text)}">${escapeHtml(draftText ?? '')}</span> `,
+    );
+  return labels.join('');
+}
+
+function renderByline(parts: PageParts): string {
+  const { byline, sections } = parts;
   const details = [marked.parseInline(byline, { async: false })];
   for (const [index, { shortcut }] of sections.entries()) {
     if (shortcut !== undefined) details.push(`<a href="#related-${index}">${shortcut}</a>`);
   }
-  return `<p class="byline muted">${status}${details.join(' · ')}</p>`;
+  return `<p class="byline muted">${renderLabels(parts)}${details.join(' · ')}</p>`;
 }
 
 async function buildBody({ body }: PageParts, links: PageLinks, highlight: Highlighter) {

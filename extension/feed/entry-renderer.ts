@@ -333,7 +333,7 @@ export async function renderListedEntry(
   const changeLink = ['Show change', buildActionHref('compare', { source, entry })] as const;
   const actions = change === undefined ? [] : [changeLink];
   const flagNotes = entry.flag && (await loadNotes(reader, entry));
-  const parts = layOutEntry(shown, { resolve, getHref }, { omitsProject, actions, flagNotes });
+  const parts = layOutEntry(shown, { resolve, getHref }, { isCard: true, omitsProject, actions, flagNotes });
 
   // A long text is replaced with a summary, so only a short one needs links to files.
   const { text, isDocument } = parts.body;

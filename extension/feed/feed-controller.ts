@@ -90,6 +90,7 @@ export class FeedController {
   async refresh(): Promise<void> {
     await this.projects.refreshAll(true);
     this.view.showDeferred();
+    this.view.releaseRows();
   }
 
   setFilter(filter: FeedFilter): void {
@@ -114,10 +115,10 @@ export class FeedController {
    * @returns whether the feed had the version as unread
    */
   async markRead(version: Pick<EntryName, 'origin' | 'id'>): Promise<boolean> {
+    this.model.holdUnreadRows();
     const marked = this.model.markRead([version]);
     const answers = this.model.markAnswersRead([version]);
     const wasUnread = marked.size > 0;
-    if (wasUnread) this.model.keepListed(version);
     await Promise.all([
       this.saveAsRead(marked, ({ paths }, entries) => markAsRead(paths, process.env, entries)),
       this.saveAsRead(answers, ({ paths }, read) => markAnswersRead(paths, process.env, read)),
@@ -135,6 +136,7 @@ export class FeedController {
   }
 
   markGroupRead(unread: readonly ArrivedEntry[]): Promise<void> {
+    this.view.releaseRows();
     const marked = this.model.markRead(unread);
     return this.saveManyAsRead(marked);
   }
@@ -157,12 +159,14 @@ export class FeedController {
       );
     }
 
+    this.view.releaseRows();
     this.model.markRead([...marked.values()].flat());
     await this.saveManyAsRead(marked);
   }
 
   /** @param lastSequences leaves the entries that have arrived after these positions unread */
   async markAllRead(lastSequences = this.model.lastSequences): Promise<void> {
+    this.view.releaseRows();
     for (const { id } of this.projects.readers) this.model.markReadUpTo(id, lastSequences.get(id) ?? 0);
     await this.saveAsRead(lastSequences, ({ paths }, sequence) => markReadUpTo(paths, process.env, sequence));
   }
@@ -347,7 +351,7 @@ export class FeedController {
     changes: ReadonlyMap<SourceId, Change>,
     save: (project: Project, change: Change) => Promise<void>,
   ): Promise<void> {
-    if (this.model.isUnreadCapped) this.reloadPages();
+    if (this.projects.readers.some(({ id }) => this.model.hasRowsToMove(id))) this.reloadPages();
     this.showUnread();
     const writes: Promise<void>[] = [];
     for (const project of this.projects.readers) {

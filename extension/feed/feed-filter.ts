@@ -13,6 +13,16 @@ export interface FeedFilter {
 
 export const SHOW_ALL: FeedFilter = { unreadOnly: false, kinds: [], projects: [], hidden: [] };
 
+/** Whether the filter shows an entry of this kind and project. */
+export function matchesFilter(
+  filter: FeedFilter,
+  entry: { readonly kind: EntryKind; readonly origin: string },
+): boolean {
+  if (filter.kinds.length > 0 && !filter.kinds.includes(entry.kind)) return false;
+  if (filter.projects.length > 0 && !filter.projects.includes(entry.origin)) return false;
+  return !filter.hidden.includes(entry.origin);
+}
+
 /** @returns an empty string if the filter shows everything */
 export function describeFilter({ unreadOnly, kinds, projects, hidden }: FeedFilter): string {
   const kindNames = kinds.map((kind) => getKindInfo(kind).plural.toLowerCase());

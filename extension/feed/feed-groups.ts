@@ -1,7 +1,8 @@
 /** Sorts the feed into groups such as "Today in shop", for both the loader and the model. This module has no side effects. */
 
 import { groupBy } from '../../core/base/group-by';
-import type { ArrivedEntry } from '../../core/model/entry/read-mark';
+import { getPersonName } from '../../core/model/entry/entry';
+import { type ArrivedEntry, createUnreadTest, type FeedReader, type ReadMark } from '../../core/model/entry/read-mark';
 import { createPeriodFinder, type Period, PERIODS } from './relative-time';
 
 /** When and from where an entry arrived, which determines the position of its row in the feed. */
@@ -14,7 +15,7 @@ export interface Arrival extends Pick<ArrivedEntry, 'origin' | 'client' | 'seque
 export interface GroupLayout {
   /** How many rows to show. The last group is never cut short to meet it. */
   readonly limit: number;
-  /** How many rows a group starts with. */
+  /** How many rows "Load more" adds. */
   readonly pageSize: number;
   /** The number of rows in each group in which the user has loaded more, by name. */
   readonly groupLimits: ReadonlyMap<string, number>;
@@ -35,8 +36,24 @@ export interface ArrivalGroup<Item> {
 /** The group name of the one row into which other projects' tasks are folded. */
 export const FOLDED_TASKS = 'tasks';
 
+/** The name of the group above the others, which has the unread entries of all projects. */
+export const UNREAD_GROUP = 'Unread';
+
+/** How many rows a project's group starts with. They were read, and must not bury the next project's. */
+const FIRST_READ_ROWS = 5;
+
 /** A page has room for this many groups, so that a busy project can't crowd out the others. */
 const MIN_GROUPS_PER_PAGE = 5;
+
+/** Whether the user shared this, from any project or machine. */
+export const isSharedByUser = (entry: Pick<ArrivedEntry, 'client' | 'news'>, reader: FeedReader): boolean =>
+  getPersonName((entry.news ?? entry).client) === getPersonName(reader.client);
+
+/** Unlike `ctx feed`, the editor also lists what was read, so the user finds their own shares without a count. */
+export function createEditorUnreadTest(mark: ReadMark, reader: FeedReader): (entry: ArrivedEntry) => boolean {
+  const isUnread = createUnreadTest(mark, reader);
+  return (entry) => isUnread(entry) && !isSharedByUser(entry, reader);
+}
 
 export function toArrival(entry: ArrivedEntry & { readonly createdAt?: string }): Arrival {
   const { origin, client, sequence, news, createdAt = entry.received_at } = entry;
@@ -58,6 +75,9 @@ export function createArrivalPeriodFinder(now: Date): (arrival: Arrival) => Peri
 
 export const getGroupLimit = ({ groupLimits, pageSize }: GroupLayout, name: string): number =>
   groupLimits.get(name) ?? pageSize;
+
+export const getProjectGroupLimit = ({ groupLimits }: GroupLayout, name: string): number =>
+  groupLimits.get(name) ?? FIRST_READ_ROWS;
 
 /** @returns the groups from top to bottom, each with its items in the given order */
 export function groupArrivals<Item>(

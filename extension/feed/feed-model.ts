@@ -8,6 +8,7 @@
  * - A "page" is what has been loaded from one source. See `feed-page.ts`.
  * - A `mark` is a source's read mark, which says what the user has read. A `reader` is the user and project it is for.
  * - While the user browses, the layout is "frozen" and new entries are "deferred", so that rows don't move.
+ * - A "held" row stays under "Unread" after it was read, until the user turns to something else.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -20,9 +21,9 @@ import {
   createUnseenTest,
   EVERYTHING_READ,
   type FeedReader,
+  getFeedSequence,
   isAnswerUnread,
   isChangedRule,
-  isOwnShare,
   mergeReadMarks,
   type ReadMark,
 } from '../../core/model/entry/read-mark';
@@ -30,17 +31,21 @@ import { getImportKey } from '../../core/model/lifecycle/news';
 import type { ReceivedView } from '../../core/reading/view/entry-view';
 import { MAX_UNREAD_COUNT } from '../project/connection-status';
 import type { SourceId } from './entry-actions';
-import { type FeedFilter, SHOW_ALL } from './feed-filter';
+import { type FeedFilter, matchesFilter, SHOW_ALL } from './feed-filter';
 import {
   type Arrival,
   type ArrivalGroup,
   compareArrivals,
   countFillingGroups,
+  createEditorUnreadTest,
   FOLDED_TASKS,
   getGroupLimit,
+  getProjectGroupLimit,
   groupArrivals,
   type GroupLayout,
+  isSharedByUser,
   toArrival,
+  UNREAD_GROUP,
 } from './feed-groups';
 import { EMPTY_PAGE, type FeedImport, type FeedPage, type FeedPageQuery } from './feed-page';
 import type { Period } from './relative-time';
@@ -61,7 +66,7 @@ export interface EntryRow extends RowIdentity {
   readonly entry: ReceivedView;
   readonly unread: boolean;
   readonly concern?: Concern;
-  /** Set if no heading above the row names its project. */
+  /** Set if no heading above the row names its project. The row then names it, and the entry's author. */
   readonly namesProject?: boolean;
   /** Whether this is a followed rule that an update would change. */
   readonly needsUpdate?: boolean;
@@ -81,17 +86,20 @@ export interface EntryStub {
   readonly entry: ArrivedEntry;
 }
 
-/** What one project has shared in one period. */
+/** What one project has shared in one period, without what is unread. */
 export interface FeedGroup {
   readonly name: string;
   readonly origin: string;
   readonly rows: readonly EntryRow[];
   /** How many entries follow the rows. */
   readonly restCount: number;
-  /** Includes the entries that follow the rows. */
-  readonly unread: readonly ArrivedEntry[];
   /** False if there may be more than the counts say. */
   readonly isCountComplete: boolean;
+}
+
+export interface UnreadGroup extends Pick<FeedGroup, 'rows' | 'restCount'> {
+  /** Includes the entries that follow the rows, but not the held rows that were read. */
+  readonly unread: readonly ArrivedEntry[];
 }
 
 interface ShownGroup extends FeedGroup {
@@ -162,6 +170,7 @@ const isImport = (item: ReceivedView | FeedImport): item is FeedImport => 'count
 /** Whether everything that one read mark has as read is read in a later one. */
 function hasOnlyAdvanced(previous: ReadMark, mark: ReadMark): boolean {
   const keys = new Set(mark.beyond);
+  if (!isDeepStrictEqual(previous.otherViews, mark.otherViews)) return false;
   return previous.upTo <= mark.upTo && previous.beyond.every((key) => keys.has(key));
 }
 
@@ -196,7 +205,8 @@ function dropDuplicates<Row extends FeedRow>(rows: readonly Row[]): Row[] {
 
 export class FeedModel {
   private readonly sources = new Map<SourceId, FeedSource>();
-  private readonly openedKeys = new Set<string>();
+  /** The held rows by their keys. */
+  private readonly heldRows = new Map<string, EntryRow>();
   private readonly importLimits = new Map<string, number>();
   private readonly groupLimits = new Map<string, number>();
   private readonly unreadTests = new Map<SourceId, (entry: ArrivedEntry) => boolean>();
@@ -227,14 +237,28 @@ export class FeedModel {
   /** The rows from top to bottom, without the deferred entries and those under "For you". */
   get rows(): readonly EntryRow[] {
     const groupRows = this.layOut(new Date()).groups.flatMap(({ rows }) => rows);
-    return [...groupRows, ...this.foldedTasks.rows];
+    return [...this.unreadGroup.rows, ...groupRows, ...this.foldedTasks.rows];
+  }
+
+  /** The unread entries of all projects, newest first, and the held rows in their places. */
+  get unreadGroup(): UnreadGroup {
+    const loaded = this.listEntryRows().filter((row) => this.isUnderUnread(row));
+    const rows = loaded.slice(0, this.getGroupLimit(UNREAD_GROUP)).map((row) => ({ ...row, namesProject: true }));
+    const unread = this.listOtherUnread()
+      .filter(({ entry }) => matchesFilter(this.filter, entry))
+      .filter(({ source, entry }) => !this.hasArrivedSinceFreeze(source, entry))
+      .map(({ entry }) => entry);
+    const shownKeys = new Set(rows.map(({ entry }) => entryKey(entry)));
+    const restCount = unread.filter((entry) => !shownKeys.has(entryKey(entry))).length;
+    return { rows, restCount, unread };
   }
 
   /** Other projects' tasks, newest first. They ask nothing of the user, so they share one row. */
   get foldedTasks(): Pick<FeedGroup, 'rows' | 'restCount'> {
     const { isFolded } = this.layout;
-    const loaded = this.listEntryRows().filter(({ entry }) => isFolded(entry));
-    const unloaded = this.listUnloaded(loaded).filter(({ entry }) => isFolded(entry));
+    const allRows = this.listEntryRows();
+    const loaded = allRows.filter((row) => isFolded(row.entry) && !this.isUnderUnread(row));
+    const unloaded = this.listUnloaded(allRows).filter(({ entry }) => isFolded(entry));
     const rows = loaded.slice(0, this.getGroupLimit(FOLDED_TASKS)).map((row) => ({ ...row, namesProject: true }));
     return { rows, restCount: loaded.length + unloaded.length - rows.length };
   }
@@ -259,9 +283,14 @@ export class FeedModel {
     return new Map([...this.sources].map(([id, { page }]) => [id, page.lastSequence]));
   }
 
-  /** Whether entries that are marked as read make room for others, which then have to be loaded. */
-  get isUnreadCapped(): boolean {
-    return [...this.sources.values()].some(({ page }) => page.unread.length >= MAX_UNREAD_COUNT);
+  /** Whether entries were read since a source's page was loaded, so that other rows have to take their places. */
+  hasRowsToMove(id: SourceId): boolean {
+    const { unread } = this.getPage(id);
+    const isUnread = this.getUnreadTest(id);
+    const held = new Set(this.listHeldSequences(id));
+    // At the cap, even a held row makes room for another entry in the count.
+    const isCapped = unread.length >= MAX_UNREAD_COUNT;
+    return unread.some((entry) => !isUnread(entry) && (isCapped || !held.has(entry.sequence)));
   }
 
   /** Lists the groups from top to bottom. An arrival takes its group to the top, but not while the user browses. */
@@ -290,9 +319,12 @@ export class FeedModel {
   /** Says what to load for a source. */
   getQuery(id: SourceId): FeedPageQuery {
     const { mark, reader } = this.getSource(id);
-    const { filter, openedKeys, importLimits, scanLimit, layout } = this;
+    const { filter, importLimits, scanLimit, layout } = this;
     const frozenAtSequence = this.frozen?.lastSequences.get(id);
-    return { ...layout, mark, reader, filter, openedKeys, importLimits, scanLimit, frozenAtSequence };
+    // Some of the newest unread entries may be under "For you".
+    const unreadLimit = this.getGroupLimit(UNREAD_GROUP) + this.forYouRows.length;
+    const heldSequences = this.listHeldSequences(id);
+    return { ...layout, mark, reader, filter, unreadLimit, heldSequences, importLimits, scanLimit, frozenAtSequence };
   }
 
   getPage(id: SourceId): FeedPage {
@@ -322,8 +354,7 @@ export class FeedModel {
     this.update(id, current);
     if (!isDeepStrictEqual(previous.reader, current.reader)) return true;
     if (!hasOnlyAdvanced(previous.mark, mark)) return true;
-    const pageDependsOnMark = this.filter.unreadOnly || this.isUnreadCapped;
-    return pageDependsOnMark && !isDeepStrictEqual(previous.mark, mark);
+    return this.hasRowsToMove(id);
   }
 
   remove(id: SourceId): void {
@@ -336,7 +367,7 @@ export class FeedModel {
     this.pageCount = 1;
     this.frozen = undefined;
     this.scanLimit = SCAN_PAGE_SIZE;
-    this.openedKeys.clear();
+    this.heldRows.clear();
     this.groupLimits.clear();
   }
 
@@ -345,7 +376,7 @@ export class FeedModel {
     const importLimit = this.importLimits.get(group);
     if (importLimit !== undefined) this.importLimits.set(group, importLimit + this.pageSize);
     else if (group === WHOLE_FEED) this.pageCount++;
-    else this.groupLimits.set(group, this.getGroupLimit(group) + this.pageSize);
+    else this.groupLimits.set(group, this.countShownRows(group) + this.pageSize);
     if (this.listUncountedPeriods().length > 0) this.scanLimit += SCAN_PAGE_SIZE;
   }
 
@@ -354,12 +385,13 @@ export class FeedModel {
     else this.importLimits.delete(getImportKey(row));
   }
 
-  /** While entries are deferred, only the counts change. What the user shares in this window appears at once. */
+  /** While entries are deferred, only the counts change. What the user shares appears at once. */
   setDeferring(isDeferring: boolean): void {
     if (!isDeferring) {
       this.frozen = undefined;
       return;
     }
+    this.holdUnreadRows();
     if (this.frozen !== undefined) return;
     const arrivals = new Map(this.rows.map((row) => [row.key, toRowArrival(row)]));
     const groupPlaces = new Map(this.layOut(new Date()).groups.map(({ name, place }) => [name, place]));
@@ -397,9 +429,16 @@ export class FeedModel {
     return this.listUnread().length;
   }
 
-  /** Keeps an entry that the user has opened in a list of unread entries. */
-  keepListed(version: Pick<EntryName, 'origin' | 'id'>): void {
-    this.openedKeys.add(entryKey(version));
+  /** Keeps the rows that are under "Unread" there, so that reading them doesn't move them. */
+  holdUnreadRows(): void {
+    for (const row of this.unreadGroup.rows) this.heldRows.set(row.key, row);
+  }
+
+  /** @returns whether any rows were held, so that the pages have to be loaded again */
+  releaseRows(): boolean {
+    const hadRows = this.heldRows.size > 0;
+    this.heldRows.clear();
+    return hadRows;
   }
 
   /** @returns for each source, those of the versions that were unread in it */
@@ -450,6 +489,20 @@ export class FeedModel {
     return { limit: pageCount * pageSize, pageSize, groupLimits, groupPlaces, isFolded };
   }
 
+  private countShownRows(name: string): number {
+    const group = this.layOut(new Date()).groups.find((shown) => shown.name === name);
+    return group === undefined ? this.getGroupLimit(name) : getProjectGroupLimit(this.layout, name);
+  }
+
+  private listHeldSequences(id: SourceId): number[] {
+    const rows = [...this.heldRows.values()].filter(({ source }) => source === id);
+    return rows.map(({ entry }) => entry.sequence);
+  }
+
+  private isUnderUnread(row: EntryRow): boolean {
+    return row.unread || this.heldRows.has(row.key);
+  }
+
   private getSource(id: SourceId): FeedSource {
     return this.sources.get(id) ?? NEW_SOURCE;
   }
@@ -494,7 +547,7 @@ export class FeedModel {
       case 'mention':
         return mentions
           .filter(createUnseenTest(mark, reader))
-          .filter((entry) => !this.isSharedFromThisWindow(entry))
+          .filter((entry) => !isSharedByUser(entry, reader))
           .map((entry) => ({ ...this.toEntryRow(id, entry), unread: true, concern: { kind } }));
     }
   }
@@ -521,7 +574,9 @@ export class FeedModel {
     const unloaded = this.listUnloaded(rows);
     const getArrival = (item: EntryRow | EntryStub): Arrival =>
       isLoaded(item) ? this.getArrival(item) : toArrival(item.entry);
-    const items = [...rows, ...unloaded].filter(({ entry }) => !layout.isFolded(entry));
+    const readRows = rows.filter((row) => !this.isUnderUnread(row));
+    const readStubs = unloaded.filter(({ source, entry }) => !this.isUnreadRow(source, entry));
+    const items = [...readRows, ...readStubs].filter(({ entry }) => !layout.isFolded(entry));
     const allGroups = groupArrivals(items, getArrival, layout, now);
 
     const uncountedPeriods = this.listUncountedPeriods();
@@ -544,33 +599,22 @@ export class FeedModel {
 
   private toShownGroup(group: ArrivalGroup<EntryRow | EntryStub>, uncountedPeriods: readonly Period[]): ShownGroup {
     const { name, period, place, items } = group;
-    const rows = items.filter(isLoaded).slice(0, this.getGroupLimit(name));
-    const unreadItems = items.filter(({ source, entry }) => this.isUnreadRow(source, entry));
+    const rows = items.filter(isLoaded).slice(0, getProjectGroupLimit(this.layout, name));
     return {
       name,
       place,
       origin: place.origin,
       rows,
       restCount: items.length - rows.length,
-      unread: unreadItems.map(({ entry }) => entry),
       isCountComplete: !uncountedPeriods.includes(period),
     };
   }
 
-  private isSharedFromThisWindow(entry: Parameters<typeof isOwnShare>[0]): boolean {
-    return [...this.sources.values()].some(({ reader }) => isOwnShare(entry, reader));
-  }
-
-  /**
-   * Returns a project's test for unread entries. What the user shares from one of the window's projects isn't unread in
-   * the others.
-   */
   private getUnreadTest(id: SourceId): (entry: ArrivedEntry) => boolean {
     const cachedTest = this.unreadTests.get(id);
     if (cachedTest !== undefined) return cachedTest;
     const { mark, reader } = this.getSource(id);
-    const isUnread = createUnreadTest(mark, reader);
-    const test = (entry: ArrivedEntry): boolean => isUnread(entry) && !this.isSharedFromThisWindow(entry);
+    const test = createEditorUnreadTest(mark, reader);
     this.unreadTests.set(id, test);
     return test;
   }
@@ -597,15 +641,19 @@ export class FeedModel {
     return this.listShownRows().filter((row) => row.kind === 'entry');
   }
 
+  private hasArrivedSinceFreeze(id: SourceId, entry: Pick<ArrivedEntry, 'sequence' | 'news'>): boolean {
+    const frozenAtSequence = this.frozen?.lastSequences.get(id);
+    return frozenAtSequence !== undefined && getFeedSequence(entry) > frozenAtSequence;
+  }
+
   /** Whether a row has arrived since the user started to browse, and has to wait so that the list doesn't shift. */
   private isDeferred(row: FeedRow): boolean {
     const { frozen } = this;
     if (frozen === undefined) return false;
     const arrival = toRowArrival(row);
-    const frozenAtSequence = frozen.lastSequences.get(row.source);
-    if (frozenAtSequence === undefined || arrival.sequence <= frozenAtSequence) return false;
+    if (!this.hasArrivedSinceFreeze(row.source, arrival)) return false;
     const isEditOfShownRow = row.kind === 'entry' && frozen.arrivals.has(row.key);
-    return !isEditOfShownRow && !this.isSharedFromThisWindow(arrival);
+    return !isEditOfShownRow && !isSharedByUser(arrival, this.getSource(row.source).reader);
   }
 
   /** Lists the loaded rows, newest first, without the deferred rows and those under "For you". */

@@ -4,24 +4,19 @@
  */
 
 import type { Catalog, Backlog, Feed } from '../../core/client/catalog/catalog';
-import { entryKey } from '../../core/model/entry/entry';
-import {
-  type ArrivedEntry,
-  type ReadMark,
-  type FeedReader,
-  createUnreadTest,
-  getFeedSequence,
-} from '../../core/model/entry/read-mark';
+import { type ArrivedEntry, type ReadMark, type FeedReader, getFeedSequence } from '../../core/model/entry/read-mark';
 import { getImportKey } from '../../core/model/lifecycle/news';
 import type { ReceivedView } from '../../core/reading/view/entry-view';
 import { MAX_UNREAD_COUNT } from '../project/connection-status';
-import type { FeedFilter } from './feed-filter';
+import { type FeedFilter, matchesFilter } from './feed-filter';
 import {
   type ArrivalGroup,
   countFillingGroups,
   createArrivalPeriodFinder,
+  createEditorUnreadTest,
   FOLDED_TASKS,
   getGroupLimit,
+  getProjectGroupLimit,
   groupArrivals,
   type GroupLayout,
   toArrival,
@@ -39,8 +34,10 @@ export interface FeedPageQuery extends GroupLayout {
   readonly mark: ReadMark;
   readonly reader: FeedReader;
   readonly filter: FeedFilter;
-  /** The entries that the user has opened since setting the filter. These entries stay in a list of unread entries. */
-  readonly openedKeys: ReadonlySet<string>;
+  /** How many of the unread entries to load. */
+  readonly unreadLimit: number;
+  /** The versions whose rows stay under "Unread", even if they were read. */
+  readonly heldSequences: readonly number[];
   /** How many entries to look through in order to count the groups. */
   readonly scanLimit: number;
   /** How many entries to load of each import that the user has expanded. See `getImportKey`. */
@@ -112,28 +109,33 @@ export async function loadFeedPage(catalog: Catalog, query: FeedPageQuery): Prom
     limit: query.limit,
   });
   // The earlier entries are counted first, so that only those that get a row have to be loaded.
+  const belongsBelowUnread = createBelowUnreadTest(query);
   const scan = await catalog.scanFeed({
     ...selection,
     afterSequence: Math.max(0, firstSequence),
     upToSequence: frozenAtSequence,
     limit: query.scanLimit,
-    isEnough: (entries) => fillsPage(entries, query, now),
+    isEnough: (entries) => fillsPage(entries.filter(belongsBelowUnread), query, now),
   });
-  const picked = pickRows(scan.entries, query, now);
-  const pickedSequences = [...picked].map(({ sequence }) => sequence);
-  const pickedEntries = await catalog.getShared(pickedSequences);
+  const unread = await loadUnread(catalog, query, { upToSequence: lastSequence, limit: MAX_UNREAD_COUNT });
+  const unreadRows = unread
+    .filter((entry) => getFeedSequence(entry) <= frozenAtSequence && matchesFilter(query.filter, entry))
+    .slice(0, query.unreadLimit);
+  const readRows = pickRows(scan.entries.filter(belongsBelowUnread), query, now);
+  const pickedSequences = new Set(query.heldSequences);
+  for (const { sequence } of [...unreadRows, ...readRows]) pickedSequences.add(sequence);
+  const pickedEntries = await catalog.getShared([...pickedSequences]);
 
   const laterRows = await loadRows(catalog, laterFeed, query);
   const earlierRows = await loadRows(catalog, { ...scan, entries: pickedEntries }, query);
   const backlogEntries = await catalog.getBacklogEntries(scan.imports, MAX_BACKLOG_ROWS);
-  const unread = await loadUnread(catalog, query, { upToSequence: lastSequence, limit: MAX_UNREAD_COUNT });
   const flagged = await catalog.listOpenFlags();
   const proposals = await catalog.listOpenProposals();
   return {
     hubId: connection.hub_id,
     items: [...laterRows, ...earlierRows],
     backlogEntries,
-    unloaded: scan.entries.filter((entry) => !picked.has(entry)),
+    unloaded: scan.entries.filter(({ sequence }) => !pickedSequences.has(sequence)),
     uncountedPeriod: scan.hasMore ? findLastPeriod(scan.entries, now) : undefined,
     unread,
     flagged,
@@ -150,33 +152,34 @@ export async function loadUnread(
   { mark, reader, filter }: FeedPageQuery,
   range: { readonly upToSequence: number; readonly limit: number; readonly project?: string },
 ): Promise<readonly ArrivedEntry[]> {
-  const isSelected = createUnreadTest(mark, reader);
+  const isSelected = createEditorUnreadTest(mark, reader);
   const query = { afterSequence: mark.upTo, stepSize: STEP_SIZE, excludedProjects: filter.hidden, isSelected };
   const scan = await catalog.scanFeed({ ...query, ...range });
   return scan.entries;
 }
 
 /** Translates the feed's filter into the catalog's terms. */
-function buildSelection(
-  { filter, mark, reader, openedKeys }: FeedPageQuery,
-  counts: FeedPage['counts'],
-): FeedSelection {
+function buildSelection({ filter, mark, reader }: FeedPageQuery, counts: FeedPage['counts']): FeedSelection {
   const { kinds, projects, hidden, unreadOnly } = filter;
   const otherProjects = projects.length === 0 ? [] : [...counts.keys()].filter((name) => !projects.includes(name));
-
-  const isUnread = createUnreadTest(mark, reader);
-  const isSelected = (entry: ArrivedEntry): boolean => {
-    if (!unreadOnly) return true;
-    return isUnread(entry) || openedKeys.has(entryKey(entry));
-  };
 
   return {
     stepSize: STEP_SIZE,
     kinds: kinds.length === 0 ? undefined : kinds,
     excludedProjects: [...hidden, ...otherProjects],
-    isSelected,
+    isSelected: unreadOnly ? createEditorUnreadTest(mark, reader) : undefined,
     listsImports: !unreadOnly,
     listsReplaced: !unreadOnly,
+  };
+}
+
+/** Creates a function that tells whether an entry's row goes below the "Unread" group. */
+function createBelowUnreadTest({ mark, reader, heldSequences }: FeedPageQuery): (entry: ArrivedEntry) => boolean {
+  const isUnread = createEditorUnreadTest(mark, reader);
+  const held = new Set(heldSequences);
+  return (entry) => {
+    const isShownAsUnread = isUnread(entry) && entry.news?.successor === undefined;
+    return !isShownAsUnread && !held.has(entry.sequence);
   };
 }
 
@@ -198,12 +201,12 @@ function fillsPage(entries: readonly ArrivedEntry[], layout: GroupLayout, now: D
 }
 
 /** Picks the first rows of each group that is on the page, and of the folded tasks. */
-function pickRows(entries: readonly ArrivedEntry[], layout: GroupLayout, now: Date): ReadonlySet<ArrivedEntry> {
+function pickRows(entries: readonly ArrivedEntry[], layout: GroupLayout, now: Date): ArrivedEntry[] {
   const groups = groupUnfolded(entries, layout, now);
   const shownGroups = groups.slice(0, countFillingGroups(groups, layout));
-  const rows = shownGroups.flatMap(({ name, items }) => items.slice(0, getGroupLimit(layout, name)));
+  const rows = shownGroups.flatMap(({ name, items }) => items.slice(0, getProjectGroupLimit(layout, name)));
   const tasks = entries.filter(layout.isFolded).slice(0, getGroupLimit(layout, FOLDED_TASKS));
-  return new Set([...rows, ...tasks]);
+  return [...rows, ...tasks];
 }
 
 /** Lists a feed's entries and imports together, newest first. */

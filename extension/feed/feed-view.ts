@@ -1,11 +1,10 @@
-/** Shows the {@link FeedModel} as an inbox: what is for the user, and then each entry once, newest first. */
+/** Shows the {@link FeedModel} as an inbox: what is for the user, then everything unread, and then the rest. */
 
 import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
 import { pluralize } from '../../core/base/units';
 import { escapeLine, toSingleLine } from '../../core/model/entry/untrusted-text';
 import { getImportKey } from '../../core/model/lifecycle/news';
-import { getCountUri, MAX_BADGE_COUNT } from '../common/row-badges';
 import { throttle } from '../common/throttle';
 import { getSetting, setContext } from '../common/vscode-helpers';
 import { type FeedCounts, type FeedState, formatCount, formatUnreadCount } from '../project/connection-status';
@@ -15,8 +14,8 @@ import type { SelectedEntry } from './entry-actions';
 import { addHover } from './entry-hover';
 import { createEntryItem, createLoadMoreItem } from './entry-item';
 import { describeFilter } from './feed-filter';
-import { FOLDED_TASKS } from './feed-groups';
-import { type EntryRow, type FeedGroup, FeedModel, type FeedRow, WHOLE_FEED } from './feed-model';
+import { FOLDED_TASKS, UNREAD_GROUP } from './feed-groups';
+import { type EntryRow, type FeedGroup, FeedModel, type FeedRow, type UnreadGroup, WHOLE_FEED } from './feed-model';
 import { type Group, GroupStates } from './group-states';
 import { type AllImportsRow, createAllImportsItem, createImportItem } from './import-items';
 import {
@@ -48,11 +47,14 @@ interface GroupNode extends Group {
   readonly nodes: readonly FeedNode[];
 }
 
-export interface ProjectGroupNode extends GroupNode, Omit<FeedGroup, 'rows'> {}
+interface ProjectGroupNode extends GroupNode, Pick<FeedGroup, 'origin'> {}
+
+export interface UnreadGroupNode extends GroupNode, Pick<UnreadGroup, 'unread'> {}
 
 type FeedNode =
   | GroupNode
   | ProjectGroupNode
+  | UnreadGroupNode
   | FeedRow
   | TasksNode
   | AllImportsRow
@@ -87,24 +89,6 @@ const createNoMatchesItem = (): vscode.TreeItem =>
     iconPath: new vscode.ThemeIcon('filter-filled'),
     command: { command: 'ctxHub.showAllEntries', title: 'Show All Entries' },
   });
-
-/**
- * Describes a group's unread entries. The count is a badge where possible, because a narrow side bar cuts off a
- * description.
- */
-function describeProjectGroup({ name, unread, isCountComplete }: ProjectGroupNode): Partial<vscode.TreeItem> {
-  const label = escapeLine(name);
-  if (unread.length === 0) return { contextValue: 'group', tooltip: label };
-  const countText = `${formatCount(unread.length)}${isCountComplete ? '' : '+'} unread`;
-  return {
-    contextValue: 'group.unread',
-    tooltip: `${label}, ${countText}`,
-    accessibilityInformation: { label: `${label}, ${countText}` },
-    ...(isCountComplete && unread.length <= MAX_BADGE_COUNT
-      ? { resourceUri: getCountUri(unread.length) }
-      : { description: countText }),
-  };
-}
 
 export class FeedView implements vscode.Disposable {
   readonly model = new FeedModel(getSetting('ctxHub.feed.pageSize'));
@@ -157,13 +141,18 @@ export class FeedView implements vscode.Disposable {
       this.tree.onDidCollapseElement(({ element }) => this.setExpanded(element, false)),
       this.tree.onDidExpandElement(({ element }) => this.setExpanded(element, true)),
       this.tree.onDidChangeVisibility(({ visible }) => {
+        this.releaseRows();
         if (visible) this.changed();
         else this.setDeferring(false);
       }),
       vscode.window.onDidChangeWindowState(({ focused }) => {
         if (!focused) this.setDeferring(false);
       }),
-      vscode.window.onDidChangeActiveTextEditor((editor) => editor && this.setDeferring(false)),
+      vscode.window.onDidChangeActiveTextEditor((editor) => {
+        if (editor === undefined) return;
+        this.setDeferring(false);
+        this.releaseRows();
+      }),
       new vscode.Disposable(() => {
         clearInterval(ageTimer);
         clearTimeout(this.deferTimer);
@@ -209,6 +198,11 @@ export class FeedView implements vscode.Disposable {
 
   showDeferred(): void {
     this.setDeferring(false);
+  }
+
+  /** Moves the rows that were read from "Unread" to their projects' groups. */
+  releaseRows(): void {
+    if (this.model.releaseRows()) this.queryEmitter.fire();
   }
 
   /** Lists what is "For you". The tree, the What's New page and the status bar all show this list. */
@@ -267,18 +261,22 @@ export class FeedView implements vscode.Disposable {
     if (isExpanded) this.queryEmitter.fire();
   }
 
-  private createGroupItem(group: GroupNode | ProjectGroupNode): vscode.TreeItem {
+  private createGroupItem(group: GroupNode | ProjectGroupNode | UnreadGroupNode): vscode.TreeItem {
     const { Expanded, Collapsed } = vscode.TreeItemCollapsibleState;
     const { name } = group;
     const { id, isOpen } = this.groupStates.update(group);
     const item = Object.assign(new vscode.TreeItem(escapeLine(name), isOpen ? Expanded : Collapsed), { id });
-    if ('origin' in group) return Object.assign(item, describeProjectGroup(group));
+    if ('origin' in group) return Object.assign(item, { contextValue: 'group', tooltip: escapeLine(name) });
+    if ('unread' in group) {
+      const description = group.unread.length === 0 ? '' : formatCount(group.unread.length);
+      return Object.assign(item, { description, contextValue: 'unreadGroup' });
+    }
     return Object.assign(item, { description: String(this.listForYou().length), contextValue: 'forYou' });
   }
 
   private buildRoots(): FeedNode[] {
     const { model, projects } = this;
-    const entryNodes = [...this.buildPeriods(), ...this.buildTasks()];
+    const entryNodes = [...this.buildUnread(), ...this.buildPeriods(), ...this.buildTasks()];
     const isFilteredOut = entryNodes.length === 0 && !model.isEmpty && describeFilter(model.filter) !== '';
 
     const nodes: FeedNode[] = [];
@@ -296,6 +294,16 @@ export class FeedView implements vscode.Disposable {
     return [{ kind: 'group', name: FOR_YOU, nodes }];
   }
 
+  private buildUnread(): UnreadGroupNode[] {
+    const { rows, restCount, unread } = this.model.unreadGroup;
+    if (rows.length === 0) return [];
+    const more = { kind: 'more', group: UNREAD_GROUP, description: `${formatCount(restCount)} left` } as const;
+    const nodes = restCount === 0 ? rows : [...rows, more];
+    const newestUnread = rows.find((row) => row.unread);
+    const unreadTime = newestUnread && this.model.getArrival(newestUnread).time;
+    return [{ kind: 'group', name: UNREAD_GROUP, nodes, unread, unreadTime }];
+  }
+
   private buildTasks(): TasksNode[] {
     const { rows, restCount } = this.model.foldedTasks;
     if (rows.length === 0) return [];
@@ -304,18 +312,15 @@ export class FeedView implements vscode.Disposable {
   }
 
   private buildPeriods(): FeedNode[] {
-    const { model } = this;
-    const { groups: feedGroups, hasMore } = model.showGroups(new Date());
-    const groups = feedGroups.map(({ rows, ...group }): ProjectGroupNode => {
-      const { name, restCount, isCountComplete } = group;
+    const { groups: feedGroups, hasMore } = this.model.showGroups(new Date());
+    const groups = feedGroups.map(({ name, origin, rows, restCount, isCountComplete }): ProjectGroupNode => {
       const total = `${formatCount(rows.length + restCount)}${isCountComplete ? '' : '+'}`;
       const description = `${formatCount(rows.length)} of ${total}`;
       const nodes =
         restCount === 0 && isCountComplete ? rows : [...rows, { kind: 'more', group: name, description } as const];
-      const newestUnread = rows.find(({ unread }) => unread);
-      return { ...group, kind: 'group', nodes, unreadTime: newestUnread && model.getArrival(newestUnread).time };
+      return { kind: 'group', name, origin, nodes };
     });
-    if (groups.length === 0) return [];
+    if (groups.length === 0 && !hasMore) return [];
     return hasMore ? [...groups, { kind: 'more', group: WHOLE_FEED, description: 'older groups' }] : groups;
   }
 

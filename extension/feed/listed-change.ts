@@ -2,7 +2,7 @@
 
 import type { Catalog } from '../../core/client/catalog/catalog';
 import { entryKey } from '../../core/model/entry/entry';
-import type { ReadMark } from '../../core/model/entry/read-mark';
+import { hasReadPast, type ReadMark } from '../../core/model/entry/read-mark';
 import { parseRecordContent } from '../../core/model/fields/record-content';
 import { isDraft, type Version } from '../../core/model/lifecycle/lifecycle';
 import type { ReceivedView } from '../../core/reading/view/entry-view';
@@ -25,7 +25,7 @@ export async function describeListedChange(
 
   const { versions, newest } = history;
   const isRead = (version: Version): boolean =>
-    version.sequence <= mark.upTo || mark.beyond.includes(entryKey(version));
+    hasReadPast(mark, version.sequence, entry) || mark.beyond.includes(entryKey(version));
   // An earlier draft may never have been in effect, and comparing with it would hide what has changed for readers.
   const lastRead = versions.findLast((version) => isRead(version) && !isDraft(version));
   const before = lastRead ?? findVersionChange(history, newest.id)?.before;

@@ -22,7 +22,7 @@ import {
 } from '../../core/model/entry/notes';
 import { getShareNote, type ShareFields } from '../../core/model/entry/share-notes';
 import { getStage, getStateLabel, type RelatedEntry } from '../../core/model/entry/stage';
-import { formatDraftName, getStageNotes, listCredits } from '../../core/model/entry/stage-notes';
+import { formatDraftName, getStageNotes, listCredits, type StageNote } from '../../core/model/entry/stage-notes';
 import { findFinishedState } from '../../core/model/entry/status';
 import { escapeInvisible, escapeLine } from '../../core/model/entry/untrusted-text';
 import { omitFields } from '../../core/model/fields/edit';
@@ -76,6 +76,8 @@ interface RecordLead {
 export interface PageParts extends Readonly<Record<'title' | 'byline' | 'banner' | 'actions', string>> {
   /** Only a record has one. Other entries are short enough to read whole. */
   readonly lead?: RecordLead | undefined;
+  /** On a card, what the banner of a page says about a draft. It is plain text. */
+  readonly draftLabel?: StageNote | undefined;
   readonly body: EntryBody;
   readonly sections: readonly PageSection[];
 }
@@ -86,6 +88,8 @@ export interface PageExtras {
   readonly notice?: string | undefined;
   /** Set if a heading above the entry names its project. */
   readonly omitsProject?: boolean;
+  /** Set for a card in a list, where most entries may be drafts, and banners would bury their texts. */
+  readonly isCard?: boolean;
   /** The entry that will replace this one once it is merged. */
   readonly pendingSuccessor?: LinkedEntry | undefined;
   readonly relations?: PageRelations | undefined;
@@ -218,7 +222,7 @@ function renderBanner(
 
   const paragraphs = [
     describeStage(entry, links),
-    held === 'unpublished'
+    held === 'unpublished' || extras.isCard === true
       ? undefined
       : describeDraft(entry, extras.pendingSuccessor && renderTitleLink(extras.pendingSuccessor, links)),
     extras.reason && escapeMarkdown(`Reason: ${escapeLine(extras.reason)}`),
@@ -318,12 +322,14 @@ export function layOutEntry(entry: ShownEntry, links = NO_LINKS, extras: PageExt
   const reason = entry.reason ?? findRetirementReason(entry);
   const body = readBody(entry, findRedundantStatus(entry, links, reason));
   const history = renderHistory(entry, extras);
+  const [draftNote] = getStageNotes({ stage: entry.stage, draft: entry.draft, proposed: entry.proposed });
   return {
     title: sanitizeInlineMarkdown(escapeLine(getTitle(entry.content))),
     byline: renderByline(entry, history === '', extras),
     banner: renderBanner(entry, links, { ...extras, reason }),
     actions: (extras.actions ?? []).map(([label, href]) => toLink(label, href, label)).join(' '),
     lead: body.isDocument ? describeLead(entry, links) : undefined,
+    draftLabel: extras.isCard === true ? draftNote : undefined,
     body,
     sections: [
       { title: 'Flags and answers', list: renderClosedNotes(extras) },

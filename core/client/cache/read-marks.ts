@@ -12,7 +12,7 @@ import { onHubError } from '../../base/errors';
 import { tryParseJson } from '../../base/try-parse-json';
 import { DAY_MS } from '../../base/units';
 import { selectSyncProgress } from '../../machine/cache-db/entry-cache';
-import { selectEntryUpTo, selectSequenceAt } from '../../machine/cache-db/feed-queries';
+import { scanArrivals, selectEntryUpTo, selectSequenceAt } from '../../machine/cache-db/feed-queries';
 import type { Sqlite } from '../../machine/database/sqlite';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { withFileErrors } from '../../machine/files/file-errors';
@@ -20,18 +20,17 @@ import { withLock } from '../../machine/files/file-lock';
 import { ctxHome, type Env, PRIVATE_DIR_MODE, PRIVATE_FILE_MODE } from '../../machine/files/platform';
 import { readRegularFile } from '../../machine/files/regular-file';
 import { sha256Hex } from '../../machine/files/sha256';
-import { entryKey } from '../../model/entry/entry';
+import { ENTRY_TYPES, entryKey } from '../../model/entry/entry';
 import { mergeReadMarks, type ReadMark } from '../../model/entry/read-mark';
-import { accessKey } from '../../model/protocol/read-access';
 import type { Hello } from '../../model/protocol/responses';
 import type { ProjectPaths } from '../project/project-directory';
-import type { Connection } from '../state/connection-file';
 import { findHubFolder } from '../state/hub-folder';
 import { findProjectCache, type ProjectCache } from './project-cache';
+import { addOtherViews, getViewKey, getViewLimits, type ViewMark } from './read-views';
 
 const FORMAT = 1;
 
-export interface StoredReadMark extends ReadMark {
+export interface StoredReadMark extends ViewMark {
   /** The hub's time at `upTo`. A restored hub reuses sequence numbers, but not times. */
   readonly upToTime?: string | undefined;
   /** When the user last read the feed, by this machine's clock. */
@@ -45,10 +44,6 @@ type MarksByView = Readonly<Record<string, StoredReadMark>>;
 
 export const getReadMarksPath = (env: Env, hubId: string): string =>
   ctxHome(env, 'read', `${sha256Hex(hubId).slice(0, 16)}.json`);
-
-/** A project that receives only some entries has its own mark, so that it doesn't mark the others as read. */
-const getViewKey = ({ access, types, origins }: Pick<Connection, 'access' | 'types' | 'origins'>): string =>
-  `${accessKey(access)} ${accessKey({ types, origins })}`;
 
 function isReadMark(value: unknown): value is StoredReadMark {
   const { upTo, beyond } = (value ?? {}) as Partial<ReadMark>;
@@ -115,10 +110,45 @@ function rewindIfRestored(sql: Sqlite, mark: StoredReadMark): StoredReadMark {
   return { ...mark, upTo: selectSequenceAt(sql, upToTime) };
 }
 
+/** The time in another view's mark is that of its own last entry, so only an entry that it receives reveals a restore. */
+function rewindOtherView(sql: Sqlite, viewKey: string, mark: StoredReadMark): StoredReadMark {
+  const rewound = rewindIfRestored(sql, mark);
+  if (rewound === mark) return mark;
+  const { types = ENTRY_TYPES, origins } = getViewLimits(viewKey);
+  for (const { entry } of scanArrivals(sql, { afterSequence: rewound.upTo, upToSequence: mark.upTo, types })) {
+    if (types.includes(entry.type) && (origins === undefined || origins.includes(entry.origin))) return rewound;
+  }
+  return mark;
+}
+
 /** Returns the mark for this project's subscription. A new subscription continues from the mark that was used last. */
 async function findMark(marks: MarksByView, { connection, entries }: ProjectCache) {
-  const mark = marks[getViewKey(connection)] ?? Object.values(marks).at(-1);
-  return mark && ((await entries.read((sql) => rewindIfRestored(sql, mark))) ?? mark);
+  const ownMark = marks[getViewKey(connection)];
+  const storedMark = ownMark ?? Object.values(marks).at(-1);
+  if (storedMark === undefined) return undefined;
+  const mark = (await entries.read((sql) => rewindIfRestored(sql, storedMark))) ?? storedMark;
+  return ownMark === undefined ? { ...mark, startedAt: mark.upTo, upToByProject: undefined } : mark;
+}
+
+/** Adds what the user has read in projects with other subscriptions. */
+async function includeOtherViews(mark: StoredReadMark, marks: MarksByView, cache: ProjectCache) {
+  const viewKey = getViewKey(cache.connection);
+  const otherMarks = new Map<string, StoredReadMark>();
+  for (const [key, other] of Object.entries(marks)) {
+    if (key === viewKey) continue;
+    const isAhead = other.upTo > mark.upTo;
+    const rewound = isAhead ? await cache.entries.read((sql) => rewindOtherView(sql, key, other)) : undefined;
+    otherMarks.set(key, rewound ?? other);
+  }
+  return addOtherViews(viewKey, mark, otherMarks);
+}
+
+/** Records which project has moved the mark, and keeps the start of the view's own reading at or below the mark. */
+function noteMove(mark: StoredReadMark, { connection }: ProjectCache): StoredReadMark {
+  const startedAt = mark.startedAt && Math.min(mark.startedAt, mark.upTo);
+  const { origins } = getViewLimits(getViewKey(connection));
+  if (origins === undefined || connection.project === '') return { ...mark, startedAt };
+  return { ...mark, startedAt, upToByProject: { ...mark.upToByProject, [connection.project]: mark.upTo } };
 }
 
 /**
@@ -147,14 +177,16 @@ export async function updateReadMark(
     if (baseMark === undefined) return marks;
 
     const oldMark = { ...baseMark, ...mergeReadMarks(baseMark, seed ?? {}) };
-    const changedMark: StoredReadMark = { ...oldMark, ...change(oldMark) };
+    const changedMark: StoredReadMark = { ...oldMark, ...change(oldMark), otherViews: undefined };
 
     const readTime = (sql: Sqlite): string | undefined =>
       (selectSyncProgress(sql)?.cursor?.sequence ?? 0) < changedMark.upTo
         ? undefined
         : selectEntryUpTo(sql, changedMark.upTo)?.received_at;
     const hasMoved = usesSeed || changedMark.upTo !== storedMark?.upTo;
-    newMark = hasMoved ? { ...changedMark, upToTime: await cache.entries.read(readTime) } : changedMark;
+    newMark = hasMoved
+      ? { ...noteMove(changedMark, cache), upToTime: await cache.entries.read(readTime) }
+      : changedMark;
 
     // Move this view's mark to the end, which records that it changed last.
     const viewKey = getViewKey(cache.connection);
@@ -171,10 +203,12 @@ export async function loadReadMark(paths: ProjectPaths, env: Env): Promise<Store
   const cache = await findProjectCache(paths, env, () => undefined);
   if (cache === undefined) return undefined;
   const marks = (await readMarks(getReadMarksPath(env, cache.connection.hub_id))) ?? {};
-  return (
-    (await findMark(marks, cache)) ??
-    // An agent's sandbox may not allow writing to the user's ctx folder.
-    (await updateReadMark(paths, env, (mark) => mark).catch(onHubError(() => undefined))) ??
-    estimateMark(paths, env, cache)
-  );
+  // A new view's mark is stored at once, or it would go on following another view. An agent's sandbox may not allow
+  // writing to the user's ctx folder.
+  const isStored = getViewKey(cache.connection) in marks;
+  const newMark = isStored
+    ? undefined
+    : await updateReadMark(paths, env, (mark) => mark).catch(onHubError(() => undefined));
+  const mark = newMark ?? (await findMark(marks, cache)) ?? (await estimateMark(paths, env, cache));
+  return mark && includeOtherViews(mark, marks, cache);
 }

@@ -6,15 +6,26 @@
  * for their attention.
  */
 
-import { entryKey, toUserAndMachine, type StoredEntry } from './entry';
-import { type EntryKind, getEntryKind } from './entry-kind';
+import { entryKey, type EntryType, toUserAndMachine, type StoredEntry } from './entry';
+import { type EntryKind, getEntryKind, toEntryType } from './entry-kind';
 import { getRuleEntryId } from './rule-id';
+
+/** What the user has read in a project that receives other entries than this one. */
+export interface ReadRange {
+  readonly after: number;
+  readonly upTo: number;
+  /** The entries that the project receives. An absent field means no limit. */
+  readonly types?: readonly EntryType[] | undefined;
+  readonly origins?: readonly string[] | undefined;
+}
 
 /** A sequence number up to which all entries are read, plus any later entries that the user has read. */
 export interface ReadMark {
   readonly upTo: number;
   /** The {@link entryKey} of each later entry that was read, or an answer's {@link getAnswerKey}, oldest first. */
   readonly beyond: readonly string[];
+  /** Added when the mark is loaded, and never stored. */
+  readonly otherViews?: readonly ReadRange[] | undefined;
 }
 
 /** The read mark used before the first connection and while entries are loading. This mark is never stored. */
@@ -26,7 +37,23 @@ export const MAX_READ_KEYS = 10_000;
 export const mergeReadMarks = (a: ReadMark, b: Partial<ReadMark>): ReadMark => ({
   upTo: Math.max(a.upTo, b.upTo ?? 0),
   beyond: [...new Set([...a.beyond, ...(b.beyond ?? [])])].slice(-MAX_READ_KEYS),
+  ...(a.otherViews !== undefined && { otherViews: a.otherViews }),
 });
+
+type EntryPlace = Pick<ArrivedEntry, 'kind' | 'origin'>;
+
+/** Whether the user has read past a position in the log, in any project that receives the entry. */
+export function hasReadPast(mark: ReadMark, sequence: number, entry: EntryPlace | undefined): boolean {
+  if (sequence <= mark.upTo) return true;
+  if (entry === undefined) return false;
+  return mark.otherViews?.some((range) => isInRange(range, sequence, entry)) ?? false;
+}
+
+function isInRange(range: ReadRange, sequence: number, entry: EntryPlace): boolean {
+  if (sequence <= range.after || sequence > range.upTo) return false;
+  if (range.types !== undefined && !range.types.includes(toEntryType(entry.kind))) return false;
+  return range.origins === undefined || range.origins.includes(entry.origin);
+}
 
 /** The user and project that a feed is for. */
 export interface FeedReader {
@@ -99,11 +126,11 @@ export function isNews(entry: ArrivedEntry, reader: FeedReader): boolean {
 }
 
 /** Creates a function that tells whether an entry is news that the reader hasn't seen. */
-export function createUnseenTest({ upTo, beyond }: ReadMark, reader: FeedReader): (entry: ArrivedEntry) => boolean {
-  const readKeys = new Set(beyond);
+export function createUnseenTest(mark: ReadMark, reader: FeedReader): (entry: ArrivedEntry) => boolean {
+  const readKeys = new Set(mark.beyond);
   const wasOpened = ({ origin, id, news }: ArrivedEntry): boolean =>
     (news?.ids ?? [id]).some((versionId) => readKeys.has(entryKey({ origin, id: versionId })));
-  return (entry) => getFeedSequence(entry) > upTo && !wasOpened(entry) && isNews(entry, reader);
+  return (entry) => !hasReadPast(mark, getFeedSequence(entry), entry) && !wasOpened(entry) && isNews(entry, reader);
 }
 
 /** Creates a function that tells whether an entry is unread. Another project's task asks nothing of the reader. */
@@ -121,5 +148,7 @@ export const getAnswerKey = ({ sequence }: { readonly sequence: number }): strin
 export const isAnswerKeyAfter = (key: string, sequence: number): boolean =>
   key.startsWith(ANSWER_KEY_PREFIX) && Number(key.slice(ANSWER_KEY_PREFIX.length)) > sequence;
 
-export const isAnswerUnread = (answer: { readonly sequence: number }, { upTo, beyond }: ReadMark): boolean =>
-  answer.sequence > upTo && !beyond.includes(getAnswerKey(answer));
+export const isAnswerUnread = (
+  answer: { readonly sequence: number; readonly entry?: EntryPlace },
+  mark: ReadMark,
+): boolean => !hasReadPast(mark, answer.sequence, answer.entry) && !mark.beyond.includes(getAnswerKey(answer));

@@ -83,8 +83,8 @@ story("the editor's feed and Projects view", () => {
   it('lists each entry once under the title that counts, and an import as one row', async () => {
     const shop = ['new', 'early', 'spike', 'idea', 'old', 'rule', 'habit', 'lesson', 'plain'];
     assert.deepEqual(listTitles(await load()), ['2 from slow', '600 from records', ...shop]);
-    const firstPage = await load({}, { pageSize: 3 });
-    assert.deepEqual([listTitles(firstPage).slice(1, 3), firstPage.unloaded.length], [['600 from records', 'new'], 6]);
+    const firstPage = await load({}, { unreadLimit: 3 });
+    assert.deepEqual([listTitles(firstPage).slice(1, 3), firstPage.unloaded.length], [['600 from records', 'new'], 5]);
     assert.deepEqual(
       [...firstPage.counts],
       [
@@ -102,7 +102,7 @@ story("the editor's feed and Projects view", () => {
     const hidden = await load({ hidden: ['shop', 'records'] });
     assert.deepEqual([listTitles(hidden), hidden.unread.length], [['2 from slow'], 0]);
     const mark = { upTo: 7, beyond: ['shop/spike', 'shop/early'] };
-    const unread = await load({ unreadOnly: true }, { mark, openedKeys: new Set(['shop/spike']) });
+    const unread = await load({ unreadOnly: true }, { mark, heldSequences: [8] });
     assert.deepEqual([listTitles(unread), unread.unread.length], [['new', 'spike'], 1]);
   });
 
@@ -129,10 +129,9 @@ story("the editor's feed and Projects view", () => {
     await publishProjects(hub, [['busy', createMany('busy', 1_010)]]);
     await output(web, 'sync');
     const { items, unread, unloaded } = await load();
-    assert.deepEqual(
-      [items.length - before.items.length, unread.length - before.unread.length, unloaded.length],
-      [20, 1_010, 990],
-    );
+    const countBusy = (entries: readonly { readonly origin: string }[]): number =>
+      entries.filter(({ origin }) => origin === 'busy').length;
+    assert.deepEqual([items, unread, unloaded].map(countBusy), [20, 1_010, 990]);
     assert.deepEqual(
       listTitles(await load({}, { frozenAtSequence: before.lastSequence })).slice(20),
       listTitles(before),
@@ -158,11 +157,11 @@ story("the editor's feed and Projects view", () => {
         .groups.map(({ origin, rows, restCount }) => `${origin} ${rows.length}+${restCount}`);
     };
     const first = await listGroups();
-    assert.deepEqual(first, ['g 6+0', 'f 6+0', 'e 6+0', 'd 6+0', 'c 6+0']);
+    assert.deepEqual(first, ['g 5+1', 'f 5+1', 'e 5+1', 'd 5+1', 'c 5+1']);
     model.addPage(WHOLE_FEED);
-    assert.deepEqual(await listGroups(), [...first, 'b 6+0', 'a 6+0', 'busy 10+1000', 'shop 9+0', 'slow 2+0']);
+    assert.deepEqual(await listGroups(), [...first, 'b 5+1', 'a 5+1', 'busy 5+1005', 'shop 5+4', 'slow 2+0']);
     model.addPage('Today in busy');
-    assert.deepEqual((await listGroups()).slice(-3, -1), ['busy 20+990', 'shop 9+0']);
+    assert.deepEqual((await listGroups()).slice(-3, -1), ['busy 15+995', 'shop 5+4']);
   });
 
   it('also loads the imported entries that were written last, in whatever order they arrived', async () => {

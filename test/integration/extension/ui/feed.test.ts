@@ -108,7 +108,7 @@ story('a feed with many projects', function () {
     await shop.ready();
     await shop.connected();
     await shop.openFeed();
-    await shop.row('Today in notification-service').waitFor();
+    await shop.row('(notification-service ').waitFor();
   });
 
   afterEach(async function () {
@@ -188,8 +188,8 @@ story('a feed with many projects', function () {
     await shareAs(hub, 'kiosk', [{ type: 'learning', content: bodyOf('Screens burn in') }]);
     await shop.openFile('TASKS.md');
     await shop.clickRow('Screens burn in');
-    await shop.clickRow('Today in kiosk');
-    await shop.page.locator('.sidebar .monaco-list-row[aria-expanded="false"]', { hasText: 'Today' }).waitFor();
+    await shop.clickRow('Unread');
+    await shop.page.locator('.sidebar .monaco-list-row[aria-expanded="false"]', { hasText: 'Unread' }).waitFor();
     await shareAs(hub, 'kiosk', [{ type: 'decision', content: bodyOf('Crash reports need consent') }]);
     // The feed holds new entries back while the user is browsing it.
     await shop.clickViewAction('Feed', 'Show New Entries');

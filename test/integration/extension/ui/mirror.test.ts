@@ -81,8 +81,7 @@ story('a repository with ADRs', function () {
     await window.clickDialog('Cancel');
     upstream.merge({ 'docs/adr/0002-queue.md': formatAdr('Use a queue') });
     succeeded(await clone.ctx(['hub', 'mirror', '--now']));
-    await window.viewRow('Feed', 'Today in ').waitFor();
-    await window.viewRow('Feed', 'Use a queue').waitFor();
+    await window.unreadRow('Use a queue').waitFor();
     git(clone, 'pull', '-q');
     await window.viewRow('ADRs', 'ADR-2: Use a queue').waitFor();
   });

@@ -144,7 +144,7 @@ story("What's New", function () {
   });
 
   it('shows 60 entries from four projects with one click, and marks them as read with one more', async () => {
-    await group('Today in search-api').and(window.page.locator('[aria-label$=", 5 unread"]')).waitFor();
+    await group('Unread').filter({ hasText: '60' }).waitFor();
     await statusItem().filter({ hasText: '60 unread' }).click();
     await showsItems(60);
     await showsUnread(60);
@@ -159,7 +159,7 @@ story("What's New", function () {
     assert.equal(await items().locator('button:not(.tools *), a[href^="command:ctxHub.markAllRead"]').count(), 0);
     await window.screenshotThemes('93-whats-new', async (theme) => {
       await window.webviewHasTheme(theme);
-      await group('Today in platform').hover();
+      await group('Unread').hover();
     });
     await items().last().scrollIntoViewIfNeeded();
     assert.equal((await json<{ unread: number }>(shop, 'status')).unread, 60, 'scrolling marks nothing');
@@ -189,7 +189,7 @@ story("What's New", function () {
     assert.match(await output(shop, 'feed'), /^Nothing new/);
   });
 
-  it('offers arrivals without inserting them, and moves only their group to the top of the tree', async () => {
+  it('offers arrivals without inserting them, and lists them first in the tree', async () => {
     await shareMany('billing', 130);
     await output(kiosk, 'add', 'learning', 'Screens burn in', '-m', 'Within a year.', '--share');
     await button('Show 131 New').click();
@@ -199,12 +199,9 @@ story("What's New", function () {
     await showsUnread(133);
     assert.equal(await items().count(), 100);
     await window.row('Note 2 of platform').waitFor();
-    const projects = ['platform', 'kiosk'];
-    const indexes = await Promise.all(projects.map((name) => group(`Today in ${name}`).getAttribute('data-index')));
-    assert.deepEqual(
-      indexes,
-      indexes.toSorted((a, b) => Number(a) - Number(b)),
-    );
+    const titles = ['Note 2 of platform', 'Note 1 of platform', 'Screens burn in'];
+    const indexes = await Promise.all(titles.map((title) => window.row(title).getAttribute('data-index')));
+    assert.deepEqual(indexes, ['1', '2', '3']);
     await window.screenshotThemes('95-arrivals', (theme) => window.webviewHasTheme(theme));
   });
 
@@ -253,20 +250,20 @@ story("What's New", function () {
     await showsUnread(0);
   });
 
-  it('opens, marks and hides a project from its group', async () => {
+  it('opens and hides a project, and marks the unread group', async () => {
     await shareMany('platform', 2);
     await shareMany('kiosk', 3);
     await showsUnread(5);
-    const hasPage = async (): Promise<boolean> => window.webview.getByText("What's New in kiosk").isVisible();
-    await window.clickRowAction('Today in kiosk', "Show What's New", hasPage);
-    await showsItems(3);
+    await window.contextMenu(group('Today in platform'), "Show What's New");
+    await window.webview.getByText("What's New in platform").waitFor();
+    await showsItems(2);
     await window.screenshot('97-one-project');
     await button('All Projects').click();
     await showsItems(5);
-    await window.contextMenu(group('Today in kiosk'), 'Hide Project from Feed');
+    await window.contextMenu(window.row('Note 1 of kiosk'), 'Hide Project from Feed');
     await showsItems(2);
     await showsUnread(2);
-    await window.contextMenu(group('Today in platform'), 'Mark as Read');
+    await window.contextMenu(group('Unread'), 'Mark as Read');
     await showsUnread(0);
     await until('the terminal agrees', async () => (await json<{ unread: number }>(shop, 'status')).unread === 3);
   });

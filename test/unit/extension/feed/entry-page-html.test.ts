@@ -1,7 +1,12 @@
 /** How a record's page is rendered in the editor. Hostile text is tested in test/security. */
 
 import assert from 'node:assert/strict';
-import { hasDiagram, renderPageHtml, type PageLinks } from '../../../../extension/feed/entry-page-html';
+import {
+  hasDiagram,
+  renderListedEntryHtml,
+  renderPageHtml,
+  type PageLinks,
+} from '../../../../extension/feed/entry-page-html';
 import { layOutEntry } from '../../../../extension/feed/page-markdown';
 import { recordContent } from '../../../support/record-content';
 
@@ -23,6 +28,23 @@ const render = (document: string, links?: Partial<PageLinks>, highlighted?: stri
 const listMatches = (html: string, pattern: RegExp): string[] =>
   Array.from(html.matchAll(pattern), (match) => match.slice(1).join(' '));
 const listLinks = (html: string): string[] => listMatches(html, /<a href="([^"]*)"[^>]*>(.*?)<\/a>/g);
+
+describe("a draft's card", () => {
+  const draft = { client: 'bea@laptop', branch: 'try' };
+  for (const [kind, content] of [
+    ['an entry', 'Use a queue\n\nIt helps.'],
+    ['a record', recordContent({ status: 'Accepted', summary: 'It helps.' })],
+  ] as const)
+    it(`has one small label for ${kind}, where its page has a banner`, async () => {
+      const entry = { id: 'a', type: 'decision', origin: 'shop', content, stage: 'draft', draft } as const;
+      const parts = layOutEntry(entry, LINKS, { isCard: true });
+      const options = { href: 'a', summary: undefined };
+      const html = await renderListedEntryHtml({ parts, links: LINKS }, options, () => Promise.resolve(undefined));
+      assert.deepEqual(listMatches(html, /class="status \w+"[^>]*>([^<]+)/g), ['Draft']);
+      assert.doesNotMatch(html, /class="note"/);
+      assert.match(layOutEntry(entry, LINKS).banner, /Draft.* by bea on the branch try/);
+    });
+});
 
 describe("a record's page", () => {
   for (const [status, remarks, expected] of [

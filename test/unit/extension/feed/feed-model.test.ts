@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import type { ReceivedView } from '../../../../core/reading/view/entry-view';
 import { describeNews, findCaveat } from '../../../../extension/feed/feed-event';
 import { describeFilter, SHOW_ALL } from '../../../../extension/feed/feed-filter';
+import { UNREAD_GROUP } from '../../../../extension/feed/feed-groups';
 import { type EntryRow, FeedModel, WHOLE_FEED } from '../../../../extension/feed/feed-model';
 import { EMPTY_PAGE, type FeedPage } from '../../../../extension/feed/feed-page';
 import { GroupStates } from '../../../../extension/feed/group-states';
@@ -57,6 +58,12 @@ function createModel(...entries: ReceivedView[]): FeedModel {
   return model;
 }
 
+function createReadModel(...entries: ReceivedView[]): FeedModel {
+  const model = createModel(...entries);
+  model.markReadUpTo('a', 1_000);
+  return model;
+}
+
 const listRows = (model: FeedModel): readonly EntryRow[] => model.rows;
 const listShown = (model: FeedModel): number[] => listRows(model).map((row) => row.entry.sequence);
 const listUnread = (model: FeedModel): boolean[] => listRows(model).map((row) => row.unread);
@@ -65,8 +72,8 @@ describe('feed model', () => {
   it('shows the newest first, and an entry that two projects of a window receive once', () => {
     const model = createModel(entry(1), entry(2));
     model.setPage('b', page([entry(2), entry(7, { id: 'id-1', first_id: 'id-1', origin: 'gamma' })]));
-    assert.deepEqual(listShown(model), [7, 2, 1]);
-    assert.deepEqual(listUnread(model), [false, true, true], 'the unread copy is shown');
+    assert.deepEqual(listShown(model), [2, 1, 7]);
+    assert.deepEqual(listUnread(model), [true, true, false], 'the unread copy is shown');
     model.remove('b');
     assert.deepEqual(listShown(model), [2, 1]);
   });
@@ -77,27 +84,65 @@ describe('feed model', () => {
     assert.equal(new Set(model.rows.map(({ key }) => key)).size, 2);
   });
 
-  it('shows one page of a merged group, counts the rest, and shows another on request', () => {
+  it('shows one page of the unread entries of all sources, counts the rest, and shows another on request', () => {
     const model = createModel(...[1, 2, 3, 4, 5, 6].map((sequence) => entry(sequence)));
     const items = [7, 8, 9, 10, 11, 12].map((sequence) => entry(sequence));
     model.setReadState('b', NOTHING_READ);
-    model.setPage('b', page(items, { unloaded: [entry(6), entry(0, { sequence: 1 })] }));
+    const unloaded = [entry(6), entry(1, { id: 'other' })];
+    model.setPage('b', page(items, { unloaded, unread: [...items, ...unloaded] }));
     const describeGroup = () => {
-      const { rows, restCount } = model.showGroups(new Date()).groups[0] ?? assert.fail();
+      const { rows, restCount } = model.unreadGroup;
       return [rows.length, restCount];
     };
     assert.deepEqual(describeGroup(), [10, 3]);
-    model.addPage('Earlier in beta');
+    model.addPage(UNREAD_GROUP);
     assert.deepEqual(describeGroup(), [12, 1]);
   });
 
+  it('lists everything unread first, newest first across projects, and folds a long group of read rows', () => {
+    const busy = Array.from({ length: 20 }, (_, index) => entry(index + 3, { origin: 'busy' }));
+    const model = createModel(entry(1), entry(2, { origin: 'web' }), ...busy, entry(23));
+    model.markRead(busy.slice(1));
+    assert.deepEqual(listShown(model), [23, 3, 2, 1, 22, 21, 20, 19, 18]);
+    assert.deepEqual(
+      listRows(model).map((row) => row.namesProject === true),
+      listUnread(model),
+    );
+    assert.equal(model.showGroups(new Date()).groups[0]?.restCount, 14);
+    model.addPage('Earlier in busy');
+    assert.equal(model.showGroups(new Date()).groups[0]?.restCount, 4);
+    model.setFilter({ ...SHOW_ALL, projects: ['beta'] });
+    assert.deepEqual(
+      model.unreadGroup.unread.map(({ sequence }) => sequence),
+      [23, 1],
+    );
+  });
+
+  it('keeps a row in place after it was read, here or in a terminal, until the rows are released', () => {
+    const model = createModel(entry(1), entry(2), entry(3));
+    model.setDeferring(true);
+    model.markRead([entry(3)]);
+    model.setReadState('a', { reader: READER, mark: { upTo: 1, beyond: ['beta/id-3'] } });
+    model.setDeferring(false);
+    assert.deepEqual(
+      [listShown(model), listUnread(model)],
+      [
+        [3, 2, 1],
+        [false, true, false],
+      ],
+    );
+    assert.deepEqual([model.getQuery('a').heldSequences, model.hasRowsToMove('a')], [[3, 2, 1], false]);
+    model.releaseRows();
+    assert.deepEqual([listShown(model), model.hasRowsToMove('a')], [[2, 3, 1], true]);
+  });
+
   it('shows whole groups, and more of them on request', () => {
-    const model = createModel(
+    const model = createReadModel(
       ...Array.from({ length: 18 }, (_, index) => entry(index + 1, { origin: `p${index % 6}` })),
     );
     const listCounts = () => {
       const { groups, hasMore } = model.showGroups(new Date());
-      return [groups.map(({ unread }) => unread.length).join(''), hasMore];
+      return [groups.map(({ rows }) => rows.length).join(''), hasMore];
     };
     assert.deepEqual(listCounts(), ['33333', true]);
     model.addPage(WHOLE_FEED);
@@ -106,7 +151,7 @@ describe('feed model', () => {
 
   it("moves an arrival's group to the top, but not while the user browses", () => {
     const entries = [entry(1, { origin: 'old' }), entry(2, { origin: 'shop' }), entry(3), entry(4, { origin: 'new' })];
-    const model = createModel(...entries);
+    const model = createReadModel(...entries);
     const listProjects = (): string[] => model.showGroups(new Date()).groups.map(({ origin }) => origin);
     entries.push(entry(5, { origin: 'old' }));
     model.setPage('a', page(entries));
@@ -120,7 +165,7 @@ describe('feed model', () => {
 
   it("folds other projects' tasks, unless the user asks for tasks", () => {
     const task = { type: 'task', kind: 'task' } as const;
-    const model = createModel(entry(1, task), entry(2), entry(3, { ...task, origin: 'shop' }));
+    const model = createReadModel(entry(1, task), entry(2), entry(3, { ...task, origin: 'shop' }));
     const listGrouped = () =>
       model.showGroups(new Date()).groups.flatMap(({ rows }) => rows.map((row) => row.entry.sequence));
     assert.deepEqual([listGrouped(), model.foldedTasks.rows.map((row) => row.entry.sequence)], [[3, 2], [1]]);
@@ -154,8 +199,9 @@ describe('feed model', () => {
     assert.deepEqual(listForYou(), ['flag 1']);
   });
 
-  it('loads again after a change of the read mark only if that can bring other entries', () => {
+  it('loads again after a change of the read mark only if that moves rows', () => {
     const model = createModel(entry(1), entry(2));
+    model.holdUnreadRows();
     const setMark = (upTo: number, ...beyond: string[]) =>
       model.setReadState('a', { reader: READER, mark: { upTo, beyond } });
     assert.deepEqual([setMark(0, 'beta/id-2'), setMark(0), setMark(2), setMark(1)], [false, true, false, true]);
@@ -171,12 +217,11 @@ describe('feed model', () => {
     assert.deepEqual([listShown(model), model.hasDeferred], [[4, 3, 2], false]);
   });
 
-  it("shows the user's own share at once, and doesn't count it in any project of the window", () => {
+  it("shows the user's own share at once, and doesn't count it, whichever project and machine it is from", () => {
     const model = createModel(entry(1));
-    model.setReadState('b', { ...NOTHING_READ, reader: { ...READER, project: 'beta' } });
     model.setDeferring(true);
-    model.setPage('a', page([entry(2, { client: 'ida@laptop' }), entry(1)]));
-    assert.deepEqual([listShown(model), listUnread(model), model.countUnread()], [[2, 1], [false, true], 1]);
+    model.setPage('a', page([entry(2, { client: 'ida@desk' }), entry(1)]));
+    assert.deepEqual([listShown(model), listUnread(model), model.countUnread()], [[1, 2], [true, false], 1]);
     model.setPage('a', page([entry(3, { first_id: 'id-2', client: 'bob@desk' }), entry(1)]));
     assert.deepEqual(listShown(model), [3, 1], "a teammate's edit doesn't take the row away");
   });
@@ -193,7 +238,7 @@ describe('feed model', () => {
     const groups = model
       .showGroups(new Date(recent.received_at))
       .groups.map(({ name, rows }) => `${name}: ${rows.length}`);
-    assert.deepEqual(groups, ['Today in beta: 2', 'Earlier in beta: 2']);
+    assert.deepEqual(groups, ['Today in beta: 1', 'Earlier in beta: 2']);
   });
 
   it('puts a word before a title only if that would mislead, and tells the hover what has happened', () => {
@@ -239,7 +284,7 @@ describe('feed model', () => {
     const model = createModel(entry(1), entry(2), entry(3));
     assert.deepEqual([...model.markRead([entry(2)]).keys()], ['a']);
     assert.equal(model.markRead([entry(2)]).size, 0);
-    assert.deepEqual([listUnread(model), model.countUnread()], [[true, false, true], 2]);
+    assert.deepEqual([listUnread(model), model.countUnread()], [[true, true, false], 2]);
     model.markReadUpTo('a', 3);
     model.setPage('a', page([entry(4), entry(3)]));
     assert.deepEqual([listUnread(model), model.countUnread()], [[true, false], 1]);

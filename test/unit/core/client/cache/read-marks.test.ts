@@ -8,7 +8,7 @@ import { getReadMarksPath, updateReadMark } from '../../../../../core/client/cac
 import { Catalog } from '../../../../../core/client/catalog/catalog';
 import { markAsRead, markManyAsRead, markReadUpTo, loadUserFeed } from '../../../../../core/client/catalog/user-feed';
 import { type ProjectPaths, projectPaths } from '../../../../../core/client/project/project-directory';
-import { requireConnection, writeConnection } from '../../../../../core/client/state/connection-file';
+import { type Connection, requireConnection, writeConnection } from '../../../../../core/client/state/connection-file';
 import { MAX_READ_KEYS } from '../../../../../core/model/entry/read-mark';
 import { mirrorEntries } from '../../../../support/mirror';
 import { removeTempDirs } from '../../../../support/processes';
@@ -117,6 +117,82 @@ describe('the stored read mark', () => {
     await markReadUpTo(paths, env, 3);
     await writeConnection(paths, env, connection);
     assert.deepEqual(await listUnread(), [3]);
+  });
+
+  describe('with projects that subscribe differently', () => {
+    const start = Date.now() - DAY_MS;
+    const NEW_ENTRIES = (
+      [
+        ['decision', 'web'],
+        ['learning', 'web'],
+        ['decision', 'api'],
+        ['learning', 'shop'],
+      ] as const
+    ).map(([type, origin], index) => {
+      const timestamp = new Date(start + index).toISOString();
+      return {
+        type,
+        origin,
+        id: `new-${index + 3}`,
+        sequence: index + 3,
+        content: 'Title',
+        client: 'bob@desk',
+        timestamp,
+      };
+    });
+
+    /** Runs `act` in another project of the same name and user, which has these limits. */
+    async function inView<T>(limits: Partial<Connection>, act: () => Promise<T>): Promise<T> {
+      const ownPaths = paths;
+      const connection = await requireConnection(paths, env);
+      paths = projectPaths((await newProject('shop')).dir);
+      await writeConnection(paths, env, { ...connection, ...limits });
+      await mirrorEntries(paths.root, env, NEW_ENTRIES);
+      return act().finally(() => (paths = ownPaths));
+    }
+
+    beforeEach(async () => {
+      await listUnread();
+      await mirrorEntries(paths.root, env, NEW_ENTRIES);
+    });
+
+    const cases: readonly (readonly [Partial<Connection>, stayUnread: number[]])[] = [
+      [{ types: ['decision'] }, [6, 4]],
+      [{ origins: ['web'] }, [5]],
+      [{ access: { types: ['learning'] }, types: ['decision', 'learning'] }, [5, 3]],
+      [{ access: { origins: ['api'] }, types: ['decision'] }, [6, 4, 3]],
+      [{ access: { pending: true } }, [6, 5, 4, 3]],
+    ];
+    for (const [limits, stayUnread] of cases) {
+      it(`counts as read what a project with ${JSON.stringify(limits)} has read, and nothing else`, async () => {
+        await inView(limits, () => markReadUpTo(paths, env, 6));
+        assert.deepEqual(await listUnread(), stayUnread);
+        assert.match(fs.readFileSync(await getFile(), 'utf8'), /^{"format":1,(?!.*otherViews)/);
+      });
+    }
+
+    it('passes on single entries, and what a project without limits has read', async () => {
+      await inView({ types: ['decision'] }, () =>
+        markAsRead(paths, env, [{ origin: 'api', id: 'new-5', sequence: 5 }]),
+      );
+      assert.deepEqual(await listUnread(), [6, 4, 3]);
+      await markReadUpTo(paths, env, 6);
+      assert.deepEqual(await inView({ types: ['decision'] }, listUnread), []);
+    });
+
+    it("doesn't count the position at which a new subscription starts as read", async () => {
+      await inView({ types: ['decision'] }, () => markReadUpTo(paths, env, 6));
+      await inView({ types: ['learning'] }, listUnread);
+      assert.deepEqual(await listUnread(), [6, 4]);
+    });
+
+    it("doesn't apply another project's position to the new entries of a restored hub", async () => {
+      await inView({ types: ['decision'] }, () => markReadUpTo(paths, env, 6));
+      await (await findProjectCache(paths, env, (message) => assert.fail(message)))?.entries.remove();
+      await receive([1, 2], 401);
+      await receive([3, 4], 0, 'after-restore');
+      assert.deepEqual(await listUnread(), [4, 3]);
+    });
   });
 
   it('loses no change when several are made at once', async () => {
