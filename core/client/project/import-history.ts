@@ -14,7 +14,7 @@ import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { readRegularFile } from '../../machine/files/regular-file';
 import { sha256 } from '../../machine/files/sha256';
 import { compareStrings, toLf } from '../../model/context-files/fields';
-import { removeFormatting } from '../../model/context-files/formatting';
+import { toHashedForm } from '../../model/context-files/hashed-form';
 import type { ProjectPaths } from './project-directory';
 
 /** Version 0.1.0 writes only `sha256`, the hash of the exact content. */
@@ -50,7 +50,7 @@ export type ImportHistory = ReadonlyMap<string, ImportRecord>;
 const hashContent = (content: string): string => sha256('hex', content).slice(0, 32);
 
 /** Returns a record's `unformatted` hash, which stays the same when a formatter rewrites the content. */
-export const hashUnformatted = (content: string): string => hashContent(removeFormatting(content));
+export const hashUnformatted = (content: string): string => hashContent(toHashedForm(content));
 
 export const createImportRecord = (
   id: string,

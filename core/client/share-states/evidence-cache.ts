@@ -20,7 +20,7 @@ interface CacheContents {
 }
 
 /** Earlier versions of ctx share the file. Raise this when the same inputs give another result. */
-const EVIDENCE_VERSION = 4;
+const EVIDENCE_VERSION = 5;
 
 export class EvidenceCache {
   private readonly file: SignedFile;
