@@ -21,7 +21,7 @@ const EVERYDAY_COMMANDS: CommandGroups = { 'Everyday commands': Object.keys(SUMM
 /** The other commands in `ctx --help`. Unlisted commands are either aliases or servers that other programs start. */
 const OTHER_COMMANDS: CommandGroups = {
   'Set up': ['join', 'import', 'agent', 'ci', 'completion', 'doctor', 'uninstall'],
-  Entries: ['list', 'history', 'accept', 'withdraw', 'delete', 'task', 'flag', 'retract'],
+  Entries: ['list', 'history', 'accept', 'withdraw', 'delete', 'task', 'reply', 'flag', 'retract'],
   Hub: ['projects', 'sync', 'open', 'connection', 'hub'],
 };
 
@@ -57,6 +57,7 @@ const MODULES: readonly (readonly [words: readonly string[], load: () => Promise
   [['search'], () => import('./commands/search')],
   [['why'], () => import('./commands/why')],
   [['task'], () => import('./commands/task-state')],
+  [['reply'], () => import('./commands/reply')],
   [['retract', 'flag'], () => import('./commands/flag-and-retract')],
   [['review', 'retire'], async () => ({ addTo: (await import('./commands/review')).addReviewCommand })],
   [['rules'], () => import('./commands/rules/rules-command')],

@@ -2,7 +2,7 @@
 
 import { groupBy } from '../../core/base/group-by';
 import { DAY_MS, pluralize } from '../../core/base/units';
-import type { Backlog, FlagAnswer } from '../../core/client/catalog/catalog';
+import type { Backlog, FlagAnswer, RepliedEntry } from '../../core/client/catalog/catalog';
 import { describeFlagAnswer, type UserFeed } from '../../core/client/catalog/user-feed';
 import { defuseForHost, quoteForHost } from '../../core/integrations/ci/host-markdown';
 import { formatLocalDay } from '../../core/model/context-files/entry-input';
@@ -11,7 +11,7 @@ import { getKindInfo, getPreviewText } from '../../core/model/entry/entry-kind';
 import { formatEntryName } from '../../core/model/entry/entry-name';
 import { listLabels as listStageLabels } from '../../core/model/entry/entry-warnings';
 import { findMentionLine, mentionsUser } from '../../core/model/entry/mentions';
-import { formatNoteText } from '../../core/model/entry/notes';
+import { describeReplyCount, formatNoteText, formatUndatedNote } from '../../core/model/entry/notes';
 import { type FeedReader, isChangedRule } from '../../core/model/entry/read-mark';
 import { getStage } from '../../core/model/entry/stage';
 import { getStageNotes, listCredits } from '../../core/model/entry/stage-notes';
@@ -66,13 +66,35 @@ const formatListCommand = ({ origin }: Backlog): string => `ctx list --all --pro
 export const formatImports = (imports: readonly Backlog[]): string =>
   imports.map((backlog) => `  ${backlog.origin}  ${describeImport(backlog)}: ${formatListCommand(backlog)}\n`).join('');
 
+function formatEntryRow(name: string, entry: ReceivedView): string {
+  const columns = [name, getOriginBeside(name, entry), toPlainTitle(entry.title)];
+  return `  ${columns.filter((column) => column !== '').join('  ')}`;
+}
+
+const MAX_QUOTED_REPLIES = 3;
+
+/** @param names the name that `ctx show` takes for each entry */
+export function formatReplies(
+  replied: readonly RepliedEntry[],
+  names: readonly string[],
+  style: TerminalStyle,
+): string {
+  const lines: string[] = [];
+  for (const [index, { entry, replies }] of replied.entries()) {
+    lines.push(formatEntryRow(names[index] ?? '', entry));
+    const earlierCount = replies.length - MAX_QUOTED_REPLIES;
+    if (earlierCount > 0)
+      lines.push(`    ${pluralize(earlierCount, 'earlier reply', 'earlier replies')}: ctx show ${entry.number}`);
+    for (const reply of replies.slice(-MAX_QUOTED_REPLIES))
+      lines.push(...wrapBelowRow(formatUndatedNote(reply), style));
+  }
+  return lines.map((line) => `${line}\n`).join('');
+}
+
 /** @param names the name that `ctx show` takes for each answer's entry */
 export function formatAnswers(answers: readonly FlagAnswer[], names: readonly string[], style: TerminalStyle): string {
   const formatAnswer = (answer: FlagAnswer, index: number): string => {
-    const name = names[index] ?? '';
-    const columns = [name, getOriginBeside(name, answer.entry), toPlainTitle(answer.entry.title)];
-    const row = columns.filter((column) => column !== '').join('  ');
-    const lines = [`  ${row}`, `    ${describeFlagAnswer(answer)}`];
+    const lines = [formatEntryRow(names[index] ?? '', answer.entry), `    ${describeFlagAnswer(answer)}`];
     if (answer.note !== '') lines.push(...wrapBelowRow(`Answer: ${formatNoteText(answer.note)}`, style));
     return `${lines.join('\n')}\n`;
   };
@@ -117,7 +139,8 @@ function formatItems(
     const mentionLabels = mentionsUser(item.content, reader.client) ? ['mentions you'] : [];
     const labels = [...mentionLabels, ...listLabels(item, reader)].map((label) => `[${label}] `).join('');
 
-    const suffix = formatTitleSuffix(item, reader);
+    const replyCount = item.reply_count === undefined ? '' : ` (${describeReplyCount(item.reply_count)})`;
+    const suffix = formatTitleSuffix(item, reader) + replyCount;
     const titleWidth = Math.max(MIN_TITLE_WIDTH, style.width - measureWidth(name + kind + origin + labels + suffix));
     const title = fitToWidth(toPlainTitle(item.title), titleWidth);
     const line = formatRow(

@@ -23,9 +23,10 @@ import {
 import { formatLocalDay } from '../../core/model/context-files/entry-input';
 import { ENTRY_KINDS } from '../../core/model/entry/entry-kind';
 import { mentionsUser } from '../../core/model/entry/mentions';
+import { keepNewestNotes } from '../../core/model/entry/notes';
 import { isChangedRule } from '../../core/model/entry/read-mark';
 import { formatTimeAgo } from '../../core/model/entry/stage-notes';
-import { toReleasedText, toFeedJson, toFlagJson } from '../../core/reading/view/entry-json';
+import { toReleasedText, toFeedJson, toFlagJson, toRepliesJson } from '../../core/reading/view/entry-json';
 import type { EntryQuery } from '../../core/reading/view/entry-query';
 import type { ReceivedView } from '../../core/reading/view/entry-view';
 import { findCommandName } from '../common/command-names';
@@ -37,7 +38,14 @@ import { addCommand, createNoticePrinter, formatJsonOutput, type JsonFlag } from
 import { syncBeforeRead } from '../common/sync-before-read';
 import { formatRow, getTerminalStyle, TERMINAL_ROWS } from '../common/terminal-style';
 import type { CommandContext } from './command-context';
-import { formatAnswers, formatFeedDigest, formatFeedRows, formatImports, formatMentions } from './feed-text';
+import {
+  formatAnswers,
+  formatFeedDigest,
+  formatFeedRows,
+  formatImports,
+  formatMentions,
+  formatReplies,
+} from './feed-text';
 import { SUMMARIES } from './summaries';
 
 interface FeedOptions extends JsonFlag, FilterOptions {
@@ -62,6 +70,12 @@ function toAnswerJson({ entry, flag, answer, note, client, at }: UserFeed['answe
   return { id, type, origin, sequence, title: toReleasedText(entry).title, flag, answer, note, client, at };
 }
 
+function toRepliedJson({ entry, replies }: UserFeed['replied'][number]): object {
+  const { id, type, origin, sequence, number } = entry;
+  const { title } = toReleasedText(entry);
+  return { id, type, origin, sequence, number, title, ...toRepliesJson(keepNewestNotes(replies)) };
+}
+
 /** Lists the imports that are shown as one line. The entries of a small import have rows of their own instead. */
 const listSummarizedImports = ({ imports }: UserFeed): UserFeed['imports'] =>
   imports.filter((entries) => !isSmallImport(entries));
@@ -73,8 +87,11 @@ const listSummarizedImports = ({ imports }: UserFeed): UserFeed['imports'] =>
 const listOtherEntries = ({ entries, mentions }: UserFeed): readonly ReceivedView[] =>
   entries.filter((entry) => !mentions.some(({ sequence }) => sequence === entry.sequence));
 
+const hasNews = ({ entries, answers, replied }: UserFeed): boolean =>
+  entries.length + answers.length + replied.length > 0;
+
 const isEmpty = (page: UserFeed): boolean =>
-  page.entries.length + page.backlogEntries.length + listSummarizedImports(page).length + page.answers.length === 0;
+  !hasNews(page) && page.backlogEntries.length + listSummarizedImports(page).length === 0;
 
 function formatHeading(page: UserFeed, { since, project, kind }: EntryQuery, now: Date): string {
   const { lookedAt } = page;
@@ -82,9 +99,7 @@ function formatHeading(page: UserFeed, { since, project, kind }: EntryQuery, now
   const isFiltered = project !== undefined || kind !== undefined;
   const lookedText =
     lookedAt === undefined || isFiltered ? undefined : `you last looked, ${formatTimeAgo(lookedAt, now)}`;
-  // Imports aren't news, so they are left out of this count.
-  if (page.entries.length + page.answers.length === 0)
-    return lookedText === undefined ? 'Nothing unread' : `Nothing new since ${lookedText}`;
+  if (!hasNews(page)) return lookedText === undefined ? 'Nothing unread' : `Nothing new since ${lookedText}`;
   return lookedText === undefined ? 'Unread' : `Since ${lookedText}`;
 }
 
@@ -96,7 +111,7 @@ async function printFeed(
   filter: EntryQuery,
   io: ProgramIo,
 ): Promise<void> {
-  const { mentions, backlogEntries, answers, flags, reader, hasMore } = page;
+  const { mentions, backlogEntries, answers, replied, flags, reader, hasMore } = page;
   const imports = listSummarizedImports(page);
   const now = new Date();
   const style = getTerminalStyle(io);
@@ -106,21 +121,30 @@ async function printFeed(
   const mentionText = formatMentions(mentions, await catalog.listShortIds(mentions), reader, style);
   const answerNames = await catalog.listShortIds(answers.map(({ entry }) => entry));
   const answerText = formatAnswers(answers, answerNames, style);
+  const replyText = formatReplies(replied, await catalog.listShortIds(replied.map(({ entry }) => entry)), style);
   const flagLines = await formatOpenFlags(flags, catalog, style);
 
   const sections = [
     `${formatHeading(page, filter, now)}${latestItems.length > 0 ? '. These are the latest entries:' : ''}\n`,
     formatFeedRows(shownItems, names, reader, now, style) + formatImports(imports),
     mentions.length === 0 ? '' : formatRow([['Entries that mention you', 'bold']], style) + mentionText,
+    replied.length === 0 ? '' : formatRow([['Replies for you', 'bold']], style) + replyText,
     answers.length === 0 ? '' : formatRow([['Answers to your flags', 'bold']], style) + answerText,
     flags.length === 0 ? '' : formatRow([['Flags on your entries', 'bold']], style) + `${flagLines.join('\n')}\n`,
   ];
   io.stdout(sections.filter((section) => section !== '').join('\n'));
 
-  const firstItem = mentions[0] ?? shownItems[0];
+  const itemForYou = mentions[0] ?? replied[0]?.entry;
+  const firstItem = itemForYou ?? shownItems[0];
   if (firstItem === undefined) return;
-  if (io.stdoutIsTty) io.stderr(`\nTo read an entry: ctx show ${await findCommandName(catalog, firstItem)}\n`);
+  if (io.stdoutIsTty) {
+    const name = await findCommandName(catalog, firstItem);
+    io.stderr(`\nTo read an entry: ctx show ${name}\n`);
+    if (itemForYou !== undefined) io.stderr(`To reply: ctx reply ${name} "<text>"\n`);
+  }
   const canContinue = io.stdoutIsTty && filter.since === undefined;
+  if (page.hasMoreReplies)
+    io.stderr(`More entries have replies for you.${canContinue ? ' Run this command again to see them.' : ''}\n`);
   if (hasMore)
     io.stderr(`There are more. ${canContinue ? 'Run this command again, or raise' : 'Raise'} --limit to see them.\n`);
 }
@@ -133,10 +157,10 @@ async function markShownItems(
   io: ProgramIo,
 ): Promise<void> {
   const isFiltered = since !== undefined || project !== undefined || kind !== undefined;
-  const isComplete = !page.hasMore && !isFiltered;
+  const isComplete = !page.hasMore && !page.hasMoreReplies && !isFiltered;
   if (isComplete) return markReadUpTo(readerPaths, io.env, page.lastSequence);
   await markAsRead(readerPaths, io.env, [...page.entries, ...page.mentions, ...page.backlogEntries]);
-  await markAnswersRead(readerPaths, io.env, page.answers);
+  await markAnswersRead(readerPaths, io.env, [...page.answers, ...page.replied.flatMap(({ replies }) => replies)]);
 }
 
 async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: CommandContext): Promise<void> {
@@ -181,6 +205,8 @@ async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: Command
         flags: flags.map(toFlagJson),
         imports: listSummarizedImports(page).map(toImportJson),
         answers: answers.map(toAnswerJson),
+        replies: page.replied.map(toRepliedJson),
+        more_replies: page.hasMoreReplies,
       }),
     );
   } else if (options.markdown !== true) {
@@ -203,11 +229,11 @@ async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: Command
 }
 
 const HELP = `
-Shows unread entries, newest first, the flags on your entries and rules, and the
-answers to your flags. An entry that says @ and your user name is labeled, and
-text output lists it even beyond the limit. In a terminal, the entries then
-count as read, here and in the editor. Piped output, --json and --markdown leave
-them unread.
+Shows unread entries, newest first, the replies for you, the flags on your
+entries and rules, and the answers to your flags. An entry that says @ and your
+name is labeled, and text output lists it even beyond the limit. In a terminal,
+they then count as read, here and in the editor. Piped output, --json and
+--markdown leave them unread.
 
 With --since, shows what the hub received in that time, whether or not you have
 read it. An import of many old entries takes one line.

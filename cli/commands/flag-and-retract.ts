@@ -24,15 +24,18 @@ import { toSafeName } from '../../core/model/entry/untrusted-text';
 import { getShortName, getNewestSequence } from '../../core/reading/view/entry-view';
 import { IDENTIFIER_HELP } from '../common/entry-options';
 import { addCommand, printResult, type JsonFlag, pluralize, sanitizeLine } from '../common/output';
+import { explainUnsentNote, lookUpQuietly } from '../common/unsent-note';
 import type { CommandContext } from './command-context';
 import { resolveEntry } from './entry-lookup';
 import { findOwnId, openCurrentCheckout } from './own-item';
+import { retractNote } from './retract-note';
 
 const SHARE_RESTORED_HINT = ' (not shared yet: run "ctx share --changed")';
 const FOLLOWERS_NOTICE =
   'Projects that follow this rule keep a copy until they run "ctx rules update", and it stays in their Git history.';
 
 async function runRetract(idArgument: string, flags: JsonFlag, io: ProgramIo): Promise<void> {
+  if (await retractNote(idArgument, flags, io)) return;
   const checkout = await openCurrentCheckout({ io }, true);
   // If no entry here has the ID, pass it on as it is: the hub may have an entry that this machine can't read.
   const id = (await findOwnId(checkout, idArgument, 'retract')) ?? parseIdentifier(idArgument).id;
@@ -147,19 +150,6 @@ function explainNeedForProject(cause: HubError): never {
   throw new HubError(cause.code, `${cause.message}\n${reason}`, { cause });
 }
 
-/** Rethrows an error. If trying again could help, adds the command to run, because a flag isn't queued. */
-function explainUnsentFlag(cause: HubError, words: readonly string[]): never {
-  if (!cause.codeInfo.retry) throw cause;
-  const command = sanitizeLine(
-    words
-      .filter((word) => word !== '')
-      .map(shellQuote)
-      .join(' '),
-  );
-  const advice = `Flags and answers aren't queued. When the hub is reachable, run: ${command}`;
-  throw new HubError(cause.code, `${cause.message}\n${advice}`, { cause });
-}
-
 async function runFlag(
   idArgument: string,
   kindArgument: string,
@@ -171,15 +161,8 @@ async function runFlag(
   const flagChange = kind === 'none' ? 'unflagged' : kind;
   if (flagChange !== 'unflagged' && !isFlagKind(flagChange)) throw createFlagKindError(idArgument, kindArgument);
   const checkout = await openCurrentCheckout({ io }, true).catch(onHubError(explainNeedForProject, 'config'));
-  // If the hub is unreachable, the lookup warns with the same message as the error that follows. So its warnings are
-  // printed only if the flag is sent, or if the lookup itself fails.
-  const warnings: string[] = [];
-  const printWarnings = (): void => warnings.forEach((text) => io.stderr(text));
-  const lookupIo = { ...io, stderr: (text: string) => void warnings.push(text) };
-  const { entry } = await resolveEntry(idArgument, { io: lookupIo }).catch((error: unknown) => {
-    printWarnings();
-    throw error;
-  });
+  const lookup = await lookUpQuietly(io, (quietIo) => resolveEntry(idArgument, { io: quietIo }));
+  const { entry } = lookup.result;
   const { id, type, origin = checkout.project } = entry;
   // The hub may have a followed rule that this project doesn't subscribe to, so only the hub can tell.
   const explainMissingRule = (cause: HubError): never => {
@@ -192,11 +175,13 @@ async function runFlag(
     .flag({ origin, type, id }, flagChange, reason)
     .catch(onHubError(explainMissingRule, 'invalid'))
     .catch(onHubError(explainNeedForProject, 'config'))
-    .catch(onHubError((cause) => explainUnsentFlag(cause, ['ctx', 'flag', idArgument, kind, reason])));
-  printWarnings();
+    .catch(
+      onHubError((cause) => explainUnsentNote(cause, 'Flags and answers', ['ctx', 'flag', idArgument, kind, reason])),
+    );
+  lookup.printWarnings();
 
   // Only an up-to-date copy of the hub's entry shows that there was no flag.
-  const hadNoFlag = entry.flag === undefined && getNewestSequence(entry) !== undefined && warnings.length === 0;
+  const hadNoFlag = entry.flag === undefined && getNewestSequence(entry) !== undefined && !lookup.hasWarnings;
   const clearedLabel = hadNoFlag ? 'There was no flag to clear:' : 'Cleared the flag:';
   const name = entry.label === undefined ? '' : ` (${getShortName(entry, checkout.project)})`;
   const text = `${kind === 'none' ? clearedLabel : `Marked as ${kind}:`} ${sanitizeLine(entry.title)}${name}\n`;
@@ -204,10 +189,13 @@ async function runFlag(
 }
 
 const RETRACT_HELP = `
-Erases every version of the entry from the hub, with the notes of its flags.
-Other projects delete their copies immediately, or when they next connect. The
-entry stays in your .context file. Any entry that it replaced becomes current
-again.
+Erases every version of the entry from the hub, with its replies and the notes
+of its flags. Other projects delete their copies immediately, or when they next
+connect. The entry stays in your .context file. Any entry that it replaced
+becomes current again.
+
+With a note's number, which "ctx show" prints, erases your own reply, or the
+text of your flag or answer. The flag itself stays.
 
 If the entry contained a secret, rotate the secret first. It may already have
 been read.
@@ -237,7 +225,7 @@ Examples:
   $ ctx flag 12 none "The old version is supported until 2030"`;
 
 export function addTo(program: Command, { io }: CommandContext): void {
-  addCommand(program, 'retract', 'Remove an entry you shared', RETRACT_HELP)
+  addCommand(program, 'retract', 'Remove an entry or reply you shared', RETRACT_HELP)
     .argument('<id>', IDENTIFIER_HELP)
     .option('--json', 'Print the result as JSON')
     .action((id: string, flags: JsonFlag) => runRetract(id, flags, io));

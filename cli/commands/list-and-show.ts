@@ -13,14 +13,14 @@ import { parseIdentifier, getRequestedVersion } from '../../core/machine/lookup/
 import { isEntryType } from '../../core/model/entry/entry';
 import { ENTRY_KINDS, type EntryKind } from '../../core/model/entry/entry-kind';
 import { formatWarning, getWarnings, renderSharedEntry } from '../../core/model/entry/entry-warnings';
-import { describeOmittedNotes, type EntryNotes, formatNote } from '../../core/model/entry/notes';
+import { type Conversation, type EntryNotes, formatNote, getNotesHeading } from '../../core/model/entry/notes';
 import { getShareNote, renderNewerVersion } from '../../core/model/entry/share-notes';
 import { getStageNotes, listCredits } from '../../core/model/entry/stage-notes';
 import { formatFlag, toPlainTitle, wrapInFence } from '../../core/model/entry/untrusted-text';
 import { RELEASED_WORDING } from '../../core/model/entry/wording';
 import { toReadableText } from '../../core/model/fields/record-content';
 import { buildEntryLink, formatEntryLink } from '../../core/model/protocol/entry-link';
-import { toEntryJson, toNotesJson } from '../../core/reading/view/entry-json';
+import { toEntryJson, toNotesJson, toRepliesJson } from '../../core/reading/view/entry-json';
 import { sortNewestFirst, listActiveFilters } from '../../core/reading/view/entry-query';
 import { type EntryView, getNewestSequence, isInCheckout } from '../../core/reading/view/entry-view';
 import { findCommandName } from '../common/command-names';
@@ -37,7 +37,7 @@ import {
   toRuleMode,
 } from '../common/entry-options';
 import { describeEmptyFilter, formatEntryRows } from '../common/entry-output';
-import { formatFlagAnswers } from '../common/flag-report';
+import { describeOmittedInShow, formatFlagAnswers } from '../common/flag-report';
 import { openCatalog } from '../common/open-catalog';
 import {
   addCommand,
@@ -56,6 +56,11 @@ import { requireEntryNumber, resolveEntryOrGuide } from './entry-lookup';
 import { SUMMARIES } from './summaries';
 
 type IoContext = Pick<CommandContext, 'io'>;
+
+interface ShowOptions extends JsonFlag {
+  readonly link?: boolean;
+  readonly allNotes?: boolean;
+}
 
 type ListOptions = BrowseOptions & FilterOptions;
 
@@ -198,24 +203,24 @@ function addShareDetails(text: string, entry: EntryView, reference: string): str
   return `${formatFieldLines({ note })}\n${sections.filter((section) => section !== '').join('\n\n')}\n`;
 }
 
-/** Formats an entry's flags and answers. Agents read this too, so other people's words are in a code fence. */
+/** Formats an entry's replies, flags and answers. Agents read this too, so other people's words are in a code fence. */
 function formatNotes({ notes, omitted }: EntryNotes): string {
   if (notes.length === 0) return '';
-  const omittedText = omitted === 0 ? '' : ` ${describeOmittedNotes(omitted)}`;
-  return `\nFlags and answers, oldest first.${omittedText}\n\n${wrapInFence(notes.map(formatNote).join('\n'))}\n`;
+  const omittedText = omitted === 0 ? '' : ` ${describeOmittedInShow(omitted)}`;
+  return `\n${getNotesHeading(notes)}, oldest first.${omittedText}\n\n${wrapInFence(notes.map(formatNote).join('\n'))}\n`;
 }
 
 /** Whether `ctx show` prints the text of the entry's newest shared version. */
 const showsNewestVersion = ({ source, share_state: state, newer_version: newerVersion }: EntryView): boolean =>
   source === 'hub' || state === 'shared' || newerVersion?.content !== undefined;
 
-/** Marks a version as read, and the answer to the user's flag on it. */
-async function markShown(catalog: Catalog, sequence: number, { notes }: EntryNotes): Promise<void> {
-  const { markAnswersRead, markVersionRead } = await import('../../core/client/catalog/user-feed');
-  await markVersionRead(catalog.reader, catalog.options.env, sequence);
-  if (notes.length === 0) return;
-  const answers = (await catalog.listFlagAnswers()).filter(({ entry }) => entry.sequence === sequence);
-  await markAnswersRead(catalog.reader, catalog.options.env, answers);
+/** Marks what was shown as read: the newest version if that was its text, and the answers and replies for the user. */
+async function markShown(catalog: Catalog, entry: EntryView, { notes }: Conversation): Promise<void> {
+  const { markNotesRead, markVersionRead } = await import('../../core/client/catalog/user-feed');
+  const sequence = getNewestSequence(entry);
+  if (sequence === undefined) return;
+  if (showsNewestVersion(entry)) await markVersionRead(catalog.reader, catalog.options.env, sequence);
+  if (notes.length > 0) await markNotesRead(catalog, sequence);
 }
 
 async function runShowLink(id: string, options: JsonFlag, { io }: IoContext): Promise<void> {
@@ -238,15 +243,15 @@ async function runShowLink(id: string, options: JsonFlag, { io }: IoContext): Pr
   printResult(options, io, 'entry_link', { ...releasedFields, number, stable_text: stableText }, `${stableText}\n`);
 }
 
-async function runShow(id: string, options: JsonFlag, { io }: IoContext): Promise<void> {
+async function runShow(id: string, options: ShowOptions, { io }: IoContext): Promise<void> {
   const resolved = await resolveEntryOrGuide(id, options, { io });
   if (!('entry' in resolved)) return (await import('./show-guide')).showGuide(resolved, options, io);
   const { catalog, heading, ...found } = resolved;
   const { entry: newestEntry, version } = found;
 
-  const notes = await catalog.listNotes(newestEntry);
+  const notes = await catalog.loadConversation(newestEntry, options.allNotes === true ? Infinity : undefined);
   const fields = {
-    entry: { ...toEntryJson(newestEntry), ...toNotesJson(notes) },
+    entry: { ...toEntryJson(newestEntry), ...toNotesJson(notes.flagNotes), ...toRepliesJson(notes.replies) },
     ...(version && { asked: toEntryJson(version) }),
   };
 
@@ -268,14 +273,13 @@ async function runShow(id: string, options: JsonFlag, { io }: IoContext): Promis
   if (part?.notice !== undefined) io.stderr(`${part.notice}\n`);
 
   const { kind, flag, origin = catalog.project } = newestEntry;
-  const number = getNewestSequence(newestEntry);
   if (flag !== undefined && origin === catalog.project) {
     const name = await findCommandName(catalog, newestEntry);
     for (const line of formatFlagAnswers(kind, name, newestEntry.record)) io.stderr(`${line}\n`);
   }
 
-  if (!io.stdoutIsTty || number === undefined || !showsNewestVersion(newestEntry)) return;
-  await markShown(catalog, number, notes).catch(
+  if (!io.stdoutIsTty) return;
+  await markShown(catalog, newestEntry, notes).catch(
     onHubError(({ message }) => createNoticePrinter(io)(`This entry stays unread. ${message}`)),
   );
 }
@@ -303,8 +307,9 @@ export function addTo(program: Command, context: CommandContext): void {
   addCommand(program, 'show', SUMMARIES.show, examples)
     .argument('<id>', `${IDENTIFIER_HELP}, or a guide's path, with an optional :line or #heading`)
     .option('--link', 'Print a link to send to a teammate')
+    .option('--all-notes', 'List every reply, flag and answer, not just the newest 20')
     .option('--json', 'Print the result as JSON')
-    .action((id: string, options: JsonFlag & { readonly link?: boolean }) =>
+    .action((id: string, options: ShowOptions) =>
       options.link === true ? runShowLink(id, options, context) : runShow(id, options, context),
     );
 }

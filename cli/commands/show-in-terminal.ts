@@ -25,10 +25,10 @@ import { getDisplayedBody } from '../../core/model/entry/entry-tokens';
 import { formatWarning, getWarnings } from '../../core/model/entry/entry-warnings';
 import {
   describeNote,
-  describeOmittedNotes,
   type EntryNotes,
   formatNoteText,
   getNoteDay,
+  getNotesHeading,
 } from '../../core/model/entry/notes';
 import { getStateLabel } from '../../core/model/entry/stage';
 import { isDocument, listCredits } from '../../core/model/entry/stage-notes';
@@ -36,6 +36,7 @@ import { formatAuthor, toPlainTitle } from '../../core/model/entry/untrusted-tex
 import { parseRecordContent } from '../../core/model/fields/record-content';
 import { type EntryView, getEntryNumber, getShortName } from '../../core/reading/view/entry-view';
 import { findCommandName, loadCommandNames } from '../common/command-names';
+import { describeOmittedInShow } from '../common/flag-report';
 import { sanitizeLine } from '../common/output';
 import { indentLines, renderTerminalMarkdown, renderTerminalTitle } from '../common/terminal-markdown';
 import { getTerminalStyle, paint, type TerminalStyle, wrapParts } from '../common/terminal-style';
@@ -72,7 +73,7 @@ function renderVersion(
 }
 
 /**
- * Renders an entry's flags and answers. A note's text is indented, so that it can't imitate the line that says who
+ * Renders an entry's replies, flags and answers. A note's text is indented, so that it can't imitate the line that says who
  * wrote another.
  */
 function renderNotes({ notes, omitted }: EntryNotes, style: TerminalStyle): string[] {
@@ -80,8 +81,8 @@ function renderNotes({ notes, omitted }: EntryNotes, style: TerminalStyle): stri
 
   const textIndent = INDENT + INDENT;
   const textStyle = { ...style, width: style.width - textIndent.length };
-  const lines = [paint('Flags and answers', 'bold', style)];
-  if (omitted > 0) lines.push(INDENT + paint(describeOmittedNotes(omitted), 'dim', style));
+  const lines = [paint(getNotesHeading(notes), 'bold', style)];
+  if (omitted > 0) lines.push(INDENT + paint(describeOmittedInShow(omitted), 'dim', style));
 
   for (const note of notes) {
     const heading = joinDetails([

@@ -24,6 +24,9 @@ export const formatFlagAnswers = (kind: EntryKind, id: string, recordFile?: stri
   `To answer: ctx flag ${id} none "<answer>"`,
 ];
 
+export const describeOmittedInShow = (count: number): string =>
+  `${describeOmittedNotes(count)} To see all, add --all-notes.`;
+
 const MAX_LISTED_FLAGS = 10;
 
 /** Formats the lines below a heading. Outside a project, each flag names the project in which to answer it. */

@@ -130,7 +130,7 @@ export async function answerFlag(app: App, selected: SelectedEntry): Promise<voi
   const { project, shared, flag } = (await readClearable(app, selected)) ?? {};
   if (project === undefined || shared === undefined || flag === undefined) return;
 
-  const { notes } = await project.openCatalog().listNotes(shared.entry);
+  const { notes } = await project.openCatalog().loadConversation(shared.entry);
   const clients = [...notes.filter(({ isOpen }) => isOpen), flag].map(({ client }) => client);
   const names = new Set(clients.map((client) => toSafeName(getPersonName(client))));
   await sendNote(project, {

@@ -110,7 +110,7 @@ function listActions(entry: ReadEntry): (keyof typeof ACTION_TITLES)[] {
 async function loadNotes(reader: ReadingProject, entry: EntryView | undefined): Promise<EntryNotes | undefined> {
   if (entry === undefined) return undefined;
   const catalog = reader.openCatalog();
-  return catalog.listNotes(entry).catch(onHubError(() => undefined));
+  return catalog.loadConversation(entry).catch(onHubError(() => undefined));
 }
 
 /** Finds the entry that will replace this one once it is merged. */

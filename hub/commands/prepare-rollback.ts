@@ -8,11 +8,11 @@ const TIMEOUT_MS = 60_000;
 
 const HELP = `
 Run this on any node before you roll a cluster, or hubs on PostgreSQL, back to
-0.11.0, 0.10.0 or 0.9.0. No note can be erased from then on. Each mirror stays
-on its node, and only that node has its guides.
+a version from 0.9.0 to 0.12.0. From then on, nobody can reply, and no note can
+be erased. Each mirror stays on its node, and only that node has its guides.
 
 It ends by itself once every node has been upgraded again. To stay on 0.10.0
-or 0.11.0, cancel it after the last node is rolled back.
+or later, cancel it after the last node is rolled back.
 
 Examples:
   $ ctx hub prepare-rollback
@@ -27,11 +27,12 @@ interface Preparation {
   readonly unattended: readonly string[];
 }
 
-const STAYING_ADVICE = 'Once every node runs 0.10.0 or 0.11.0, run "ctx hub prepare-rollback --cancel".\n';
+const STAYING_ADVICE =
+  'Once every node is back on 0.10.0, 0.11.0 or 0.12.0, run "ctx hub prepare-rollback --cancel".\n';
 
 function describe({ isNeeded, silent, unattended }: Preparation, isCanceled: boolean): string {
   if (!isNeeded) return 'A single hub needs no preparation. Nothing was changed.\n';
-  if (isCanceled) return 'The nodes share their mirrors and erase notes again.\n';
+  if (isCanceled) return 'The nodes share their mirrors, take replies and erase notes again.\n';
   const warning =
     silent.length === 0 ? '' : `First start ${silent.join(', ')} with this version, so that it catches up.\n`;
   const mirrorWarning =

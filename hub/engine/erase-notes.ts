@@ -1,9 +1,9 @@
 /**
- * Erases the text of notes. A note is a flag on an entry, or the answer that clears a flag
+ * Erases the text of notes. A note is a flag on an entry, the answer that clears a flag, or a reply
  * (docs/reference/protocol/entries.md#erased-notes).
  *
  * Each note is a "mark", which is a log line about other entries, and so is the line that erases it. `mark-entries.ts`
- * calls this when an operator redacts a note, or when the note's entry is redacted.
+ * calls this when an operator or its writer erases a note, or when the note's entry is redacted.
  */
 
 import { randomUUID } from 'node:crypto';
@@ -27,9 +27,11 @@ export interface NoteEraser {
   readonly content: string;
 }
 
-async function propose(engine: LogEngine, mark: Omit<StampedMark, 'id' | 'timestamp'>): Promise<void> {
+/** @returns the mark's sequence number */
+export async function appendMark(engine: LogEngine, mark: Omit<StampedMark, 'id' | 'timestamp'>): Promise<number> {
   const stamp = { id: randomUUID(), timestamp: new Date().toISOString() };
-  await executeCommand(engine, { kind: 'mark', mark: { ...stamp, ...mark } }, 'marked');
+  const { sequence } = await executeCommand(engine, { kind: 'mark', mark: { ...stamp, ...mark } }, 'marked');
+  return sequence;
 }
 
 /**
@@ -48,7 +50,7 @@ async function proposeErasure(
     const { origin, type } = first.entry;
     for (let start = 0; start < group.length; start += MAX_MARK_IDS) {
       const erased = group.slice(start, start + MAX_MARK_IDS).map(describe);
-      await propose(engine, {
+      await appendMark(engine, {
         origin,
         client,
         content,
@@ -78,7 +80,8 @@ function toFlagMark({ entry, sequence, kind, client }: NoteLine): FlagMark {
 /** Whether a note decides its entry's flag: it is either the current flag, or the answer that cleared the flag. */
 async function decidesFlag(eraser: NoteEraser, note: NoteLine): Promise<boolean> {
   const versions = await loadVersions(eraser, note);
-  const marks = (await eraser.summary.findNotes(versions.map(entryKey))).map(toFlagMark);
+  const notes = await eraser.summary.findNotes(versions.map(entryKey));
+  const marks = notes.filter(({ kind }) => kind !== 'reply').map(toFlagMark);
   const flag = resolveFlag(versions, marks);
   if (isFlagKind(note.kind)) return flag?.reason === String(note.sequence);
   const isLastOfVersion = marks.findLast(({ id }) => id === note.entry.id)?.sequence === note.sequence;
@@ -96,9 +99,12 @@ export async function eraseNote(eraser: NoteEraser, note: NoteLine): Promise<voi
 
   // The note has an origin and an ID of its own, which may differ from those of the entry that it is about.
   const { sequence, kind, client, at, entry } = note;
+  // A reply did nothing that must be repeated. With `was`, version 0.12.0 would take it for a clearing.
+  if (kind === 'reply') return proposeErasure(eraser, [note], ({ origin, id }) => ({ origin, id }));
+
   if (await decidesFlag(eraser, note)) {
     const restatement = { kind, origin: entry.origin, type: entry.type, ids: [entry.id], restates: { sequence, at } };
-    await propose(eraser.engine, { origin: note.origin, client, content: kind, mark: restatement });
+    await appendMark(eraser.engine, { origin: note.origin, client, content: kind, mark: restatement });
   }
 
   const erasedNote = { origin: note.origin, id: note.id, was: { kind, version: entry.id, client, at } };

@@ -2,13 +2,14 @@
  * Tracks the log lines that readers must not receive: hidden and redacted entries, the notes on them, and erased notes.
  * Without this filter, a line that was read from disk just before it was hidden could still be sent afterward.
  *
- * A "mark" is a log line that hides, unhides (`shown`), redacts or flags entries. A "note" is a flag, or the answer
- * that clears one. An entry's "key" is `origin/id`.
+ * A "mark" is a log line that hides, unhides (`shown`), redacts or flags entries. A "note" is a flag, the answer
+ * that clears one, or a reply. An entry's "key" is `origin/id`.
  */
 
 import { HubError } from '../../core/base/errors';
 import { HOUR_MS } from '../../core/base/units';
 import { changesFlag, entryKey, type StampedEntry } from '../../core/model/entry/entry';
+import type { VersionName } from '../../core/model/lifecycle/lifecycle';
 import { type LogLine, parseMark, parseStoredEntry } from '../store/log-reader';
 import { REAPPLIED_REASON } from '../store/mark-record';
 import type { LogEngine } from './log-engine';
@@ -27,8 +28,10 @@ export class HiddenEntries {
   readonly keys: ReadonlySet<string> = this.hiddenKeys;
   /** The sequence numbers of redacted entries and notes, which can never be unhidden. */
   private readonly redactedSequences = new Set<number>();
-  /** The sequence numbers of each version's flags and clearings, by entry key. */
+  /** The sequence numbers of each version's notes, by entry key. */
   private readonly noteSequences = new Map<string, number[]>();
+  /** The version that each reply is on, by the reply's sequence number, until the reply is erased. */
+  private readonly repliedVersions = new Map<number, VersionName>();
   /** Redaction times in milliseconds, by entry key. */
   private readonly redactedAt = new Map<string, number>();
   /** The keys of the entries that a restore has redacted again. */
@@ -79,6 +82,12 @@ export class HiddenEntries {
     return this.redactedAt.has(entryKey(entry));
   }
 
+  /** Lists the redacted versions whose replies are withheld, but still have their text. */
+  listRedactedWithReplies(): VersionName[] {
+    const versions = [...this.repliedVersions.values()].filter((version) => this.isRedacted(version));
+    return [...new Map(versions.map((version) => [entryKey(version), version])).values()];
+  }
+
   /** Returns the redactions made on any node within the last hour. */
   listRecentRedactions() {
     const cutoffMs = Date.now() - HOUR_MS;
@@ -103,7 +112,15 @@ export class HiddenEntries {
   }
 
   private applyMark(line: LogLine): void {
-    const { kind, origin, ids, notes, sequences = [] } = parseMark(line);
+    const { kind, origin, ids, notes, reply, sequences = [] } = parseMark(line);
+    if (reply !== undefined) {
+      const version = { origin, id: reply.to };
+      this.repliedVersions.set(line.sequence, version);
+      this.addNote(entryKey(version), line.sequence);
+      return;
+    }
+    if (notes !== undefined) for (const sequence of sequences) this.repliedVersions.delete(sequence);
+
     const keys = ids.map((id) => entryKey({ origin, id }));
     if (changesFlag(kind)) {
       for (const key of keys) this.addNote(key, line.sequence);

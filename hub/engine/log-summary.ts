@@ -3,8 +3,8 @@
  * has, and which clients have published entries for each project. The summary scans the log on first use and then reads
  * only new lines, so no request triggers a full rescan.
  *
- * A "mark" is a log line that hides, unhides, redacts or flags entries. A "note" is a flag, or the answer that clears
- * one. An entry's "key" is `origin/id`.
+ * A "mark" is a log line that hides, unhides, redacts or flags entries. A "note" is a flag, the answer that clears one,
+ * or a reply. An entry's "key" is `origin/id`.
  */
 
 import { SerialQueue } from '../../core/base/serial-queue';
@@ -12,11 +12,11 @@ import {
   changesFlag,
   entryKey,
   type EntryName,
-  type FlagChange,
   isEntryType,
   type Mark,
   type StoredEntry,
 } from '../../core/model/entry/entry';
+import type { NoteKind } from '../../core/model/entry/notes';
 import { QUOTE_MARKERS, findQuotedKeys } from '../../core/model/lifecycle/references';
 import { type LogLine, type LogReader, readPages, parseLineTail, parseStoredEntry } from '../store/log-reader';
 
@@ -25,9 +25,9 @@ const MAX_QUOTES = 100;
 
 type MarkLine = Pick<StoredEntry, 'client' | 'content' | 'mark'>;
 
-/** The line of a flag or a clearing, without its text. */
+/** The line of a flag, a clearing or a reply, without its text. */
 export interface NoteLine extends Pick<StoredEntry, 'origin' | 'id' | 'sequence' | 'client'> {
-  readonly kind: FlagChange;
+  readonly kind: NoteKind;
   readonly at: string;
   /** The version that it marks. */
   readonly entry: EntryName;
@@ -139,7 +139,7 @@ export class LogSummary {
   }
 
   private indexNote({ origin, id, sequence, client, content, received_at: at }: StoredEntry, mark: Mark): void {
-    const { kind, type, ids, notes, sequences = [] } = mark;
+    const { kind, type, ids, notes, reply, sequences = [] } = mark;
     // A mark with `notes` erases their text. Its `sequences` are then those of the notes.
     for (const erasedSequence of notes === undefined ? [] : sequences) {
       const erased = this.notesBySequence.get(erasedSequence);
@@ -147,10 +147,10 @@ export class LogSummary {
     }
     if (!changesFlag(kind)) return;
 
-    const entry = { origin: mark.origin, type, id: ids[0] ?? '' };
-    // A note without text has its kind, such as "outdated", as its content. An erased one has only spaces.
-    const hasText = content !== kind && content.trim() !== '';
-    const note = { origin, id, sequence, client, kind, at, entry, hasText };
+    const entry = { origin: mark.origin, type, id: reply?.to ?? ids[0] ?? '' };
+    // A flag without text has its kind, such as "outdated", as its content. An erased note has only spaces.
+    const hasText = (reply !== undefined || content !== kind) && content.trim() !== '';
+    const note: NoteLine = { origin, id, sequence, client, kind: reply ? 'reply' : kind, at, entry, hasText };
     this.notesBySequence.set(sequence, note);
     const versionNotes = this.notesByVersion.get(entryKey(entry)) ?? [];
     versionNotes.push(note);

@@ -1,6 +1,6 @@
 /**
  * Redacts, hides, unhides and flags entries. Each is done by appending a "mark", which is a line in the hub's log that
- * names the entries. A "note" is a flag, or the answer that clears one. Start at `markEntries`.
+ * names the entries. A "note" is a flag, the answer that clears one, or a reply. Start at `markEntries`.
  */
 
 import { randomUUID } from 'node:crypto';
@@ -37,6 +37,7 @@ import { eraseNote, eraseNotesOf, listNotesWithText, type NoteEraser } from './e
 import { executeCommand, type LogEngine } from './log-engine';
 import { LogSummary, type NoteLine } from './log-summary';
 import { rememberLines } from './remember-lines';
+import { checkTakesNotes, eraseLateNote } from './write-notes';
 
 type Selection = MarkRequest['of'];
 
@@ -284,51 +285,24 @@ async function proposeMark(
   await executeCommand(engine, { kind: 'mark', mark }, 'marked');
 }
 
-function createWithheldError(key: string, warning = ''): HubError {
-  const message = `Entry ${key} was hidden or retracted, so it takes no flags or answers. ${warning}`;
-  return new HubError('invalid', message.trimEnd(), { subcode: 'unknown_entry' });
-}
-
-/**
- * Erases a note that was just stored, if its entry was retracted in the meantime. That retraction missed the note.
- * @throws HubError if the entry was retracted
- */
-async function eraseLateNote(
-  { engine, summary }: MarkContext,
-  version: Pick<StoredEntry, 'origin' | 'id'>,
-): Promise<void> {
-  await engine.catchUp();
-  const line = await engine.find(version);
-  if (line === undefined || parseSelectedEntry(line, {})?.isRedacted !== true) return;
-
-  const { warning } = await eraseNotesOf({ engine, summary, client: OPERATOR.client, content: 'redacted' }, [version]);
-  throw createWithheldError(entryKey(version), warning);
-}
-
 async function flagEntry(
-  { engine, summary, author }: MarkContext,
+  context: MarkContext,
   hiddenSequences: ReadonlySet<number>,
   request: MarkRequest,
 ): Promise<MarkReport> {
+  const { engine, summary, author } = context;
   const { origin, type, id } = request.of;
   if (origin === undefined || type === undefined || id === undefined) {
     throw new HubError('invalid', `To mark an entry as ${request.mark}, specify its project, type and ID.`);
   }
-  // Respond as if the ID didn't exist, to avoid revealing the entry.
-  if (!canRead(author.readFilter, { origin, type })) throw createUnknownEntryError(origin, id);
-  await engine.catchUp();
-
-  // Reject flags on withheld entries here, not in the state machine. Older versions stored such flags, and those must
-  // still replay unchanged.
-  const line = await engine.find({ origin, id });
-  if (line?.type === type && hiddenSequences.has(line.sequence)) throw createWithheldError(entryKey({ origin, id }));
+  await checkTakesNotes(context, hiddenSequences, { origin, type, id });
 
   // Skip the mark if it repeats the entry's last one, so that a retried request adds nothing.
   const { client, content, mark } = (await summary.findLastMark(entryKey({ origin, id }))) ?? {};
   const isSameMark = mark?.kind === request.mark && mark.type === type && mark.ids.includes(id);
   const isRepeated = isSameMark && client === author.client && content === getMarkContent(request);
   if (!isRepeated) await proposeMark(engine, request, author, { origin, type, ids: [id] });
-  await eraseLateNote({ engine, summary, author }, { origin, id });
+  await eraseLateNote(context, { origin, id });
   return { count: 1, entries: [], others: [] };
 }
 

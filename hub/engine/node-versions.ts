@@ -9,7 +9,7 @@ import { HubError } from '../../core/base/errors';
 import type { Hello } from '../../core/model/protocol/responses';
 import type { ClientTable } from '../state/client-table';
 import { type Command, DRAFT_VERSION, getCommandVersion, SHARING_VERSION } from '../state/commands';
-import { getSharingMode, MODE_KEY } from '../state/shared-items';
+import { findReportedVersion, getSharingMode, MODE_KEY } from '../state/shared-items';
 import type { PendingCommand } from './batch';
 
 export interface RunningNode {
@@ -46,14 +46,16 @@ function createUnsupportedError(nodes: readonly RunningNode[]): HubError {
 }
 
 /**
- * Assumes that unreachable nodes support sharing, once all nodes have shared their mirrors. Without that assumption, no
- * other node could take over an unreachable node's mirrors.
+ * Assumes that an unreachable node still runs the version that all nodes have reported, or at least supports sharing
+ * once all have shared their mirrors. Otherwise, nobody could reply while a node is down, and no other node could take
+ * over its mirrors.
  */
-export const assumeVersions = (nodes: readonly RunningNode[], table: ClientTable): readonly RunningNode[] =>
-  nodes.map((node) => {
-    const isAssumedUpgraded = node.isUnknown === true && getSharingMode(table) === 'shared';
-    return isAssumedUpgraded ? { ...node, commandVersion: SHARING_VERSION } : node;
-  });
+export function assumeVersions(nodes: readonly RunningNode[], table: ClientTable): readonly RunningNode[] {
+  const commandVersion =
+    findReportedVersion(table) ?? (getSharingMode(table) === 'shared' ? SHARING_VERSION : undefined);
+  if (commandVersion === undefined) return nodes;
+  return nodes.map((node) => (node.isUnknown === true ? { ...node, commandVersion } : node));
+}
 
 /**
  * Returns the command version that every node must support. A `publish` with an epoch needs a newer one: an older node

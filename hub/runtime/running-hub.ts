@@ -14,9 +14,11 @@ import { NO_ACCESS, type ReadFilter } from '../../core/model/protocol/read-acces
 import { type Hello, PROTOCOL_VERSION, type StatusInfo } from '../../core/model/protocol/responses';
 import { CERTIFICATE_AUTHORITY } from '../../core/model/protocol/token';
 import type { HubOverview } from '../../core/model/protocol/web-api';
+import { VersionMemory } from '../cluster/version-memory';
 import type { HubConfig } from '../config/config';
 import { dataFiles } from '../data-dir/data-directory';
 import { readFreeBytes } from '../data-dir/disk';
+import { LeftoverReplies } from '../engine/leftover-replies';
 import { LogSummary } from '../engine/log-summary';
 import { getDraftSupport } from '../engine/node-versions';
 import { ProjectLines } from '../engine/project-lines';
@@ -130,6 +132,7 @@ export class RunningHub {
   private readonly guides: GuideStore;
   private readonly mirrors: MirrorService;
   private readonly organizations: OrganizationService;
+  private readonly leftoverReplies: LeftoverReplies;
   private readonly trustCheckTimer = setInterval(() => this.checkSessions(), TRUST_CHECK_MS).unref();
   /** The components to close, in order, once the server has closed. */
   private readonly components: readonly ({ close: () => void | Promise<void> } | undefined)[];
@@ -224,7 +227,20 @@ export class RunningHub {
     });
 
     const { gate, lastSeen, quota } = context;
-    this.components = [gate, lastSeen, quota, searchIndex, this.guides, semantic, stats, this.feed];
+    const versionMemory = openedEngine.cluster && new VersionMemory(engine, crash);
+    this.leftoverReplies = new LeftoverReplies(engine, context.summary, hiddenEntries, crash);
+    this.components = [
+      versionMemory,
+      this.leftoverReplies,
+      gate,
+      lastSeen,
+      quota,
+      searchIndex,
+      this.guides,
+      semantic,
+      stats,
+      this.feed,
+    ];
     this.registerMetrics(gate);
     watchMirrors(engine.clients, this.mirrors, this.organizations, alerts, this.metrics);
     alerts.addSource(() => this.getSessionAlerts());
@@ -419,6 +435,7 @@ export class RunningHub {
 
   async listen(host: string, port: number): Promise<number> {
     await this.mirrors.prepare();
+    await this.leftoverReplies.start();
     const boundPort = await this.server.listen(host, port);
     this.address = createHubAddress(host, boundPort);
     this.mirrors.start();

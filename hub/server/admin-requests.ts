@@ -53,6 +53,7 @@ interface AdminRequestRule<K extends AdminRequestKind> extends AccessRule {
   ) => AdminResponse | Promise<AdminResponse>;
 }
 
+const WRITERS = { client: 'writer', machine: 'writer' } as const;
 const OPERATORS = { client: 'operator', machine: 'operator', admin: 'operator' } as const;
 
 export const ADMIN_REQUESTS: { readonly [K in AdminRequestKind]: AdminRequestRule<K> } = {
@@ -64,6 +65,22 @@ export const ADMIN_REQUESTS: { readonly [K in AdminRequestKind]: AdminRequestRul
     handle: async ({ entryMarker }, request, caller) => ({
       kind: 'marked',
       ...(await entryMarker.mark(request, caller)),
+    }),
+  },
+  reply: {
+    permissions: WRITERS,
+    cost: 5,
+    handle: async ({ entryMarker }, { to, text }, caller) => ({
+      kind: 'replied',
+      ...(await entryMarker.reply(to, text, caller)),
+    }),
+  },
+  note_erase: {
+    permissions: WRITERS,
+    cost: 5,
+    handle: async ({ entryMarker }, { sequence }, caller) => ({
+      kind: 'marked',
+      ...(await entryMarker.eraseOwnNote(sequence, caller)),
     }),
   },
   join: {

@@ -1,18 +1,20 @@
 /**
- * Carries out the requests to hide, unhide, redact, flag or unflag something, and writes them to the audit log. They
- * come from sessions, the web UI and the hub's own machine.
+ * Carries out the requests to hide, unhide, redact, flag, unflag or reply to something, and writes them to the audit
+ * log. They come from sessions, the web UI and the hub's own machine.
  *
  * Each of these is a "mark". For an entry, it is a line in the hub's log. Guides aren't in the log, so a `GuideMarker`
  * handles theirs.
  */
 
 import { HubError, onHubError } from '../../core/base/errors';
-import { entryKey, type StoredEntry } from '../../core/model/entry/entry';
+import { entryKey, type EntryName, type StoredEntry } from '../../core/model/entry/entry';
+import { parseReplyText } from '../../core/model/protocol/reply-text';
 import type { MarkRequest } from '../../core/model/protocol/requests';
 import type { GuideMarkReport, MarkReport } from '../../core/model/protocol/responses';
 import { checkReason } from '../../core/model/protocol/secret-scanner';
 import { findGuideMark, parseGuideMark } from '../engine/guide-selection';
 import { isClientOf, markEntries, type MarkAuthor, OPERATOR } from '../engine/mark-entries';
+import { eraseOwnNote, type NoteContext, storeReply } from '../engine/write-notes';
 import { ALL_GUIDES, type GuideMark } from '../state/guide-holds';
 import { listErasedLines } from '../withholding/comparable-lines';
 import { type Identity, getAuditName } from './authenticator';
@@ -70,6 +72,12 @@ function parseProjectMark({
   return mark === 'hidden' || mark === 'shown' ? { project: origin, path: ALL_GUIDES, mark } : undefined;
 }
 
+/** Whether a client is the caller, or belongs to the same user. */
+function isOwnClient(identity: Identity, client: string): boolean {
+  if (identity.kind !== 'client' && identity.kind !== 'machine') return false;
+  return client === identity.client || (identity.person !== undefined && isClientOf(client, identity.person));
+}
+
 export class EntryMarker {
   /**
    * Serializes each user's requests. A request may scan the whole log, and concurrent requests could exceed the
@@ -97,6 +105,31 @@ export class EntryMarker {
         throw guideMark === undefined ? error : await this.guides.explainFailure(guideMark, error);
       }),
     );
+  }
+
+  /** @throws HubError see {@link storeReply} */
+  async reply(version: EntryName, input: string, identity: Identity): ReturnType<typeof storeReply> {
+    const { hiddenEntries, audit } = this.context;
+    const text = parseReplyText(input);
+    const actor = getAuditName(identity);
+    const store = () => storeReply(this.toNoteContext(identity), hiddenEntries.sequences, version, text);
+    const result = await this.userQueue.run(actor, store);
+    audit.note('mark', { by: actor, mark: 'reply', count: 1, origin: version.origin, entry_id: version.id });
+    return result;
+  }
+
+  /** @throws HubError see {@link eraseOwnNote} */
+  async eraseOwnNote(sequence: number, identity: Identity): Promise<MarkReport> {
+    const actor = getAuditName(identity);
+    const erase = () => eraseOwnNote(this.toNoteContext(identity), sequence, (client) => isOwnClient(identity, client));
+    await this.userQueue.run(actor, erase);
+    this.context.audit.note('mark', { by: actor, mark: 'redacted', count: 0, entry_id: `#${sequence}` });
+    return { ...NO_ENTRIES, notes: 1 };
+  }
+
+  private toNoteContext(identity: Identity): NoteContext {
+    const { engine, summary } = this.context;
+    return { engine, summary, author: this.toMarkAuthor(identity) };
   }
 
   /** Marks a single guide, or a whole project's guides and entries. Any other request only concerns entries. */
@@ -170,9 +203,8 @@ export class EntryMarker {
     const client = 'client' in identity ? identity.client : identity.kind;
     if (identity.kind !== 'client' || identity.role === 'operator')
       return { client, readFilter, beforeRedact: checkRedactions };
-    const { person, project } = identity;
-    const isAuthor = (otherClient: string): boolean =>
-      otherClient === client || (person !== undefined && isClientOf(otherClient, person));
+    const { project } = identity;
+    const isAuthor = (otherClient: string): boolean => isOwnClient(identity, otherClient);
     // A client's request selects one entry, so all of its versions count as one redaction.
     return { client, readFilter, ownership: { project, isAuthor }, beforeRedact: () => checkRedactions(1) };
   }

@@ -354,7 +354,7 @@ export class WebUiRoutes {
     if (name !== undefined && collection === 'projects')
       return this.describeProject(normalizeProjectName(name), reader, guides);
     if (part === 'mentions') return (await this.searchIndex.mentions(Number(name), reader)) ?? 404;
-    if (name !== undefined) return this.describeEntry(Number(name), reader, identity);
+    if (name !== undefined) return this.describeEntry(Number(name), query, reader, identity);
 
     const entryQuery = parseQuery(query);
     if (entryQuery === undefined) return 400;
@@ -397,8 +397,14 @@ export class WebUiRoutes {
     return { images: listed && { page, listed: listed === 'unread' ? undefined : listed } };
   }
 
-  private async describeEntry(sequence: number, reader: WebReader, identity: SessionIdentity): Promise<Reply> {
-    const detail = await this.searchIndex.entry(sequence, reader, this.getGuides(identity));
+  private async describeEntry(
+    sequence: number,
+    query: URLSearchParams,
+    reader: WebReader,
+    identity: SessionIdentity,
+  ): Promise<Reply> {
+    const noteLimit = query.get('notes') === 'all' ? Infinity : undefined;
+    const detail = await this.searchIndex.entry(sequence, reader, this.getGuides(identity), noteLimit);
     if (detail === undefined) return 404;
     const { record_hash: record, ...entry } = detail;
     return record === undefined

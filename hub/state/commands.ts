@@ -180,8 +180,9 @@ export type CommandFields<Kind extends Command['kind']> = Omit<Extract<Command, 
  * - 8: hashes of erased lines, and browser sign-in
  * - 9: ending web UI sessions, and sharing mirrors between nodes
  * - 10: erasing notes
+ * - 11: replies
  */
-export const COMMAND_VERSION = 10;
+export const COMMAND_VERSION = 11;
 
 /** Version 1 accepts agent, repository and guest tokens, but ignores their restrictions. */
 export const RESTRICTED_TOKEN_VERSION = 2;
@@ -205,6 +206,8 @@ const SIGN_OUT_VERSION = 9;
 export const SHARING_VERSION = 9;
 /** Earlier versions would drop the mark's new fields, and so write a different line. They can still read the line. */
 const NOTES_VERSION = 10;
+/** Like {@link NOTES_VERSION}. */
+const REPLY_VERSION = 11;
 
 /** Names the features that make a cluster require this version. */
 export function describeRestrictions(version: number): string {
@@ -224,7 +227,8 @@ function getClientMinVersion(record: ClientRecord): number {
 const getMachineMinVersion = ({ is_agent }: MachineRecord): number =>
   is_agent === true ? RESTRICTED_TOKEN_VERSION : 1;
 
-function getMarkVersion({ mark: { kind, notes, restates } }: StampedMark): number {
+function getMarkVersion({ mark: { kind, notes, restates, reply } }: StampedMark): number {
+  if (reply !== undefined) return REPLY_VERSION;
   if (notes !== undefined || restates !== undefined) return NOTES_VERSION;
   return kind === 'unflagged' ? 2 : 1;
 }
@@ -311,7 +315,8 @@ export function getEntryKeys(commands: readonly Command[]): readonly string[] {
   for (const command of commands) {
     if (command.kind === 'publish') for (const entry of command.entries) keys.push(entryKey(entry));
     if (command.kind !== 'mark') continue;
-    const { origin, ids, notes = [] } = command.mark.mark;
+    const { origin, ids, notes = [], reply } = command.mark.mark;
+    if (reply !== undefined) keys.push(entryKey({ origin, id: reply.to }));
     keys.push(entryKey(command.mark), ...ids.map((id) => entryKey({ origin, id })), ...notes.map(entryKey));
   }
   return keys;

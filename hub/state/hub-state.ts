@@ -272,7 +272,13 @@ class BatchPlanner {
       return { kind: 'marked', sequence: existingMark.sequence };
     }
 
-    const { kind, origin, type, ids, notes, restates } = stampedMark.mark;
+    const { kind, origin, type, ids, notes, restates, reply } = stampedMark.mark;
+    if (reply !== undefined) {
+      const version = this.find({ origin, id: reply.to });
+      if (version instanceof HubError) return { kind: 'refused', error: version };
+      if (version?.type !== type) return { kind: 'refused', error: createUnknownEntryError(origin, reply.to) };
+    }
+
     // A mark that erases notes targets the notes' own lines, which are marks too.
     const targetType = notes === undefined ? type : 'mark';
     const sequences: number[] = [];
@@ -284,7 +290,8 @@ class BatchPlanner {
     }
 
     if (kind === 'redacted') this.redactedSequences.push(...sequences);
-    const mark = { kind, origin, type, ids, sequences, ...(notes && { notes }), ...(restates && { restates }) };
+    const details = { ...(notes && { notes }), ...(restates && { restates }), ...(reply && { reply }) };
+    const mark = { kind, origin, type, ids, sequences, ...details };
     const content = encodeJsonString(stampedMark.content);
     const sequence = this.append({ ...stampedMark, content, type: 'mark', mark });
     return { kind: 'marked', sequence };

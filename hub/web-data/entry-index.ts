@@ -252,6 +252,7 @@ function createRowBuilder(
       news_at: entry.news?.at,
       news_sequence: entry.news?.sequence,
       reason: findRetirementReason(entry),
+      reply_count: entry.reply_count,
       standing: toReleasedText(entry).standing,
       stage: getStage(entry),
       warnings,
@@ -404,9 +405,10 @@ export class EntryIndex {
   /**
    * Returns an entry's details.
    * @param entry the entry as stored in the log; the reader must be allowed to read it
+   * @param noteLimit how many of the newest notes to list, if not the usual number
    */
-  entry(entry: StoredEntry, isHidden: boolean, reader: IndexReader): Promise<EntryDetail> {
-    return this.read((sql) => this.buildEntryDetail(createReaderView(sql, reader), entry, isHidden));
+  entry(entry: StoredEntry, isHidden: boolean, reader: IndexReader, noteLimit?: number): Promise<EntryDetail> {
+    return this.read((sql) => this.buildEntryDetail(createReaderView(sql, reader), entry, isHidden, noteLimit));
   }
 
   /** Resolves an entry's links again, now that its project's guides are known. */
@@ -574,7 +576,7 @@ export class EntryIndex {
     return counts;
   }
 
-  private buildEntryDetail(view: ReaderView, version: StoredEntry, isHidden = false): EntryDetail {
+  private buildEntryDetail(view: ReaderView, version: StoredEntry, isHidden = false, noteLimit?: number): EntryDetail {
     const { sql, reader } = view;
     const entry = this.projectIndex.markForgotten(view, toShownEntry(view, version));
     const { id, origin, client, timestamp, digest, sequence, supersedes, content } = entry;
@@ -615,7 +617,7 @@ export class EntryIndex {
       authors: entry.authors?.map((name) => toSingleLine(name)),
       proposed_text: entry.draft && entry.proposed && escapeInvisible(entry.proposed.content),
       history: toPageHistory(view.entries.listChanges(version), version.type),
-      ...toPageNotes(view.entries.listNotes(version)),
+      ...toPageNotes(view.entries.loadConversation(version, noteLimit)),
       chain: listChainRows(view.entries, version),
       flags: isHidden ? ['hidden', ...flags] : flags,
       replaces: supersedes === undefined ? undefined : selectLinks(`id = ? and ${READABLE_CONDITION}`, supersedes)[0],

@@ -3,7 +3,7 @@
 import type { Sqlite } from '../../core/machine/database/sqlite';
 import type { EntryType } from '../../core/model/entry/entry';
 import { type EntryReports, getWarnings } from '../../core/model/entry/entry-warnings';
-import { describeNote, formatNoteText, keepNewestNotes, type Note } from '../../core/model/entry/notes';
+import { type Conversation, describeNote, formatNoteText, type Note } from '../../core/model/entry/notes';
 import type { RelatedEntry } from '../../core/model/entry/stage';
 import { toPlainTitle, toSingleLine } from '../../core/model/entry/untrusted-text';
 import { splitAtReferences } from '../../core/model/lifecycle/references';
@@ -42,14 +42,19 @@ export const toLinkedParts = (
     return referencedEntry && toEntryLink(referencedEntry);
   });
 
-export function toPageNotes(allNotes: readonly Note[]): Pick<EntryDetail, 'notes' | 'omitted_notes'> {
-  const { notes, omitted } = keepNewestNotes(allNotes);
-  const rows = notes.map((note) => {
-    const { sequence, kind, client, at, text, isOpen } = note;
-    return { sequence, kind, client, at, summary: describeNote(note), text: formatNoteText(text), open: isOpen };
-  });
-  return { notes: rows, omitted_notes: omitted };
+function toNoteRow(note: Note): EntryDetail['notes'][number] {
+  const { sequence, kind, client, at, text, isOpen } = note;
+  return { sequence, kind, client, at, summary: describeNote(note), text: formatNoteText(text), open: isOpen };
 }
+
+type PageNotes = Pick<EntryDetail, 'notes' | 'omitted_notes' | 'conversation' | 'omitted_from_conversation'>;
+
+export const toPageNotes = ({ notes, omitted, flagNotes }: Conversation): PageNotes => ({
+  notes: flagNotes.notes.map(toNoteRow),
+  omitted_notes: flagNotes.omitted,
+  conversation: notes.map(toNoteRow),
+  omitted_from_conversation: omitted,
+});
 
 const MAX_HISTORY_VERSIONS = 50;
 const MAX_CHANGED_LINES = 20;

@@ -155,13 +155,18 @@ export class IndexService {
   }
 
   /** Returns an entry's details, or `undefined` if it doesn't exist or the reader can't read it. */
-  async entry(sequence: number, reader: WebReader, readable: ReadableGuides): Promise<EntryDetail | undefined> {
+  async entry(
+    sequence: number,
+    reader: WebReader,
+    readable: ReadableGuides,
+    noteLimit?: number,
+  ): Promise<EntryDetail | undefined> {
     const entry = await this.readEntry(sequence, reader);
     if (entry === undefined) return undefined;
     const isHidden = this.deps.hiddenSequences.has(sequence);
     const findDetail = async (): Promise<EntryDetail> =>
       this.addGuideLinks(
-        await this.worker.call('entry', entry, isHidden, this.toIndexReader(reader)),
+        await this.worker.call('entry', entry, isHidden, this.toIndexReader(reader), noteLimit),
         reader,
         readable,
       );

@@ -228,6 +228,8 @@ const DOING: Readonly<Record<'project' | 'machine', Deeds>> = {
   project: {
     publish: 'writer',
     mark: 'writer',
+    reply: 'writer',
+    note_erase: 'writer',
     listen: 'reader',
     sync: 'reader',
     status: 'reader',
@@ -243,6 +245,8 @@ const DOING: Readonly<Record<'project' | 'machine', Deeds>> = {
   machine: {
     publish: 'nobody',
     mark: 'operator',
+    reply: 'writer',
+    note_erase: 'writer',
     listen: 'reader',
     sync: 'reader',
     status: 'reader',
@@ -265,6 +269,8 @@ const NOBODY = 'f'.repeat(16);
 const requestsOf = (name: string): Readonly<Record<RequestKind, object>> => ({
   publish: { entries: [{ id: `by.${name}`, type: 'task', content: 'Try', timestamp: '2026-01-31T09:30:00Z' }] },
   mark: { mark: 'outdated', reason: '', of: { origin: 'alpha', type: 'decision', id: 'alpha.decision' } },
+  reply: { to: { origin: 'alpha', type: 'decision', id: 'not-there' }, text: 'Try' },
+  note_erase: { sequence: 1 },
   listen: {},
   sync: {},
   status: {},
@@ -616,7 +622,52 @@ export function rightsTable(layout: () => Layout): void {
       }
     });
 
-    it('only an operator can erase a note, and only one on an entry that they can read', async () => {
+    it('a writer can reply to exactly the entries that they can read, and only their readers get the reply', async () => {
+      const replyOn = (id: string): string => `A reply on ${id}`;
+      const targets = ['alpha.decision', 'beta.learning'];
+      const replies = new Map<number, Folder>();
+      for (const folder of own.values()) {
+        const opened = await session(folder);
+        for (const id of targets) {
+          const [origin, type] = id.split('.') as [string, EntryType];
+          const reply = await opened.reply({ origin, type, id }, replyOn(id)).catch(() => undefined);
+          const isAllowed = includesRole(folder.person.role, 'writer') && readable(folder).includes(id);
+          assert.equal(reply !== undefined, isAllowed, `${folder.person.name} on ${id}`);
+          if (reply !== undefined) replies.set(reply.sequence, folder);
+        }
+        await opened.close();
+      }
+
+      for (const folder of inTurn()) {
+        const expected = targets.filter((id) => readable(folder).includes(id));
+        const opened = await session(folder);
+        const page = await browser(folder);
+        const readSession = async () => (await opened.syncPage({})).entries;
+        const readPages = async () =>
+          (await Promise.all(ENTRIES.map((_, index) => page.get(`/v1/entries/${index + 1}?notes=all`)))).map(
+            ({ body }) => body,
+          );
+        for (const read of [readSession, readPages]) {
+          const found = await until('the node has the replies', async () => {
+            const served = JSON.stringify(await read());
+            const ids = targets.filter((id) => served.includes(replyOn(id)));
+            return ids.length >= expected.length && ids;
+          });
+          assert.deepEqual(found, expected, folder.person.name);
+        }
+        await opened.close();
+      }
+
+      const [sequence, writer] = [...replies][0] ?? assert.fail('Nobody has replied');
+      for (const folder of own.values()) {
+        const opened = await session(folder);
+        const { notes } = await opened.eraseNote(sequence).catch(() => ({ notes: undefined }));
+        await opened.close();
+        assert.equal(notes, folder === writer ? 1 : undefined, folder.person.name);
+      }
+    });
+
+    it("only an operator can erase another user's note, and only one on an entry that they can read", async () => {
       const entryId = 'alpha.convention';
       const request = {
         mark: 'outdated',

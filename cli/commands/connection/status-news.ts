@@ -1,6 +1,6 @@
 /**
- * The part of `ctx status` that is about other people: flags, mentions, answers, followed rules that are behind, and
- * unread entries.
+ * The part of `ctx status` that is about other people: flags, mentions, replies, answers, followed rules that are
+ * behind, and unread entries.
  */
 
 import { onHubError } from '../../../core/base/errors';
@@ -15,6 +15,7 @@ import type { ProjectPaths } from '../../../core/client/project/project-director
 import { hasRuleFiles } from '../../../core/client/rules/has-rule-files';
 import { loadRulesConfig } from '../../../core/client/rules/rule-files';
 import { ENTRY_KINDS } from '../../../core/model/entry/entry-kind';
+import { describeReplyCount } from '../../../core/model/entry/notes';
 import type { Wording } from '../../../core/model/entry/wording';
 import { toFlagJson } from '../../../core/reading/view/entry-json';
 import { formatOpenFlags } from '../../common/flag-report';
@@ -66,13 +67,15 @@ export async function collectNews(
     }),
   );
 
-  const { entries = [], hasMore = false, flags = [], mentions = [], answers = [] } = page ?? {};
+  const { entries = [], hasMore = false, flags = [], mentions = [], answers = [], replied = [] } = page ?? {};
   return {
     unreadItems: entries.filter((entry) => page?.isUnread(entry)),
     hasMore,
     flags,
     mentionCount: mentions.length,
     answerCount: answers.length,
+    replyCount: replied.reduce((count, { replies }) => count + replies.length, 0),
+    hasMoreReplies: page?.hasMoreReplies === true,
     flagLines: await formatOpenFlags(flags, catalog, getTerminalStyle(io)),
     dropped: mayHaveDropped ? await findDroppedEntries(paths, io.env) : [],
     otherFolders: await findWaitingFolders(paths, io.env),
@@ -102,9 +105,10 @@ function summarizeUnread({ unreadItems, hasMore }: News): string[] {
   return [`  ${counts.join(', ')} from ${origins.join(', ')}${hasMore ? ', and more' : ''}`];
 }
 
-function summarizeForYou({ mentionCount, answerCount }: News): string[] {
+function summarizeForYou({ mentionCount, replyCount, hasMoreReplies, answerCount }: News): string[] {
   const lines: string[] = [];
   if (mentionCount > 0) lines.push(`  ${pluralize(mentionCount, 'entry mentions', 'entries mention')} you`);
+  if (replyCount > 0) lines.push(`  ${describeReplyCount(replyCount)}${hasMoreReplies ? ', and more' : ''}`);
   if (answerCount > 0) lines.push(`  ${pluralize(answerCount, 'answer to your flag', 'answers to your flags')}`);
   return lines;
 }

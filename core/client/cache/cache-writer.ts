@@ -185,7 +185,8 @@ export class CacheWriter {
 
     // Re-export the types of local entries too, because an export that was already running would have mistaken those
     // entries for another project's.
-    const changedTypes = [...receivedEntries, ...localEntries, ...marks].map(({ type }) => type);
+    const exportedMarks = marks.filter(({ reply }) => reply === undefined);
+    const changedTypes = [...receivedEntries, ...localEntries, ...exportedMarks].map(({ type }) => type);
     this.exporter.schedule(changedTypes);
     this.notifyListener([...receivedEntries, ...entriesNotInFiles], marks, cursor);
     return 'applied';
@@ -302,7 +303,7 @@ export class CacheWriter {
     }
   }
 
-  /** Fetches the flags and answers that an older version of ctx has passed over. */
+  /** Fetches the flags, answers and replies that an older version of ctx has passed over. */
   async fetchMissingNotes(session: Pick<HubSession, 'syncPage'>): Promise<void> {
     const { progress, appliedCursor: endCursor } = this;
     const { entries, connection } = this.cache;

@@ -66,10 +66,10 @@ export function getBackoffPath(env: Env, connection: Connection): string {
 }
 
 /**
- * Part of the hashes that let a command skip its own session. Versions before 0.12.0 share the cache, but don't store
- * notes, so this version can't rely on their sessions.
+ * Part of the hashes that let a command skip its own session. Versions before 0.13.0 share the cache, but don't store
+ * replies, so this version can't rely on their sessions.
  */
-export const SESSION_FORMAT = 4;
+export const SESSION_FORMAT = 5;
 
 /**
  * Returns the path of a heartbeat file that is written every few seconds while a process listens to the hub. Each token

@@ -12,13 +12,21 @@ import { HubError, onHubError } from '../../base/errors';
 import { type GuideView, parseGuideReference } from '../../documents/guides/guide';
 import { isPage } from '../../documents/guides/page-names';
 import { selectSyncProgress, type SyncProgress } from '../../machine/cache-db/entry-cache';
-import { EntryReader, type EntryHistory, type FlagAnswer } from '../../machine/cache-db/entry-reader';
+import {
+  EntryReader,
+  type EntryHistory,
+  type FlagAnswer,
+  type RepliedEntry,
+  type ReplyQuery,
+} from '../../machine/cache-db/entry-reader';
 import { selectEntryUpTo } from '../../machine/cache-db/feed-queries';
 import { hasFlags } from '../../machine/cache-db/flag-queries';
 import { type Backlog, type ImportOrder, selectImported } from '../../machine/cache-db/import-queries';
-import { selectFlaggedBy } from '../../machine/cache-db/note-table';
+import { selectFlaggedBy, selectNote } from '../../machine/cache-db/note-table';
 import { type ProjectTotals, selectProjectTotals, selectEntryCounts } from '../../machine/cache-db/project-totals';
 import { selectEntriesSince, type CachedEntry } from '../../machine/cache-db/queries';
+import { hasRepliesAfter } from '../../machine/cache-db/reply-queries';
+import { selectReply } from '../../machine/cache-db/reply-table';
 import { preloadDatabase } from '../../machine/database/database';
 import type { Sqlite } from '../../machine/database/sqlite';
 import type { Env } from '../../machine/files/platform';
@@ -26,7 +34,13 @@ import { findShortIds } from '../../machine/lookup/agent-ids';
 import { type LookupPolicy, type FoundEntry, lookUpEntries } from '../../machine/lookup/find-entry';
 import { type StoredEntry, entryKey } from '../../model/entry/entry';
 import { ENTRY_TYPES, type EntryType } from '../../model/entry/entry-types';
-import { type EntryNotes, keepNewestNotes, NO_NOTES } from '../../model/entry/notes';
+import {
+  type Conversation,
+  type EntryNotes,
+  keepNewestNotes,
+  NO_CONVERSATION,
+  type Note,
+} from '../../model/entry/notes';
 import { isWrittenBy, type ArrivedEntry } from '../../model/entry/read-mark';
 import { isDocument } from '../../model/entry/stage-notes';
 import type { VersionName, Lifecycle } from '../../model/lifecycle/lifecycle';
@@ -44,6 +58,7 @@ import {
   type FlaggedView,
   type EntryView,
   type FileEntry,
+  getSharedName,
   getShortName,
   type ReceivedView,
 } from '../../reading/view/entry-view';
@@ -450,21 +465,37 @@ export class Catalog {
     );
   }
 
-  /** Lists the flags and answers of an entry. If the cache is unusable, it only warns. */
-  async listNotes(entry: EntryView): Promise<EntryNotes> {
-    const { origin = this.project, first_id: firstId, kind } = entry;
-    // A rule in its file has no number, and its first version has the rule's ID.
-    const id = firstId ?? (kind === 'rule' ? entry.id : undefined);
-    if (id === undefined) return NO_NOTES;
-    const readNotes = async (): Promise<EntryNotes | undefined> =>
-      (await this.source.findCache())?.entries.read((sql) =>
-        keepNewestNotes(new EntryReader(sql).listNotes({ origin, id })),
-      );
+  /**
+   * Loads an entry's replies, flags and answers. If the cache is unusable, it only warns.
+   * @param limit how many of the newest to load, if not the usual number
+   */
+  async loadConversation(entry: EntryView, limit?: number): Promise<Conversation> {
+    const name = getSharedName(entry, this.project);
+    if (name === undefined) return NO_CONVERSATION;
+    const readConversation = async (): Promise<Conversation | undefined> =>
+      (await this.source.findCache())?.entries.read((sql) => new EntryReader(sql).loadConversation(name, limit));
     const warn = onHubError(({ message }) => {
       this.warn(message);
       return undefined;
     });
-    return (await readNotes().catch(warn)) ?? NO_NOTES;
+    return (await readConversation().catch(warn)) ?? NO_CONVERSATION;
+  }
+
+  /** Finds a reply, a flag or an answer by its number. */
+  async findNote(sequence: number): Promise<Omit<Note, 'isOpen'> | undefined> {
+    return (await this.source.findCache())?.entries.read((sql) => {
+      const reply = selectReply(sql, sequence);
+      return reply === undefined ? selectNote(sql, sequence) : { ...reply, kind: 'reply' as const };
+    });
+  }
+
+  /** Lists the entries that have replies for the user. The entry with the newest one comes first. */
+  async listRepliedEntries(query: ReplyQuery): Promise<RepliedEntry[]> {
+    const { client = '', project = '' } = (await this.source.findCache())?.connection ?? {};
+    return this.source.listShared(
+      (sql) => client !== '' && hasRepliesAfter(sql, query.afterSequence),
+      (entryReader) => entryReader.listRepliedEntries({ client, project }, query),
+    );
   }
 
   /** Lists the proposals that teammates have made for the project. */
@@ -577,5 +608,6 @@ export type {
   ProgressListener,
   ProjectTotals,
   RelatedEntries,
+  RepliedEntry,
   RuleMode,
 };

@@ -12,6 +12,7 @@ import { MAX_LISTED_BACKLOG } from '../../model/entry/backlog';
 import { ENTRY_TYPES, entryKey } from '../../model/entry/entry';
 import { toEntryType, ENTRY_KINDS, type EntryKind } from '../../model/entry/entry-kind';
 import { mentionsUser } from '../../model/entry/mentions';
+import type { Note } from '../../model/entry/notes';
 import {
   ANONYMOUS_READER,
   type ArrivedEntry,
@@ -21,10 +22,12 @@ import {
   type FeedReader,
   getAnswerKey,
   getFeedSequence,
+  hasReadPast,
   isAnswerKeyAfter,
   isAnswerUnread,
   isNews,
   isOwnShare,
+  listReadAnswers,
   MAX_READ_KEYS,
   mergeReadMarks,
   type ReadMark,
@@ -38,7 +41,7 @@ import { loadReadMark, updateReadMark } from '../cache/read-marks';
 import type { ProjectPaths } from '../project/project-directory';
 import { hasRuleFiles } from '../rules/has-rule-files';
 import { readConnection } from '../state/connection-file';
-import type { Backlog, CacheSummary, Catalog, FlagAnswer, OpenFlag } from './catalog';
+import type { Backlog, CacheSummary, Catalog, FlagAnswer, OpenFlag, RepliedEntry } from './catalog';
 import type { FeedQuery, Feed } from './feed';
 
 export interface UserFeedQuery
@@ -61,6 +64,9 @@ export interface UserFeed extends Feed {
   readonly mentions: readonly ReceivedView[];
   /** The answers to the user's own flags. */
   readonly answers: readonly FlagAnswer[];
+  /** The entries with replies for the user. */
+  readonly replied: readonly RepliedEntry[];
+  readonly hasMoreReplies: boolean;
   readonly reader: FeedReader;
   /** When the user last read the feed (RFC 3339). */
   readonly lookedAt: string | undefined;
@@ -86,6 +92,21 @@ async function loadFeedReader({ paths, reader: readerProject, options: { env } }
 }
 
 const MAX_MENTIONS = 50;
+
+export const MAX_REPLIED_ENTRIES = 50;
+
+/** Lists the entries with replies that are for the user, and that they haven't read. */
+export function listUnreadReplies(
+  catalog: Catalog,
+  readMark: ReadMark,
+  limit: number,
+  isListed: (entry: ReceivedView) => boolean = () => true,
+): Promise<RepliedEntry[]> {
+  const range = { afterSequence: readMark.upTo, readSequences: listReadAnswers(readMark), since: '' };
+  const isSelected = (entry: ReceivedView, { sequence }: Note): boolean =>
+    isListed(entry) && !hasReadPast(readMark, sequence, entry);
+  return catalog.listRepliedEntries({ ...range, isSelected, limit });
+}
 
 export const isSmallImport = ({ count }: Backlog): boolean => count <= MAX_LISTED_BACKLOG;
 
@@ -131,9 +152,16 @@ export async function loadUserFeed(catalog: Catalog, query: UserFeedQuery): Prom
   );
   const room = limit - feed.entries.length;
 
+  const matchesFilter = createEntryTest({ project, kind }, catalog.project);
   const answers = (await catalog.listFlagAnswers())
     .filter((answer) => (since === undefined ? isAnswerUnread(answer, readMark) : answer.at >= since.toISOString()))
-    .filter(({ entry }) => createEntryTest({ project, kind }, catalog.project)(entry));
+    .filter(({ entry }) => matchesFilter(entry));
+
+  const isInFeed = (entry: ReceivedView): boolean => kinds.includes(entry.kind) && matchesFilter(entry);
+  const replyQuery = { afterSequence, readSequences: [], isSelected: isInFeed, limit: MAX_REPLIED_ENTRIES + 1 };
+  const replied = await (since === undefined
+    ? listUnreadReplies(catalog, readMark, replyQuery.limit, isInFeed)
+    : catalog.listRepliedEntries({ ...replyQuery, since: since.toISOString() }));
 
   const mentionQuery = { afterSequence, kinds, project, isSelected, mentioned: reader.client, limit: MAX_MENTIONS };
   const listMentions = async (): Promise<readonly ReceivedView[]> =>
@@ -147,6 +175,8 @@ export async function loadUserFeed(catalog: Catalog, query: UserFeedQuery): Prom
     mentions,
     isUnread,
     answers,
+    replied: replied.slice(0, MAX_REPLIED_ENTRIES),
+    hasMoreReplies: replied.length > MAX_REPLIED_ENTRIES,
     reader,
     hasMore: feed.hasMore || backlogEntries.length > room,
     imports,
@@ -185,7 +215,7 @@ export async function markAsRead(
   );
 }
 
-/** Marks answers to the user's flags as read. */
+/** Marks answers to the user's flags, or replies, as read. */
 export async function markAnswersRead(
   readerProject: ProjectPaths,
   env: Env,
@@ -197,13 +227,25 @@ export async function markAnswersRead(
   );
 }
 
+/**
+ * Marks the answers and replies for the user on one entry as read.
+ * @param sequence that of the entry's newest version
+ */
+export async function markNotesRead(catalog: Catalog, sequence: number): Promise<void> {
+  const { reader: readerProject, options } = catalog;
+  const readMark = (await loadReadMark(readerProject, options.env)) ?? EVERYTHING_READ;
+  const answers = (await catalog.listFlagAnswers()).filter(({ entry }) => entry.sequence === sequence);
+  const [replied] = await listUnreadReplies(catalog, readMark, 1, (entry) => entry.sequence === sequence);
+  await markAnswersRead(readerProject, options.env, [...answers, ...(replied?.replies ?? [])]);
+}
+
 /** Beyond this many keys, a read mark is compacted, which leaves room for the entries that the user opens later. */
 const MAX_UNCOMPACTED_KEYS = MAX_READ_KEYS / 2;
 const SCAN_STEP_SIZE = 500;
 
 /**
  * Like {@link markAsRead}, for thousands of entries. A read mark has room for a limited number of keys, so this moves
- * its `upTo` forward to the oldest entry, mention or answer that stays unread.
+ * its `upTo` forward to the oldest entry, mention, answer or reply that stays unread.
  * @throws HubError `too_large` if the keys still don't fit, because dropping any would make entries unread again
  */
 export async function markManyAsRead(catalog: Catalog, entries: readonly ArrivedEntry[]): Promise<void> {
@@ -230,7 +272,9 @@ export async function markManyAsRead(catalog: Catalog, entries: readonly Arrived
   );
 
   const oldestUnread = [...unread.entries.slice(-1), ...tasks.entries.slice(-1), ...answers.slice(-1)];
-  const upTo = Math.min(upToSequence, ...oldestUnread.map((item) => getFeedSequence(item) - 1));
+  const replied = await listUnreadReplies(catalog, { upTo: afterSequence, beyond }, Infinity);
+  const oldestReplies = replied.flatMap(({ replies }) => replies.slice(0, 1));
+  const upTo = Math.min(upToSequence, ...[...oldestUnread, ...oldestReplies].map((item) => getFeedSequence(item) - 1));
   const isLaterKey = await createLaterKeyTest(readerProject, env, upTo);
   await updateReadMark(readerProject, env, (readMark) => {
     const keptKeys = [...new Set([...readMark.beyond, ...keys])].filter(isLaterKey);

@@ -58,6 +58,7 @@ import { type CheckoutOptions, LoadedProject } from './loaded-project';
 import type { MentionNotice } from './mention-notice';
 import type { OwnDraft } from './own-drafts';
 import type { DecisionPlace, PlaceHints } from './record-folders';
+import type { SentReply } from './replies';
 import type { SendOptions } from './send-steps';
 
 type Planner<K extends ChangeKind> = (loaded: LoadedProject, change: Change<K>, policy: Policy) => Promise<Plan>;
@@ -479,6 +480,24 @@ export class Checkout {
     if (!texts.some((text) => text.includes('@'))) return {};
     const { describeMentions } = await import('./mention-notice');
     return describeMentions(this.loaded, texts);
+  }
+
+  /**
+   * Replies to any project's entry, and then receives the reply, so that it shows at once.
+   * @throws HubError. Replies aren't queued, so keep the text for the user.
+   */
+  async reply(entry: EntryView, text: string): Promise<SentReply> {
+    const { sendReply } = await import('./replies');
+    const reply = await sendReply(this.loaded, entry, text);
+    await this.receive(REQUEST_TIMEOUT_MS);
+    return reply;
+  }
+
+  /** Erases the user's own reply, or the text of their flag or answer, from the hub and from this machine. */
+  async eraseNote(sequence: number): Promise<void> {
+    const { eraseOwnNote } = await import('./replies');
+    await eraseOwnNote(this.loaded, sequence);
+    await this.receive(REQUEST_TIMEOUT_MS);
   }
 
   /** Sets or clears any project's flag, and then receives it, so that it shows at once. */

@@ -6,7 +6,7 @@
  * `schema.ts` describes the tables. Some terms:
  *
  * - A "mark" is a line in the hub's log that redacts, hides, unhides (`shown`) or flags entries.
- * - A "note" is a flag on an entry, or the answer that clears it.
+ * - A "note" is a flag on an entry, the answer that clears it, or a reply.
  * - The "export" is the Markdown copy of recent entries in a project's folder.
  * - A "legacy mirror" is the copy of the hub's entries that ctx 0.1 kept in each project.
  */
@@ -28,16 +28,18 @@ import { hasMarkAfter, saveMarkPosition, selectFlags } from './flag-queries';
 import { addToIndex, addCheckedStatus, removeFromIndex, updateIndex, updateIndexUnlessReadOnly } from './index-writer';
 import {
   applyNoteBatch,
+  type CachedNote,
   deleteVersionNotes,
   eraseNotes,
   insertNotes,
-  type MarkBatch,
   NOTES_ORIGIN,
   selectAllNotes,
   selectNotesCursor,
   selectNotes,
 } from './note-table';
+import { insertReplies, selectAllReplies } from './reply-table';
 import { CLEAR_STATEMENTS, CACHE_SCHEMA } from './schema';
+import type { MarkBatch } from './side-cursor';
 import { parseStoredEntry, serializeEntry } from './stored-line';
 import { updateTermCounts } from './term-counts';
 
@@ -341,6 +343,15 @@ function addUnlessRetracted(sql: Sqlite, entries: readonly StoredEntry[]): void 
   );
 }
 
+/** Groups the notes up to a position in the log by the key of the version that they are on. */
+function groupByVersion<N extends Pick<CachedNote, 'origin' | 'versionId' | 'sequence'>>(
+  notes: readonly N[] | undefined,
+  lastSequence: number,
+): ReadonlyMap<string, readonly N[]> {
+  const includedNotes = (notes ?? []).filter(({ sequence }) => sequence <= lastSequence);
+  return groupBy(includedNotes, ({ origin, versionId }) => entryKey({ origin, id: versionId }));
+}
+
 type EntryPredicate = (entry: StoredEntry) => boolean;
 
 /** The result of a transaction that reindexed a batch of entries instead of doing its own work. */
@@ -571,9 +582,8 @@ export class EntryCache {
     lastNoteSequence = Infinity,
   ): Promise<StoredEntry | undefined> {
     const flags = (await source.read(selectFlags)) ?? {};
-    const notes = groupBy((await source.read(selectAllNotes)) ?? [], ({ origin, versionId }) =>
-      entryKey({ origin, id: versionId }),
-    );
+    const notes = groupByVersion(await source.read(selectAllNotes), lastNoteSequence);
+    const replies = groupByVersion(await source.read(selectAllReplies), lastNoteSequence);
 
     const batchQuery = 'select line from entries where sequence > ? order by sequence limit ?';
     let lastEntry: StoredEntry | undefined;
@@ -594,9 +604,11 @@ export class EntryCache {
 
         insertNotes(
           sql,
-          entries
-            .flatMap((entry) => notes.get(entryKey(entry)) ?? [])
-            .filter(({ sequence }) => sequence <= lastNoteSequence),
+          entries.flatMap((entry) => notes.get(entryKey(entry)) ?? []),
+        );
+        insertReplies(
+          sql,
+          entries.flatMap((entry) => replies.get(entryKey(entry)) ?? []),
         );
 
         for (const entry of entries) {

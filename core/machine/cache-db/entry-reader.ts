@@ -6,7 +6,13 @@
 import { lazy } from '../../base/lazy';
 import { type StoredEntry, entryKey } from '../../model/entry/entry';
 import type { HeldFiles, HeldState } from '../../model/entry/held-files';
-import type { Note } from '../../model/entry/notes';
+import {
+  buildConversation,
+  type Conversation,
+  MAX_SHOWN_NOTES,
+  NO_CONVERSATION,
+  type Note,
+} from '../../model/entry/notes';
 import {
   type Lifecycle,
   type Version,
@@ -17,6 +23,7 @@ import {
 } from '../../model/lifecycle/lifecycle';
 import { type NoteAnswer, NoteThread } from '../../model/lifecycle/note-thread';
 import { findReplacedReferences } from '../../model/lifecycle/references';
+import type { ReplyReader } from '../../model/lifecycle/reply-audience';
 import { buildVersionHistory, type VersionHistory } from '../../model/lifecycle/version-history';
 import type { EntryFlags } from '../../model/sync/entry-flags';
 import {
@@ -36,6 +43,7 @@ import { selectVersion } from './feed-queries';
 import { createPrematurityTest, selectFlags } from './flag-queries';
 import { selectFlaggedBy, selectNotes } from './note-table';
 import type { CachedEntry } from './queries';
+import { hasRepliesAfter, ReplyQueries, type ReplyRange } from './reply-queries';
 import { type CheckoutEntries, CachedVersions } from './version-source';
 
 /** What a checkout adds to the cache. */
@@ -74,6 +82,20 @@ export interface FlagAnswer extends NoteAnswer {
   readonly entry: ReceivedView;
 }
 
+/** An entry with the replies on it that a user is told of. */
+export interface RepliedEntry {
+  /** The entry's newest version. */
+  readonly entry: ReceivedView;
+  /** Oldest first, and never empty. */
+  readonly replies: readonly Note[];
+}
+
+export interface ReplyQuery extends ReplyRange {
+  readonly isSelected: (entry: ReceivedView, reply: Note) => boolean;
+  /** The maximum number of entries. */
+  readonly limit: number;
+}
+
 const NO_IDS: ReadonlySet<unknown> = new Set();
 
 /**
@@ -90,6 +112,7 @@ export class EntryReader {
     (): ReadonlySet<string> => new Set(this.options.archivedProjects ?? this.readSyncProgress()?.archived),
   );
   readonly getHeldFiles = lazy((): HeldFiles => this.options.heldFiles ?? this.readSyncProgress()?.held ?? {});
+  private readonly hasReplies = lazy((): boolean => this.sql !== undefined && hasRepliesAfter(this.sql, 0));
 
   /** @param sql undefined if the project has no cache */
   constructor(
@@ -120,6 +143,7 @@ export class EntryReader {
       lifecycle,
       predecessors: this.shared.lifecycles.listPredecessors(lifecycle),
       flag,
+      replyCount: this.countReplies(() => this.shared.loadVersions(row)),
       share: version.origin === checkout?.project ? checkout.getVersionShare(version.id) : undefined,
       name: ambiguousIds.has(version.id) ? entryKey(version) : undefined,
       location: locate?.(version),
@@ -165,6 +189,7 @@ export class EntryReader {
         shared,
         held: shared === undefined ? this.getHeldFiles()[entryKey(name)] : this.findHeldState(shared),
         flag: this.getFlags()[entryKey({ origin, id: newestId })],
+        replyCount: this.countReplies(() => sharedVersions),
         share,
         name: ambiguousIds.has(file.id) ? entryKey(name) : undefined,
         isProjectArchived: this.getArchivedProjects().has(origin),
@@ -229,6 +254,31 @@ export class EntryReader {
     return [...notes, { sequence: 0, kind: flag.kind, client: flag.client, at: '', text: flag.reason, isOpen: true }];
   }
 
+  /**
+   * Loads an entry's replies, flags and answers.
+   * @param name any of the entry's versions
+   */
+  loadConversation(name: VersionName, limit = MAX_SHOWN_NOTES): Conversation {
+    const versions = this.shared.findVersions(name);
+    if (versions === undefined) return NO_CONVERSATION;
+    const replies = this.getReplyQueries()?.listNewest(versions, limit) ?? NO_CONVERSATION.replies;
+    return buildConversation(this.listNotes(name), replies, limit);
+  }
+
+  /** Lists the entries that have replies for a user. The entry with the newest one comes first. */
+  listRepliedEntries(reader: ReplyReader, query: ReplyQuery): RepliedEntry[] {
+    const { isSelected, limit } = query;
+    const repliedEntries: RepliedEntry[] = [];
+    for (const { versions, replies } of this.getReplyQueries()?.scanFor(reader, query) ?? []) {
+      const [entry] = this.describeNewest([versions]);
+      if (entry === undefined) continue;
+      const selectedReplies = replies.filter((reply) => isSelected(entry, reply));
+      if (selectedReplies.length > 0) repliedEntries.push({ entry, replies: selectedReplies });
+      if (repliedEntries.length === limit) break;
+    }
+    return repliedEntries;
+  }
+
   /** Lists what other users did about a person's flags, newest first. */
   listFlagAnswers(client: string): FlagAnswer[] {
     const names = this.sql === undefined ? [] : selectFlaggedBy(this.sql, client);
@@ -261,6 +311,18 @@ export class EntryReader {
     const held = this.getHeldFiles();
     const heldVersion = versions.find((version) => version.sequence >= shown.sequence && entryKey(version) in held);
     return heldVersion && held[entryKey(heldVersion)];
+  }
+
+  private getReplyQueries(): ReplyQueries | undefined {
+    return this.sql !== undefined && this.hasReplies() ? new ReplyQueries(this.sql, this.shared) : undefined;
+  }
+
+  /** Loads the versions only if the cache has any replies. */
+  private countReplies(loadVersions: () => Versions | undefined): number {
+    const queries = this.getReplyQueries();
+    if (queries === undefined) return 0;
+    const versions = loadVersions();
+    return versions === undefined ? 0 : queries.count(versions);
   }
 
   private readSyncProgress() {

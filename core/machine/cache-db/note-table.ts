@@ -1,7 +1,7 @@
 /**
  * Stores the cache's "notes". A note is a flag on an entry, or the answer that clears it, with its author and text.
- * Each arrives as a "mark", which is a log line about other entries. Older versions of ctx share the cache and advance
- * its cursor without storing notes, so the table has a cursor of its own.
+ * Each arrives as a "mark", which is a log line about other entries. Replies are notes too, and are erased in the same
+ * ways, but `reply-table.ts` stores them.
  */
 
 import { changesFlag, type EntryType, type FlagChange, getPersonName } from '../../model/entry/entry';
@@ -12,7 +12,9 @@ import { getNoteText } from '../../model/sync/entry-flags';
 import type { SequencedMark } from '../../model/sync/validate-incoming';
 import type { SqlRow, Sqlite } from '../database/sqlite';
 import { eraseFlagReason } from './flag-queries';
+import { deleteReplies, deleteVersionReplies, REPLY_TABLE } from './reply-table';
 import { NOTES_SCHEMA } from './schema';
+import { applyMarkBatch, hasTable, type MarkBatch, type MarkTable, selectSideCursor } from './side-cursor';
 
 export interface CachedNote extends StoredNote {
   /** The ID of its line in the log. */
@@ -21,26 +23,11 @@ export interface CachedNote extends StoredNote {
   readonly type: EntryType;
 }
 
-/** A range of the log, with all of its marks. */
-export interface MarkBatch {
-  readonly afterSequence: number;
-  readonly marks: readonly SequencedMark[];
-  readonly cursor: Cursor;
-}
-
 /** Erased notes are recorded in `taken_back` under this origin, which no project has, so that every cache erases them. */
 export const NOTES_ORIGIN = '';
 
-const hasTable = (sql: Sqlite): boolean => sql.all("select 1 from sqlite_master where name = 'notes'").length > 0;
-
-/** @returns undefined if no notes were stored since the cache was last cleared */
-export function selectNotesCursor(sql: Sqlite, epoch: string): Cursor | undefined {
-  const [row] = hasTable(sql) ? sql.all('select sequence, digest from notes_state where epoch = ?', epoch) : [];
-  return row && { sequence: Number(row['sequence']), digest: String(row['digest']) };
-}
-
 export function insertNotes(sql: Sqlite, notes: readonly CachedNote[]): void {
-  if (!hasTable(sql)) sql.exec(NOTES_SCHEMA);
+  if (!hasTable(sql, 'notes')) sql.exec(NOTES_SCHEMA);
   for (const { sequence, id, origin, versionId, type, kind, client, at, text } of notes) {
     const values = [sequence, id, origin, versionId, type, kind, client, getPersonName(client), at, text];
     sql.run('insert or replace into notes values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)', ...values);
@@ -49,7 +36,8 @@ export function insertNotes(sql: Sqlite, notes: readonly CachedNote[]): void {
 
 /** Erases the text of notes, by the IDs of their lines, and its copies in the current flags. */
 export function eraseNotes(sql: Sqlite, ids: readonly string[]): void {
-  if (!hasTable(sql)) return;
+  deleteReplies(sql, ids);
+  if (!hasTable(sql, 'notes')) return;
   const condition = 'id in (select value from json_each(?))';
   for (const row of sql.all(`select origin, sequence from notes where ${condition}`, JSON.stringify(ids)))
     eraseFlagReason(sql, String(row['origin']), Number(row['sequence']));
@@ -57,8 +45,9 @@ export function eraseNotes(sql: Sqlite, ids: readonly string[]): void {
 }
 
 export function deleteVersionNotes(sql: Sqlite, origin: string, versionIds: readonly string[]): void {
+  deleteVersionReplies(sql, origin, versionIds);
   const statement = 'delete from notes where origin = ? and version_id in (select value from json_each(?))';
-  if (hasTable(sql)) sql.run(statement, origin, JSON.stringify(versionIds));
+  if (hasTable(sql, 'notes')) sql.run(statement, origin, JSON.stringify(versionIds));
 }
 
 /**
@@ -77,25 +66,28 @@ function applyErasure(sql: Sqlite, { origin, type, at, notes = [], sequences = [
 }
 
 function applyMark(sql: Sqlite, mark: SequencedMark): void {
-  const { sequence, id, kind, origin, type, ids, client, at, restates, notes } = mark;
+  const { sequence, id, kind, origin, type, ids, client, at, restates, notes, reply } = mark;
   const [versionId = ''] = ids;
   if (notes !== undefined) applyErasure(sql, mark);
   else if (kind === 'redacted') deleteVersionNotes(sql, origin, ids);
-  else if (changesFlag(kind) && restates === undefined)
+  else if (changesFlag(kind) && restates === undefined && reply === undefined)
     insertNotes(sql, [{ sequence, id, origin, versionId, type, kind, client, at, text: getNoteText(mark) }]);
 }
 
-/** Stores a batch's notes, unless that would leave a gap. Skips those that are already stored. */
-export function applyNoteBatch(sql: Sqlite, epoch: string, { afterSequence, marks, cursor }: MarkBatch): void {
-  const storedCursor = selectNotesCursor(sql, epoch);
-  const storedSequence = storedCursor?.sequence ?? 0;
-  if (storedSequence < afterSequence || storedSequence >= cursor.sequence) return;
+const NOTE_TABLE: MarkTable = { name: 'notes', schema: NOTES_SCHEMA, applyMark };
 
-  if (!hasTable(sql)) sql.exec(NOTES_SCHEMA);
-  // These are from before the cache was cleared, and perhaps from a log that a restore has replaced.
-  if (storedCursor === undefined) sql.exec('delete from notes; delete from notes_state');
-  for (const mark of marks) if (mark.sequence > storedSequence) applyMark(sql, mark);
-  sql.run('insert or replace into notes_state values (?, ?, ?)', epoch, cursor.sequence, cursor.digest);
+/** Stores a batch's flags, answers and replies. */
+export function applyNoteBatch(sql: Sqlite, epoch: string, batch: MarkBatch): void {
+  applyMarkBatch(sql, NOTE_TABLE, epoch, batch);
+  applyMarkBatch(sql, REPLY_TABLE, epoch, batch);
+}
+
+/** Returns how far the flags, answers and replies are all complete. */
+export function selectNotesCursor(sql: Sqlite, epoch: string): Cursor | undefined {
+  const notesCursor = selectSideCursor(sql, 'notes', epoch);
+  const repliesCursor = selectSideCursor(sql, 'replies', epoch);
+  if (notesCursor === undefined || repliesCursor === undefined) return undefined;
+  return notesCursor.sequence < repliesCursor.sequence ? notesCursor : repliesCursor;
 }
 
 const toCachedNote = (row: SqlRow): CachedNote => ({
@@ -112,17 +104,23 @@ const toCachedNote = (row: SqlRow): CachedNote => ({
 
 /** Selects the notes on some versions of a project, oldest first. */
 export function selectNotes(sql: Sqlite, origin: string, versionIds: readonly string[]): CachedNote[] {
-  if (!hasTable(sql)) return [];
+  if (!hasTable(sql, 'notes')) return [];
   const query = `select notes.* from json_each(?) cross join notes on origin = ? and version_id = value order by sequence`;
   return sql.all(query, JSON.stringify([...new Set(versionIds)]), origin).map(toCachedNote);
 }
 
 export const selectAllNotes = (sql: Sqlite): CachedNote[] =>
-  hasTable(sql) ? sql.all('select * from notes').map(toCachedNote) : [];
+  hasTable(sql, 'notes') ? sql.all('select * from notes').map(toCachedNote) : [];
+
+/** Finds a flag or an answer by its position in the log. */
+export function selectNote(sql: Sqlite, sequence: number): CachedNote | undefined {
+  const query = "select * from notes where sequence = ? and version_id != ''";
+  return hasTable(sql, 'notes') ? sql.all(query, sequence).map(toCachedNote)[0] : undefined;
+}
 
 /** Selects the versions that a person has flagged. */
 export function selectFlaggedBy(sql: Sqlite, client: string): VersionName[] {
-  if (!hasTable(sql)) return [];
+  if (!hasTable(sql, 'notes')) return [];
   return sql
     .all(
       "select distinct origin, version_id from notes where person = ? and kind != 'unflagged'",

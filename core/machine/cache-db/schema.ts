@@ -149,3 +149,31 @@ export const NOTES_SCHEMA = `
   create trigger erase_retracted_notes after insert on taken_back begin
     delete from notes where origin = new.origin and version_id in (select value from json_each(new.ids));
   end;`;
+
+/**
+ * Stores the replies, like `notes`. Version 0.12.0 advances `notes_state` without them, so they have their own table
+ * and position. The last trigger erases a single reply, whichever version of ctx records that (see `NOTES_ORIGIN`).
+ */
+export const REPLIES_SCHEMA = `
+  create table replies (
+    sequence integer primary key,
+    id text not null,
+    origin text not null,
+    version_id text not null,
+    type text not null,
+    client text not null,
+    person text not null,
+    at text not null,
+    text text not null
+  );
+  create index replies_by_version on replies (origin, version_id, type, person);
+  create table replies_state (epoch text primary key, sequence integer not null, digest text not null);
+  create trigger erase_replies after delete on entries begin
+    delete from replies where origin = old.origin and version_id = old.id;
+  end;
+  create trigger erase_retracted_replies after insert on taken_back begin
+    delete from replies where origin = new.origin and version_id in (select value from json_each(new.ids));
+  end;
+  create trigger erase_single_replies after insert on taken_back when new.origin = '' begin
+    delete from replies where id in (select value from json_each(new.ids));
+  end;`;

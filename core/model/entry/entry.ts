@@ -68,11 +68,11 @@ export interface Flag {
 
 export type LineType = EntryType | 'mark';
 
-/** The line of a flag or an answer whose text was erased. */
+/** The line of a flag, an answer or a reply whose text was erased. */
 export interface ErasedNote {
   readonly origin: string;
   readonly id: string;
-  /** What it did, and to which version. Absent if that version was erased too. */
+  /** What it did, and to which version. Absent for a reply, and if that version was erased too. */
   readonly was?:
     | { readonly kind: FlagChange; readonly version: string; readonly client: string; readonly at: string }
     | undefined;
@@ -93,6 +93,11 @@ export interface Mark {
   readonly notes?: readonly ErasedNote[];
   /** Set on a mark without text that repeats the effect of an erased note. */
   readonly restates?: { readonly sequence: number; readonly at: string };
+  /**
+   * Set on a reply, with the ID of the version that it is on. Older versions of ctx reject an unknown kind, so a reply
+   * is an `unflagged` mark without `ids`, which does nothing there.
+   */
+  readonly reply?: { readonly to: string };
 }
 
 const isObject = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null;
@@ -108,13 +113,14 @@ function isErasedNote(value: unknown): value is ErasedNote {
 /** Whether a value is a valid mark. Ignores unknown fields, but rejects unknown kinds. */
 export function isMark(value: unknown): value is Mark {
   if (typeof value !== 'object' || value === null) return false;
-  const { kind, origin, type, ids, notes = [], restates } = value as Readonly<Record<string, unknown>>;
+  const { kind, origin, type, ids, notes = [], restates, reply } = value as Readonly<Record<string, unknown>>;
   const hasValidNotes = Array.isArray(notes) && notes.every(isErasedNote);
   const isValidRestatement =
     isObject(restates) && Number.isSafeInteger(restates['sequence']) && typeof restates['at'] === 'string';
   return (
     hasValidNotes &&
     (restates === undefined || isValidRestatement) &&
+    (reply === undefined || (isObject(reply) && typeof reply['to'] === 'string')) &&
     (MARK_KINDS as readonly unknown[]).includes(kind) &&
     typeof origin === 'string' &&
     typeof type === 'string' &&

@@ -1,14 +1,16 @@
-/** The notes of an entry, which are its flags and their answers, and their wording on every surface. */
+/** The notes of an entry, which are its flags, their answers and its replies, and their wording on every surface. */
 
 import { MAX_REASON_LENGTH } from '../../base/limits';
 import { pluralize } from '../../base/units';
-import type { FlagChange } from './entry';
+import { type FlagChange, getPersonName } from './entry';
 import { escapeLine, toSafeName } from './untrusted-text';
+
+export type NoteKind = FlagChange | 'reply';
 
 export interface Note {
   /** The position of its mark in the log. 0 for a flag that an earlier version cached, until the next sync. */
   readonly sequence: number;
-  readonly kind: FlagChange;
+  readonly kind: NoteKind;
   readonly client: string;
   /** When the hub received it (RFC 3339). Empty if `sequence` is 0. */
   readonly at: string;
@@ -25,18 +27,57 @@ export interface EntryNotes {
   readonly omitted: number;
 }
 
-export const NO_NOTES: EntryNotes = { notes: [], omitted: 0 };
+/** An entry's newest notes of every kind, and its open flags however old they are. */
+export interface Conversation extends EntryNotes {
+  /** The newest flags and answers, however many replies have followed them. */
+  readonly flagNotes: EntryNotes;
+  readonly replies: EntryNotes;
+}
 
-const MAX_SHOWN_NOTES = 20;
+const NO_NOTES: EntryNotes = { notes: [], omitted: 0 };
+export const NO_CONVERSATION: Conversation = { ...NO_NOTES, flagNotes: NO_NOTES, replies: NO_NOTES };
 
-export const keepNewestNotes = (notes: readonly Note[]): EntryNotes => ({
-  notes: notes.slice(-MAX_SHOWN_NOTES),
-  omitted: Math.max(0, notes.length - MAX_SHOWN_NOTES),
+export const MAX_SHOWN_NOTES = 20;
+
+export const keepNewestNotes = (notes: readonly Note[], limit = MAX_SHOWN_NOTES): EntryNotes => ({
+  notes: notes.slice(-limit),
+  omitted: Math.max(0, notes.length - limit),
 });
+
+/**
+ * @param flagNotes all flags and answers, oldest first
+ * @param replies at least the newest `limit` replies
+ */
+export function buildConversation(flagNotes: readonly Note[], replies: EntryNotes, limit: number): Conversation {
+  const allNotes = [...flagNotes, ...replies.notes].sort((a, b) => a.sequence - b.sequence);
+  const newestNotes = new Set(allNotes.slice(-limit));
+  const openFlags = new Set(flagNotes.filter(({ isOpen }) => isOpen).slice(-limit));
+  const notes = allNotes.filter((note) => newestNotes.has(note) || openFlags.has(note));
+  const omitted = allNotes.length + replies.omitted - notes.length;
+  return { notes, omitted, flagNotes: keepNewestNotes(flagNotes, limit), replies };
+}
+
+export const isNoteBy = (note: Pick<Note, 'client'>, client: string): boolean =>
+  getPersonName(note.client) === getPersonName(client);
+
+/** Returns what users call a note. */
+export function getNoteNoun({ kind }: Pick<Note, 'kind'>): 'flag' | 'answer' | 'reply' {
+  if (kind === 'reply') return 'reply';
+  return kind === 'unflagged' ? 'answer' : 'flag';
+}
+
+export function getNotesHeading(notes: readonly Pick<Note, 'kind'>[]): string {
+  const replyCount = notes.filter(({ kind }) => kind === 'reply').length;
+  if (replyCount === 0) return 'Flags and answers';
+  return replyCount === notes.length ? 'Replies' : 'Replies and flags';
+}
+
+export const describeReplyCount = (count: number): string => pluralize(count, 'reply', 'replies');
 
 /** Says who did what. The result has no untrusted text. */
 export function describeNote({ kind, client, text }: Pick<Note, 'kind' | 'client' | 'text'>): string {
-  const writer = toSafeName(client);
+  const writer = toSafeName(getPersonName(client));
+  if (kind === 'reply') return `${writer} replied`;
   if (kind !== 'unflagged') return `${writer} marked this ${kind}`;
   return text === '' ? `${writer} cleared the flag` : `${writer} answered`;
 }

@@ -142,11 +142,15 @@ export function createUnreadTest(mark: ReadMark, reader: FeedReader): (entry: Ar
 /** Sets an answer's key apart from the keys of entries. No entry's key has a space. */
 const ANSWER_KEY_PREFIX = 'answer ';
 
-/** Returns the key under which a mark's `beyond` lists an answer to a flag. */
+/** Returns the key under which a mark's `beyond` lists an answer to a flag, or a reply. */
 export const getAnswerKey = ({ sequence }: { readonly sequence: number }): string => `${ANSWER_KEY_PREFIX}${sequence}`;
 
 export const isAnswerKeyAfter = (key: string, sequence: number): boolean =>
   key.startsWith(ANSWER_KEY_PREFIX) && Number(key.slice(ANSWER_KEY_PREFIX.length)) > sequence;
+
+/** Lists the sequence numbers of the answers and replies that were read one by one. */
+export const listReadAnswers = ({ beyond }: ReadMark): number[] =>
+  beyond.filter((key) => key.startsWith(ANSWER_KEY_PREFIX)).map((key) => Number(key.slice(ANSWER_KEY_PREFIX.length)));
 
 export const isAnswerUnread = (
   answer: { readonly sequence: number; readonly entry?: EntryPlace },

@@ -3,7 +3,7 @@
 import { getStaleNote } from '../fields/parse';
 import { removeEscapes, toVisibleText } from '../fields/plain';
 import { toReadableText, parseRecordContent } from '../fields/record-content';
-import { type Flag, REPOSITORY_CLIENT_PREFIX, type StoredEntry, utf8Length } from './entry';
+import { getPersonName, type Flag, REPOSITORY_CLIENT_PREFIX, type StoredEntry, utf8Length } from './entry';
 import { type EntryKind, getKindInfo } from './entry-kind';
 
 /**
@@ -197,7 +197,7 @@ function formatFlagReason(reason: string): string {
 
 /** Formats a flag as one line. Display the result inside a code fence, because the flag's reason is untrusted. */
 export const formatFlag = ({ kind, client, reason }: Flag): string =>
-  `${client} marked this ${kind}${reason === '' ? '' : `: ${formatFlagReason(reason)}`}`;
+  `${getPersonName(client)} marked this ${kind}${reason === '' ? '' : `: ${formatFlagReason(reason)}`}`;
 
 export function renderUntrustedEntry(entry: UntrustedEntry, maxBytes?: number): string {
   const { flag, content, sequence, notes = [] } = entry;

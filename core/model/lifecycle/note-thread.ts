@@ -5,7 +5,7 @@
  * text. A flag is answered either by a mark that clears it, or by a version that confirms or retires the entry.
  */
 
-import { type Flag, getPersonName, type StoredEntry } from '../entry/entry';
+import { type Flag, type FlagChange, getPersonName, type StoredEntry } from '../entry/entry';
 import type { Note } from '../entry/notes';
 import { getDeclaredStage } from '../entry/status';
 import { removeField } from '../fields/edit';
@@ -14,6 +14,7 @@ import { isDraft, type Version } from './lifecycle';
 
 /** A mark that set or cleared a flag. */
 export interface StoredNote extends Omit<Note, 'isOpen'> {
+  readonly kind: FlagChange;
   /** The ID of the version that it marks. */
   readonly versionId: string;
 }

@@ -70,8 +70,13 @@ export const stampedMarkSchema = z.object({
       ids: z.array(z.string()).max(MAX_MARK_IDS),
       notes: z.array(erasedNoteSchema).min(1).max(MAX_MARK_IDS).exactOptional(),
       restates: z.object({ sequence: z.int().min(1), at: z.string() }).exactOptional(),
+      reply: z.object({ to: z.string() }).exactOptional(),
     })
-    .refine(({ ids, notes }) => (ids.length === 0) === (notes !== undefined), 'must have either entries or notes'),
+    .refine(
+      ({ ids, notes, reply }) =>
+        [ids.length > 0, notes !== undefined, reply !== undefined].filter(Boolean).length === 1,
+      'must have either entries, notes or a reply',
+    ),
 });
 
 /** The fields of a mark request. Each field of `of` narrows the selection, and absent fields match everything. */
@@ -146,6 +151,14 @@ const requestSchemas = [
   }),
   /** Retracts, hides, unhides or flags entries. */
   z.object({ ...envelopeFields('mark'), ...markRequestFields }),
+  /** Replies to a version of an entry. */
+  z.object({
+    ...envelopeFields('reply'),
+    to: z.strictObject({ origin: z.string(), type: z.enum(ENTRY_TYPES), id: z.string() }),
+    text: z.string().max(MAX_REASON_LENGTH),
+  }),
+  /** Erases one of the user's own replies, flags or answers. */
+  z.object({ ...envelopeFields('note_erase'), sequence: z.int().min(1) }),
   z.object(envelopeFields('status')),
   /** Requests a sign-in code for the web UI. */
   z.object(envelopeFields('page_code')),

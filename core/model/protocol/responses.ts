@@ -336,6 +336,8 @@ const responseSchemas = {
       withheld: withheldSchema(),
     }),
   marked: () => markReportSchema().extend(envelopeFields('marked')),
+  /** `repeated` is set if the entry's last note was this reply already, so that nothing was stored. */
+  replied: () => z.object({ ...envelopeFields('replied'), sequence: z.int(), repeated: z.boolean().optional() }),
   status: () => z.object({ ...envelopeFields('status'), status: statusInfoSchema() }),
   page_code: () => z.object({ ...envelopeFields('page_code'), code: z.string().regex(/^[0-9A-Z-]{1,40}$/) }),
   registered: () =>

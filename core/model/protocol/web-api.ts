@@ -53,6 +53,7 @@ export interface EntryRow extends Omit<EntryLink, 'title'> {
   readonly news_sequence?: number | undefined;
   /** Why the entry was retired, or is about to be. */
   readonly reason?: string | undefined;
+  readonly reply_count?: number | undefined;
   /** The status derived from the entry's text. */
   readonly standing: Standing;
   readonly title: HighlightedText;
@@ -235,13 +236,13 @@ export interface TextTargets {
   readonly citations: readonly (readonly [text: string, target: EntryLink])[];
 }
 
-/** A flag or an answer. */
+/** A flag, an answer or a reply. */
 interface NoteRow {
   readonly sequence: number;
-  readonly kind: 'outdated' | 'wrong' | 'unflagged';
+  readonly kind: 'outdated' | 'wrong' | 'unflagged' | 'reply';
   readonly client: string;
   readonly at: string;
-  /** Who did what, such as `ada@laptop answered`. */
+  /** Who did what, such as `ada answered`. */
   readonly summary: string;
   readonly text: string;
   readonly open: boolean;
@@ -257,6 +258,9 @@ export interface EntryDetail extends EntryLink, LifecycleFields, TextTargets, Pi
   /** The newest flags and answers, oldest first, and the number of earlier ones. */
   readonly notes: readonly NoteRow[];
   readonly omitted_notes: number;
+  /** The newest replies, flags and answers, with all open flags, and the number of other ones. */
+  readonly conversation: readonly NoteRow[];
+  readonly omitted_from_conversation: number;
   /** The entry among those that it has replaced and that have replaced it, oldest first. Empty if there are none. */
   readonly chain: readonly ChainRow[];
   readonly id: string;

@@ -3,7 +3,7 @@
  * fields, so a new field of `EntryView` becomes public only when it is added here.
  */
 
-import type { EntryNotes } from '../../model/entry/notes';
+import type { EntryNotes, Note } from '../../model/entry/notes';
 import type { NewerVersion } from '../../model/entry/share-state';
 import type { LifecycleFields, StagedEntry, VersionText } from '../../model/entry/stage';
 import { type Standing, toStanding } from '../../model/entry/standing';
@@ -98,6 +98,7 @@ export function toEntryJson(entry: EntryView): object {
     supersedes,
     superseded_by,
     flag,
+    reply_count: entry.reply_count,
     replaced_for,
     share_state,
     newer_version: toNewerVersionJson(newer_version),
@@ -123,6 +124,7 @@ export function toFeedJson(entry: ReceivedView, unread: boolean, needsUpdate: bo
     news_at: entry.news?.at,
     replaces: predecessors.map((predecessor) => predecessor.sequence),
     flag,
+    reply_count: entry.reply_count,
     received_at,
     clock_skew_ms,
     unread,
@@ -152,4 +154,10 @@ export function toNotesJson({ notes, omitted }: EntryNotes): object {
     })),
     omitted_notes: omitted,
   };
+}
+
+const toReplyJson = ({ sequence, client, at, text }: Note): object => ({ sequence, client, at, text });
+
+export function toRepliesJson({ notes, omitted }: EntryNotes): object {
+  return notes.length === 0 ? {} : { replies: notes.map(toReplyJson), omitted_replies: omitted };
 }

@@ -81,6 +81,8 @@ export interface EntryView extends FileEntry, LifecycleFields, ShareFields {
   readonly news?: News | undefined;
   /** Set if a user has flagged the entry as outdated or wrong. */
   readonly flag?: Flag | undefined;
+  /** Absent if it has no replies. */
+  readonly reply_count?: number | undefined;
   /** The entries of any project that have taken its place. */
   readonly replacements: readonly Replacement[];
   /** The other projects that use their own replacement. The entry still applies in the project that owns it. */
@@ -124,6 +126,7 @@ interface CommonFacts {
   readonly lifecycle: Lifecycle;
   readonly predecessors?: readonly Lifecycle[];
   readonly flag?: Flag | undefined;
+  readonly replyCount?: number | undefined;
   readonly share?: ShareFacts | undefined;
   readonly name?: string | undefined;
   readonly held?: HeldState | undefined;
@@ -285,7 +288,7 @@ export function describeRecord({ type, content }: Pick<FileEntry, 'type' | 'cont
 export function buildEntryView(facts: VersionFacts): ReceivedView;
 export function buildEntryView(facts: FileFacts): EntryView;
 export function buildEntryView(facts: FileFacts | VersionFacts): EntryView {
-  const { lifecycle, predecessors = [], flag, share, name, isProjectArchived, held } = facts;
+  const { lifecycle, predecessors = [], flag, replyCount = 0, share, name, isProjectArchived, held } = facts;
   const otherReplacements = toProjectReplacements(lifecycle);
   const entry = 'file' in facts ? describeFile(facts) : describeReceived(facts);
   // `ctx check` enforces a rule in the project's files, whatever has become of its source.
@@ -301,6 +304,7 @@ export function buildEntryView(facts: FileFacts | VersionFacts): EntryView {
     ...(isProjectArchived === true && !isRuleInEffect && { archived: true as const }),
     name,
     flag,
+    ...(replyCount > 0 && { reply_count: replyCount }),
     share_state: share?.state,
     newer_version: share?.newerVersion,
     replacements: lifecycle.replacements,
@@ -337,6 +341,16 @@ export const getOriginBeside = (name: string, { origin = '', label }: EntryView)
 /** Returns the sequence number of the newest shared version, which read marks and the hub's requests use. */
 export const getNewestSequence = ({ sequence, shared_as }: EntryView): number | undefined =>
   sequence ?? shared_as?.at(-1);
+
+/**
+ * Returns the name of an entry's first shared version.
+ * @param project the reader's project
+ */
+export function getSharedName(entry: EntryView, project: string): Pick<StoredEntry, 'origin' | 'id'> | undefined {
+  // A rule in its file has no number, and its first version has the rule's ID.
+  const id = entry.first_id ?? (entry.kind === 'rule' ? entry.id : undefined);
+  return id === undefined ? undefined : { origin: entry.origin ?? project, id };
+}
 
 /** Whether the user's checkout has the entry. That includes a record there that is shown as the hub's entry for it. */
 export const isInCheckout = ({ source, isRecord }: Partial<EntryView>): boolean =>

@@ -22,16 +22,16 @@ const CHECK_MS = 2_000;
 
 type List = Pick<StoredList<unknown>, 'isCopy' | 'load' | 'adopt' | 'refresh'>;
 
-const VERSION_BEFORE_0_12 = /^0\.(?:\d|1[01])\./;
+const VERSION_BEFORE_0_13 = /^0\.(?:\d|1[0-2])\./;
 
 /** The line that such a version writes to the audit log when it starts. */
 const olderStartSchema = z.object({
   at: z.string(),
   event: z.literal('hub_start'),
-  version: z.string().regex(VERSION_BEFORE_0_12),
+  version: z.string().regex(VERSION_BEFORE_0_13),
 });
 
-/** Whether the audit log shows that this node was rolled back to a version before 0.12.0 since that time. */
+/** Whether the audit log shows that this node was rolled back to a version before 0.13.0 since that time. */
 async function hasRunOlderVersion(dataDir: string, sinceMs: number): Promise<boolean> {
   for (const file of listAuditFiles(dataDir)) {
     const lines = (await fs.readFile(file, 'utf8').catch(() => '')).split('\n');

@@ -581,7 +581,7 @@ describe('the web UI', () => {
       shared('cranes-2', { content: 'Cranes are blue\n\nMostly', timestamp, supersedes: 'cranes' }),
     ]);
     await open(page, '/?project=harbor');
-    const text = 'ada@laptop marked this wrong: They are <b>red</b>';
+    const text = 'ada marked this wrong: They are <b>red</b>';
     await page.locator('.row', { hasText: 'Mostly' }).getByText(text).click();
     const article = page.locator('article', { hasText: 'Mostly' });
     await article.getByText(text).waitFor();
@@ -596,7 +596,7 @@ describe('the web UI', () => {
     await article.getByText(text).waitFor({ state: 'detached' });
     const notes = article.getByRole('region', { name: 'Flags and answers' }).getByRole('listitem');
     // One's own clearing replaces one's flag.
-    assert.match(await notes.innerText(), /^ada@laptop answered · .* · note \d+\s+Only the <i>old<\/i> ones$/);
+    assert.match(await notes.innerText(), /^ada answered · .* · note \d+\s+Only the <i>old<\/i> ones$/);
   });
 
   it("says an entry's number, stage and successor once", async () => {
@@ -659,7 +659,7 @@ describe('the web UI', () => {
     const look = page.locator('.look');
     assert.match(
       await look.innerText(),
-      /ULIDs[\s\S]*ada@laptop marked this outdated: use UUIDs[\s\S]*signing key[\s\S]*Open since/,
+      /ULIDs[\s\S]*ada marked this outdated: use UUIDs[\s\S]*signing key[\s\S]*Open since/,
     );
     assert.doesNotMatch(await look.innerText(), /other key/);
   });

@@ -172,6 +172,7 @@ const ROWS: Readonly<Record<string, Row>> = {
   why: { kind: 'why', run: inProject('why', '.context/DECISIONS.md'), wrong: ['nothing'] },
   feed: { kind: 'feed', run: inProject('feed') },
   search: { kind: 'entries', run: inProject('search', 'words'), wrong: ['words'] },
+  reply: { kind: 'replied', run: inProject('reply', '1', 'Thanks'), wrong: ['1', 'Thanks'] },
   flag: { kind: 'flagged', run: inProject('flag', '1', 'outdated'), wrong: ['1', 'outdated'] },
   review: { kind: 'review', run: inProject('review') },
   'review confirm': { kind: 'reviewed', run: inProject('review', 'confirm', 'of-their-own'), wrong: ['nothing'] },

@@ -254,7 +254,7 @@ describe("a team's day (needs a terminal)", () => {
         await web.look('feed');
         for (const command of ['feed', 'status', 'review']) {
           const output = await web.print(command);
-          assert.equal(output.match(/dev@\S+ marked this wrong: It fires in comments/g)?.length, 1, command);
+          assert.equal(output.match(/dev marked this wrong: It fires in comments/g)?.length, 1, command);
           assert.ok(output.includes(`ctx review confirm ${number}`), command);
           assert.doesNotMatch(await billing.print(command), /ctx review confirm/);
         }

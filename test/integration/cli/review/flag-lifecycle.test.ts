@@ -70,7 +70,7 @@ story('the life of flags and replacements', () => {
     edit('Call the first API', 'A typo.');
     await run(shop, 'share', '--changed');
     assert.deepEqual(await flagsOf('Call the first API'), FLAGGED);
-    const said = /\S+@\S+ marked this outdated: We use <b>v2<\/b>\\u\{1b\}\[2J/;
+    const said = /\S+ marked this outdated: We use <b>v2<\/b>\\u\{1b\}\[2J/;
     for (const project of [shop, web])
       for (const args of [['list'], ['search', 'first API'], ['show', 'shop/api']])
         assert.match(await run(project, ...args), said, args.join(' '));

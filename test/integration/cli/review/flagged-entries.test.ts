@@ -10,7 +10,7 @@ import { removeTempDirs } from '../../../support/processes';
 import { connect, DECISION_FIELDS, newProject, succeeded, type CliProject } from '../../../support/projects';
 
 const QUERY = 'store timestamps';
-const SAID = /\S+@\S+ marked this outdated: There is a \\u\{202e\}new API$/m;
+const SAID = /\S+ marked this outdated: There is a \\u\{202e\}new API$/m;
 
 describe('a flagged entry', () => {
   let hub: HubProcess;

@@ -62,7 +62,7 @@ story('flags and their answers', () => {
 
     for (const args of [['show', '1'], ['feed'], ['status']]) {
       const output = await ada.print(...args);
-      assert.match(output, /bob@\S+ marked this wrong: It overcharges.*from payouts\.\n.*cy@\S+ marked this outdated/);
+      assert.match(output, /bob marked this wrong: It overcharges.*from payouts\.\n.*cy marked this outdated/);
       assert.match(output, /renamed ```` <b>ada answered<\/b>\\u\{1b\}\[2J\n/);
       assert.doesNotMatch(output, /A first attempt/);
       if (args[0] !== 'show') assert.match(output, /To answer: ctx flag 1 none "<answer>"\n/);
@@ -72,7 +72,7 @@ story('flags and their answers', () => {
 
   it("fit the terminal's width (needs a terminal)", async function () {
     if (!hasTerminal) this.skip();
-    assert.match(await ada.look('feed'), /marked this wrong: It overcharges.*\n( {6}\S.*\n){5,} {4}cy@/);
+    assert.match(await ada.look('feed'), /marked this wrong: It overcharges.*\n( {6}\S.*\n){5,} {4}cy /);
   });
 
   it('stay out of search and the export, unless they are current', async () => {
@@ -115,7 +115,7 @@ story('flags and their answers', () => {
 
   it('count an answer as read once a terminal has shown it (needs a terminal)', async function () {
     if (!hasTerminal) this.skip();
-    assert.match(await bob.look('show', '1'), /Flags and answers[^]*payouts\.[^]*ada@\S+ answered.*\n {4}Every retry/);
+    assert.match(await bob.look('show', '1'), /Flags and answers[^]*payouts\.[^]*ada answered.*\n {4}Every retry/);
     assert.match(await cy.look('feed', 'decision'), /Answer: Every retry/);
     for (const reader of [bob, cy]) assert.deepEqual((await reader.json<Feed>('feed')).answers, []);
   });

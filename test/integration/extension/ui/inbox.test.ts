@@ -150,7 +150,7 @@ story('the inbox', function () {
     const notes = await bob.webview.locator('section', { hasText: 'Flags and answers' }).innerText();
     assert.match(
       notes,
-      /bob@desk marked this wrong · \w+ \d+[^]*night[^]*cy@desk marked this outdated[^]*ada@desk answered[^]*dead letter/,
+      /bob marked this wrong · \w+ \d+[^]*night[^]*cy marked this outdated[^]*ada answered[^]*dead letter/,
     );
     await showsForYou(bob, 0);
     await bob.screenshot('98-notes');

@@ -159,7 +159,7 @@ describe("an entry's page", () => {
     assert.deepEqual(
       [...banner.split('\n\n'), sanitizeMarkdown(body.text, links)],
       [
-        String.raw`ada@laptop marked this wrong: \<b\>No\</b\>`,
+        String.raw`ada marked this wrong: \<b\>No\</b\>`,
         `web switched to a different entry on 2026-02-01: ${link}`,
         `**Replaces**\\\n${link}; an unavailable entry`,
       ],

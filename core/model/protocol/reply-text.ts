@@ -1,0 +1,25 @@
+/** Checks a reply's text. The client does so before it sends one, and the hub before it stores one. */
+
+import { HubError } from '../../base/errors';
+import { MAX_REASON_LENGTH } from '../../base/limits';
+import { checkContent, normalizeContent } from '../entry/entry';
+import { findSecret } from './secret-scanner';
+
+/**
+ * @returns the text as it is stored
+ * @throws HubError `invalid` or `secret_found`
+ */
+export function parseReplyText(input: string): string {
+  const text = normalizeContent(input).trim();
+  if (text === '') throw new HubError('invalid', 'The reply is empty. Nothing was sent.');
+  if (text.length > MAX_REASON_LENGTH) {
+    const problem = `The reply has ${text.length} characters, and the limit is ${MAX_REASON_LENGTH}. Nothing was sent.`;
+    throw new HubError('invalid', problem, { advice: 'Shorten it, or link to a longer text.' });
+  }
+  checkContent(text);
+
+  const secret = findSecret(text);
+  if (secret === undefined) return text;
+  const problem = `The reply contains what looks like ${secret.kind}, which other users would see. Nothing was sent.`;
+  throw new HubError('secret_found', problem, { advice: 'Remove it and try again.' });
+}

@@ -1,0 +1,108 @@
+/** Stores replies, erases a user's own notes, and has the checks that every new note passes. */
+
+import { HubError } from '../../core/base/errors';
+import { entryKey, type EntryName } from '../../core/model/entry/entry';
+import { toSafeName } from '../../core/model/entry/untrusted-text';
+import type { VersionName } from '../../core/model/lifecycle/lifecycle';
+import { canRead, type ReadFilter } from '../../core/model/protocol/read-access';
+import { createUnknownEntryError } from '../state/hub-state';
+import { parseStoredEntry } from '../store/log-reader';
+import { appendMark, eraseNote, eraseNotesOf } from './erase-notes';
+import type { LogEngine } from './log-engine';
+import type { LogSummary, NoteLine } from './log-summary';
+
+export interface NoteContext {
+  readonly engine: LogEngine;
+  readonly summary: LogSummary;
+  readonly author: { readonly client: string; readonly readFilter: ReadFilter };
+}
+
+/** Who the log names for an erasure that follows from another, and why. */
+export const FOLLOW_UP_ERASURE = { client: 'operator', content: 'redacted' } as const;
+
+function createWithheldError(key: string, warning = ''): HubError {
+  const message = `Entry ${key} was hidden or retracted, so it takes no flags, answers or replies. ${warning}`;
+  return new HubError('invalid', message.trimEnd(), { subcode: 'unknown_entry' });
+}
+
+/** @throws HubError `invalid` if the author can't read the version, or it is withheld */
+export async function checkTakesNotes(
+  { engine, author }: NoteContext,
+  hiddenSequences: ReadonlySet<number>,
+  version: EntryName,
+): Promise<void> {
+  // Respond as if the ID didn't exist, to avoid revealing the entry.
+  if (!canRead(author.readFilter, version)) throw createUnknownEntryError(version.origin, version.id);
+  await engine.catchUp();
+
+  // Reject notes on withheld entries here, not in the state machine. Older versions stored such flags, and those must
+  // still replay unchanged.
+  const line = await engine.find(version);
+  if (line?.type === version.type && hiddenSequences.has(line.sequence)) throw createWithheldError(entryKey(version));
+}
+
+/**
+ * Erases a note that was just stored, if its entry was retracted in the meantime. That retraction missed the note.
+ * @throws HubError if the entry was retracted
+ */
+export async function eraseLateNote({ engine, summary }: NoteContext, version: VersionName): Promise<void> {
+  await engine.catchUp();
+  const line = await engine.find(version);
+  if (line === undefined || parseStoredEntry(line).content.trim() !== '') return;
+
+  const { warning } = await eraseNotesOf({ engine, summary, ...FOLLOW_UP_ERASURE }, [version]);
+  throw createWithheldError(entryKey(version), warning);
+}
+
+/** Finds the version's last note, if it is this very reply. */
+async function findSameReply(context: NoteContext, version: EntryName, text: string): Promise<NoteLine | undefined> {
+  const { engine, summary, author } = context;
+  const lastNote = (await summary.findNotes([entryKey(version)])).at(-1);
+  if (lastNote?.kind !== 'reply' || lastNote.client !== author.client) return undefined;
+  const line = await engine.find(lastNote);
+  return line !== undefined && parseStoredEntry(line).content === text ? lastNote : undefined;
+}
+
+/**
+ * Stores a reply, unless it repeats the last note, so that a retried request adds nothing.
+ * @throws HubError `unsupported_version` if a node is older
+ */
+export async function storeReply(
+  context: NoteContext,
+  hiddenSequences: ReadonlySet<number>,
+  version: EntryName,
+  text: string,
+): Promise<{ readonly sequence: number; readonly repeated?: true }> {
+  await checkTakesNotes(context, hiddenSequences, version);
+  const sameReply = await findSameReply(context, version, text);
+  if (sameReply !== undefined) return { sequence: sameReply.sequence, repeated: true };
+
+  const { origin, type, id } = version;
+  const mark = { kind: 'unflagged', origin, type, ids: [], reply: { to: id } } as const;
+  const sequence = await appendMark(context.engine, { origin, client: context.author.client, content: text, mark });
+  await eraseLateNote(context, version);
+  return { sequence };
+}
+
+/**
+ * Erases a note for its writer, who may do so even after losing access to its entry.
+ * @throws HubError `invalid` if there is no such note, or another user wrote it
+ */
+export async function eraseOwnNote(
+  { engine, summary, author }: NoteContext,
+  sequence: number,
+  isOwnClient: (client: string) => boolean,
+): Promise<void> {
+  await engine.catchUp();
+  const note = await summary.findNote(sequence);
+  if (note !== undefined && isOwnClient(note.client))
+    return eraseNote({ engine, summary, client: author.client, content: 'redacted' }, note);
+
+  if (note === undefined || !canRead(author.readFilter, note.entry))
+    throw new HubError('invalid', `Note ${sequence} was not found on this hub.`, { subcode: 'unknown_entry' });
+  const problem = `Note ${sequence} was written by ${toSafeName(note.client)}.`;
+  throw new HubError(
+    'invalid',
+    `${problem} Ask them to erase it, or ask an operator to run: ctx hub redact ${sequence}`,
+  );
+}
