@@ -715,7 +715,7 @@ export const mutants = [
   {
     name: 'feed: grows without limit',
     tests: ['test/integration/cli/reading/editor-feed.test.ts'],
-    edits: [['pickRows', 'getGroupLimit(layout, name)', 'Infinity']],
+    edits: [['pickRows', 'getProjectGroupLimit(layout, name)', 'Infinity']],
   },
   {
     name: 'feed: an arrival reorders the groups while the user browses',

@@ -5,7 +5,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { DAY_MS } from '../../../../core/base/units';
 import { Catalog } from '../../../../core/client/catalog/catalog';
-import { markAsRead } from '../../../../core/client/catalog/user-feed';
+import { markAsRead, markReadUpTo } from '../../../../core/client/catalog/user-feed';
 import { projectPaths } from '../../../../core/client/project/project-directory';
 import { openSession } from '../../../../core/client/transport/hub-session';
 import { type HubProcess, registerClient, startHub } from '../../../support/hub-process';
@@ -137,5 +137,11 @@ story('a feed of 300 entries from five projects', function () {
     assert.deepEqual(listNumbers((await listFirstScreen()).slice(1, 11)), UNREAD);
     await window.openFile('TASKS.md');
     await until('the row has left', async () => listNumbers(await listFirstScreen())[2] === UNREAD[2]);
+  });
+
+  it('follows what the user reads in a terminal', async () => {
+    await markReadUpTo(projectPaths(shop.dir), shop.env, 200);
+    await window.page.locator('.activitybar .badge-content', { hasText: /^3$/ }).waitFor();
+    await window.unreadRow('Note 190').waitFor({ state: 'detached' });
   });
 });

@@ -3,10 +3,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import type { Locator } from 'playwright-core';
-import { markReadUpTo } from '../../../../core/client/catalog/user-feed';
-import { projectPaths } from '../../../../core/client/project/project-directory';
-import { until, userEnv } from '../../../support/processes';
+import { until } from '../../../support/processes';
 import { projectAt, succeeded } from '../../../support/projects';
 import { writeFiles } from '../../../support/rule-project';
 import { secretSamples } from '../../../support/secret-samples';
@@ -40,11 +37,6 @@ story('the first share', function () {
 
   const readFile = (file: string): string => fs.readFileSync(path.join(bench.dir, 'shop', file), 'utf8');
   const readDecisions = (): string => readFile('.context/DECISIONS.md');
-
-  const badge = ({ page }: Driver, count: number): Locator =>
-    page
-      .locator('.activitybar .action-item', { has: page.locator('a[aria-label^="ctx Hub"]') })
-      .locator('.badge-content:visible', { hasText: new RegExp(`^${count}$`) });
 
   async function readFeed(
     project: string,
@@ -115,8 +107,8 @@ story('the first share', function () {
     await shop.clickToast('Shared as #1', 'Copy Link');
     await shop.status(/Link copied/);
     assert.match(await shop.page.evaluate<string>('navigator.clipboard.readText()'), /Pin httpx/);
-    await billing.unreadRow(TITLE).waitFor();
-    await badge(billing, 1).waitFor();
+    await billing.row(TITLE).waitFor();
+    assert.equal(await billing.unreadRow(TITLE).count(), 0, "the user's own share isn't unread");
     assert.deepEqual(await billing.page.evaluate('inputCounts'), { clicks: 2, shortcuts: 0 });
     await billing.screenshotThemes('first-share-feed');
   });
@@ -155,15 +147,13 @@ story('the first share', function () {
     assert.match(readDecisions(), /Monday\n\n.*\n\n\*\*Status\*\*: Proposed\n\n\*\*Context\*\*: Reports disagreed\.\n/);
   });
 
-  it('agrees with ctx feed about unread entries and flags', async () => {
+  it('agrees with ctx feed about what was opened, and about flags', async () => {
     const { entries } = await readFeed('billing');
     assert.deepEqual(
       entries.map(({ title }) => title),
       ['Weeks start on Monday', TITLE],
     );
-    await badge(billing, 2).waitFor();
     await billing.clickRow(TITLE);
-    await badge(billing, 1).waitFor();
     await until('ctx feed has one entry left', async () => (await readFeed('billing')).entries.length === 1);
 
     await billing.webview.locator('h1', { hasText: TITLE }).waitFor();
@@ -179,9 +169,6 @@ story('the first share', function () {
     await shop.contextMenu(shop.row(TITLE), 'Answer…');
     await shop.answer([['This clears the flag', '']]);
     await flagged.waitFor({ state: 'detached' });
-
-    await markReadUpTo(projectPaths(path.join(bench.dir, 'billing')), userEnv(bench.home), 2);
-    await billing.unreadRow('Weeks start on Monday').waitFor({ state: 'detached' });
   });
 
   it('keeps a prompt open when a page takes the focus back', async () => {
@@ -248,7 +235,7 @@ story('the first share', function () {
     await lastPrompt(shop).getByText('The selected code goes with it: retry.ts, line 1.').waitFor();
     await shop.screenshotThemes('first-share-code');
     await page.keyboard.press('Enter');
-    await billing.unreadRow('A declined card must not be retried').waitFor();
+    await billing.row('A declined card must not be retried').waitFor();
     await page.locator('.editor-instance .monaco-editor.focused', { hasText: 'charge' }).waitFor();
     assert.equal(await page.evaluate('inputCounts.clicks'), 0);
     assert.match(
@@ -283,7 +270,7 @@ story('the first share', function () {
     await hasText('Banks are slow.');
     await continueInEditor(shop);
     await shop.lens('Share with your projects on this machine').click();
-    await billing.unreadRow('Refunds take a week').waitFor();
+    await billing.row('Refunds take a week').waitFor();
     assert.match(readFile('.context/LEARNINGS.md'), /a week\n\n.*\n\nBanks are slow\.\n\n---/);
   });
 
@@ -307,7 +294,7 @@ story('the first share', function () {
     assert.equal(await shop.input.inputValue(), '');
     await shareEntry(shop, 'Hubs can stop', 'This one has.');
     await shop.clickToast('queued until the hub is back', 'Start Hub');
-    await billing.unreadRow('Hubs can stop').waitFor();
+    await billing.row('Hubs can stop').waitFor();
     assert.ok(readFile('.context/LEARNINGS.md').includes(secret));
     assert.equal(await billing.row('Keys leak').count(), 0);
   });

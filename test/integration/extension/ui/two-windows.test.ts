@@ -101,34 +101,26 @@ story('two windows', function () {
     await draftDecision(alpha, 'Prefer boring technology', 'Three services run on three databases');
     await alpha.screenshot('03-new-decision');
     await alpha.page.keyboard.insertText('\n\n**Rationale**: One that we know well has fewer surprises');
-    // Meanwhile the user works on something else in that window.
-    await beta.page.keyboard.press('Control+Shift+E');
-    await beta.title(/explorer/i).waitFor();
     await alpha.page.evaluate(`new MutationObserver(() => {
       globalThis.spokeOfFilter ||= document.querySelector('.sidebar').textContent.includes('No matches');
     }).observe(document.querySelector('.sidebar'), { subtree: true, childList: true })`);
     const shared = performance.now();
     await alpha.lens('Share').click();
-    const badge = beta.page.locator('.activitybar .badge-content', { hasText: '1' });
-    await badge.waitFor();
+    await beta.row('Prefer boring technology').waitFor();
     const [first, last] = [began, shared].map((from) => Math.round(performance.now() - from));
     console.log(`      from the first click to an entry in the second project: ${first} ms; from "Share": ${last} ms`);
     await alpha.toasts('Shared as #1').waitFor();
     await alpha.row('Prefer boring technology').waitFor();
     assert.notEqual(await alpha.page.evaluate('globalThis.spokeOfFilter'), true);
     assert.match(textOf('alpha', 'DECISIONS.md'), /^\*\*Rationale\*\*: One that we know/m);
-    await beta.page.locator('.statusbar-item a', { hasText: '1 unread' }).waitFor();
-    await beta.openFeed();
-    await beta.viewHeader('Feed').getByText('1 unread').waitFor();
-    await beta.row('Prefer boring technology').waitFor();
+    // One user has both windows, so the entry isn't unread.
     const label = await beta.row('Prefer boring technology').getAttribute('aria-label');
-    assert.match(label ?? '', /^decision from alpha, now, unread: Prefer boring technology/);
+    assert.match(label ?? '', /^decision from alpha, now: Prefer boring technology/);
   });
 
   it("opens an entry's page on click", async () => {
     await beta.clickRow('Prefer boring technology');
     await beta.page.locator('.tab', { hasText: 'Prefer boring technology' }).waitFor();
-    await beta.page.locator('.activitybar .badge-content', { hasText: '1' }).waitFor({ state: 'hidden' });
     const preview = beta.page.frameLocator('iframe.webview').frameLocator('#active-frame');
     await preview.locator('p', { hasText: 'Decision #1 · alpha' }).waitFor();
     await preview.locator('h1', { hasText: 'Prefer boring technology' }).waitFor();
@@ -250,7 +242,6 @@ story('two windows', function () {
     assert.ok(!fs.existsSync(path.join(bench.dir, 'beta/.context/rules.yml')), 'nothing is written before the review');
     await beta.webview.getByRole('button', { name: 'Follow 1 Rule' }).click();
     await beta.status(/Following alpha/);
-    await beta.unreadRow('Use TIMESTAMPTZ').waitFor({ state: 'detached' });
     assert.match(textOf('beta', '../AGENTS.md'), /`\*\*\/\*\.sql`: 1 rule/);
     await beta.openFile('orders.sql');
     await beta.page.keyboard.insertText('at TIMESTAMP');
@@ -271,7 +262,6 @@ story('two windows', function () {
   });
 
   it('shows a changed rule as a pending update, and writes it on one click', async () => {
-    await beta.viewHeader('Feed').getByText('unread').waitFor({ state: 'detached' });
     await alpha.openFile('use-timestamptz.md');
     await alpha.page.keyboard.press('Control+End');
     await alpha.page.keyboard.insertText('\nTwo regions disagreed by an hour.\n');
@@ -281,9 +271,7 @@ story('two windows', function () {
     await alpha.webview.getByRole('button', { name: 'Share Rule' }).click();
     await beta.viewRow('Rules', 'alpha updated 1 rule').waitFor();
     const pending = beta.page.locator('.statusbar-item', { hasText: 'alpha updated 1 rule' });
-    // The changed rule is unread, and the badge counts nothing else.
-    await beta.page.locator('.statusbar-item [aria-label*="1 unread"]').waitFor();
-    await beta.page.locator('.activitybar a[aria-label*="1 unread"]:not([aria-label*="update"])').waitFor();
+    await beta.viewRow('Feed', 'Use TIMESTAMPTZ').filter({ hasText: 'update available' }).waitFor();
     await pending.click();
     await beta.webview.locator('ins', { hasText: 'Two regions' }).waitFor();
     assert.equal(await beta.toasts('alpha updated 1 rule').count(), 0, 'no notification asks for the open review');
