@@ -17,6 +17,8 @@ services:
       context: ..
       dockerfile: deploy/Dockerfile
     restart: unless-stopped
+    # A node's ID depends on its hostname. With another ID, a new container would have to wait to run its own mirrors.
+    hostname: hub-1
     depends_on:
       - database
     environment: &environment
@@ -29,9 +31,11 @@ services:
     volumes:
       - hub-1:/data
       - secrets:/secrets
+      - backups:/backups
 
   hub-2:
     <<: *hub
+    hostname: hub-2
     environment:
       <<: *environment
       CTX_HUB_ADVERTISE: 127.0.0.1:9902
@@ -40,9 +44,11 @@ services:
     volumes:
       - hub-2:/data
       - secrets:/secrets
+      - backups:/backups
 
 volumes:
   database:
   hub-1:
   hub-2:
   secrets:
+  backups:

@@ -1,6 +1,8 @@
 /** States that a team's PostgreSQL server gets into: warnings at login, a lost standby, no TLS, and read-only. */
 
 import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
 import { hubCommand } from '../../support/hub-log';
 import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
 import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
@@ -90,6 +92,18 @@ describe('conditions of a PostgreSQL server (not run where there is none: instal
       assert.match(stderr, /^ctx: .*has no TLS.*sslmode=disable.*sslmode=verify-full/m);
       assert.equal(code, 78);
     }
+  });
+
+  it('backs up the hub key with only the variables of compose.postgres.yaml', async () => {
+    const home = tempDir();
+    const secrets = tempDir();
+    const env = { ...toEnv(server.url('composed')), CTX_HUB_SECRETS: secrets };
+    const hub = await startHub({ env, args: ['--secrets', secrets] });
+    hubs.push(hub);
+    const options = { cwd: home, env: userEnv(home, { ...env, CTX_HUB_DATA_DIR: hub.dataDir }) };
+    const { code, stderr } = await ctx(['hub', 'backup', 'copy'], options);
+    assert.equal(code, 0, stderr);
+    assert.ok(fs.existsSync(path.join(home, 'copy', 'hub.key')), stderr);
   });
 
   it('says in its status that the database is read-only, without waiting for a write', async () => {

@@ -8,7 +8,8 @@ import { parse } from 'yaml';
 import { flagToEnvName } from '../../../core/machine/local-hub/saved-start';
 import { hubCommand } from '../../support/hub-log';
 import { registerClient, startHub } from '../../support/hub-process';
-import { ctx, removeTempDirs, start, tempDir, userEnv } from '../../support/processes';
+import { ctx, removeTempDirs, run, start, tempDir, userEnv } from '../../support/processes';
+import { succeeded } from '../../support/projects';
 import { visitPage } from '../../support/web-ui-client';
 
 interface Compose {
@@ -16,6 +17,8 @@ interface Compose {
   readonly volumes: Readonly<Record<string, null>>;
 }
 interface Service {
+  readonly hostname?: string;
+  readonly build?: object;
   readonly environment?: Readonly<Record<string, string>>;
   readonly volumes?: readonly string[];
 }
@@ -68,6 +71,20 @@ describe('deploy/ (no container is started)', () => {
     const adminToken = fs.readFileSync(path.join(data, 'admin.token'), 'utf8').trim();
     const page = await visitPage(address, (await registerClient({ address, adminToken }, 'shop')).token);
     assert.equal((await page.get('/v1/entries?q=timestamps')).status, 200);
+
+    // The manual's commands, through the image's link.
+    const [, link = ''] = /^RUN (chmod \+x \/app\/.*)$/m.exec(image) ?? [];
+    if (process.platform !== 'win32') {
+      execFileSync('sh', ['-c', link.replaceAll('/app/', `${app}/`).replace('/usr/local/bin/', `${home}/`)]);
+      const manual = fs.readFileSync('docs/hosting/running-a-hub.md', 'utf8');
+      const commands = [...manual.matchAll(/^docker compose exec hub ctx ([^#\n]+)/gm)];
+      assert.ok(commands.length >= 2);
+      for (const [, command = ''] of commands) {
+        const args = command.trim().replace('/backups', path.join(home, 'backups')).split(' ');
+        succeeded(await run([path.join(home, 'ctx'), ...args], { cwd: home, env }).finished);
+      }
+      assert.equal(fs.readdirSync(path.join(home, 'backups')).length, 1);
+    }
     hub.process.kill('SIGTERM');
     assert.equal((await hub.finished).code, 0);
   });
@@ -91,6 +108,19 @@ describe('deploy/ (no container is started)', () => {
         (service.volumes ?? []).map((mount) => mount.split(':')[0]),
       );
       assert.deepEqual([...new Set(used)].sort(), Object.keys(volumes).sort());
+    }
+  });
+
+  it('every hub in the compose files keeps a hostname of its own, and has a place for backups', () => {
+    assert.match(image, /^RUN install -d -o node .* \/backups$/m);
+    for (const name of ['compose.yaml', 'compose.postgres.yaml']) {
+      const { services } = parse(read(name), { merge: true }) as Compose;
+      const hubs = Object.entries(services).filter(([, { build }]) => build !== undefined);
+      assert.notEqual(hubs.length, 0);
+      for (const [serviceName, service] of hubs) {
+        assert.equal(service.hostname, serviceName);
+        assert.ok(service.volumes?.includes('backups:/backups'), serviceName);
+      }
     }
   });
 

@@ -67,6 +67,11 @@ describe('the npm package', () => {
     assert.deepEqual(unexpected, []);
     assert.deepEqual(brokenLinks('README.md', files), []);
     for (const page of listDocPages()) assert.ok(fs.existsSync(path.join(dir, page)), page);
+    const linkingPages = listDocPages().filter((page) => /\]\([^#]/.test(fs.readFileSync(page, 'utf8')));
+    assert.deepEqual(
+      linkingPages.flatMap((page) => brokenLinks(page, files).map((link) => `${page}: ${link}`)),
+      [],
+    );
     for (const name of ['ctx', 'commands', 'diagrams', 'english-words', 'hub', 'language-server', 'mcp', 'page-index'])
       assert.ok(fs.existsSync(path.join(dir, 'dist', `${name}.js`)), name);
     for (const name of ['.claude-plugin/plugin.json', '.mcp.json', 'skills/team-knowledge/SKILL.md'])
