@@ -39,6 +39,15 @@ groups:
           remedy: 'Run "ctx hub status" there to see the cause.'
           runbook: docs/hosting/cluster.md#handle-node-failures
 
+      - alert: CtxHubHistoriesDiffer
+        expr: ctx_hub_trouble{name="histories_differ"} == 1
+        for: 0m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} is in a cluster whose nodes have different histories.'
+          remedy: 'Do not replace any node yet. Recover the cluster from a node that was not restored.'
+          runbook: docs/hosting/cluster.md#recover-from-differing-histories
+
       - alert: CtxHubSplitCluster
         expr: ctx_hub_trouble{name="split_cluster"} == 1
         for: 0m

@@ -46,6 +46,10 @@ const memberInfoSchema = z.object({
   time_ms: z.number().optional(),
   /** The number of entries in `entries.jsonl.rejected` that the log doesn't have. */
   rejected: z.int().optional(),
+  /** What the node has applied, so that others can compare. Versions before 0.13.0 don't send this field. */
+  history: z
+    .object({ term: z.int(), digest: z.string(), access: z.string(), differs_from: z.array(z.int()).readonly() })
+    .optional(),
   /** Each member's match index. Only set on the leader. */
   matches: z.array(z.object({ id: z.int(), match: z.int(), active: z.boolean() })),
 });

@@ -88,6 +88,9 @@ export class NodeHealth {
       alerts.push({ name: 'disk_full', what: rejectedEntries.errorMessage });
     // The other alerts would advise the operator to revive the old cluster.
     if (splitCheck.error !== undefined) return alerts;
+    // They would also blame this node for lagging, although it may be the only one that has everything.
+    const peerAlerts = this.deps.peerMonitor.alerts;
+    if (peerAlerts.some(({ name }) => name === 'histories_differ')) return [...alerts, ...peerAlerts];
     return [...alerts, ...this.listVersionAlerts(), ...this.listPeerAlerts(), ...this.listMembershipAlerts()];
   }
 

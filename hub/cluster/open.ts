@@ -4,6 +4,7 @@
  */
 
 import { HubError, onHubError } from '../../core/base/errors';
+import { isOutOfInodes } from '../../core/machine/files/inodes';
 import { readFreeBytes } from '../data-dir/disk';
 import { BEHIND_MESSAGE, Freshness } from '../engine/freshness';
 import { type LogEngine, createStoreAccessors } from '../engine/log-engine';
@@ -13,6 +14,7 @@ import type { JoinOptions } from './bootstrap';
 import { ClusterAdmin } from './cluster-admin';
 import { CommitWatch } from './commit-watch';
 import { RejectedEntries } from './discarded-entries';
+import { digestAccess, HistoryCheck } from './history-check';
 import { joinCluster } from './join';
 import { type JoinedNode, MemberDirectory } from './member-directory';
 import type { MemberInfo, PeerRow } from './member-status';
@@ -111,10 +113,11 @@ function buildNode(options: RaftEngineOptions, node: JoinedNode, nodeData: NodeD
   const incomingCheck = new IncomingEntryCheck(machine, warn);
   const removalCheck = new RemovalCheck(directory, machine, crash);
   const freshness = new Freshness(config.maxAuthAgeMs, () => performance.now());
-  const components = { store, directory, machine, replica, rejectedEntries, freshness };
+  const historyCheck = new HistoryCheck(replica, store);
+  const components = { store, directory, machine, replica, rejectedEntries, freshness, historyCheck };
 
   const getInfo = (): Promise<MemberInfo> => getMemberInfo({ options, state, log, ...components });
-  const peerMonitor = new PeerMonitor(directory, getInfo, crash);
+  const peerMonitor = new PeerMonitor(directory, getInfo, historyCheck, crash);
   const checks = { incomingCheck, removalCheck, splitCheck, peerMonitor };
   const health = new NodeHealth({ ...components, ...checks });
   const watches = {
@@ -252,7 +255,11 @@ interface MemberInfoSources {
   readonly replica: Replica;
   readonly rejectedEntries: RejectedEntries;
   readonly freshness: Freshness;
+  readonly historyCheck: HistoryCheck;
 }
+
+const describeFullDisk = (folder: string): string =>
+  isOutOfInodes(folder) ? 'its disk has no free inodes' : 'its disk is full';
 
 async function getMemberInfo({
   options,
@@ -264,6 +271,7 @@ async function getMemberInfo({
   replica,
   rejectedEntries,
   freshness,
+  historyCheck,
 }: MemberInfoSources): Promise<MemberInfo> {
   const { term, commit, last, followers } = replica.status();
   const { index: appliedIndex, configuration } = machine.clusterState;
@@ -281,9 +289,15 @@ async function getMemberInfo({
     commit,
     applied: appliedIndex,
     sequence: state.head.sequence,
+    history: {
+      term: machine.clusterState.term,
+      digest: state.head.digest,
+      access: digestAccess(state.clients),
+      differs_from: historyCheck.differingNodes,
+    },
     free_bytes: await readFreeBytes(options.folder),
     sync_ms: log.syncMs,
-    write_fault: replica.writeError === undefined ? undefined : 'its disk is full',
+    write_fault: replica.writeError === undefined ? undefined : describeFullDisk(options.folder),
     last,
     stalled: freshness.isStalled,
     // An unreadable file must not make the node look unreachable. `ctx hub rejected` reports the error.

@@ -5,6 +5,7 @@
 
 import type { AlertCause } from '../monitoring/alerts';
 import { describeClockOffset, describeRejectedEntries } from '../monitoring/notes';
+import { findHistoryAlert, type HistoryCheck, listDifferingNodes } from './history-check';
 import type { MemberDirectory } from './member-directory';
 import { findHighest, type MemberInfo, type MemberResponse, type PeerRow, toPeerRows } from './member-status';
 
@@ -22,6 +23,7 @@ export class PeerMonitor {
   constructor(
     private readonly directory: Pick<MemberDirectory, 'requestMembers' | 'requestOtherMembers'>,
     private readonly getLocalInfo: () => Promise<MemberInfo>,
+    private readonly historyCheck: Pick<HistoryCheck, 'update'>,
     private readonly crash: (error: unknown) => void,
   ) {}
 
@@ -80,7 +82,9 @@ export class PeerMonitor {
     const localInfo = await this.getLocalInfo();
     const responses = await this.directory.requestMembers(localInfo);
     const [earlierResponses = []] = this.history;
-    const rows = toPeerRows(responses, localInfo, earlierResponses);
+    const infos = listInfos(responses);
+    await this.historyCheck.update(localInfo, infos);
+    const rows = toPeerRows(responses, localInfo, earlierResponses).map((row) => withHistory(row, infos));
 
     // A poll that waited for a timeout can finish after a newer one.
     if (pollNumber < this.latestPollNumber) return rows;
@@ -89,12 +93,23 @@ export class PeerMonitor {
     this.alerts = rows
       .map((row) => toPeerAlert(row, responses, earlierResponses, localInfo))
       .filter((alert) => alert !== undefined);
+    const historyAlert = findHistoryAlert(infos);
+    // The node that seems to lag may be the only one that has everything.
+    if (historyAlert !== undefined)
+      this.alerts = [historyAlert, ...this.alerts.filter(({ name }) => name !== 'node_lagging')];
     return rows;
   }
 }
 
 const listInfos = (responses: readonly MemberResponse[]): readonly MemberInfo[] =>
   responses.map(({ info }) => info).filter((info) => info !== undefined);
+
+function withHistory(row: PeerRow, infos: readonly MemberInfo[]): PeerRow {
+  const info = infos.find(({ node }) => node === row.node);
+  const others = info === undefined ? [] : listDifferingNodes(info, infos);
+  if (others.length === 0) return row;
+  return { ...row, why: `its history differs from ${others.map(({ node }) => `node ${node}'s`).join(' and ')}` };
+}
 
 /** Returns the median clock offset. Comparing with it keeps a node whose own clock is wrong from blaming the others. */
 function findUsualOffset(responses: readonly MemberResponse[]): number {

@@ -120,6 +120,10 @@ export class Replica extends EventEmitter<ReplicaEvents> {
     return this.core.listUnapplied(position);
   }
 
+  termAt(index: number): number | undefined {
+    return this.core.termAt(index);
+  }
+
   private isClosed(): boolean {
     return this.stopController.signal.aborted;
   }

@@ -8,7 +8,7 @@ import { HubError } from '../../core/base/errors';
 import { shellQuote } from '../../core/base/shell-quote';
 import { pluralize } from '../../core/base/units';
 import { getErrno } from '../../core/machine/files/file-errors';
-import { requestLocalHub, findLocalHub } from '../../core/machine/local-hub/control-client';
+import { requestLocalHub, createNotRespondingError, findLocalHub } from '../../core/machine/local-hub/control-client';
 import type { ProgressReporter } from '../../core/machine/terminal/process-io';
 import { type DatabaseUrl, readDatabaseUrl } from '../config/database-url';
 import { dataFiles } from '../data-dir/data-directory';
@@ -47,7 +47,9 @@ async function backUp(
 ): Promise<BackupReport> {
   const copyUpTo = (watermark: Watermark): Promise<BackupReport> =>
     backUpData({ disk: nodeDisk, folder: dataDir, target, watermark, onProgress });
-  if ((await findLocalHub(dataDir)).kind === 'running') {
+  const hub = await findLocalHub(dataDir);
+  if (hub.kind === 'silent' && hub.host !== undefined) throw createNotRespondingError(dataDir, hub);
+  if (hub.kind === 'running') {
     return copyUpTo(watermarkSchema.parse(await requestLocalHub(dataDir, 'backup_point')));
   }
   const verifyAndCopy = async (): Promise<BackupReport> => {

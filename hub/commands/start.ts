@@ -10,7 +10,11 @@ import type { ProgramIo } from '../../core/base/program-io';
 import { shellCommand, shellQuote } from '../../core/base/shell-quote';
 import { collectValues } from '../../core/machine/command-line/program';
 import { isOpenToOthers, isProcessAlive, processStartTime } from '../../core/machine/files/platform';
-import { sendControlRequest, findLocalHub } from '../../core/machine/local-hub/control-client';
+import {
+  sendControlRequest,
+  createNotRespondingError,
+  findLocalHub,
+} from '../../core/machine/local-hub/control-client';
 import { getDevContainerWarning } from '../../core/machine/local-hub/dev-container';
 import { type HubFile, hubLockPath } from '../../core/machine/local-hub/hub-file';
 import { planBackgroundStart, warnAboutLostProtections } from '../config/background-start';
@@ -213,6 +217,7 @@ export async function stopHub(dataDir: string, io: ProgramIo): Promise<void> {
   }
   const { pid, address } = hub.file;
   if (hub.kind === 'silent') {
+    if (hub.host !== undefined) throw createNotRespondingError(dataDir, hub);
     const problem = `The hub for ${dataDir} (process ${pid}) is not responding on ${address}`;
     throw new HubError('unreachable', `${problem}. If it is hung, kill the process.`);
   }

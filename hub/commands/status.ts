@@ -23,6 +23,7 @@ import {
   parseHealth,
   requestLocalHub,
 } from '../../core/machine/local-hub/control-client';
+import { findLastExit, formatLastExit, type LastExit, readLastExit } from '../../core/machine/local-hub/last-exit';
 import { readLocalStatus } from '../../core/machine/local-hub/private-hub';
 import { describeSocketError } from '../../core/machine/outgoing-connection';
 import { toSingleLine } from '../../core/model/entry/untrusted-text';
@@ -53,6 +54,9 @@ interface Report {
   /** The mirrors in detail, including what they hold back. Only a report from the hub's own machine has them. */
   readonly mirrors?: MirrorList | undefined;
   readonly error?: HubError;
+  readonly lastExit?: LastExit | undefined;
+  /** Whether the hub's process is alive, although it can't be reached. */
+  readonly isAlive?: boolean;
   readonly waitReason?: string | undefined;
   /** Why the hub gave no details although it was sent a token. */
   readonly refusal?: string;
@@ -106,10 +110,17 @@ async function getLocalReport(run: StatusRun): Promise<Report> {
     case 'stopped': {
       const projectHubReport =
         flags.dataDir === undefined && !fs.existsSync(dataDir) ? await getProjectHubReport(io) : undefined;
-      return projectHubReport ?? { state: 'stopped', location, error: createNotRunningError(dataDir) };
+      return (
+        projectHubReport ?? {
+          state: 'stopped',
+          location,
+          error: createNotRunningError(dataDir),
+          lastExit: findLastExit(dataDir),
+        }
+      );
     }
     case 'silent':
-      return { state: 'stopped', location, error: createNotRespondingError(dataDir, hub.file) };
+      return { state: 'stopped', location, error: createNotRespondingError(dataDir, hub), isAlive: true };
     case 'waiting':
       return { state: 'waiting', location, waitReason: hub.why };
     case 'running': {
@@ -123,7 +134,7 @@ async function getLocalReport(run: StatusRun): Promise<Report> {
       const hasPeerProblem = status.version !== CTX_VERSION && peers?.some(({ why }) => why !== undefined) === true;
       const state = toHealthState(status.problems.length > 0 || hasPeerProblem);
       const mirrors = status.mirrors && (await requestMirrors(dataDir));
-      return { state, location: status.address, status, peers, mirrors };
+      return { state, location: status.address, status, peers, mirrors, lastExit: readLastExit(dataDir) };
     }
   }
 }
@@ -168,7 +179,18 @@ async function getRemoteReport(address: string, { io, flags }: StatusRun): Promi
   return { state, location, status: parseStatus(statusResponse.body) };
 }
 
-function formatReport({ status, waitReason, refusal, location, state, peers, mirrors }: Report): string {
+function formatReport({
+  status,
+  waitReason,
+  refusal,
+  location,
+  state,
+  peers,
+  mirrors,
+  lastExit,
+  isAlive,
+}: Report): string {
+  if (isAlive === true) return `Hub at ${location}: not reachable\n`;
   if (waitReason !== undefined) return `Hub at ${location}: not part of a cluster yet. ${waitReason}\n`;
   if (refusal !== undefined) return `Hub at ${location}: ${state}. ${refusal}\n`;
   if (status === undefined) {
@@ -193,6 +215,7 @@ function formatReport({ status, waitReason, refusal, location, state, peers, mir
       (problem) => ['Problem', problem] as const,
     ),
     ...(status.notes ?? []).map((note) => ['Note', note] as const),
+    ['Note', lastExit && formatLastExit(lastExit)],
   ];
 
   const lines = rows.map(([name, value]) => (value === undefined ? '' : `${`${name}:`.padEnd(10)} ${value}\n`));
@@ -208,7 +231,7 @@ async function printStatus(run: StatusRun): Promise<void> {
   if (error !== undefined) io.stderr(`ctx: ${error.message}\n`);
   run.printResult(
     'hub_status',
-    { state, address: status?.address ?? location, status, peers, waiting: waitReason },
+    { state, address: status?.address ?? location, status, peers, waiting: waitReason, last_exit: report.lastExit },
     formatReport(report),
   );
   if (flags.exitCode === true) exit.code = EXIT_CODES[state];

@@ -1,9 +1,11 @@
 /** The store's file system interface and its real implementation. Crash-point tests substitute a simulated disk. */
 
 import fs from 'node:fs';
+import { dirname } from 'node:path';
 import { promisify } from 'node:util';
 import { HubError } from '../../core/base/errors';
 import { getErrno, ignoreErrno } from '../../core/machine/files/file-errors';
+import { INODE_ADVICE, isOutOfInodes } from '../../core/machine/files/inodes';
 import {
   NO_FOLLOW,
   NO_WAIT,
@@ -74,6 +76,11 @@ export function asIoError(error: unknown, failureMessage: string): unknown {
   if (error instanceof HubError || !(error instanceof Error) || errno === undefined || !/^E[A-Z0-9]+$/.test(errno)) {
     return error;
   }
+  const { path: file } = error as NodeJS.ErrnoException;
+  if (errno === 'ENOSPC' && file !== undefined && isOutOfInodes(dirname(file)))
+    return new HubError('disk_full', `${failureMessage}: the disk has no free inodes. ${INODE_ADVICE}.`, {
+      cause: error,
+    });
   const [code, advice] = isDiskFull(error)
     ? (['disk_full', ' Free some space and try again.'] as const)
     : (['io_failed', ''] as const);

@@ -26,6 +26,9 @@ export const ALERTS = {
   node_unreachable: 'Start it or check the network. If it is lost for good, run: ctx hub peer remove <node>',
   node_lagging: 'Run "ctx hub status" on that node, and check its disk and network.',
   split_cluster: 'Stop the nodes of the old cluster. Empty their data directories before you add them again.',
+  histories_differ:
+    'Do not replace any node yet, because it may have the only complete copy. Stop all nodes, copy their data ' +
+    'directories, and run "ctx hub recover --force" on a node that was not restored. Then add the others again, empty.',
   membership: 'Wait for the node to catch up.',
 } as const;
 

@@ -10,6 +10,7 @@ import { HubError } from '../../core/base/errors';
 import { rethrowFileError } from '../../core/machine/files/file-errors';
 import { processStartTime } from '../../core/machine/files/platform';
 import { removeHubFile, writeHubFile, type HubFile } from '../../core/machine/local-hub/hub-file';
+import { clearLastExit, findLastExit, writeLastExit } from '../../core/machine/local-hub/last-exit';
 import { mintToken } from '../../core/machine/mint-token';
 import type { HubConfig } from '../config/config';
 import { createDataFolders, dataFiles, lockDataDirectory, prepareDataDirectory } from '../data-dir/data-directory';
@@ -23,7 +24,7 @@ import type { WriteErrorHandler } from '../monitoring/logger';
 import { createSecret, openCertificate, openHubKey, writeSecret } from '../network/tls-certificate';
 import { openAdminToken, watchAdminToken } from './admin-token';
 import { createBootstrapView } from './bootstrap-server';
-import { watchCertificate, watchDisk } from './health-checks';
+import { explainFullDisk, watchCertificate, watchDisk } from './health-checks';
 import { chooseHost, type ExposureOptions, isOnlyHere, saveStartOptions, watchLockout } from './network-exposure';
 import { type OpenedEngine, openEngine } from './open-engine';
 import type { RunningHubDeps } from './running-hub';
@@ -37,6 +38,8 @@ interface StartOptions extends ExposureOptions {
   readonly onProgress: (doneBytes: number, totalBytes: number) => void;
   /** Called with a message listing the nodes that a new cluster is still waiting for. */
   readonly onWaiting: (message: string) => void;
+  /** Called once the data directory belongs to this process. */
+  readonly onLocked: () => void;
   readonly signal: AbortSignal;
   /** Logs an unexpected error and exits, so that the hub doesn't acknowledge any more requests. */
   readonly crash: (error: unknown) => void;
@@ -93,6 +96,8 @@ async function prepareHub(options: StartOptions, addCleanup: (step: CleanupStep)
   await prepareDataDirectory(nodeDisk, dataDir);
   const lock = await lockDataDirectory(dataDir, crash);
   addCleanup(lock.release);
+  options.onLocked();
+  const lastExit = findLastExit(dataDir);
 
   // Raises the alert, or clears it when there is no error. It is safe to refer to `alerts` here: the logger reports
   // failures only when it writes, and nothing is logged before `alerts` is created.
@@ -154,7 +159,10 @@ async function prepareHub(options: StartOptions, addCleanup: (step: CleanupStep)
   const { storedToken: storedAdminToken, tokenText: newAdminToken } = await openAdminToken(secretsDir, key.trust);
   if (newAdminToken !== undefined) audit.note('admin_token_made', { token_id: storedAdminToken.id });
 
-  alerts.addSource(openedEngine.engine.alerts);
+  const listEngineAlerts = openedEngine.engine.alerts;
+  alerts.addSource(
+    config.database === undefined ? () => explainFullDisk(listEngineAlerts(), dataDir) : listEngineAlerts,
+  );
   const accessRecorder = await recordAccess(openedEngine.engine, audit, key.trust);
   const recordingDeps = {
     audit: accessRecorder.audit,
@@ -169,12 +177,12 @@ async function prepareHub(options: StartOptions, addCleanup: (step: CleanupStep)
     adminToken: storedAdminToken,
     readerToken,
   };
-  return { deps, reserve, newAdminToken, stopSignal: stopController.signal, saveEndpoint };
+  return { deps, reserve, lastExit, newAdminToken, stopSignal: stopController.signal, saveEndpoint };
 }
 
 /** Starts the server and the background checks. */
 async function openHub(options: StartOptions, addCleanup: (step: CleanupStep) => void, cleanUp: CleanupStep) {
-  const { deps, reserve, newAdminToken, stopSignal, saveEndpoint } = await prepareHub(options, addCleanup);
+  const { deps, reserve, lastExit, newAdminToken, stopSignal, saveEndpoint } = await prepareHub(options, addCleanup);
   const { config, version, log, audit, openedEngine, alerts } = deps;
   const { dataDir } = config;
 
@@ -196,6 +204,8 @@ async function openHub(options: StartOptions, addCleanup: (step: CleanupStep) =>
   const savedStart = await saveStartOptions(deps, port, options);
   if (isOnlyOnThisMachine) await watchLockout(deps, port, savedStart, options);
   await saveEndpoint({ address, port, only_here: isOnlyOnThisMachine });
+  // The old `hub.json`, which has just been replaced, was the only trace of a kill.
+  if (lastExit !== undefined) writeLastExit(dataDir, lastExit);
 
   // `watchDisk` also restores the disk space reserve, which startup may have used.
   addCleanup(watchDisk(openedEngine.engine, dataDir, reserve, alerts));
@@ -215,6 +225,7 @@ async function openHub(options: StartOptions, addCleanup: (step: CleanupStep) =>
     stopSignal,
     stop: async (): Promise<void> => {
       log.info('hub stopping');
+      clearLastExit(dataDir);
       await cleanUp();
       log.info('hub stopped');
     },

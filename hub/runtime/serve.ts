@@ -4,9 +4,10 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import path from 'node:path';
 import type { Logger } from 'pino';
-import { type ErrorCode, HubError } from '../../core/base/errors';
+import { type ErrorCode, getErrorMessage, HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { formatJsonOutput, type JsonFlag } from '../../core/machine/command-line/program';
+import { writeLastExit } from '../../core/machine/local-hub/last-exit';
 import { showProgress } from '../../core/machine/terminal/process-io';
 import type { BackgroundStart } from '../config/background-start';
 import type { HubConfig } from '../config/config';
@@ -65,8 +66,12 @@ function formatStartupMessage(
 }
 
 /** Installs a handler that exits on any unexpected error, so that the hub doesn't acknowledge any more requests. */
-function installCrashHandler(getLogger: () => Logger | undefined): (error: unknown) => void {
+function installCrashHandler(
+  getLogger: () => Logger | undefined,
+  recordExit: (error: unknown) => void,
+): (error: unknown) => void {
   const crash = (error: unknown): void => {
+    recordExit(error);
     if (error instanceof HubError) {
       getLogger()?.fatal({ code: error.code }, error.message);
       process.stderr.write(`ctx: ${error.message}\n`);
@@ -91,7 +96,13 @@ export async function serveHub(
 ): Promise<number> {
   let log: Logger | undefined;
   const sendReport = flags.daemonChild === true ? reportToParent : undefined;
-  const crash = installCrashHandler(() => log);
+  let hasLock = false;
+  const recordExit = (error: unknown): void => {
+    // Without the lock, the directory and its record belong to another hub.
+    if (!hasLock || (error instanceof HubError && error.code === 'locked')) return;
+    writeLastExit(config.dataDir, { reason: getErrorMessage(error), at: new Date().toISOString() });
+  };
+  const crash = installCrashHandler(() => log, recordExit);
   const progress = showProgress(io, READING_LOG_LABEL);
   // On Windows, a folder can't be renamed or deleted while it is a process's working directory.
   if (sendReport !== undefined) process.chdir(path.parse(config.dataDir).root);
@@ -106,6 +117,7 @@ export async function serveHub(
       // In the foreground, standard error is the log.
       onNotice: (text) => (sendReport ? sendReport({ kind: 'notice', text }) : log?.warn(text)),
       signal: io.signal,
+      onLocked: () => (hasLock = true),
       onProgress: (doneBytes, totalBytes) =>
         sendReport
           ? sendReport({ kind: 'reading', done: doneBytes, all: totalBytes })
@@ -122,6 +134,7 @@ export async function serveHub(
       log?.info(error.message);
       return 0;
     }
+    if (error.code !== 'going_away') recordExit(error);
     log?.fatal({ code: error.code }, error.message);
     sendReport?.({ kind: 'failed', code: error.code, message: error.message });
     throw error;

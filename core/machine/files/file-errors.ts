@@ -3,7 +3,9 @@
  */
 
 import os from 'node:os';
+import path from 'node:path';
 import { type ErrorCode, HubError, getErrorMessage } from '../../base/errors';
+import { INODE_ADVICE, isOutOfInodes } from './inodes';
 
 const ERRNO_EXPLANATIONS: Readonly<Record<string, readonly [ErrorCode, string]>> = {
   EACCES: ['cannot_create', 'permission denied. Check its owner and permissions'],
@@ -36,6 +38,10 @@ export function getErrno(error: unknown): string | undefined {
 /** @param verb a verb such as `write`, for "Cannot write /a/b: …" */
 export function toFileError(error: unknown, verb: string, file: string): HubError {
   if (error instanceof HubError) return error;
+  if (getErrno(error) === 'ENOSPC' && isOutOfInodes(path.dirname(file)))
+    return new HubError('disk_full', `Cannot ${verb} ${file}: the disk has no free inodes. ${INODE_ADVICE}.`, {
+      cause: error,
+    });
   const [code, explanation] = ERRNO_EXPLANATIONS[getErrno(error) ?? ''] ?? ['io_failed', getErrorMessage(error)];
   return new HubError(code, `Cannot ${verb} ${file}: ${explanation}.`, { cause: error });
 }

@@ -297,6 +297,13 @@ export async function findOriginalLockPath(file: string): Promise<string | undef
   return stats.ino === originalStats.ino && stats.dev === originalStats.dev ? undefined : holder.place;
 }
 
+/** Returns the holder's host name, if the lock is in active use from another container or machine. */
+export async function findForeignHolder(file: string): Promise<string | undefined> {
+  const holder = await readHolder(file).catch(() => undefined);
+  if (holder === undefined || holder.pid === UNKNOWN_PID || holder.machine === machineId()) return undefined;
+  return Date.now() - holder.modifiedMs < 3 * TOUCH_INTERVAL_MS ? holder.machine.split('/')[0] : undefined;
+}
+
 /**
  * The maximum time to wait for a suspended lock holder. The wait is short because a process may stay suspended for
  * hours.

@@ -11,16 +11,18 @@ import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { formatSeconds } from '../../base/program-io';
 import { shellCommand } from '../../base/shell-quote';
 import { tryParseJson } from '../../base/try-parse-json';
+import { toSingleLine } from '../../model/entry/untrusted-text';
 import { createHubAddress, parseHubAddress } from '../../model/protocol/hub-address';
 import { fromWireError, type WireError } from '../../model/protocol/responses';
 import type { Trust } from '../../model/protocol/token';
 import { raceAbort, withTimeout } from '../deadline';
 import { getErrno } from '../files/file-errors';
-import { findOriginalLockPath } from '../files/file-lock';
+import { findForeignHolder, findOriginalLockPath } from '../files/file-lock';
 import { isProcessAlive, processStartTime } from '../files/platform';
 import { exchangeHttp, type HttpResponse } from '../http-exchange';
 import { openTls } from '../tls-pinning';
 import { type HubFile, hubLockPath, deriveInstanceId, readHubFile } from './hub-file';
+import { findLastExit, formatLastExit } from './last-exit';
 
 export type LocalHub =
   | { readonly kind: 'running'; readonly file: HubFile; readonly degraded: boolean }
@@ -29,8 +31,8 @@ export type LocalHub =
    * `hub.json`.
    */
   | { readonly kind: 'waiting'; readonly file: HubFile; readonly why: string }
-  /** The hub's process is alive but doesn't respond on its port. */
-  | { readonly kind: 'silent'; readonly file: HubFile }
+  /** The hub's process is alive but doesn't respond on its port. `host` is set if it runs in another container. */
+  | { readonly kind: 'silent'; readonly file: HubFile; readonly host?: string }
   | { readonly kind: 'stopped' };
 
 const healthSchema = z.object({ ok: z.boolean(), degraded: z.boolean(), instance: z.string() });
@@ -47,6 +49,15 @@ export async function findLocalHub(dataDir: string): Promise<LocalHub> {
   // copy must not affect the original hub.
   if (file === undefined || (await findOriginalLockPath(hubLockPath(dataDir))) !== undefined)
     return { kind: 'stopped' };
+
+  const hub = await contactHub(dataDir, file);
+  if (hub.kind === 'running' || hub.kind === 'waiting') return hub;
+  // Another container has its own ports and process IDs, so only the lock shows that its hub is alive.
+  const host = await findForeignHolder(hubLockPath(dataDir));
+  return host === undefined ? hub : { kind: 'silent', file, host };
+}
+
+async function contactHub(dataDir: string, file: HubFile): Promise<LocalHub> {
   try {
     const health = parseHealth((await sendToLocalHub(file, '/healthz', {})).body);
     if (health?.instance !== deriveInstanceId(file.nonce)) return { kind: 'stopped' };
@@ -75,10 +86,10 @@ export async function requestLocalHub(
 ): Promise<unknown> {
   const hub = await findLocalHub(dataDir);
   if (hub.kind === 'waiting') throw new HubError('unreachable', `The node on ${dataDir} is not ready yet. ${hub.why}.`);
-  if (hub.kind === 'silent') throw createNotRespondingError(dataDir, hub.file);
+  if (hub.kind === 'silent') throw createNotRespondingError(dataDir, hub);
   if (hub.kind === 'stopped') {
     const problem = `No hub is running on ${dataDir}, and this command works only on the hub's machine`;
-    throw new HubError('unreachable', `${problem}.`, {
+    throw new HubError('unreachable', `${problem}.${describeLastExit(dataDir)}`, {
       subcode: 'hub_not_running',
       advice: `Start one with "${formatStartCommand(dataDir)}", or use a different --data-dir.`,
     });
@@ -103,7 +114,20 @@ export async function requestLocalHub(
   }
 }
 
-export function createNotRespondingError(dataDir: string, { pid, address }: HubFile): HubError {
+const MAX_HOST_LENGTH = 255;
+
+const describeForeignHub = (dataDir: string, host: string): string =>
+  `The hub on ${dataDir} runs in another container or on another machine (${toSingleLine(host, MAX_HOST_LENGTH)}). ` +
+  'Run ctx there, for example with "docker compose exec" instead of "docker compose run".';
+
+function describeLastExit(dataDir: string): string {
+  const exit = findLastExit(dataDir);
+  return exit === undefined ? '' : ` ${formatLastExit(exit)}`;
+}
+
+export function createNotRespondingError(dataDir: string, hub: Extract<LocalHub, { kind: 'silent' }>): HubError {
+  if (hub.host !== undefined) return new HubError('unreachable', describeForeignHub(dataDir, hub.host));
+  const { pid, address } = hub.file;
   const problem = `The hub on ${dataDir} (process ${pid}) is not responding at ${address}`;
   return new HubError('unreachable', `${problem}. Check its log.`);
 }
@@ -119,7 +143,7 @@ export function formatStartCommand(dataDir: string): string {
 
 /** Creates the "not running" error for commands that can also target a remote hub. */
 export function createNotRunningError(dataDir: string): HubError {
-  return new HubError('unreachable', `No hub is running on ${dataDir}.`, {
+  return new HubError('unreachable', `No hub is running on ${dataDir}.${describeLastExit(dataDir)}`, {
     subcode: 'hub_not_running',
     advice: `Start one with "${formatStartCommand(dataDir)}", or use a different --data-dir or --addr.`,
   });

@@ -22,6 +22,7 @@ import { NETWORK_ADDRESS } from '../../support/ports';
 import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
 import { removeTempDirs, tempDir, until } from '../../support/processes';
 import { connect, newProject, type CliProject } from '../../support/projects';
+import { revertMajority } from '../../support/reverted-majority';
 import { newUpstream } from '../../support/upstream';
 
 interface Made {
@@ -356,6 +357,20 @@ const FAULTS: Readonly<Record<AlertName, { readonly impossible?: string | undefi
         await leader.hub.stop();
         assert.equal((await hubCommand(leader.dataDir, 'recover', '--force')).code, 0);
         return { hub: await leader.restart(), mend: follower.hub.kill9 };
+      },
+    },
+  ],
+  histories_differ: [
+    {
+      make: async (meet) => {
+        const { intact, reverted } = await revertMajority(cleanups, {
+          before: () => Promise.resolve(),
+          lost: (hub) => operate(hub, 'invite', 'ada'),
+        });
+        const { hub } = await whoLeads(reverted);
+        await meet(hub);
+        await intact.restart();
+        return { hub };
       },
     },
   ],

@@ -38,7 +38,12 @@ describe('FM-65: alerts about other nodes', () => {
       requestMembers: () => Promise.resolve(responses),
       requestOtherMembers: () => Promise.resolve([]),
     };
-    const monitor = new PeerMonitor(directory, () => Promise.resolve(LEADER), assert.ifError);
+    const monitor = new PeerMonitor(
+      directory,
+      () => Promise.resolve(LEADER),
+      { update: () => Promise.resolve() },
+      assert.ifError,
+    );
     monitor.start();
     for (const [head, position] of positions) {
       const follower = { ...LEADER, node: 2, version: '0.2.0', applied: position, sequence: position };
