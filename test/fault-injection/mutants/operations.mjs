@@ -34,6 +34,18 @@ const MUTANTS = [
     ],
   },
   {
+    name: 'a proxy that reaches the hub over TLS counts as local',
+    tests: ['test/integration/hub/load-balancers.test.ts'],
+    grep: 'any forwarding header',
+    edits: [['isFromProxy', 'FORWARDING_HEADER.test(name)', 'false']],
+  },
+  {
+    name: 'an authenticated request in flight is evicted',
+    tests: ['test/integration/hub/load-balancers.test.ts'],
+    grep: 'never evicts',
+    edits: [['UnauthenticatedConnections.markAuthenticated', 'this.dequeue(connection);', '']],
+  },
+  {
     name: 'a lost node raises no alert',
     tests: ['test/fault-injection/failure-modes/alerts.test.ts'],
     grep: 'node_unreachable',
