@@ -10,7 +10,7 @@ import { toPlainTitle } from '../../core/model/entry/untrusted-text';
 import { showUntilEdited } from '../common/passing-notice';
 import { toMessageText } from '../common/safe-text';
 import { saveDocument } from '../common/save-document';
-import { DISMISS_ACTION, showConfirmation, showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
+import { confirmRisk, createDeclineAction, DISMISS_ACTION, showConfirmation, showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
 import { showIgnoredWarning } from '../project/ignored-warning';
 import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';
@@ -86,7 +86,8 @@ async function writeWithFiles(
   return checkout.writeWithPastedFiles({ file, text, oldText: original?.text }, async (moved) => {
     // A pasted image may still be on its way to a remote machine, and would be deleted with the document.
     const detail = moved.warnings.join(' ');
-    if (detail !== '' && !(await showConfirmation('Continue without these files?', detail, 'Continue')))
+    const keepEditing = createDeclineAction('Keep Editing');
+    if (detail !== '' && !(await confirmRisk('Continue without these files?', detail, keepEditing, 'Continue')))
       return undefined;
 
     const entry = await (original === undefined

@@ -4,11 +4,11 @@ import * as vscode from 'vscode';
 import { pluralize } from '../../core/base/units';
 import { describeLeftBehind, followHub, type MoveOptions, type MoveTarget } from '../../core/client/setup/move-hub';
 import { toMessageText } from '../common/safe-text';
-import { showConfirmation, showSuccess, showWarning } from '../common/vscode-helpers';
+import { confirmRisk, createDeclineAction, showSuccess, showWarning } from '../common/vscode-helpers';
 
 const confirm: MoveOptions['confirm'] = ({ address, doubt }, projectDirs) => {
   const detail = `ctx can't verify that this server is your hub: ${doubt}. Moving gives it this machine's tokens, and the entries of these projects:\n${projectDirs.join('\n')}`;
-  return showConfirmation(`Move to ${toMessageText(address)}?`, detail, 'Move');
+  return confirmRisk(`Move to ${toMessageText(address)}?`, detail, createDeclineAction("Don't Move"), 'Move');
 };
 
 /**

@@ -41,10 +41,31 @@ export function showSuccess(message: string): void {
   vscode.window.setStatusBarMessage(`$(check) ${withoutIcons(toMessageText(message))}`, 4_000);
 }
 
+/** Confirms a command that the user has just chosen, so Enter agrees. For any other question, see {@link confirmRisk}. */
 export async function showConfirmation(message: string, detail: string, confirmLabel: string): Promise<boolean> {
   const options = { modal: true, detail: toMessageText(detail, MAX_MESSAGE_LENGTH) };
   return (await vscode.window.showWarningMessage(toMessageText(message), options, confirmLabel)) === confirmLabel;
 }
+
+/**
+ * Asks a question that the user didn't expect. It may appear while they type, and Enter presses a dialog's first button,
+ * so that button is the safe one.
+ * @returns whether the user chose `riskyLabel`
+ */
+export async function confirmRisk(
+  message: string,
+  detail: string,
+  safeAction: MessageAction,
+  riskyLabel: string,
+): Promise<boolean> {
+  const options = { modal: true, detail: toMessageText(detail, MAX_MESSAGE_LENGTH) };
+  const choice = await vscode.window.showWarningMessage(toMessageText(message), options, safeAction.title, riskyLabel);
+  if (choice === safeAction.title) await safeAction.run();
+  return choice === riskyLabel;
+}
+
+/** A button that only declines. */
+export const createDeclineAction = (title: string): MessageAction => ({ title, run: () => undefined });
 
 interface Settings {
   readonly 'ctxHub.localHub.port': number;

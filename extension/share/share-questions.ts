@@ -1,4 +1,7 @@
-/** The dialogs for the questions that a plan raises before an entry is sent. */
+/**
+ * The dialogs for the questions that a plan raises before an entry is sent. They follow a prompt that ends with Enter,
+ * so no first button shares anything.
+ */
 
 import path from 'node:path';
 import * as vscode from 'vscode';
@@ -11,9 +14,12 @@ import { isRuleEntryId } from '../../core/model/entry/rule-id';
 import { toPlainTitle, toSafeName } from '../../core/model/entry/untrusted-text';
 import { describeSecrets, findSecrets } from '../../core/model/protocol/secret-scanner';
 import { toMessageText } from '../common/safe-text';
-import { showConfirmation } from '../common/vscode-helpers';
+import { confirmRisk, createDeclineAction, type MessageAction } from '../common/vscode-helpers';
 import type { Project } from '../project/project';
 import { saveEntryFiles } from './local-entry';
+import { openAtSecret } from './open-at-secret';
+
+const DONT_SHARE_ACTION = createDeclineAction("Don't Share");
 
 /** Puts one of a plan's questions to the user. */
 export function confirmStep(project: Project, question: Question, step: Step, isOneOfMany = false): Promise<boolean> {
@@ -22,17 +28,19 @@ export function confirmStep(project: Project, question: Question, step: Step, is
     case 'secret':
       return confirmSecret(step, isOneOfMany);
     case 'reshare':
-      return showConfirmation(
+      return confirmRisk(
         `${nameWithoutTitle(step, isOneOfMany)} was retracted. Share it again?`,
         'It may have contained a secret. Make sure that your text is safe for everyone on the hub to read.',
+        createShowAction(step),
         'Share Again',
       );
     case 'overwrite':
       return confirmOverwrite(project, step);
     case 'unshared edits':
-      return showConfirmation(
+      return confirmRisk(
         `${name} has edits that you haven't shared.`,
         'Sharing this change shares them too.',
+        createShowAction(step),
         'Share',
       );
   }
@@ -44,13 +52,26 @@ function nameWithoutTitle({ id, location }: Step, isOneOfMany: boolean): string 
   return location === undefined ? `Entry ${id}` : `The entry at ${path.basename(location.file)}:${location.line}`;
 }
 
+function createShowAction({ location }: Step): MessageAction {
+  if (location === undefined) return DONT_SHARE_ACTION;
+  const selection = new vscode.Range(location.line - 1, 0, location.line - 1, 0);
+  return {
+    title: 'Show in File',
+    run: () => vscode.window.showTextDocument(vscode.Uri.file(location.file), { selection }),
+  };
+}
+
 /** @param isOneOfMany whether the prompt has to name the entry */
 function confirmSecret(step: Step, isOneOfMany: boolean): Promise<boolean> {
-  const secrets = findSecrets(step.version?.content ?? '');
+  const { version, location } = step;
+  const secrets = findSecrets(version?.content ?? '');
   const finding = secrets.length === 0 ? 'a secret' : describeSecrets(secrets);
-  return showConfirmation(
-    `${nameWithoutTitle(step, isOneOfMany)} appears to contain a secret. Share it anyway?`,
-    `It has what looks like ${finding}. The entry is saved in its file. If you share it, everyone on the hub can read it, and the hub will record that you allowed it.`,
+  const editAction = location && { title: 'Edit', run: () => openAtSecret(location) };
+  const fileNote = location === undefined ? '' : ` The entry is saved in ${path.basename(location.file)}.`;
+  return confirmRisk(
+    `${nameWithoutTitle(step, isOneOfMany)} appears to contain a secret.`,
+    `It has what looks like ${finding}.${fileNote} If you share it, everyone on the hub can read it, and the hub will record that you allowed it.`,
+    editAction ?? DONT_SHARE_ACTION,
     'Share Anyway',
   );
 }
@@ -72,7 +93,7 @@ async function confirmOverwrite(project: Project, { id, type, title, base }: Ste
   const overwrite = 'Overwrite with My Version';
   // A rule's preview has its own diff.
   const canCompare = !isRule && client !== undefined;
-  const buttons = canCompare ? [compare, overwrite] : [overwrite];
+  const buttons = canCompare ? [compare, overwrite] : [DONT_SHARE_ACTION.title, overwrite];
   const choice = await vscode.window.showWarningMessage(message, { modal: true, detail }, ...buttons);
   if (choice === compare) {
     const selected = { source: project.id, entry: { origin: project.origin, id, type, title } };
@@ -103,7 +124,7 @@ async function confirmJoin({ title }: Step, sections: LeftOutSections): Promise<
   const join = 'Join and Share';
   const show = 'Show in File';
   const message = toMessageText(describeLeftOutSections(title, sections), 400);
-  const choice = await vscode.window.showWarningMessage(message, { modal: true, detail }, join, show);
+  const choice = await vscode.window.showWarningMessage(message, { modal: true, detail }, show, join);
   const selection = new vscode.Range(line - 1, 0, line - 1, 0);
   if (choice === show) await vscode.window.showTextDocument(vscode.Uri.file(file), { selection });
   return choice === join;
