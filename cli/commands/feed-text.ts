@@ -17,6 +17,7 @@ import { getStage } from '../../core/model/entry/stage';
 import { getStageNotes, listCredits } from '../../core/model/entry/stage-notes';
 import { toPlainTitle, toSingleLine } from '../../core/model/entry/untrusted-text';
 import { splitSentences } from '../../core/model/fields/plain';
+import { buildEntryLink, type LinkedHub } from '../../core/model/protocol/entry-link';
 import { extractSummary } from '../../core/reading/search/excerpts';
 import { getOriginBeside, type ReceivedView } from '../../core/reading/view/entry-view';
 import { findRetirementReason } from '../../core/reading/view/retirement-reason';
@@ -191,14 +192,19 @@ export function formatMentions(
 
 /**
  * Quotes text for a chat. A zero-width space follows each `<`, because Slack reads `<!channel>` and `<address|text>`
- * even inside a code span.
+ * even inside a code span. A backtick becomes an apostrophe, because Slack's code spans can't contain one.
  */
-const quoteForChat = (text: string): string => defuseForHost(quoteForHost(text)).replaceAll('<', '<\u200B');
+const quoteForChat = (text: string): string =>
+  defuseForHost(quoteForHost(text.replaceAll('`', "'"))).replaceAll('<', '<\u200B');
 
-/** Formats a digest, in which other people's text can't become a link, a mention or markup. */
+/**
+ * Formats a digest, in which other people's text can't become a link, a mention or markup. Slack and Mattermost spell
+ * bold text and named links differently, so it has only code spans and bare URLs.
+ */
 export function formatFeedDigest(
   { entries: items, imports, hasMore, reader }: Pick<UserFeed, 'entries' | 'imports' | 'hasMore' | 'reader'>,
   since: Date | undefined,
+  hub: LinkedHub,
 ): string {
   const formatItem = (item: ReceivedView): string => {
     const labels = listLabels(item, reader)
@@ -209,6 +215,7 @@ export function formatFeedDigest(
       ...listCredits(item).map(quoteForChat),
       `\`ctx show ${item.number}\``,
     ];
+    if (hub.webAddress !== undefined) details.push(buildEntryLink(hub, item.number, item.first_id));
     const [sentence = ''] = splitSentences(extractSummary(getPreviewText(item.kind, item.content)));
     // For a retired entry, show the reason, because what the entry said no longer applies.
     const text = findRetirementReason(item) ?? sentence;
@@ -227,6 +234,6 @@ export function formatFeedDigest(
     ([origin, projectLines]) => `\n${quoteForChat(origin)}\n\n${projectLines.map(({ text }) => text).join('')}`,
   );
 
-  const heading = `**New in ctx${since === undefined ? '' : ` since ${formatLocalDay(since)}`}**\n`;
+  const heading = `New in ctx${since === undefined ? '' : ` since ${formatLocalDay(since)}`}\n`;
   return heading + sections.join('') + (hasMore ? `\nThese are the latest ${items.length}. There are more.\n` : '');
 }

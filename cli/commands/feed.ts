@@ -219,8 +219,12 @@ async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: Command
     );
     const isFiltered = filter.project !== undefined || filter.kind !== undefined;
     if (showsNothing && isFiltered) io.stderr(`${await describeEmptyFilter(catalog, filter)}\n`);
-  } else if (items.length + imports.length > 0) io.stdout(formatFeedDigest(page, filter.since));
-  else io.stderr('Nothing new, so the digest is empty.\n');
+  } else if (items.length + imports.length > 0) {
+    const { loadLinkedHub } = await import('../../core/client/catalog/entry-links');
+    io.stdout(formatFeedDigest(page, filter.since, await loadLinkedHub(readerPaths, env)));
+  } else {
+    io.stderr('Nothing new, so the digest is empty.\n');
+  }
 
   if (isForPerson)
     await markShownItems(page, filter, readerPaths, io).catch(
