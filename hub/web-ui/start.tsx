@@ -1,4 +1,4 @@
-/** What the first screen has besides the search: the projects, the recent decisions and the open items. */
+/** What the first screen has besides the search: the projects, the recent decisions and learnings, and the open items. */
 
 import type { JSX } from 'preact';
 import { formatContents, Link } from './components';
@@ -8,6 +8,24 @@ import { OpenItems } from './open-items';
 import * as state from './state';
 
 const MAX_PROJECTS = 12;
+
+function RecentLearnings(): JSX.Element {
+  const learnings = state.recentLearnings.value;
+  if (learnings.length === 0) return <></>;
+  return (
+    <section aria-label="Recent learnings">
+      <div class="above">
+        <h2>Recent learnings</h2>
+        <Link href={state.listHref({ type: 'learning' })}>All learnings</Link>
+      </div>
+      <ul>
+        {learnings.map((row) => (
+          <Row key={row.sequence} row={row} isSearch={false} />
+        ))}
+      </ul>
+    </section>
+  );
+}
 
 export function StartSections(): JSX.Element {
   const list = state.entryList.value;
@@ -38,24 +56,28 @@ export function StartSections(): JSX.Element {
         </ul>
       </section>
       <div class="columns">
+        {/* Without decisions, the screen lists the newest entries of all types, which include the learnings. */}
         {decisions.length === 0 ? null : (
-          <section class="decided" aria-label="Recent decisions">
-            <div class="above">
-              <h2>Recent decisions</h2>
-              <span>
-                <Link href={state.listHref({ type: 'decision' })}>All decisions</Link>
-                <Link href={state.TIMELINE_HREF}>
-                  All activity
-                  {newNote}
-                </Link>
-              </span>
-            </div>
-            <ul>
-              {decisions.map((row) => (
-                <Row key={row.sequence} row={row} isSearch={false} />
-              ))}
-            </ul>
-          </section>
+          <div class="recent">
+            <section aria-label="Recent decisions">
+              <div class="above">
+                <h2>Recent decisions</h2>
+                <span>
+                  <Link href={state.listHref({ type: 'decision' })}>All decisions</Link>
+                  <Link href={state.TIMELINE_HREF}>
+                    All activity
+                    {newNote}
+                  </Link>
+                </span>
+              </div>
+              <ul>
+                {decisions.map((row) => (
+                  <Row key={row.sequence} row={row} isSearch={false} />
+                ))}
+              </ul>
+            </section>
+            <RecentLearnings />
+          </div>
         )}
         <OpenItems />
       </div>

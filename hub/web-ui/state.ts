@@ -174,16 +174,15 @@ export const currentUser = responseFor<page.SignedIn>(SIGN_IN_PATH);
 export const entryList = responseFor<page.EntryList>(ENTRIES_PATH);
 const DECISIONS_PATH = `${ENTRIES_PATH}?kind=decision`;
 const decisionList = responseFor<page.EntryList>(DECISIONS_PATH);
+const LEARNINGS_PATH = `${ENTRIES_PATH}?kind=learning`;
+const learningList = responseFor<page.EntryList>(LEARNINGS_PATH);
 const MAX_RECENT_DECISIONS = 8;
-/**
- * The newest current decisions, for the first screen. A decision with a warning, such as a draft retirement, appears
- * only in the timeline.
- */
-export const recentDecisions = computed(() =>
-  (decisionList.value?.rows ?? [])
-    .filter(({ stage, warnings }) => stage === 'current' && warnings.length === 0)
-    .slice(0, MAX_RECENT_DECISIONS),
-);
+const MAX_RECENT_LEARNINGS = 5;
+/** Lists the current entries for the first screen. One with a warning, such as a draft retirement, is only in the timeline. */
+const listCurrentRows = (list: page.EntryList | null | undefined): page.EntryList['rows'] =>
+  (list?.rows ?? []).filter(({ stage, warnings }) => stage === 'current' && warnings.length === 0);
+export const recentDecisions = computed(() => listCurrentRows(decisionList.value).slice(0, MAX_RECENT_DECISIONS));
+export const recentLearnings = computed(() => listCurrentRows(learningList.value).slice(0, MAX_RECENT_LEARNINGS));
 export const projects = responseFor<readonly page.ProjectRow[]>('/v1/projects');
 const getProjectPath = (project = ''): string => `/v1/projects/${project}`;
 export const projectHome = computed(
@@ -421,13 +420,15 @@ async function loadList(): Promise<void> {
   listRequest = new AbortController();
   const { signal } = listRequest;
   const query = toApiQuery(filters.peek());
-  const [list, decisions] = await Promise.all([
+  const [list, decisions, learnings] = await Promise.all([
     getJson<page.EntryList>(ENTRIES_PATH + query, signal),
     query === '' ? getJson<page.EntryList>(DECISIONS_PATH, signal) : undefined,
+    query === '' ? getJson<page.EntryList>(LEARNINGS_PATH, signal) : undefined,
   ]);
   if (!list || signal.aborted || currentUser.peek() === null) return;
 
   storeResponse(DECISIONS_PATH, decisions);
+  storeResponse(LEARNINGS_PATH, learnings);
   const { first, incomplete } = list;
   if (first !== undefined) storeResponse(getEntryPath(first.sequence), first);
   if (first !== undefined && query === '') localStorage.setItem(LAST_SEEN_KEY, String(first.last));

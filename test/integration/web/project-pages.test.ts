@@ -133,6 +133,24 @@ describe("a project's pages", () => {
     await page.locator('a:focus', { hasText: 'Use vans' }).waitFor();
   });
 
+  it('starts with recent learnings too, as they are shared', async () => {
+    await share('quay', record(1, 'Use pallets'));
+    const page = await visit('/', '--origins', 'quay');
+    await expectRows(page, 'Recent decisions', ['Use pallets Jun 2024 quay/ADR-1']);
+    const learnings = page.getByRole('region', { name: 'Recent learnings' });
+    assert.equal(await learnings.count(), 0);
+    await share('quay', {
+      id: 'wet',
+      type: 'learning',
+      content: 'Wet pallets slip',
+      timestamp: new Date().toISOString(),
+    });
+    await learnings.getByRole('link', { name: /Wet pallets slip/ }).waitFor();
+    await learnings.getByRole('link', { name: 'All learnings' }).click();
+    await page.locator('.row', { hasText: 'Use pallets' }).waitFor({ state: 'detached' });
+    await page.locator('.row', { hasText: 'Wet pallets slip' }).waitFor();
+  });
+
   it('starts with search, projects and recent decisions, and says why one is retired', async () => {
     await share('yard', record(1, 'Use cranes'), record(2, 'Use ramps'));
     const page = await visit('/', '--origins', 'yard');
