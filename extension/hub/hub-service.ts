@@ -51,6 +51,8 @@ const PLATFORM_WARNING_KEY = 'platformWarningShown';
 const MAX_RESTARTS = 3;
 const RESTART_WINDOW_MS = 10 * 60_000;
 
+const MAX_PORT = 65_535;
+
 export class HubService {
   private restartTimes: readonly number[] = [];
   /** The nonce of the hub process that was last checked for locked-out teammates. */
@@ -304,12 +306,25 @@ export class HubService {
     await removeOldCopies(ctxHome(process.env), (await this.find())?.version);
   }
 
+  /** The setting wins if the user has set it. Otherwise, the editor uses the port that `ctx` in a terminal does. */
+  private getPort(): number {
+    const settingPort = getSetting('ctxHub.localHub.port');
+    const isSet = vscode.workspace.getConfiguration().inspect('ctxHub.localHub.port')?.globalValue !== undefined;
+    const text = process.env['CTX_HUB_PORT']?.trim() ?? '';
+    if (isSet || text === '') return settingPort;
+
+    const port = Number(text);
+    if (/^\d+$/.test(text) && port >= 1 && port <= MAX_PORT) return port;
+    this.log.warn(`CTX_HUB_PORT isn't a port from 1 to ${MAX_PORT}, so the local hub uses ${settingPort}`);
+    return settingPort;
+  }
+
   private getOptions(): LocalHubOptions {
     return {
       distDir: path.join(this.context.extensionPath, 'dist'),
       home: ctxHome(process.env),
       dataDir: this.dataDir,
-      port: getSetting('ctxHub.localHub.port'),
+      port: this.getPort(),
       version: this.version,
       log: (line) => this.log.info(line),
     };

@@ -52,12 +52,16 @@ story('the first share', function () {
     return window;
   }
 
+  let port: number;
+
   before(async () => {
+    port = await freePort();
     const keybindings = [{ key: 'f7', command: 'ctxHub.shareDecision' }];
     bench = await openWorkbench({
       ...setup,
       keybindings,
-      machineSettings: { 'ctxHub.localHub.port': await freePort() },
+      env: { CTX_HUB_PORT: String(await freePort()) },
+      machineSettings: { 'ctxHub.localHub.port': port },
     });
     writeFiles({ dir: path.join(bench.dir, 'shop') }, SHOP);
     [shop, billing] = await Promise.all([open('shop'), open('billing')]);
@@ -90,6 +94,7 @@ story('the first share', function () {
     await shop.clickWelcome('Share a Decision');
     await typeEntry(shop, TITLE, 'It removes the client that our tests use.');
     await lastPrompt(shop).getByText('shared with your projects on this machine.').waitFor();
+    assert.equal(readHub(bench.home)?.port, port, 'the setting wins over CTX_HUB_PORT');
     await shop.screenshotThemes('first-share-prompt');
 
     await billing.page.evaluate(COUNT_INPUT);

@@ -31,9 +31,9 @@ story('inviting a teammate (skipped without a network address)', function () {
   const shopOf = ({ dir }: Workbench): string => path.join(dir, 'shop');
 
   async function startBench(): Promise<Workbench> {
-    // The variable must not open the hub that the editor promises is private.
-    const env = { CTX_HUB_HOST: '0.0.0.0' };
-    const bench = await openWorkbench({ ...setup, env, machineSettings: { 'ctxHub.localHub.port': port } });
+    // The editor takes the port, but the host must not open the hub that the editor promises is private.
+    const env = { CTX_HUB_HOST: '0.0.0.0', CTX_HUB_PORT: String(port) };
+    const bench = await openWorkbench({ ...setup, env });
     benches.push(bench);
     return bench;
   }
