@@ -8,10 +8,11 @@ import { sanitizeName } from '../../core/model/entry/entry';
 import { formatInvitationMessage } from '../../core/model/protocol/invitation-link';
 import { isPersonName, RESERVED_NAMES } from '../../core/model/protocol/roles';
 import { queueNotification } from '../common/notification-queue';
-import { showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
+import { setContext, showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
 import type { Project } from '../project/project';
 import type { App } from './app';
 import { ensureConnected } from './connect';
+import { completeWalkthroughStep } from './walkthrough';
 
 const INVITE_TIMEOUT_MS = 30_000;
 const MAX_NAME_LENGTH = 60;
@@ -77,6 +78,8 @@ export async function inviteTeammate(app: App, project: Project): Promise<void> 
   const expiry = formatUtcTime(expires_at);
   const copy = (): Thenable<void> => vscode.env.clipboard.writeText(formatInvitationMessage(line, expiry));
   await copy();
+  setContext('ctxHub.hasInvited', true);
+  completeWalkthroughStep(app, 'invite');
 
   const copied = `Copied an invitation for ${name}.`;
   const copyAction = { title: 'Copy Again', run: copy };

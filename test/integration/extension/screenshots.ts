@@ -292,6 +292,15 @@ async function captureDocument(window: Camera): Promise<void> {
   await window.row('Queue order emails').waitFor({ state: 'detached' });
 }
 
+async function captureInvitation(window: Camera): Promise<void> {
+  await window.palette('Invite a Teammate');
+  // Nothing is opened until the name is entered.
+  await window.clickDialog('Open to Network');
+  await window.page.locator('.quick-input-widget input[placeholder^="Name"]').fill('grace');
+  await window.capture({ name: 'invite', frame: 'prompt' });
+  await window.page.keyboard.press('Escape');
+}
+
 async function captureAgentSetup(window: Camera): Promise<void> {
   await window.palette('Close All Editors', 'View');
   await window.palette('Set Up AI Agents');
@@ -489,6 +498,7 @@ export function takeScreenshots(setup: UiSetup): Promise<void> {
     await captureEditor(window, hub);
     await captureInbox(window, hub);
     await captureDocument(window);
+    await captureInvitation(window);
     await captureWebUi(window, hub, setup.shots);
     // Following rules adds their index to AGENTS.md, which would push the instructions out of the picture.
     await captureAgentSetup(window);
