@@ -10,11 +10,20 @@ import { toPlainTitle } from '../../core/model/entry/untrusted-text';
 import { showUntilEdited } from '../common/passing-notice';
 import { toMessageText } from '../common/safe-text';
 import { saveDocument } from '../common/save-document';
-import { confirmRisk, createDeclineAction, DISMISS_ACTION, showConfirmation, showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
+import {
+  confirmRisk,
+  createDeclineAction,
+  DISMISS_ACTION,
+  showConfirmation,
+  showInfo,
+  showSuccess,
+  showWarning,
+} from '../common/vscode-helpers';
 import { showIgnoredWarning } from '../project/ignored-warning';
 import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';
 import { confirmOverwritingFile } from '../share/changed-entry';
+import { restoreImageLinks } from '../share/document-images';
 import { type EntryDocument, hasUserText } from '../share/document-store';
 import { addLocally, saveEntryFiles } from '../share/local-entry';
 import { describeGap } from '../share/unfinished-entry';
@@ -79,9 +88,10 @@ async function writeEdit(
 async function writeWithFiles(
   project: Project,
   document: EntryDocument,
-  text: string,
+  documentText: string,
 ): Promise<WrittenEntry | undefined> {
   const { file, original } = document;
+  const text = restoreImageLinks(documentText, document.images);
   const checkout = await openEditorCheckout(project.paths);
   return checkout.writeWithPastedFiles({ file, text, oldText: original?.text }, async (moved) => {
     // A pasted image may still be on its way to a remote machine, and would be deleted with the document.
@@ -108,9 +118,9 @@ async function keepAsEdit(
 ): Promise<void> {
   const checkout = await openEditorCheckout(project.paths);
   const item = await checkout.findItem(entry.id);
-  const { file, root, type } = document;
+  const { file, root, type, images } = document;
   const original = { id: entry.id, text: item?.location?.text ?? '' };
-  await app.documents.store.update({ file, root, type, untouchedText: text, original });
+  await app.documents.store.update({ file, root, type, untouchedText: text, original, images });
 }
 
 /**

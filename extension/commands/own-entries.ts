@@ -16,6 +16,7 @@ import { readEntry } from '../feed/entry-reader';
 import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';
 import { describePlanAudience } from '../share/audience';
+import { copyImages, linkToImageCopies } from '../share/document-images';
 import { showFollowUpOffers, showRestoreOffer } from '../share/follow-up-offers';
 import { saveEntryFiles } from '../share/local-entry';
 import { confirmStep } from '../share/share-questions';
@@ -34,9 +35,10 @@ async function editInDocument({ documents }: App, project: Project, id: string):
   const { type, location } = await (await openEditorCheckout(project.paths)).findItemToEdit(id);
   if (location === undefined) return void showInfo(GONE_MESSAGE);
 
-  const text = toEntryDocument(type, location.text);
+  const { text, images } = linkToImageCopies(project.paths.root, toEntryDocument(type, location.text));
   const original = { id, text: location.text };
-  const { file } = await documents.create({ root: project.id, type, untouchedText: text, original }, text);
+  const { file } = await documents.create({ root: project.id, type, untouchedText: text, original, images }, text);
+  await copyImages(project.paths.root, images, file);
   // Put the cursor at the end of the title. The text may end with a status, which the first key would change.
   await startWriting(file, text.indexOf('\n'));
 }

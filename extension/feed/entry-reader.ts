@@ -46,7 +46,8 @@ export async function readEntry(projects: WorkspaceProjects, { source, ...name }
   const load = async () => reader && loadEntryPage(reader.openCatalog(), name, owner);
   // A search or a citation can find a record before the file watcher does.
   const page = (await load()) ?? (await owner?.refreshRecords().then(load));
-  return reader && page && { ...page, reader, owner };
+  const openFolders = projects.all.map(({ paths }) => paths);
+  return reader && page && { ...page, reader, owner, openFolders };
 }
 
 export type ReadEntry = NonNullable<Awaited<ReturnType<typeof readEntry>>>;

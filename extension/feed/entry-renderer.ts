@@ -259,7 +259,7 @@ async function describePage(entry: ReadEntry, slow: SlowParts): Promise<PageCont
     return pages ?? NO_PAGES;
   };
   const targets = await loadPathTargets(
-    { paths: reader.paths, project: reader.origin, env: process.env },
+    { paths: reader.paths, project: reader.origin, openFolders: entry.openFolders, env: process.env },
     shown,
     owner?.id === reader.id ? local?.file : undefined,
     findPages,

@@ -86,7 +86,9 @@ export function buildFileHref(source: SourceId, origin: string, target: LocalPat
 export async function openLinkedFile(projects: WorkspaceProjects, address: FileAddress): Promise<unknown> {
   const { source, origin, path, line } = address;
   const reader = await findReader(projects, source);
-  const roots = reader && (await listCheckouts({ ...reader, project: reader.origin, env: process.env }, origin));
+  const openFolders = projects.all.map(({ paths }) => paths);
+  const viewer = reader && { paths: reader.paths, project: reader.origin, openFolders, env: process.env };
+  const roots = viewer && (await listCheckouts(viewer, origin));
   const file = findInCheckouts(roots ?? [], path);
   if (file === undefined) return showInfo(`Can't find ${path} in your checkout of ${origin}.`);
   if (isFolder(file)) return vscode.commands.executeCommand('revealInExplorer', vscode.Uri.file(file));

@@ -31,6 +31,8 @@ const purposeSchema = z.object({
   untouchedText: z.string(),
   /** The entry that the document edits, and its Markdown at the time. */
   original: z.object({ id: z.string(), text: z.string() }).optional(),
+  /** The entry's images, which the document shows as copies. See `document-images.ts`. */
+  images: z.array(z.object({ name: z.string(), link: z.string() })).optional(),
   replaces: z.object({ id: z.string(), title: z.string() }).optional(),
   section: z.string().optional(),
   priority: z.string().optional(),

@@ -16,6 +16,6 @@ export async function openAtSecret({ file, line }: ItemLocation): Promise<void> 
   const { end } = document.lineAt(Math.min(secretLine, document.lineCount - 1)).range;
   await vscode.window.showTextDocument(document, { selection: new vscode.Range(end, end), preview: false });
 
-  const message = `Not shared. ${path.basename(file)} still has the secret, on line ${end.line + 1}. Remove it before you commit, and then share the entry.`;
+  const message = `${path.basename(file)} still has the secret, on line ${end.line + 1}. Remove it before you commit, and then share the entry.`;
   void showWarning(message, DISMISS_ACTION);
 }

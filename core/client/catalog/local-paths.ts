@@ -23,7 +23,8 @@ import { mayHaveRelativeLink } from '../../model/context-files/linked-paths';
 import type { StoredEntry } from '../../model/entry/entry';
 import { findProjectCache } from '../cache/project-cache';
 import { findLocalLinkFolder } from '../project/link-folder';
-import type { ProjectPaths } from '../project/project-directory';
+import { getDefaultProjectName, type ProjectPaths } from '../project/project-directory';
+import { readProjectFile } from '../project/project-file';
 import { listConnectedProjects } from '../state/connected-projects';
 import { readConnection } from '../state/connection-file';
 
@@ -39,18 +40,34 @@ export interface PathReader {
   readonly project: string;
   /** The project whose cache should be read, if different. */
   readonly reader?: ProjectPaths | undefined;
+  /** The projects that the user has open, which may not be connected yet. Defaults to `paths`. */
+  readonly openFolders?: readonly ProjectPaths[] | undefined;
   readonly env: Env;
 }
 
+/** Whether a folder is a clone of a project, but isn't connected yet. Its committed project file has the name. */
+async function isUnconnectedClone(paths: ProjectPaths, origin: string, env: Env): Promise<boolean> {
+  const projectFile = await readProjectFile(paths).catch(onHubError(() => undefined));
+  if ((projectFile?.name ?? getDefaultProjectName(paths.root)) !== origin) return false;
+  return (await readConnection(paths, env).catch(onHubError(() => undefined))) === undefined;
+}
+
 /** Lists the checkouts of a project on the reader's hub. On another hub, the same name is another project. */
-export async function listCheckouts({ paths, project, reader = paths, env }: PathReader, origin: string) {
+export async function listCheckouts(viewer: PathReader, origin: string): Promise<string[]> {
+  const { paths, project, reader = paths, openFolders = [paths], env } = viewer;
   if (origin === project) return [paths.root];
+
+  const clones: string[] = [];
+  for (const folder of openFolders) {
+    if (await isUnconnectedClone(folder, origin, env)) clones.push(folder.root);
+  }
   const connection = await readConnection(reader, env).catch(onHubError(() => undefined));
-  return (await listConnectedProjects(env))
+  const connectedRoots = (await listConnectedProjects(env))
     .filter(({ connection: other }) => other.hub_id === connection?.hub_id && other.project === origin)
     .toSorted((a, b) => Number(a.link !== undefined) - Number(b.link !== undefined))
     .map(({ folder }) => folder?.project.root)
     .filter((root) => root !== undefined);
+  return [...clones, ...connectedRoots];
 }
 
 /** Returns the real path of a file or folder, unless it is missing or a symbolic link leads out of the project. */

@@ -55,6 +55,13 @@ story("Share and an entry's own document", function () {
   const findDocuments = (text: string): string[] =>
     filesWith(path.join(bench.dir, 'user'), text).filter((file) => file.includes('ctx-hub.ctx-hub'));
 
+  /** VS Code notices in a timer that the palette has lost the focus. Until then, the shortcut opens the Selection menu. */
+  async function pressShareAfterPalette(): Promise<void> {
+    await ada.page.locator('.quick-input-widget:visible').waitFor({ state: 'detached' });
+    await ada.page.evaluate('new Promise((resolve) => setTimeout(resolve))');
+    await ada.page.keyboard.press('Shift+Alt+S');
+  }
+
   async function openEdit(title: string): Promise<void> {
     await ada.contextMenu(ada.row(title), 'Edit');
     await ada.writesIn(`Edit - ${title}.md`);
@@ -141,7 +148,7 @@ story("Share and an entry's own document", function () {
     // Outside the document, the shortcut may be meant for another entry.
     await ada.palette('Focus on Feed View');
     await ada.page.locator('.sidebar .monaco-list:focus').waitFor();
-    await ada.page.keyboard.press('Shift+Alt+S');
+    await pressShareAfterPalette();
     await ada.page.locator('.quick-input-list .focused', { hasText: 'This Document' }).waitFor();
     for (const key of ['Escape', 'Control+1']) await ada.page.keyboard.press(key);
     await ada.writesIn(`New - ${TITLE}.md`);
@@ -149,6 +156,7 @@ story("Share and an entry's own document", function () {
     await ada.toasts(`Shared as #3: ${TITLE}`).waitFor();
     // The feed holds new entries back until its reader opens a file.
     await reader.openFile('DECISIONS.md');
+    await reader.row('Today in shop').waitFor();
     await reader.clickRow(TITLE);
     for (const text of ['waited for the mail server', 'staging warehouse', '## drain first'])
       await reader.webview.getByText(text).first().waitFor();
@@ -269,14 +277,15 @@ story("Share and an entry's own document", function () {
       })()`);
       for (const key of ['Control+End', 'Enter', 'Enter', 'Control+V']) await ada.page.keyboard.press(key);
       await line(/\(image\.png\)/).waitFor();
-      await until('the image is saved', () => findDocuments('IHDR').length === 1, 60_000);
+      const isPasted = (file: string): boolean => path.basename(file) === 'image.png';
+      await until('the image is saved', () => findDocuments('IHDR').some(isPasted), 60_000);
     };
     const listImages = (): string[] =>
       logOf(hub)
         .at(-1)
         ?.content.match(/\/\.context\/images\/[\w-]+\.png/g) ?? [];
 
-    await ada.page.keyboard.press('Shift+Alt+S');
+    await pressShareAfterPalette();
     await ada.page.locator('.quick-input-widget input[placeholder^="What do you want to share"]').waitFor();
     await ada.page.keyboard.insertText('Keep the sorted array');
     await ada.page.getByText('Choose a Type for This Title').waitFor();
@@ -290,6 +299,9 @@ story("Share and an entry's own document", function () {
     await pasteImage('teal');
     await ada.page.keyboard.press('Shift+Alt+S');
     await ada.dialog('Continue without these files?').getByText('late.png').waitFor();
+    await ada.page.keyboard.press('Enter');
+    await ada.writesIn('New - Keep the sorted array.md');
+    await ada.page.keyboard.press('Shift+Alt+S');
     await ada.clickDialog('Continue');
     await ada.toasts('Readers get the images from the code host').waitFor();
     assert.equal(listImages().length, 1);
@@ -301,6 +313,16 @@ story("Share and an entry's own document", function () {
     await openEdit('Keep the sorted array');
     await ada.page.keyboard.insertText(' for now');
     await pasteImage('orange');
+    await ada.page.keyboard.press('Control+Shift+V');
+    const preview = ada.page.frameLocator('iframe.webview:visible').frameLocator('#active-frame');
+    const countLoaded = (): Promise<number> =>
+      preview
+        .locator('img')
+        .evaluateAll((images) => images.filter((image) => Reflect.get(image, 'naturalWidth') > 0).length);
+    await until('the preview shows the old and the new image', async () => (await countLoaded()) === 2, 60_000);
+    await ada.screenshot('share-images-in-preview');
+    await ada.palette('Close Editor', 'View');
+    await ada.writesIn('Edit - Keep the sorted array.md');
     await ada.page.keyboard.press('Shift+Alt+S');
     await until('the edit is shared', () => new Set(listImages()).size === 2, 60_000);
     // Earlier versions ignore the title that an extension gives to a page.
