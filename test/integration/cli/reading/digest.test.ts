@@ -51,7 +51,7 @@ story('the daily digest (needs jq and curl)', () => {
     await once(chat.listen(port, '127.0.0.1'), 'listening');
     const launcher = `#!/bin/sh\nexec "${process.execPath}" "${path.resolve('dist/ctx.js')}" "$@"\n`;
     fs.writeFileSync(path.join(dir, 'ctx'), launcher, { mode: 0o755 });
-    const PATH = dir + path.delimiter + process.env['PATH'];
+    const PATH = [dir, process.env['PATH']].join(path.delimiter);
     const scriptEnv = { ...env, PATH, WEBHOOK_URL: `http://127.0.0.1:${port}/hooks/key`, no_proxy: '127.0.0.1' };
     runRecipe = () => promisify(execFile)('sh', ['-c', readRecipe()], { cwd, env: scriptEnv });
   });
