@@ -27,6 +27,7 @@ import { recallGroup } from './groups/recall';
 import { recordsGroup } from './groups/records';
 import { recoveryGroup } from './groups/recovery';
 import { replayGroup } from './groups/replay';
+import { repliesGroup } from './groups/replies';
 import { searchGroup } from './groups/search';
 import { semanticGroup } from './groups/semantic';
 import { shareToSeenGroup } from './groups/share-to-seen';
@@ -46,6 +47,7 @@ const GROUPS: Readonly<Record<string, Group>> = {
   startup: startupGroup,
   commands: commandsGroup,
   reads: readsGroup,
+  replies: repliesGroup,
   share: shareGroup,
   check: checkGroup,
   editor: editorGroup,
