@@ -5,8 +5,9 @@ import { toMention } from '../../model/entry/mentions';
 import type { EntryNotes, Note } from '../../model/entry/notes';
 import type { VersionName, Versions } from '../../model/lifecycle/lifecycle';
 import { isReplyFor, type ReplyReader } from '../../model/lifecycle/reply-audience';
-import type { SqlRow, Sqlite, SqlValue } from '../database/sqlite';
+import type { Sqlite, SqlValue } from '../database/sqlite';
 import { selectNotes } from './note-table';
+import { MENTIONING_CONDITION } from './schema';
 import { hasTable } from './side-cursor';
 import type { CachedVersions } from './version-source';
 
@@ -27,15 +28,6 @@ function toRangeValues({ afterSequence, readSequences, since }: ReplyRange): Sql
   return [afterSequence, JSON.stringify(readSequences), since, since];
 }
 
-const toReply = (row: SqlRow): Note => ({
-  sequence: Number(row['sequence']),
-  kind: 'reply',
-  client: String(row['client']),
-  at: String(row['at']),
-  text: String(row['text']),
-  isOpen: false,
-});
-
 export function hasRepliesAfter(sql: Sqlite, sequence: number): boolean {
   return hasTable(sql, 'replies') && sql.all('select 1 from replies where sequence > ? limit 1', sequence).length > 0;
 }
@@ -54,9 +46,8 @@ export class ReplyQueries {
 
   listNewest(versions: Versions, limit: number): EntryNotes {
     const count = this.count(versions);
-    const query = `select sequence, client, at, text from replies where sequence in
-      (select sequence from replies where ${ON_ENTRY} order by sequence desc limit ?) order by sequence`;
-    const notes = this.sql.all(query, ...this.toEntryValues(versions), Math.min(limit, count)).map(toReply);
+    const newest = `sequence in (select sequence from replies where ${ON_ENTRY} order by sequence desc limit ?)`;
+    const notes = this.select(newest, ...this.toEntryValues(versions), Math.min(limit, count));
     return { notes, omitted: count - notes.length };
   }
 
@@ -70,13 +61,29 @@ export class ReplyQueries {
 
       const { author } = this.source.lifecycles.describe(versions).fields;
       const involvement = { origin: name.origin, author, firstNoteSequence: this.findFirstNote(versions, reader) };
-      const query = `select sequence, client, at, text from replies where ${ON_ENTRY} and ${IN_RANGE} order by sequence`;
-      const replies = this.sql
-        .all(query, ...this.toEntryValues(versions), ...toRangeValues(range))
-        .map(toReply)
-        .filter((reply) => isReplyFor(reply, involvement, reader));
+      const inRange = this.select(
+        `${ON_ENTRY} and ${IN_RANGE}`,
+        ...this.toEntryValues(versions),
+        ...toRangeValues(range),
+      );
+      const replies = inRange.filter((reply) => isReplyFor(reply, involvement, reader));
       if (replies.length > 0) yield { versions, replies };
     }
+  }
+
+  /** Selects replies, oldest first. They come as one JSON text, because WebAssembly's SQLite is slow to pass many rows. */
+  private select(condition: string, ...values: readonly SqlValue[]): Note[] {
+    const query = `select json_group_array(json_array(sequence, client, at, text)) list from replies where ${condition}`;
+    const rows = JSON.parse(String(this.sql.all(query, ...values)[0]?.['list'])) as [number, string, string, string][];
+    const replies = rows.map(([sequence, client, at, text]): Note => ({
+      sequence,
+      kind: 'reply',
+      client,
+      at,
+      text,
+      isOpen: false,
+    }));
+    return replies.sort((a, b) => a.sequence - b.sequence);
   }
 
   /**
@@ -85,19 +92,19 @@ export class ReplyQueries {
    */
   private listCandidates({ client, project }: ReplyReader, range: ReplyRange): VersionName[] {
     const person = getPersonName(client);
-    const isOnVersion = 'origin = replied.origin and version_id = replied.version_id';
     const query = `with replied as (
-        select origin, version_id, max(sequence) last, max(instr(lower(text), ?)) has_name from replies not indexed
-        where ${IN_RANGE} and person != ? group by origin, version_id)
+        select origin, version_id, max(iif(person != ? and ${IN_RANGE}, sequence, 0)) last, max(person = ?) has_replied
+        from replies indexed by replies_by_version group by origin, version_id having last > 0)
       select replied.origin, version_id from replied left join entries on id = version_id and +entries.origin = replied.origin
-      where has_name or id is null or newest is not null or supersedes is not null
+      where has_replied or id is null or newest is not null or supersedes is not null
         or instr(line, ?) or (replied.origin = ? and instr(line, ?))
-        or exists (select 1 from replies where ${isOnVersion} and person = ?)
-        or exists (select 1 from notes where ${isOnVersion} and +person = ?)
+        or version_id in (select version_id from notes where person = ?)
+        or version_id in (select version_id from replies indexed by mentioning_replies
+          where ${MENTIONING_CONDITION} and sequence > ? and instr(lower(text), ?))
       order by last desc`;
-    const replyValues = [toMention(client), ...toRangeValues(range), person];
-    const entryValues = [`"client":"${person}`, project, `"client":"${REPOSITORY_CLIENT_PREFIX}`, person, person];
-    const rows = this.sql.all(query, ...replyValues, ...entryValues);
+    const replyValues = [person, ...toRangeValues(range), person];
+    const authorValues = [`"client":"${person}`, project, `"client":"${REPOSITORY_CLIENT_PREFIX}`];
+    const rows = this.sql.all(query, ...replyValues, ...authorValues, person, range.afterSequence, toMention(client));
     return rows.map((row) => ({ origin: String(row['origin']), id: String(row['version_id']) }));
   }
 

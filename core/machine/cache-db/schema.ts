@@ -150,6 +150,9 @@ export const NOTES_SCHEMA = `
     delete from notes where origin = new.origin and version_id in (select value from json_each(new.ids));
   end;`;
 
+/** Matches the replies that may mention a user. Like {@link REPLACING_CONDITION}, a query must repeat it exactly. */
+export const MENTIONING_CONDITION = "instr(text, '@')";
+
 /**
  * Stores the replies, like `notes`. Version 0.12.0 advances `notes_state` without them, so they have their own table
  * and position. The last trigger erases a single reply, whichever version of ctx records that (see `NOTES_ORIGIN`).
@@ -167,6 +170,7 @@ export const REPLIES_SCHEMA = `
     text text not null
   );
   create index replies_by_version on replies (origin, version_id, type, person);
+  create index mentioning_replies on replies (sequence) where ${MENTIONING_CONDITION};
   create table replies_state (epoch text primary key, sequence integer not null, digest text not null);
   create trigger erase_replies after delete on entries begin
     delete from replies where origin = old.origin and version_id = old.id;
