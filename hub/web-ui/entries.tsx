@@ -40,7 +40,7 @@ import { FacetMenu } from './facets';
 import { FolderPane } from './guide-folder';
 import { GuidePane, GuideResult } from './guides';
 import { History } from './history';
-import { ClosedNotes, OpenFlags } from './notes';
+import { Conversation, OpenFlags } from './notes';
 import { PagePane, PageTitle } from './page-pane';
 import { IndexBesidePage, ProjectHomePane } from './project-home';
 import { MentionedBy, ReplacementChain } from './related-entries';
@@ -434,7 +434,7 @@ function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
       )}
       <ReplacementChain entry={entry} />
       <EntryBody entry={entry} />
-      <ClosedNotes entry={entry} />
+      <Conversation entry={entry} />
       <MentionedBy entry={entry} />
       <Details entry={entry} />
       <History entry={entry} />

@@ -1,6 +1,7 @@
 /** An entry in the timeline or in search results. */
 
 import type { JSX } from 'preact';
+import { describeReplyCount } from '../../core/model/entry/notes';
 import type { EntryRow } from '../../core/model/protocol/web-api';
 import { formatShortDate, getWrittenTime, Highlighted, Icon, KindIcon, Link, Passage } from './components';
 import { describeStage } from './stage-label';
@@ -39,6 +40,7 @@ export function Row({ row, isSearch }: { readonly row: EntryRow; readonly isSear
           {updated && stage !== 'obsolete' ? (
             <i>updated{newsTime === undefined ? ` ${formatShortDate(received_at)}` : ''}</i>
           ) : null}{' '}
+          {row.reply_count === undefined ? null : <i>{describeReplyCount(row.reply_count)}</i>}{' '}
           <Highlighted text={row.summary ?? reason ?? passage} />
         </span>
         {row.summary === undefined ? null : <Passage text={passage} />}

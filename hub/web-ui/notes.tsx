@@ -1,9 +1,11 @@
-/** An entry's flags and their answers. */
+/** An entry's replies, its flags and their answers. */
 
 import type { JSX } from 'preact';
 import { pluralize } from '../../core/base/units';
+import { getNotesHeading } from '../../core/model/entry/notes';
 import type { EntryDetail } from '../../core/model/protocol/web-api';
 import { formatFullDay, Icon } from './components';
+import * as state from './state';
 
 /** A note's date and number. An operator needs the number to erase the note. */
 function NoteDetails({ at, sequence }: EntryDetail['notes'][number]): JSX.Element {
@@ -32,15 +34,27 @@ export function OpenFlags({ entry }: { readonly entry: EntryDetail }): JSX.Eleme
   );
 }
 
-export function ClosedNotes({ entry }: { readonly entry: EntryDetail }): JSX.Element {
-  const notes = entry.notes.filter(({ open }) => !open);
-  const omitted = entry.omitted_notes;
-  if (notes.length + omitted === 0) return <></>;
+/** The web UI is read-only, so this ends by saying how to reply. */
+export function Conversation({ entry }: { readonly entry: EntryDetail }): JSX.Element {
+  const { conversation, omitted_from_conversation: omitted } = state.entryWithAllNotes.value ?? entry;
+  const hasReplies = conversation.some(({ kind }) => kind === 'reply');
+  // The open flags are above the title already. Among replies, they are repeated, because a reply may refer to them.
+  const notes = hasReplies ? conversation : conversation.filter(({ open }) => !open);
+  const replyHint = (
+    <p class="note-details">
+      To reply, open this entry in VS Code, or run <code>ctx reply {entry.number ?? entry.sequence} "…"</code>
+    </p>
+  );
+  if (notes.length + omitted === 0)
+    return entry.flags.includes('hidden') ? <></> : <div class="notes">{replyHint}</div>;
+
   return (
     <section class="notes" aria-labelledby="notes-heading">
-      <h2 id="notes-heading">Flags and answers</h2>
+      <h2 id="notes-heading">{getNotesHeading(notes)}</h2>
       {omitted === 0 ? null : (
-        <p class="note-details">{pluralize(omitted, 'earlier note isn’t', 'earlier notes aren’t')} shown.</p>
+        <button type="button" class="earlier" onClick={() => state.showAllNotes()}>
+          Show {pluralize(omitted, 'earlier note')}
+        </button>
       )}
       <ol>
         {notes.map((note) => (
@@ -53,6 +67,7 @@ export function ClosedNotes({ entry }: { readonly entry: EntryDetail }): JSX.Ele
           </li>
         ))}
       </ol>
+      {replyHint}
     </section>
   );
 }

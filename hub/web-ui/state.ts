@@ -257,6 +257,12 @@ export const isLinkRenumbered = computed(() => {
   return linkedId !== null && id !== undefined && id !== linkedId;
 });
 export const selectedEntry = computed(() => (isLinkRenumbered.value ? null : requestedEntry.value));
+const allNotesPath = computed(() => `${getEntryPath(selectedEntry.value?.sequence ?? 0)}?notes=all`);
+/** The open entry, once the reader has asked for its earlier notes. */
+export const entryWithAllNotes = computed(
+  () => responses.value.get(allNotesPath.value) as page.EntryDetail | null | undefined,
+);
+export const showAllNotes = (): void => void loadResource(allNotesPath.peek());
 const mentionsPath = computed(() => `${getEntryPath(selectedEntry.value?.sequence ?? 0)}/mentions`);
 export const mentions = computed(() => responses.value.get(mentionsPath.value) as page.IndexList | null | undefined);
 /** Whether the hub needs an operator's attention. */
@@ -673,7 +679,7 @@ interface ServerMessage {
   readonly kind: string;
   readonly head?: unknown;
   readonly leaderless?: boolean;
-  readonly entries?: readonly { readonly mark?: unknown; readonly origin?: string }[];
+  readonly entries?: readonly { readonly mark?: { readonly reply?: unknown }; readonly origin?: string }[];
 }
 
 /**
@@ -706,7 +712,9 @@ function receive({ kind, head, leaderless = false, entries = [] }: ServerMessage
     offlineSince.value = undefined;
   } else if (kind !== 'entries' || entries.length === 0) return;
 
-  const hasMark = entries.some(({ mark }) => mark !== undefined);
+  // A reply takes no text away, so the open entry can stay on screen while it is reloaded.
+  const hasReply = entries.some(({ mark }) => mark?.reply !== undefined);
+  const hasMark = entries.some(({ mark }) => mark !== undefined && mark.reply === undefined);
   // Cancel a pending list request. Its response has the whole text of its first entry, and could bring that text back.
   if (hasMark) listRequest.abort();
 
@@ -715,6 +723,10 @@ function receive({ kind, head, leaderless = false, entries = [] }: ServerMessage
     dropStaleResponses(getEntryPath(selectedEntry.peek()?.sequence ?? 0));
   } else if (hasMark) {
     dropStaleResponses(undefined);
+  } else if (hasReply) {
+    const showsAllNotes = entryWithAllNotes.peek() !== undefined;
+    dropStaleResponses(getEntryPath(selectedEntry.peek()?.sequence ?? 0));
+    if (showsAllNotes) showAllNotes();
   } else {
     // A project's home page doesn't change when other projects get entries.
     const project = openProject.peek();

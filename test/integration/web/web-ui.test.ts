@@ -599,6 +599,34 @@ describe('the web UI', () => {
     assert.match(await notes.innerText(), /^ada answered · .* · note \d+\s+Only the <i>old<\/i> ones$/);
   });
 
+  it('lists replies as they arrive, loads the earlier ones, and says how to reply', async () => {
+    await share('quay', [shared('ropes', { content: 'Ropes are checked daily\n\nWho checks them on Sunday?' })]);
+    const { page, token } = await signedIn('shop');
+    const session = await openSession({ address: hub.address, token });
+    const to = { origin: 'quay', type: 'decision', id: 'ropes' } as const;
+    await open(page, '/?project=quay');
+    const article = page.locator('article', { hasText: 'Sunday' });
+    await article.getByText(/^To reply, .* ctx reply \d+/).waitFor();
+
+    await session.mark({ mark: 'outdated', reason: 'It is weekly now', of: to });
+    for (let count = 1; count <= 22; count++) await session.reply(to, `Crew <b>${count}</b> does.`);
+    const notes = article.getByRole('region', { name: 'Replies and flags' }).getByRole('listitem');
+    await notes.getByText('Crew <b>22</b> does.').waitFor();
+    await page.locator('.row', { hasText: '22 replies' }).waitFor();
+    assert.match(
+      (await notes.allInnerTexts()).join(),
+      /^ada marked this outdated[^]*weekly now,ada replied[^,]*,[^,]*Crew <b>3</,
+    );
+
+    await article.getByRole('button', { name: 'Show 2 earlier notes' }).click();
+    await notes.getByText('Crew <b>1</b> does.').waitFor();
+    const { sequence } = await session.reply(to, 'A slip');
+    await notes.getByText('A slip').waitFor();
+    await session.eraseNote(sequence);
+    await session.close();
+    await notes.getByText('A slip').waitFor({ state: 'detached' });
+  });
+
   it("says an entry's number, stage and successor once", async () => {
     const decide = (id: string, title: string, status: string, more = {}) =>
       shared(id, { type: 'decision', content: `${title}\n\n**Status**: ${status}`, ...more });
