@@ -3,10 +3,10 @@
 //   -- --only WORD               only mutants whose name or location contains WORD
 //   -- --changed [--minutes N]   only mutants in files whose code is uncommitted or changed in the last day of history;
 //                                starts no new mutants after N minutes, and varies the order by commit
-// Prints `N passed, N failed` at the end. A mutant that makes no test fail is a failure.
+// Prints `N passed, N failed` at the end. A mutant that no test kills is a failure (see verdict.mjs).
 // Mutants run concurrently, at low priority.
 
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import os from 'node:os';
@@ -16,14 +16,13 @@ import { bundleProducts, bundleTests } from '../../../esbuild.mjs';
 import { WITHOUT_CERTIFICATES } from '../../../scripts/runner/suites.mjs';
 import { mutants } from './mutants.mjs';
 import { edited, patched } from './patched.mjs';
+import { judge, runMocha, selectTest } from './verdict.mjs';
 
 /**
  * One more than the number of cores, because tests of the built CLI spend most of their time waiting for child
  * processes.
  */
 const AT_ONCE = os.availableParallelism() + 1;
-/** Allows for ten runs of a simulation, and for the run without a mutant, which includes all tests of the source. */
-const MAX_RUN_MS = 1_800_000;
 /** Many mutants make a test hang. Tests of the source are quick, so they needn't wait for the default timeout. */
 const SOURCE_TIMEOUT_MS = 60_000;
 const OUT = 'dist-test/mutants';
@@ -42,49 +41,16 @@ function testFiles(names) {
   );
 }
 
-/**
- * Runs the tests until one fails.
- * @returns the verdict and its reason. A run that crashed or was cut off proves nothing, so its verdict is `UNKNOWN`.
- */
-function runTests(folder, grep, timeoutMs) {
-  return new Promise((resolve) => {
-    const tests = path.posix.join(folder, 'test/**/*.test.js');
-    const args = ['node_modules/mocha/bin/mocha.js', '--config', 'test/support/mocha.json'];
-    if (timeoutMs !== undefined) args.push('--timeout', `${timeoutMs}`);
-    if (grep !== undefined) args.push('--grep', grep);
-    const child = spawn(process.execPath, [...args, '--reporter', 'json', '--bail', tests], {
-      stdio: ['ignore', 'pipe', 'inherit'],
-      // Use a separate process group, so that a hung test is killed together with its child processes.
-      detached: true,
-      env: {
-        ...process.env,
-        ...WITHOUT_CERTIFICATES,
-        CTX_DIST: path.resolve(folder, 'dist'),
-        CTX_CODE_CACHE: path.resolve(folder, 'code-cache'),
-        // One short run may never reach the state that a mutant gets wrong. The first failure ends the runs.
-        CTX_MIRROR_RUNS: '10',
-        CTX_TEAM_RUNS: '10',
-        CTX_TEAM_SHORTEN_SECONDS: '0',
-      },
-    });
-    os.setPriority(child.pid, 10);
-    const timer = setTimeout(() => {
-      process.kill(-child.pid, 'SIGKILL');
-      resolve({ verdict: 'UNKNOWN', reason: `no result within ${MAX_RUN_MS / 60_000} min` });
-    }, MAX_RUN_MS);
-    let out = '';
-    child.stdout.setEncoding('utf8').on('data', (text) => (out += text));
-    child.once('close', (code) => {
-      clearTimeout(timer);
-      if (code === 0) return resolve({ verdict: 'SURVIVED', reason: 'all tests passed' });
-      const at = out.search(/^\{$/m);
-      const report = at === -1 ? undefined : JSON.parse(out.slice(at));
-      const [failure] = report?.failures ?? [];
-      if (failure === undefined) return resolve({ verdict: 'UNKNOWN', reason: `Mocha ended with exit code ${code}` });
-      // The error shows whether the test found the bug, or only missed a deadline on a busy machine.
-      const error = String(failure.err.message).split('\n')[0].slice(0, 120);
-      return resolve({ verdict: 'killed', reason: `${failure.fullTitle} (${error})` });
-    });
+function runTests(folder, args) {
+  return runMocha([...args, path.posix.join(folder, 'test/**/*.test.js')], {
+    ...process.env,
+    ...WITHOUT_CERTIFICATES,
+    CTX_DIST: path.resolve(folder, 'dist'),
+    CTX_CODE_CACHE: path.resolve(folder, 'code-cache'),
+    // One short run may never reach the state that a mutant gets wrong. The first failure ends the runs.
+    CTX_MIRROR_RUNS: '10',
+    CTX_TEAM_RUNS: '10',
+    CTX_TEAM_SHORTEN_SECONDS: '0',
   });
 }
 
@@ -98,17 +64,44 @@ const quickBuild = (tests) => ({
   },
 });
 
-/** Builds the product with these edits, and returns the verdict of its tests. */
-async function hunt(folder, { edits, tests, grep }) {
+let buildCount = 0;
+
+/** Builds the product with these edits, and passes `work` a function that runs the tests with options for Mocha. */
+async function withBuild({ edits, tests }, work) {
+  const folder = path.posix.join(OUT, `${++buildCount}`);
   const plugins = [patched(edits)];
   try {
     await bundleTests(testFiles(tests), path.posix.join(folder, 'test'), plugins);
     const runsSource = tests.every((test) => RUNS_SOURCE.test(test));
     if (!runsSource) await bundleProducts(path.posix.join(folder, 'dist'), [...plugins, quickBuild(tests)]);
-    return await runTests(folder, grep, runsSource ? SOURCE_TIMEOUT_MS : undefined);
+    const timeout = runsSource ? ['--timeout', `${SOURCE_TIMEOUT_MS}`] : [];
+    return await work((args) => runTests(folder, [...timeout, ...args]));
   } finally {
     fs.rmSync(folder, { recursive: true, force: true });
   }
+}
+
+/** The runs without a mutant, by test. One test often kills many mutants. */
+const originalRuns = new Map();
+
+function runOriginal(tests, fullTitle) {
+  const key = `${tests.join()} ${fullTitle}`;
+  if (!originalRuns.has(key))
+    originalRuns.set(
+      key,
+      withBuild({ edits: [], tests }, (run) => run(selectTest(fullTitle))),
+    );
+  return originalRuns.get(key);
+}
+
+function hunt(mutant) {
+  const selection = mutant.grep === undefined ? [] : ['--grep', mutant.grep];
+  return withBuild(mutant, (run) =>
+    judge(
+      (args) => run([...selection, ...args]),
+      (fullTitle) => runOriginal(mutant.tests, fullTitle),
+    ),
+  );
 }
 
 const git = (...args) => execFileSync('git', args, { encoding: 'utf8', maxBuffer: 2 ** 28 }).trim();
@@ -167,21 +160,9 @@ if (picked.length === 0) {
 }
 fs.rmSync(OUT, { recursive: true, force: true });
 const counts = { passed: 0, failed: 0 };
-// First check that the tests pass on the original code, because otherwise a failure on a mutant would prove nothing.
-// Skip tests of the built `ctx`, which take minutes. With `--changed`, all tests have already run.
-const onSource =
-  minutes === undefined ? picked.flatMap(({ tests }) => tests).filter((test) => RUNS_SOURCE.test(test)) : [];
-const healthy =
-  onSource.length === 0
-    ? undefined
-    : await hunt(path.posix.join(OUT, '0'), { edits: [], tests: [...new Set(onSource)] });
-if (healthy !== undefined && healthy.verdict !== 'SURVIVED') {
-  console.log(`FAILED  mutants: the tests fail without a mutant: ${healthy.reason}\n\n0 passed, 1 failed`);
-  process.exit(1);
-}
-const queue = picked.map((mutant, at) => async () => {
+const queue = picked.map((mutant) => async () => {
   const began = performance.now();
-  const { verdict, reason } = await hunt(path.posix.join(OUT, `${at + 1}`), mutant);
+  const { verdict, reason } = await hunt(mutant);
   counts[verdict === 'killed' ? 'passed' : 'failed'] += 1;
   const seconds = ((performance.now() - began) / 1_000).toFixed(0);
   console.log(`${verdict.padEnd(9)} ${mutant.name} (${seconds} s)\n          ${reason}`);
