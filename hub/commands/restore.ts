@@ -147,6 +147,7 @@ async function runRestore(run: RestoreRun, backupDir: string): Promise<void> {
       { sequence, replaced: previousDataDir ?? null, redo: redoItems },
       text + formatRedo(redoItems),
     );
+    io.stderr('Flags, answers and replies that were written after the backup are gone. Clients tell their writers.\n');
     if (previousDataDir !== undefined) io.stderr(`The previous data was saved in ${previousDataDir}.\n`);
   });
 

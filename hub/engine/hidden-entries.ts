@@ -32,6 +32,9 @@ export class HiddenEntries {
   private readonly noteSequences = new Map<string, number[]>();
   /** The version that each reply is on, by the reply's sequence number, until the reply is erased. */
   private readonly repliedVersions = new Map<number, VersionName>();
+  /** The hidden entries that a restore has lost, and that have no mark of their own yet. See `lost-entries.ts`. */
+  private readonly awaitedEntries = new Map<string, VersionName>();
+  private readonly arrivedEntries = new Map<string, Pick<LogLine, 'origin' | 'type' | 'id'>>();
   /** Redaction times in milliseconds, by entry key. */
   private readonly redactedAt = new Map<string, number>();
   /** The keys of the entries that a restore has redacted again. */
@@ -46,7 +49,7 @@ export class HiddenEntries {
     [];
 
   /** Loads the log's marks, and then keeps up with new ones. Marks that arrive during the load are buffered. */
-  static async follow(engine: Pick<LogEngine, 'marks' | 'onCommit'>): Promise<HiddenEntries> {
+  static async follow(engine: Pick<LogEngine, 'marks' | 'onCommit' | 'find'>): Promise<HiddenEntries> {
     const hiddenEntries = new HiddenEntries();
     const bufferedLines: LogLine[] = [];
     const unsubscribe = engine.onCommit((lines) => bufferedLines.push(...lines));
@@ -55,6 +58,11 @@ export class HiddenEntries {
     engine.onCommit((lines) => hiddenEntries.applyMarks(lines));
     const lastSequence = marks.at(-1)?.sequence ?? 0;
     hiddenEntries.applyMarks([...marks, ...bufferedLines.filter(({ sequence }) => sequence > lastSequence)]);
+
+    for (const entry of hiddenEntries.awaitedEntries.values()) {
+      const line = await engine.find(entry);
+      if (line !== undefined) hiddenEntries.withholdIfAwaited(line);
+    }
     return hiddenEntries;
   }
 
@@ -80,6 +88,11 @@ export class HiddenEntries {
 
   isRedacted(entry: Pick<StampedEntry, 'origin' | 'id'>): boolean {
     return this.redactedAt.has(entryKey(entry));
+  }
+
+  /** Lists the awaited entries that have arrived. */
+  listArrived(): Pick<LogLine, 'origin' | 'type' | 'id'>[] {
+    return [...this.arrivedEntries.values()];
   }
 
   /** Lists the redacted versions whose replies are withheld, but still have their text. */
@@ -108,11 +121,21 @@ export class HiddenEntries {
   private applyMarks(lines: readonly LogLine[]): void {
     for (const line of lines) {
       if (line.type === 'mark') this.applyMark(line);
+      else if (this.awaitedEntries.size > 0) this.withholdIfAwaited(line);
     }
   }
 
+  private withholdIfAwaited({ origin, type, id, sequence }: LogLine): void {
+    const key = entryKey({ origin, id });
+    if (!this.awaitedEntries.has(key)) return;
+    this.arrivedEntries.set(key, { origin, type, id });
+    this.hiddenKeys.add(key);
+    this.hiddenSequences.add(sequence);
+  }
+
   private applyMark(line: LogLine): void {
-    const { kind, origin, ids, notes, reply, sequences = [] } = parseMark(line);
+    const { kind, origin, ids, notes, reply, awaited = [], sequences = [] } = parseMark(line);
+    for (const id of awaited) this.awaitedEntries.set(entryKey({ origin, id }), { origin, id });
     if (reply !== undefined) {
       const version = { origin, id: reply.to };
       this.repliedVersions.set(line.sequence, version);
@@ -144,6 +167,8 @@ export class HiddenEntries {
     // Withhold or show the entries, and then their lines and those of their notes. A redaction is never undone.
     const withholds = kind === 'hidden' || kind === 'redacted';
     for (const key of keys) {
+      this.awaitedEntries.delete(key);
+      this.arrivedEntries.delete(key);
       if (withholds) this.hiddenKeys.add(key);
       if (kind === 'shown' && !this.redactedAt.has(key)) this.hiddenKeys.delete(key);
     }

@@ -459,13 +459,13 @@ function createNoEntriesError({ origin, id, person }: Selection): HubError {
 
 /**
  * After a restore, reapplies the marks from the replaced log.
- * @param redactionTimes the time from which each redaction counts, by entry key. The default is now.
+ * @param findTime returns the time from which an entry's redaction counts, by its key. The default is now.
  * @returns the number of marked entries
  */
 export async function withholdAgain(
   engine: LogEngine,
   withheld: WithheldEntries,
-  redactionTimes: ReadonlyMap<string, string>,
+  findTime: (key: string) => string | undefined,
 ): Promise<number> {
   const entries = (await scanEntries(engine, {})).filter(({ isRedacted }) => !isRedacted);
   const eraser = {
@@ -481,7 +481,7 @@ export async function withholdAgain(
     const request = { mark, reason: eraser.content, of: {} };
     // Record the lines as a writer's, because a writer may have erased them. Only an operator's lines hold back rules.
     if (mark === 'redacted') await rememberLines(engine, unmarkedEntries, 'writer');
-    for (const [time, datedEntries] of groupBy(unmarkedEntries, (entry) => redactionTimes.get(entryKey(entry)))) {
+    for (const [time, datedEntries] of groupBy(unmarkedEntries, (entry) => findTime(entryKey(entry)))) {
       for (const target of groupIntoMarks(datedEntries)) await proposeMark(engine, request, OPERATOR, target, time);
     }
     if (mark === 'redacted') await eraseNotesOf(eraser, unmarkedEntries, 'unsupported_version');

@@ -6,7 +6,7 @@
 
 import * as z from 'zod';
 import { onHubError } from '../../core/base/errors';
-import { entryKey } from '../../core/model/entry/entry';
+import { ENTRY_TYPES, entryKey } from '../../core/model/entry/entry';
 import { markRequestFields } from '../../core/model/protocol/requests';
 import type { AuditLine } from '../../core/model/protocol/responses';
 import { MARK_STATE } from '../monitoring/audit-log';
@@ -17,8 +17,9 @@ import { type AuditHistory, getTextField } from '../store/replay/audit-history';
 import type { RedoItem } from '../store/replay/redo';
 import { HiddenEntries } from './hidden-entries';
 import type { LogEngine } from './log-engine';
+import { hideOnArrival, redactAgain } from './lost-entries';
 import { markEntries, OPERATOR, withholdAgain } from './mark-entries';
-import { findRedactionTimes } from './redaction-times';
+import { describeMarkedEntries, type MarkedBefore } from './redaction-times';
 
 const markRequestSchema = z.object(markRequestFields);
 const recordSchema = z.object({
@@ -29,6 +30,8 @@ const recordSchema = z.object({
   sequence: z.int(),
   kind: z.enum(['redacted', 'hidden', 'shown', 'erased_note']),
   origin: z.string(),
+  type: z.enum(ENTRY_TYPES).exactOptional(),
+  counts_from: z.string().exactOptional(),
   ids: z.string().transform((ids) => ids.split(' ')),
 });
 
@@ -61,8 +64,8 @@ async function getLastReceivedAt(engine: LogEngine): Promise<string> {
 }
 
 /**
- * Builds a reminder for the operator to mark an entry later. The entry is missing from the restored log, so it can't be
- * marked until its author's client resends it.
+ * Builds a reminder for the operator to mark entries later. The restored log lacks them, and no record has their IDs, so
+ * they can't be marked until their author's client resends them.
  */
 function createRedoItem(mark: keyof typeof COMMANDS, subject: string): RedoItem {
   const message = `An entry that was ${mark} is not in the backup. If its author resends it, run: ctx hub ${COMMANDS[mark]} ${subject}`;
@@ -102,6 +105,28 @@ async function replayEvent(
   );
 }
 
+/** @returns the number of withheld entries that the backup lacks */
+async function withholdLost(
+  engine: LogEngine,
+  withheld: WithheldEntries,
+  markedEntries: ReadonlyMap<string, MarkedBefore>,
+): Promise<number> {
+  let count = 0;
+  for (const [key, mark] of withheld) {
+    const [origin = '', id = ''] = key.split('/');
+    // No client resends a note.
+    if (mark === 'erased_note' || (await engine.find({ origin, id })) !== undefined) continue;
+
+    // An older audit log lacks the type. It only decides which readers with limits get the mark.
+    const { type = 'decision', redactedAt = new Date().toISOString() } = markedEntries.get(key) ?? {};
+    const version = { origin, type, id };
+    if (mark === 'hidden') await hideOnArrival(engine, version);
+    else await redactAgain(engine, { version, client: OPERATOR.client, countsFrom: redactedAt, isLost: true });
+    count++;
+  }
+  return count;
+}
+
 /**
  * Replays the marks.
  * @param replacedWithheldEntries the entries that were redacted or hidden in the logs that the restore replaced
@@ -130,34 +155,23 @@ export async function replayMarks(
     if (withheld.get(key) === mark) withheld.delete(key);
   }
 
-  // Remind the operator of the entries that aren't in the backup, and so can't be marked.
-  const redoItems: RedoItem[] = [];
-  const missingKeys: string[] = [];
-  for (const [key, mark] of withheld) {
-    // No client resends a note.
-    if (mark === 'erased_note') continue;
-    const [origin = '', id = ''] = key.split('/');
-    if ((await engine.find({ origin, id })) !== undefined) continue;
-    missingKeys.push(key);
-    redoItems.push(createRedoItem(mark, key));
-  }
-
   // Find the requests since the backup whose exact marks may be missing from the audit log.
   const unrecordedRequests = lines.filter((line) => {
     const isRecorded = line['recorded'] !== undefined && corruptLines.length === 0;
     return line.event === 'mark' && line.at >= backupEndTime && !isRecorded;
   });
 
-  // Mark the entries. A redaction can keep its original time only if all later marks are known.
+  // Mark the entries. Those in the backup can keep their original time only if all later marks are known.
   let count = 0;
   if (withheld.size > 0) {
+    const markedEntries = await describeMarkedEntries(thisHubsAuditMarks, replacedLogs);
     const areMarksKnown = unrecordedRequests.length === 0 && corruptLines.length === 0;
-    const redactionTimes = areMarksKnown
-      ? await findRedactionTimes(withheld, missingKeys, thisHubsAuditMarks, replacedLogs)
-      : new Map<string, string>();
-    count = await withholdAgain(engine, withheld, redactionTimes);
+    const findTime = (key: string): string | undefined =>
+      areMarksKnown ? markedEntries.get(key)?.redactedAt : undefined;
+    count = (await withholdAgain(engine, withheld, findTime)) + (await withholdLost(engine, withheld, markedEntries));
   }
 
+  const redoItems: RedoItem[] = [];
   const hiddenEntries = await HiddenEntries.follow(engine);
   for (const line of unrecordedRequests) redoItems.push(...(await replayEvent(engine, hiddenEntries, line)));
   return { count, redoItems };

@@ -20,6 +20,7 @@ import { dataFiles } from '../data-dir/data-directory';
 import { readFreeBytes } from '../data-dir/disk';
 import { LeftoverReplies } from '../engine/leftover-replies';
 import { LogSummary } from '../engine/log-summary';
+import { markArrivedEntries } from '../engine/lost-entries';
 import { getDraftSupport } from '../engine/node-versions';
 import { ProjectLines } from '../engine/project-lines';
 import { getGuideFolder, GuideStore } from '../guides/guide-store';
@@ -161,6 +162,7 @@ export class RunningHub {
     this.feed = new Feed(engine, hiddenEntries);
     const sessions = new SessionTable(log, () => this.feed.sendCursors());
     this.sessions = sessions;
+    engine.onCommit(() => void markArrivedEntries(engine, hiddenEntries).catch(crash));
     engine.onClients(() => sessions.recheck());
     engine.onClients(() => sessions.reportArchived());
     engine.onClients(() => sessions.reportHeld());

@@ -83,6 +83,14 @@ export const ADMIN_REQUESTS: { readonly [K in AdminRequestKind]: AdminRequestRul
       ...(await entryMarker.eraseOwnNote(sequence, caller)),
     }),
   },
+  retract_again: {
+    permissions: { client: 'writer' },
+    cost: 5,
+    handle: async ({ entryMarker }, version, caller) => ({
+      kind: 'marked',
+      ...(await entryMarker.retractAgain(version, caller)),
+    }),
+  },
   join: {
     permissions: { invitation: 'reader' },
     handle: ({ peopleAdmin }, { machine }, caller, sender) => peopleAdmin.redeemInvitation(machine, caller, sender),

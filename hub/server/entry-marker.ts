@@ -13,6 +13,7 @@ import type { MarkRequest } from '../../core/model/protocol/requests';
 import type { GuideMarkReport, MarkReport } from '../../core/model/protocol/responses';
 import { checkReason } from '../../core/model/protocol/secret-scanner';
 import { findGuideMark, parseGuideMark } from '../engine/guide-selection';
+import { retractAgain } from '../engine/lost-entries';
 import { isClientOf, markEntries, type MarkAuthor, OPERATOR } from '../engine/mark-entries';
 import { eraseOwnNote, type NoteContext, storeReply } from '../engine/write-notes';
 import { ALL_GUIDES, type GuideMark } from '../state/guide-holds';
@@ -125,6 +126,20 @@ export class EntryMarker {
     await this.userQueue.run(actor, erase);
     this.context.audit.note('mark', { by: actor, mark: 'redacted', count: 0, entry_id: `#${sequence}` });
     return { ...NO_ENTRIES, notes: 1 };
+  }
+
+  /** @throws HubError see {@link retractAgain} */
+  async retractAgain({ id, type }: Omit<EntryName, 'origin'>, identity: Identity): Promise<MarkReport> {
+    if (identity.kind !== 'client') throw new HubError('forbidden', 'Only a project can repeat its retractions.');
+    const { engine, summary, audit } = this.context;
+    const actor = getAuditName(identity);
+    const origin = identity.project;
+    const context = { engine, summary, author: this.toMarkAuthor(identity) };
+    const retract = () => retractAgain(context, { origin, type, id }, (client) => isOwnClient(identity, client));
+    const report = await this.userQueue.run(actor, retract);
+    audit.note('mark', { by: actor, mark: 'retracted_again', count: report.count, origin, entry_id: id });
+    await this.guides.settled();
+    return report;
   }
 
   private toNoteContext(identity: Identity): NoteContext {

@@ -58,7 +58,8 @@ const minVersionSchema = z.int().min(1).optional();
 export const commandSchema = z.discriminatedUnion('kind', [
   /** `epoch` is the ID of a mirror's publisher. The entries are refused if another node has since taken over. */
   z.object({ kind: z.literal('publish'), entries: z.array(acceptedEntrySchema), epoch: z.string().optional() }),
-  z.object({ kind: z.literal('mark'), mark: stampedMarkSchema }),
+  /** With `takesIds`, the mark redacts entries that the log lacks. An empty placeholder takes each of their IDs. */
+  z.object({ kind: z.literal('mark'), mark: stampedMarkSchema, takesIds: z.literal(true).optional() }),
   /**
    * Replaces any active record with the same project and client name, regardless of ID. Read limits are preserved.
    * `maxNewProjects` overrides the user's daily limit. It is part of the command so that older logs replay unchanged.
@@ -180,7 +181,7 @@ export type CommandFields<Kind extends Command['kind']> = Omit<Extract<Command, 
  * - 8: hashes of erased lines, and browser sign-in
  * - 9: ending web UI sessions, and sharing mirrors between nodes
  * - 10: erasing notes
- * - 11: replies
+ * - 11: replies, and marks on entries that a restore has lost
  */
 export const COMMAND_VERSION = 11;
 
@@ -208,6 +209,8 @@ export const SHARING_VERSION = 9;
 const NOTES_VERSION = 10;
 /** Like {@link NOTES_VERSION}. */
 const REPLY_VERSION = 11;
+/** Earlier versions would refuse a mark on a missing entry. They can still read its lines. */
+const LOST_ENTRIES_VERSION = 11;
 
 /** Names the features that make a cluster require this version. */
 export function describeRestrictions(version: number): string {
@@ -227,7 +230,9 @@ function getClientMinVersion(record: ClientRecord): number {
 const getMachineMinVersion = ({ is_agent }: MachineRecord): number =>
   is_agent === true ? RESTRICTED_TOKEN_VERSION : 1;
 
-function getMarkVersion({ mark: { kind, notes, restates, reply } }: StampedMark): number {
+function getMarkVersion({ mark, takesIds }: CommandFields<'mark'>): number {
+  const { kind, notes, restates, reply, awaited } = mark.mark;
+  if (takesIds === true || awaited !== undefined) return LOST_ENTRIES_VERSION;
   if (reply !== undefined) return REPLY_VERSION;
   if (notes !== undefined || restates !== undefined) return NOTES_VERSION;
   return kind === 'unflagged' ? 2 : 1;
@@ -240,7 +245,7 @@ function getMarkVersion({ mark: { kind, notes, restates, reply } }: StampedMark)
 export function getCommandVersion(command: Command): number {
   switch (command.kind) {
     case 'mark':
-      return getMarkVersion(command.mark);
+      return getMarkVersion(command);
     case 'register':
       return command.maxNewProjects === undefined ? getClientMinVersion(command.record) : 3;
     case 'join':

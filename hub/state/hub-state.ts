@@ -136,6 +136,8 @@ export class HubState {
 export const createUnknownEntryError = (origin: string, id: string): HubError =>
   new HubError('invalid', `Entry ${origin}/${id} was not found on this hub.`, { subcode: 'unknown_entry' });
 
+const PLACEHOLDER_TEXT = 'Erased before a restore';
+
 function toPersonResult({ people }: ClientTable, personName: string | undefined): CommandResult {
   const person = people.find(({ name }) => name === personName);
   if (person === undefined) throw new Error('the changed user is missing from the client table');
@@ -166,7 +168,7 @@ class BatchPlanner {
       case 'publish':
         return this.publish(command);
       case 'mark':
-        return this.mark(command.mark);
+        return this.mark(command);
       case 'register':
         return this.register(command);
       case 'revoke':
@@ -263,7 +265,7 @@ class BatchPlanner {
     return this.newEntries.get(key) ?? this.lookUpEntry(key);
   }
 
-  private mark(stampedMark: StampedMark): CommandResult {
+  private mark({ mark: stampedMark, takesIds }: CommandFields<'mark'>): CommandResult {
     const existingMark = this.find(stampedMark);
     if (existingMark instanceof HubError) return { kind: 'refused', error: existingMark };
     if (existingMark !== undefined) {
@@ -272,7 +274,9 @@ class BatchPlanner {
       return { kind: 'marked', sequence: existingMark.sequence };
     }
 
-    const { kind, origin, type, ids, notes, restates, reply } = stampedMark.mark;
+    const { kind, origin, type, ids, notes, restates, reply, awaited } = stampedMark.mark;
+    const conflict = takesIds === true ? this.addPlaceholders(stampedMark) : undefined;
+    if (conflict !== undefined) return { kind: 'refused', error: conflict };
     if (reply !== undefined) {
       const version = this.find({ origin, id: reply.to });
       if (version instanceof HubError) return { kind: 'refused', error: version };
@@ -290,11 +294,32 @@ class BatchPlanner {
     }
 
     if (kind === 'redacted') this.redactedSequences.push(...sequences);
-    const details = { ...(notes && { notes }), ...(restates && { restates }), ...(reply && { reply }) };
+    const details = {
+      ...(notes && { notes }),
+      ...(restates && { restates }),
+      ...(reply && { reply }),
+      ...(awaited && { awaited }),
+    };
     const mark = { kind, origin, type, ids, sequences, ...details };
     const content = encodeJsonString(stampedMark.content);
     const sequence = this.append({ ...stampedMark, content, type: 'mark', mark });
     return { kind: 'marked', sequence };
+  }
+
+  /**
+   * Adds an entry for each of a mark's IDs, so that nobody can publish it again. The mark erases them in the same
+   * batch, so no reader gets them.
+   * @returns an error, and adds nothing, if an ID is taken
+   */
+  private addPlaceholders({ client, timestamp, mark: { origin, type, ids } }: StampedMark): HubError | undefined {
+    for (const id of ids) {
+      const existingEntry = this.find({ origin, id });
+      if (existingEntry instanceof HubError) return existingEntry;
+      if (existingEntry !== undefined) return new HubError('id_conflict', `Entry ${origin}/${id} has just arrived.`);
+    }
+    const content = encodeJsonString(PLACEHOLDER_TEXT);
+    for (const id of ids) this.append({ id, type, content, origin, client, timestamp });
+    return undefined;
   }
 
   /**

@@ -102,9 +102,9 @@ export async function readWithheldEntries(
 ): Promise<WithheldEntries> {
   const withheld = new Map(previousWithheldEntries);
   for await (const { bytes } of readFileChunks(nodeDisk, await fs.realpath(file))) {
-    for (const { kind, origin, ids, notes = [] } of parseMarks(bytes)) {
+    for (const { kind, origin, ids, notes = [], awaited = [] } of parseMarks(bytes)) {
       for (const note of notes) withheld.set(entryKey(note), 'erased_note');
-      for (const key of ids.map((id) => entryKey({ origin, id }))) {
+      for (const key of [...ids, ...awaited].map((id) => entryKey({ origin, id }))) {
         // Redaction is permanent, even if the entry is later hidden or unhidden.
         if (kind === 'redacted' || (kind === 'hidden' && withheld.get(key) !== 'redacted')) withheld.set(key, kind);
         else if (kind === 'shown' && withheld.get(key) === 'hidden') withheld.delete(key);

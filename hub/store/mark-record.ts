@@ -3,8 +3,8 @@
  * contains no entry content.
  */
 
-import { entryKey, type Mark } from '../../core/model/entry/entry';
-import { type LogLine, parseMark, parseLineTail } from './log-reader';
+import { entryKey, type EntryType, type Mark } from '../../core/model/entry/entry';
+import { type LogLine, parseMark, parseStoredEntry } from './log-reader';
 
 /** The content of a mark that a restore has repeated. A repeated redaction counts from its `timestamp`. */
 export const REAPPLIED_REASON = 'Reapplied after a restore';
@@ -13,14 +13,20 @@ export interface MarkRecord extends Pick<Mark, 'origin' | 'ids'>, Pick<LogLine, 
   /** For `erased_note`, `ids` has the key of each note's line, which may be of any project. */
   readonly kind: 'redacted' | 'hidden' | 'shown' | 'erased_note';
   readonly received_at: string;
+  /** Versions before 0.13.0 don't record the remaining fields. */
+  readonly type?: EntryType;
+  /** For a redaction that was repeated after a restore, the time from which it counts. */
+  readonly counts_from?: string;
 }
 
 /** @returns undefined for an entry or a flag */
 export function toMarkRecord(line: LogLine): MarkRecord | undefined {
   if (line.type !== 'mark') return undefined;
-  const { kind, origin, ids, notes } = parseMark(line);
+  const { kind, origin, type, ids, notes, awaited = [] } = parseMark(line);
   if (kind !== 'redacted' && kind !== 'hidden' && kind !== 'shown') return undefined;
-  const stamp = { id: line.id, sequence: line.sequence, received_at: parseLineTail(line).received_at };
+  const { content, timestamp, received_at } = parseStoredEntry(line);
+  const stamp = { id: line.id, sequence: line.sequence, received_at };
   if (notes !== undefined) return { ...stamp, kind: 'erased_note', origin, ids: notes.map(entryKey) };
-  return { ...stamp, kind, origin, ids };
+  const isRepeated = kind === 'redacted' && content === REAPPLIED_REASON;
+  return { ...stamp, kind, origin, type, ids: [...ids, ...awaited], ...(isRepeated && { counts_from: timestamp }) };
 }

@@ -70,7 +70,7 @@ async function probeRestored({ tokens }: LostHub, { dataDir }: Restored): Promis
 
 const codesOf = ({ redo }: Restored): readonly string[] => [...new Set(redo.map(({ code }) => code))].sort();
 const readTable = ({ dataDir }: Restored): string => fs.readFileSync(path.join(dataDir, 'clients.json'), 'utf8');
-const TO_REDO = ['admin_token', 'audit_log_ends', 'client_token', 'machine_token', 'mark', 'repository_token'];
+const TO_REDO = ['admin_token', 'audit_log_ends', 'client_token', 'machine_token', 'repository_token'];
 
 describe('a restore with an audit log', () => {
   let lost: LostHub;
@@ -83,13 +83,13 @@ describe('a restore with an audit log', () => {
   });
   after(removeTempDirs);
 
-  it('replays every change, and lists the tokens and marks that the backup lacks', async () => {
+  it('replays every change, and lists the tokens that the backup lacks', async () => {
     assert.deepEqual(await probeRestored(lost, await restore(lost.lines)), EXPECTED);
     assert.deepEqual(codesOf(complete), TO_REDO);
     const subjects = complete.redo
       .filter(({ code }) => code !== 'client_token')
       .flatMap(({ subject }) => subject ?? []);
-    assert.deepEqual(subjects, ['ada@laptop', 'shop', 'hr/late']);
+    assert.deepEqual(subjects, ['ada@laptop', 'shop']);
     assert.deepEqual(filesWith(complete.dataDir, 'Title of leaked'), []);
   });
 
@@ -191,6 +191,6 @@ describe('a restore with an audit log', () => {
     const old = await loseHub(await startHub({ program: unpackReleasedProgram('a40b16b') }));
     const restored = await restoreBackup(old.backup, [saveAuditLines(old.lines)]);
     assert.deepEqual(await probeRestored(old, restored), EXPECTED);
-    assert.deepEqual(codesOf(restored), [...TO_REDO, 'audit_log_legacy'].sort());
+    assert.deepEqual(codesOf(restored), [...TO_REDO, 'audit_log_legacy', 'mark'].sort());
   });
 });

@@ -228,6 +228,7 @@ const DOING: Readonly<Record<'project' | 'machine', Deeds>> = {
   project: {
     publish: 'writer',
     mark: 'writer',
+    retract_again: 'writer',
     reply: 'writer',
     note_erase: 'writer',
     listen: 'reader',
@@ -245,6 +246,7 @@ const DOING: Readonly<Record<'project' | 'machine', Deeds>> = {
   machine: {
     publish: 'nobody',
     mark: 'operator',
+    retract_again: 'nobody',
     reply: 'writer',
     note_erase: 'writer',
     listen: 'reader',
@@ -271,6 +273,7 @@ const requestsOf = (name: string): Readonly<Record<RequestKind, object>> => ({
   mark: { mark: 'outdated', reason: '', of: { origin: 'alpha', type: 'decision', id: 'alpha.decision' } },
   reply: { to: { origin: 'alpha', type: 'decision', id: 'not-there' }, text: 'Try' },
   note_erase: { sequence: 1 },
+  retract_again: { id: `never.by.${name}`, type: 'task' },
   listen: {},
   sync: {},
   status: {},

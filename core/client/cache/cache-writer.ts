@@ -37,12 +37,14 @@ import type { Outbox } from '../outbox/outbox';
 import type { Connection } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
 import type { HubSession, FeedFilter } from '../transport/hub-session';
+import { selectOnlyMarks } from '../transport/mark-pages';
 import { readSyncPages } from '../transport/sync-pages';
 import { readAuthorizedSequence, saveAuthorizedSequence } from './authorized-position';
 import { freezeCache, releaseCache, unfreezeCache } from './cache-lifecycle';
 import { ExportScheduler } from './export-scheduler';
 import type { Journal } from './journal';
 import { LedgerUpdater } from './ledger-updater';
+import { describeLostNotes } from './lost-notes';
 import { readExportPosition, readExportedSequence, formatExportPosition } from './markdown-export';
 import {
   getFrozenCachePath,
@@ -311,9 +313,7 @@ export class CacheWriter {
     const cursor = await entries.notesCursor();
     if (getSequence(cursor) >= endCursor.sequence) return;
 
-    // Every subscription delivers all readable marks, so this one asks for as few entries as it can.
-    const origins = connection.project === '' ? undefined : [connection.project];
-    const request = { types: ['task' as const], origins, versions_and: [], since: progress.since, to: endCursor };
+    const request = { ...selectOnlyMarks(connection.project), since: progress.since, to: endCursor };
     let afterSequence = getSequence(cursor);
     for await (const page of readSyncPages(session, { ...request, cursor })) {
       const { marks } = classifyIncoming(page.entries, this.incomingFilter);
@@ -324,8 +324,9 @@ export class CacheWriter {
   }
 
   /** Recovers when the hub's log has diverged: requeues the entries that this machine sent, and resyncs the rest. */
-  async rewind(): Promise<void> {
+  async rewind(session: Pick<HubSession, 'syncPage'>): Promise<void> {
     const { outbox, journal, log } = this.options;
+    const lostNotes = await describeLostNotes(session, this.cache);
     const requeuedCount = await outbox.refillFromLedger();
     await journal?.reset(journal.access);
     await this.cache.entries.reset(this.progress?.epoch);
@@ -334,6 +335,7 @@ export class CacheWriter {
     const resendNotice =
       requeuedCount === 0 ? '' : ` Resending ${pluralize(requeuedCount, 'local entry', 'local entries')}.`;
     log(`The hub was restored. Resyncing all entries.${resendNotice}`);
+    if (lostNotes !== undefined) log(lostNotes);
   }
 
   close(): Promise<void> {

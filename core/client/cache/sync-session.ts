@@ -7,12 +7,13 @@ import { accessKey, formatPendingApproval } from '../../model/protocol/read-acce
 import type { EntriesPush } from '../../model/protocol/responses';
 import type { BackgroundSender } from '../outbox/background-sender';
 import type { Outbox } from '../outbox/outbox';
-import type { Ledger } from '../outbox/share-ledger';
+import { type Ledger, readLedger } from '../outbox/share-ledger';
 import { getClientId } from '../state/connection-file';
 import type { HubSession } from '../transport/hub-session';
 import type { ActiveConnection } from './active-connection';
 import type { CacheWriter } from './cache-writer';
 import { assertNoLostEntries } from './lost-entries';
+import { handBackRetractions } from './lost-retractions';
 import type { SyncStatus } from './sync-status';
 
 interface SyncSessionOptions {
@@ -73,12 +74,22 @@ export class SyncSession {
    * @returns the head of the hub's log when listening began
    * @throws HubError `diverged`
    */
-  private async listen(ledger: Ledger): Promise<Cursor> {
+  private async listen(ledger: Ledger, { isResync = false } = {}): Promise<Cursor> {
     const { session } = this;
     const { connection, status, writer, outbox } = this.options;
     const { access, head } = session.hello;
     const isAwaitingApproval = access?.pending === true;
-    await assertNoLostEntries(session, outbox, ledger, writer);
+    if (!isResync) await assertNoLostEntries(session, outbox, ledger, writer);
+    if (!isAwaitingApproval) {
+      const { shouldSend, log } = this.options;
+      const options = {
+        project: writer.connection.project,
+        confirmedSequence: writer.confirmedSequence,
+        shouldSend,
+        log,
+      };
+      await handBackRetractions(session, outbox, ledger, options);
+    }
 
     await this.saveHubInfo();
     this.reportApproval(isAwaitingApproval);
@@ -134,13 +145,13 @@ export class SyncSession {
 
   /** Listens from the start of the log, after the hub's log has diverged. */
   private async resync(): Promise<Cursor> {
-    const { writer, sender, status } = this.options;
-    await writer.rewind();
+    const { writer, sender, status, outbox } = this.options;
+    await writer.rewind(this.session);
     // Count the requeued entries before a caller checks whether everything was sent.
     await sender.recount();
     sender.wake();
     status.updateSilently({ head: undefined });
-    return this.listen(new Map());
+    return this.listen(await readLedger(outbox.folder), { isResync: true });
   }
 
   private async applyBatch(batch: EntriesPush): Promise<void> {

@@ -520,6 +520,9 @@ export class Checkout {
     const images = await listRemainingImages(this.loaded, id, versions);
     const report = await retractVersions(this.paths.root, id, this.loaded.options).finally(() => this.reload());
 
+    // Once the cache has the retraction, a restore that loses it is noticed.
+    if (report.count > 0) await this.receive();
+
     let restored: RestoredEntry[] = [];
     // Readers still have the entry if another user shared a version of it.
     if (report.others.length === 0) {

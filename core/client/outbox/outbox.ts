@@ -36,6 +36,7 @@ import { isResending, startResend } from './resend-marker';
 import {
   type Ledger,
   buildLedger,
+  getErasure,
   readLedger,
   createSeenRecord,
   type SharedRecord,
@@ -503,16 +504,30 @@ export class Outbox {
       if (entriesToResend.length > 0) await startResend(this.folder);
       await this.folder.outbox.append(entriesToResend);
 
-      // A correction of retracted text must still be recognized as one when the retraction arrives again.
+      // Keep the retractions, which the hub may have lost too. A correction of retracted text must also still be
+      // recognized as one when the retraction arrives again.
       const queuedEntries = [...entriesToResend, ...pendingById.values()];
       const baseIds = new Set(queuedEntries.map(({ supersedes }) => supersedes));
-      const retractedBases = records.filter(({ id, redacted }) => redacted === true && baseIds.has(id));
-      const withheldRecords = retractedBases.map(({ id }) => createWithheldRecord(id));
-      const droppedRecords = records.filter(({ dropped }) => dropped === true);
-      const remainingRecords = [...droppedRecords, ...withheldRecords];
+      const remainingRecords = records.filter(({ dropped }) => dropped === true);
+      for (const record of records) {
+        const placeholder = createWithheldRecord(record.id);
+        const erased = getErasure(record);
+        if (erased !== undefined) remainingRecords.push({ ...placeholder, erased, unconfirmed: erased.is_own });
+        else if (record.redacted === true && baseIds.has(record.id)) remainingRecords.push(placeholder);
+      }
 
       await this.rewriteFile(this.folder.ledger, (lines) => (lines.length === 0 ? undefined : remainingRecords));
       return entriesToResend.length;
+    });
+  }
+
+  /** Records whether the hub has yet to be told again of these retractions. */
+  setUnconfirmed(ids: readonly string[], unconfirmed: boolean): Promise<void> {
+    return this.withOutboxLock(async () => {
+      const ledger = await readLedger(this.folder);
+      const records = ids.map((id) => ledger.get(id)).filter((record) => record !== undefined);
+      const changedRecords = records.filter((record) => (record.unconfirmed ?? false) !== unconfirmed);
+      await this.folder.ledger.append(changedRecords.map((record) => ({ ...record, unconfirmed })));
     });
   }
 

@@ -25,6 +25,21 @@ export interface SharedRecord {
   readonly redacted?: boolean | undefined;
   /** Whether a repair has dropped this version from the hub. It is resent only if the user asks. */
   readonly dropped?: boolean | undefined;
+  /** Set once a restore has voided the record of a retracted version, even if the hub then has the version again. */
+  readonly erased?: Erasure | undefined;
+  /** Whether the hub has yet to be told again of this folder's retraction of the version. */
+  readonly unconfirmed?: boolean | undefined;
+}
+
+/** What a folder knows about a retracted version that it has had. */
+export interface Erasure extends Pick<SharedRecord, 'type' | 'sha256'> {
+  /** Whether this folder shared it. */
+  readonly is_own: boolean;
+}
+
+export function getErasure({ erased, redacted, type, sha256, received_at }: SharedRecord): Erasure | undefined {
+  if (redacted !== true || sha256 === '') return erased;
+  return { type, sha256, is_own: erased?.is_own ?? received_at === undefined };
 }
 
 export type Ledger = ReadonlyMap<string, SharedRecord>;
@@ -56,10 +71,12 @@ export const createWithheldRecord = (id: string): SharedRecord => ({
 export function buildLedger(lines: readonly object[]): Ledger {
   const ledger = new Map<string, SharedRecord>();
   for (const record of lines as readonly SharedRecord[]) {
-    // Take these two fields from the earlier line, unless the new line has them.
-    const { entry, redacted } = { ...ledger.get(record.id), ...record };
-    const inheritsFields = entry !== record.entry || redacted !== record.redacted;
-    ledger.set(record.id, inheritsFields ? { ...record, entry, redacted } : record);
+    // Take these fields from the earlier line, unless the new line has them.
+    const { entry, redacted, erased, unconfirmed } = { ...ledger.get(record.id), ...record };
+    let merged = record;
+    if (entry !== record.entry || redacted !== record.redacted) merged = { ...merged, entry, redacted };
+    if (erased !== record.erased || unconfirmed !== record.unconfirmed) merged = { ...merged, erased, unconfirmed };
+    ledger.set(record.id, merged);
   }
   return ledger;
 }
@@ -67,5 +84,11 @@ export function buildLedger(lines: readonly object[]): Ledger {
 export const readLedger = async ({ ledger }: HubFolder): Promise<Ledger> => buildLedger((await ledger.read()).values);
 
 /** Whether this text was retracted. Retracted text is never sent again, even if newer versions exist. */
-export const wasRetracted = (chain: readonly Pick<SharedRecord, 'redacted' | 'sha256'>[], sha256: string): boolean =>
-  chain.some((version) => version.redacted === true && version.sha256 === sha256);
+export function wasRetracted(
+  chain: readonly Pick<SharedRecord, 'redacted' | 'sha256' | 'erased'>[],
+  sha256: string,
+): boolean {
+  return chain.some(
+    (version) => version.erased?.sha256 === sha256 || (version.redacted === true && version.sha256 === sha256),
+  );
+}

@@ -98,6 +98,8 @@ export interface Mark {
    * is an `unflagged` mark without `ids`, which does nothing there.
    */
   readonly reply?: { readonly to: string };
+  /** The IDs of entries that a restore has lost, and that a `hidden` mark without `ids` hides when they return. */
+  readonly awaited?: readonly string[];
 }
 
 const isObject = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null;

@@ -168,9 +168,11 @@ export function findIntroducingVersion(versions: readonly Version[], version: Ve
 const toNumber = ([{ sequence }]: Versions): number | undefined => (Number.isFinite(sequence) ? sequence : undefined);
 
 function describeAuthorship(versions: Versions, shown: Version): LifecycleFields {
-  const [first] = versions;
+  // After a restore, an edit may have been resent before the first version.
+  const first = versions.find(({ supersedes }) => supersedes === undefined) ?? versions[0];
+  const writtenVersions = first === versions[0] ? versions : [first, ...versions.filter((other) => other !== first)];
   const newest = getNewest(versions);
-  const introducing = findIntroducingVersion(versions, shown);
+  const introducing = findIntroducingVersion(writtenVersions, shown);
   const { client, received_at: at } = introducing;
   const hasFirstVersion = first.supersedes === undefined;
   const isEdit = introducing !== first || !hasFirstVersion;
@@ -178,7 +180,7 @@ function describeAuthorship(versions: Versions, shown: Version): LifecycleFields
   const author = hasFirstVersion ? first.client : undefined;
 
   return {
-    ...(number !== undefined && { number, first_id: first.id }),
+    ...(number !== undefined && { number, first_id: versions[0].id }),
     ...(author !== undefined && { author }),
     ...(author !== undefined && isImported(first) && { imported: true }),
     ...(isEdit && client !== undefined && at !== undefined && { edited: { client, at } }),

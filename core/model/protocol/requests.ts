@@ -8,7 +8,7 @@ import {
   MAX_SUBSCRIBED_PROJECTS,
   MAX_SYNC_IDS,
 } from '../../base/limits';
-import { ENTRY_TYPES, isTimestamp, FLAG_KINDS, MARK_KINDS, type META_KEYS } from '../entry/entry';
+import { ENTRY_TYPES, isEntryId, isTimestamp, FLAG_KINDS, MARK_KINDS, type META_KEYS } from '../entry/entry';
 import { linkSchema } from './repository-link';
 import { envelopeFields, type DeepReadonly } from './responses';
 import { ROLES } from './roles';
@@ -71,11 +71,11 @@ export const stampedMarkSchema = z.object({
       notes: z.array(erasedNoteSchema).min(1).max(MAX_MARK_IDS).exactOptional(),
       restates: z.object({ sequence: z.int().min(1), at: z.string() }).exactOptional(),
       reply: z.object({ to: z.string() }).exactOptional(),
+      awaited: z.array(z.string()).min(1).max(MAX_MARK_IDS).exactOptional(),
     })
     .refine(
-      ({ ids, notes, reply }) =>
-        [ids.length > 0, notes !== undefined, reply !== undefined].filter(Boolean).length === 1,
-      'must have either entries, notes or a reply',
+      ({ ids, notes, reply, awaited }) => [ids.length > 0, notes, reply, awaited].filter(Boolean).length === 1,
+      'must have exactly one kind of target',
     ),
 });
 
@@ -159,6 +159,12 @@ const requestSchemas = [
   }),
   /** Erases one of the user's own replies, flags or answers. */
   z.object({ ...envelopeFields('note_erase'), sequence: z.int().min(1) }),
+  /** Repeats the retraction of exactly one version of the token's project, which a restore has lost. */
+  z.object({
+    ...envelopeFields('retract_again'),
+    id: z.string().refine(isEntryId, 'is not a valid ID'),
+    type: z.enum(ENTRY_TYPES),
+  }),
   z.object(envelopeFields('status')),
   /** Requests a sign-in code for the web UI. */
   z.object(envelopeFields('page_code')),

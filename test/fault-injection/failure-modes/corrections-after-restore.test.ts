@@ -142,7 +142,7 @@ describe('a corrected entry after a restore (needs Git)', () => {
     assert.ok(!readLog().includes(LEAK));
   });
 
-  it('needs --replace if only the audit log knows of another retracted entry', async () => {
+  it('resends the correction if only the audit log knows of another retracted entry', async () => {
     const { ada, id } = await createTwoClones(hub, 'shop');
     const backup = await backUp();
     await output(ada, 'retract', id);
@@ -151,15 +151,13 @@ describe('a corrected entry after a restore (needs Git)', () => {
     await output(ada, 'retract', 'retries');
 
     await restore(backup, { isDataLost: true });
-    await ada.ctx(['sync']);
-    assert.match(await output(ada, 'status'), new RegExp(`ctx share --id ${id} --replace$`, 'm'));
-    await output(ada, 'share', '--id', id, '--replace');
+    await output(ada, 'sync');
     assert.match(readLog(), /a while/);
   });
 
   for (const isDataLost of [false, true]) {
     const source = isDataLost ? 'the audit log' : 'the replaced log';
-    it(`rejects a correction that was redacted too according to ${source}, and explains why`, async () => {
+    it(`rejects a correction that was redacted too according to ${source}, and says how to go on`, async () => {
       const { ada, id } = await createTwoClones(hub, 'shop');
       const backup = await backUp();
       await output(ada, 'retract', id);
@@ -172,7 +170,6 @@ describe('a corrected entry after a restore (needs Git)', () => {
       assert.doesNotMatch(readLog(), /code 1234/);
       const status = await output(ada, 'status');
       assert.match(status, new RegExp(`^Retracted\\. .* ctx share --id ${id} --replace$`, 'm'));
-      assert.match(status, /^Rejected: .*The hub was restored from a backup/m);
       edit(ada, 'DECISIONS.md', 'code 1234', 'a while');
       await output(ada, 'share', '--id', id, '--replace');
       assert.match(readLog(), /a while/);

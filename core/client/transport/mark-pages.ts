@@ -1,0 +1,22 @@
+/** Reads the marks in a hub's log. A "mark" is a line that erases, hides, flags or replies to entries. */
+
+import { isMark, type Mark } from '../../model/entry/entry';
+import type { HubSession } from './hub-session';
+import { readSyncPages } from './sync-pages';
+
+/** Every subscription delivers all readable marks, so this one asks for as few entries as it can. */
+export const selectOnlyMarks = (project: string) => ({
+  types: ['task' as const],
+  origins: project === '' ? undefined : [project],
+  versions_and: [],
+});
+
+/** Yields each mark with the ID of its line. */
+export async function* readAllMarks(
+  session: Pick<HubSession, 'syncPage'>,
+  project: string,
+): AsyncGenerator<Mark & { readonly id: string }> {
+  for await (const { entries } of readSyncPages(session, selectOnlyMarks(project))) {
+    for (const { id, mark } of entries) if (isMark(mark)) yield { ...mark, id };
+  }
+}
