@@ -292,7 +292,10 @@ async function captureDocument(window: Camera): Promise<void> {
   await window.row('Queue order emails').waitFor({ state: 'detached' });
 }
 
-async function captureInvitation(window: Camera): Promise<void> {
+async function captureInvitation(window: Camera, hub: HubProcess): Promise<void> {
+  await window.page.keyboard.press('Escape');
+  // The editor offers to open only a hub that it has started.
+  await hub.stop();
   await window.palette('Invite a Teammate');
   // Nothing is opened until the name is entered.
   await window.clickDialog('Open to Network');
@@ -498,13 +501,13 @@ export function takeScreenshots(setup: UiSetup): Promise<void> {
     await captureEditor(window, hub);
     await captureInbox(window, hub);
     await captureDocument(window);
-    await captureInvitation(window);
     await captureWebUi(window, hub, setup.shots);
     // Following rules adds their index to AGENTS.md, which would push the instructions out of the picture.
     await captureAgentSetup(window);
     await captureRuleViolation(window, hub, folder, home);
     await captureCode(window, projectAt(folder, home));
     await captureSearch(window);
+    await captureInvitation(window, hub);
   });
 }
 

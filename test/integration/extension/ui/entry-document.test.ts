@@ -306,6 +306,7 @@ story("Share and an entry's own document", function () {
     await ada.toasts('Readers get the images from the code host').waitFor();
     assert.equal(listImages().length, 1);
 
+    await ada.row('For you').waitFor({ state: 'detached' });
     await ada.clickRow('Keep the sorted array');
     await ada.webview.locator('img').waitFor();
     await ada.page.keyboard.press('Control+K');

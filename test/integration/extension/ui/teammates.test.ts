@@ -41,6 +41,10 @@ describe('sharing with teammates', function () {
     await user.print('join', await invited(hub, 'ada'));
     ada = await open((await startProject(user, 'shop')).cwd);
     await ada.connected();
+    // The first share from a document would ask to confirm the hub.
+    await ada.palette('Share a Learning');
+    await shareEntry(ada, 'Mail servers stall', 'Ours took a minute.');
+    await ada.toasts('Shared as #1').waitFor();
   });
 
   afterEach(async function () {
