@@ -9,7 +9,7 @@ import { parseFieldArguments } from '../common/field-prompts';
 import { pressShiftEnter } from '../common/text-prompt';
 import { type CommandHandler, showInfo } from '../common/vscode-helpers';
 import type { SelectedEntry } from '../feed/entry-actions';
-import { showLocalEntry } from '../feed/entry-uri';
+import { findActivePage, showLocalEntry } from '../feed/entry-uri';
 import { SHOW_ALL } from '../feed/feed-filter';
 import type { ImportRow } from '../feed/feed-model';
 import { type GuideAddress, type SelectedGuide, toGuideAddress } from '../feed/guide-uri';
@@ -48,6 +48,7 @@ import {
   withdrawDraft,
 } from './own-entries';
 import { removeEntry } from './remove-entry';
+import { eraseNote, replyToEntry, showAllNotes } from './reply-commands';
 import { resolveEntry } from './resolve-entry';
 import { openRule, updateRuleIndexCommand } from './rule-files';
 import { showSearch } from './search';
@@ -99,6 +100,16 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
       // may be a different one.
       const selected = args.length === 0 ? app.view.selected : await feed.resolveEntryArgument(app, args[0]);
       return selected === undefined ? void showInfo(NO_ROW_MESSAGE) : run(app, selected, args[1]);
+    };
+
+  /** Like `withEntry`, for a command that is also in the palette, where it acts on the open page. */
+  const withOpenEntry =
+    (run: Parameters<typeof withEntry>[0]): CommandHandler =>
+    (...args) => {
+      // The keybinding for the feed's rows passes this word.
+      if (args[0] === 'row') return withEntry(run)();
+      const page = args.length === 0 ? findActivePage() : undefined;
+      return page === undefined ? withEntry(run)(...args) : withEntry(run)(page);
     };
 
   const { promptPage } = app.rules;
@@ -172,14 +183,17 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.feed.openProject': (row) =>
       row === undefined ? showInfo(NO_ROW_MESSAGE) : app.projectsView.reveal(row as ImportRow),
     'ctxHub.feed.compare': withEntry(compareEntry),
-    'ctxHub.feed.showHistory': withEntry(showHistory),
+    'ctxHub.feed.showHistory': withOpenEntry(showHistory),
     'ctxHub.feed.copyIntoProject': withEntry(feed.copyIntoProject),
     'ctxHub.feed.copyEntry': withEntry(feed.copyEntry),
     'ctxHub.feed.copyLink': (...args) => {
       const guide = toGuideAddress(args[0]);
-      return guide === undefined ? withEntry(copyLink)(...args) : copyGuideLink(app, guide);
+      return guide === undefined ? withOpenEntry(copyLink)(...args) : copyGuideLink(app, guide);
     },
-    'ctxHub.feed.flag': withEntry((_, selected) => flagEntry(app, selected)),
+    'ctxHub.feed.reply': withOpenEntry(replyToEntry),
+    'ctxHub.feed.eraseNote': withOpenEntry(eraseNote),
+    'ctxHub.feed.showAllNotes': showAllNotes,
+    'ctxHub.feed.flag': withOpenEntry((_, selected) => flagEntry(app, selected)),
     'ctxHub.feed.markOutdated': withEntry((_, selected) => flagEntry(app, selected, 'outdated')),
     'ctxHub.feed.answer': withEntry(answerFlag),
     'ctxHub.feed.clearFlag': withEntry(clearFlag),

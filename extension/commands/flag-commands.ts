@@ -1,21 +1,19 @@
 /** Flag, Answer and Clear Flag, with which a reader reports an entry, and its project responds. */
 
 import * as vscode from 'vscode';
-import { HubError } from '../../core/base/errors';
-import { MAX_REASON_LENGTH } from '../../core/base/limits';
 import { type EntryName, type FlagChange, type FlagKind, getPersonName } from '../../core/model/entry/entry';
 import { toPlainTitle, toSafeName } from '../../core/model/entry/untrusted-text';
-import { findSecret } from '../../core/model/protocol/secret-scanner';
 import { pickStep } from '../common/pick-step';
 import { toQuickPickText } from '../common/safe-text';
-import { askText, SavedText } from '../common/text-prompt';
-import { showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
+import { SavedText } from '../common/text-prompt';
+import { showInfo, showSuccess } from '../common/vscode-helpers';
 import { canClearFlag, type SelectedEntry, toSelectedEntry } from '../feed/entry-actions';
 import { readEntry } from '../feed/entry-reader';
 import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';
 import { type App, chooseTrustedProject, requireTrust } from './app';
 import { ensureConnected } from './connect';
+import { askAndSendNote } from './note-prompt';
 
 const NOT_FLAGGED_MESSAGE = "This entry isn't flagged.";
 
@@ -33,31 +31,13 @@ interface NoteRequest {
   readonly success: string;
 }
 
-function findNoteProblem(text: string): string | undefined {
-  if (text.length > MAX_REASON_LENGTH)
-    return `A note can have ${MAX_REASON_LENGTH.toLocaleString('en-US')} characters. Remove ${text.length - MAX_REASON_LENGTH}.`;
-  const secret = findSecret(text);
-  return secret && `This looks like ${secret.kind}, which other users would see. Remove it.`;
-}
-
-/** Asks for a note, and sends it. Nothing is queued, so the text stays in the prompt until the hub has it. */
-async function sendNote(project: Project, request: NoteRequest): Promise<void> {
-  const { entry, change, title, prompt, saved, success } = request;
-  const answer = await askText({ title, prompt, saved, placeholder: 'Note (optional)', validate: findNoteProblem });
-  if (answer === undefined) return;
-
-  try {
-    const checkout = await openEditorCheckout(project.paths);
-    await checkout.flag(entry, change, answer.text);
-  } catch (error) {
-    if (!(error instanceof HubError)) throw error;
-    const isOffline = error.code === 'unreachable';
-    const problem = isOffline ? "The hub is offline, so your note wasn't sent." : error.message;
-    const retry = { title: 'Try Again', run: () => sendNote(project, request) };
-    return void showWarning(`${problem} Your text is kept.`, retry);
-  }
-  saved.value = '';
-  showSuccess(success);
+function sendNote(project: Project, { entry, change, success, ...prompt }: NoteRequest): Promise<void> {
+  return askAndSendNote({
+    ...prompt,
+    noun: 'note',
+    send: async (text) => (await openEditorCheckout(project.paths)).flag(entry, change, text),
+    onSent: () => showSuccess(success),
+  });
 }
 
 /**

@@ -23,7 +23,7 @@ export class SavedText {
   }
 }
 
-interface PromptOptions {
+export interface PromptOptions {
   readonly title: string;
   readonly prompt: string;
   readonly placeholder?: string | undefined;

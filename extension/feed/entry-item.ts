@@ -4,6 +4,7 @@ import * as vscode from 'vscode';
 import { describeFlagAnswer } from '../../core/client/catalog/user-feed';
 import { getKindInfo } from '../../core/model/entry/entry-kind';
 import { type EntryWarning, getWarnings, listLabels } from '../../core/model/entry/entry-warnings';
+import { describeNote, describeReplyCount } from '../../core/model/entry/notes';
 import { getBehindLabel } from '../../core/model/entry/share-notes';
 import { getStateLabel, hasDraftChange } from '../../core/model/entry/stage';
 import { getStageNotes, listCredits } from '../../core/model/entry/stage-notes';
@@ -76,6 +77,10 @@ function describeTime(entry: ReceivedView, isInFeed: boolean): readonly [prefix:
   return entry.news === undefined ? ['written ', entry.createdAt] : ['', entry.news.at];
 }
 
+/** Whether a row leaves "For you" once it is read. */
+export const isOnlyToRead = (concern: Concern | undefined): boolean =>
+  concern?.kind === 'mention' || concern?.kind === 'answer' || concern?.kind === 'reply';
+
 /**
  * Builds a row's `contextValue` from the words that the manifest's menus test, such as `entry.unread.editable.retire`.
  */
@@ -92,7 +97,8 @@ export function getEntryContextValue(
 
   const capabilities = {
     unread,
-    toRead: concern?.kind === 'mention' || concern?.kind === 'answer',
+    toRead: isOnlyToRead(concern),
+    hasNotes: entry.reply_count !== undefined || entry.flag !== undefined,
     toDecide: concern?.kind === 'proposal',
     flagged: concern?.kind === 'flag' || (owner !== undefined && entry.flag !== undefined),
     editable: local !== undefined || record !== undefined,
@@ -114,7 +120,9 @@ export function getEntryContextValue(
 }
 
 /** Says why an entry is listed under "For you", unless its labels do. */
-function listConcernLabels({ concern }: EntryRow): string[] {
+function listConcernLabels({ concern, replies }: EntryRow): string[] {
+  const reply = replies?.at(-1);
+  if (reply !== undefined) return [`${describeNote(reply)}: ${toSingleLine(reply.text)}`];
   if (concern?.kind === 'mention') return ['mentions you'];
   if (concern?.kind !== 'answer') return [];
   const { answer } = concern;
@@ -127,6 +135,7 @@ function listRowLabels(row: EntryRow, projects: WorkspaceProjects, warnings: rea
   const share = local && projects.byId(local.source)?.shares.states[local.id];
 
   const labels = listConcernLabels(row);
+  if (entry.reply_count !== undefined) labels.push(describeReplyCount(entry.reply_count));
   if (needsUpdate) labels.push('update available');
   for (const label of listLabels(entry, getStageNotes(entry))) labels.push(label);
   for (const { label, text } of warnings) labels.push(concern?.kind === 'flag' ? text : label);
@@ -137,7 +146,11 @@ function listRowLabels(row: EntryRow, projects: WorkspaceProjects, warnings: rea
   return labels;
 }
 
-const CONCERN_ICONS: Readonly<Partial<Record<Concern['kind'], string>>> = { mention: 'mention', answer: 'comment' };
+const CONCERN_ICONS: Readonly<Partial<Record<Concern['kind'], string>>> = {
+  mention: 'mention',
+  answer: 'comment',
+  reply: 'comment-discussion',
+};
 
 function chooseIconName({ entry, needsUpdate = false, concern }: EntryRow, hasWarnings: boolean): string {
   const concernIcon = concern && CONCERN_ICONS[concern.kind];

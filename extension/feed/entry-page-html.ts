@@ -1,6 +1,6 @@
 /** Renders the page of an entry or a guide as HTML. Does not import `vscode`. */
 
-import type { PagePlace } from '../../core/documents/guides/guide';
+import { describeReplyCount } from '../../core/model/entry/notes';
 import { wrapInFence, toPlainTitle } from '../../core/model/entry/untrusted-text';
 import { capitalize } from '../../core/model/fields/labels';
 import { splitAtReferences } from '../../core/model/lifecycle/references';
@@ -9,7 +9,9 @@ import { buildAnchor, type TextLinks } from '../../core/reading/page/links';
 import { buildOutlineItem } from '../../core/reading/page/outline';
 import { escapeHtml, printHtml } from '../../core/reading/page/print-html';
 import type { CodeBlock, PageNode } from '../../core/reading/page/tree';
+import { CONVERSATION_ID } from './conversation-html';
 import { getCodeLanguage, type EntryLinks } from './entry-markdown';
+import type { ConversationPlace } from './load-conversation';
 import { createMarked } from './page-html';
 import type { PageParts } from './page-markdown';
 
@@ -24,7 +26,7 @@ export interface PageContent {
 
 export interface PageLoader {
   /** @returns the page, or the reason why there is none */
-  load(place: PagePlace | undefined): Promise<PageContent | string>;
+  load(place: ConversationPlace | undefined): Promise<PageContent | string>;
   /** Makes the next load look again for what is slow to find. */
   invalidate(): void;
 }
@@ -76,6 +78,10 @@ function renderLabels({ lead, draftLabel }: PageParts): string {
 function renderByline(parts: PageParts): string {
   const { byline, sections } = parts;
   const details = [marked.parseInline(byline, { async: false })];
+  if (parts.replyCount !== undefined) {
+    const count = describeReplyCount(parts.replyCount);
+    details.push(parts.conversation === undefined ? count : `<a href="#${CONVERSATION_ID}">${count}</a>`);
+  }
   for (const [index, { shortcut }] of sections.entries()) {
     if (shortcut !== undefined) details.push(`<a href="#related-${index}">${shortcut}</a>`);
   }
@@ -157,6 +163,7 @@ export async function renderPageHtml(parts: PageParts, links: PageLinks, highlig
     // A narrow page shows this outline instead of the one in the margin.
     outline && `<details class="outline"><summary>Contents</summary>${outline}</details>`,
     text,
+    parts.conversation ?? '',
     ...sections.map(renderSection),
     '</main>',
     outline && `<nav class="outline" aria-label="Contents">${outline}</nav>`,

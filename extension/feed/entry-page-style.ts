@@ -91,10 +91,14 @@ div.passage { border-radius: 1px; box-shadow: 0 0 0 4px var(--mark); }
 .related ul { margin: 6px 0; padding: 0; list-style: none; }
 section.related h2 { font-size: 1em; margin: 16px 0 0; }
 section.related p { margin: 6px 0; }
-section.related p:has(br) { padding-left: 10px; border-left: 2px solid var(--rule); color: var(--vscode-foreground); }
 section.related li { padding: 1px 0; }
 section.related strong { color: var(--vscode-foreground); }
-section.related:first-of-type { margin-top: 28px; border-top: 1px solid var(--rule); }
+section.related:not(.related + *), section.conversation { margin-top: 28px; border-top: 1px solid var(--rule, var(--vscode-panel-border)); }
+section.conversation h2 { margin: 16px 0 8px; font-size: 1.1em; }
+.remark { margin: 10px 0; padding-left: 12px; border-left: 2px solid var(--vscode-textLink-foreground); }
+.remark.open-flag { border-color: var(--vscode-editorWarning-foreground); }
+.remark p { margin: 1px 0; }
+.remark strong { color: var(--vscode-foreground); }
 
 .hljs-keyword, .hljs-literal, .hljs-type, .hljs-name, .hljs-built_in, .hljs-section { color: var(--vscode-textLink-foreground); }
 .hljs-attr, .hljs-attribute, .hljs-variable, .hljs-template-variable { color: var(--vscode-symbolIcon-variableForeground); }

@@ -44,6 +44,7 @@ import { loadPages, type ReadEntry, readEntry, type ReadingProject } from './ent
 import { MISSING_ENTRY_MESSAGE, parseEntryUri } from './entry-uri';
 import { HubImages } from './hub-images';
 import { describeListedChange } from './listed-change';
+import { type ConversationPlace, loadConversation } from './load-conversation';
 import { textToHtml } from './page-html';
 import { buildActionHref, ACTION_TITLES, toFileHref } from './page-links';
 import { layOutEntry, type PageExtras, toHoverMarkdown } from './page-markdown';
@@ -89,6 +90,7 @@ function listActions(entry: ReadEntry): (keyof typeof ACTION_TITLES)[] {
   const isOpenTask = facts.kind === 'task' && stageActions.includes('retire');
 
   const actions: (keyof typeof ACTION_TITLES)[] = [];
+  if (shared !== undefined) actions.push('reply');
   if (owner !== undefined && shared?.entry.flag !== undefined) actions.push('answer');
   if (awaitsShare(entry)) actions.push('shareEntry');
   if (isOpenTask) actions.push('finish');
@@ -106,7 +108,7 @@ function listActions(entry: ReadEntry): (keyof typeof ACTION_TITLES)[] {
   return [...actions, ...statusActions];
 }
 
-/** Loads an entry's flags and their answers. Treats an unusable cache as empty, since the feed logs the reason. */
+/** Loads the notes that a banner needs. Treats an unusable cache as empty, since the feed logs the reason. */
 async function loadNotes(reader: ReadingProject, entry: EntryView | undefined): Promise<EntryNotes | undefined> {
   if (entry === undefined) return undefined;
   const catalog = reader.openCatalog();
@@ -245,7 +247,11 @@ async function loadImages({ reader, owner }: ReadEntry, project: string, content
   return images.load(await readAccess(reader, 'guide-search'), { project, record: recordHash });
 }
 
-async function describePage(entry: ReadEntry, slow: SlowParts): Promise<PageContent | undefined> {
+async function describePage(
+  entry: ReadEntry,
+  slow: SlowParts,
+  place: ConversationPlace | undefined,
+): Promise<PageContent | undefined> {
   const shown = describeEntry(entry);
   if (shown === undefined) return undefined;
   const { reader, owner, shared, local } = entry;
@@ -279,9 +285,11 @@ async function describePage(entry: ReadEntry, slow: SlowParts): Promise<PageCont
     source: reader.id,
     entry: { origin, type, id, number, first_id, title: getTitle(shared?.shown.content ?? content) },
   };
+  const conversation = shared && (await loadConversation(reader, shared.entry, place));
   const extras: PageExtras = {
     notice: explainText(entry),
-    flagNotes: await loadNotes(reader, shared?.entry),
+    flagNotes: conversation?.notes,
+    conversation: conversation?.html,
     pendingSuccessor: await findPendingSuccessor(entry),
     actions: listActions(entry).map((action) => [ACTION_TITLES[action], buildActionHref(action, selected)]),
     history: shared && { ...shared.changes, getHref: (versionId) => buildActionHref('history', selected, versionId) },
@@ -361,10 +369,10 @@ export function createEntryLoader(projects: WorkspaceProjects, uri: vscode.Uri, 
     images: new HubImages(redraw),
   };
   return {
-    async load() {
+    async load(place) {
       const address = parseEntryUri(uri);
       const entry = address && (await readEntry(projects, address));
-      return (entry && (await describePage(entry, slow))) ?? MISSING_ENTRY_MESSAGE;
+      return (entry && (await describePage(entry, slow, place))) ?? MISSING_ENTRY_MESSAGE;
     },
     invalidate() {
       slow.citing.invalidate();

@@ -49,6 +49,12 @@ export async function showLocalEntry(
   await vscode.window.showTextDocument(vscode.Uri.file(file), options);
 }
 
+/** Returns the URI of the entry whose page is in the active tab. */
+export function findActivePage(): vscode.Uri | undefined {
+  const input = vscode.window.tabGroups.activeTabGroup.activeTab?.input;
+  return input instanceof vscode.TabInputCustom && input.uri.scheme === ENTRY_SCHEME ? input.uri : undefined;
+}
+
 /** Finds the tab in which the document is open, either as text or as a page. */
 export function findTab(uri: vscode.Uri): vscode.Tab | undefined {
   const showsUri = ({ input }: vscode.Tab): boolean =>

@@ -111,13 +111,14 @@ export class FeedController {
   }
 
   /**
-   * Marks a version as read, and with it the answers to the user's flags on its entry.
+   * Marks a version as read, and with it the answers and replies on its entry.
+   * @param lastNote leaves the answers and replies after this sequence number unread
    * @returns whether the feed had the version as unread
    */
-  async markRead(version: Pick<EntryName, 'origin' | 'id'>): Promise<boolean> {
+  async markRead(version: Pick<EntryName, 'origin' | 'id'>, lastNote?: number): Promise<boolean> {
     this.model.holdUnreadRows();
     const marked = this.model.markRead([version]);
-    const answers = this.model.markAnswersRead([version]);
+    const answers = this.model.markAnswersRead([version], lastNote);
     const wasUnread = marked.size > 0;
     await Promise.all([
       this.saveAsRead(marked, ({ paths }, entries) => markAsRead(paths, process.env, entries)),
@@ -167,8 +168,13 @@ export class FeedController {
   /** @param lastSequences leaves the entries that have arrived after these positions unread */
   async markAllRead(lastSequences = this.model.lastSequences): Promise<void> {
     this.view.releaseRows();
+    // Answers and replies can be later in the log than the last entry.
+    const answers = this.model.markAnswersRead(this.model.forYouRows.map(({ entry }) => entry));
     for (const { id } of this.projects.readers) this.model.markReadUpTo(id, lastSequences.get(id) ?? 0);
-    await this.saveAsRead(lastSequences, ({ paths }, sequence) => markReadUpTo(paths, process.env, sequence));
+    await Promise.all([
+      this.saveAsRead(answers, ({ paths }, read) => markAnswersRead(paths, process.env, read)),
+      this.saveAsRead(lastSequences, ({ paths }, sequence) => markReadUpTo(paths, process.env, sequence)),
+    ]);
   }
 
   /**

@@ -12,8 +12,9 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { FlagAnswer } from '../../core/client/catalog/catalog';
+import type { FlagAnswer, RepliedEntry } from '../../core/client/catalog/catalog';
 import { entryKey, type EntryName } from '../../core/model/entry/entry';
+import type { Note } from '../../core/model/entry/notes';
 import {
   ANONYMOUS_READER,
   type ArrivedEntry,
@@ -21,9 +22,12 @@ import {
   createUnseenTest,
   EVERYTHING_READ,
   type FeedReader,
+  getAnswerKey,
   getFeedSequence,
   isAnswerUnread,
   isChangedRule,
+  isOwnShare,
+  listReadAnswers,
   mergeReadMarks,
   type ReadMark,
 } from '../../core/model/entry/read-mark';
@@ -58,7 +62,7 @@ interface RowIdentity {
 
 /** Why an entry is listed under "For you". A flag is one that the entry's project has yet to answer. */
 export type Concern =
-  | { readonly kind: 'mention' | 'flag' | 'proposal' }
+  | { readonly kind: 'mention' | 'reply' | 'flag' | 'proposal' }
   | { readonly kind: 'answer'; readonly answer: FlagAnswer };
 
 export interface EntryRow extends RowIdentity {
@@ -66,6 +70,8 @@ export interface EntryRow extends RowIdentity {
   readonly entry: ReceivedView;
   readonly unread: boolean;
   readonly concern?: Concern;
+  /** The unread replies for the user, oldest first. A row under "For you" has them whatever its concern is. */
+  readonly replies?: readonly Note[];
   /** Set if no heading above the row names its project. The row then names it, and the entry's author. */
   readonly namesProject?: boolean;
   /** Whether this is a followed rule that an update would change. */
@@ -119,6 +125,8 @@ export interface FeedReadState {
   readonly mentions?: readonly ReceivedView[];
   /** The unread answers to the user's flags, newest first. */
   readonly answers?: readonly FlagAnswer[];
+  /** The entries with unread replies for the user, the newest reply first. */
+  readonly replied?: readonly RepliedEntry[];
   readonly reader: Pick<FeedReader, 'project' | 'client'> &
     Record<'followedProjects' | 'changedRules', readonly string[]>;
 }
@@ -130,6 +138,7 @@ interface FeedSource {
   readonly reader: FeedReader;
   readonly mentions: readonly ReceivedView[];
   readonly answers: readonly FlagAnswer[];
+  readonly replied: readonly RepliedEntry[];
 }
 
 /**
@@ -148,11 +157,12 @@ const NEW_SOURCE: FeedSource = {
   reader: ANONYMOUS_READER,
   mentions: [],
   answers: [],
+  replied: [],
 };
 
 /** Counting the groups stops here until the user loads more, because each entry has to be read from the cache. */
 const SCAN_PAGE_SIZE = 10_000;
-const CONCERN_ORDER = ['mention', 'answer', 'flag', 'proposal'] as const;
+const CONCERN_ORDER = ['reply', 'mention', 'answer', 'flag', 'proposal'] as const;
 /** The group name that means the whole feed in {@link FeedModel.addPage}. */
 export const WHOLE_FEED = 'feed';
 
@@ -346,11 +356,11 @@ export class FeedModel {
   }
 
   /** @returns whether the source's page has to be loaded again */
-  setReadState(id: SourceId, { mark, reader, mentions = [], answers = [] }: FeedReadState): boolean {
+  setReadState(id: SourceId, { mark, reader, mentions = [], answers = [], replied = [] }: FeedReadState): boolean {
     const followedProjects = new Set(reader.followedProjects);
     const changedRules = new Set(reader.changedRules);
     const previous = this.getSource(id);
-    const current = { mark, mentions, answers, reader: { ...reader, followedProjects, changedRules } };
+    const current = { mark, mentions, answers, replied, reader: { ...reader, followedProjects, changedRules } };
     this.update(id, current);
     if (!isDeepStrictEqual(previous.reader, current.reader)) return true;
     if (!hasOnlyAdvanced(previous.mark, mark)) return true;
@@ -385,7 +395,7 @@ export class FeedModel {
     else this.importLimits.delete(getImportKey(row));
   }
 
-  /** While entries are deferred, only the counts change. What the user shares appears at once. */
+  /** While entries are deferred, only the counts change. What the user shares in this window appears at once. */
   setDeferring(isDeferring: boolean): void {
     if (!isDeferring) {
       this.frozen = undefined;
@@ -461,14 +471,25 @@ export class FeedModel {
     return marked;
   }
 
-  /** @returns for each source, its unread answers about these entries */
-  markAnswersRead(versions: readonly Pick<EntryName, 'origin' | 'id'>[]): ReadonlyMap<SourceId, readonly FlagAnswer[]> {
+  /**
+   * Marks the answers and replies on these entries as read.
+   * @param lastSequence leaves the later ones unread
+   * @returns for each source, those that were unread in it
+   */
+  markAnswersRead(
+    versions: readonly Pick<EntryName, 'origin' | 'id'>[],
+    lastSequence = Infinity,
+  ): ReadonlyMap<SourceId, readonly Pick<Note, 'sequence'>[]> {
     const keys = new Set(versions.map(entryKey));
-    const marked = new Map<SourceId, readonly FlagAnswer[]>();
-    for (const [id, { answers }] of this.sources) {
-      const matches = answers.filter(({ entry }) => keys.has(entryKey(entry)));
+    const marked = new Map<SourceId, readonly Pick<Note, 'sequence'>[]>();
+    for (const [id, { mark, answers, replied }] of this.sources) {
+      const notes: Pick<Note, 'sequence'>[] = answers.filter(({ entry }) => keys.has(entryKey(entry)));
+      for (const { entry, replies } of replied) {
+        if (keys.has(entryKey(entry))) notes.push(...replies);
+      }
+      const matches = notes.filter((note) => note.sequence <= lastSequence && isAnswerUnread(note, mark));
       if (matches.length === 0) continue;
-      this.update(id, { answers: answers.filter((answer) => !matches.includes(answer)) });
+      this.update(id, { mark: mergeReadMarks(mark, { beyond: matches.map(getAnswerKey) }) });
       marked.set(id, matches);
     }
     return marked;
@@ -523,10 +544,12 @@ export class FeedModel {
       dropDuplicates([...this.sources.keys()].flatMap((id) => this.listSourceConcerns(id, kind)));
     // Show each entry for only one reason. A flag or proposal takes precedence, because it stays listed after it is
     // read.
-    const kinds = ['flag', 'proposal', 'answer', 'mention'] as const;
+    const kinds = ['flag', 'proposal', 'answer', 'mention', 'reply'] as const;
     const rowsByKey = new Map<string, EntryRow>();
     for (const row of kinds.flatMap(listRows)) {
-      if (!rowsByKey.has(row.key)) rowsByKey.set(row.key, row);
+      const listedRow = rowsByKey.get(row.key);
+      if (listedRow === undefined) rowsByKey.set(row.key, row);
+      else if (row.replies !== undefined) rowsByKey.set(row.key, { ...listedRow, unread: true, replies: row.replies });
     }
 
     const rows = [...rowsByKey.values()];
@@ -544,12 +567,26 @@ export class FeedModel {
         return answers
           .filter((answer) => isAnswerUnread(answer, mark))
           .map((answer) => ({ ...this.toEntryRow(id, answer.entry), unread: true, concern: { kind, answer } }));
+      case 'reply':
+        return this.listReplyRows(id);
       case 'mention':
         return mentions
           .filter(createUnseenTest(mark, reader))
           .filter((entry) => !isSharedByUser(entry, reader))
           .map((entry) => ({ ...this.toEntryRow(id, entry), unread: true, concern: { kind } }));
     }
+  }
+
+  private listReplyRows(id: SourceId): EntryRow[] {
+    const { mark, replied } = this.getSource(id);
+    const readSequences = new Set(listReadAnswers(mark));
+    const rows: EntryRow[] = [];
+    for (const { entry, replies: loadedReplies } of replied) {
+      const replies = loadedReplies.filter(({ sequence }) => sequence > mark.upTo && !readSequences.has(sequence));
+      if (replies.length > 0)
+        rows.push({ ...this.toEntryRow(id, entry), unread: true, concern: { kind: 'reply' }, replies });
+    }
+    return rows;
   }
 
   /** Collects the selected entries from all projects. An entry that several of them have received is listed once. */
@@ -653,7 +690,8 @@ export class FeedModel {
     const arrival = toRowArrival(row);
     if (!this.hasArrivedSinceFreeze(row.source, arrival)) return false;
     const isEditOfShownRow = row.kind === 'entry' && frozen.arrivals.has(row.key);
-    return !isEditOfShownRow && !isSharedByUser(arrival, this.getSource(row.source).reader);
+    const isFromThisWindow = [...this.sources.values()].some(({ reader }) => isOwnShare(arrival, reader));
+    return !isEditOfShownRow && !isFromThisWindow;
   }
 
   /** Lists the loaded rows, newest first, without the deferred rows and those under "For you". */

@@ -349,7 +349,7 @@ export class FeedView implements vscode.Disposable {
     const details = [filterText, hasDeferred ? 'new entries' : '', unreadText, toSingleLine(this.offlineReason ?? '')];
     this.tree.description = details.filter((detail) => detail !== '').join(' · ');
     this.showCounts({ unreadCount, forYouCount: this.listForYou().length });
-    setContext('ctxHub.hasUnread', unreadCount > 0);
+    setContext('ctxHub.hasUnread', unreadCount > 0 || this.model.forYouRows.some(({ unread }) => unread));
     setContext('ctxHub.feedHeld', hasDeferred);
     setContext('ctxHub.feedFiltered', filterText !== '');
     const changedNodes = this.treeChanges.findChanged();

@@ -2,7 +2,7 @@
 
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
-import { markAsRead } from '../../core/client/catalog/user-feed';
+import { markAsRead, markNotesRead } from '../../core/client/catalog/user-feed';
 import { setContext } from '../common/vscode-helpers';
 import type { WorkspaceProjects } from '../project/projects';
 import { findRecord, NO_RECORDS } from '../project/read-records';
@@ -92,8 +92,10 @@ export class OpenPages implements vscode.Disposable {
       const { reader: readingProject, shared } = (address && (await readEntry(this.projects, address))) ?? {};
       if (readingProject === undefined || shared === undefined) return;
       // The feed may not have loaded the entry yet, or may be that of another hub.
-      if (!(await this.feed.markRead(shared.newest)) && vscode.workspace.isTrusted)
-        await markAsRead(readingProject.paths, process.env, [shared.newest]);
+      if ((await this.feed.markRead(shared.newest)) || !vscode.workspace.isTrusted) return;
+      await markAsRead(readingProject.paths, process.env, [shared.newest]);
+      if (shared.entry.reply_count !== undefined)
+        await markNotesRead(readingProject.openCatalog(), shared.newest.sequence);
     } catch (error) {
       this.log.warn(`can't mark an entry as read: ${getErrorMessage(error)}`);
     }

@@ -9,6 +9,7 @@ import { coalesce } from '../common/coalesce';
 import { toTabName } from '../common/safe-text';
 import { throttle } from '../common/throttle';
 import type { WorkspaceProjects } from '../project/projects';
+import { CONVERSATION_ID } from './conversation-html';
 import { hasDiagram, type PageContent, renderPageHtml } from './entry-page-html';
 import { createEntryLoader } from './entry-renderer';
 import { ENTRY_PAGE_EDITOR } from './entry-uri';
@@ -61,8 +62,8 @@ function findAnchorId(markdown: string, heading: string): string {
   return toAnchorId(section?.anchor ?? heading);
 }
 
-function renderPlace({ heading, request }: RequestedPlace, { parts }: PageContent): string {
-  const anchor = heading && findAnchorId(parts.body.text, heading);
+function renderPlace({ heading, showsAllNotes, request }: RequestedPlace, { parts }: PageContent): string {
+  const anchor = showsAllNotes === true ? CONVERSATION_ID : heading && findAnchorId(parts.body.text, heading);
   return `${PLACE_START} data-anchor="${escapeHtml(anchor ?? '')}" data-request="${request}"></data>`;
 }
 

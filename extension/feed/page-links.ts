@@ -8,6 +8,7 @@ import * as vscode from 'vscode';
 import { findInCheckouts, listCheckouts, type LocalPathTarget } from '../../core/client/catalog/local-paths';
 import { showInfo } from '../common/vscode-helpers';
 import type { WorkspaceProjects } from '../project/projects';
+import { CONVERSATION_COMMANDS } from './conversation-html';
 import { type SelectedEntry, type SourceId, toSelectedEntry } from './entry-actions';
 import { findReader } from './entry-reader';
 import type { GuideAddress, SelectedGuide } from './guide-uri';
@@ -26,9 +27,11 @@ export const ACTION_COMMANDS = {
   shareEntry: 'ctxHub.feed.shareEntry',
   finish: 'ctxHub.feed.finishTask',
   answer: 'ctxHub.feed.answer',
+  ...CONVERSATION_COMMANDS,
 } as const;
 
 export const ACTION_TITLES = {
+  reply: 'Reply…',
   compare: 'Compare',
   edit: 'Edit',
   share: 'Share',

@@ -1,7 +1,7 @@
 /**
  * Lays out the page of an entry or a guide, and an entry's hover, as parts such as the byline, the banner of warnings
  * and the body. What the banner says is left out of the body, so that nothing is said twice. In this file, a "record"
- * is an ADR, and a "note" is the text of a flag or of its answer. This module has no side effects.
+ * is an ADR, and a "note" is the text of a flag. This module has no side effects.
  */
 
 import { pluralize } from '../../core/base/units';
@@ -13,13 +13,7 @@ import { getEntryKind } from '../../core/model/entry/entry-kind';
 import { formatKindAndName } from '../../core/model/entry/entry-name';
 import { getDisplayedBody } from '../../core/model/entry/entry-tokens';
 import { type EntryReports, type EntryWarning, getWarnings } from '../../core/model/entry/entry-warnings';
-import {
-  describeNote,
-  describeOmittedNotes,
-  type EntryNotes,
-  formatNoteText,
-  type Note,
-} from '../../core/model/entry/notes';
+import { describeNote, type EntryNotes, formatNoteText, type Note } from '../../core/model/entry/notes';
 import { getShareNote, type ShareFields } from '../../core/model/entry/share-notes';
 import { getStage, getStateLabel, type RelatedEntry } from '../../core/model/entry/stage';
 import { formatDraftName, getStageNotes, listCredits, type StageNote } from '../../core/model/entry/stage-notes';
@@ -79,12 +73,17 @@ export interface PageParts extends Readonly<Record<'title' | 'byline' | 'banner'
   /** On a card, what the banner of a page says about a draft. It is plain text. */
   readonly draftLabel?: StageNote | undefined;
   readonly body: EntryBody;
+  /** The replies, flags and answers, as HTML. */
+  readonly conversation?: string | undefined;
+  readonly replyCount?: number | undefined;
   readonly sections: readonly PageSection[];
 }
 
 /** The parts that aren't in the entry itself. */
 export interface PageExtras {
   readonly flagNotes?: EntryNotes | undefined;
+  /** See `conversation-html.ts`. */
+  readonly conversation?: string | undefined;
   readonly notice?: string | undefined;
   /** Set if a heading above the entry names its project. */
   readonly omitsProject?: boolean;
@@ -105,6 +104,7 @@ type ShownEntry = Pick<StoredEntry, 'id' | 'type' | 'origin' | 'content'> &
   ShareFields & {
     /** The reason for a retirement, in case the content is an excerpt that lacks it. */
     readonly reason?: string | undefined;
+    readonly reply_count?: number | undefined;
   };
 
 const MAX_LISTED_VERSIONS = 10;
@@ -197,14 +197,6 @@ function renderNote(note: Note): string {
   const day = note.at === '' ? '' : ` · ${formatDay(note.at)}`;
   const text = note.text === '' ? '' : `\\\n${escapeMarkdown(formatNoteText(note.text))}`;
   return `**${escapeMarkdown(describeNote(note))}**${day}${text}`;
-}
-
-/** Lists the flags that were answered, and their answers. The banner has the open flags. */
-function renderClosedNotes({ flagNotes }: PageExtras): string {
-  const { notes = [], omitted = 0 } = flagNotes ?? {};
-  const paragraphs = notes.filter(({ isOpen }) => !isOpen).map(renderNote);
-  if (omitted > 0) paragraphs.unshift(describeOmittedNotes(omitted));
-  return paragraphs.join('\n\n');
 }
 
 /** Lists the stage unless it is current, then how the files differ, and then what others have reported. */
@@ -331,11 +323,11 @@ export function layOutEntry(entry: ShownEntry, links = NO_LINKS, extras: PageExt
     lead: body.isDocument ? describeLead(entry, links) : undefined,
     draftLabel: extras.isCard === true ? draftNote : undefined,
     body,
-    sections: [
-      { title: 'Flags and answers', list: renderClosedNotes(extras) },
-      ...listRelatedSections(extras.relations, links),
-      { title: 'History', list: history },
-    ].filter(({ list }) => list !== ''),
+    conversation: extras.conversation,
+    replyCount: entry.reply_count,
+    sections: [...listRelatedSections(extras.relations, links), { title: 'History', list: history }].filter(
+      ({ list }) => list !== '',
+    ),
   };
 }
 

@@ -5,9 +5,9 @@
 
 import { randomUUID } from 'node:crypto';
 import * as vscode from 'vscode';
-import type { PagePlace } from '../../core/documents/guides/guide';
+import type { ConversationPlace } from './load-conversation';
 
-export interface RequestedPlace extends PagePlace {
+export interface RequestedPlace extends ConversationPlace {
   /** Differs for each request, because the reader may have scrolled away since the last. */
   readonly request: string;
 }
@@ -20,10 +20,11 @@ export const onDidChangePlace = changeEmitter.event;
 
 export const getPlace = (uri: vscode.Uri): RequestedPlace | undefined => places.get(uri.toString());
 
-/** Call this before opening the page. Without a line or a heading, an open page stays where it is. */
-export function setPlace(uri: vscode.Uri, { line, heading }: PagePlace): void {
+/** Call this before opening the page. Without a place, an open page stays where it is. */
+export function setPlace(uri: vscode.Uri, { line, heading, showsAllNotes }: ConversationPlace): void {
   const key = uri.toString();
-  if (line !== undefined || heading !== undefined) places.set(key, { line, heading, request: randomUUID() });
+  if (line !== undefined || heading !== undefined || showsAllNotes === true)
+    places.set(key, { line, heading, showsAllNotes, request: randomUUID() });
   else if (!places.delete(key)) return;
   changeEmitter.fire(key);
 }

@@ -18,7 +18,8 @@ import { escapeHtml } from '../../core/reading/page/print-html';
 import { pickStep } from '../common/pick-step';
 import { showInfo } from '../common/vscode-helpers';
 import type { WorkspaceProjects } from '../project/projects';
-import { getEntryContextValue } from './entry-item';
+import { CONVERSATION_COMMANDS, renderUnreadReplies } from './conversation-html';
+import { getEntryContextValue, isOnlyToRead } from './entry-item';
 import type { Highlighter } from './entry-page-html';
 import { renderListedEntry } from './entry-renderer';
 import { MISSING_ENTRY_MESSAGE } from './entry-uri';
@@ -40,16 +41,28 @@ export interface CardServices {
 /** A row for the user's own unfinished or unshared work, as opposed to an entry that was received from the hub. */
 type LocalRow = Exclude<ForYouRow, EntryRow>;
 
+const REPLY_COMMAND = CONVERSATION_COMMANDS.reply;
 const FLAG_COMMAND = 'ctxHub.feed.flag';
 const ANSWER_COMMAND = 'ctxHub.feed.answer';
-const PROMPT_COMMANDS = new Set([FLAG_COMMAND, ANSWER_COMMAND, 'ctxHub.feed.remove']);
+const PROMPT_COMMANDS = new Set([
+  REPLY_COMMAND,
+  CONVERSATION_COMMANDS.erase,
+  FLAG_COMMAND,
+  ANSWER_COMMAND,
+  'ctxHub.feed.remove',
+]);
 const MARK_READ_COMMAND = 'ctxHub.feed.markRead';
 
 /** The page's script presses a card's button when the user presses its key. */
-const SHORTCUTS: Readonly<Record<string, string>> = { [FLAG_COMMAND]: 'f', [ANSWER_COMMAND]: 'a' };
+const SHORTCUTS: Readonly<Record<string, string>> = {
+  [REPLY_COMMAND]: 'r',
+  [FLAG_COMMAND]: 'f',
+  [ANSWER_COMMAND]: 'a',
+};
 
 const REASONS: Readonly<Record<Concern['kind'], string>> = {
   mention: 'Mentions you',
+  reply: 'New reply',
   answer: 'Answer to your flag',
   flag: 'Flagged',
   proposal: 'Proposal',
@@ -151,15 +164,18 @@ export class WhatsNewCards implements WhatsNewSource {
     if (row.kind !== 'entry') return this.renderLocalRow(row);
     const { concern } = row;
     const text = await this.renderEntry(row).catch((error: unknown) => renderFailure(row, error));
-    const flagButtons = this.listMenu(row)
-      .filter(({ command }) => command === FLAG_COMMAND)
-      .map((action) => renderButton(action, 'quiet'));
-    const tools = `<div class="tools">${MARK_READ_BUTTON}${flagButtons.join('')}${MENU_BUTTON}</div>`;
+    const menu = this.listMenu(row);
+    const renderTool = (command: string): string => {
+      const action = menu.find((offered) => offered.command === command);
+      return action === undefined ? '' : renderButton(action, 'quiet');
+    };
+    const buttons = [renderTool(REPLY_COMMAND), MARK_READ_BUTTON, renderTool(FLAG_COMMAND), MENU_BUTTON];
+    const tools = `<div class="tools">${buttons.join('')}</div>`;
     if (concern === undefined) return text + tools;
 
-    const isOnlyToRead = concern.kind === 'mention' || concern.kind === 'answer';
-    const steps = isOnlyToRead ? '' : renderSteps(this.listSteps(row));
-    return renderReason(concern.kind, REASONS[concern.kind]) + text + steps + tools;
+    const replies = row.replies === undefined ? '' : renderUnreadReplies(row.replies);
+    const steps = isOnlyToRead(concern) ? [] : this.listSteps(row).filter(({ command }) => command !== REPLY_COMMAND);
+    return renderReason(concern.kind, REASONS[concern.kind]) + text + replies + renderSteps(steps) + tools;
   }
 
   /** Does what a click on the row does. */
@@ -196,9 +212,9 @@ export class WhatsNewCards implements WhatsNewSource {
     const { mark: readMark, reader } = view.model.getQuery(source);
     return renderListedEntry(project, entry, {
       highlight: this.highlight,
-      // With the read mark, the card shows what has changed since the user read the entry. A flag is about the whole
-      // text, and the last edit would only distract from it.
-      mark: concern?.kind === 'flag' ? undefined : readMark,
+      // With the read mark, the card shows what has changed since the user read the entry. A flag or a reply is about
+      // the whole text, and the last edit would only distract from it.
+      mark: concern?.kind === 'flag' || concern?.kind === 'reply' ? undefined : readMark,
       omitsProject: concern === undefined,
       note: renderAnswer(concern),
       mentioned: concern?.kind === 'mention' ? reader.client : undefined,

@@ -34,6 +34,7 @@ export interface WhatsNewNotes {
 const KEY_HINTS = [
   ['<kbd>J</kbd> <kbd>K</kbd>', 'move'],
   ['<kbd>Enter</kbd>', 'open'],
+  ['<kbd>R</kbd>', 'reply'],
   ['<kbd>M</kbd>', 'mark as read'],
   ['<kbd>F</kbd>', 'flag'],
   ['<kbd>A</kbd>', 'answer'],

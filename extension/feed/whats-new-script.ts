@@ -27,6 +27,12 @@ function restoreFocus() {
   findLastItem()?.querySelector('.open').focus({ preventScroll: true });
 }
 
+function startAtFirstItem() {
+  const item = page.querySelector('.item');
+  saveState({ itemKey: item === null ? undefined : getKey(item) });
+  if (document.hasFocus()) item?.querySelector('.open').focus({ preventScroll: true });
+}
+
 page.addEventListener('focusin', ({ target }) => {
   const item = target.closest('.item');
   saveState({ itemKey: item === null ? undefined : getKey(item) });
@@ -84,7 +90,7 @@ addEventListener('message', ({ data: { blocks, state, isNewList, isFromButton } 
     const nextFocus = findNextFocus?.() ?? page.querySelector('.empty h2, .item .open');
     nextFocus?.focus({ preventScroll: true });
   }
-  if (isNewList) saveState({ itemKey: undefined });
+  if (isNewList) startAtFirstItem();
   else if (isFirstDraw) restoreFocus();
   isFirstDraw = false;
   saveState({ list: state, scrollY });
@@ -130,13 +136,15 @@ page.addEventListener('click', (event) => {
 addEventListener('keydown', (event) => {
   const { key, ctrlKey, metaKey, altKey } = event;
   // How many cards each key moves by. A key with 0 clicks one of the current card's buttons.
-  const step = { j: 1, k: -1, m: 1, f: 0, a: 0, '.': 0 }[key];
+  const step = { j: 1, k: -1, m: 1, r: 0, f: 0, a: 0, '.': 0 }[key];
   if (step === undefined || ctrlKey || metaKey || altKey) return;
   const items = [...page.querySelectorAll('.item')];
   const top = page.querySelector('.bar').getBoundingClientRect().bottom;
   const isInView = (item) => item.getBoundingClientRect().bottom > top && item.getBoundingClientRect().top < innerHeight;
   const lastItem = findLastItem();
-  const current = lastItem !== undefined && isInView(lastItem) ? lastItem : undefined;
+  const focusedItem = lastItem !== undefined && isInView(lastItem) ? lastItem : undefined;
+  // Without a current card, J and K move to the first one in view, and the other keys act on it.
+  const current = focusedItem ?? (key === 'j' || key === 'k' ? undefined : items.find(isInView));
   if (step === 0 && current !== undefined) {
     // The prompt that opens must not get this key as its first letter.
     event.preventDefault();

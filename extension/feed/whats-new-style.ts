@@ -29,7 +29,7 @@ html { scroll-padding: 110px 0 56px; }
 .item + :is(.item, .more) { border-top: 1px solid var(--rule); }
 .item:has(:focus-visible) { box-shadow: inset 3px 0 var(--vscode-focusBorder); background: color-mix(in srgb, var(--vscode-focusBorder) 6%, transparent); }
 .item .title .open:focus { outline-offset: 2px; }
-.item .title { position: relative; margin: 0 190px 0 0; font-size: 1.08em; }
+.item .title { position: relative; margin: 0 260px 0 0; font-size: 1.08em; }
 .item.unread .title::before { content: '' / 'Unread: '; position: absolute; top: 7px; left: -17px; border: 4px solid var(--vscode-textLink-foreground); border-radius: 50%; }
 .item .title button, .item .title button:hover { padding: 0; border: 0; text-align: left; white-space: normal; background: none; }
 .item .title button:hover { color: var(--vscode-textLink-foreground); text-decoration: underline; }
@@ -46,8 +46,10 @@ html { scroll-padding: 110px 0 56px; }
 .reason.flag { color: var(--vscode-list-warningForeground, var(--vscode-editorWarning-foreground)); }
 .reason.own { color: var(--vscode-descriptionForeground); }
 .item .quote { margin: 6px 0; padding: 6px 10px; border-left: 3px solid var(--vscode-textLink-foreground); }
+.item .remark { margin-bottom: 0; }
+.item .conversation > p { margin: 8px 0 0; }
 .note.answer { border-color: var(--vscode-charts-green); }
-@media (max-width: 520px) { .item .title { margin-right: 0; } .item .tools { position: static; margin: 4px 0 0 -8px; } }
+@media (max-width: 600px) { .item .title { margin-right: 0; } .item .tools { position: static; margin: 4px 0 0 -8px; } }
 .item .entry-actions, .item .entry-actions p { margin: 4px 0 0; }
 .item .title > .open:only-child:not(:hover) { color: var(--vscode-editor-foreground); }
 .project:not(.for-you) .item:not(.unread) .title { opacity: 0.7; }

@@ -5,6 +5,7 @@ import { groupBy } from '../../core/base/group-by';
 import { pluralize } from '../../core/base/units';
 import { type SummaryField, summarizeRule } from '../../core/rules/formats/summary-fields';
 import type { SummaryText } from '../../core/rules/patterns/pattern-summary';
+import { CONVERSATION_COMMANDS } from '../feed/conversation-html';
 import { codeToHtml, markdownToHtml, textToHtml, titleToHtml, toCommandHref } from '../feed/page-html';
 import type { MatchList } from '../language/rules/rule-matches';
 import type { RuleDetails, RulePageData } from './rule-info';
@@ -20,7 +21,11 @@ const ACTIONS = {
 } as const;
 
 /** The only commands that a rule's page can run. */
-export const PAGE_COMMANDS = [OPEN_MATCH_COMMAND, ...Object.values(ACTIONS).map(([, command]) => command)];
+export const PAGE_COMMANDS = [
+  OPEN_MATCH_COMMAND,
+  ...Object.values(CONVERSATION_COMMANDS),
+  ...Object.values(ACTIONS).map(([, command]) => command),
+];
 
 export interface FileRange {
   /** An absolute path. */
@@ -78,6 +83,8 @@ export function renderMatches(root: string, matches: MatchList): string {
 }
 
 export interface RulePageContent {
+  /** The replies, flags and answers of a rule in the feed, as HTML. */
+  readonly conversation?: string | undefined;
   readonly root: string;
   readonly rule: RulePageData;
   /** Undefined for a rule in the feed, which the project can't change. */
@@ -117,6 +124,7 @@ export function renderRulePage(content: RulePageContent): string {
     renderActions(content),
     renderNotes(notes),
     renderRuleDetails({ ...rule, exceptions: rule.exceptions.filter((exception) => exception !== details?.off) }),
+    content.conversation ?? '',
     typeof matches === 'string' ? `<p class="muted">${textToHtml(matches)}</p>` : '',
     typeof matches === 'object' ? renderMatches(root, matches) : '',
   ].join('\n');

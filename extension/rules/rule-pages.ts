@@ -10,7 +10,9 @@ import { coalesce } from '../common/coalesce';
 import { findHistory } from '../feed/entry-page';
 import { findReader } from '../feed/entry-reader';
 import { parseEntryUri, RULE_PAGE_EDITOR } from '../feed/entry-uri';
+import { loadConversation } from '../feed/load-conversation';
 import { createPageWriter, markdownToHtml, textToHtml } from '../feed/page-html';
+import { getPlace, onDidChangePlace } from '../feed/page-places';
 import { createRulePageUri, RULE_PAGE_SCHEME } from '../language/rule-links';
 import { isWithinFolder } from '../language/rules/document-projects';
 import type { WorkspaceProjects } from '../project/projects';
@@ -19,7 +21,7 @@ import { type FileRange, PAGE_COMMANDS, renderRulePage, type RulePageContent } f
 import { WITHHELD_NOTE } from './rule-rows';
 import type { WorkspaceRules } from './workspace-rules';
 
-interface PageSubject extends Pick<RulePageContent, 'root' | 'details' | 'warnings'> {
+interface PageSubject extends Pick<RulePageContent, 'root' | 'details' | 'warnings' | 'conversation'> {
   readonly reference: RuleReference;
   /** What to show if the rule can't be read. */
   readonly fallback: string;
@@ -148,6 +150,7 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
       }),
       vscode.workspace.onDidGrantWorkspaceTrust(searchAgain),
       this.workspaceRules.onDidChange(draw),
+      onDidChangePlace((key) => key === uri.toString() && draw()),
       this.projects.onFeedEvent(([, { kind }]) => kind !== 'gone' && draw()),
       panel.onDidChangeViewState(() => {
         // Other programs may have changed files while the page was hidden.
@@ -188,6 +191,7 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
     const day = new Date(receivedAt).toLocaleDateString('en-US', { dateStyle: 'medium' });
     const source = `Hub project ${origin}, shared by ${formatAuthor(getPersonName(client))} on ${day}`;
     const warnings = getWarnings({ held, flag, replaced_for }).map(({ text }) => text);
-    return { root: project.id, reference: { content, origin, source }, warnings, fallback: content };
+    const { html: conversation } = await loadConversation(project, history.entry, getPlace(uri));
+    return { root: project.id, reference: { content, origin, source }, warnings, conversation, fallback: content };
   }
 }

@@ -147,9 +147,9 @@ export async function loadUserFeed(catalog: Catalog, query: UserFeedQuery): Prom
   const imports = feed.imports.filter((entries) => since !== undefined || !isOwnShare(entries, reader));
   const smallImports = imports.filter(isSmallImport);
   const smallImportEntries = await catalog.getBacklogEntries(smallImports, smallImports.length * MAX_LISTED_BACKLOG);
-  const backlogEntries = smallImportEntries.filter(
-    (entry) => since !== undefined || !readMark.beyond.includes(entryKey(entry)),
-  );
+  const wasRead = (entry: ReceivedView): boolean =>
+    readMark.beyond.includes(entryKey(entry)) || hasReadPast(readMark, entry.sequence, entry);
+  const backlogEntries = smallImportEntries.filter((entry) => since !== undefined || !wasRead(entry));
   const room = limit - feed.entries.length;
 
   const matchesFilter = createEntryTest({ project, kind }, catalog.project);

@@ -1,4 +1,4 @@
-/** Opens What's New with 5,000 unread entries in a real VS Code, and marks one project's entries as read. */
+/** Opens What's New with 5,000 unread entries in a real VS Code, with and without replies, and marks one project's entries as read. */
 
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -11,6 +11,7 @@ import { startHub } from '../../support/hub-process';
 import { removeTempDirs } from '../../support/processes';
 import { connect, projectAt, succeeded } from '../../support/projects';
 import type { Bench } from '../bench';
+import { addReplies, MAX_SLOWDOWN } from '../replies';
 import { atMost, figureRow, missingRow, type Row } from '../report';
 import { median } from '../statistics';
 import { createExtensionFolder, type ServerScript } from './editor';
@@ -73,9 +74,9 @@ async function measureWindow(window: Driver, rounds: number): Promise<Figures> {
   return { first, later: median(laterTimes), marking: performance.now() - start };
 }
 
-async function measureRun(workbench: Workbench, rounds: number): Promise<Figures> {
+async function measureRun(workbench: Workbench, rounds: number, hasReplies: boolean): Promise<Figures> {
   const { Driver: Window } = await import('../../integration/extension/support/driver');
-  const hub = await startHub();
+  const hub = await startHub({ args: ['--no-rate-limit'] });
   try {
     const project = projectAt(makeProject(path.join(workbench.dir, 'shop')), workbench.home);
     await connect(project, hub);
@@ -85,6 +86,7 @@ async function measureRun(workbench: Workbench, rounds: number): Promise<Figures
         name,
         Array.from({ length }, (_, index) => ({ type: 'decision', content: createContent(index) })),
       );
+    if (hasReplies) await addReplies(hub);
     succeeded(await project.ctx(['sync']));
     const extensions = path.join(workbench.dir, 'development');
     createExtensionFolder(extensions, '.');
@@ -108,12 +110,17 @@ export async function whatsNewGroup(bench: Bench): Promise<readonly Row[]> {
   const install = script.ensureServer(script.CURRENT_VERSION);
   const chrome = script.ensureChrome();
   const runs: Figures[] = [];
+  const runsWithReplies: Figures[] = [];
   for (let run = 0; run < (bench.quick ? 1 : 3); run++) {
     bench.say("opening What's New");
-    const workbench = await openWorkbench({ install, chrome, development: true, isMeasured: true });
-    runs.push(await measureRun(workbench, bench.quick ? 3 : 5).finally(workbench.close));
+    for (const hasReplies of [false, true]) {
+      const workbench = await openWorkbench({ install, chrome, development: true, isMeasured: true });
+      const figures = await measureRun(workbench, bench.quick ? 3 : 5, hasReplies).finally(workbench.close);
+      (hasReplies ? runsWithReplies : runs).push(figures);
+    }
   }
-  return Object.entries(FIGURES).map(([key, name]) =>
+
+  const rows = Object.entries(FIGURES).map(([key, name]) =>
     figureRow({
       group: GROUP,
       name: `${SCENARIO}, ${name}`,
@@ -123,4 +130,14 @@ export async function whatsNewGroup(bench: Bench): Promise<readonly Row[]> {
       ...(key !== 'marking' && { goal: atMost(GOAL_MS) }),
     }),
   );
+  const getLaterMs = (list: readonly Figures[]): number => median(list.map(({ later }) => later));
+  const repliesRow = figureRow({
+    group: GROUP,
+    name: `${SCENARIO} and 5,000 replies, ${FIGURES.later}`,
+    ours: getLaterMs(runsWithReplies),
+    unit: 'ms',
+    durability: '',
+    goal: atMost(Math.round(getLaterMs(runs) * MAX_SLOWDOWN)),
+  });
+  return [...rows, repliesRow];
 }

@@ -723,6 +723,16 @@ export const mutants = [
     edits: [['groupArrivals', 'groupPlaces.get(name) ?? newest', 'newest']],
   },
   {
+    name: 'feed: a row leaves Unread while the user reads it',
+    tests: ['test/unit/extension/feed/feed-model.test.ts'],
+    edits: [['FeedModel.isUnderUnread', ' || this.heldRows.has(row.key)', '']],
+  },
+  {
+    name: 'read marks: a project that receives only decisions marks learnings as read',
+    tests: ['test/unit/core/client/cache/read-marks.test.ts'],
+    edits: [['isInRange', 'range.types !== undefined', 'false']],
+  },
+  {
     name: 'feed: marking many entries as read also marks older ones',
     tests: ['test/unit/core/client/cache/read-marks.test.ts'],
     edits: [['markManyAsRead', 'unread.entries.slice(-1)', '[]']],
@@ -730,7 +740,7 @@ export const mutants = [
   {
     name: 'For you: keeps an answer that was read',
     tests: ['test/unit/extension/feed/feed-model.test.ts'],
-    edits: [['FeedModel.markAnswersRead', '!matches.includes(answer)', 'true']],
+    edits: [['FeedModel.markAnswersRead', 'matches.map(getAnswerKey)', '[]']],
   },
   {
     name: "What's New: says that the user is caught up beside an open flag",

@@ -103,13 +103,13 @@ describe('manifest and code', () => {
     assert.deepEqual(sorted([...new Set(shown)]), sorted(declared));
   });
 
-  it('feed row commands are hidden from the Command Palette', () => {
+  it('feed row commands are hidden from the Command Palette, except for those of an open entry', () => {
     const hidden = (contributes.menus['commandPalette'] ?? []).filter((item) => item.when === 'false');
     const names = hidden.map((item) => item.command);
     const ofRows = known.filter((name) => name.startsWith('ctxHub.feed.'));
     assert.deepEqual(
       ofRows.filter((name) => !names.includes(name)),
-      [],
+      ['copyLink', 'eraseNote', 'flag', 'reply', 'showHistory'].map((name) => `ctxHub.feed.${name}`),
     );
   });
 

@@ -199,6 +199,25 @@ describe('feed model', () => {
     assert.deepEqual(listForYou(), ['flag 1']);
   });
 
+  it('lists an entry with replies once, also if it is flagged, until the last of them is read', () => {
+    const [flagged, plain] = [entry(1), entry(2)] as const;
+    const reply = (sequence: number) =>
+      ({ sequence, kind: 'reply', client: 'bob@desk', at: '', text: 'Yes', isOpen: false }) as const;
+    const replied = [
+      { entry: plain, replies: [reply(4), reply(5)] },
+      { entry: flagged, replies: [reply(3)] },
+    ];
+    const model = new FeedModel(10);
+    model.setReadState('a', { reader: READER, mark: { upTo: 2, beyond: [] }, replied });
+    model.setPage('a', page([flagged, plain], { flagged: [flagged] }));
+    const listForYou = () => model.forYouRows.map((row) => `${row.concern?.kind} ${row.replies?.length ?? 0}`);
+    assert.deepEqual([listForYou(), model.countUnread()], [['reply 2', 'flag 1'], 0]);
+    model.markAnswersRead([plain, flagged], 4);
+    assert.deepEqual(listForYou(), ['reply 1', 'flag 0']);
+    model.markAnswersRead([plain]);
+    assert.deepEqual(listForYou(), ['flag 0']);
+  });
+
   it('loads again after a change of the read mark only if that moves rows', () => {
     const model = createModel(entry(1), entry(2));
     model.holdUnreadRows();
@@ -217,12 +236,15 @@ describe('feed model', () => {
     assert.deepEqual([listShown(model), model.hasDeferred], [[4, 3, 2], false]);
   });
 
-  it("shows the user's own share at once, and doesn't count it, whichever project and machine it is from", () => {
+  it("shows the user's own share from this window at once, and counts none of their shares", () => {
     const model = createModel(entry(1));
     model.setDeferring(true);
-    model.setPage('a', page([entry(2, { client: 'ida@desk' }), entry(1)]));
+    model.setPage(
+      'a',
+      page([entry(4, { client: 'ida@desk' }), entry(2, { origin: 'shop', client: 'ida@laptop' }), entry(1)]),
+    );
     assert.deepEqual([listShown(model), listUnread(model), model.countUnread()], [[1, 2], [true, false], 1]);
-    model.setPage('a', page([entry(3, { first_id: 'id-2', client: 'bob@desk' }), entry(1)]));
+    model.setPage('a', page([entry(3, { origin: 'shop', first_id: 'id-2', client: 'bob@desk' }), entry(1)]));
     assert.deepEqual(listShown(model), [3, 1], "a teammate's edit doesn't take the row away");
   });
 

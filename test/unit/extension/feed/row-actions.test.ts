@@ -9,14 +9,22 @@ const actions = new RowActions(manifest);
 const READING = ['Show History', 'Copy Link', 'Copy as Markdown', 'Turn into Rule…', 'Hide Project from Feed'];
 
 const ROWS: readonly (readonly [contextValue: string, buttons: string[], menu: string[]])[] = [
-  ['entry', [], ['Flag…', ...READING]],
-  ['entry.clearable', [], ['Flag…', 'Clear Flag for Everyone', ...READING]],
+  ['entry', ['Reply…'], ['Reply…', 'Flag…', ...READING]],
+  [
+    'entry.hasNotes.clearable',
+    ['Reply…'],
+    ['Reply…', 'Flag…', 'Clear Flag for Everyone', ...READING, 'Erase Your Reply or Flag…'],
+  ],
   [
     'entry.flagged.editable.clearable.retire',
-    ['Answer…', 'Edit'],
-    ['Answer…', 'Edit', ...READING, 'Remove…', 'Retract…'],
+    ['Reply…', 'Answer…', 'Edit'],
+    ['Reply…', 'Answer…', 'Edit', ...READING, 'Remove…', 'Retract…'],
   ],
-  ['entry.toDecide.editable.mirrored.accept.retire', ['Accept…', 'Edit'], ['Accept…', 'Edit', ...READING, 'Remove…']],
+  [
+    'entry.toDecide.editable.mirrored.accept.retire',
+    ['Reply…', 'Accept…', 'Edit'],
+    ['Reply…', 'Accept…', 'Edit', ...READING, 'Remove…'],
+  ],
   [
     'unshared.editable.canRetire.keepable',
     ['Share…', 'Keep Without Sharing'],
