@@ -14,6 +14,7 @@ import type { App } from './commands/app';
 import { createCommandTable } from './commands/command-table';
 import { openSentLink } from './commands/entry-links';
 import { offerFirstImport } from './commands/import-entries';
+import { offerOneFileOnBranch } from './commands/one-file-offer';
 import { watchImports } from './commands/stale-imports';
 import { completeWalkthroughStep } from './commands/walkthrough';
 import { EditorGit } from './common/editor-git';
@@ -191,6 +192,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
     setContext('ctxHub.hasShared', true);
     completeWalkthroughStep(app, 'share');
     void offerFirstImport(app, project);
+    void offerOneFileOnBranch(app, project);
   });
   rules.workspace.onDidChange(() => feed.reloadReadStates());
   shutDown = () => Promise.all([projects.close(), languageService.close()]);

@@ -28,7 +28,7 @@ import type { EntryInput } from '../../model/context-files/model';
 import { hasHeadingEntries } from '../../model/context-files/parse';
 import { getFileTemplate } from '../../model/context-files/render';
 import { ENTRY_TYPES, type EntryType } from '../../model/entry/entry';
-import { getNewEntryFile, listEntryFiles, usesOneFilePerEntry } from './entry-files';
+import { getNewEntryFile, hasMainFiles, listEntryFiles, usesOneFilePerEntry } from './entry-files';
 import { createHubDir } from './hub-directory';
 import { installMergeDriver } from './merge-driver-setup';
 import type { ProjectPaths } from './project-directory';
@@ -315,14 +315,15 @@ async function createIfMissing(file: string, text: string): Promise<boolean> {
 }
 
 /**
- * Creates `.context` and its missing files.
+ * Creates `.context` and its missing files. A project that has only ever had one file per entry gets no empty ones.
  * @returns the files that were created
  */
 export async function createContextFiles(paths: ProjectPaths): Promise<readonly string[]> {
   const createdFiles: string[] = [];
   await requireCheckedOut(paths.contextDir);
   await createHubDir(paths);
-  for (const type of ENTRY_TYPES) {
+  const needsTemplates = !usesOneFilePerEntry(paths) || hasMainFiles(paths);
+  for (const type of needsTemplates ? ENTRY_TYPES : []) {
     const file = paths.files[type];
     if (await createIfMissing(file, getFileTemplate(type))) createdFiles.push(file);
   }

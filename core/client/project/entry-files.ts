@@ -9,16 +9,18 @@ import path from 'node:path';
 import { getErrno, toFileError, withFileErrors } from '../../machine/files/file-errors';
 import { ctxHome, type Env, PRIVATE_FILE_MODE } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
-import { readRemoteUrlSettings } from '../../machine/git/config';
+import { listRemoteUrls } from '../../machine/git/config';
+import { parseRemoteUrl } from '../../machine/git/remote-url';
+import { requireCheckedOut } from '../../machine/git/sparse-checkout';
 import type { EntryInput } from '../../model/context-files/model';
 import { ENTRY_TYPES, sanitizeName, type EntryType } from '../../model/entry/entry';
-import { rejectLinkedFolder } from './hub-directory';
+import { createHubDir, rejectLinkedFolder } from './hub-directory';
 import { isEntryFileName, type ProjectPaths } from './project-directory';
 
 const README = `# Entries
 
 While this file exists, ctx writes each new entry to its own file in this folder, so pull requests that add entries
-don't conflict. Older entries stay in the Markdown files one level up, and ctx reads both places.
+don't conflict. ctx also reads any entries in the Markdown files one level up, such as DECISIONS.md.
 
 Everyone on the project needs ctx 0.2.0 or later, because earlier versions don't read this folder.
 `;
@@ -48,22 +50,33 @@ export async function enableOneFilePerEntry(paths: ProjectPaths): Promise<readon
   return [readmePath];
 }
 
-/** Matches the host of a remote URL in either form: `https://host/…` or `user@host:…`. */
-const HOSTED_REMOTE = /^\S+ (?:\w+:\/\/)?(?:[^@/\s]*@)?[^@/:\s]*git(?:hub|lab)/im;
+/** Whether the project has any of `DECISIONS.md`, `LEARNINGS.md`, `CONVENTIONS.md` and `TASKS.md`. */
+export const hasMainFiles = ({ files }: ProjectPaths): boolean =>
+  Object.values(files).some((file) => fs.existsSync(file));
 
-/** Returns advice to use this layout if the project doesn't yet, and has a remote on GitHub or GitLab. */
+/** Gives this layout to a project that has no entry files yet, if its repository has a remote. */
+export async function startWithOneFilePerEntry(paths: ProjectPaths): Promise<void> {
+  if (hasMainFiles(paths) || fs.existsSync(paths.entriesDir)) return;
+  if ((await listRemoteUrls(paths.root)).length === 0) return;
+  await requireCheckedOut(paths.contextDir);
+  await createHubDir(paths);
+  await enableOneFilePerEntry(paths);
+}
+
+/** To Git, a URL without a colon is a local path, even if it looks like a host's name. */
+const isNetworkUrl = (url: string): boolean => url.includes(':') && parseRemoteUrl(url) !== undefined;
+
+/** Returns advice to use this layout if the project doesn't yet, and has a remote on the network. */
 export async function suggestOneFilePerEntry(paths: ProjectPaths): Promise<string | undefined> {
-  if (usesOneFilePerEntry(paths)) return undefined;
-  const remotes = await readRemoteUrlSettings(paths.root);
-  if (!HOSTED_REMOTE.test(remotes)) return undefined;
+  if (usesOneFilePerEntry(paths) || !(await listRemoteUrls(paths.root)).some(isNetworkUrl)) return undefined;
   return (
-    'On GitHub and GitLab, two pull requests that each add an entry conflict.\n' +
+    'On a code host such as GitHub, two pull requests that each add an entry conflict.\n' +
     'To avoid that, run "ctx init --one-file-per-entry". Your teammates will need ctx 0.2.0 or later.'
   );
 }
 
 export const ONE_FILE_OFFER =
-  'When two pull requests each add a decision, GitHub and GitLab report a conflict. One file per entry avoids that.';
+  'When two pull requests each add a decision, your code host reports a conflict. One file per entry avoids that.';
 
 /** Whether to offer this layout along with an invitation. A user gets the offer only once. */
 export async function takeOneFileOffer(paths: ProjectPaths, env: Env): Promise<boolean> {

@@ -40,9 +40,12 @@ export async function readAuthorIdentity(cwd: string): Promise<{ authorName: str
 export const listFetchRefspecs = (cwd: string, remote: string): Promise<string[]> =>
   readGitLines(cwd, ['config', '--get-all', `remote.${remote}.fetch`]);
 
-/** Returns a line for each remote URL, with the setting's name, a space and the URL. */
-export const readRemoteUrlSettings = (cwd: string): Promise<string> =>
-  queryGit(cwd, ['config', '--get-regexp', String.raw`^remote\..*\.url$`]).catch(() => '');
+/** Lists the URLs of all remotes, as they are written in the configuration. */
+export async function listRemoteUrls(cwd: string): Promise<string[]> {
+  const settings = await queryGit(cwd, ['config', '--get-regexp', String.raw`^remote\..*\.url$`]).catch(() => '');
+  // Each line has the setting's name, a space and the URL.
+  return [...settings.matchAll(/^\S+ (.+)/gm)].map(([, url = '']) => url);
+}
 
 /** Returns the path of the user's own ignore file, if one is configured. */
 export const readExcludesFile = (cwd: string): Promise<string | undefined> =>

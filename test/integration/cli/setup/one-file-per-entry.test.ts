@@ -79,14 +79,17 @@ describe('one file per entry (needs Git)', () => {
     assert.equal(project.read('CONVENTIONS.md'), before);
   });
 
-  it('is suggested only where a GitHub or GitLab remote makes it useful', async () => {
+  it('is suggested for any remote on the network', async () => {
     const project = await newRepository('shop');
     git(project, 'remote', 'add', 'origin', 'unset');
     for (const [url, isSuggested] of [
       ['git@github.com:acme/shop.git', true],
       ['https://GitLab.example.org/acme/shop', true],
       ['ssh://git@gitlab.com:22/acme/shop', true],
-      ['https://git.example.org/acme/github-tools', false],
+      ['https://git.example.org/acme/github-tools', true],
+      ['forge:shop', true],
+      ['file:///srv/shop', false],
+      ['shop.git', false],
       ['/srv/github/shop', false],
     ] as const) {
       git(project, 'remote', 'set-url', 'origin', url);
@@ -95,6 +98,14 @@ describe('one file per entry (needs Git)', () => {
     git(project, 'remote', 'set-url', 'origin', 'https://github.com/acme/shop');
     assert.match((await run(project, 'init', '--one-file-per-entry')).stderr, /teammates.*need ctx 0\.2\.0/);
     assert.doesNotMatch((await run(project, 'init')).stderr, /--one-file-per-entry/);
+  });
+
+  it('adds no templates to a project that has none', async () => {
+    const project = await newRepository('shop', '--one-file-per-entry');
+    git(project, 'rm', '-q', ':(glob).context/*.md');
+    commit(project);
+    await run(project, 'init');
+    assert.equal(git(project, 'status', '--short'), '');
   });
 
   it('edits, searches and checks entries in either place', async () => {
