@@ -16,9 +16,9 @@ import { type FeedReader, isChangedRule } from '../../core/model/entry/read-mark
 import { getStage } from '../../core/model/entry/stage';
 import { getStageNotes, listCredits } from '../../core/model/entry/stage-notes';
 import { toPlainTitle, toSingleLine } from '../../core/model/entry/untrusted-text';
-import { splitSentences } from '../../core/model/fields/plain';
 import { buildEntryLink, type LinkedHub } from '../../core/model/protocol/entry-link';
 import { extractSummary } from '../../core/reading/search/excerpts';
+import { splitWholeSentences } from '../../core/reading/search/first-sentence';
 import { getOriginBeside, type ReceivedView } from '../../core/reading/view/entry-view';
 import { findRetirementReason } from '../../core/reading/view/retirement-reason';
 import { WEEKDAYS } from '../common/parse-since';
@@ -216,7 +216,7 @@ export function formatFeedDigest(
       `\`ctx show ${item.number}\``,
     ];
     if (hub.webAddress !== undefined) details.push(buildEntryLink(hub, item.number, item.first_id));
-    const [sentence = ''] = splitSentences(extractSummary(getPreviewText(item.kind, item.content)));
+    const [sentence = ''] = splitWholeSentences(extractSummary(getPreviewText(item.kind, item.content)));
     // For a retired entry, show the reason, because what the entry said no longer applies.
     const text = findRetirementReason(item) ?? sentence;
     const summary = text === '' ? '' : `  ${quoteForChat(text)}\n`;

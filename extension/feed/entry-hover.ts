@@ -3,7 +3,7 @@
 import * as vscode from 'vscode';
 import { getEntryKind, getPreviewText } from '../../core/model/entry/entry-kind';
 import { toSingleLine } from '../../core/model/entry/untrusted-text';
-import { toSummaryContent } from '../../core/model/fields/record-content';
+import { toSummaryContent } from '../../core/reading/search/excerpts';
 import type { WorkspaceProjects } from '../project/projects';
 import type { SelectedEntry } from './entry-actions';
 import { readEntry } from './entry-reader';

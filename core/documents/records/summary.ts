@@ -3,6 +3,9 @@
  *
  * `summarize` tries the likely sections in turn. `listSentences` turns a section into plain sentences, without
  * boilerplate and without the options that were rejected.
+ *
+ * The result of `summarize` is stored in a record's entry, and hashed. If it changed, a retracted record would look
+ * like new text, and could be shared again. To change what readers see, change `extractSummary`.
  */
 
 import { scanBlocks } from '../../base/blocks';
@@ -36,7 +39,7 @@ const EMPTY_REASON = /,? because (?:it )?comes out best(?: \(see [^()]{1,60}\))?
 /** Matches a sentence that introduces a list or an example, as "We will do the following:" does. */
 const POINTS_AHEAD = /[:：]$|\b(?:as follows|the following(?: \w+){0,3}|below)\.?$/i;
 /** Matches metadata, cross-references and a site's markup, such as "Date: …", "See …" or `:::note`. */
-const BOILERPLATE =
+export const BOILERPLATE =
   /^(?:(?:status|date|authors?|deciders|tags|technical story|note)\b.{0,3}:|(?:see|related to)\b|https?:\S+$|(?:accepted|approved|proposed|implemented)(?: (?:and|on|by|in) .{0,30})?\W{0,3}$|the key ?words\b|\[!|:::|\{[{%:]|import .* from )/i;
 
 /** Chinese and Japanese have no spaces, so three of their characters count as a word. */
@@ -111,7 +114,7 @@ const POINTING_PHRASE = new RegExp(
 const BREAKS_OFF = /\b(?:because|will|to|that|are|is)$/;
 
 /** Completes "We will:" with the list below it. Without a list, keeps what the sentence says by itself. */
-function completeLeadIn(leadIn: string, items: readonly string[]): string {
+export function completeLeadIn(leadIn: string, items: readonly string[]): string {
   const start = leadIn.replace(LEAD_IN_END, '');
   if (items.length > 0) {
     const clauses = items.map((item) => (splitSentences(item)[0] ?? '').replace(/ ?[.,;:。]$/, ''));
@@ -213,11 +216,14 @@ function startAtMatch(sentences: readonly string[], pattern: RegExp): readonly s
   return index === -1 ? [] : sentences.slice(index);
 }
 
-/** Yields the passages that could serve as the summary, best first. Each is read only when it is asked for. */
-function* listPassages(record: RecordParts): Generator<readonly string[]> {
-  // The decision section, from a sentence such as "We chose …" on, and then from its start
+function readDecision(record: RecordParts): readonly string[] {
   const standard = readSections(record, (name) => isDecisionHeading(name) && classifyFieldName(name) === 'decision');
-  const decision = standard.length > 0 ? standard : readSections(record, isDecisionHeading);
+  return standard.length > 0 ? standard : readSections(record, isDecisionHeading);
+}
+
+/** Yields the passages in which the author has summed the record up, best first. */
+function* listStatedPassages(record: RecordParts, decision: readonly string[]): Generator<readonly string[]> {
+  // The decision section, from a sentence such as "We chose …" on, and then from its start
   const startsWithIntent = INTENDS.test(decision[0] ?? '');
   if (!startsWithIntent) yield startAtMatch(decision.slice(0, 8), DECIDES);
   yield decision;
@@ -225,8 +231,13 @@ function* listPassages(record: RecordParts): Generator<readonly string[]> {
   // The rationale, if the decision only repeats the title
   if (decision.length > 0) yield readSections(record, (name) => classifyFieldName(name) === 'rationale');
 
-  // A summary section, and then a proposal
   yield readSections(record, isOverviewHeading);
+}
+
+/** Yields the passages that could serve as the summary, best first. Each is read only when it is asked for. */
+function* listPassages(record: RecordParts): Generator<readonly string[]> {
+  const decision = readDecision(record);
+  yield* listStatedPassages(record, decision);
   yield readSections(record, isProposalHeading);
 
   // "We chose …" and then "We will …", in any section
@@ -242,12 +253,11 @@ function* listPassages(record: RecordParts): Generator<readonly string[]> {
   }
 }
 
-/** Returns a sentence or two that say what was decided, or '' if the record says no more than its title. */
-export function summarize(title: string, record: RecordParts): string {
+function takeFirstPassage(title: string, passages: Iterable<readonly string[]>): string {
   const titleWords = new Set(listWords(title));
   const addsToTitle = (sentence: string): boolean => listWords(sentence).some((word) => !titleWords.has(word));
 
-  for (const passage of listPassages(record)) {
+  for (const passage of passages) {
     const sentences = passage.slice(0, 12).filter(addsToTitle);
     if (sentences.length === 0) continue;
     const summary = shorten(takeWords(sentences, MAX_WORDS, ENOUGH_WORDS).join(' '));
@@ -255,3 +265,16 @@ export function summarize(title: string, record: RecordParts): string {
   }
   return '';
 }
+
+/** Returns a sentence or two that say what was decided, or '' if the record says no more than its title. */
+export const summarize = (title: string, record: RecordParts): string => takeFirstPassage(title, listPassages(record));
+
+/** Like {@link summarize}, but reads only a decision or summary section, and never guesses. */
+export const readStatedSummary = (title: string, record: RecordParts): string =>
+  takeFirstPassage(title, listStatedPassages(record, readDecision(record)));
+
+/** Whether a record has a decision or summary section. */
+export const hasStatedSummary = ({ parts }: RecordParts): boolean =>
+  parts.some(
+    ({ name }) => classifyFieldName(name) === 'decision' || isDecisionHeading(name) || isOverviewHeading(name),
+  );

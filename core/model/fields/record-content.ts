@@ -130,9 +130,3 @@ export function toProse(content: string): string {
   const record = parseRecordContent(content);
   return record === undefined ? content : `${record.title}\n\n${splitDocument(record.document).body}`;
 }
-
-/** Returns a record with its summary in place of its document, for a preview. */
-export function toSummaryContent(content: string): string | undefined {
-  const record = parseRecordContent(content);
-  return record && replaceDocument(content, record.summary);
-}

@@ -1,17 +1,27 @@
 /** Extracts fields and short plain-text excerpts from an entry's text, in linear time. */
 
 import { splitRecord } from '../../documents/records/formats/decision-record';
+import { addFieldHeadings } from '../../documents/records/formats/inferred-headings';
+import { findLabeledParts } from '../../documents/records/formats/labels';
 import { findHeadings } from '../../documents/records/formats/section-tree';
-import { summarize } from '../../documents/records/summary';
+import { hasStatedSummary, readStatedSummary } from '../../documents/records/summary';
 import { getTitle } from '../../model/entry/entry';
 import { toSingleLine } from '../../model/entry/untrusted-text';
 import { omitFields } from '../../model/fields/edit';
-import { isBookkeepingField, toFieldKey } from '../../model/fields/labels';
+import { isBookkeepingField } from '../../model/fields/labels';
 import { parseEntryText } from '../../model/fields/parse';
 import { toPlainText, MAX_CONVERTED_CHARS, toPlainLine } from '../../model/fields/plain';
-import { listPageFields, parseRecordContent, toPageMarkdown } from '../../model/fields/record-content';
+import {
+  listPageFields,
+  parseRecordContent,
+  type RecordContent,
+  replaceDocument,
+  splitDocument,
+  toPageMarkdown,
+} from '../../model/fields/record-content';
 import { nameOptions } from './chosen-option';
 import { removeLineLabel } from './field-labels';
+import { findFirstSentence, startsWithLabel } from './first-sentence';
 
 /** Returns a status for a short label. A successor doesn't fit in it, so that is shown as a link among the fields. */
 const shortenStatus = (status: string): string =>
@@ -57,54 +67,69 @@ function selectLead(text: string): string {
   return [text.slice(0, headings[0]?.start), ...sections].find((lead) => lead.trim() !== '') ?? text;
 }
 
-/** Sums up a text with sections as an ADR, or else with its first words that are neither labels nor a table. */
-function summarizeDocument(title: string, body: string): string {
-  if (!HEADING.test(body)) return '';
-  const record = splitRecord(`# Title\n${body}`);
-  const sections = record.parts.filter(
-    ({ name, text }) => text.startsWith('\n') && !isBookkeepingField(toFieldKey(name)),
-  );
-  const texts = [record.body, ...sections.map(({ text }) => text)];
-  return summarize(title, record) || (texts.find((text) => /^[^|]/.test(text.trim())) ?? '');
+const toSummaryLine = (text: string, getDocument: () => string, maxLength: number): string =>
+  toSingleLine(nameOptions(text, getDocument), maxLength);
+
+/** Sums a document up by its decision or summary section, or else by its first sentence. */
+const summarizeDocument = (title: string, body: string): string =>
+  readStatedSummary(title, splitRecord(`# Title\n${body}`)) || (findFirstSentence(body) ?? '');
+
+/** Unless a record has a decision or summary section, its stored summary is a guess from any of the others. */
+function summarizeRecord({ summary, document }: RecordContent): string {
+  const { frontMatter, body } = splitDocument(document);
+  const settings = findLabeledParts(frontMatter.replaceAll('\n', '\n\n')).parts;
+  const text = addFieldHeadings(body);
+  const isStated = text.trim() === '' || hasStatedSummary(splitRecord(`# Title\n${text}`, settings));
+  return isStated ? summary : (findFirstSentence(text) ?? '');
 }
 
 /** Returns a one-line summary that doesn't repeat the entry's title. */
 export function extractSummary(content: string): string {
   const record = parseRecordContent(content);
   if (record !== undefined)
-    return toSingleLine(
-      nameOptions(toPlainText(record.summary), () => record.document),
-      MAX_SUMMARY_CHARS,
-    );
+    return toSummaryLine(toPlainText(summarizeRecord(record)), () => record.document, MAX_SUMMARY_CHARS);
 
   const { raw, fields } = parseEntryText(content.slice(0, MAX_CONVERTED_CHARS));
   const title = getTitle(raw);
   const contentFields = fields.filter(({ key, span }) => span.start > 0 && !isBookkeepingField(key));
+  const listValues = (name: string): string[] =>
+    contentFields.filter(({ key }) => key === name).map(({ value }) => value);
+  const plainTitle = toPlainLine(title).toLowerCase();
+  /** Takes the first text that doesn't just repeat the title. */
+  const takeFirst = (texts: readonly string[]): string | undefined => {
+    const summary = texts
+      .map((text) => toPlainText(selectLead(text)))
+      .find((text) => text !== '' && !text.toLowerCase().startsWith(plainTitle));
+    return summary && toSummaryLine(summary, () => raw, MAX_PASSAGE_CHARS);
+  };
+  const conclusion = takeFirst(CONCLUSION_FIELDS.flatMap(listValues));
+  if (conclusion !== undefined) return conclusion;
+
   const shortMetadata = fields.filter(
     ({ key, span, value }) => span.start > 0 && isBookkeepingField(key) && !value.includes('\n'),
   );
-  const listValues = (name: string): string[] =>
-    contentFields.filter(({ key }) => key === name).map(({ value }) => value);
-  // The first of these that doesn't just repeat the title becomes the summary.
+  const body = omitFields(raw, shortMetadata).slice(title.length);
+  const contexts = listValues('context');
+  const isDocument = HEADING.test(body) || (contexts.length === 0 && body.length > MAX_SUMMARY_CHARS);
+  if (isDocument || (contexts.length === 0 && startsWithLabel(body))) {
+    const summary = toPlainText(summarizeDocument(title, body));
+    if (isDocument || summary !== '') return toSummaryLine(summary, () => raw, MAX_SUMMARY_CHARS);
+  }
+
+  // A short note is its own summary.
   const texts = [
-    ...CONCLUSION_FIELDS.flatMap(listValues),
-    summarizeDocument(title, omitFields(raw, shortMetadata).slice(title.length)),
-    ...listValues('context'),
+    ...contexts,
     raw.slice(title.length, fields.find(({ span }) => span.start > 0)?.span.start),
     // An author's own label, such as "Supersedes", is part of what the field says.
     ...contentFields.map(({ value, span }) => value && removeLineLabel(raw.slice(span.start, span.end))),
   ];
+  return takeFirst(texts) ?? '';
+}
 
-  const plainTitle = toPlainLine(title).toLowerCase();
-  for (const text of texts) {
-    const summary = toPlainText(selectLead(text));
-    if (summary !== '' && !summary.toLowerCase().startsWith(plainTitle))
-      return toSingleLine(
-        nameOptions(summary, () => raw),
-        MAX_PASSAGE_CHARS,
-      );
-  }
-  return '';
+/** Returns a record with its summary in place of its document, for a preview. */
+export function toSummaryContent(content: string): string | undefined {
+  const record = parseRecordContent(content);
+  return record && replaceDocument(content, summarizeRecord(record));
 }
 
 /** Like {@link extractSummary}, but drops a last sentence that doesn't fit. */

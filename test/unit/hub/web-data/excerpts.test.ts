@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { extractSummary, parseEntryFields } from '../../../../core/reading/search/excerpts';
+import { recordContent } from '../../../support/record-content';
 
 describe("an entry's excerpts", () => {
   const options = '### Option A\n\n**Status**: Rejected\n\nSlow.\n\n### Option B\n\n**Status**: Accepted';
@@ -38,6 +39,47 @@ describe("an entry's excerpts", () => {
       [`${second}\n\n${first}`, 'Staging first.'],
     ] as const)
       assert.equal(extractSummary(`Pick\n\n${body}`), expected);
+  });
+
+  const LATER = '\n\n## Cold disks\n\nThey are slow. Support expects a banner that we will show. We decided on blue.';
+  const OPENING = 'Old photos move to cheaper disks after a year.';
+  for (const [name, text, expected = OPENING] of [
+    ['its opening, and not a later intention', `${OPENING} Recent ones stay.`],
+    ['a sentence that starts with the title', 'Tiers save money. Much.', 'Tiers save money.'],
+    ['prose after a label without a colon', `**Owner** Kim Example, Lee Sample\n\n## Background\n\n${OPENING}`],
+    ['prose directly below labels', `Owner: Kim Example\nReviewed by: the storage team\n${OPENING}`],
+    ['prose after a list of labels', `- Start date: 2026-01-05\n- Issue: [#12](https://example.org/12)\n\n${OPENING}`],
+    [
+      'prose after a table, a badge and a notice',
+      `| a | b |\n|-|-|\n\n![CI](ci.svg)\n\n> This is a draft.\n\n${OPENING}`,
+    ],
+    ['prose after names', `By Kim Example, Lee Sample.\n\n## Attendees\n\nKim and Lee came.\n\n## Notes\n\n${OPENING}`],
+    ['prose after a status', `## Status\n\nUnder review by the team.\n\n## Idea\n\n${OPENING}`],
+    ['its summary section', `We have many photos.\n\n## Summary\n\n${OPENING}`],
+    ['a sentence with a date', 'Am 3. März fiel ca. 1 Stunde aus. Danach nicht.', 'Am 3. März fiel ca. 1 Stunde aus.'],
+    ['a sentence with an ordinal', 'Im 3. Quartal ziehen wir um. Bald.', 'Im 3. Quartal ziehen wir um.'],
+    ['a sentence that ends with a number', 'We moved to Node 20. It is faster.', 'We moved to Node 20.'],
+    ['a sentence and its list', 'We have two tiers:\n\n- Fast\n- Cheap', 'We have two tiers: Fast; Cheap'],
+    ['nothing if it is a list of statements', '- Kim says that the disks are nearly full\n- Lee agrees', ''],
+    ['nothing if it is a timeline', '08:33 Alerts fire for the photo service.', ''],
+  ] as const) {
+    it(`sum a note or an ADR without a decision up by ${name}`, () => {
+      const document = text + LATER;
+      assert.equal(extractSummary(`Tiers\n\n${document.replaceAll('## ', '### ')}`), expected);
+      assert.equal(
+        extractSummary(recordContent({ title: 'Tiers', summary: 'We decided on blue.', document })),
+        expected,
+      );
+    });
+  }
+
+  it('skip the metadata of a note without headings', () => {
+    assert.equal(extractSummary(`Tiers\n\n**Owner**: Kim Example\n\n${OPENING}`), OPENING);
+  });
+
+  it('keep the stored summary of an ADR with a decision section', () => {
+    const document = `${OPENING}\n\n## Decision\n\nUse tapes.`;
+    assert.equal(extractSummary(recordContent({ summary: 'As it was stored.', document })), 'As it was stored.');
   });
 
   it('show only the text of a reference link', () => {

@@ -79,8 +79,9 @@ describe('the order of records in a search', () => {
 
 describe('the text of a search result', () => {
   const summary = 'We chose a table.';
+  const withDecision = (text: string) => ({ summary, document: `${text}\n\n## Decision\n\n${summary}` });
   const describeDocument = (document: string, position = 0) =>
-    search('sessions in Redis', [record('a', { summary, document })]).flatMap((hit) => describeHit(hit, position));
+    search('sessions in Redis', [record('a', withDecision(document))]).flatMap((hit) => describeHit(hit, position));
 
   for (const [query, line] of [
     ['how do we do releases', summary],
@@ -90,7 +91,7 @@ describe('the text of a search result', () => {
   ] as const)
     it(`has the one line "${line}" for "${query}"`, () => {
       const document = '- Feature Name: release-process\n\n## Notes\n\nA hotfix release skips the table.';
-      const hits = search(query, [record('a', { title: 'Release process', summary, document })]);
+      const hits = search(query, [record('a', { title: 'Release process', ...withDecision(document) })]);
       assert.deepEqual(hits.map(summarizeHit), [line]);
     });
 

@@ -244,7 +244,8 @@ describe('a large guide', () => {
 });
 
 describe("a decision's sentence", () => {
-  const summarize = (summary: string, document: string): string => extractSummary(recordContent({ summary, document }));
+  const summarize = (summary: string, document: string): string =>
+    extractSummary(recordContent({ summary, document: `${document}\n\n## Decision\n\n${summary}` }));
 
   for (const [choice, options] of [
     ['Option 2', '## Options\n\n* Option 1 - A disk\n* Option 2 - Cold storage'],
