@@ -2,16 +2,17 @@
 
 import * as vscode from 'vscode';
 import { formatUtcTime } from '../../core/base/units';
-import { enableOneFilePerEntry, ONE_FILE_OFFER, takeOneFileOffer } from '../../core/client/project/entry-files';
+import { takeOneFileOffer } from '../../core/client/project/entry-files';
 import { transliterate } from '../../core/machine/lookup/typed-names';
 import { sanitizeName } from '../../core/model/entry/entry';
 import { formatInvitationMessage } from '../../core/model/protocol/invitation-link';
 import { isPersonName, RESERVED_NAMES } from '../../core/model/protocol/roles';
 import { queueNotification } from '../common/notification-queue';
-import { setContext, showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
+import { setContext, showInfo, showWarning } from '../common/vscode-helpers';
 import type { Project } from '../project/project';
 import type { App } from './app';
 import { ensureConnected } from './connect';
+import { showOneFileOffer } from './one-file-offer';
 import { completeWalkthroughStep } from './walkthrough';
 
 const INVITE_TIMEOUT_MS = 30_000;
@@ -47,12 +48,7 @@ async function askForName(): Promise<string | undefined> {
 }
 
 async function offerOneFilePerEntry({ paths }: Project): Promise<void> {
-  if (!(await takeOneFileOffer(paths, process.env))) return;
-  const run = async (): Promise<void> => {
-    await enableOneFilePerEntry(paths);
-    showSuccess('New entries get their own files. Commit .context/entries');
-  };
-  await showInfo(ONE_FILE_OFFER, { title: 'Use One File per Entry', run }, { title: 'Not Now', run: () => undefined });
+  if (await takeOneFileOffer(paths, process.env)) await showOneFileOffer(paths);
 }
 
 export async function inviteTeammate(app: App, project: Project): Promise<void> {

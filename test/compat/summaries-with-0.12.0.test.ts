@@ -27,13 +27,14 @@ describe('ADRs that 0.12.0 summed up by a stray sentence', function () {
     const program = unpackReleasedProgram('f6ba083');
     hub = await startHub();
     const released = await startProject(await joinTeam(hub, 'ada', program), 'shop', program);
+    const reader = await startProject(await joinTeam(hub, 'bob'), 'web');
     writeFiles(released, {
       [TIERS]: formatNote('Storage tiers', 'Old photos move to cheaper disks.'),
       [TAPES]: formatNote('Tapes', 'Vandelay keeps the tapes.'),
     });
     commit(released);
     for (const path of [TIERS, TAPES]) await released.print('share', path);
-    await released.print('retract', '2', '--yes');
+    await released.print('retract', '2');
     const logLength = logOf(hub).length;
 
     const updated = openFolder(released.cwd, released.env);
@@ -42,7 +43,6 @@ describe('ADRs that 0.12.0 summed up by a stray sentence', function () {
     assert.match(stdout + stderr, /retracted/);
     assert.equal(logOf(hub).length, logLength);
 
-    const reader = await startProject(await joinTeam(hub, 'bob'), 'web');
     const digest = await reader.print('feed', '--markdown');
     assert.match(digest, /Old photos move to cheaper disks/);
     assert.doesNotMatch(digest, /banner|Vandelay/);

@@ -55,7 +55,6 @@ describe("an entry's excerpts", () => {
     ],
     ['prose after names', `By Kim Example, Lee Sample.\n\n## Attendees\n\nKim and Lee came.\n\n## Notes\n\n${OPENING}`],
     ['prose after a status', `## Status\n\nUnder review by the team.\n\n## Idea\n\n${OPENING}`],
-    ['its summary section', `We have many photos.\n\n## Summary\n\n${OPENING}`],
     ['a sentence with a date', 'Am 3. März fiel ca. 1 Stunde aus. Danach nicht.', 'Am 3. März fiel ca. 1 Stunde aus.'],
     ['a sentence with an ordinal', 'Im 3. Quartal ziehen wir um. Bald.', 'Im 3. Quartal ziehen wir um.'],
     ['a sentence that ends with a number', 'We moved to Node 20. It is faster.', 'We moved to Node 20.'],
@@ -72,6 +71,10 @@ describe("an entry's excerpts", () => {
       );
     });
   }
+
+  it("prefer a note's summary section to its opening", () => {
+    assert.equal(extractSummary(`Tiers\n\nWe have many photos.\n\n### Summary\n\n${OPENING}`), OPENING);
+  });
 
   it('skip the metadata of a note without headings', () => {
     assert.equal(extractSummary(`Tiers\n\n**Owner**: Kim Example\n\n${OPENING}`), OPENING);
