@@ -69,7 +69,8 @@ function isProse(markdown: string): boolean {
 }
 
 /** Matches the parts with which minutes and long documents start. */
-const FRONT_SECTION = /^(?:attendees|attendance|participants|present|agenda|links|(?:table of )?contents|authors?)$/;
+const FRONT_SECTION =
+  /^(?:attendees|attendance|participants|present|agenda(?: .*)?|links|(?:table of )?contents|authors?)$/;
 
 /** Whether a heading or label introduces facts about the document, such as its status. */
 function isMetadataName(name: string): boolean {
@@ -131,7 +132,9 @@ function takeSentence(prose: string, listFollowingItems: () => readonly string[]
     (text) => !BOILERPLATE.test(text) && !isPlaceholder(text),
   );
   if (sentence === undefined || !/[:：]$/.test(sentence)) return sentence;
-  return completeLeadIn(sentence, listFollowingItems()) || undefined;
+  const items = listFollowingItems();
+  // The sentence continues with an example or a table, which a summary has no room for.
+  return items.length === 0 ? `${sentence.slice(0, -1)}…` : completeLeadIn(sentence, items);
 }
 
 /** How many sections belong to a document's opening. A paragraph further down is about a detail. */
@@ -147,11 +150,11 @@ function listOpeningBlocks(source: string): MarkdownBlock[] {
     if (block.kind === 'heading') {
       const isMetadata = isMetadataName(source.slice(block.textStart, block.textEnd));
       if (block.level <= metadataLevel) metadataLevel = isMetadata ? block.level : Infinity;
-      // The topics under an agenda count too, or the footer of minutes would be their opening.
       startsSection = !isMetadata;
     } else if (startsSection) {
       startsSection = false;
-      if (++sectionCount > MAX_OPENING_SECTIONS) break;
+      // The topics under an agenda are past the opening. What follows them is the footer of the minutes.
+      if (++sectionCount > MAX_OPENING_SECTIONS || metadataLevel !== Infinity) break;
     }
     if (metadataLevel === Infinity) blocks.push(block);
   }

@@ -60,6 +60,9 @@ describe("an entry's excerpts", () => {
     ['a sentence that ends with a number', 'We moved to Node 20. It is faster.', 'We moved to Node 20.'],
     ['a sentence and its list', 'We have two tiers:\n\n- Fast\n- Cheap', 'We have two tiers: Fast; Cheap'],
     ['nothing if it is a list of statements', '- Kim says that the disks are nearly full\n- Lee agrees', ''],
+    ['a sentence before code', 'Say we have this disk:\n\n    sda\n\nIt is slow.', 'Say we have this disk…'],
+    ['prose after an agenda', `## Agenda for May\n\nPlease sign up.\n\n## Notes\n\n${OPENING}`],
+    ['nothing after the topics of an agenda', '## Agenda\n\n#### Disks\n\n- Full\n\n## Next\n\nWe meet in May.', ''],
     ['nothing if it is a timeline', '08:33 Alerts fire for the photo service.', ''],
   ] as const) {
     it(`sum a note or an ADR without a decision up by ${name}`, () => {
