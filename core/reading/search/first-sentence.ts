@@ -70,7 +70,7 @@ function isProse(markdown: string): boolean {
 
 /** Matches the parts with which minutes and long documents start. */
 const FRONT_SECTION =
-  /^(?:attendees|attendance|participants|present|agenda(?: .*)?|links|(?:table of )?contents|authors?)$/;
+  /^(?:attendees|attendance|participants|present|agenda(?: .*)?|links|(?:table of )?contents|(?:author|owner|approver|reviewer|decider)s?)$/;
 
 /** Whether a heading or label introduces facts about the document, such as its status. */
 function isMetadataName(name: string): boolean {
