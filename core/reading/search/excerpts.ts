@@ -1,6 +1,7 @@
 /** Extracts fields and short plain-text excerpts from an entry's text, in linear time. */
 
 import { splitRecord } from '../../documents/records/formats/decision-record';
+import { normalizeFieldName } from '../../documents/records/formats/field-names';
 import { addFieldHeadings } from '../../documents/records/formats/inferred-headings';
 import { findLabeledParts } from '../../documents/records/formats/labels';
 import { findHeadings } from '../../documents/records/formats/section-tree';
@@ -70,17 +71,22 @@ function selectLead(text: string): string {
 const toSummaryLine = (text: string, getDocument: () => string, maxLength: number): string =>
   toSingleLine(nameOptions(text, getDocument), maxLength);
 
+function readOpening(title: string, body: string): string {
+  const sentence = findFirstSentence(body) ?? '';
+  return normalizeFieldName(sentence) === normalizeFieldName(title) ? '' : sentence;
+}
+
 /** Sums a document up by its decision or summary section, or else by its first sentence. */
 const summarizeDocument = (title: string, body: string): string =>
-  readStatedSummary(title, splitRecord(`# Title\n${body}`)) || (findFirstSentence(body) ?? '');
+  readStatedSummary(title, splitRecord(`# Title\n${body}`)) || readOpening(title, body);
 
 /** Unless a record has a decision or summary section, its stored summary is a guess from any of the others. */
-function summarizeRecord({ summary, document }: RecordContent): string {
+function summarizeRecord({ title, summary, document }: RecordContent): string {
   const { frontMatter, body } = splitDocument(document);
   const settings = findLabeledParts(frontMatter.replaceAll('\n', '\n\n')).parts;
   const text = addFieldHeadings(body);
   const isStated = text.trim() === '' || hasStatedSummary(splitRecord(`# Title\n${text}`, settings));
-  return isStated ? summary : (findFirstSentence(text) ?? '');
+  return isStated ? summary : readOpening(title, text);
 }
 
 /** Returns a one-line summary that doesn't repeat the entry's title. */

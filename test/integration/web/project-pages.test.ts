@@ -118,7 +118,7 @@ describe("a project's pages", () => {
     const page = await visit('/projects/depot?stage=current');
     const rows = [
       'ADR-1 Use bikes Current Jun 18, 2024 Couriers ride.',
-      'ADR-2 Use vans (check status) Current Jun 18, 2024',
+      'ADR-2 Use vans (check status) Current Jun 18, 2024 This ADR is superseded by the fleet plan.',
     ];
     await expectRows(page, 'ADRs', rows);
     await page.getByRole('link', { name: 'Use bikes' }).click();
@@ -180,7 +180,7 @@ describe("a project's pages", () => {
 
   it('shows a passage in two lines with its match, and opens the record there', async () => {
     const items = `- First\n- ${'On and on, '.repeat(25)}a zeppelin ${'flies on '.repeat(20)}\n- Last`;
-    const text = `${'Filler.\n\n'.repeat(80)}## Options\n\n${items}`;
+    const text = `## Decision\n\nGo.\n\n## Notes\n\n${'Filler.\n\n'.repeat(80)}## Options\n\n${items}`;
     const documents = [text, `---\nlayout: adr\ntags: air\n---\n<details>\n\n${text}\n\n</details>`];
     await share(
       'air',
