@@ -20,7 +20,7 @@ const DAY_HEADING = /^\[?(\d{4}-\d\d-\d\d)\]?(?:[ \t]*\(.*\))?$/;
 export const isEntryDate = (date: string): boolean => DATE.test(date) && isCalendarDay(date);
 
 /** Returns the date at the start of a heading, without validating it. */
-export function parseHeadingDate(title: string): string | undefined {
+function parseHeadingDate(title: string): string | undefined {
   const [, bracketedDate, bareDate] = DATE_PREFIX.exec(title) ?? [];
   return bracketedDate ?? bareDate;
 }

@@ -27,6 +27,18 @@ export const mutants = [
   ...mirrorPassMutants,
   ...teamMutants,
   {
+    name: 'merge driver: an addition ends up under a renamed heading',
+    tests: ['test/unit/core/model/context-files/merge-model.test.ts'],
+    grep: 'misfiles nothing',
+    edits: [['FileMerge.isMisfiled', 'own.path !== path', 'false']],
+  },
+  {
+    name: 'merge driver: a deletion silently discards an edit',
+    tests: ['test/unit/core/model/context-files/merge-model.test.ts'],
+    grep: 'misfiles nothing',
+    edits: [['FileMerge.findContradiction', 'pieces.length === 1', 'false']],
+  },
+  {
     name: 'outbox: a version is sent in one batch with its base',
     tests: ['test/unit/core/model/sync/outbox-batches.test.ts'],
     grep: 'whose base is in the batch',
