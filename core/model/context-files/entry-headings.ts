@@ -19,12 +19,6 @@ const DAY_HEADING = /^\[?(\d{4}-\d\d-\d\d)\]?(?:[ \t]*\(.*\))?$/;
 /** Whether the text is a valid date in `YYYY-MM-DD` or `YYYY-MM-DD-HHMMSS` format. */
 export const isEntryDate = (date: string): boolean => DATE.test(date) && isCalendarDay(date);
 
-/** Returns the date at the start of a heading, without validating it. */
-function parseHeadingDate(title: string): string | undefined {
-  const [, bracketedDate, bareDate] = DATE_PREFIX.exec(title) ?? [];
-  return bracketedDate ?? bareDate;
-}
-
 export const hasBracketedDate = (title: string): boolean => DATE_PREFIX.exec(title)?.[1] !== undefined;
 
 export const removeHeadingDate = (title: string): string => title.replace(DATE_PREFIX, '');
