@@ -16,7 +16,9 @@ import type { Chapter } from '../guides/guide-file';
 import type { GuideChanges } from '../guides/guide-index';
 import type { HashGroup } from '../state/erased-lines';
 import type { GuideHold } from '../state/guide-holds';
+import type { Hold } from '../withholding/gate';
 import type { KeptLines } from '../withholding/kept-lines';
+import { addReleaseAdvice } from '../withholding/release-command';
 import type { PageBlobs, PageKey } from '../withholding/withheld-images';
 
 export interface BranchTip {
@@ -86,6 +88,16 @@ export interface HeldGuide extends FileProblem, Pick<HeldEntry, 'reason'> {
   readonly key?: string;
   /** Whether readers may know that it exists. A hidden or redacted guide is simply absent. */
   readonly isWaiting?: boolean;
+}
+
+export const toHoldReason = (hold: Hold): HeldEntry['reason'] => (hold.isOnlySecret ? 'secret' : WITHHELD);
+
+/** Explains the hold of a guide or an image to the operator, with the command that releases it if there is one. */
+export function toHeldFile(project: string, file: string, hold: Hold): HeldGuide {
+  const reason = toHoldReason(hold);
+  const key = hold.releaseKey;
+  if (key === undefined) return { file, reason, message: hold.message };
+  return { file, reason, key, message: addReleaseAdvice(hold.message, project, file, key) };
 }
 
 /** What readers are told about an image that awaits an operator. */

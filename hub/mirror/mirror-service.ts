@@ -21,10 +21,10 @@ import {
 import type { Organization } from '../data-dir/organization-list';
 import type { GuideStore } from '../guides/guide-store';
 import { describeMirror } from '../state/mirrors';
+import { inheritWithheld } from '../withholding/merge-withheld';
 import type { Newcomer } from './choose-project';
 import { Clones, type CloneSource, removeClone } from './clones';
 import { Follower } from './follower';
-import { inheritLists } from './inherit-lists';
 import { MAX_MIRRORS } from './limits';
 import type { CallFailure, HeldEntry } from './messages';
 import { MirrorProcess } from './mirror-process';
@@ -289,11 +289,11 @@ export class MirrorService {
         throw new HubError('too_large', `A hub can run at most ${MAX_MIRRORS} mirrors.`);
 
       previous = findMirror(context, project);
-      if (previous !== undefined) await context.guides.copyHolds(project, previous.folder, settings.folder);
+      if (previous !== undefined) await context.guides.copyHolds(previous, settings);
       const position = context.hub.engine.head();
       const runner = context.sharing.nodeId;
-      const inherited = { allowed, keptLines, ...inheritLists(previous, settings.folder) };
-      const mirror = await setPublisher(context, { ...settings, ...inherited, position, paused: false, runner });
+      const inherited = { ...inheritWithheld(previous, settings), allowed, keptLines };
+      const mirror = await setPublisher(context, { ...inherited, position, paused: false, runner });
       this.passes.start(project);
       return [...others, mirror];
     });

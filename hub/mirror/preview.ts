@@ -9,11 +9,11 @@ import { isRepositoryClient } from '../../core/model/protocol/roles';
 import { projectSchema } from '../../core/model/protocol/schemas';
 import { hasFormerGuides, type Membership, type MirrorSettings, type StoredMirror } from '../data-dir/mirror-list';
 import type { ClientDirectory } from '../state/client-directory';
+import { inheritWithheld } from '../withholding/merge-withheld';
 import { changeGuidePaths, changesGuidePaths } from './added-guides';
 import { createUnrelatedHistoryError, parseBranchName } from './address';
 import { chooseProject, type Newcomer } from './choose-project';
 import type { CloneSource } from './clones';
-import { inheritLists } from './inherit-lists';
 import type { BranchTip, GuideRequest, GuideUpdate, PassPlan, PassReport, ProjectInfo, Remote } from './messages';
 import { findMirror, getRemote, isArchived, type PassContext, retryWithNewClone } from './pass-context';
 import { readProjectLog } from './project-log';
@@ -210,7 +210,7 @@ export async function previewMirror(
   const replacesOtherNodesMirror = previous !== undefined && existing === undefined;
   const planRequest = {
     clone: context.clones.getPath(source),
-    settings: { ...settings, ...inheritLists(findMirror(context, project), folder) },
+    settings: inheritWithheld(findMirror(context, project), settings),
     log: await readProjectLog(hub, project, await hub.lines.count(project)),
     allowed: existing?.allowed ?? [],
     guides: await context.guides.prepare(project, existing?.keptLines, true),

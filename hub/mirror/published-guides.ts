@@ -6,7 +6,6 @@
  * Adding a guide needs a plan from the mirror's clone (see `apply`). Taking one away doesn't wait for such a plan.
  */
 
-import { posix } from 'node:path';
 import { getErrorMessage } from '../../core/base/errors';
 import { SerialQueue } from '../../core/base/serial-queue';
 import type { GuideView } from '../../core/documents/guides/guide';
@@ -27,6 +26,7 @@ import type { SharedPass } from '../state/records';
 import { type LogLine, parseMark } from '../store/log-reader';
 import { isReleasedHold } from '../withholding/guide-releases';
 import type { KeptLines } from '../withholding/kept-lines';
+import { mergeWithheld } from '../withholding/merge-withheld';
 import { rememberGuide } from './guide-lines';
 import type { GuideRequest, GuideUpdate } from './messages';
 import { type CloneReader, PublishedImages } from './published-images';
@@ -221,13 +221,11 @@ export class PublishedGuides {
   }
 
   /** Copies a project's holds to the paths that their files have after the mirror's folder has changed. */
-  async copyHolds(project: string, oldFolder: string, newFolder: string): Promise<void> {
-    if (oldFolder === newFolder) return;
+  async copyHolds(previous: MirrorSettings, settings: MirrorSettings): Promise<void> {
+    if (previous.folder === settings.folder) return;
     await this.load();
-    const holds = this.holds.all.filter((hold) => hold.project === project && hold.path !== ALL_GUIDES);
-    await this.storeHolds(
-      holds.map((hold) => ({ ...hold, path: posix.relative(`/${newFolder}`, `/${oldFolder}/${hold.path}`) })),
-    );
+    if (!this.holds.all.some(({ project }) => project === settings.project)) return;
+    await this.holds.update((holds) => mergeWithheld({ mirrors: [previous], holds }, { mirrors: [settings] }).holds);
   }
 
   /** Resolves when the log's lines so far have taken effect. */

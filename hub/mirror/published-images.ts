@@ -11,7 +11,9 @@ import type { HubContext } from '../server/hub-context';
 import type { ImageSource } from '../server/image-routes';
 import type { GuideHold } from '../state/guide-holds';
 import { ErasedHashes, listHashGroups } from '../withholding/erased-hashes';
+import { askGate } from '../withholding/gate';
 import { listImageTexts, omitStoredImages, type PageBlobs, type PageKey } from '../withholding/withheld-images';
+import { NO_WITHHELD_TEXT } from '../withholding/withheld-text';
 import type { CloneSource } from './clones';
 import { HELD_IMAGE, type ImagePlan, type ImageRequest } from './messages';
 
@@ -47,10 +49,17 @@ export class PublishedImages implements ImageSource {
     );
     const withheld = this.listNewlyWithheld(project);
     if (page === undefined || withheld.has(page.key)) return undefined;
-    const blobs = new Set([...withheld.values()].flat());
-    return page.images.map((image) =>
-      blobs.has(image.file?.blob ?? '') ? { src: image.src, problem: HELD_IMAGE } : image,
-    );
+
+    // The last pass has asked the gate about everything else.
+    return page.images.map((image) => {
+      const { src, file } = image;
+      if (file === undefined) return image;
+      const { hold } = askGate(
+        { kind: 'image', path: src, blob: file.blob, withheldPages: withheld },
+        NO_WITHHELD_TEXT,
+      );
+      return hold === undefined ? image : { src, problem: HELD_IMAGE };
+    });
   }
 
   async read(project: string, { blob }: ImageFile): Promise<Buffer | undefined> {

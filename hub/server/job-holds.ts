@@ -11,10 +11,10 @@ import { isRuleVersion } from '../../core/model/entry/rule-id';
 import { JOB_TOOL } from '../../core/model/entry/stage';
 import { storeHashes } from '../engine/remember-lines';
 import { parseStoredEntry } from '../store/log-reader';
+import type { Candidate, JobEntry } from '../withholding/candidate';
 import { listComparableLines } from '../withholding/comparable-lines';
-import { describeFindings } from '../withholding/describe-findings';
 import { listHashGroups } from '../withholding/erased-hashes';
-import { type Finding, findHolds } from '../withholding/find-holds';
+import { askGate } from '../withholding/gate';
 import { WithheldText, type WithheldVersion } from '../withholding/withheld-text';
 import type { ClientIdentity } from './authenticator';
 import type { HubContext } from './hub-context';
@@ -63,6 +63,27 @@ async function findReadable({ lines, hiddenEntries }: HubContext, project: strin
 export const isFromJob = ({ credential }: ClientIdentity, { meta }: PublishedEntry): boolean =>
   credential === 'repository' || meta?.tool?.startsWith(JOB_TOOL) === true;
 
+/** @param nameHold is needed only for a hold that the job is told about */
+function toCandidate(
+  { hiddenEntries }: HubContext,
+  project: string,
+  entry: PublishedEntry,
+  withheld: WithheldText,
+  nameHold: JobEntry['nameHold'] = () => '',
+): Candidate {
+  return {
+    kind: 'job entry',
+    source: { text: entry.content, isRule: isRuleVersion(entry) },
+    nameHold,
+    exemptions: {
+      isReleased: (name) => withheld.erased.has(`release ${name}`),
+      leavesSecretsToSender: true,
+      isAdoptionReport: isAdoptionEntry(entry),
+      isDuplicate: hiddenEntries.keys.has(entryKey({ origin: project, id: entry.id })),
+    },
+  };
+}
+
 /**
  * Returns a rejection for each entry that must wait for an operator. It checks twice: first as if no withheld line were
  * readable elsewhere, which is fast, and then again for the suspects, after looking up which lines are.
@@ -72,32 +93,23 @@ export async function findJobHolds(
   project: string,
   entries: readonly PublishedEntry[],
 ): Promise<ReadonlyMap<PublishedEntry, HubError>> {
-  const { engine, hiddenEntries } = context;
+  const { engine } = context;
   const holds = new Map<PublishedEntry, HubError>();
   await engine.catchUp();
 
   const groups = listHashGroups(engine.clients.table, project);
-  let readable: ReadonlySet<string> = new Set();
-  const withheld = new WithheldText({
-    groups,
-    versions: await listWithheldVersions(context, project),
-    guideHolds: context.listGuideHolds(project),
-    isReadable: (line) => readable.has(line),
-  });
-  if (withheld.isEmpty) return holds;
+  const versions = await listWithheldVersions(context, project);
+  const facts = { groups, versions, guideHolds: context.listGuideHolds(project) };
+  const allWithheld = new WithheldText({ ...facts, isReadable: () => false });
+  if (allWithheld.isEmpty) return holds;
 
-  const check = (entry: PublishedEntry): readonly Finding[] =>
-    findHolds({ kind: isRuleVersion(entry) ? 'rule' : 'entry', text: entry.content }, withheld);
-  // A secret by itself doesn't cause a hold here. As with any entry, the sender decides whether to allow it.
-  const isLine = ({ cause }: Finding): boolean => cause !== 'secret';
-  const suspects = entries
-    // The hub answers a resent version as a duplicate, which restores nothing.
-    .filter((entry) => !isAdoptionEntry(entry) && !hiddenEntries.keys.has(entryKey({ origin: project, id: entry.id })))
-    .filter((entry) => check(entry).some(isLine));
+  const suspects = entries.filter(
+    (entry) => askGate(toCandidate(context, project, entry, allWithheld), allWithheld).hold !== undefined,
+  );
   if (suspects.length === 0) return holds;
 
   // Reading all versions is slow, and is needed only now.
-  readable = await findReadable(
+  const readable = await findReadable(
     context,
     project,
     new Set(suspects.flatMap(({ content }) => listComparableLines(content))),
@@ -106,11 +118,11 @@ export async function findJobHolds(
   if (groups.length === 0) await storeHashes(engine, project, 'operator', []).catch(onHubError(() => undefined));
   const names = await createHoldNames(context, project);
 
+  const withheld = new WithheldText({ ...facts, isReadable: (line) => readable.has(line) });
   for (const entry of suspects) {
-    const findings = check(entry);
-    const name = names.create(findings.filter(isLine).map(({ text }) => text));
-    if (!findings.some(isLine) || withheld.erased.has(`release ${name}`)) continue;
-    const message = `${describeFindings(findings)} Remove that text, or ask an operator to release it with "ctx hub mirror --allow ${project}/${name}". Then run the job again.`;
+    const { hold } = askGate(toCandidate(context, project, entry, withheld, names.create), withheld);
+    if (hold === undefined) continue;
+    const message = `${hold.message} Remove that text, or ask an operator to release it with "ctx hub mirror --allow ${project}/${hold.releaseKey}". Then run the job again.`;
     holds.set(entry, new HubError('invalid', message));
   }
   return holds;

@@ -20,9 +20,9 @@ import { SHARED_ITEMS } from '../data-dir/shared-items-file';
 import { listAuditFiles, listRotatedFiles } from '../monitoring/audit-log';
 import { parseHubKey } from '../network/tls-certificate';
 import { type ClientTable, NO_CLIENTS, withErasedLines } from '../state/client-table';
-import { addHolds } from '../state/guide-holds';
 import { isActiveMirror } from '../state/mirrors';
 import { intersectKeptLines } from '../withholding/kept-lines';
+import { mergeWithheld } from '../withholding/merge-withheld';
 import { requireIntact } from './integrity/diagnose';
 import { restoreAccess } from './replay/access';
 import { readAuditHistory } from './replay/audit-history';
@@ -135,10 +135,14 @@ export async function planRestore(
   const saved = await readSavedMirrors(disk, NO_CLIENTS, backupDir);
   const surviving = await readSavedMirrors(disk, survivingClients ?? NO_CLIENTS, isSameHub ? dataDir : undefined);
   const survivingMirrors = surviving.mirrors.map((mirror) => limitKeptLines(mirror, saved.mirrors));
-  const mirrors = mergeLists(MIRROR_LIST, saved.mirrors, survivingMirrors).filter(({ project }) =>
+  const replayedHolds = replayGuideMarks(saved.holds, history.lines, backupTime);
+  const withheld = mergeWithheld(
+    { mirrors: saved.mirrors, holds: replayedHolds, erasedLines: backupClients.erasedLines },
+    { mirrors: survivingMirrors, holds: surviving.holds, erasedLines: survivingClients?.erasedLines },
+  );
+  const mirrors = mergeLists(MIRROR_LIST, saved.mirrors, withheld.mirrors).filter(({ project }) =>
     mirrorRecords.some((record) => record.project === project),
   );
-  const replayedHolds = replayGuideMarks(saved.holds, history.lines, backupTime);
   const accessSource = history.lastTime === '' ? 'the backup' : 'the backup and the audit log';
 
   const redoItems = [...access.redoItems];
@@ -158,13 +162,9 @@ export async function planRestore(
     end,
     history,
     key: isKeyReplaced ? undefined : key,
-    clients: withErasedLines(
-      { ...access.table, sharedItems: undefined },
-      backupClients.erasedLines,
-      survivingClients?.erasedLines,
-    ),
+    clients: withErasedLines({ ...access.table, sharedItems: undefined }, withheld.erasedLines),
     mirrors,
-    holds: addHolds(replayedHolds, surviving.holds),
+    holds: withheld.holds,
     organizations: mergeLists(ORGANIZATION_LIST, saved.organizations, surviving.organizations),
     clientsSource: survivingClients === undefined ? accessSource : 'the replaced hub',
     redoItems,

@@ -7,7 +7,7 @@ import { groupBy } from '../../core/base/group-by';
 import { pluralize } from '../../core/base/units';
 import { capitalize } from '../../core/model/fields/labels';
 import { formatLineNumbers } from '../../core/model/protocol/secret-scanner';
-import type { Finding } from './find-holds';
+import type { Finding } from './scan-text';
 
 /** Up to this many lines are listed one by one, and more as ranges. */
 const MAX_SINGLE_LINES = 10;

@@ -6,6 +6,8 @@
  */
 
 import { lazy } from '../../core/base/lazy';
+import { sha256 } from '../../core/machine/files/sha256';
+import { encodeJsonString, hashContent } from '../../core/model/protocol/log-line';
 import { type HashGroup, splitHashes } from '../state/erased-lines';
 import type { GuideHold } from '../state/guide-holds';
 import { listErasedLines } from './comparable-lines';
@@ -14,6 +16,8 @@ import { ErasedHashes, hashWithKey, type Remembered, toGuideErasureId } from './
 export interface WithheldVersion {
   readonly id: string;
   readonly sequence: number;
+  /** The hash of its whole text, which an erased version still has. */
+  readonly hash?: string | undefined;
   /** Such as `ADR-21`, if it is a record that is still in the repository. */
   readonly label?: string | undefined;
   /** The text of a hidden version, which is still in the log and so needs no hashes. Empty if the version is erased. */
@@ -71,6 +75,10 @@ export class WithheldText {
     return namesByHashingKey;
   });
 
+  private readonly getVersionsByHash = lazy(
+    () => new Map(this.facts.versions.map((version) => [version.hash, version])),
+  );
+
   constructor(private readonly facts: WithheldFacts) {
     const listErasures = (): ReadonlyMap<string, string> =>
       new Map([
@@ -82,6 +90,15 @@ export class WithheldText {
 
   get isEmpty(): boolean {
     return this.facts.groups.length === 0 && this.getHiddenLines().size === 0 && this.getHiddenHashes().size === 0;
+  }
+
+  get hasVersions(): boolean {
+    return this.facts.versions.length > 0;
+  }
+
+  /** Finds a withheld version that had exactly this text. */
+  findVersion(text: string): WithheldVersion | undefined {
+    return this.getVersionsByHash().get(hashContent(sha256, encodeJsonString(text)));
   }
 
   isReadable(line: string): boolean {
@@ -111,3 +128,6 @@ export class WithheldText {
     return undefined;
   }
 }
+
+/** For a candidate that has no text, and whose own facts say all that is withheld. */
+export const NO_WITHHELD_TEXT = new WithheldText({ groups: [], versions: [], guideHolds: [], isReadable: () => false });

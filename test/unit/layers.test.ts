@@ -165,8 +165,8 @@ const PURE_FILES = {
   'hub/store/replay': 'guide-marks',
   'hub/web-data': 'guide-rows',
   'hub/withholding': `
-    describe-findings erased-hashes find-holds guide-releases guide-text kept-lines line-finder release-command
-    sentences svg-text withheld-images withheld-text`,
+    candidate describe-findings erased-hashes gate gate-ties guide-releases guide-text kept-lines line-finder
+    merge-withheld release-command scan-text sentences svg-text withheld-images withheld-text`,
 };
 
 /** The built-ins that do no I/O. */

@@ -144,7 +144,7 @@ export async function listUnpublishedRecords(
 
 /**
  * Sets `isFormerChapter` on the new records that would be chapters, notes or translations if the deleted records were
- * still there. `find-hold.ts` then holds them back.
+ * still there. The gate then holds them back.
  */
 export async function markFormerChapters(
   { settings }: PlanRequest,

@@ -1,7 +1,7 @@
 /**
  * Converts a record (an ADR) into entries exactly as a mirror of version 0.7.0 did.
  *
- * If such an entry was redacted, the hub has only the hash of its text. `find-hold.ts` compares that with the hash of
+ * If such an entry was redacted, the hub has only the hash of its text. The gate compares that with the hash of
  * this result, so that it doesn't publish the same record again in today's layout.
  */
 

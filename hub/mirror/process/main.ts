@@ -11,10 +11,10 @@
  * 2. The tip's text replaces the hub's, even if the hub's is newer. The exception is a text that version 0.7.0
  *    published: readers keep it until its file changes, or an operator asks for a reread (`upgrade.ts`).
  * 3. Git still has what the hub has retracted, redacted or hidden, so a pass would publish it again unless it is held
- *    back. New text is checked for that, and for secrets: entries, records and rules in `find-hold.ts`, guides in
- *    `hold-guide.ts`, and images in `plan-images.ts`.
- * 4. Withheld text can't return by another route: under a new name (`find-hold.ts`), as a guide (`guide-sources.ts`,
- *    `record-guard.ts`), or as the chapter of a deleted record (`deleted-records.ts`).
+ *    back. The gate (`hub/withholding/gate.ts`) decides that. `find-hold.ts` asks it about entries, records and rules,
+ *    `hold-guide.ts` about guides, and `plan-images.ts` about images.
+ * 4. Withheld text can't return by another route, because the gate is told of former names (`find-hold.ts`), of a
+ *    guide's source (`guide-sources.ts`), and of a record's chapters (`record-guard.ts`, `deleted-records.ts`).
  * 5. Whatever is held back has a key, which is a fingerprint. `ctx hub mirror --allow <id>` releases only what has that
  *    key. For an entry, a record or a rule, the key covers the whole text, so any edit needs a new release. For a guide
  *    or an image, it covers only what was found, such as a suspected secret.

@@ -8,7 +8,6 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { onHubError } from '../../../core/base/errors';
-import { shellCommand } from '../../../core/base/shell-quote';
 import type { Pages } from '../../../core/documents/guides/find-guides';
 import type { Guide } from '../../../core/documents/guides/guide';
 import { MAX_GUIDE_BYTES } from '../../../core/documents/guides/limits';
@@ -30,12 +29,11 @@ import {
   type GuideRequest,
   type GuideUpdate,
   type HeldGuide,
-  WITHHELD,
   type PlanRequest,
 } from '../messages';
 import { chooseGuides, type ChosenGuides, createRecordGuard, listMirroredPages } from './choose-guides';
 import { listChapters, type PassFacts, traceGuides } from './guide-sources';
-import { findGuideHold } from './hold-guide';
+import { findGuideHold, listHeldPaths } from './hold-guide';
 import { KeptLineTracker } from './kept-line-tracker';
 import { planImages } from './plan-images';
 import type { RecordGuard } from './record-guard';
@@ -76,21 +74,6 @@ const publishNone = ({ hashes }: GuideRequest, errors: readonly string[]): Guide
   },
 });
 
-function describeHold({ project, path, cause }: GuideHold): string {
-  if (cause === 'source') return 'It is the source of an entry that was retracted, redacted or hidden.';
-  return `It is hidden. To undo that: ${shellCommand`ctx hub unhide ${`${project}/${path}`}`}`;
-}
-
-/** Lists the guides that are held back whatever their text is. A redacted one isn't, because it may be cleaned. */
-function listWithheldGuides(holdsByPath: ReadonlyMap<string, readonly GuideHold[]>): readonly HeldGuide[] {
-  const withheld: HeldGuide[] = [];
-  for (const [file, holds] of holdsByPath) {
-    const hold = holds.findLast(({ cause }) => cause !== 'redacted');
-    if (hold !== undefined) withheld.push({ file, reason: WITHHELD, message: describeHold(hold) });
-  }
-  return withheld;
-}
-
 /** Parses guides, and sorts them into those to publish, those held back, and those that can't be read. */
 async function readChanged(
   facts: PassFacts,
@@ -113,7 +96,7 @@ async function readChanged(
     }
 
     await keptLineTracker.addFormerLines(guide);
-    const hold = findGuideHold({ guide, bytes: read(), redactions: holds.get(file) ?? [] }, facts, keptLineTracker);
+    const hold = findGuideHold({ guide, bytes: read(), holds: holds.get(file) ?? [] }, facts, keptLineTracker);
     if (hold === undefined) guides.push(guide);
     else held.push(hold);
   }
@@ -191,7 +174,7 @@ async function plan(facts: PassFacts, guideRequest: GuideRequest): Promise<Guide
 
   // Set aside those that are hidden, or are the source of a withheld entry. Then read and check the others.
   const { active, sources } = await traceGuides(facts, paths, new Set(changedPaths), guideRequest);
-  const withheld = listWithheldGuides(active);
+  const withheld = listHeldPaths(active, facts);
   const withheldFiles = new Set(withheld.map(({ file }) => file));
 
   const keptLineTracker = await KeptLineTracker.open(facts, guideRequest, active);

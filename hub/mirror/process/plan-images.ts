@@ -1,6 +1,6 @@
 /**
  * Decides which images readers get with `--images`: finds the file behind each image of a published page, checks its
- * format, and holds it back if it may leak something. Every pass does that anew, also for unchanged pages, because an
+ * format, and asks the gate about it. Every pass does that anew, also for unchanged pages, because an
  * image can change without its page. A "blob" is Git's ID for a file's content.
  */
 
@@ -12,12 +12,10 @@ import { toSingleLine } from '../../../core/model/entry/untrusted-text';
 import { type ImageFile, type ListedImage, MAX_IMAGE_BYTES } from '../../../core/model/protocol/images';
 import { ImageFinder } from '../../../core/reading/page/image-finder';
 import type { GuideHold } from '../../state/guide-holds';
-import { describeFindings } from '../../withholding/describe-findings';
-import { type Finding, findHolds } from '../../withholding/find-holds';
-import { toFindingKey } from '../../withholding/guide-releases';
-import { addReleaseAdvice } from '../../withholding/release-command';
+import { askGate } from '../../withholding/gate';
+import type { SourceText } from '../../withholding/scan-text';
 import { toSvgText } from '../../withholding/svg-text';
-import { listWithholdingPages, type PageBlobs, toImageReleaseKey } from '../../withholding/withheld-images';
+import type { PageBlobs } from '../../withholding/withheld-images';
 import { MAX_IMAGES, MAX_SVG_BYTES, MIB } from '../limits';
 import {
   type FileProblem,
@@ -26,7 +24,7 @@ import {
   type ImagePlan,
   type ImageReport,
   type ImageRequest,
-  WITHHELD,
+  toHeldFile,
 } from '../messages';
 import type { ChosenGuides } from './choose-guides';
 import type { PassFacts } from './guide-sources';
@@ -48,16 +46,15 @@ interface Use extends Pick<ListedImage, 'src' | 'problem'> {
   readonly path?: string | undefined;
 }
 
-/** What was found in an image's blob: its format or a problem, and for an SVG any secrets and withheld lines. */
+/** What was found in an image's blob: its format or a problem, and for an SVG its text. */
 interface Content extends Pick<ListedImage, 'file' | 'problem'> {
-  readonly findings?: readonly Finding[];
+  readonly source?: SourceText;
 }
 
 const TOO_MANY = "over the mirror's limit for images";
-const DELETED = 'deleted or moved; to show another file of that name, use a relative path';
 
 function listUses(
-  { tip: { files } }: PassFacts,
+  { tip: { files }, withheld }: PassFacts,
   choice: GuideChoice,
   shadowed: ShadowedImages,
   links: readonly ImageLink[],
@@ -66,9 +63,17 @@ function listUses(
   const uses: Use[] = [];
   for (const link of links) {
     const { page, src, path } = link;
-    if (path === undefined) uses.push({ page, src, problem: "not among the project's files" });
-    else if (shadowed.has(link)) uses.push({ page, src, problem: DELETED });
-    else uses.push({ page, src, path, problem: files.isLink(path) ? 'a symbolic link' : guard(path, page.path) });
+    if (path === undefined) {
+      uses.push({ page, src, problem: "not among the project's files" });
+      continue;
+    }
+
+    // The gate is asked again once the file is read.
+    const blob = files.getBlob(path) ?? '';
+    const { hold } = askGate({ kind: 'image', path, blob, isShadowed: shadowed.has(link) }, withheld);
+    if (hold === undefined)
+      uses.push({ page, src, path, problem: files.isLink(path) ? 'a symbolic link' : guard(path, page.path) });
+    else uses.push({ page, src, problem: hold.message });
   }
   return uses;
 }
@@ -77,7 +82,7 @@ const listPaths = (uses: readonly Use[]): string[] => uses.map(({ path }) => pat
 
 /** Reads the blobs that no earlier pass has accepted, and every SVG, whose text may have been erased since. */
 async function readContents(
-  { request, withheld }: PassFacts,
+  { request }: PassFacts,
   blobs: readonly string[],
   acceptedFiles: ImageRequest['files'],
 ): Promise<ReadonlyMap<string, Content>> {
@@ -99,7 +104,7 @@ async function readContents(
     svgBytes += size;
     if (svgBytes > MAX_SVG_BYTES) return { problem: TOO_MANY };
     const svg = bytes.toString();
-    return { file, findings: findHolds({ kind: 'guide', text: toSvgText(svg), readFile: () => svg }, withheld) };
+    return { file, source: { text: toSvgText(svg), readFile: () => svg } };
   };
 
   let index = 0;
@@ -108,44 +113,6 @@ async function readContents(
     contents.set(blob, inspect(blob, bytes, size));
   }
   return contents;
-}
-
-/**
- * Holds an image back if a withheld page showed it, or if it has a finding, until an operator releases it.
- * @returns undefined if the image may be published
- */
-function findImageHold(
-  { request, withheld }: PassFacts,
-  file: string,
-  { file: image, findings = [] }: Content,
-  withheldPages: PageBlobs,
-  holds: readonly GuideHold[],
-): HeldGuide | undefined {
-  const blob = image?.blob ?? '';
-  const isUnreleased = (key: string): boolean => !request.allowed.includes(key);
-  const toReleaseKey = (finding: Finding): string => toFindingKey(file, [], finding);
-  const pageReleaseKeys = listWithholdingPages(blob, withheldPages, withheld.erased)
-    .map((page) => toImageReleaseKey(blob, page, holds))
-    .filter(isUnreleased);
-  const unexcusedFindings = findings.filter(
-    (finding) => finding.isFinal === true || isUnreleased(toReleaseKey(finding)),
-  );
-  if (pageReleaseKeys.length + unexcusedFindings.length === 0) return undefined;
-
-  const reason =
-    pageReleaseKeys.length > 0 || unexcusedFindings.some(({ cause }) => cause !== 'secret') ? WITHHELD : 'secret';
-  const pageMessage = pageReleaseKeys.length > 0 ? 'A page that showed it was retracted, redacted or hidden.' : '';
-  const message = `${pageMessage} ${describeFindings(unexcusedFindings)}`.trim();
-  // A ctx token can't be released, so the operator gets no release key for this image.
-  if (unexcusedFindings.some(({ isFinal }) => isFinal)) return { file, reason, message };
-
-  const releaseKey = [...new Set([...pageReleaseKeys, ...unexcusedFindings.map(toReleaseKey)])].join(' ');
-  return {
-    file,
-    reason,
-    key: releaseKey,
-    message: addReleaseAdvice(message, request.settings.project, file, releaseKey),
-  };
 }
 
 /** Finds the pages' images, reads them, and decides which readers get. Without `--images`, this only counts them. */
@@ -188,10 +155,16 @@ export async function planImages(
     }),
   );
 
+  const allowed = new Set(facts.request.allowed);
+  const exemptions = { isReleased: (key: string) => allowed.has(key) };
   const held: HeldGuide[] = [];
   for (const path of paths) {
-    const hold = findImageHold(facts, path, contents.get(getBlob(path)) ?? {}, withheld, choice.holds);
-    if (hold !== undefined) held.push(hold);
+    const { file, source } = contents.get(getBlob(path)) ?? {};
+    const { hold } = askGate(
+      { kind: 'image', path, blob: file?.blob ?? '', source, withheldPages: withheld, holds: choice.holds, exemptions },
+      facts.withheld,
+    );
+    if (hold !== undefined) held.push(toHeldFile(settings.project, path, hold));
   }
 
   // Give each use its file, or the reason that readers don't get it.

@@ -28,7 +28,7 @@ import { isReviewedVersion } from '../../../core/rules/following/hub-rules';
 import { formatDeletedRuleEntry } from '../../../core/rules/formats/rule-entry';
 import { MAX_READER_NOTES } from '../limits';
 import type { FileProblem, HeldEntry, PassPlan } from '../messages';
-import { createHoldFinder, type HoldInput } from './find-hold';
+import { findItemHold, type HoldInput } from './find-hold';
 import type { Chain, LoggedVersion, ProjectChains, TipItem } from './tip';
 import type { Upgrade } from './upgrade';
 
@@ -44,8 +44,6 @@ export interface PassInput extends HoldInput {
   readonly upgrade: Pick<Upgrade, 'findLeftover' | 'updateStatus'>;
   /** Says why something that the tip lacks may only be out of reach, in which case it isn't retired. */
   readonly findDoubt: (chain: Chain, shown: LoggedVersion) => Doubt | undefined;
-  /** The release keys of the held-back texts that an operator has allowed to be published. See `HeldEntry.key`. */
-  readonly allowed: ReadonlySet<string>;
   /** Where a version came from (its `meta.via`): `file` is for entries, and `commit` for rules and adoption reports. */
   readonly via: Readonly<Record<'file' | 'commit', string>>;
   readonly now: Date;
@@ -203,8 +201,7 @@ function listReaderNotes(item: TipItem, chain: Chain | undefined): readonly Read
 
 /** Publishes each item that is new or changed, unless it is invalid, is held back, or waits for a reread. */
 function planItems(input: PassInput, plan: PlanInProgress): void {
-  const { items, chains, allowed } = input;
-  const findHold = createHoldFinder(input);
+  const { items, chains } = input;
   // Oldest first, so that entries get their numbers in the order in which they were written.
   for (const item of items.toSorted((a, b) => compareNewestFirst(b, a))) {
     const chain = chains.find(item.id, item.kind);
@@ -224,10 +221,8 @@ function planItems(input: PassInput, plan: PlanInProgress): void {
       continue;
     }
 
-    // A text is held back if it may have a secret or repeats something that was withheld, until an operator releases
-    // it.
-    const hold = findHold(item, chain);
-    if (hold !== undefined && !allowed.has(hold.key)) {
+    const hold = findItemHold(item, chain, input);
+    if (hold !== undefined && hold !== 'released') {
       plan.readerNotes.push(...listReaderNotes(item, chain));
       plan.held.push(hold);
       continue;

@@ -55,9 +55,10 @@ function listWithheldVersions(chains: ProjectChains, items: readonly TipItem[]):
   labels.delete(undefined);
   return chains.versions
     .filter(({ isWithheld }) => isWithheld)
-    .map(({ id, sequence, hiddenContent }) => ({
+    .map(({ id, sequence, content_sha256, hiddenContent }) => ({
       id,
       sequence,
+      hash: content_sha256,
       hiddenContent,
       label: labels.get(chains.find(id)?.id),
     }));

@@ -14,6 +14,8 @@ import { ATTACHMENTS, listAncestors } from '../../../core/documents/records/cand
 import { getNameNumber } from '../../../core/documents/records/number';
 import { findHome, getName, isSerialName, listParents } from '../../../core/documents/records/paths';
 import type { RecordFiles } from '../../../core/documents/records/record';
+import { askGate } from '../../withholding/gate';
+import { NO_WITHHELD_TEXT } from '../../withholding/withheld-text';
 
 /** Matches a name that starts with a year and a month, such as `2024-03-15-queue.md`. That isn't a record's number. */
 const DATED_NAME = /^(?:19|20)\d\d[-_.]?\d\d/;
@@ -125,10 +127,16 @@ export class RecordGuard {
 
   /** Returns why a page must not be published as a guide, or undefined if it may be. */
   readonly findReason = (page: string): 'possible_record' | 'chapter' | undefined => {
-    if (this.recordFiles.has(page) || this.isWaitingExplanation(page)) return 'possible_record';
-    const owners = this.listOwners(page);
-    // A page among records may be the chapter of one that was redacted, and then removed from Git's history.
-    if (owners.length === 0) return isAmongRecords(page) ? 'possible_record' : undefined;
-    return owners.every((file) => this.publishedFiles.has(file)) ? undefined : 'chapter';
+    const { hold } = askGate(
+      {
+        kind: 'page',
+        mayBeRecord: this.recordFiles.has(page) || this.isWaitingExplanation(page),
+        isAmongRecords: isAmongRecords(page),
+        owners: this.listOwners(page).map((file) => ({ isPublished: this.publishedFiles.has(file) })),
+      },
+      NO_WITHHELD_TEXT,
+    );
+    if (hold === undefined) return undefined;
+    return hold.ties.some(({ cause }) => cause === 'chapter') ? 'chapter' : 'possible_record';
   };
 }

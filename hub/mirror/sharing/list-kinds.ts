@@ -11,6 +11,7 @@ import { GUIDE_HOLDS } from '../../data-dir/guide-holds';
 import { MIRROR_LIST, type StoredMirror } from '../../data-dir/mirror-list';
 import { type Organization, ORGANIZATION_LIST } from '../../data-dir/organization-list';
 import { addHolds, getHoldKey, type GuideHold } from '../../state/guide-holds';
+import { mergeWithheld } from '../../withholding/merge-withheld';
 import type { SharedState } from './shared-state';
 import type { ListKind } from './stored-list';
 
@@ -59,7 +60,8 @@ export function createMirrorKind({ engine, nodeId }: SharedState): ListKind<Stor
         if (ownMirrors.some(({ project }) => project === mirror.project)) return true;
         return mirror.runner === nodeId && !isCurrent(mirror);
       };
-      return [...shared.filter((mirror) => !isReplaced(mirror)), ...ownMirrors];
+      const { mirrors } = mergeWithheld({ mirrors: shared }, { mirrors: ownMirrors });
+      return [...shared.filter((mirror) => !isReplaced(mirror)), ...mirrors];
     },
   };
 }

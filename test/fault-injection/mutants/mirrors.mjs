@@ -4,7 +4,44 @@ const tests = ['test/unit/hub/mirror/pass.test.ts'];
 const IMAGES = ['test/integration/hub/mirrored-images.test.ts'];
 const TAKEOVER = ['test/fault-injection/mirror/takeover.test.ts'];
 
+/** One for each guard of the gate that no mutant below removes, and for the limit of each exemption. */
+const GATE_EDITS = {
+  "a withheld entry's next version goes out": ['listEntryTies', 'entry.previous?.isWithheld === true', 'false'],
+  'a whole text goes out again': ['listEntryTies', 'exemptions.hasPublishedText === true', 'true'],
+  'a text goes out as it was read then': ['findRepeated', ', ...entry.formerTexts', ''],
+  'a record goes out after a retracted draft': ['findRepeated', 'entry.record.newest?.isWithheld === true', 'false'],
+  'a record goes out in a new layout': ['findRepeated', 'legacyVersion !== undefined', 'false'],
+  "a deleted record's chapter goes out": ['listEntryTies', 'entry.isFormerChapter', 'false'],
+  'a record goes out as a guide': ['listPageTies', 'page.mayBeRecord ||', ''],
+  'a chapter without a record goes out': ['listPageTies', '|| mayBeOrphan', ''],
+  "an unpublished record's chapter goes out": ['listPageTies', '!isPublished', 'false'],
+  'a hidden guide can be released': ['listGuideTies', 'pathHold !== undefined', 'false'],
+  'an uncleaned guide can be released': ['listGuideTies', 'withheld.erased.has(`page ${text}`)', 'false'],
+  'a redacted guide needs no release': ['listGuideTies', 'redactions.map(', '[].map('],
+  'one release covers every text of a guide': ['listGuideTies', 'if (hasUnknownLines)', 'if (false)'],
+  'a shadowed image goes out': ['listImageTies', 'image.isShadowed === true', 'false'],
+  "a withheld page's image goes out": ['listImageTies', 'image.withheldPages === undefined', 'true'],
+  'no text is scanned': ['askGate', 'candidate.source === undefined', 'true'],
+  'every entry is a duplicate': ['askGate', 'exemptions.isDuplicate === true', "candidate.kind === 'job entry'"],
+  'an adoption report may have a secret': ['omitExemptFindings', '!isLine(finding)', 'false'],
+  'a shared text may have an erased line': ['omitExemptFindings', 'findings.filter(isLine)', '[]'],
+  'the share job may send an erased line': ['omitExemptFindings', '!findings.some(isLine)', 'true'],
+  "an entry's release covers a later erasure": ['decideEntry', '...withheldIds, ', ''],
+  'a redacted guide keeps its lines': ['decideFile', 'mayKeepLines &&', ''],
+  'a guide keeps a secret': ['decideFile', '&& isLine(finding)', ''],
+  'a release of 0.9.0 outlasts a redaction': ['decideFile', 'redactions.length === 0', 'true'],
+  'a ctx token can be released': ['decideFile', 'finding.isFinal === true ||', ''],
+  'a merge forgets the shadowed images': ['mergeMirror', 'earlier.shadowedImages ?? []', '[]'],
+  'a merge forgets the unpublished records': ['mergeMirror', 'earlier.unpublishedRecords ?? []', '[]'],
+  'a merge leaves holds in the former folder': ['mergeWithheld', '...movedHolds, ', ''],
+};
+
 export const mirrorPassMutants = [
+  ...Object.entries(GATE_EDITS).map(([name, edit]) => ({
+    name: `gate: ${name}`,
+    tests: ['test/unit/hub/mirror/gate.test.ts'],
+    edits: [edit],
+  })),
   {
     name: 'takeover: a stalled runner publishes with its old epoch',
     tests: TAKEOVER,
@@ -51,7 +88,7 @@ export const mirrorPassMutants = [
   {
     name: "images: a hidden page's image stays on other pages until the next pass",
     tests: IMAGES,
-    edits: [['PublishedImages.list', '[...withheld.values()].flat()', '[]']],
+    edits: [['PublishedImages.list', 'withheldPages: withheld', 'withheldPages: new Map()']],
   },
   {
     name: "images: a restart forgets a redacted page's images",
@@ -100,7 +137,7 @@ export const mirrorPassMutants = [
   {
     name: 'mirrored guides: an upgrade publishes a line that 0.10.0 read differently',
     tests: ['test/compat/guides-with-0.10.0.test.ts'],
-    edits: [['listFindings', 'getText(former) === getText(guide)', 'true']],
+    edits: [['readFormerText', 'getText(former) === getText(guide)', 'true']],
   },
   {
     name: "mirrored guides: a guide's owner and status aren't checked",
@@ -190,7 +227,7 @@ export const mirrorPassMutants = [
     name: 'mirror: a pass publishes a retracted entry again',
     tests,
     grep: 'holding back',
-    edits: [['createHoldFinder', 'withheldIds.length > 0', 'false']],
+    edits: [['listEntryTies', 'versions.length > 0', 'false']],
   },
   {
     name: 'mirror: an upgrade converts records by itself',
@@ -201,7 +238,7 @@ export const mirrorPassMutants = [
     name: 'mirror: a whole record brings back its redacted part',
     tests: ['test/unit/hub/mirror/upgrade.test.ts'],
     grep: 'redacted',
-    edits: [['createHoldFinder', 'withheldParts.length > 0', 'false']],
+    edits: [['listEntryTies', 'entry.withheldParts.length > 0', 'false']],
   },
   {
     name: 'mirror: a restored hub keeps publishing',

@@ -1,15 +1,6 @@
 /**
- * Checks a text that is about to be published without a person reviewing it. Entries, rules and guides all pass through
- * here, whether a mirror or the share job in CI sends them.
- *
- * A "finding" is a possible secret, or a "withheld" line: one that was erased (retracted or redacted) or hidden
- * earlier. A text with a finding is "held back" from readers until it is edited, or an operator "releases" it.
- *
- * Invariants of this folder:
- * - Erased text is remembered only as keyed hashes. Otherwise, the hub would keep what it was told to forget.
- * - Only a line's letters and digits are compared (`comparable-lines.ts`), so that reformatting doesn't bring it back.
- * - Every secret and withheld line in a document is listed, because an operator's release covers them all.
- * - No message repeats the text of a finding, because that may be the secret.
+ * The part of the gate that lists a text's "findings": its possible secrets, and its lines that were erased or hidden
+ * earlier. `gate.ts` decides which of them hold the text back.
  */
 
 import { parseRecordContent, renderRecordFields } from '../../core/model/fields/record-content';
@@ -18,10 +9,13 @@ import { listPassages, type ComparableText } from './comparable-lines';
 import { createLineFinder } from './line-finder';
 import type { WithheldText } from './withheld-text';
 
-export interface Candidate {
-  readonly kind: 'entry' | 'rule' | 'guide';
+export interface SourceText {
   /** An entry's content, or a guide's title and document. */
   readonly text: string;
+  /** Of the erased lines, only those that an operator erased apply to a rule. See `WithheldText.find`. */
+  readonly isRule?: boolean;
+  /** Returns the text as an earlier version of ctx read it, if that differs. Its withheld lines count too. */
+  readonly readFormerText?: () => string | undefined;
   /** Returns the file that the text came from, whose line numbers the findings then have. */
   readonly readFile?: () => string | undefined;
 }
@@ -84,7 +78,7 @@ function listSecrets(content: string): readonly RawFinding[] {
   });
 }
 
-function listWithheldLines({ kind, text }: Candidate, withheld: WithheldText): readonly RawFinding[] {
+function listWithheldLines({ text, isRule = false }: SourceText, withheld: WithheldText): readonly RawFinding[] {
   if (withheld.isEmpty) return [];
   const findings: RawFinding[] = [];
 
@@ -99,7 +93,7 @@ function listWithheldLines({ kind, text }: Candidate, withheld: WithheldText): r
     const arePartsCovered = parts.map((part) => visit(part, [...enclosing, reduced]));
     if (parts.length > 0 && arePartsCovered.every(Boolean)) return true;
 
-    const found = withheld.find(reduced, kind === 'rule');
+    const found = withheld.find(reduced, isRule);
     if (found === undefined) {
       for (const sentence of sentences) visit(sentence, [...enclosing, reduced]);
       return false;
@@ -115,16 +109,34 @@ function listWithheldLines({ kind, text }: Candidate, withheld: WithheldText): r
   return findings;
 }
 
-function addLineNumbers(findings: readonly RawFinding[], candidate: Candidate): readonly Finding[] {
+function addLineNumbers(findings: readonly RawFinding[], source: SourceText): readonly Finding[] {
   if (findings.length === 0) return [];
-  const findLine = createLineFinder(candidate.readFile?.() ?? candidate.text);
+  const findLine = createLineFinder(source.readFile?.() ?? source.text);
   return findings.map(({ lineText, ...finding }) => ({ ...finding, line: findLine(lineText) }));
 }
 
-/** Lists every reason to hold the text back, so that a release lets nothing through unseen. */
-export function findHolds(candidate: Candidate, withheld: WithheldText): readonly Finding[] {
-  const withheldLines = listWithheldLines(candidate, withheld);
-  const secrets = listSecrets(candidate.text);
+function listFindings(source: SourceText, withheld: WithheldText): readonly Finding[] {
   // Number the two lists separately. Otherwise, a line that is in both would be taken for two lines with the same text.
-  return [...addLineNumbers(withheldLines, candidate), ...addLineNumbers(secrets, candidate)];
+  const lines = addLineNumbers(listWithheldLines(source, withheld), source);
+  const findings = [...lines, ...addLineNumbers(listSecrets(source.text), source)];
+
+  const formerText = withheld.isEmpty ? undefined : source.readFormerText?.();
+  if (formerText === undefined) return findings;
+
+  const foundTexts = new Set(findings.map(({ text }) => text));
+  const formerLines = addLineNumbers(listWithheldLines({ ...source, text: formerText }, withheld), source);
+  return [...findings, ...formerLines.filter(({ text }) => !foundTexts.has(text))];
+}
+
+/** Each text's last scan. A repository can have one large SVG under thousands of paths, each of which is a candidate. */
+const scans = new WeakMap<SourceText, { readonly withheld: WithheldText; readonly findings: readonly Finding[] }>();
+
+/** Lists all of a text's findings, so that a release lets nothing through unseen. */
+export function scanText(source: SourceText, withheld: WithheldText): readonly Finding[] {
+  const scan = scans.get(source);
+  if (scan?.withheld === withheld) return scan.findings;
+
+  const findings = listFindings(source, withheld);
+  scans.set(source, { withheld, findings });
+  return findings;
 }
