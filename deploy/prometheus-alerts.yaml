@@ -48,6 +48,15 @@ groups:
           remedy: 'Do not replace any node yet. Recover the cluster from a node that was not restored.'
           runbook: docs/hosting/cluster.md#recover-from-differing-histories
 
+      - alert: CtxHubDatabaseOlder
+        expr: ctx_hub_trouble{name="database_older"} == 1
+        for: 0m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} found that its database has lost changes.'
+          remedy: 'Run "ctx hub status" there, and repeat the removals that it has not.'
+          runbook: docs/hosting/backup.md#if-a-database-goes-back-in-time
+
       - alert: CtxHubSplitCluster
         expr: ctx_hub_trouble{name="split_cluster"} == 1
         for: 0m

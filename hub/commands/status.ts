@@ -40,7 +40,7 @@ import { requestPeers, formatPeerTable } from './peer';
 
 declare const CTX_VERSION: string;
 
-type StatusRun = CommandRun<HubFlags<never, 'exitCode' | 'watch'>>;
+type StatusRun = CommandRun<HubFlags<never, 'exitCode' | 'watch' | 'dismiss'>>;
 
 /** Exit codes for `--exit-code`. `waiting` means that the node hasn't joined a cluster yet. */
 const EXIT_CODES = { healthy: 0, degraded: 1, waiting: 1, stopped: 3 } as const;
@@ -239,7 +239,14 @@ async function printStatus(run: StatusRun): Promise<void> {
 
 const WATCH_MS = 2_000;
 
+async function dismissLoss({ dataDir, flags, io }: StatusRun): Promise<void> {
+  if (flags.addr !== undefined) throw new HubError('usage', "Run this on the hub's machine, without --addr.");
+  const { dismissed } = (await requestLocalHub(dataDir, 'loss_dismiss')) as { readonly dismissed: boolean };
+  if (!dismissed) io.stderr('This hub reports no older database, so nothing was dismissed.\n');
+}
+
 async function runStatus(run: StatusRun): Promise<void> {
+  if (run.flags.dismiss === true) await dismissLoss(run);
   if (run.flags.watch !== true) return printStatus(run);
   const { signal } = run.io;
   while (!signal.aborted) {
@@ -267,5 +274,6 @@ Examples:
 export function addHubStatusCommand(hub: Command, context: HubCommandContext): void {
   addRemoteFlags(addHubCommand(hub, context, 'status', "Show the hub's status and health", HELP, runStatus))
     .option('--exit-code', "Report the hub's health in the exit code")
+    .option('--dismiss', 'Clear the problem of a database that was older')
     .option('--watch', 'Refresh the status every 2 seconds until interrupted');
 }

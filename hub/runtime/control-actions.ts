@@ -36,6 +36,7 @@ export interface ControlDeps extends AdminContext {
   readonly organizations: OrganizationService;
   /** Begins shutdown. The response is sent before the hub exits. */
   readonly stop: () => void;
+  readonly dismissLoss: () => Promise<boolean>;
   readonly rotateAdminToken: () => Promise<RotatedToken>;
   /** Creates a one-time code that signs the operator in to the web UI. */
   readonly createSignInCode: () => Promise<{ readonly code: string; readonly port: number }>;
@@ -96,6 +97,11 @@ export function createControlActions(deps: ControlDeps): ReadonlyMap<string, Con
     })),
     ...createMirrorActions(deps.mirrors),
     ...createOrganizationActions(deps.organizations, deps.mirrors),
+    loss_dismiss: async () => {
+      const dismissed = await deps.dismissLoss();
+      if (dismissed) deps.audit.note('loss_dismissed');
+      return { dismissed };
+    },
     token_rotate: () => deps.rotateAdminToken(),
     page_code: () => deps.createSignInCode(),
     peer_list: async () => ({ cluster: requireCluster().identity.cluster, peers: await requireCluster().members() }),

@@ -24,6 +24,7 @@ import type { WriteErrorHandler } from '../monitoring/logger';
 import { createSecret, openCertificate, openHubKey, writeSecret } from '../network/tls-certificate';
 import { openAdminToken, watchAdminToken } from './admin-token';
 import { createBootstrapView } from './bootstrap-server';
+import { DATABASE_LOSS_SUBJECT, describeLoss, repairDatabaseLoss } from './database-loss';
 import { explainFullDisk, watchCertificate, watchDisk } from './health-checks';
 import { chooseHost, type ExposureOptions, isOnlyHere, saveStartOptions, watchLockout } from './network-exposure';
 import { type OpenedEngine, openEngine } from './open-engine';
@@ -163,6 +164,8 @@ async function prepareHub(options: StartOptions, addCleanup: (step: CleanupStep)
   alerts.addSource(
     config.database === undefined ? () => explainFullDisk(listEngineAlerts(), dataDir) : listEngineAlerts,
   );
+  const loss = config.database && (await repairDatabaseLoss(openedEngine.engine, dataDir));
+  alerts.report(DATABASE_LOSS_SUBJECT, loss && describeLoss(loss));
   const accessRecorder = await recordAccess(openedEngine.engine, audit, key.trust);
   const recordingDeps = {
     audit: accessRecorder.audit,

@@ -73,6 +73,7 @@ import { HubStats, type NodeSample, toNodeSamples, toPersonRows } from '../web-d
 import { IndexService } from '../web-data/index-service';
 import { adminTokenPath, createAdminToken } from './admin-token';
 import { createControlActions, type RotatedToken } from './control-actions';
+import { dismissLoss } from './database-loss';
 import { Metrics } from './metrics';
 import { watchMirrors } from './mirror-health';
 import type { OpenedEngine } from './open-engine';
@@ -417,6 +418,7 @@ export class RunningHub {
         organizations: this.organizations,
         stop,
         createSignInCode,
+        dismissLoss: () => dismissLoss(alerts, config.dataDir),
         rotateAdminToken: () => this.rotateAdminToken(),
       }),
       health: () => {

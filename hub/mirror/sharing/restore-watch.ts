@@ -1,9 +1,9 @@
 /**
- * Notices that a hub's PostgreSQL database was restored with PostgreSQL's tools, and pauses all mirrors. Such a
- * database lacks the later redactions, so a mirror would publish their text again from Git.
+ * Pauses all mirrors if a hub's PostgreSQL database has gone back in time. Such a database may lack redactions that
+ * this node doesn't know of, so a mirror would publish their text again from Git.
  *
- * Each node saves the log position and the erased lines that it has seen, and compares them with the database at its
- * start.
+ * Each node saves the log position and the erased lines that it has seen. At its start, `runtime/database-loss.ts`
+ * compares the position with the database, and this class compares the lines.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -11,19 +11,16 @@ import * as z from 'zod';
 import { onHubError } from '../../../core/base/errors';
 import { nodeDisk } from '../../data-dir/disk';
 import { NodeCopy } from '../../data-dir/node-copy';
+import { DATABASE_LOSS, SEEN_POSITION, type SeenPosition } from '../../data-dir/seen-database';
 import { executeCommand } from '../../engine/log-engine';
 import { type HashGroup, hashGroupSchema, splitHashes } from '../../state/erased-lines';
 import type { SharedState } from './shared-state';
 
-const positionSchema = z.object({ sequence: z.number(), digest: z.string(), clientsVersion: z.number() });
-type Position = Readonly<z.infer<typeof positionSchema>>;
-
-/** These are two files, because the position changes often, and the lines can take megabytes. */
-const SEEN_POSITION = new NodeCopy('seen-position', 'position', positionSchema);
+/** This isn't part of the position's file, because that changes often, and the lines can take megabytes. */
 const SEEN_LINES = new NodeCopy('seen-erased-lines', 'groups', z.array(hashGroupSchema).readonly());
 
 export class RestoreWatch {
-  private position: Position | undefined;
+  private position: SeenPosition | undefined;
   private groups: readonly HashGroup[] = [];
   /** Undefined until this process has compared. A process exits if the database is restored while it runs. */
   private isRestored: boolean | undefined;
@@ -46,14 +43,14 @@ export class RestoreWatch {
     });
   }
 
-  /** Finds out whether the database is behind what this node has seen. Call this before the node writes anything. */
+  /** Finds out whether the database is behind what this node has seen. */
   async compare(): Promise<void> {
     const { engine, dataDir } = this.state;
     if (this.isRestored !== undefined || !this.hasDatabase) return;
     this.position = await SEEN_POSITION.read(nodeDisk, dataDir, engine.hubId);
     this.groups = (await SEEN_LINES.read(nodeDisk, dataDir, engine.hubId)) ?? [];
-    // Other nodes may have raised the clients' version again since the restore.
-    this.isRestored = this.listLostLines().length > 0 || !(await this.hasPosition());
+    const loss = await DATABASE_LOSS.read(nodeDisk, dataDir, engine.hubId);
+    this.isRestored = this.listLostLines().length > 0 || loss?.has_paused_mirrors === false;
   }
 
   /** Pauses all mirrors after a restore, and stores the lost erased lines again, which no operator could redo. */
@@ -64,14 +61,18 @@ export class RestoreWatch {
       await executeCommand(this.state.engine, { kind: 'erased_lines', group }, 'applied').catch(
         onHubError(() => undefined, 'unsupported_version'),
       );
+
+    const { engine, dataDir } = this.state;
+    const loss = await DATABASE_LOSS.read(nodeDisk, dataDir, engine.hubId);
+    if (loss !== undefined)
+      await DATABASE_LOSS.write(nodeDisk, dataDir, engine.hubId, { ...loss, has_paused_mirrors: true });
     this.isRestored = false;
   }
 
   /** Saves what this node has seen. After a restore, that waits until the mirrors are paused, in case of a crash. */
   async save(): Promise<void> {
-    const { engine, dataDir, isEmpty } = this.state;
-    // A hub without mirrors needs no files.
-    if (this.isRestored !== false || (isEmpty && this.position === undefined)) return;
+    const { engine, dataDir } = this.state;
+    if (this.isRestored !== false) return;
     const { sequence, digest } = engine.head();
     const { version: clientsVersion, erasedLines = [] } = engine.clients.table;
     const position = { sequence, digest, clientsVersion };
@@ -81,12 +82,6 @@ export class RestoreWatch {
     if (!isDeepStrictEqual(position, this.position))
       await SEEN_POSITION.write(nodeDisk, dataDir, engine.hubId, position);
     this.position = position;
-  }
-
-  private async hasPosition(): Promise<boolean> {
-    const { position, state } = this;
-    if (position === undefined) return true;
-    return state.engine.clients.table.version >= position.clientsVersion && state.engine.hasCursor(position);
   }
 
   private listLostLines(): readonly HashGroup[] {

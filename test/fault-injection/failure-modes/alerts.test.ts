@@ -17,6 +17,7 @@ import { whoLeads } from '../../support/cluster-clients';
 import { type ClusterNode, startCluster } from '../../support/cluster-processes';
 import { hubCommand, logFile, published } from '../../support/hub-log';
 import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
+import { MirrorNodes } from '../../support/mirror-nodes';
 import { joined, operate } from '../../support/people';
 import { NETWORK_ADDRESS } from '../../support/ports';
 import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
@@ -298,6 +299,23 @@ const FAULTS: Readonly<Record<AlertName, { readonly impossible?: string | undefi
         await meet(hub);
         await server.stop();
         return { hub, mend: () => server.restart() };
+      },
+    },
+  ],
+  database_older: [
+    {
+      impossible: noPostgres,
+      make: async (meet) => {
+        const nodes = await MirrorNodes.start('PostgreSQL');
+        cleanups.push(() => nodes.close());
+        const [node] = nodes.all;
+        await meet(node.hub);
+        const restoreDatabase = await nodes.copyDatabase();
+        await operate(node.hub, 'invite', 'ada');
+        await Promise.all(nodes.all.map((running) => running.stop()));
+        await restoreDatabase();
+        await node.restart();
+        return { hub: node.hub, mend: () => node.run('status', '--dismiss') };
       },
     },
   ],

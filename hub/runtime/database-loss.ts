@@ -1,0 +1,105 @@
+/**
+ * Notices at a hub's start that its PostgreSQL database is older than the hub last saw, as after a failover to a lagging
+ * standby or after restoring a dump. The hub then repeats, from its own audit log, what only takes away.
+ */
+
+import { HubError, onHubError } from '../../core/base/errors';
+import { pluralize } from '../../core/base/units';
+import { nodeDisk } from '../data-dir/disk';
+import { DATABASE_LOSS, type DatabaseLoss, SEEN_POSITION } from '../data-dir/seen-database';
+import type { LogEngine } from '../engine/log-engine';
+import { replayMarks } from '../engine/replay-marks';
+import { putSharedItem } from '../engine/shared-store';
+import type { AlertCause, Alerts } from '../monitoring/alerts';
+import { listAuditFiles } from '../monitoring/audit-log';
+import { indexDigests } from '../state/access-rows';
+import { findSharedItem } from '../state/shared-items';
+import { type AuditHistory, readAuditHistory } from '../store/replay/audit-history';
+import { findLostRestrictions, type LostRestriction } from '../store/replay/lost-restrictions';
+import { collectRecords } from '../store/replay/state-records';
+
+export const DATABASE_LOSS_SUBJECT = 'database loss';
+
+const MAX_LISTED_CHANGES = 20;
+const NO_HISTORY: AuditHistory = { lines: [], corruptLines: [], firstTime: '', lastTime: '' };
+
+async function hasSeenPosition(engine: LogEngine, dataDir: string): Promise<boolean> {
+  const position = await SEEN_POSITION.read(nodeDisk, dataDir, engine.hubId);
+  if (position === undefined) return true;
+  return engine.clients.table.version >= position.clientsVersion && engine.hasCursor(position);
+}
+
+/** @returns the reason, if the hub refuses the change */
+async function repeatRestriction(engine: LogEngine, { command, item }: LostRestriction): Promise<string | undefined> {
+  const result = await engine.propose(command);
+  if (result.kind === 'refused') return result.error.message;
+  if (item === undefined) return undefined;
+  const base = findSharedItem(engine.clients.table, item.key)?.revision ?? 0;
+  // Another hub has just stored the item, or one is too old for it. The change itself is made.
+  await putSharedItem(engine, item.key, item.value, base).catch(
+    onHubError(() => undefined, 'id_conflict', 'unsupported_version'),
+  );
+  return undefined;
+}
+
+async function repeatChanges(engine: LogEngine, restrictions: readonly LostRestriction[], history: AuditHistory) {
+  const repeated: string[] = [];
+  const failed: string[] = [];
+  for (const restriction of restrictions) {
+    const refusal = await repeatRestriction(engine, restriction);
+    if (refusal === undefined) repeated.push(restriction.description);
+    else failed.push(`${restriction.description} (${refusal})`);
+  }
+
+  const marks = await replayMarks(engine, new Map(), [], history).catch(
+    onHubError((error) => error, 'unsupported_version'),
+  );
+  if (marks instanceof HubError) failed.push(`erased or hid some entries (${marks.message})`);
+  else if (marks.count > 0) repeated.push(`erased or hid ${pluralize(marks.count, 'entry', 'entries')}`);
+  return { repeated, failed };
+}
+
+/**
+ * Call this before the hub writes its state to the audit log, and before it takes requests.
+ * @returns the loss that no operator has dismissed yet, if there is one
+ * @throws HubError if the database takes no writes. The hub must not serve what it knows to be taken away.
+ */
+export async function repairDatabaseLoss(engine: LogEngine, dataDir: string): Promise<DatabaseLoss | undefined> {
+  const earlierLoss = await DATABASE_LOSS.read(nodeDisk, dataDir, engine.hubId);
+  const history = await readAuditHistory(listAuditFiles(dataDir)).catch(onHubError(() => NO_HISTORY));
+  const { table } = engine.clients;
+  const records = collectRecords(history, indexDigests([table])).filter(({ hub }) => hub === engine.hubId);
+  const at = new Date().toISOString();
+  const restrictions = findLostRestrictions(table, records, at);
+
+  // Other hubs may have raised the table's version again, but a token that has come back still proves a loss.
+  const hasRevivedToken = restrictions.some(({ item }) => item === undefined);
+  if (!hasRevivedToken && (await hasSeenPosition(engine, dataDir))) return earlierLoss;
+
+  const { repeated, failed } = await repeatChanges(engine, restrictions, history);
+  const loss = { at, repeated: [...(earlierLoss?.repeated ?? []), ...repeated], failed, has_paused_mirrors: false };
+  await DATABASE_LOSS.write(nodeDisk, dataDir, engine.hubId, loss);
+  return loss;
+}
+
+function formatChanges(changes: readonly string[]): string {
+  const listedChanges = changes.slice(0, MAX_LISTED_CHANGES);
+  if (changes.length > MAX_LISTED_CHANGES) listedChanges.push(`and ${changes.length - MAX_LISTED_CHANGES} more`);
+  return listedChanges.join(', ');
+}
+
+export function describeLoss({ at, repeated, failed }: DatabaseLoss): AlertCause {
+  const sentences = [`On ${at.slice(0, 10)}, this hub found that the database is older than it last saw.`];
+  if (repeated.length > 0) sentences.push(`It has again ${formatChanges(repeated)}.`);
+  if (failed.length > 0) sentences.push(`It has not ${formatChanges(failed)}.`);
+  if (repeated.length + failed.length === 0) sentences.push('Its audit log had nothing to repeat.');
+  return { name: 'database_older', what: sentences.join(' ') };
+}
+
+/** @returns whether there was a loss to dismiss */
+export async function dismissLoss(alerts: Alerts, dataDir: string): Promise<boolean> {
+  const hadLoss = alerts.list().some(({ name }) => name === 'database_older');
+  await DATABASE_LOSS.remove(nodeDisk, dataDir);
+  alerts.report(DATABASE_LOSS_SUBJECT, undefined);
+  return hadLoss;
+}

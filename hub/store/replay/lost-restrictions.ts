@@ -1,0 +1,151 @@
+/**
+ * Finds the access changes that a database has lost, by comparing it with one hub's audit log. Only changes that take
+ * something away are returned. Unlike a restore's replay, this never prefers the log, because operators may have made
+ * other changes since the loss, which this hub hasn't seen.
+ */
+
+import { isDeepStrictEqual } from 'node:util';
+import { isWithin, type ReadLimits } from '../../../core/model/protocol/read-access';
+import { includesRole } from '../../../core/model/protocol/roles';
+import { type AccessRow, indexRowsById, isPersonRow } from '../../state/access-rows';
+import type { ClientTable } from '../../state/client-table';
+import type { Command } from '../../state/commands';
+import type { ClientRecord, PersonRecord } from '../../state/records';
+import { findSharedItem } from '../../state/shared-items';
+import type { StateRecord } from './state-records';
+
+export interface LostRestriction {
+  readonly command: Command;
+  /** Such as `removed bob`. */
+  readonly description: string;
+  /**
+   * Set for a role or read limits, which an operator can also widen again. The hub that repeats the change stores its
+   * result under this key. If another hub later finds a different value in the table, an operator has changed it since.
+   * Tokens need no such item: one that was taken away never comes back, except through a loss.
+   */
+  readonly item?: { readonly key: string; readonly value: unknown };
+}
+
+/** The states of one user or client that the audit log has, oldest first. */
+type RowHistory<Row> = readonly { readonly row: Row; readonly at: string }[];
+
+function indexHistories(records: readonly StateRecord[]): ReadonlyMap<string, RowHistory<AccessRow>> {
+  const histories = new Map<string, { row: AccessRow; at: string }[]>();
+  for (const { changes, at } of records) {
+    for (const [id, row] of changes) {
+      const history = histories.get(id) ?? [];
+      if (row !== undefined) history.push({ row, at });
+      histories.set(id, history);
+    }
+  }
+  return histories;
+}
+
+function findRevocation(client: ClientRecord, history: RowHistory<ClientRecord>, at: string): LostRestriction[] {
+  const wasRevoked = history.some(
+    ({ row }) => row.revoked_at !== undefined && row.token_digest === client.token_digest,
+  );
+  // The mirrors are paused instead.
+  if (!wasRevoked || client.mirror !== undefined) return [];
+  const description = `revoked ${client.client} in ${client.project}`;
+  return [{ command: { kind: 'revoke', clientId: client.id, at }, description }];
+}
+
+const listTokenIds = ({ machines, invitations }: PersonRecord): string[] =>
+  [...machines, ...invitations].map(({ id }) => id);
+
+function findRemovals(person: PersonRecord, history: RowHistory<PersonRecord>, at: string): LostRestriction[] {
+  const { name, machines } = person;
+  const lastRow = history.at(-1)?.row;
+  const knownIds = new Set(history.flatMap(({ row }) => listTokenIds(row)));
+  // A token that this hub has never seen shows that the user was invited again. A user without tokens may be new too.
+  const tokenIds = listTokenIds(person);
+  const hasOnlyOldTokens = tokenIds.length > 0 && tokenIds.every((id) => knownIds.has(id));
+  const isSameAccount =
+    person.identity !== undefined && isDeepStrictEqual(person.identity, history.at(-2)?.row.identity);
+  if (lastRow?.removed_at !== undefined && (hasOnlyOldTokens || (tokenIds.length === 0 && isSameAccount)))
+    return [{ command: { kind: 'remove', name, at }, description: `removed ${name}` }];
+
+  const lastIds = new Set(lastRow?.machines.map(({ id }) => id));
+  const removedMachines = machines.filter(({ id }) => knownIds.has(id) && !lastIds.has(id));
+  return removedMachines.map(({ name: machine }) => ({
+    command: { kind: 'remove', name, machine, at },
+    description: `removed ${name}@${machine}`,
+  }));
+}
+
+/** Whether the table has a setting from before the last change that this hub saw, and no operator has set it since. */
+function isSettingLost<Row>(
+  table: ClientTable,
+  key: string,
+  history: RowHistory<Row>,
+  getSetting: (row: Row) => unknown,
+  setting: unknown,
+): boolean {
+  const lastIndex = history.findLastIndex(({ row }) => isDeepStrictEqual(getSetting(row), setting));
+  const change = lastIndex === -1 ? undefined : history[lastIndex + 1];
+  if (change === undefined) return false;
+  const item = findSharedItem(table, key);
+  // An item from before the change is about an earlier loss.
+  return item === undefined || item.revision < Date.parse(change.at) || isDeepStrictEqual(item.value, setting);
+}
+
+function findDemotion(table: ClientTable, person: PersonRecord, history: RowHistory<PersonRecord>): LostRestriction[] {
+  const { name } = person;
+  const role = history.at(-1)?.row.role ?? person.role;
+  const key = `repeated role ${name}`;
+  if (includesRole(role, person.role) || !isSettingLost(table, key, history, (row) => row.role, person.role)) return [];
+  return [{ command: { kind: 'role', name, role }, description: `made ${name} a ${role}`, item: { key, value: role } }];
+}
+
+function getLimits({ access }: AccessRow): ReadLimits {
+  const { types, origins } = access ?? {};
+  return { ...(types && { types }), ...(origins && { origins }) };
+}
+
+function keepAllowed<T>(names: readonly T[] | undefined, allowed: readonly T[] | undefined): readonly T[] | undefined {
+  if (names === undefined || allowed === undefined) return names ?? allowed;
+  const keptNames = names.filter((name) => allowed.includes(name));
+  // A limit can't be empty.
+  return keptNames.length > 0 ? keptNames : undefined;
+}
+
+function findNarrowing(table: ClientTable, row: AccessRow, history: RowHistory<AccessRow>): LostRestriction[] {
+  const [id, name] = isPersonRow(row) ? [row.name, row.name] : [row.id, row.client];
+  const limits = getLimits(row);
+  const lastLimits = getLimits(history.at(-1)?.row ?? row);
+  const key = `repeated limits ${id}`;
+  if (isWithin(limits, lastLimits) || !isSettingLost(table, key, history, getLimits, limits)) return [];
+
+  const types = keepAllowed(limits.types, lastLimits.types) ?? limits.types;
+  const origins = keepAllowed(limits.origins, lastLimits.origins) ?? limits.origins;
+  const value = { ...(types && { types }), ...(origins && { origins }) };
+  if (isDeepStrictEqual(value, limits)) return [];
+  const command = { kind: 'grant', clientId: id, access: { limits: value } } as const;
+  return [{ command, description: `limited what ${name} reads`, item: { key, value } }];
+}
+
+/** @param records this hub's records, oldest first */
+export function findLostRestrictions(
+  table: ClientTable,
+  records: readonly StateRecord[],
+  at: string,
+): LostRestriction[] {
+  const histories = indexHistories(records);
+  const restrictions: LostRestriction[] = [];
+  for (const [id, row] of indexRowsById(table)) {
+    // An ID names either a user or a client, so its history has rows of the same kind.
+    const history = histories.get(id) ?? [];
+    if (isPersonRow(row) && row.removed_at === undefined) {
+      const personHistory = history as RowHistory<PersonRecord>;
+      if (personHistory.at(-1)?.row.removed_at === undefined)
+        restrictions.push(...findDemotion(table, row, personHistory), ...findNarrowing(table, row, history));
+      restrictions.push(...findRemovals(row, personHistory, at));
+    } else if (!isPersonRow(row) && row.revoked_at === undefined) {
+      // A user's limits apply to all of their clients.
+      if (row.person === undefined) restrictions.push(...findNarrowing(table, row, history));
+      restrictions.push(...findRevocation(row, history as RowHistory<ClientRecord>, at));
+    }
+  }
+  return restrictions;
+}

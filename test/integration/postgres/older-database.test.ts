@@ -1,0 +1,177 @@
+/** Hubs whose database has gone back in time repeat what only takes away, and undo nothing that was changed since. */
+
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { openSession } from '../../../core/client/transport/hub-session';
+import { hubCommand, published, publishEach } from '../../support/hub-log';
+import { registerClient } from '../../support/hub-process';
+import { type MirrorNode, MirrorNodes } from '../../support/mirror-nodes';
+import { operate } from '../../support/people';
+import { isPostgresHere } from '../../support/postgres-server';
+import { removeTempDirs, until } from '../../support/processes';
+import { joinTeam } from '../../support/team';
+
+interface Person {
+  readonly name: string;
+  readonly role: string;
+  readonly removed_at?: string;
+  readonly access?: object;
+}
+
+describe('hubs whose database is older than they last saw (needs PostgreSQL)', function () {
+  this.timeout(180_000);
+  let nodes: MirrorNodes;
+  let first: MirrorNode;
+  let second: MirrorNode;
+  let third: MirrorNode;
+
+  const readStatus = async ({ dataDir }: MirrorNode): Promise<string> => (await hubCommand(dataDir, 'status')).stdout;
+
+  async function readRoles(node: MirrorNode): Promise<Record<string, string>> {
+    const { people } = await operate<{ people: Person[] }>(node.hub, 'people');
+    const users = people.filter(
+      ({ removed_at, name }) => removed_at === undefined && /^(?:ada|bob|cy|dee)$/.test(name),
+    );
+    return Object.fromEntries(
+      users.map(({ name, role, access }) => [name, access ? `${role} ${JSON.stringify(access)}` : role]),
+    );
+  }
+
+  async function readServed(node: MirrorNode, token = nodes.token): Promise<string> {
+    const session = await openSession({ address: node.hub.address, token });
+    const { entries } = await session.syncPage({}).finally(() => session.close());
+    return entries
+      .filter(({ mark }) => mark === undefined)
+      .map(({ id }) => id)
+      .join(' ');
+  }
+
+  /** Stops a node once it has seen all changes. */
+  async function stopWhenCurrent(node: MirrorNode): Promise<void> {
+    const roles = JSON.stringify(await readRoles(first));
+    const served = await readServed(first);
+    const isCurrent = async () =>
+      JSON.stringify(await readRoles(node)) === roles && (await readServed(node)) === served;
+    await until('the node is current', isCurrent);
+    await node.stop();
+  }
+
+  beforeEach(async function () {
+    if (!isPostgresHere) this.skip();
+    nodes = await MirrorNodes.start('PostgreSQL', { args: ['--no-rate-limit'] });
+    [first, second, third] = nodes.all;
+    for (const name of ['ada', 'bob', 'cy']) await joinTeam(first.hub, name);
+    await first.run('role', 'ada', 'operator');
+  });
+  afterEach(() => (nodes as MirrorNodes | undefined)?.close());
+  after(removeTempDirs);
+
+  it('repeat removals, revocations, demotions, limits, hides and erasures before they serve anyone', async () => {
+    const job = await registerClient(first.hub, 'job');
+    await publishEach(
+      first.hub,
+      nodes.token,
+      ['erased', 'hidden', 'unhidden', 'kept'].map((id) => published(id)),
+    );
+    const restoreDatabase = await nodes.copyDatabase();
+    await publishEach(first.hub, nodes.token, [published('late')]);
+    for (const command of [
+      'role ada reader',
+      'remove bob',
+      'client grant cy --types decision',
+      'role cy operator',
+      `client revoke ${job.clientId}`,
+      'redact reader/erased',
+      'redact reader/late',
+      'hide reader/hidden',
+      'hide reader/unhidden',
+      'unhide reader/unhidden',
+    ])
+      await first.run(...command.split(' '));
+    await Promise.all(nodes.all.map((node) => node.stop()));
+    await restoreDatabase();
+
+    await first.restart();
+    assert.deepEqual(await readRoles(first), { ada: 'reader', cy: 'writer {"types":["decision"]}' });
+    await assert.rejects(readServed(first, job.token), { code: 'unauthenticated' });
+    await publishEach(first.hub, nodes.token, [published('late')]).catch(() => undefined);
+    assert.equal(await readServed(first), 'unhidden kept');
+
+    await first.restart();
+    const status = await readStatus(first);
+    assert.match(status, /^Problem.*database is older/m);
+    for (const part of [
+      /made ada a reader/,
+      /removed bob/,
+      /limited what cy reads/,
+      /revoked/,
+      /erased or hid 3 entries/,
+    ])
+      assert.match(status, part);
+    assert.match(await first.run('status', '--dismiss'), /healthy/);
+    await first.restart();
+    assert.match(await readStatus(first), /healthy/);
+  });
+
+  for (const isReversed of [false, true])
+    it(`reach the same result if the hub that knows ${isReversed ? 'most' : 'least'} returns first`, async () => {
+      const restoreDatabase = await nodes.copyDatabase();
+      await first.run('role', 'ada', 'writer');
+      await stopWhenCurrent(second);
+      await first.run('role', 'ada', 'reader');
+      await first.run('remove', 'bob');
+      await Promise.all([first.stop(), third.stop()]);
+      await restoreDatabase();
+
+      for (const node of isReversed ? [first, second] : [second, first]) await node.restart();
+      assert.deepEqual(await readRoles(first), { ada: 'reader', cy: 'writer' });
+      await until('both agree', async () => (await readRoles(second))['ada'] === 'reader');
+    });
+
+  it('undo nothing that was changed after the failover, even days later', async () => {
+    await publishEach(first.hub, nodes.token, [published('hidden')]);
+    const restoreDatabase = await nodes.copyDatabase();
+    for (const command of ['role ada reader', 'remove bob', 'client grant cy --types decision', 'hide reader/hidden'])
+      await first.run(...command.split(' '));
+    await stopWhenCurrent(second);
+    await Promise.all([first.stop(), third.stop()]);
+    await restoreDatabase();
+
+    await first.restart();
+    for (const command of ['role ada operator', 'client grant cy --all', 'unhide reader/hidden'])
+      await first.run(...command.split(' '));
+    for (const name of ['bob', 'dee']) await joinTeam(first.hub, name);
+    await second.restart();
+    assert.deepEqual(await readRoles(second), { ada: 'operator', bob: 'writer', cy: 'writer', dee: 'writer' });
+    assert.equal(await readServed(second), 'hidden');
+  });
+
+  it('leave a hub alone that was only stopped while access was widened', async () => {
+    await first.run('role', 'ada', 'reader');
+    await stopWhenCurrent(second);
+    await first.run('role', 'ada', 'operator');
+    await second.restart();
+    assert.equal((await readRoles(second))['ada'], 'operator');
+    assert.match(await readStatus(second), /healthy/);
+  });
+
+  it('disable nothing and say so, if the audit log is gone or damaged', async () => {
+    const restoreDatabase = await nodes.copyDatabase();
+    await first.run('remove', 'bob');
+    await stopWhenCurrent(second);
+    await Promise.all([first.stop(), third.stop()]);
+    await restoreDatabase();
+    fs.rmSync(path.join(first.dataDir, 'audit.jsonl'));
+    fs.writeFileSync(
+      path.join(second.dataDir, 'audit.jsonl'),
+      '{"at":"2027-01-01T00:00:00Z","event":"access_state","hub',
+    );
+
+    for (const node of [first, second]) {
+      await node.restart();
+      assert.deepEqual(await readRoles(node), { ada: 'operator', bob: 'writer', cy: 'writer' });
+      assert.match(await readStatus(node), /^Problem.*database is older.*nothing to repeat/m);
+    }
+  });
+});
