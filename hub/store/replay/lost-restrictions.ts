@@ -133,6 +133,7 @@ export function findLostRestrictions(
 ): LostRestriction[] {
   const histories = indexHistories(records);
   const restrictions: LostRestriction[] = [];
+  // The clients come before the users, which matters because removing a user also revokes their clients.
   for (const [id, row] of indexRowsById(table)) {
     // An ID names either a user or a client, so its history has rows of the same kind.
     const history = histories.get(id) ?? [];

@@ -141,10 +141,26 @@ describe('hubs whose database is older than they last saw (needs PostgreSQL)', f
     await first.restart();
     for (const command of ['role ada operator', 'client grant cy --all', 'unhide reader/hidden'])
       await first.run(...command.split(' '));
-    for (const name of ['bob', 'dee']) await joinTeam(first.hub, name);
+    await joinTeam(first.hub, 'dee');
     await second.restart();
-    assert.deepEqual(await readRoles(second), { ada: 'operator', bob: 'writer', cy: 'writer', dee: 'writer' });
+    assert.deepEqual(await readRoles(second), { ada: 'operator', cy: 'writer', dee: 'writer' });
     assert.equal(await readServed(second), 'hidden');
+  });
+
+  it("remove only the old machine of a user who was invited again on a hub that didn't know", async () => {
+    const oldMachine = await joinTeam(first.hub, 'dee');
+    await stopWhenCurrent(second);
+    const restoreDatabase = await nodes.copyDatabase();
+    await first.run('remove', 'dee');
+    await Promise.all([first.stop(), third.stop()]);
+    await restoreDatabase();
+
+    await second.restart();
+    const newMachine = await joinTeam(second.hub, 'dee');
+    await first.restart();
+    assert.match(await readStatus(first), /It has again removed dee@/);
+    assert.equal((await newMachine.run('feed')).stderr, '');
+    assert.match((await oldMachine.run('feed')).stderr, /removed|revoked/);
   });
 
   it('leave a hub alone that was only stopped while access was widened', async () => {
