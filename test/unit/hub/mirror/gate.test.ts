@@ -23,7 +23,7 @@ const PATH = 'docs/debts.md';
 
 const erased: Remembered[] = [...listErasedLines(LINE).map((line) => `line ${line}` as const), `page ${SHORT}`];
 const withheld = new WithheldText({
-  groups: [{ project: 'shop', by: 'author', key: 'key', hashes: hashAll('key', erased) }],
+  groups: [{ project: 'shop', by: 'writer', key: 'key', hashes: hashAll('key', erased) }],
   versions: [{ id: 'gone', sequence: 1, hash: hashContent(sha256, encodeJsonString(SHORT)) }],
   guideHolds: [],
   isReadable: () => false,
@@ -161,7 +161,7 @@ describe('the gate', () => {
 
 describe('a merge of what is withheld', () => {
   const mirror = { project: 'shop', folder: '' };
-  const group = { project: 'shop', by: 'author', key: 'old', hashes: hashAll('old', erased) } as const;
+  const group = { project: 'shop', by: 'writer', key: 'old', hashes: hashAll('old', erased) } as const;
   const earlier = {
     mirrors: [{ ...mirror, unpublishedRecords: ['docs/1.md'], shadowedImages: ['a'] }],
     holds: [REDACTION],
