@@ -9,7 +9,7 @@ import { blankFencedCode } from '../../core/base/code-fence';
 import { getErrorMessage, onHubError } from '../../core/base/errors';
 import { loadPathTargets } from '../../core/client/catalog/local-paths';
 import { NO_PAGES, type ProjectPages } from '../../core/documents/guides/guide';
-import { hashRecordPage } from '../../core/machine/files/record-page-hash';
+import { hashEntryPage } from '../../core/machine/files/record-page-hash';
 import { getTitle, type StoredEntry } from '../../core/model/entry/entry';
 import { getEntryKind, getPreviewText } from '../../core/model/entry/entry-kind';
 import { findMentionLine } from '../../core/model/entry/mentions';
@@ -239,12 +239,15 @@ async function loadRelations(
   return related && { ...related, citing, forgotten, source: project.id, path: entry.path };
 }
 
-/** Loads a record's images from the hub, unless its project is in this window, whose checkout has them. */
-async function loadImages({ reader, owner }: ReadEntry, project: string, content: string, images: HubImages) {
+/** Loads an entry's images from the hub, unless its project is in this window, whose checkout has them. */
+async function loadImages(
+  { reader, owner }: ReadEntry,
+  { origin, type, content }: Pick<StoredEntry, 'origin' | 'type' | 'content'>,
+  images: HubImages,
+) {
   if (owner !== undefined || !mayHaveImage(content)) return undefined;
-  const recordHash = hashRecordPage(content);
-  if (recordHash === undefined) return undefined;
-  return images.load(await readAccess(reader, 'guide-search'), { project, record: recordHash });
+  const page = { project: origin, record: hashEntryPage(type, content) };
+  return images.load(await readAccess(reader, 'guide-search'), page);
 }
 
 async function describePage(
@@ -275,7 +278,7 @@ async function describePage(
     resolve: await loadReferences(reader, shown),
     getHref,
     paths: toPathLinks(targets, page),
-    findImage: await loadImages(entry, origin, content, slow.images),
+    findImage: await loadImages(entry, shown, slow.images),
     findCited: createMentionFinder(related?.mentioned ?? [], page),
   };
 

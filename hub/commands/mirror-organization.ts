@@ -62,7 +62,7 @@ export async function addOrganization(run: MirrorRun, settings: OrganizationRequ
   const { planId, organization, additions, guideOnlyCount = 0 } = preview;
   // An older hub ignores options that it doesn't know.
   if (settings.guides === true && organization.allGuides !== true) throw createOldHubError();
-  if (settings.images === true && organization.images !== true) throw createOldHubError();
+  if (settings.images === true && organization.allImages !== true) throw createOldHubError();
   if (flags.guides === true) await suggestSemanticSearch(run.dataDir, io);
 
   if (flags.dryRun === true) {

@@ -121,5 +121,8 @@ export const askAboutGuides = (run: MirrorRun, guides: string): Promise<boolean 
 export async function askAboutImages(run: MirrorRun, count: number): Promise<boolean | undefined> {
   if (count === 0) return undefined;
   const images = pluralize(count, 'image');
-  return askToPublish(run, `Also publish the ${images} in guides and ADRs? ctx can't check a screenshot for secrets.`);
+  return askToPublish(
+    run,
+    `Also publish the ${images} in guides, ADRs and entries? ctx can't check a screenshot for secrets.`,
+  );
 }

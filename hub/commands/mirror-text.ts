@@ -81,8 +81,10 @@ export function formatImages({ images }: GuideReport, settings: MirrorSettings, 
   if (images === undefined) return [];
   const count = pluralize(images.count, 'image');
   if (settings.images !== true) return images.count === 0 ? [] : [`Not published without --images: ${count}`];
+  const awaiting = pluralize(images.awaitingCount ?? 0, 'entry', 'entries');
   return [
     `Publishes ${count}.${images.count === 0 ? '' : " ctx can't check a screenshot for secrets."}`,
+    ...(images.awaitingCount ? [`Not published until you repeat --images: the images of ${awaiting}`] : []),
     ...formatList('Images held back:', images.held.map(formatProblem), limit),
     ...formatList('Images not shown:', images.skipped.map(formatProblem), limit),
   ];

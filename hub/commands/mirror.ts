@@ -40,7 +40,7 @@ async function requestPreview(run: MirrorRun, source: PreviewRequest): Promise<M
   const preview = await request<MirrorPreview>(run, 'preview', source);
   // An older hub ignores options that it doesn't know, so check that the preview reflects each one.
   if (source.guides === true && preview.settings.allGuides !== true) throw createOldHubError();
-  if (source.images === true && preview.settings.images !== true) throw createOldHubError();
+  if (source.images === true && preview.settings.allImages !== true) throw createOldHubError();
   if (changesGuidePaths(source) && preview.settings.addedGuides === undefined) throw createOldHubError();
   if (source.reread === true && preview.baseline === undefined) throw createOldHubError();
   return preview;
@@ -443,7 +443,7 @@ export function addMirrorCommand(hub: Command, context: HubCommandContext): void
     .option('--no-guides', 'Stop publishing guides')
     .option('--add-guides <path>', 'Also publish these left-out pages (repeatable)', collectValues)
     .option('--drop-guides <path>', 'Undo --add-guides (repeatable)', collectValues)
-    .option('--images', 'With guides, also publish the images in guides and ADRs')
+    .option('--images', 'With guides, also publish the images in guides, ADRs and entries')
     .option('--no-images', 'Stop publishing images')
     .option('--org <url>', 'Mirror a GitHub or Gitea organization, or a GitLab group')
     .option('--token-file <file>', 'File with a read-only token for --org')

@@ -56,8 +56,10 @@ export const mirrorSettingsSchema = z.object({
   allGuides: z.boolean().optional(),
   /** The paths and globs from `--add-guides`. Version 0.11.0 drops it. */
   addedGuides: z.array(z.string()).readonly().optional(),
-  /** Like `guides`, for the images in guides and ADRs. Version 0.10.0 drops it. */
+  /** Like `guides`, for images. Version 0.10.0 drops it. */
   images: z.boolean().optional(),
+  /** Whether the operator agreed to the images of all entries, not only of ADRs. Version 0.12.0 drops it. */
+  allImages: z.boolean().optional(),
   /** The commit in which a pass last checked `excludeGuides`. */
   guideCommit: commitSchema.optional(),
   /**
@@ -77,6 +79,10 @@ export type MirrorSettings = Readonly<z.infer<typeof mirrorSettingsSchema>>;
 /** Whether a mirror or an organization publishes only the pages that 0.9.0 took as guides. */
 export const hasFormerGuides = ({ guides, allGuides }: Pick<MirrorSettings, 'guides' | 'allGuides'>): boolean =>
   guides === true && allGuides !== true;
+
+/** Whether a mirror publishes only the images of guides and ADRs, as 0.12.0 did. */
+export const hasFormerImages = ({ images, allImages }: Pick<MirrorSettings, 'images' | 'allImages'>): boolean =>
+  images === true && allImages !== true;
 
 const storedMirrorSchema = mirrorSettingsSchema.extend({
   /** The ID of the project's repository client. It changes when another node takes the mirror over. */

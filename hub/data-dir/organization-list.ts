@@ -19,6 +19,8 @@ const organizationSchema = z.object({
   allGuides: z.boolean().optional(),
   /** Like `guides`, for images. Version 0.10.0 stores none, and drops it. */
   images: z.boolean().optional(),
+  /** See the mirror's setting. Version 0.12.0 drops it. */
+  allImages: z.boolean().optional(),
   /** The repositories that it has mirrored. If one has no mirror, an operator has removed that. */
   mirroredIds: z.array(z.number()).readonly(),
   paused: z.boolean(),

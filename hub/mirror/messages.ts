@@ -8,7 +8,7 @@
 
 import type { ErrorCode } from '../../core/base/errors';
 import type { FolderCount, OmissionCount } from '../../core/documents/guides/page-summary';
-import type { PublishedEntry } from '../../core/model/entry/entry';
+import type { EntryType, PublishedEntry } from '../../core/model/entry/entry';
 import type { ImageFile, ListedImage } from '../../core/model/protocol/images';
 import type { ReaderNote } from '../../core/model/protocol/mirror';
 import type { Baseline, MirrorSettings } from '../data-dir/mirror-list';
@@ -107,6 +107,8 @@ export interface ImageReport {
   /** How many files readers get, or would get with `--images`. */
   readonly count: number;
   readonly held: readonly HeldGuide[];
+  /** How many entries have images that a repeated `--images` would add. */
+  readonly awaitingCount?: number;
   /** The images that can't be shown. The `file` of each is the page that uses it. */
   readonly skipped: readonly FileProblem[];
 }
@@ -119,10 +121,11 @@ export interface ImageRequest {
 }
 
 export interface ImagePlan extends Pick<ImageRequest, 'withheld'> {
-  /** The published pages that have images. For `record`, see `hashRecordPage`. */
+  /** The published pages that have images. For `record`, see `hashEntryPage`. */
   readonly pages: readonly {
     readonly key: PageKey;
     readonly record: string | undefined;
+    readonly type: EntryType | undefined;
     readonly images: readonly ListedImage[];
     /** Also those that readers don't get now. */
     readonly blobs: readonly string[];

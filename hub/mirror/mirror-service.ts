@@ -13,6 +13,7 @@ import { hideLogins } from '../../core/machine/git/remote-url';
 import type { MirrorInfo } from '../../core/model/protocol/mirror';
 import {
   hasFormerGuides,
+  hasFormerImages,
   type Membership,
   type MirrorSettings,
   pauseMirror,
@@ -374,11 +375,11 @@ export class MirrorService {
   }
 
   /** Changes whether these mirrors publish images, without a pass. */
-  async setImages(projects: readonly string[], images: boolean | undefined): Promise<void> {
+  async setImages(projects: readonly string[], images: boolean | undefined, allImages?: boolean): Promise<void> {
     await this.load();
     const isAffected = ({ project, guides }: StoredMirror): boolean => projects.includes(project) && guides === true;
     await this.context.mirrors.update((all) =>
-      all.map((mirror) => (isAffected(mirror) ? { ...mirror, images } : mirror)),
+      all.map((mirror) => (isAffected(mirror) ? { ...mirror, images, allImages } : mirror)),
     );
     for (const project of projects) this.applyImageChange(project, images);
   }
@@ -465,7 +466,8 @@ export class MirrorService {
       this.context.hub.audit.note('mirror_guides', { by: 'control', project, guides: guides ? 'on' : 'off' });
     this.auditAddedGuides(project, previous, settings.addedGuides ?? []);
     const hadImages = previous?.images === true;
-    if ((settings.images === true) !== hadImages) this.applyImageChange(project, settings.images);
+    const gainsImages = previous !== undefined && hasFormerImages(previous) && !hasFormerImages(settings);
+    if ((settings.images === true) !== hadImages || gainsImages) this.applyImageChange(project, settings.images);
   }
 
   private auditAddedGuides(project: string, previous: MirrorSettings | undefined, paths: readonly string[]): void {
@@ -557,7 +559,7 @@ export class MirrorService {
 
   private describe(mirror: StoredMirror, storedInfo: MirrorInfo | undefined): MirrorStatus {
     const { project, url, branch, followsDefault, folder, records, member } = mirror;
-    const { guides, allGuides, addedGuides, images } = mirror;
+    const { guides, allGuides, addedGuides, images, allImages } = mirror;
     const info = storedInfo ?? { project, branch, stale: true };
     const settings = {
       project,
@@ -571,6 +573,7 @@ export class MirrorService {
       allGuides,
       addedGuides,
       images,
+      allImages,
     };
     if (info.archived) return { ...info, state: 'archived', settings };
 

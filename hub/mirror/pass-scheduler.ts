@@ -60,11 +60,12 @@ const formatSettings = ({
   allGuides,
   addedGuides,
   images,
+  allImages,
   allowed,
   paused,
   member,
 }: StoredMirror): string =>
-  JSON.stringify([url, folder, records, guides, allGuides, addedGuides, images, allowed, paused, member]);
+  JSON.stringify([url, folder, records, guides, allGuides, addedGuides, images, allImages, allowed, paused, member]);
 
 function hasFindings({ held, problems, leftOut = [], waiting = [] }: PassReport): boolean {
   return held.length + problems.length + leftOut.length + waiting.length > 0;

@@ -7,7 +7,13 @@ import * as z from 'zod';
 import { HubError } from '../../core/base/errors';
 import { isRepositoryClient } from '../../core/model/protocol/roles';
 import { projectSchema } from '../../core/model/protocol/schemas';
-import { hasFormerGuides, type Membership, type MirrorSettings, type StoredMirror } from '../data-dir/mirror-list';
+import {
+  hasFormerGuides,
+  hasFormerImages,
+  type Membership,
+  type MirrorSettings,
+  type StoredMirror,
+} from '../data-dir/mirror-list';
 import type { ClientDirectory } from '../state/client-directory';
 import { inheritWithheld } from '../withholding/merge-withheld';
 import { changeGuidePaths, changesGuidePaths } from './added-guides';
@@ -32,6 +38,8 @@ export const previewRequestSchema = z.object({
   addGuides: z.array(z.string()).readonly().optional(),
   dropGuides: z.array(z.string()).readonly().optional(),
   images: z.boolean().optional(),
+  /** False if `images` only passes on what an operator told 0.12.0 about an organization. */
+  allImages: z.boolean().optional(),
   reread: z.boolean().optional(),
   /**
    * Set if an existing mirror is only being continued. No operator has typed the address, so none has confirmed that it
@@ -176,6 +184,8 @@ export async function previewMirror(
     throw new HubError('usage', 'Nothing was changed, because --images needs --guides.');
   const guideOptions = guides === true ? relatedMirror : undefined;
   const images = request.images ?? guideOptions?.images;
+  // A mirror that got `--images` under 0.12.0 leaves out the images of entries until the option is repeated.
+  const keepsFormerImages = request.images === undefined && guideOptions !== undefined && hasFormerImages(guideOptions);
 
   const repository = repositories.at(-1);
   // A mirror that got `--guides` under 0.9.0 chooses guides by that version's rules until the option is repeated.
@@ -199,6 +209,7 @@ export async function previewMirror(
     allGuides: request.allGuides ?? !keepsFormerGuides,
     addedGuides,
     images,
+    allImages: request.allImages ?? !keepsFormerImages,
     guideCommit: relatedMirror?.guideCommit,
     pinnedPaths: relatedMirror?.pinnedPaths,
     templateLines: existing?.templateLines,

@@ -4,7 +4,7 @@
  */
 
 import { onHubError } from '../../core/base/errors';
-import { entryKey } from '../../core/model/entry/entry';
+import { entryKey, type EntryType } from '../../core/model/entry/entry';
 import type { ImageFile, ImagePage, ListedImage } from '../../core/model/protocol/images';
 import { storeHashes } from '../engine/remember-lines';
 import type { HubContext } from '../server/hub-context';
@@ -42,11 +42,8 @@ export class PublishedImages implements ImageSource {
   list(name: ImagePage): readonly ListedImage[] | 'unread' | undefined {
     const { project } = name;
     if (this.mirrors.findClone(project) === undefined) return undefined;
-    const pages = this.pages.get(project);
-    if (pages === undefined) return 'unread';
-    const page = pages.find(({ key, record }) =>
-      'path' in name ? key === `guide ${name.path}` : record === name.record,
-    );
+    if (!this.pages.has(project)) return 'unread';
+    const page = this.findPage(name);
     const withheld = this.listNewlyWithheld(project);
     if (page === undefined || withheld.has(page.key)) return undefined;
 
@@ -60,6 +57,10 @@ export class PublishedImages implements ImageSource {
       );
       return hold === undefined ? image : { src, problem: HELD_IMAGE };
     });
+  }
+
+  findType(name: ImagePage): EntryType | undefined {
+    return this.findPage(name)?.type;
   }
 
   async read(project: string, { blob }: ImageFile): Promise<Buffer | undefined> {
@@ -96,6 +97,12 @@ export class PublishedImages implements ImageSource {
     const texts = listImageTexts(this.unstored.get(project) ?? new Map());
     if (texts.length > 0)
       await storeHashes(this.hub.engine, project, 'operator', texts).catch(onHubError(() => undefined));
+  }
+
+  private findPage(name: ImagePage): ImagePlan['pages'][number] | undefined {
+    return this.pages
+      .get(name.project)
+      ?.find(({ key, record }) => ('path' in name ? key === `guide ${name.path}` : record === name.record));
   }
 
   /** Lists the pages that were withheld after the last pass, each with its images. */

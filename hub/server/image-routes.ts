@@ -1,10 +1,11 @@
 /**
- * Serves the images in mirrored guides and ADRs (docs/reference/protocol/wire.md#images). A reader gets an image only
+ * Serves the images in mirrored guides and entries (docs/reference/protocol/wire.md#images). A reader gets an image only
  * through a page that they may read, and that shows it.
  */
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import * as z from 'zod';
+import type { EntryType } from '../../core/model/entry/entry';
 import type { ImageFile, ImagePage, ImageReadResponse, ListedImage } from '../../core/model/protocol/images';
 import { canRead, type ReadFilter } from '../../core/model/protocol/read-access';
 import { parseWithSchema } from '../../core/model/protocol/schemas';
@@ -16,6 +17,8 @@ export interface ImageSource {
    * @returns undefined if readers get no images through the page, and `unread` until this node has read the repository
    */
   list(page: ImagePage): readonly ListedImage[] | 'unread' | undefined;
+  /** @returns undefined unless the page is a known entry */
+  findType(page: ImagePage): EntryType | undefined;
   /** @returns undefined if the clone doesn't have it */
   read(project: string, file: ImageFile): Promise<Buffer | undefined>;
 }
@@ -48,7 +51,7 @@ export class ReadableImages {
     const mayRead =
       'path' in page
         ? (await this.guides.read(page)).guide !== undefined
-        : canRead(this.getFilter(), { origin: project, type: 'decision' });
+        : canRead(this.getFilter(), { origin: project, type: this.source.findType(page) ?? 'decision' });
     return mayRead ? this.source.list(page) : undefined;
   }
 

@@ -22,6 +22,7 @@ import { getPersonName, isRepositoryClient } from '../../core/model/protocol/rol
 import { parseWithSchema } from '../../core/model/protocol/schemas';
 import { SIMILAR_PATH, type SimilarFinder } from '../../core/model/protocol/semantic-search';
 import {
+  type EntryDetail,
   BEHIND_HEADER,
   BEHIND_NOTICE,
   type WebQuery,
@@ -358,7 +359,8 @@ export class WebUiRoutes {
 
     const entryQuery = parseQuery(query);
     if (entryQuery === undefined) return 400;
-    return this.searchIndex.list(entryQuery, reader, guides, this.createSimilarFinder(identity));
+    const list = await this.searchIndex.list(entryQuery, reader, guides, this.createSimilarFinder(identity));
+    return { ...list, first: list.first && (await this.addImages(list.first, identity)) };
   }
 
   private async listProjects(reader: WebReader, guides: ReadableGuides): Promise<readonly ProjectRow[]> {
@@ -397,6 +399,14 @@ export class WebUiRoutes {
     return { images: listed && { page, listed: listed === 'unread' ? undefined : listed } };
   }
 
+  private async addImages(
+    { record_hash: record, ...entry }: EntryDetail,
+    identity: SessionIdentity,
+  ): Promise<EntryDetail> {
+    if (record === undefined) return entry;
+    return { ...entry, ...(await this.listImages({ project: entry.origin, record }, identity)) };
+  }
+
   private async describeEntry(
     sequence: number,
     query: URLSearchParams,
@@ -405,11 +415,7 @@ export class WebUiRoutes {
   ): Promise<Reply> {
     const noteLimit = query.get('notes') === 'all' ? Infinity : undefined;
     const detail = await this.searchIndex.entry(sequence, reader, this.getGuides(identity), noteLimit);
-    if (detail === undefined) return 404;
-    const { record_hash: record, ...entry } = detail;
-    return record === undefined
-      ? entry
-      : { ...entry, ...(await this.listImages({ project: entry.origin, record }, identity)) };
+    return detail === undefined ? 404 : this.addImages(detail, identity);
   }
 
   private async describeGuide(

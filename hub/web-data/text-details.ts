@@ -12,7 +12,7 @@ import {
   resolvePathTargets,
 } from '../../core/machine/cache-db/path-targets';
 import type { Sqlite } from '../../core/machine/database/sqlite';
-import { hashRecordPage } from '../../core/machine/files/record-page-hash';
+import { hashEntryPage } from '../../core/machine/files/record-page-hash';
 import type { PageDocument } from '../../core/model/context-files/linked-paths';
 import type { StoredEntry } from '../../core/model/entry/entry';
 import { escapeInvisible, toTitleLine } from '../../core/model/entry/untrusted-text';
@@ -164,7 +164,7 @@ export function buildTextDetails(
     ...listLinks(view, describeEntryText(entry)),
     citations: listCitations(view, { id, origin, label, path: getSourcePath(content) ?? '' }, document ?? content),
     front_matter: splitDocument(escapeInvisible(document ?? '')).frontMatter || undefined,
-    record_hash: hashRecordPage(content),
+    record_hash: hashEntryPage(entry.type, content),
   };
 }
 

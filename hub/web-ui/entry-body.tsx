@@ -116,7 +116,8 @@ export function EntryBody({ entry }: { readonly entry: EntryDetail }): JSX.Eleme
         <div class="fields">
           <section>
             <h2>Draft text</h2>
-            <MarkdownText text={entry.proposed_text} source={source} />
+            {/* The hub's images belong to the text in effect. */}
+            <MarkdownText text={entry.proposed_text} source={{ ...source, images: undefined }} />
           </section>
         </div>
       )}

@@ -10,7 +10,7 @@ import type { GuideHold } from '../state/guide-holds';
 import type { ErasedHashes, Remembered } from './erased-hashes';
 import { formatRedactionTimes, toReleaseKey } from './guide-releases';
 
-/** A guide by its path, or a version of an ADR by its ID. */
+/** A guide by its path, or a version of an entry by its ID. */
 export type PageKey = `${'guide' | 'entry'} ${string}`;
 
 /** The blobs that each page showed when it was withheld. */

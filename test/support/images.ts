@@ -30,6 +30,10 @@ export function createPng(width: number, height = 1, padding = Buffer.of()): Buf
 export const formatSvg = (content: string): string =>
   `<?xml version="1.0"?>\n<!-- A <drawing> -->\n<svg xmlns="http://www.w3.org/2000/svg" width="320" height="40">\n${content}\n</svg>\n`;
 
+/** Formats an entry for a file in `.context`, with a pasted image. */
+export const formatIllustratedEntry = (id: string, src: string): string =>
+  `## [2025-01-05-101500] Watch the ${id}\n\n<!-- ctx:id=${id} -->\n\n**Context**: It looked like this.\n\n![The ${id}](${src})\n\n`;
+
 export const toImageUrl = (page: object, src: string): string =>
   `${IMAGE_PATH}?${new URLSearchParams({ ...page, src }).toString()}`;
 

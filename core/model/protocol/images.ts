@@ -1,4 +1,4 @@
-/** The requests for the images in mirrored guides and ADRs (docs/reference/protocol/wire.md#images). */
+/** The requests for the images in mirrored guides and entries (docs/reference/protocol/wire.md#images). */
 
 import { arrayOf, isNumber, isString, objectOf, optional } from '../../base/shape';
 import type { GuideCoverage } from './guide-search';
@@ -12,7 +12,7 @@ export const MAX_IMAGE_BYTES = 5 * 1024 * 1024;
 const IMAGE_TYPES = ['image/png', 'image/jpeg', 'image/gif', 'image/webp', 'image/svg+xml'] as const;
 export type ImageType = (typeof IMAGE_TYPES)[number];
 
-/** A guide by its `path`, or the text of an ADR by `hashRecordPage`. */
+/** A guide by its `path`, or the text of an ADR or another entry by `hashEntryPage`. */
 export type ImagePage = { readonly project: string } & ({ readonly path: string } | { readonly record: string });
 
 export interface ImageFile {

@@ -250,7 +250,7 @@ interface NoteRow {
 
 /** A full entry. Invisible characters in untrusted text are escaped. */
 export interface EntryDetail extends EntryLink, LifecycleFields, TextTargets, Pick<EntryRow, 'reason'> {
-  /** By this, the hub finds a record's images. It isn't sent. */
+  /** By this, the hub finds the entry's images. It isn't sent. */
   readonly record_hash?: string | undefined;
   /** The text of a draft edit. All other fields have the text in effect. */
   readonly proposed_text?: string | undefined;

@@ -157,8 +157,7 @@ export function buildImage(image: Destination, scope: LinkScope, statedWidth = '
   const target = scope.paths?.get(href);
   const width = /^\d{1,4}(?:%|px)?$/.test(statedWidth) && statedWidth;
   const src = raw.startsWith('![[') && raw.endsWith(']]') ? toWikiHref(href) : href;
-  // A field's value may be a proposed text.
-  const published = isFilePath(href) && !scope.showsDestinations ? scope.findImage?.(src) : undefined;
+  const published = isFilePath(href) ? scope.findImage?.(src) : undefined;
 
   if (published !== undefined && 'uri' in published) {
     const size = width === false ? { width: published.width, height: published.height } : { width };

@@ -3,7 +3,7 @@
  * repository that fails doesn't stop the others.
  */
 
-import { hasFormerGuides, type StoredMirror } from '../../data-dir/mirror-list';
+import { hasFormerGuides, hasFormerImages, type StoredMirror } from '../../data-dir/mirror-list';
 import type { MirrorService } from '../mirror-service';
 import { changeMirror, findMirror, isArchived } from '../pass-context';
 import type { MemberChange } from './compare';
@@ -113,8 +113,10 @@ export async function applyPlan(
 
   const withoutGuides = listLacking((mirror) => mirror.guides !== true || hasFormerGuides(mirror));
   if (withoutGuides.length > 0) await mirrors.setGuides(withoutGuides, true, organization.allGuides);
-  const withoutImages = listLacking(({ images }) => organization.images === true && images === undefined);
-  if (withoutImages.length > 0) await mirrors.setImages(withoutImages, true);
+  const lacksImages = (mirror: StoredMirror): boolean =>
+    mirror.images === undefined || (organization.allImages === true && hasFormerImages(mirror));
+  const withoutImages = organization.images === true ? listLacking(lacksImages) : [];
+  if (withoutImages.length > 0) await mirrors.setImages(withoutImages, true, organization.allImages);
 
   await progress.map(starting, (project) => mirrors.update([project]));
   return problems.flat();

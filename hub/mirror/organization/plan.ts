@@ -6,7 +6,7 @@
 import { type ErrorCode, HubError } from '../../../core/base/errors';
 import { shellCommand } from '../../../core/base/shell-quote';
 import { pluralize } from '../../../core/base/units';
-import { hasFormerGuides, type StoredMirror } from '../../data-dir/mirror-list';
+import { hasFormerGuides, hasFormerImages, type StoredMirror } from '../../data-dir/mirror-list';
 import type { Organization } from '../../data-dir/organization-list';
 import { ProjectTakenError } from '../choose-project';
 import type { MirrorService } from '../mirror-service';
@@ -222,8 +222,11 @@ class Planner {
     if (organization.guides !== true || !options.isRequested) return {};
 
     const allGuides = organization.allGuides === true;
-    const gainsImages = ({ guides, images }: StoredMirror): boolean =>
-      organization.images === true && guides !== false && images === undefined;
+    const allImages = organization.allImages === true;
+    const gainsImages = (mirror: StoredMirror): boolean => {
+      if (organization.images !== true || mirror.guides === false) return false;
+      return mirror.images === undefined || (allImages && hasFormerImages(mirror));
+    };
     const gainsGuides = (mirror: StoredMirror): boolean =>
       mirror.guides === undefined || (allGuides && hasFormerGuides(mirror));
     const undecided = members
@@ -239,7 +242,7 @@ class Planner {
         continues: true,
         guides: true,
         allGuides: allGuides || (mirror.guides === true && !hasFormerGuides(mirror)),
-        images: gainsImages(mirror) || undefined,
+        ...(gainsImages(mirror) && { images: true, allImages }),
       };
       const member = { organization: organization.url, id: repository.id };
       try {
@@ -331,7 +334,7 @@ class Planner {
         folder: '',
         guides,
         allGuides,
-        images: guides && organization.images === true ? true : undefined,
+        ...(guides && organization.images === true && { images: true, allImages: organization.allImages === true }),
         ...(project !== undefined && { project, continues: true }),
       };
       const member = { organization: organization.url, id };

@@ -65,6 +65,7 @@ export async function resolveSettings(
     // An explicit `--guides` agrees to all guides. A stored `guides` may cover only those that 0.9.0 recognized.
     allGuides: request.guides ?? existing?.allGuides,
     images: request.images ?? (guides === true ? existing?.images : undefined),
+    allImages: request.images ?? existing?.allImages,
     mirroredIds: existing?.mirroredIds ?? [],
     paused: false,
     epoch: existing?.epoch,

@@ -35,6 +35,8 @@ export interface PassFacts {
   readonly versions: readonly PublishedEntry[];
   /** The files whose entries or records the pass holds back, or can't publish. */
   readonly unpublishedFiles: ReadonlySet<string>;
+  /** The IDs of the items that the pass holds back. */
+  readonly heldIds: ReadonlySet<string>;
   /** The paths that withheld or unpublished records had before they were deleted. */
   readonly deletedRecords: readonly string[];
 }

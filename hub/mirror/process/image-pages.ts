@@ -1,25 +1,29 @@
 /**
- * Lists the pages (guides and ADRs) that have images, with the images that each refers to. `plan-images.ts` needs the
+ * Lists the pages (guides, ADRs and other entries) that have images, with the images that each refers to. `plan-images.ts` needs the
  * published pages to know which images to serve, and the withheld ones to know which images to hold back.
  */
 
 import { MAX_GUIDE_BYTES } from '../../../core/documents/guides/limits';
 import { parseGuide } from '../../../core/documents/guides/parse-guide';
-import { hashRecordPage } from '../../../core/machine/files/record-page-hash';
-import type { PublishedEntry } from '../../../core/model/entry/entry';
+import { hashEntryPage } from '../../../core/machine/files/record-page-hash';
+import type { EntryType, PublishedEntry } from '../../../core/model/entry/entry';
+import { parseFileVia } from '../../../core/model/entry/file-via';
 import { parseRecordContent } from '../../../core/model/fields/record-content';
 import { listImages } from '../../../core/reading/page/list-images';
+import { hasFormerImages } from '../../data-dir/mirror-list';
 import type { GuideHold } from '../../state/guide-holds';
 import { isReleasedHold } from '../../withholding/guide-releases';
 import { hasStoredImages, type PageKey } from '../../withholding/withheld-images';
 import type { PassFacts } from './guide-sources';
+import type { TipItem } from './tip';
 import { tryRead } from './tip-files';
 
 export interface IllustratedPage {
   readonly key: PageKey;
   readonly path: string;
-  /** For an ADR, see `hashRecordPage`. */
+  /** For an entry, see `hashEntryPage`. */
   readonly record?: string | undefined;
+  readonly type?: EntryType | undefined;
   /** The destinations of its images. */
   readonly sources: readonly string[];
 }
@@ -43,33 +47,37 @@ async function readGuides({ tip }: PassFacts, paths: readonly string[]): Promise
   });
 }
 
-function readRecord(id: string, content: string): IllustratedPage[] {
+/** @param file where the links of an entry that isn't an ADR start */
+function readEntry({ id, type }: PublishedEntry, content: string, file: string): IllustratedPage {
   const record = parseRecordContent(content);
-  if (record === undefined) return [];
-  const sources = listImages(record.document);
-  return [{ key: `entry ${id}`, path: record.path, record: hashRecordPage(content), sources }];
+  const sources = listImages(record?.document ?? content);
+  const name = sources.length === 0 ? undefined : hashEntryPage(type, content);
+  return { key: `entry ${id}`, path: record?.path ?? file, record: name, type, sources };
 }
 
-/**
- * Lists the pages with images that readers have once the pass is done. An ADR is included only if readers get the text
- * that it has in the newest commit.
- */
+/** Lists the items of one kind that have images, if readers get the text that they have in the newest commit. */
+export function listPublishedEntries(facts: PassFacts, kind: TipItem['kind']): readonly IllustratedPage[] {
+  const planned = new Map(facts.versions.map((version) => [`${version.type} ${version.content}`, version]));
+
+  const pages: IllustratedPage[] = [];
+  for (const item of facts.items) {
+    if (item.kind !== kind || facts.heldIds.has(item.id)) continue;
+    // Entries share a file, so another one's problem says nothing about this one.
+    if (kind === 'record' && facts.unpublishedFiles.has(item.file)) continue;
+    const version = planned.get(`${item.type} ${item.content}`) ?? facts.chains.find(item.id)?.lastFinal;
+    if (version?.content === item.content) pages.push(readEntry(version, item.content, item.file));
+  }
+  return pages.filter(({ sources }) => sources.length > 0);
+}
+
+/** Lists the pages with images that readers have once the pass is done. */
 export async function listPublishedPages(
   facts: PassFacts,
   guidePaths: readonly string[],
 ): Promise<readonly IllustratedPage[]> {
-  const { items, chains, versions, unpublishedFiles } = facts;
-  const planned = new Map<string, PublishedEntry>(versions.map((version) => [version.content, version]));
-
-  const records: IllustratedPage[] = [];
-  for (const { kind, id, file, content } of items) {
-    if (kind !== 'record' || unpublishedFiles.has(file)) continue;
-    const version = planned.get(content) ?? chains.find(id)?.lastFinal;
-    if (version?.content === content) records.push(...readRecord(version.id, content));
-  }
-
-  const guides = await readGuides(facts, guidePaths);
-  return [...guides, ...records].filter(({ sources }) => sources.length > 0);
+  const guides = (await readGuides(facts, guidePaths)).filter(({ sources }) => sources.length > 0);
+  const entries = hasFormerImages(facts.request.settings) ? [] : listPublishedEntries(facts, 'entry');
+  return [...guides, ...listPublishedEntries(facts, 'record'), ...entries];
 }
 
 /**
@@ -84,16 +92,24 @@ export async function listWithheldPages(
 ): Promise<readonly IllustratedPage[]> {
   const { items, chains, withheld } = facts;
   const needsReading = (page: PageKey): boolean => !hasUnstoredImages(page) && !hasStoredImages(withheld.erased, page);
-  const tipContents = new Map(items.map(({ id, content }) => [chains.find(id)?.lastFinal?.id, content]));
+  const itemsByChain = new Map(items.map((item) => [chains.find(item.id), item]));
+  const hasImages = (content: string): boolean =>
+    !hasFormerImages(facts.request.settings) || parseRecordContent(content) !== undefined;
 
   // Drafts are ignored. Any writer can share one and retract it, which must not hold back an image.
   const versions = chains.versions.filter(({ isWithheld, meta }) => isWithheld && meta?.draft === undefined);
   const records: IllustratedPage[] = [];
-  for (const { id, hiddenContent = '' } of versions) {
-    const key = `entry ${id}` as const;
+  for (const version of versions) {
+    const key = `entry ${version.id}` as const;
+    const chain = chains.find(version.id);
+    const item = chain && itemsByChain.get(chain);
     // A hidden version still has its text. An erased one doesn't, so the file's present text is read instead.
-    const content = hiddenContent === '' ? tipContents.get(id) : hiddenContent;
-    if (content !== undefined && needsReading(key)) records.push(...readRecord(id, content));
+    const tipContent = chain?.lastFinal?.id === version.id ? item?.content : undefined;
+    const content = version.hiddenContent || tipContent;
+    // If its file is gone, the version still says in which folder that was.
+    const file = item?.file ?? `${parseFileVia(version.meta?.via)?.linkFolder ?? '.context/'}entry.md`;
+    if (content !== undefined && needsReading(key) && hasImages(content))
+      records.push(readEntry(version, content, file));
     else records.push({ key, path: '', sources: [] });
   }
 

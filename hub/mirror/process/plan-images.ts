@@ -11,6 +11,7 @@ import { readGitBlobs } from '../../../core/machine/git/changes';
 import { toSingleLine } from '../../../core/model/entry/untrusted-text';
 import { type ImageFile, type ListedImage, MAX_IMAGE_BYTES } from '../../../core/model/protocol/images';
 import { ImageFinder } from '../../../core/reading/page/image-finder';
+import { hasFormerImages } from '../../data-dir/mirror-list';
 import type { GuideHold } from '../../state/guide-holds';
 import { askGate } from '../../withholding/gate';
 import type { SourceText } from '../../withholding/scan-text';
@@ -29,7 +30,7 @@ import {
 import type { ChosenGuides } from './choose-guides';
 import type { PassFacts } from './guide-sources';
 import { readImageFormat } from './image-format';
-import { type IllustratedPage, listPublishedPages, listWithheldPages } from './image-pages';
+import { type IllustratedPage, listPublishedEntries, listPublishedPages, listWithheldPages } from './image-pages';
 import { type ImageLink, ShadowedImages } from './shadowed-images';
 
 export interface GuideChoice {
@@ -186,13 +187,15 @@ export async function planImages(
   }
 
   const usesByPage = groupBy(decided, ({ page }) => page);
-  const pages = Array.from(usesByPage, ([{ key, record }, pageUses]) => ({
+  const pages = Array.from(usesByPage, ([{ key, record, type }, pageUses]) => ({
     key,
     record,
+    type,
     images: pageUses.map(({ listed }) => listed),
     blobs: listPaths(pageUses).map(getBlob),
   }));
   const count = new Set(decided.filter(({ listed }) => listed.file !== undefined).map(({ path }) => path)).size;
   const shadowedImages = shadowed.listKeys();
-  return { report: { count, held, skipped }, plan: { pages, withheld }, shadowedImages };
+  const awaitingCount = hasFormerImages(settings) ? listPublishedEntries(facts, 'entry').length : 0;
+  return { report: { count, awaitingCount, held, skipped }, plan: { pages, withheld }, shadowedImages };
 }

@@ -366,6 +366,7 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
     listVersions,
     versions,
     unpublishedFiles,
+    heldIds: new Set(plan.held.map(({ id }) => id)),
     deletedRecords,
   };
   return { ...entryPlan, ...(await planGuides(passFacts, request.guides)) };

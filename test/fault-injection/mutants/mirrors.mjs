@@ -2,6 +2,7 @@
 const tests = ['test/unit/hub/mirror/pass.test.ts'];
 
 const IMAGES = ['test/integration/hub/mirrored-images.test.ts'];
+const ENTRY_IMAGES = ['test/integration/hub/entry-images.test.ts'];
 const TAKEOVER = ['test/fault-injection/mirror/takeover.test.ts'];
 
 /** One for each guard of the gate that no mutant below removes, and for the limit of each exemption. */
@@ -84,6 +85,16 @@ export const mirrorPassMutants = [
     tests: ['test/integration/conformance/permissions/one-node.test.ts'],
     grep: 'show their images',
     edits: [['ReadableImages.list', 'return mayRead ?', 'return true ?']],
+  },
+  {
+    name: "entry images: a reader gets those of a type that they can't read",
+    tests: ENTRY_IMAGES,
+    edits: [['ReadableImages.list', "this.source.findType(page) ?? 'decision'", "'decision'"]],
+  },
+  {
+    name: 'entry images: an upgrade publishes them unasked',
+    tests: ['test/compat/images-with-0.12.0.test.ts'],
+    edits: [['listPublishedPages', 'hasFormerImages(facts.request.settings)', 'false']],
   },
   {
     name: "images: a hidden page's image stays on other pages until the next pass",

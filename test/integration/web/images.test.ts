@@ -7,7 +7,7 @@ import { openSession } from '../../../core/client/transport/hub-session';
 import { CHROME, launchChrome } from '../../support/chrome';
 import { hubCommand } from '../../support/hub-log';
 import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
-import { createPng, formatSvg } from '../../support/images';
+import { createPng, formatIllustratedEntry, formatSvg } from '../../support/images';
 import { freePort } from '../../support/ports';
 import { removeTempDirs, until } from '../../support/processes';
 import { succeeded } from '../../support/projects';
@@ -36,12 +36,12 @@ describe('images in the web UI', () => {
   let token: string;
   const otherRequests: string[] = [];
 
-  async function open(userAgent?: string): Promise<Page> {
+  async function open(userAgent?: string, address = '/g/shop/docs/steps.md'): Promise<Page> {
     const session = await openSession({ address: hub.address, token });
     const code = await session.requestSignInCode();
     await session.close();
     const page = await browser.newPage(userAgent === undefined ? {} : { userAgent });
-    await page.goto(`http://localhost:${hub.port}/g/shop/docs/steps.md`);
+    await page.goto(`http://localhost:${hub.port}${address}`);
     await page.getByRole('textbox').fill(code);
     await page.keyboard.press('Enter');
     return page;
@@ -59,6 +59,8 @@ describe('images in the web UI', () => {
     const url = `http://127.0.0.1:${port}`;
     const { dir } = newUpstream('shop', {
       'docs/steps.md': `# Steps\n\n![Wide](wide.png)\n\n![Hostile](hostile.svg) ![Pixel](${url}/pixel.png) ![Gone](gone.png)\n\n${'Wait.\n\n'.repeat(400)}![Last](last.png)`,
+      '.context/LEARNINGS.md': formatIllustratedEntry('queue', 'images/queue.png'),
+      '.context/images/queue.png': createPng(2000, 300),
       'docs/wide.png': createPng(3000, 300),
       'docs/last.png': createPng(20, 20),
       'docs/hostile.svg': formatHostileSvg(url),
@@ -73,6 +75,13 @@ describe('images in the web UI', () => {
     otherSite.close();
     await hub.kill9();
     removeTempDirs();
+  });
+
+  it('appear in an entry, and fit its column', async () => {
+    const page = await open(undefined, '/e/1');
+    const image = page.getByAltText('The queue');
+    await waitForWidth(image, 2000);
+    assert.equal((await image.boundingBox())?.width, (await page.locator('.fields .text').boundingBox())?.width);
   });
 
   for (const [way, userAgent] of [['a cookie'], ["Safari's header", SAFARI]]) {

@@ -7,7 +7,7 @@ import type { Locator } from 'playwright-core';
 import { git } from '../../../support/git';
 import { hubCommand } from '../../../support/hub-log';
 import { type HubProcess, startHub } from '../../../support/hub-process';
-import { createPng, formatSvg } from '../../../support/images';
+import { createPng, formatIllustratedEntry, formatSvg } from '../../../support/images';
 import { preloading, until } from '../../../support/processes';
 import { type CliProject, connect, projectAt, succeeded } from '../../../support/projects';
 import { formatAdr } from '../../../support/record-repository';
@@ -39,6 +39,8 @@ const createPaymentsFiles = (trap: string) => ({
   ].join('\n\n'),
   'README.md':
     '# Payments\n\nStart with [the refunds](/ops/refunds/), or see [operations](docs/ops).\n\n![The form](docs/form.png)\n\n![Gone](gone.png)',
+  '.context/LEARNINGS.md': formatIllustratedEntry('queue', 'images/queue.png'),
+  '.context/images/queue.png': createPng(500, 200),
   'docs/form.png': createPng(1600, 300),
   'docs/flow.svg': formatSvg('<text y="25">Gateway → Ledger</text>'),
   'docs/ops/refunds.md': `# Refunds\n\n${FILLER}See [[Load tests#Running them|the tests]], and [why](../../adr/0001-ledger/#decision).`,
@@ -283,6 +285,13 @@ story('guides in the editor', function () {
     await shop.screenshot('guides-record-image');
     await findLink('the refunds').click();
     await findTab('Refunds').waitFor();
+  });
+
+  it("shows the image that was pasted into another project's entry", async () => {
+    await searchHub('watch the queue', 'Watch the queue');
+    await findRow('Watch the queue').click();
+    await waitForImage('The queue', 500);
+    await shop.screenshot('guides-entry-image');
   });
 
   it('lists the guides of a folder that a page links to', async () => {
