@@ -83,11 +83,13 @@ export async function listPublishedPages(
 /**
  * Lists the withheld pages. If the hub doesn't know which images one showed, as when it was hidden before `--images`,
  * they are read from its text.
+ * @param holdsByPath the holds that apply to each present guide, under any name that it has had
  * @param hasUnstoredImages whether the hub has a page's images in memory, and has yet to store their hashes
  */
 export async function listWithheldPages(
   facts: PassFacts,
   holds: readonly GuideHold[],
+  holdsByPath: ReadonlyMap<string, readonly GuideHold[]>,
   hasUnstoredImages: (page: PageKey) => boolean,
 ): Promise<readonly IllustratedPage[]> {
   const { items, chains, withheld } = facts;
@@ -119,5 +121,18 @@ export async function listWithheldPages(
   const { allowed } = facts.request;
   const activePaths = new Set(holds.filter((hold) => !isReleasedHold(hold, allowed)).map(({ path }) => path));
   const unknownPaths = [...activePaths].filter((path) => needsReading(`guide ${path}`));
-  return [...records, ...guides, ...(await readGuides(facts, unknownPaths))];
+
+  // A guide that was renamed since is read under its new name.
+  const newPaths = new Map<string, string>();
+  for (const [newPath, guideHolds] of holdsByPath)
+    for (const { path } of guideHolds) if (!facts.tip.files.exists(path)) newPaths.set(path, newPath);
+  const presentPaths = unknownPaths.map((path) => newPaths.get(path) ?? path);
+  const pages = new Map((await readGuides(facts, presentPaths)).map((page) => [page.path, page]));
+
+  const readPages: IllustratedPage[] = [];
+  for (const path of unknownPaths) {
+    const page = pages.get(newPaths.get(path) ?? path);
+    if (page !== undefined) readPages.push({ ...page, key: `guide ${path}` });
+  }
+  return [...records, ...guides, ...readPages];
 }

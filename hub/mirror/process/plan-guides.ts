@@ -35,7 +35,7 @@ import { chooseGuides, type ChosenGuides, createRecordGuard, listMirroredPages }
 import { listChapters, type PassFacts, traceGuides } from './guide-sources';
 import { findGuideHold, listHeldPaths } from './hold-guide';
 import { KeptLineTracker } from './kept-line-tracker';
-import { planImages } from './plan-images';
+import { type GuideChoice, planImages } from './plan-images';
 import type { RecordGuard } from './record-guard';
 import { tryRead } from './tip-files';
 
@@ -161,9 +161,13 @@ async function plan(facts: PassFacts, guideRequest: GuideRequest): Promise<Guide
     leftOut: countOmissions(chosen.leftOut.values()),
     awaitingCount: chosen.awaitingCount,
   };
-  const findImages = async (shownPaths: readonly string[]) =>
+  const findImages = async (shownPaths: readonly string[], holdsByPath: GuideChoice['holdsByPath'] = new Map()) =>
     guideRequest.images &&
-    planImages(facts, { pages, chosen, paths: shownPaths, holds: guideRequest.holds }, guideRequest.images);
+    planImages(
+      facts,
+      { pages, chosen, paths: shownPaths, holds: guideRequest.holds, holdsByPath },
+      guideRequest.images,
+    );
   if (request.settings.guides !== true) return { guides: { ...report, images: (await findImages(paths))?.report } };
 
   // The index has a guide already if its blob, the parser's version and its links' address are the same.
@@ -195,7 +199,7 @@ async function plan(facts: PassFacts, guideRequest: GuideRequest): Promise<Guide
   ]);
   const changed = guides.filter(({ path }) => !isIndexed(path));
   const chapters = listChapters(facts, [...published].sort(), guard);
-  const images = await findImages([...published]);
+  const images = await findImages([...published], active);
 
   return {
     guides: {

@@ -39,6 +39,8 @@ export interface GuideChoice {
   /** The guides that readers get. */
   readonly paths: readonly string[];
   readonly holds: readonly GuideHold[];
+  /** See `traceGuides`. */
+  readonly holdsByPath: ReadonlyMap<string, readonly GuideHold[]>;
 }
 
 /** A page's image, with its file unless there is a problem. */
@@ -148,7 +150,9 @@ export async function planImages(
   const contents = await readContents(facts, blobs.slice(0, MAX_IMAGES), imageRequest.files);
 
   // Hold back the images that a withheld page showed, and those with a secret or a withheld line.
-  const withheldPages = await listWithheldPages(facts, choice.holds, (page) => imageRequest.withheld.has(page));
+  const withheldPages = await listWithheldPages(facts, choice.holds, choice.holdsByPath, (page) =>
+    imageRequest.withheld.has(page),
+  );
   const withheld: PageBlobs = new Map(
     withheldPages.map(({ key, path, sources }) => {
       const shown = sources.map((src) => finder.find(src, path)).filter((file) => file !== undefined);

@@ -97,6 +97,11 @@ export const mirrorPassMutants = [
     edits: [['listPublishedPages', 'hasFormerImages(facts.request.settings)', 'false']],
   },
   {
+    name: 'images: renaming a hidden page publishes its image on another',
+    tests: IMAGES,
+    edits: [['listWithheldPages', 'newPaths.set(path, newPath)', 'void newPath']],
+  },
+  {
     name: "images: a hidden page's image stays on other pages until the next pass",
     tests: IMAGES,
     edits: [['PublishedImages.list', 'withheldPages: withheld', 'withheldPages: new Map()']],

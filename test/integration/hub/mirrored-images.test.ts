@@ -193,11 +193,12 @@ story('the images of a mirror', function () {
     assert.deepEqual(await readGuide('copy'), { 'img/copy.png': '1 px', 'img/q.png': '9 px' });
   });
 
-  it('stop with --no-images, and are withheld with a page that was hidden meanwhile', async () => {
+  it('stop with --no-images, and are withheld with a page that was hidden and renamed meanwhile', async () => {
     await merge({ 'docs/late.md': formatPage('Late', 'img/q.png') });
     await run('mirror', '--project', 'shop', '--no-images');
     assert.equal(await describeImage(visitor, toUrl('copy', 'img/q.png')), 'HTTP 404');
     await run('hide', 'shop/docs/late.md');
+    commit({ 'docs/late.md': undefined, 'docs/later.md': formatPage('Late', 'img/q.png') });
     await run('mirror', '--project', 'shop', '--images', '--yes');
     assert.deepEqual(await readGuide('copy'), { 'img/copy.png': '1 px', 'img/q.png': HELD_IMAGE });
   });
