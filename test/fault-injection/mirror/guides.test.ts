@@ -1,6 +1,6 @@
 /**
  * A new node or a new index publishes what the running hub publishes, and a restored hub nothing that was withheld at its
- * backup. See "The mirror simulation" in docs/internals/testing.md.
+ * backup or in its audit log. See "The mirror simulation" in docs/internals/testing.md.
  */
 
 import assert from 'node:assert/strict';
@@ -9,8 +9,8 @@ import { backupTarget } from '../../support/hub-log';
 import { hasGit, removeTempDirs } from '../../support/processes';
 import { scaled } from '../../support/scale';
 import { Random } from '../simulation/random';
-import { GuideModel } from './guide-model';
-import { GuideWorld, PROGRAM, toFile } from './guide-world';
+import { GuideModel, toFirstName } from './guide-model';
+import { GuideWorld, PROGRAM } from './guide-world';
 
 const RUNS = Number(process.env['CTX_MIRROR_RUNS'] ?? scaled(1, 10));
 const ROUNDS = Number(process.env['CTX_MIRROR_ROUNDS'] ?? scaled(1, 3));
@@ -31,8 +31,7 @@ async function withhold(world: GuideWorld, command: 'hide' | 'redact'): Promise<
   world.commit(copy, [line]);
   world.commit(edited, [...lines, line]);
   await world.pass();
-  await world.run(world.pickNode(), command, `shop/${toFile(name)}`);
-  model.withhold(command, name);
+  await world.mark({ command, name });
   await world.check();
   return true;
 }
@@ -42,8 +41,17 @@ async function unhide(world: GuideWorld): Promise<boolean> {
   if (name === undefined) return false;
   // A hidden page loses its kept lines with the next pass.
   await world.pass();
-  await world.run(world.pickNode(), 'unhide', `shop/${toFile(name)}`);
-  world.model.hidden.delete(name);
+  await world.mark({ command: 'unhide', name });
+  await world.pass();
+  return true;
+}
+
+/** Renames or deletes a withheld page. Its text and its image stay withheld. */
+async function moveWithheld(world: GuideWorld, action: 'rename' | 'delete'): Promise<boolean> {
+  const name = world.random.oneOf([...world.tip.keys()].filter((page) => world.model.isMarked(toFirstName(page))));
+  if (name === undefined) return false;
+  if (action === 'rename') world.rename(name);
+  else world.commit(name, undefined);
   await world.pass();
   return true;
 }
@@ -51,7 +59,7 @@ async function unhide(world: GuideWorld): Promise<boolean> {
 /** Adds any page's line to another page, or removes it. */
 async function edit(world: GuideWorld): Promise<boolean> {
   const [name, lines] = world.random.oneOf([...world.tip]) ?? assert.fail();
-  const line = world.random.oneOf([...world.tip.values()].flat()) ?? assert.fail();
+  const line = world.random.oneOf([...world.tip.values()].flat()) ?? world.createName('line');
   world.commit(name, lines.includes(line) ? lines.filter((other) => other !== line) : [...lines, line]);
   await world.pass();
   return true;
@@ -100,8 +108,8 @@ async function deleteIndex(world: GuideWorld): Promise<boolean> {
 }
 
 async function turnGuidesOffAndOn(world: GuideWorld): Promise<boolean> {
-  for (const flag of ['--no-guides', '--guides'])
-    await world.run(world.pickNode(), 'mirror', '--project', 'shop', flag, '--yes');
+  for (const flags of [['--no-guides'], ['--guides', '--images']])
+    await world.run(world.pickNode(), 'mirror', '--project', 'shop', ...flags, '--yes');
   await world.check();
   return true;
 }
@@ -117,11 +125,17 @@ async function addNode(world: GuideWorld): Promise<boolean> {
 /** Makes a backup, or restores the last one. */
 async function restore(world: GuideWorld): Promise<boolean> {
   const { backup } = world;
-  world.backup = undefined;
-  if (backup !== undefined) return world.checkRestore(backup).then(() => true);
+  if (backup !== undefined) {
+    // The audit logs must differ.
+    if (backup.marks.length === 0) await withhold(world, 'hide');
+    world.backup = undefined;
+    await world.checkRestores(backup);
+    return true;
+  }
+
   const dir = backupTarget();
   await world.run(world.pickNode(), 'backup', dir);
-  world.backup = { dir, model: new GuideModel(world.model) };
+  world.backup = { dir, model: new GuideModel(world.model), marks: [] };
   return false;
 }
 
@@ -130,10 +144,13 @@ const ACTIONS: readonly (readonly [name: string, count: number, action: Action])
   ['redact', 1, (world) => withhold(world, 'redact')],
   ['hide', 1, (world) => withhold(world, 'hide')],
   ['unhide', 1, unhide],
-  ['edit', 2, edit],
+  ['edit', 1, edit],
+  ['rename', 1, (world) => moveWithheld(world, 'rename')],
+  ['delete', 1, (world) => moveWithheld(world, 'delete')],
+  ['replace the mirror', 1, (world) => world.replaceMirror().then(() => true)],
   ['revert', 1, revert],
   ['miss an edit', 1, missEdit],
-  ['delete an index', 2, deleteIndex],
+  ['delete an index', 1, deleteIndex],
   ['turn guides off and on', 1, turnGuidesOffAndOn],
   ['add a node', 1, addNode],
   ['restore', 2, restore],
@@ -167,7 +184,7 @@ describe('a simulated cluster with mirrored guides (needs Git)', function () {
 
   for (let run = 0; run < RUNS; run++) {
     const seed = (fc.readConfigureGlobal().seed ?? 1) + run;
-    it(`withholds the same text on new nodes, new indexes and restored hubs, with seed ${seed}`, async () => {
+    it(`withholds the same text and images on new nodes, new indexes and restored hubs, with seed ${seed}`, async () => {
       const world = new GuideWorld(new Random(seed));
       try {
         const effective = await simulate(world);
