@@ -69,7 +69,7 @@ export interface FileProblem {
  * The reason for holding back text that repeats something retracted, redacted or hidden. Released clients expect this
  * value.
  */
-export const WITHHELD = 'withdrawn';
+const WITHHELD = 'withdrawn';
 
 export interface HeldEntry {
   readonly id: string;

@@ -107,7 +107,8 @@ export async function listWithheldPages(
     const item = chain && itemsByChain.get(chain);
     // A hidden version still has its text. An erased one doesn't, so the file's present text is read instead.
     const tipContent = chain?.lastFinal?.id === version.id ? item?.content : undefined;
-    const content = version.hiddenContent || tipContent;
+    const { hiddenContent = '' } = version;
+    const content = hiddenContent === '' ? tipContent : hiddenContent;
     // If its file is gone, the version still says in which folder that was.
     const file = item?.file ?? `${parseFileVia(version.meta?.via)?.linkFolder ?? '.context/'}entry.md`;
     if (content !== undefined && needsReading(key) && hasImages(content))

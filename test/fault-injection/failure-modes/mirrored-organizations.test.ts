@@ -13,7 +13,7 @@ import { filesWith } from '../../support/files-with';
 import { expectHealth, expectHealthy } from '../../support/hub-health';
 import { backupTarget, hubCommand } from '../../support/hub-log';
 import { type HubProcess, startHub } from '../../support/hub-process';
-import { formatSvg } from '../../support/images';
+import { formatIllustratedEntry, formatSvg } from '../../support/images';
 import { operate } from '../../support/people';
 import { type Finished, removeTempDirs, tempDir, until, userEnv } from '../../support/processes';
 import { connect, logOf, succeeded } from '../../support/projects';
@@ -537,6 +537,28 @@ story("an organization's guides", () => {
     assert.equal(await listCounts(), '');
     await follow('--images');
     assert.equal(await listCounts(), 'maps plots');
+  });
+
+  it("have their entries' images only after a new yes, if an older hub got the first one", async () => {
+    const world = getWorld();
+    await world.hub.stop();
+    for (const name of ['mirrors.json', 'organizations.json']) {
+      const file = path.join(world.hub.dataDir, name);
+      fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replaceAll('"allImages"', '"dropped"'));
+    }
+    await world.start(world.hub.dataDir);
+    const entry = formatIllustratedEntry('flow', 'images/flow.svg');
+    world.acme.create('notes', { '.context/LEARNINGS.md': entry, '.context/images/flow.svg': formatSvg('') });
+    await world.follow();
+    const countImages = async (): Promise<number | undefined> => {
+      const { mirrors } = JSON.parse(succeeded(await world.mirror('--now', '--json')).stdout) as {
+        mirrors: { project: string; images?: { count?: number } }[];
+      };
+      return mirrors.find(({ project }) => project === 'notes')?.images?.count;
+    };
+    assert.equal(await countImages(), 0);
+    await world.follow('--images');
+    assert.equal(await countImages(), 1);
   });
 
   it('stop when their repository turns private', async () => {

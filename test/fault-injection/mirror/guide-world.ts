@@ -23,7 +23,7 @@ import { GuideModel, type Mark, type Pages, toFirstName } from './guide-model';
 export const PROGRAM = process.env['CTX_MIRROR_PROGRAM'];
 const WAIT_MS = 60_000;
 
-export const toFile = (name: string): string => `docs/${name}.md`;
+const toFile = (name: string): string => `docs/${name}.md`;
 const createDataDir = (): string => path.join(tempDir('ctx-node'), 'data');
 
 /** An image's marker is its width, which is its page's number. */
