@@ -322,8 +322,9 @@ story("Share and an entry's own document", function () {
         .evaluateAll((images) => images.filter((image) => Reflect.get(image, 'naturalWidth') > 0).length);
     await until('the preview shows the old and the new image', async () => (await countLoaded()) === 2, 60_000);
     await ada.screenshot('share-images-in-preview');
-    await tab('Preview').click({ button: 'middle' });
-    await line(/\(image\.png\)/).click();
+    // Some versions show the preview in the document's own tab.
+    await ada.page.locator('.tab.active').click({ button: 'middle' });
+    await ada.clickRow(ada.viewRow('Feed', 'array for now').filter({ hasText: 'unfinished' }));
     await ada.writesIn('Edit - Keep the sorted array.md');
     await ada.page.keyboard.press('Shift+Alt+S');
     await until('the edit is shared', () => new Set(listImages()).size === 2, 60_000);
