@@ -5,7 +5,7 @@
 
 import { getReadMarksPath, loadReadMark } from '../../core/client/cache/read-marks';
 import { Catalog } from '../../core/client/catalog/catalog';
-import { listUnreadReplies, loadUserFeed, MAX_REPLIED_ENTRIES } from '../../core/client/catalog/user-feed';
+import { loadUserFeed } from '../../core/client/catalog/user-feed';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { readConnection } from '../../core/client/state/connection-file';
 import type { FeedReadState } from './feed-model';
@@ -23,13 +23,13 @@ export async function loadReadState(root: string): Promise<LoadedReadState | und
   const catalog = connection && new Catalog({ paths, project: connection.project, env });
   const page = catalog && (await loadUserFeed(catalog, { limit: 0, listsMentions: true }));
   const mark = await loadReadMark(paths, env);
-  if (connection === undefined || catalog === undefined || page === undefined || mark === undefined) return undefined;
+  if (connection === undefined || page === undefined || mark === undefined) return undefined;
 
-  const { answers, mentions, reader } = page;
+  const { answers, mentions, reader, replied } = page;
   return {
     markFile: getReadMarksPath(env, connection.hub_id),
     answers,
-    replied: await listUnreadReplies(catalog, mark, MAX_REPLIED_ENTRIES),
+    replied,
     mentions,
     mark,
     reader: { ...reader, followedProjects: [...reader.followedProjects], changedRules: [...reader.changedRules] },
