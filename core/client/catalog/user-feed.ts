@@ -93,10 +93,10 @@ async function loadFeedReader({ paths, reader: readerProject, options: { env } }
 
 const MAX_MENTIONS = 50;
 
-export const MAX_REPLIED_ENTRIES = 50;
+const MAX_REPLIED_ENTRIES = 50;
 
 /** Lists the entries with replies that are for the user, and that they haven't read. */
-export function listUnreadReplies(
+function listUnreadReplies(
   catalog: Catalog,
   readMark: ReadMark,
   limit: number,

@@ -25,6 +25,7 @@ const ENTRIES_OF_EACH = 334;
 const TRIES = 5;
 const PAGE_SIZE = 50;
 const GROUPS_PER_PAGE = 5;
+const ROWS_PER_GROUP = 5;
 const SEARCH_GOAL_MS = 100;
 
 const bodyOf = (project: number, at: number): string =>
@@ -79,7 +80,11 @@ describe('10,000 entries of 30 projects', () => {
 
   it('loads only one page of the feed, and of a group in the Projects view', async () => {
     const { feed, projectsTree } = await extensionApi();
-    assert.equal(feed.getPage(dir).items.length, (GROUPS_PER_PAGE + 1) * PAGE_SIZE, 'the groups and the folded tasks');
+    assert.equal(
+      feed.getPage(dir).items.length,
+      GROUPS_PER_PAGE * ROWS_PER_GROUP + PAGE_SIZE,
+      'the groups and the folded tasks',
+    );
     const projects = (await projectsTree.getChildren()).filter((node) => node.kind === 'project');
     const services = projects.filter(({ origin }) => origin.startsWith('service-'));
     assert.deepEqual([services.length, services[0]?.count], [PROJECTS, ENTRIES_OF_EACH]);

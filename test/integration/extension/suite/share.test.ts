@@ -331,6 +331,7 @@ story('sharing', () => {
     const file = project('beta').files.decision;
     await show(file);
     const before = fs.readFileSync(file, 'utf8');
+    await run('feed.loadMore', 'Today in alpha');
     const row = await rowOf(DECISION.title);
     /** @param answer the command that responds to the confirmation prompt */
     const copy = async (answer: string): Promise<string> => {
