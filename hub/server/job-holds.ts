@@ -64,7 +64,7 @@ export const isFromJob = ({ credential }: ClientIdentity, { meta }: PublishedEnt
   credential === 'repository' || meta?.tool?.startsWith(JOB_TOOL) === true;
 
 /** @param nameHold is needed only for a hold that the job is told about */
-function toCandidate(
+function toJobCandidate(
   { hiddenEntries }: HubContext,
   project: string,
   entry: PublishedEntry,
@@ -104,7 +104,7 @@ export async function findJobHolds(
   if (allWithheld.isEmpty) return holds;
 
   const suspects = entries.filter(
-    (entry) => askGate(toCandidate(context, project, entry, allWithheld), allWithheld).hold !== undefined,
+    (entry) => askGate(toJobCandidate(context, project, entry, allWithheld), allWithheld).hold !== undefined,
   );
   if (suspects.length === 0) return holds;
 
@@ -120,7 +120,7 @@ export async function findJobHolds(
 
   const withheld = new WithheldText({ ...facts, isReadable: (line) => readable.has(line) });
   for (const entry of suspects) {
-    const { hold } = askGate(toCandidate(context, project, entry, withheld, names.create), withheld);
+    const { hold } = askGate(toJobCandidate(context, project, entry, withheld, names.create), withheld);
     if (hold === undefined) continue;
     const message = `${hold.message} Remove that text, or ask an operator to release it with "ctx hub mirror --allow ${project}/${hold.releaseKey}". Then run the job again.`;
     holds.set(entry, new HubError('invalid', message));

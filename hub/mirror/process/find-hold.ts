@@ -33,7 +33,7 @@ function findPrevious(item: TipItem, chain: Chain | undefined, chains: ProjectCh
   return undefined;
 }
 
-function toCandidate(item: TipItem, chain: Chain | undefined, input: HoldInput): Candidate {
+function toMirroredEntry(item: TipItem, chain: Chain | undefined, input: HoldInput): Candidate {
   const formerTexts = item.formerContents ?? [];
   const readable = (chain?.versions ?? []).filter(({ isWithheld }) => !isWithheld);
   const published = readable.filter(({ meta }) => meta?.draft === undefined);
@@ -64,7 +64,7 @@ export function findItemHold(
   chain: Chain | undefined,
   input: HoldInput,
 ): HeldEntry | 'released' | undefined {
-  const { hold, isReleased } = askGate(toCandidate(item, chain, input), input.withheld);
+  const { hold, isReleased } = askGate(toMirroredEntry(item, chain, input), input.withheld);
   if (hold === undefined) return isReleased === true ? 'released' : undefined;
   return {
     id: item.id,

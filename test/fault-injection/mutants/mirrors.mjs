@@ -3,6 +3,7 @@ const tests = ['test/unit/hub/mirror/pass.test.ts'];
 
 const IMAGES = ['test/integration/hub/mirrored-images.test.ts'];
 const ENTRY_IMAGES = ['test/integration/hub/entry-images.test.ts'];
+const GUIDE_SIMULATION = ['test/fault-injection/mirror/guides.test.ts'];
 const TAKEOVER = ['test/fault-injection/mirror/takeover.test.ts'];
 
 /** One for each guard of the gate that no mutant below removes, and for the limit of each exemption. */
@@ -100,6 +101,21 @@ export const mirrorPassMutants = [
     name: 'images: renaming a hidden page publishes its image on another',
     tests: IMAGES,
     edits: [['listWithheldPages', 'newPaths.set(path, newPath)', 'void newPath']],
+  },
+  {
+    name: "mirror simulation: a restore doesn't repeat the audit log's marks of guides",
+    tests: GUIDE_SIMULATION,
+    edits: [['replayGuideMarks', '!isOutdatedUnhide', 'false']],
+  },
+  {
+    name: "mirror simulation: a deleted record's chapter is published as a record",
+    tests: GUIDE_SIMULATION,
+    edits: [['toMirroredEntry', 'item.isFormerChapter === true', 'false']],
+  },
+  {
+    name: "mirror simulation: a withheld page's image goes out",
+    tests: GUIDE_SIMULATION,
+    edits: [['planImages', 'withheldPages: withheld', 'withheldPages: new Map()']],
   },
   {
     name: "images: a hidden page's image stays on other pages until the next pass",
