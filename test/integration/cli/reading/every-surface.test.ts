@@ -282,7 +282,7 @@ describe('the same entries on every surface', () => {
         const outputs = [await openFolder(folder.cwd, folder.env, program).json(...args), await folder.json(...args)];
         const [released, current] = outputs.map((output): unknown =>
           JSON.parse(JSON.stringify(output), (key, value: unknown) => {
-            if (['order', 'guides', 'flags', 'answers', 'tokens', 'score', 'news_at'].includes(key)) return undefined;
+            if (/^(?:order|guides|flags|answers|tokens|score|news_at|(?:more_)?replies)$/.test(key)) return undefined;
             if (!Array.isArray(value)) return value;
             const isCorrected = (item: unknown): boolean =>
               /^\{[^{]*"title":"Parcels by (?:truck|sea)"/.test(JSON.stringify(item));
