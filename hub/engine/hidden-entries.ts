@@ -37,10 +37,12 @@ export class HiddenEntries {
   private readonly arrivedEntries = new Map<string, Pick<LogLine, 'origin' | 'type' | 'id'>>();
   /** Redaction times in milliseconds, by entry key. */
   private readonly redactedAt = new Map<string, number>();
+  /** The times of the hides that are in effect, in milliseconds, by entry key. */
+  private readonly hiddenAt = new Map<string, number>();
   /** The keys of the entries that a restore has redacted again. */
   private readonly reappliedKeys = new Set<string>();
   /**
-   * Maps each version that {@link checkVersion} rejected to the redaction time that caused the rejection. Later
+   * Maps each version that {@link checkVersion} rejected to the time that caused the rejection. Later
    * versions of the same entry may still arrive, and are checked against that time too.
    */
   private readonly rejectedVersions = new Map<string, number>();
@@ -67,22 +69,24 @@ export class HiddenEntries {
   }
 
   /**
-   * Rejects a new version that was written before the previous version was redacted, because both versions may contain
-   * the same secret.
+   * Rejects a new version that was written before the previous version was redacted or hidden, because both versions
+   * may have the same text.
    * @throws HubError `invalid`
    */
   checkVersion({ id, origin, supersedes, timestamp }: Omit<StampedEntry, 'content'>): void {
-    // Allow an entry that is already redacted. The hub treats it as a duplicate, so resending it can't restore the
-    // text.
-    if (supersedes === undefined || this.isRedacted({ origin, id })) return;
+    // Allow an entry that is already redacted or hidden. No reader gets it, so resending it can't restore the text.
+    if (supersedes === undefined || this.isRedacted({ origin, id }) || this.hiddenAt.has(entryKey({ origin, id })))
+      return;
     const previousKey = entryKey({ origin, id: supersedes });
-    const redactedAtMs = this.redactedAt.get(previousKey) ?? this.rejectedVersions.get(previousKey);
-    if (redactedAtMs === undefined || Date.parse(timestamp) > redactedAtMs) return;
+    const markedAtMs =
+      this.redactedAt.get(previousKey) ?? this.hiddenAt.get(previousKey) ?? this.rejectedVersions.get(previousKey);
+    if (markedAtMs === undefined || Date.parse(timestamp) > markedAtMs) return;
     if (this.rejectedVersions.size >= MAX_REJECTED_VERSIONS) this.rejectedVersions.clear();
-    this.rejectedVersions.set(entryKey({ origin, id }), redactedAtMs);
+    this.rejectedVersions.set(entryKey({ origin, id }), markedAtMs);
+    const verb = this.hiddenAt.has(previousKey) && !this.redactedAt.has(previousKey) ? 'hidden' : 'retracted';
     const problem = this.reappliedKeys.has(previousKey)
       ? `The hub was restored from a backup, and can't rule out that entry ${id} repeats retracted text.`
-      : `Entry ${id} was written before its previous version ${supersedes} was retracted.`;
+      : `Entry ${id} was written before its previous version ${supersedes} was ${verb}.`;
     throw new HubError('invalid', `${problem} Check that it contains no secrets, then share it again.`);
   }
 
@@ -150,14 +154,19 @@ export class HiddenEntries {
       return;
     }
 
-    // Remember when entries were redacted. A mark with `notes` erases only notes, and no entry.
+    // Remember when entries were redacted or hidden. A mark with `notes` erases only notes, and no entry.
     const { client, content, timestamp, received_at } = parseStoredEntry(line);
     const redactedAtMs = Date.parse(received_at);
+    // A restore dates the marks that it repeats. See `redaction-times.ts`.
+    const isReapplied = content === REAPPLIED_REASON;
+    const countsFromMs = isReapplied ? Date.parse(timestamp) : redactedAtMs;
+    for (const key of [...keys, ...awaited.map((id) => entryKey({ origin, id }))]) {
+      if (kind === 'hidden' && !this.hiddenAt.has(key)) this.hiddenAt.set(key, countsFromMs);
+      if (kind === 'shown') this.hiddenAt.delete(key);
+    }
     if (kind === 'redacted' && notes === undefined) {
-      // A restore dates the redactions that it repeats. See `redaction-times.ts`.
-      const isReapplied = content === REAPPLIED_REASON;
       for (const key of keys) {
-        this.redactedAt.set(key, isReapplied ? Date.parse(timestamp) : redactedAtMs);
+        this.redactedAt.set(key, countsFromMs);
         if (isReapplied) this.reappliedKeys.add(key);
       }
       if (redactedAtMs > Date.now() - HOUR_MS)

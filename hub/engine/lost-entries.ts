@@ -10,7 +10,7 @@ import { entryKey, type EntryName, isEntryType } from '../../core/model/entry/en
 import type { MarkReport } from '../../core/model/protocol/responses';
 import { parseStoredEntry } from '../store/log-reader';
 import { REAPPLIED_REASON } from '../store/mark-record';
-import { appendMark, eraseNotesOf } from './erase-notes';
+import { eraseNotesOf } from './erase-notes';
 import type { HiddenEntries } from './hidden-entries';
 import { executeCommand, type LogEngine } from './log-engine';
 import type { LogSummary } from './log-summary';
@@ -33,9 +33,14 @@ export async function redactAgain(engine: LogEngine, redaction: RepeatedRedactio
   await executeCommand(engine, { kind: 'mark', mark, ...(isLost && { takesIds: true }) }, 'marked');
 }
 
-export async function hideOnArrival(engine: LogEngine, { origin, type, id }: EntryName): Promise<void> {
-  const mark = { kind: 'hidden', origin, type, ids: [], awaited: [id] } as const;
-  await appendMark(engine, { origin, client: OPERATOR.client, content: REAPPLIED_REASON, mark });
+export async function hideOnArrival(
+  engine: LogEngine,
+  { origin, type, id }: EntryName,
+  countsFrom: string,
+): Promise<void> {
+  const stamp = { id: randomUUID(), origin, client: OPERATOR.client, timestamp: countsFrom, content: REAPPLIED_REASON };
+  const mark = { ...stamp, mark: { kind: 'hidden', origin, type, ids: [], awaited: [id] } } as const;
+  await executeCommand(engine, { kind: 'mark', mark }, 'marked');
 }
 
 /**

@@ -1,7 +1,7 @@
 /**
- * Dates the redactions that a restore reapplies. The hub rejects a version that was written before the previous version
- * was redacted (`hidden-entries.ts`). If a reapplied redaction had the time of the restore, the hub would also reject
- * the correction that followed the original redaction, when its author resends it.
+ * Dates the redactions and hides that a restore reapplies. The hub rejects a version that was written before the
+ * previous version was withheld (`hidden-entries.ts`). If a reapplied mark had the time of the restore, the hub would
+ * also reject the correction that followed the original mark, when its author resends it.
  */
 
 import fs from 'node:fs/promises';
@@ -22,6 +22,7 @@ export interface MarkedBefore {
   readonly type: EntryType | undefined;
   /** When it was first redacted, if it was. An earlier restore may have repeated the mark since. */
   readonly redactedAt: string | undefined;
+  readonly hiddenAt: string | undefined;
 }
 
 /** A replaced log may be corrupt, so unreadable lines are skipped. */
@@ -50,9 +51,14 @@ export async function describeMarkedEntries(
   for (const mark of [...auditMarks, ...(await readReplacedMarks(replacedLogs))]) {
     const time = mark.counts_from ?? mark.received_at;
     for (const key of mark.ids.map((id) => entryKey({ origin: mark.origin, id }))) {
-      const { type = mark.type, redactedAt } = entries.get(key) ?? {};
-      const isFirstRedaction = mark.kind === 'redacted' && (redactedAt === undefined || time < redactedAt);
-      entries.set(key, { type, redactedAt: isFirstRedaction ? time : redactedAt });
+      const { type = mark.type, redactedAt, hiddenAt } = entries.get(key) ?? {};
+      const keepFirst = (kind: string, known: string | undefined): string | undefined =>
+        mark.kind === kind && (known === undefined || time < known) ? time : known;
+      entries.set(key, {
+        type,
+        redactedAt: keepFirst('redacted', redactedAt),
+        hiddenAt: keepFirst('hidden', hiddenAt),
+      });
     }
   }
   return entries;

@@ -118,9 +118,10 @@ async function withholdLost(
     if (mark === 'erased_note' || (await engine.find({ origin, id })) !== undefined) continue;
 
     // An older audit log lacks the type. It only decides which readers with limits get the mark.
-    const { type = 'decision', redactedAt = new Date().toISOString() } = markedEntries.get(key) ?? {};
+    const now = new Date().toISOString();
+    const { type = 'decision', redactedAt = now, hiddenAt = now } = markedEntries.get(key) ?? {};
     const version = { origin, type, id };
-    if (mark === 'hidden') await hideOnArrival(engine, version);
+    if (mark === 'hidden') await hideOnArrival(engine, version, hiddenAt);
     else await redactAgain(engine, { version, client: OPERATOR.client, countsFrom: redactedAt, isLost: true });
     count++;
   }
@@ -167,7 +168,7 @@ export async function replayMarks(
     const markedEntries = await describeMarkedEntries(thisHubsAuditMarks, replacedLogs);
     const areMarksKnown = unrecordedRequests.length === 0 && corruptLines.length === 0;
     const findTime = (key: string): string | undefined =>
-      areMarksKnown ? markedEntries.get(key)?.redactedAt : undefined;
+      areMarksKnown ? markedEntries.get(key)?.[withheld.get(key) === 'hidden' ? 'hiddenAt' : 'redactedAt'] : undefined;
     count = (await withholdAgain(engine, withheld, findTime)) + (await withholdLost(engine, withheld, markedEntries));
   }
 

@@ -15,7 +15,7 @@ export interface MarkRecord extends Pick<Mark, 'origin' | 'ids'>, Pick<LogLine, 
   readonly received_at: string;
   /** Versions before 0.13.0 don't record the remaining fields. */
   readonly type?: EntryType;
-  /** For a redaction that was repeated after a restore, the time from which it counts. */
+  /** For a mark that was repeated after a restore, the time from which it counts. */
   readonly counts_from?: string;
 }
 
@@ -27,6 +27,6 @@ export function toMarkRecord(line: LogLine): MarkRecord | undefined {
   const { content, timestamp, received_at } = parseStoredEntry(line);
   const stamp = { id: line.id, sequence: line.sequence, received_at };
   if (notes !== undefined) return { ...stamp, kind: 'erased_note', origin, ids: notes.map(entryKey) };
-  const isRepeated = kind === 'redacted' && content === REAPPLIED_REASON;
+  const isRepeated = content === REAPPLIED_REASON;
   return { ...stamp, kind, origin, type, ids: [...ids, ...awaited], ...(isRepeated && { counts_from: timestamp }) };
 }

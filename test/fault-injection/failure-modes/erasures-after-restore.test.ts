@@ -119,6 +119,26 @@ describe('erasures after a restore (needs Git and its history)', function () {
     });
   }
 
+  for (const loss of ['no restore', 'a backup that has it', 'a backup that lacks it'] as const)
+    it(`reject an edit that was queued before a hide, and take one from after it, with ${loss}`, async () => {
+      for (const id of ['door', 'gate']) await share(ada, id);
+      await pull();
+      if (loss === 'a backup that has it') await backUp();
+      await hub.stop();
+      fs.writeFileSync(getFile(bob), fs.readFileSync(getFile(bob), 'utf8').replaceAll(`${LEAK}.`, `${LEAK}. Knock.`));
+      assert.equal((await bob.run('share', '--id', 'door')).code, 75);
+      await restart();
+      for (const id of ['door', 'gate']) await operate(hub, 'hide', `shop/${id}`);
+      fs.writeFileSync(getFile(ada), fs.readFileSync(getFile(ada), 'utf8').replaceAll(LEAK, 'in the vault'));
+      await ada.print('share', '--id', 'gate', '--replace');
+      if (loss !== 'no restore') for (let count = 0; count < 2; count++) await restore('audit log');
+
+      assert.doesNotMatch(await sync(ada), /rejected/);
+      assert.match(await sync(bob), /rejected.*(?:hidden|restored)/);
+      assert.match(await readServed(), /in the vault/);
+      assert.ok(!(await readServed()).includes(LEAK));
+    });
+
   it('keep an entry hidden through a second restore, before it has returned', async () => {
     await share(bob);
     await operate(hub, 'hide', 'shop/door');
