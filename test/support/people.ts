@@ -53,7 +53,7 @@ export async function joined(hub: HubProcess, name: string, ...flags: readonly s
 }
 
 /** Opens a session using a connected project's token. */
-export async function projectSession({ env }: Machine, folder: string): Promise<HubSession> {
+export async function projectSession({ env }: Pick<Machine, 'env'>, folder: string): Promise<HubSession> {
   const paths = projectPaths(path.join(env['HOME'] ?? '', folder));
   const connection = await requireConnection(paths, env);
   return openFirstReachable(listAddresses(connection), connection, 10_000);

@@ -5,6 +5,7 @@
  */
 
 import { HubError } from '../../base/errors';
+import { isRevisionId } from '../../model/context-files/model';
 import type { PublishedEntry } from '../../model/entry/entry';
 import { getRuleEntryId } from '../../model/entry/rule-id';
 import { formatRetractionAdvice } from '../../model/entry/shared-versions';
@@ -62,7 +63,9 @@ export async function applyRetraction(outbox: Outbox, ids: readonly string[]): P
 
   const versions = await readVersions(outbox.folder);
   return [...editsOfUnseen, ...edits].map((entry) => {
-    const id = getRuleEntryId(entry.id) ?? queuedVersions.get(entry.id)?.[0]?.id ?? entry.id;
+    // After a restore, the ledger may lack the version that an edit is based on.
+    const oldest = queuedVersions.get(entry.id)?.[0] ?? entry;
+    const id = getRuleEntryId(entry.id) ?? (isRevisionId(oldest.id) ? oldest.supersedes : undefined) ?? oldest.id;
     const problem = `Entry ${id} was retracted. Your version may repeat that text, so it wasn't shared.`;
     return { entry, error: new HubError('invalid', problem, { advice: formatRetractionAdvice(id, versions.get(id)) }) };
   });

@@ -5,6 +5,7 @@ import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { startAgent } from '../../support/agent-client';
 import { git } from '../../support/git';
+import { hubCommand } from '../../support/hub-log';
 import { type HubProcess, startHub } from '../../support/hub-process';
 import { operate } from '../../support/people';
 import { freePort } from '../../support/ports';
@@ -59,6 +60,7 @@ export class World {
   /** The commands that have run, with their output, for a failure's report. */
   readonly transcript: string[] = [];
   private readonly root = tempDir('ctx-team');
+  readonly dataDir = path.join(this.root, 'hub');
   private readonly links = new Map<User, TcpProxy>();
   private readonly envs = new Map<User, NodeJS.ProcessEnv>();
   private hub: HubProcess | undefined;
@@ -101,14 +103,29 @@ export class World {
   }
 
   private async startHub(port: number): Promise<HubProcess> {
-    const dataDir = path.join(this.root, 'hub');
-    this.hub = await startHub({ dataDir, args: ['--port', String(port), '--no-rate-limit'] });
+    this.hub = await startHub({ dataDir: this.dataDir, args: ['--port', String(port), '--no-rate-limit'] });
     return this.hub;
   }
 
   async restartHub(how: 'stop' | 'kill9'): Promise<void> {
     if (this.hub === undefined) return;
     await this.hub[how]();
+    await this.startHub(this.hub.port);
+  }
+
+  /** Runs a command as the hub's operator. */
+  async operate(...args: readonly string[]): Promise<Finished> {
+    const done = await hubCommand(this.dataDir, ...args);
+    this.transcript.push(`operator$ ctx hub ${args.join(' ')}\n${done.stdout}${done.stderr}`);
+    return done;
+  }
+
+  /** Replaces a lost data directory with a backup. */
+  async restoreHub(backup: string, auditFile: string | undefined): Promise<void> {
+    if (this.hub === undefined) return;
+    await this.hub.stop();
+    fs.rmSync(this.dataDir, { recursive: true });
+    succeeded(await this.operate('restore', backup, '--yes', ...(auditFile ? ['--audit-file', auditFile] : [])));
     await this.startHub(this.hub.port);
   }
 

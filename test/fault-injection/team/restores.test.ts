@@ -1,0 +1,107 @@
+/** See "The team simulation" in docs/internals/testing.md. */
+
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import fc from 'fast-check';
+import { git } from '../../support/git';
+import { hasGit } from '../../support/processes';
+import { scaled } from '../../support/scale';
+import { commitAll } from './repository';
+import { AUDIT_LOGS, ERASURES, RestoredTeam } from './restores';
+import { KINDS, type Topic, TOPICS } from './texts';
+import { World } from './world';
+
+const RUNS = Number(process.env['CTX_TEAM_RUNS'] ?? scaled(1, 10));
+const ROUND_TOPICS = TOPICS.filter((topic) => KINDS[topic] !== 'rule').slice(-scaled(3, 10));
+const TRANSCRIPT_FOLDER = 'test-output/team';
+
+const BEFORE_ERASURE = ['backup', 'queued edit', "teammate's sync"] as const;
+const AFTER_ERASURE = ['backup', 'copy of the log', 'correction'] as const;
+const AFTER_RESTORE = [
+  "author's sync",
+  "teammate's sync",
+  "author's advice",
+  "teammate's advice",
+  'fresh clone',
+  'correction',
+  'unhide',
+] as const;
+
+type Step = (typeof BEFORE_ERASURE | typeof AFTER_ERASURE | typeof AFTER_RESTORE)[number];
+
+const round = fc.noBias(
+  fc.record({
+    isAdaAuthor: fc.boolean(),
+    before: fc.shuffledSubarray([...BEFORE_ERASURE]),
+    after: fc.shuffledSubarray([...AFTER_ERASURE], { maxLength: 1 }),
+    auditLog: fc.constantFrom('current', ...AUDIT_LOGS),
+    later: fc.shuffledSubarray([...AFTER_RESTORE], { minLength: 3, maxLength: 5 }),
+  }),
+);
+
+async function playRounds(world: World, seed: number): Promise<void> {
+  const team = new RestoredTeam(world);
+  const [ada, bob] = [world.getFolder('ada'), world.getFolder('bob')];
+  const play = async (name: string, run: () => unknown): Promise<void> => {
+    world.transcript.push(`--- ${name}`);
+    await run();
+    await team.checkErasures();
+  };
+
+  await team.backUp();
+  const rounds = fc.sample(round, { seed, numRuns: ROUND_TOPICS.length });
+  for (const [index, { isAdaAuthor, before, after, auditLog, later }] of rounds.entries()) {
+    const topic = ROUND_TOPICS[index] as Topic;
+    const kind = ERASURES[(seed + index) % ERASURES.length] ?? 'retract';
+    const [author, teammate] = isAdaAuthor ? [ada, bob] : [bob, ada];
+    const steps: Record<Step, () => unknown> = {
+      backup: () => team.backUp(),
+      'copy of the log': () => team.keepLog(),
+      'queued edit': () => team.queueEdit(teammate, topic),
+      "author's sync": () => team.sync(author),
+      "teammate's sync": () => team.sync(teammate),
+      "author's advice": () => team.followAdvice(author),
+      "teammate's advice": () => team.followAdvice(teammate),
+      'fresh clone': () => team.shareMerged(),
+      correction: () => team.correct(author, topic),
+      unhide: () => team.unhide(topic),
+    };
+    await play(`${author.name} adds ${topic}`, () => team.add(author, topic));
+    for (const step of before) await play(step, steps[step]);
+    await play(kind, () => team.erase(author, topic, kind));
+    for (const step of after) await play(step, steps[step]);
+    await play(`restore with the audit log: ${auditLog}`, () => team.restore(auditLog));
+    for (const step of later) await play(step, steps[step]);
+  }
+  for (const folder of [ada, bob]) await play(`${folder.name} syncs`, () => team.sync(folder));
+  await team.checkCorrections();
+}
+
+describe("a simulated team's restores (needs Git and a POSIX shell)", function () {
+  this.timeout(600_000);
+  before(function () {
+    if (!hasGit || process.platform === 'win32' || process.env['CTX_TEAM_TRACE'] !== undefined) this.skip();
+  });
+
+  for (let run = 0; run < RUNS; run++) {
+    const seed = (fc.readConfigureGlobal().seed ?? 1) + run;
+    it(`bring back no erased or hidden text, and lose no correction, with seed ${seed}`, async () => {
+      const world = new World(undefined);
+      const file = `${TRANSCRIPT_FOLDER}/restores-${seed}.log`;
+      try {
+        await world.start();
+        await world.clone('ada');
+        commitAll(world.getFolder('ada'));
+        git(world.getFolder('ada'), 'push', '-q', 'origin', 'main');
+        for (const name of ['bob', 'dee'] as const) await world.clone(name);
+        await playRounds(world, seed);
+      } catch (error) {
+        assert.fail(`${(error as Error).message}\nEvery command and its output: ${file}`);
+      } finally {
+        fs.mkdirSync(TRANSCRIPT_FOLDER, { recursive: true });
+        fs.writeFileSync(file, world.transcript.join('\n'));
+        await world.stop();
+      }
+    });
+  }
+});

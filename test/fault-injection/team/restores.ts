@@ -1,0 +1,187 @@
+/**
+ * The simulated team erases and hides entries while its hub is restored again and again. Every text has a word of its
+ * own, and the model is one sentence: no reader gets an erased or hidden word, once the hub can know of the erasure.
+ */
+
+import fs from 'node:fs';
+import path from 'node:path';
+import { git } from '../../support/git';
+import { backupTarget } from '../../support/hub-log';
+import { projectSession } from '../../support/people';
+import { tempDir } from '../../support/processes';
+import { succeeded } from '../../support/projects';
+import { FOLDERS } from './model';
+import { pull } from './repository';
+import { findTopic, formatBody, formatTitle, getFile, KINDS, readTexts, splitAtHeadings, type Topic } from './texts';
+import { expectThat } from './violation';
+import type { Folder, World } from './world';
+
+export const ERASURES = ['retract', 'redact', 'hide'] as const;
+/** Which copy of the audit log a restore gets. */
+export const AUDIT_LOGS = ['current', 'old', 'none'] as const;
+
+interface Erasure {
+  readonly kind: (typeof ERASURES)[number];
+  readonly topic: Topic;
+  readonly folder: Folder;
+  readonly words: readonly string[];
+}
+
+/** A backup or a copy of the audit log, with the erasures that the hub knew of at the time. */
+interface Copy {
+  readonly file: string;
+  readonly erasures: ReadonlySet<Erasure>;
+}
+
+const listWords = (texts: readonly { readonly content: string }[]): string[] =>
+  texts.flatMap(({ content }) => content.match(/\bw\d+\b/g) ?? []);
+
+export class RestoredTeam {
+  /** The erasures that no person has undone. */
+  private erasures: readonly Erasure[] = [];
+  private knownErasures = new Set<Erasure>();
+  private readonly corrections = new Map<Topic, string>();
+  private readonly hiddenTopics = new Set<Topic>();
+  private backup: Copy | undefined;
+  private oldLog: Copy | undefined;
+
+  constructor(private readonly world: World) {}
+
+  private async readServed(topic: Topic) {
+    const session = await projectSession(this.world.getReaderFolder(), 'web');
+    const { entries } = await session.syncPage({}).finally(() => session.close());
+    return entries.filter(({ content }) => findTopic(content) === topic);
+  }
+
+  private rewrite({ dir }: Folder, topic: Topic, change: (entry: string) => string): void {
+    const file = path.join(dir, getFile(topic));
+    const parts = splitAtHeadings(fs.readFileSync(file, 'utf8'));
+    fs.writeFileSync(file, parts.map((part) => (findTopic(part) === topic ? change(part) : part)).join(''));
+  }
+
+  private copyLog(): Copy {
+    const file = path.join(tempDir('ctx-audit'), 'audit.jsonl');
+    fs.copyFileSync(path.join(this.world.dataDir, 'audit.jsonl'), file);
+    return { file, erasures: new Set(this.knownErasures) };
+  }
+
+  /** Shares a new entry, and brings it into the other clones. */
+  async add(folder: Folder, topic: Topic): Promise<void> {
+    const { world } = this;
+    const body = formatBody(world.model.createWord());
+    // Nobody merges an edit that keeps erased text. A restore that lacks the entry couldn't recognize its lines.
+    for (const name of ['ada', 'bob'] as const) git(world.getFolder(name), 'checkout', '-q', '.');
+    pull(world.model, folder, 'merge');
+    succeeded(await world.ctx(folder, ['add', KINDS[topic], formatTitle(topic), '-m', body, '--id', topic, '--share']));
+    pull(world.model, folder, 'merge');
+    git(folder, 'push', '-q', 'origin', 'main');
+    for (const name of ['ada', 'bob'] as const) {
+      pull(world.model, world.getFolder(name), 'merge');
+      await this.sync(world.getFolder(name));
+    }
+  }
+
+  /** A sync hands back the folder's retractions. The hub never erases what another user has sent in the meantime. */
+  async sync(folder: Folder): Promise<void> {
+    const { stderr } = await this.world.ctx(folder, ['sync']);
+    expectThat(!/--id r\d+-/.test(stderr), '4: advice names a version instead of its entry', stderr);
+    for (const erasure of this.erasures) {
+      if (erasure.kind !== 'retract' || erasure.folder.name !== folder.name || this.knownErasures.has(erasure))
+        continue;
+      const versions = await this.readServed(erasure.topic);
+      const otherWords = listWords(versions.filter(({ client }) => !client.startsWith(`${folder.name}@`)));
+      if (!erasure.words.some((word) => otherWords.includes(word))) this.knownErasures.add(erasure);
+    }
+  }
+
+  /** Queues an edit that keeps the old line, because ctx can't recognize a reworded one. Only a user who can't know of an erasure does so. */
+  async queueEdit(folder: Folder, topic: Topic): Promise<void> {
+    const { world } = this;
+    const { user } = FOLDERS[folder.name];
+    this.rewrite(folder, topic, (entry) =>
+      entry.replace('*really*.', `*really*.\n\nAlso ${world.model.createWord()}.`),
+    );
+    world.setOffline(user, true);
+    await world.ctx(folder, ['share', '--id', topic]);
+    world.setOffline(user, false);
+  }
+
+  async erase(folder: Folder, topic: Topic, kind: Erasure['kind']): Promise<void> {
+    const before = listWords(await this.readServed(topic));
+    succeeded(
+      await (kind === 'retract' ? this.world.ctx(folder, [kind, topic]) : this.world.operate(kind, `shop/${topic}`)),
+    );
+    // A teammate's version outlasts a retraction.
+    const others = kind === 'retract' ? await this.readServed(topic) : [];
+    const kept = listWords(others.filter(({ client }) => !client.startsWith(`${folder.name}@`)));
+    const erasure = { kind, topic, folder, words: before.filter((word) => !kept.includes(word)) };
+    this.erasures = [...this.erasures, erasure];
+    this.knownErasures.add(erasure);
+    if (kind === 'hide') this.hiddenTopics.add(topic);
+  }
+
+  async unhide(topic: Topic): Promise<void> {
+    await this.world.operate('unhide', `shop/${topic}`);
+    this.erasures = this.erasures.filter((erasure) => erasure.kind !== 'hide' || erasure.topic !== topic);
+  }
+
+  /** Replaces all of the text, which must arrive. */
+  async correct(folder: Folder, topic: Topic): Promise<void> {
+    if (this.hiddenTopics.has(topic) || !readTexts(folder.dir).has(topic)) return;
+    const word = this.world.model.createWord();
+    await this.sync(folder);
+    this.rewrite(folder, topic, (entry) => entry.replace(/^Says .*(?:\n\nAlso .*)*/m, formatBody(word)));
+    const { code, stderr } = await this.world.ctx(folder, ['share', '--id', topic, '--replace']);
+    expectThat(code === 0, "8: a clean correction can't be shared", stderr);
+    this.corrections.set(topic, word);
+    pull(this.world.model, folder, 'merge');
+    git(folder, 'push', '-q', 'origin', 'main');
+  }
+
+  /** Runs every share command that ctx suggests, except those that overwrite. */
+  async followAdvice(folder: Folder): Promise<void> {
+    await this.sync(folder);
+    const answers = [await this.world.ctx(folder, ['status']), await this.world.ctx(folder, ['share'])];
+    const advice = answers.map(({ stdout, stderr }) => stdout + stderr).join('\n');
+    for (const [command] of advice.matchAll(/ctx share(?: --(?:changed|all|type \w+|id \w+|replace))+/g))
+      if (!command.includes('--replace')) await this.world.ctx(folder, command.split(' ').slice(1));
+  }
+
+  /** Shares the default branch from a clone that knows nothing, as a CI job does. */
+  async shareMerged(): Promise<void> {
+    await this.world.replaceShallowClone();
+    await this.world.ctx(this.world.getFolder('dee'), ['share', '--merged']);
+  }
+
+  async backUp(): Promise<void> {
+    this.backup = { file: backupTarget(), erasures: new Set(this.knownErasures) };
+    succeeded(await this.world.operate('backup', this.backup.file));
+    this.keepLog();
+  }
+
+  keepLog(): void {
+    this.oldLog = this.copyLog();
+  }
+
+  async restore(auditLog: (typeof AUDIT_LOGS)[number]): Promise<void> {
+    if (this.backup === undefined) throw new Error('There is no backup yet');
+    const log = { current: this.copyLog(), old: this.oldLog, none: undefined }[auditLog];
+    await this.world.restoreHub(this.backup.file, log?.file);
+    this.knownErasures = new Set([...this.backup.erasures, ...(log?.erasures ?? [])]);
+    // An operator's erasure that nobody knows of any more is over.
+    this.erasures = this.erasures.filter((erasure) => erasure.kind === 'retract' || this.knownErasures.has(erasure));
+  }
+
+  async checkErasures(): Promise<void> {
+    for (const { kind, topic, words } of this.erasures.filter((erasure) => this.knownErasures.has(erasure))) {
+      const leakedWords = listWords(await this.readServed(topic)).filter((word) => words.includes(word));
+      expectThat(leakedWords.length === 0, `8: text is back after a ${kind}`, `${topic} ${leakedWords.join()}`);
+    }
+  }
+
+  /** Call this after every folder has synced. */
+  async checkCorrections(): Promise<void> {
+    for (const [topic, word] of this.corrections)
+      expectThat(listWords(await this.readServed(topic)).includes(word), '8: a correction is lost', `${topic} ${word}`);
+  }
+}
