@@ -5,6 +5,7 @@
  */
 
 import { groupBy } from '../../base/group-by';
+import { removeFormatting } from './formatting';
 import { findReordered } from './merge-order';
 import type { Piece } from './merge-pieces';
 import { isDerivedId } from './model';
@@ -32,13 +33,24 @@ const byId: GetKey = ({ entry }) => entry?.id;
 const byPrevious: GetKey = ({ path, text, index }, file) => `${path}\0${text}\0${file[index - 1]?.title ?? ''}`;
 const byNext: GetKey = ({ path, text, index }, file) => `${path}\0${text}\0${file[index + 1]?.title ?? ''}`;
 const byTextInSection: GetKey = ({ path, text }) => `${path}\0${text}`;
+const byWordingInSection: GetKey = ({ path, text }) => `${path}\0${removeFormatting(text)}`;
 const byTitleInSection: GetKey = ({ path, title }) => `${path}\0${title}`;
 const byText: GetKey = ({ text }) => text;
 const byTitle: GetKey = ({ title }) => title;
 const byEntryTitle: GetKey = ({ entry, title }) => entry && title;
 
 /** From the most certain to the least. Neighbors tell apart the copies of a text that a section repeats. */
-const BASE_KEYS = [byIdAndText, byId, byPrevious, byNext, byTextInSection, byTitleInSection, byText, byTitle];
+const BASE_KEYS = [
+  byIdAndText,
+  byId,
+  byPrevious,
+  byNext,
+  byTextInSection,
+  byWordingInSection,
+  byTitleInSection,
+  byText,
+  byTitle,
+];
 /** Both sides may add the same heading or line to different sections, but a title is an entry's identity. */
 const ADDITION_KEYS = [byId, byTextInSection, byTitleInSection, byEntryTitle];
 

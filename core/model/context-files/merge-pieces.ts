@@ -4,6 +4,7 @@ import { findLineSpans } from '../../base/blocks';
 import type { EntryType } from '../entry/entry';
 import type { Span } from '../fields/fields';
 import { isSeparator } from './entry-bounds';
+import { removeFormatting } from './formatting';
 import type { ContextEntry } from './model';
 import { buildOutline, filterWithinSpan, getHeadingText, type Outline } from './outline';
 import { buildDocument, getEntryHeading, hasHeadingEntries } from './parse';
@@ -12,7 +13,7 @@ export interface Piece {
   /** `text` is one line, or a whole code block or comment. */
   readonly kind: 'entry' | 'heading' | 'text';
   readonly text: string;
-  /** The heading of an entry or section, without its marks. For other text, the text itself. */
+  /** An entry's heading without its marks, or a section's in a form that no formatter changes. Otherwise, the text. */
   readonly title: string;
   readonly entry: ContextEntry | undefined;
   /** The heading level, or `BODY_LEVEL`. */
@@ -47,7 +48,7 @@ function listOtherSpans(type: EntryType, text: string, outline: Outline, range: 
     const isFileTitle = block === outline.headings[0] && block?.level === 1;
     // Between decisions or learnings, `---` is a separator and doesn't underline a heading.
     if (block?.kind === 'heading' && !isFileTitle && !(block.isSetext && hasHeadingEntries(type))) {
-      const title = getHeadingText(text, block);
+      const title = removeFormatting(`# ${getHeadingText(text, block)}`);
       spans.push({ kind: 'heading', start, end: block.end, title, entry: undefined, level: block.level });
       continue;
     }

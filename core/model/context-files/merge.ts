@@ -8,6 +8,7 @@
 
 import type { EntryType } from '../entry/entry';
 import { toLf } from './fields';
+import { removeFormatting } from './formatting';
 import { Layout, type Placement } from './merge-layout';
 import { type Match, Matches, SIDES, type ThreeVersions } from './merge-matches';
 import { type Piece, splitIntoPieces } from './merge-pieces';
@@ -90,7 +91,8 @@ class FileMerge {
 
   private listReasons(): string[] {
     return [...this.conflicts].map(([match, reason]) => {
-      const [firstLine] = (listSidePieces(match)[0]?.title ?? '').split('\n', 1);
+      const [piece] = listSidePieces(match);
+      const [firstLine] = ((piece?.kind === 'heading' ? piece.text : piece?.title) ?? '').split('\n', 1);
       return `"${firstLine ?? ''}" ${reason}`;
     });
   }
@@ -111,6 +113,8 @@ class FileMerge {
 
     const isChanged = (piece: Piece): boolean => piece.text !== base.text || this.matches.isFiledBy(piece);
     if (!pieces.every(isChanged)) return undefined;
+    const isReformatted = (piece: Piece): boolean => removeFormatting(piece.text) === removeFormatting(base.text);
+    if (!isMoved && pieces.every(isReformatted)) return undefined;
     if (pieces.length === 1) return 'was deleted on one side, and changed or moved on the other';
     const isUncertain = match.isGuess === true && base.kind === 'entry';
     return isUncertain ? 'has no ID, and seems to have been changed on both sides' : undefined;

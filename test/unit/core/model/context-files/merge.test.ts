@@ -2,10 +2,11 @@
 
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
+import { format } from 'prettier';
 import { applySplices, insertEntries, setTaskState } from '../../../../../core/model/context-files/insert';
 import { mergeContext, type MergeLines, type MergeResult } from '../../../../../core/model/context-files/merge';
 import type { EntryInput } from '../../../../../core/model/context-files/model';
-import { parseContext } from '../../../../../core/model/context-files/parse';
+import { hasHeadingEntries, parseContext } from '../../../../../core/model/context-files/parse';
 import { getFileTemplate } from '../../../../../core/model/context-files/render';
 import { ENTRY_TYPES, type EntryType } from '../../../../../core/model/entry/entry';
 
@@ -190,6 +191,46 @@ describe('merging .context files', () => {
       assert.deepEqual([merged?.text, merged?.isClean], [expected, true]);
     });
   }
+
+  const reformat = (text: string): Promise<string> => format(text, { parser: 'markdown', proseWrap: 'always' });
+  const LONG_TEXT = 'Keep the *nightly* copy of the database in another region, and restore it once in every month';
+
+  it('deletes an entry that the other side has only reformatted', async () => {
+    for (const type of ENTRY_TYPES) {
+      const bullet = type === 'task' ? '* [ ]' : '*';
+      const renderEntry = (name: string): string =>
+        hasHeadingEntries(type)
+          ? `## [2026-03-01] About *${name}*\n${LONG_TEXT}\n\n---\n\n`
+          : `${bullet} ${name}: ${LONG_TEXT}\n`;
+      const render = (names: readonly string[]): string => `# File\n\n${names.map(renderEntry).join('')}`;
+      const base = render(['one', 'two', 'three']);
+      const deleted = render(['one', 'three']);
+      const formatted = await reformat(base);
+      const expected = await reformat(deleted);
+      for (const sides of [
+        { ours: formatted, theirs: deleted },
+        { ours: deleted, theirs: formatted },
+      ]) {
+        const merged = mergeContext(type, { base, ...sides }, conflict);
+        assert.deepEqual([merged?.text, merged?.isClean], [expected, true]);
+      }
+    }
+  });
+
+  it('puts the markers around the right entry if a formatter has changed hundreds without an ID', async () => {
+    const items = Array.from({ length: 250 }, (_, index) => `- Step ${index}: ${LONG_TEXT}\n`);
+    const base = `# File\n\n## Steps\n\n${items.join('')}`;
+    const merged = mergeConventions(base, await reformat(base), base.replace('Step 240:', 'Step 240: Never'));
+    const [, inConflict = ''] = /^<{7}(.*)^>{7}/ms.exec(merged?.text ?? '') ?? [];
+    assert.deepEqual(inConflict.match(/Step \d+/g), ['Step 240', 'Step 240']);
+  });
+
+  it('adds an entry under a heading that the other side has only reformatted', async () => {
+    const base = FILE.replace('Sandbox', '*Sandbox*');
+    const formatted = await reformat(base);
+    const merged = mergeConventions(base, formatted, `${base}- Wipe\n`);
+    assert.deepEqual([merged?.text, merged?.isClean], [`${formatted}- Wipe\n`, true]);
+  });
 
   it('keeps the rows that both sides add to an index', () => {
     const merged = mergeConventions(addIndex('| a |\n'), addIndex('| a |\n| b |\n'), addIndex('| a |\n| c |\n'));
