@@ -103,6 +103,8 @@ export class PgConnection {
   private hasWarning = false;
   private isLoggedIn = false;
   private lacksTls = false;
+  /** The server's synchronous standbys, while the connection's first write is in progress. */
+  private awaitedStandbys = '';
   private readonly name: string;
   private readonly queryTimeoutMs: number;
   /** The server's version, location and durability, for the hub's status. */
@@ -129,7 +131,7 @@ export class PgConnection {
       if (this.isLoggedIn) this.hasWarning = true;
       else options.warn?.(`The database at ${server.location} warns at login: ${message}. ${hint}`.trim());
     });
-    this.socket.on('timeout', () => this.disconnect(`no response for ${this.queryTimeoutMs / 1_000} s`));
+    this.socket.on('timeout', () => this.disconnectWith(this.createTimeoutError()));
   }
 
   /**
@@ -144,6 +146,7 @@ export class PgConnection {
       try {
         await connection.connect();
         await options.initialize(connection);
+        connection.awaitedStandbys = '';
         return connection;
       } catch (error) {
         connection.disconnect('not used');
@@ -185,6 +188,7 @@ export class PgConnection {
     await this.query(TERMINATE_STALE_QUERY, [this.name, this.options.nodeId ?? null]);
     if (serverInfo.standby) throw this.createReadOnlyError('it is a standby');
 
+    this.awaitedStandbys = serverInfo.standbys;
     const standbyText =
       serverInfo.standbys === '' ? 'no synchronous standby' : `synchronous standbys ${serverInfo.standbys}`;
     const hiddenSettings = REQUIRED_SETTINGS.filter((_, index) => (serverInfo.settings[index] ?? '') === '').map(
@@ -257,6 +261,15 @@ export class PgConnection {
       `The database at ${this.server.location} is unreachable: ${reason}.`,
       mayHaveSucceeded,
     );
+  }
+
+  /** A server that has just answered the login is reachable, so the network is an unlikely cause. */
+  private createTimeoutError(): LogUnreachableError {
+    const duration = `${this.queryTimeoutMs / 1_000} s`;
+    if (this.awaitedStandbys === '') return this.createUnreachableError(`no response for ${duration}`, true);
+    const problem = `The database at ${this.server.location} responds, but hasn't finished a write in ${duration}.`;
+    const cause = `Writes wait for its synchronous standbys (${this.awaitedStandbys}), which may be down.`;
+    return new LogUnreachableError(`${problem} ${cause}`, true);
   }
 
   private createReadOnlyError(reason: string): LogUnreachableError {

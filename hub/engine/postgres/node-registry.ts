@@ -89,6 +89,8 @@ export class NodeRegistry implements HubProcesses {
 
   async recordHeartbeat(connection: PgConnection): Promise<void> {
     const { schema, localNode } = this;
+    // The write may never finish, and the description then shows the standbys that it waits for.
+    this.serverDescription = connection.description;
     if (localNode !== undefined) {
       await connection.query(
         `insert into ${schema}.nodes (id, version, command_version, address, seen) values ($1, $2, $3, $4, now())
@@ -96,7 +98,6 @@ export class NodeRegistry implements HubProcesses {
         [this.id, localNode.version, COMMAND_VERSION, localNode.address ?? null],
       );
     } else await connection.query(`select pg_logical_emit_message(true, 'ctx-hub', '')`);
-    this.serverDescription = connection.description;
     this.allNodes = await connection.query<NodeRow>(
       `select id, version, command_version, address, extract(epoch from now() - seen)::float8 * 1000 as silent_ms,
        extract(epoch from now())::float8 * 1000 as now_ms from ${schema}.nodes order by address, id`,

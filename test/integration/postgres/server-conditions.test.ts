@@ -80,6 +80,16 @@ describe('conditions of a PostgreSQL server (not run where there is none: instal
     );
   });
 
+  it('says in its status that writes wait for a standby, also one that was configured after its start', async () => {
+    const hub = await startOn(`${server.url('waiting')}&application_name=waiting`);
+    const readStatus = async (): Promise<string> => (await hubCommand(hub.dataDir, 'status')).stdout;
+    await alterSystem("set synchronous_standby_names = 'away'");
+    // An idle hub would take 20 seconds to try a write on each of its connections.
+    await server.ask("select pg_terminate_backend(pid) from pg_stat_activity where application_name like 'waiting %'");
+    const expected = /^Database: [^\n]*standbys away.*^Problem: [^\n]*responds, but[^\n]*standbys \(away\)/ms;
+    await until('it names the standby', async () => expected.test(await readStatus()), 30_000);
+  });
+
   it('exits, and names the values that work, if sslmode would need a fallback to plain text', async () => {
     for (const [query, env] of [
       ['&sslmode=prefer', {}],
