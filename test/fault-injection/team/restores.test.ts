@@ -8,7 +8,7 @@ import { hasGit } from '../../support/processes';
 import { scaled } from '../../support/scale';
 import { commitAll } from './repository';
 import { AUDIT_LOGS, ERASURES, RestoredTeam } from './restores';
-import { KINDS, type Topic, TOPICS } from './texts';
+import { KINDS, TOPICS } from './texts';
 import { World } from './world';
 
 const RUNS = Number(process.env['CTX_TEAM_RUNS'] ?? scaled(1, 10));
@@ -41,7 +41,8 @@ const round = fc.noBias(
 
 async function playRounds(world: World, seed: number): Promise<void> {
   const team = new RestoredTeam(world);
-  const [ada, bob] = [world.getFolder('ada'), world.getFolder('bob')];
+  const ada = world.getFolder('ada');
+  const bob = world.getFolder('bob');
   const play = async (name: string, run: () => unknown): Promise<void> => {
     world.transcript.push(`--- ${name}`);
     await run();
@@ -51,7 +52,7 @@ async function playRounds(world: World, seed: number): Promise<void> {
   await team.backUp();
   const rounds = fc.sample(round, { seed, numRuns: ROUND_TOPICS.length });
   for (const [index, { isAdaAuthor, before, after, auditLog, later }] of rounds.entries()) {
-    const topic = ROUND_TOPICS[index] as Topic;
+    const topic = ROUND_TOPICS[index] ?? 'alpha';
     const kind = ERASURES[(seed + index) % ERASURES.length] ?? 'retract';
     const [author, teammate] = isAdaAuthor ? [ada, bob] : [bob, ada];
     const steps: Record<Step, () => unknown> = {
