@@ -22,6 +22,7 @@ export interface MarkedBefore {
   readonly type: EntryType | undefined;
   /** When it was first redacted, if it was. An earlier restore may have repeated the mark since. */
   readonly redactedAt: string | undefined;
+  /** When it was first hidden since it was last unhidden. */
   readonly hiddenAt: string | undefined;
 }
 
@@ -48,7 +49,9 @@ export async function describeMarkedEntries(
   replacedLogs: readonly string[],
 ): Promise<ReadonlyMap<string, MarkedBefore>> {
   const entries = new Map<string, MarkedBefore>();
-  for (const mark of [...auditMarks, ...(await readReplacedMarks(replacedLogs))]) {
+  const marks = [...auditMarks, ...(await readReplacedMarks(replacedLogs))];
+  marks.sort((a, b) => Date.parse(a.received_at) - Date.parse(b.received_at));
+  for (const mark of marks) {
     const time = mark.counts_from ?? mark.received_at;
     for (const key of mark.ids.map((id) => entryKey({ origin: mark.origin, id }))) {
       const { type = mark.type, redactedAt, hiddenAt } = entries.get(key) ?? {};
@@ -57,7 +60,7 @@ export async function describeMarkedEntries(
       entries.set(key, {
         type,
         redactedAt: keepFirst('redacted', redactedAt),
-        hiddenAt: keepFirst('hidden', hiddenAt),
+        hiddenAt: mark.kind === 'shown' ? undefined : keepFirst('hidden', hiddenAt),
       });
     }
   }

@@ -105,27 +105,39 @@ async function replayEvent(
   );
 }
 
-/** @returns the number of withheld entries that the backup lacks */
+function parseEntryKey(key: string): { readonly origin: string; readonly id: string } {
+  const [origin = '', id = ''] = key.split('/');
+  return { origin, id };
+}
+
+/** Returns the withheld entries that the log lacks. */
+async function findLost(engine: LogEngine, withheld: WithheldEntries): Promise<WithheldEntries> {
+  const lostEntries = new Map(withheld);
+  for (const [key, mark] of withheld) {
+    // No client resends a note.
+    if (mark === 'erased_note' || (await engine.find(parseEntryKey(key))) !== undefined) lostEntries.delete(key);
+  }
+  return lostEntries;
+}
+
 async function withholdLost(
   engine: LogEngine,
-  withheld: WithheldEntries,
+  lostEntries: WithheldEntries,
   markedEntries: ReadonlyMap<string, MarkedBefore>,
-): Promise<number> {
-  let count = 0;
-  for (const [key, mark] of withheld) {
-    const [origin = '', id = ''] = key.split('/');
-    // No client resends a note.
-    if (mark === 'erased_note' || (await engine.find({ origin, id })) !== undefined) continue;
-
+  findTime: (key: string) => string | undefined,
+): Promise<void> {
+  if (lostEntries.size === 0) return;
+  for (const [key, mark] of lostEntries) {
     // An older audit log lacks the type. It only decides which readers with limits get the mark.
     const now = new Date().toISOString();
     const { type = 'decision', redactedAt = now, hiddenAt = now } = markedEntries.get(key) ?? {};
-    const version = { origin, type, id };
+    const version = { ...parseEntryKey(key), type };
+    const redaction = { version, client: OPERATOR.client, countsFrom: redactedAt, isLost: true };
     if (mark === 'hidden') await hideOnArrival(engine, version, hiddenAt);
-    else await redactAgain(engine, { version, client: OPERATOR.client, countsFrom: redactedAt, isLost: true });
-    count++;
+    else await redactAgain(engine, redaction).catch(onHubError(() => undefined, 'id_conflict'));
   }
-  return count;
+  // Meanwhile, another hub on the same database may have taken one of these IDs, or accepted the entry itself.
+  await withholdAgain(engine, lostEntries, findTime);
 }
 
 /**
@@ -169,7 +181,10 @@ export async function replayMarks(
     const areMarksKnown = unrecordedRequests.length === 0 && corruptLines.length === 0;
     const findTime = (key: string): string | undefined =>
       areMarksKnown ? markedEntries.get(key)?.[withheld.get(key) === 'hidden' ? 'hiddenAt' : 'redactedAt'] : undefined;
-    count = (await withholdAgain(engine, withheld, findTime)) + (await withholdLost(engine, withheld, markedEntries));
+    const lostEntries = await findLost(engine, withheld);
+    const keptEntries = new Map([...withheld].filter(([key]) => !lostEntries.has(key)));
+    count = lostEntries.size + (await withholdAgain(engine, keptEntries, findTime));
+    await withholdLost(engine, lostEntries, markedEntries, findTime);
   }
 
   const redoItems: RedoItem[] = [];
