@@ -29,8 +29,9 @@ async function hasSeenPosition(engine: LogEngine, dataDir: string): Promise<bool
   return engine.clients.table.version >= position.clientsVersion && engine.hasCursor(position);
 }
 
-/** @returns the reason, if the hub refuses the change */
+/** @returns the reason, if the change can't be made */
 async function repeatRestriction(engine: LogEngine, { command, item }: LostRestriction): Promise<string | undefined> {
+  if (command === undefined) return 'the lost limits also grant something, so set them with "ctx hub client grant"';
   const result = await engine.propose(command);
   if (result.kind === 'refused') return result.error.message;
   if (item === undefined) return undefined;
@@ -54,8 +55,8 @@ async function repeatChanges(engine: LogEngine, restrictions: readonly LostRestr
   const marks = await replayMarks(engine, new Map(), [], history).catch(
     onHubError((error) => error, 'unsupported_version'),
   );
-  if (marks instanceof HubError) failed.push(`erased or hid some entries (${marks.message})`);
-  else if (marks.count > 0) repeated.push(`erased or hid ${pluralize(marks.count, 'entry', 'entries')}`);
+  if (marks instanceof HubError) failed.push(`erased or hidden some entries (${marks.message})`);
+  else if (marks.count > 0) repeated.push(`erased or hidden ${pluralize(marks.count, 'entry', 'entries')}`);
   return { repeated, failed };
 }
 

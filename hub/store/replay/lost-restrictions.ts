@@ -15,7 +15,8 @@ import { findSharedItem } from '../../state/shared-items';
 import type { StateRecord } from './state-records';
 
 export interface LostRestriction {
-  readonly command: Command;
+  /** Absent for limits that share nothing with the table's, because repeating them would also grant something. */
+  readonly command?: Command;
   /** Such as `removed bob`. */
   readonly description: string;
   /**
@@ -120,9 +121,13 @@ function findNarrowing(table: ClientTable, row: AccessRow, history: RowHistory<A
   const types = keepAllowed(limits.types, lastLimits.types) ?? limits.types;
   const origins = keepAllowed(limits.origins, lastLimits.origins) ?? limits.origins;
   const value = { ...(types && { types }), ...(origins && { origins }) };
-  if (isDeepStrictEqual(value, limits)) return [];
   const command = { kind: 'grant', clientId: id, access: { limits: value } } as const;
-  return [{ command, description: `limited what ${name} reads`, item: { key, value } }];
+  const restriction = { description: `limited what ${name} reads`, item: { key, value } };
+
+  const restrictions: LostRestriction[] = [];
+  if (!isDeepStrictEqual(value, limits)) restrictions.push({ ...restriction, command });
+  if (!isWithin(value, lastLimits)) restrictions.push(restriction);
+  return restrictions;
 }
 
 /** @param records this hub's records, oldest first */

@@ -106,7 +106,7 @@ describe('hubs whose database is older than they last saw (needs PostgreSQL)', f
       /removed bob/,
       /limited what cy reads/,
       /revoked/,
-      /erased or hid 3 entries/,
+      /erased or hidden 3 entries/,
     ])
       assert.match(status, part);
     assert.match(await first.run('status', '--dismiss'), /healthy/);
@@ -161,6 +161,18 @@ describe('hubs whose database is older than they last saw (needs PostgreSQL)', f
     assert.match(await readStatus(first), /It has again removed dee@/);
     assert.equal((await newMachine.run('feed')).stderr, '');
     assert.match((await oldMachine.run('feed')).stderr, /removed|revoked/);
+  });
+
+  it("say so if they can't repeat a limit without granting something", async () => {
+    await first.run('client', 'grant', 'cy', '--types', 'decision');
+    const restoreDatabase = await nodes.copyDatabase();
+    await first.run('client', 'grant', 'cy', '--types', 'learning');
+    await Promise.all(nodes.all.map((node) => node.stop()));
+    await restoreDatabase();
+
+    await first.restart();
+    assert.equal((await readRoles(first))['cy'], 'writer {"types":["decision"]}');
+    assert.match(await readStatus(first), /It has not limited what cy reads \(.*ctx hub client grant/);
   });
 
   it('leave a hub alone that was only stopped while access was widened', async () => {
