@@ -1,0 +1,181 @@
+// Mutants that bring back what was erased, hidden or removed, after a restore or a failover. See mutants.mjs for the format.
+
+const RESTORES = ['test/fault-injection/failure-modes/erasures-after-restore.test.ts'];
+const REPLAY = ['test/unit/hub/engine/replay-marks.test.ts'];
+const OLDER_DATABASE = ['test/integration/postgres/older-database.test.ts'];
+
+const MUTANTS = [
+  {
+    name: 'a redacted entry that the backup lacks can be resent',
+    tests: RESTORES,
+    grep: 'resending a redacted entry that only the audit log',
+    edits: [['withholdLost', 'lostEntries.size === 0', 'true']],
+  },
+  {
+    name: "the replaced log's marks are ignored",
+    tests: RESTORES,
+    grep: 'resending a redacted entry that only the replaced log',
+    edits: [['replayMarks', 'of replacedWithheldEntries', 'of []']],
+  },
+  {
+    name: 'a hidden entry is pushed when it arrives',
+    tests: RESTORES,
+    grep: 'hidden that only the audit log',
+    edits: [['HiddenEntries.withholdIfAwaited', 'this.hiddenSequences.add(sequence);', '']],
+  },
+  {
+    name: 'a hidden entry that has arrived gets no mark of its own',
+    tests: RESTORES,
+    grep: 'hidden that only the audit log',
+    edits: [['markArrivedEntries', '!isEntryType(type)', 'true']],
+  },
+  {
+    name: 'a second restore forgets a hidden entry that has not arrived',
+    tests: RESTORES,
+    grep: 'through a second restore',
+    edits: [['toMarkRecord', '[...ids, ...awaited]', 'ids']],
+  },
+  {
+    name: 'an edit from before a hide is accepted',
+    tests: RESTORES,
+    grep: 'queued before a hide.*no restore',
+    edits: [['HiddenEntries.checkVersion', 'this.hiddenAt.get(previousKey) ?? ', '']],
+  },
+  {
+    name: 'a repeated hide rejects the correction',
+    tests: RESTORES,
+    grep: 'queued before a hide.*that has it',
+    edits: [['HiddenEntries.applyMark', 'isReapplied ? Date.parse(timestamp) : redactedAtMs', 'redactedAtMs']],
+  },
+  {
+    name: 'a placeholder rejects the correction',
+    tests: RESTORES,
+    grep: 'keep its correction',
+    edits: [['retractAgain', 'countsFrom: UNKNOWN_TIME', 'countsFrom: new Date().toISOString()']],
+  },
+  {
+    name: 'a hide counts from before it was undone',
+    tests: REPLAY,
+    grep: 'last hidden',
+    edits: [['describeMarkedEntries', "mark.kind === 'shown'", 'false']],
+  },
+  {
+    name: 'an entry that another hub has just accepted stays readable',
+    tests: REPLAY,
+    grep: 'accepts it at the same moment',
+    edits: [['withholdLost', 'await withholdAgain(engine, lostEntries, findTime);', '']],
+  },
+  {
+    name: 'a folder forgets its retractions',
+    tests: RESTORES,
+    grep: 'never let its author share.*backup has, with nothing',
+    edits: [['Outbox.refillFromLedger', 'erased !== undefined', 'false']],
+  },
+  {
+    name: "a folder doesn't hand back a retraction after another project has resynced",
+    tests: RESTORES,
+    grep: 'noticed the restore first',
+    edits: [['mayBeLost', 'record.sequence > confirmedSequence', 'false']],
+  },
+  {
+    name: 'a refused retraction is not tried again',
+    tests: RESTORES,
+    grep: 'and try again',
+    edits: [
+      [
+        'handBackRetractions',
+        'if (await retractAgain(session, record, options))',
+        'if ((await retractAgain(session, record, options)) || true)',
+      ],
+    ],
+  },
+  {
+    name: "a repeated retraction erases another user's version",
+    tests: RESTORES,
+    grep: "another user's version",
+    edits: [['retractAgain', '!isOwnClient(client)', 'false']],
+  },
+  {
+    name: "a user isn't told of lost notes",
+    tests: RESTORES,
+    grep: 'notes are lost',
+    edits: [['describeLostNotes', 'lostNotes.length === 0', 'true']],
+  },
+  {
+    name: 'an older database goes unnoticed',
+    tests: OLDER_DATABASE,
+    grep: 'gone or damaged',
+    edits: [['hasSeenPosition', 'position === undefined', 'true']],
+  },
+  {
+    name: 'a revoked token works again',
+    tests: OLDER_DATABASE,
+    grep: 'before they serve anyone',
+    edits: [['findRevocation', '!wasRevoked', 'true']],
+  },
+  {
+    name: 'a removed user gets back in',
+    tests: OLDER_DATABASE,
+    grep: 'before they serve anyone',
+    edits: [['findRemovals', 'lastRow?.removed_at !== undefined', 'false']],
+  },
+  {
+    name: 'a removed machine gets back in',
+    tests: OLDER_DATABASE,
+    grep: 'only the old machine',
+    edits: [['findRemovals', '!lastIds.has(id)', 'false']],
+  },
+  {
+    name: 'a user who was invited again is removed',
+    tests: OLDER_DATABASE,
+    grep: 'only the old machine',
+    edits: [['findRemovals', 'tokenIds.every((id) => knownIds.has(id))', 'true']],
+  },
+  {
+    name: 'a demoted user has their old role again',
+    tests: OLDER_DATABASE,
+    grep: 'before they serve anyone',
+    edits: [['findDemotion', 'includesRole(role, person.role)', 'true']],
+  },
+  {
+    name: 'a lost promotion is repeated',
+    tests: OLDER_DATABASE,
+    grep: 'before they serve anyone',
+    edits: [['findDemotion', 'includesRole(role, person.role)', 'role === person.role']],
+  },
+  {
+    name: 'narrowed limits are wide again',
+    tests: OLDER_DATABASE,
+    grep: 'before they serve anyone',
+    edits: [['findNarrowing', 'isWithin(limits, lastLimits)', 'true']],
+  },
+  {
+    name: "a limit that can't be repeated isn't reported",
+    tests: OLDER_DATABASE,
+    grep: 'without granting',
+    edits: [['findNarrowing', '!isWithin(value, lastLimits)', 'false']],
+  },
+  {
+    name: 'a late hub undoes what an operator has changed since',
+    tests: OLDER_DATABASE,
+    grep: 'even days later',
+    edits: [['isSettingLost', 'item === undefined', 'true']],
+  },
+  {
+    name: 'a hub that was only stopped repeats a demotion',
+    tests: OLDER_DATABASE,
+    grep: 'only stopped',
+    edits: [['repairDatabaseLoss', '!hasRevivedToken', 'false']],
+  },
+  {
+    name: "an older database's erased entries are served",
+    tests: OLDER_DATABASE,
+    grep: 'before they serve anyone',
+    edits: [['repeatChanges', '[], history)', '[], NO_HISTORY)']],
+  },
+];
+
+export const restoreMutants = MUTANTS.map((mutant) => ({
+  ...mutant,
+  name: `restores: ${mutant.name}`,
+}));
