@@ -5,6 +5,7 @@
 
 import { mirrorPassMutants } from './mirrors.mjs';
 import { operationsMutants } from './operations.mjs';
+import { replyMutants } from './replies.mjs';
 import { restoreMutants } from './restores.mjs';
 import { signInMutants } from './sign-in.mjs';
 import { teamMutants } from './team.mjs';
@@ -28,6 +29,7 @@ export const mutants = [
   ...mirrorPassMutants,
   ...teamMutants,
   ...restoreMutants,
+  ...replyMutants,
   {
     name: 'merge driver: an addition ends up under a renamed heading',
     tests: ['test/unit/core/model/context-files/merge-model.test.ts'],

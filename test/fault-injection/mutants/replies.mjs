@@ -1,0 +1,42 @@
+// Mutants of replies and mentions. See mutants.mjs for the format.
+
+const PERMISSIONS = ['test/integration/conformance/permissions/one-node.test.ts'];
+const WHO_REPLIES = { tests: PERMISSIONS, grep: 'a writer can reply to exactly' };
+const ERASURE = { tests: ['test/security/erased-replies.test.ts'], grep: 'on one node' };
+
+const MUTANTS = [
+  {
+    name: "a user replies to an entry that they can't read",
+    ...WHO_REPLIES,
+    edits: [['checkTakesNotes', '!canRead(author.readFilter, version)', 'false']],
+  },
+  {
+    name: "a user erases someone else's reply",
+    ...WHO_REPLIES,
+    edits: [['EntryMarker.eraseOwnNote', 'isOwnClient(identity, client)', 'true']],
+  },
+  {
+    name: 'a user with read limits gets the names of users',
+    tests: ['test/integration/cli/sharing/mentions.test.ts'],
+    grep: 'with read limits|awaits approval',
+    edits: [['listUserNames', 'auth.getReadFilter(caller)', '{}']],
+  },
+  {
+    name: "a hidden entry's replies are served",
+    ...ERASURE,
+    edits: [['HiddenEntries.applyMark', 'this.addNote(entryKey(version), line.sequence);', '']],
+  },
+  {
+    name: "a retraction leaves the entry's replies in the log",
+    ...ERASURE,
+    edits: [['LogSummary.indexNote', 'reply?.to ?? ids[0]', 'ids[0]']],
+  },
+  {
+    name: 'an upgrade keeps the replies of an entry that 0.12.0 has retracted',
+    tests: ['test/compat/replies-with-0.12.0.test.ts'],
+    grep: 'next to released clients',
+    edits: [['LeftoverReplies.erase', 'versions.length === 0', 'true']],
+  },
+];
+
+export const replyMutants = MUTANTS.map((mutant) => ({ ...mutant, name: `replies: ${mutant.name}` }));
