@@ -1,6 +1,6 @@
 /**
- * Lists the pages (guides, ADRs and other entries) that have images, with the images that each refers to. `plan-images.ts` needs the
- * published pages to know which images to serve, and the withheld ones to know which images to hold back.
+ * Lists the pages (guides, ADRs and other entries) that have images, with the images of each. `plan-images.ts` needs
+ * the published pages to know which images to serve, and the withheld ones to know which images to hold back.
  */
 
 import { MAX_GUIDE_BYTES } from '../../../core/documents/guides/limits';
