@@ -68,6 +68,7 @@ import { toFileEntry } from '../local-index/indexed-entry';
 import type { ProjectPaths } from '../project/project-directory';
 import { findStaleCopies } from '../project/stale-copies';
 import { readShareStates, type ShareStates } from '../share-states/indexed-states';
+import { listProjectNames } from '../state/connected-projects';
 import type { Connection } from '../state/connection-file';
 import { findHubFolder } from '../state/hub-folder';
 import { type AnswerOptions, answerQuery } from './answer-query';
@@ -491,11 +492,13 @@ export class Catalog {
 
   /** Lists the entries that have replies for the user. The entry with the newest one comes first. */
   async listRepliedEntries(query: ReplyQuery): Promise<RepliedEntry[]> {
-    const { client = '', project = '' } = (await this.source.findCache())?.connection ?? {};
-    return this.source.listShared(
-      (sql) => client !== '' && hasRepliesAfter(sql, query.afterSequence),
-      (entryReader) => entryReader.listRepliedEntries({ client, project }, query),
-    );
+    const cache = await this.source.findCache();
+    if (cache === undefined || cache.connection.client === '') return [];
+    if ((await cache.entries.read((sql) => hasRepliesAfter(sql, query.afterSequence))) !== true) return [];
+
+    const { client, project, hub_id: hubId } = cache.connection;
+    const reader = { client, projects: [project, ...(await listProjectNames(this.options.env, hubId))] };
+    return (await this.source.readShared((_, entryReader) => entryReader.listRepliedEntries(reader, query))) ?? [];
   }
 
   /** Lists the proposals that teammates have made for the project. */

@@ -73,3 +73,11 @@ export async function listConnectedProjects(env: Env): Promise<readonly Connecte
   }
   return connectedProjects;
 }
+
+/** Lists the names of a hub's projects that have a folder on this machine. */
+export async function listProjectNames(env: Env, hubId: string): Promise<string[]> {
+  const projects = await listConnectedProjects(env);
+  return projects
+    .filter(({ connection, folder }) => connection.hub_id === hubId && folder !== undefined)
+    .map(({ connection }) => connection.project);
+}

@@ -90,20 +90,20 @@ export class ReplyQueries {
    * Lists the versions that may have replies for a user. Loading an entry is slow, so this leaves out each entry that
    * has only one version, and nothing to do with the user.
    */
-  private listCandidates({ client, project }: ReplyReader, range: ReplyRange): VersionName[] {
+  private listCandidates({ client, projects }: ReplyReader, range: ReplyRange): VersionName[] {
     const person = getPersonName(client);
     const query = `with replied as (
         select origin, version_id, max(iif(person != ? and ${IN_RANGE}, sequence, 0)) last, max(person = ?) has_replied
         from replies indexed by replies_by_version group by origin, version_id having last > 0)
       select replied.origin, version_id from replied left join entries on id = version_id and +entries.origin = replied.origin
       where has_replied or id is null or newest is not null or supersedes is not null
-        or instr(line, ?) or (replied.origin = ? and instr(line, ?))
+        or instr(line, ?) or (replied.origin ${IN_LIST} and instr(line, ?))
         or version_id in (select version_id from notes where person = ?)
         or version_id in (select version_id from replies indexed by mentioning_replies
           where ${MENTIONING_CONDITION} and sequence > ? and instr(lower(text), ?))
       order by last desc`;
     const replyValues = [person, ...toRangeValues(range), person];
-    const authorValues = [`"client":"${person}`, project, `"client":"${REPOSITORY_CLIENT_PREFIX}`];
+    const authorValues = [`"client":"${person}`, JSON.stringify(projects), `"client":"${REPOSITORY_CLIENT_PREFIX}`];
     const rows = this.sql.all(query, ...replyValues, ...authorValues, person, range.afterSequence, toMention(client));
     return rows.map((row) => ({ origin: String(row['origin']), id: String(row['version_id']) }));
   }

@@ -2,7 +2,6 @@
 
 import { mentionsUser } from '../entry/mentions';
 import { isNoteBy, type Note } from '../entry/notes';
-import type { FeedReader } from '../entry/read-mark';
 import { isRepositoryClient } from '../entry/untrusted-text';
 
 /** What ties a user to an entry's conversation. */
@@ -14,12 +13,19 @@ export interface Involvement {
   readonly firstNoteSequence: number | undefined;
 }
 
-export type ReplyReader = Pick<FeedReader, 'client' | 'project'>;
+export interface ReplyReader {
+  readonly client: string;
+  /**
+   * All of the user's projects on this machine. They share a read mark, so a feed that left out another one's replies
+   * would mark them as read unseen.
+   */
+  readonly projects: readonly string[];
+}
 
 /** An entry from a mirror or a CI job has no user as its author, so it belongs to all of its project's users. */
 function isOwner({ origin, author }: Involvement, reader: ReplyReader): boolean {
   if (author === undefined) return false;
-  return isRepositoryClient(author) ? origin === reader.project : isNoteBy({ client: author }, reader.client);
+  return isRepositoryClient(author) ? reader.projects.includes(origin) : isNoteBy({ client: author }, reader.client);
 }
 
 export function isReplyFor(reply: Note, involvement: Involvement, reader: ReplyReader): boolean {

@@ -184,7 +184,9 @@ story('replies', function () {
     await publishEach(hub, line.slice(line.indexOf('/') + 1), [published('from-ci')]);
     await bob.print('reply', 'billing/from-ci', 'Who owns this?');
 
-    assert.ok((await listForYou(cy)).includes('Who owns this?'));
+    // A user's projects share a read mark, so a feed that lacked the reply would mark it as read unseen.
+    const ledger = await startProject(cy, 'ledger');
+    for (const folder of [cy, ledger]) assert.ok((await listForYou(folder)).includes('Who owns this?'));
     for (const folder of [ada, dee]) assert.ok(!(await listForYou(folder)).includes('Who owns this?'));
   });
 
