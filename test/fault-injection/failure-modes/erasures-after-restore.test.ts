@@ -59,7 +59,9 @@ describe('erasures after a restore (needs Git and its history)', function () {
   async function restore(source: 'replaced log' | 'audit log' | 'nothing'): Promise<string> {
     await hub.stop();
     const dataDir = source === 'replaced log' ? hub.dataDir : tempDir('ctx-restored');
-    const auditArgs = source === 'audit log' ? ['--audit-file', path.join(hub.dataDir, 'audit.jsonl')] : [];
+    const auditFile = path.join(hub.dataDir, 'audit.jsonl');
+    if (source === 'replaced log') fs.rmSync(auditFile);
+    const auditArgs = source === 'audit log' ? ['--audit-file', auditFile] : [];
     const { stdout, stderr } = succeeded(await hubCommand(dataDir, 'restore', backup, '--yes', ...auditArgs));
     await restart(dataDir);
     return stdout + stderr;
