@@ -165,7 +165,7 @@ const MUTANTS = [
     name: 'a hub that was only stopped repeats a demotion',
     tests: OLDER_DATABASE,
     grep: 'only stopped',
-    edits: [['repairDatabaseLoss', '!hasRevivedToken', 'false']],
+    edits: [['repairDatabaseLoss', 'item === undefined', 'true']],
   },
   {
     name: "an older database's erased entries are served",
