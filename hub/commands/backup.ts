@@ -168,10 +168,14 @@ async function runBackup(run: BackupRun, destination: string): Promise<void> {
   const text = `Backed up ${pluralize(entries, 'entry', 'entries')} (${bytes} bytes, up to sequence ${sequence}) to ${target}\n`;
   run.printResult('hub_backup', { folder: target, entries, bytes, sequence }, text);
   if (flags.json === true) return;
+  const auditFile = fs.existsSync(dataDir) ? shellQuote(path.join(dataDir, 'audit.jsonl')) : "<a hub's audit.jsonl>";
   io.stderr(
     url === undefined
-      ? `To restore it, stop the hub and run: ctx hub restore ${shellQuote(target)} --data-dir ${shellQuote(dataDir)}\nDon't copy it back by hand: that would undo any later user removals and redactions.\n`
-      : `To run a hub from this backup, without a database: ctx hub start --data-dir ${shellQuote(target)}\n`,
+      ? `To restore it, stop the hub and run: ctx hub restore ${shellQuote(target)} --data-dir ${shellQuote(dataDir)}\n`
+      : `To restore it, run: ctx hub restore ${shellQuote(target)} --data-dir <folder> --audit-file ${auditFile}\n`,
+  );
+  io.stderr(
+    "Don't copy it back by hand, or start a hub in it: that would undo any later user removals and redactions.\n",
   );
 }
 

@@ -103,7 +103,7 @@ story('file → PostgreSQL → file (not run where there is none: install the pa
     assert.deepEqual([mirrors.map(({ state }) => state), logOf(copy).length], [['paused'], 2]);
   });
 
-  it('restores a backup through a folder, as the error message suggests, without readmitting removed users', async () => {
+  it('restores a backup through a folder, as the messages suggest, without readmitting removed users', async () => {
     const file = path.join(tempDir('ctx-url'), 'database.url');
     const over = (schema: string): readonly string[] => {
       fs.writeFileSync(file, server.url(schema), { mode: 0o600 });
@@ -116,7 +116,7 @@ story('file → PostgreSQL → file (not run where there is none: install the pa
     const hub = await startHub({ args: ['--engine', 'postgres', ...over('lost')] });
     const leaver = await joined(hub, 'fay');
     const backup = backupTarget();
-    await done(hub.dataDir, 'backup', backup, ...over('lost'));
+    const { stderr: advice } = await hubCommand(hub.dataDir, 'backup', backup, ...over('lost'));
     await operate(hub, 'remove', 'fay');
     await hub.stop();
 
@@ -126,6 +126,9 @@ story('file → PostgreSQL → file (not run where there is none: install the pa
       /(ctx hub restore \S+ --data-dir <folder> --audit-file (\S+))\. /.exec(refused.stderr) ?? [];
     assert.match(refused.stderr, /ctx hub move --data-dir <folder> --engine-url-file <file>/);
     assert.ok(folderStep.includes(backup), refused.stderr);
+    // A hub that starts in the backup's folder would let fay in again.
+    assert.doesNotMatch(advice, /ctx hub start/);
+    assert.ok(advice.includes(folderStep), advice);
     const folder = path.join(tempDir('ctx-restored'), 'data');
     await done(folder, 'restore', backup, '--audit-file', audit, '--yes');
     await done(folder, 'move', ...over('restored'));
