@@ -127,7 +127,12 @@ async function runRestore(run: RestoreRun, backupDir: string): Promise<void> {
 
     const previousDataDir = await applyRestore(nodeDisk, plan, new Date());
     // A cluster node has just become a single hub, so its saved options would start the wrong kind.
-    if (flags.force === true) await fsp.rm(savedStartPath(dataDir), { force: true });
+    if (flags.force === true) {
+      await fsp.rm(savedStartPath(dataDir), { force: true });
+      io.stderr(
+        "ctx: warning: the hub doesn't keep the node's start options. Pass --host and --port again, or clients won't find it.\n",
+      );
+    }
 
     // Before 0.6.0, a hub didn't log its protections.
     const { protections } = (await findLastStart(path.resolve(io.cwd, backupDir))) ?? {};

@@ -300,7 +300,8 @@ describe('a node with missing data', () => {
       78,
     );
     assert.deepEqual(data(), before);
-    succeeded(await hubCommand(node.dataDir, 'restore', backup, '--yes', '--force'));
+    const { stderr } = succeeded(await hubCommand(node.dataDir, 'restore', backup, '--yes', '--force'));
+    assert.match(stderr, /Pass --host and --port again/);
     await (await startHub({ dataDir: node.dataDir })).stop();
     assert.equal(logText(node.dataDir).length, 5);
   });
