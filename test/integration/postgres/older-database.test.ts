@@ -107,6 +107,7 @@ describe('hubs whose database is older than they last saw (needs PostgreSQL)', f
       /limited what cy reads/,
       /revoked/,
       /erased or hidden 3 entries/,
+      /ctx hub mirror --resume/,
     ])
       assert.match(status, part);
     assert.match(await first.run('status', '--dismiss'), /healthy/);
