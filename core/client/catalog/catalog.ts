@@ -58,7 +58,7 @@ import {
   type FlaggedView,
   type EntryView,
   type FileEntry,
-  getSharedName,
+  getFirstVersionName,
   getShortName,
   type ReceivedView,
 } from '../../reading/view/entry-view';
@@ -471,7 +471,7 @@ export class Catalog {
    * @param limit how many of the newest to load, if not the usual number
    */
   async loadConversation(entry: EntryView, limit?: number): Promise<Conversation> {
-    const name = getSharedName(entry, this.project);
+    const name = getFirstVersionName(entry, this.project);
     if (name === undefined) return NO_CONVERSATION;
     const readConversation = async (): Promise<Conversation | undefined> =>
       (await this.source.findCache())?.entries.read((sql) => new EntryReader(sql).loadConversation(name, limit));

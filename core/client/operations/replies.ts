@@ -6,7 +6,7 @@
 import { HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { parseReplyText } from '../../model/protocol/reply-text';
-import { type EntryView, getSharedName } from '../../reading/view/entry-view';
+import { type EntryView, getFirstVersionName } from '../../reading/view/entry-view';
 import { requireConnection } from '../state/connection-file';
 import { openProjectSession } from '../transport/address-failover';
 import { type HubSession, withSession } from '../transport/hub-session';
@@ -35,7 +35,7 @@ async function request<T>({ paths, options }: LoadedProject, send: (session: Hub
 /** Replies to an entry's newest shared version. */
 export async function sendReply(loaded: LoadedProject, entry: EntryView, input: string): Promise<SentReply> {
   const text = parseReplyText(input);
-  const name = getSharedName(entry, loaded.project);
+  const name = getFirstVersionName(entry, loaded.project);
   const history = name && (await loaded.getCatalog().history(name));
   if (history === undefined) throw new HubError('bad_data', "This entry isn't on the hub, so it takes no replies.");
 

@@ -346,7 +346,7 @@ export const getNewestSequence = ({ sequence, shared_as }: EntryView): number | 
  * Returns the name of an entry's first shared version.
  * @param project the reader's project
  */
-export function getSharedName(entry: EntryView, project: string): Pick<StoredEntry, 'origin' | 'id'> | undefined {
+export function getFirstVersionName(entry: EntryView, project: string): Pick<StoredEntry, 'origin' | 'id'> | undefined {
   // A rule in its file has no number, and its first version has the rule's ID.
   const id = entry.first_id ?? (entry.kind === 'rule' ? entry.id : undefined);
   return id === undefined ? undefined : { origin: entry.origin ?? project, id };
