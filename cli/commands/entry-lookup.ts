@@ -1,67 +1,37 @@
 /** Finds the entry that a command works on. */
 
-import path from "node:path";
-import { HubError, onHubError } from "../../core/base/errors";
-import { shellCommand } from "../../core/base/shell-quote";
-import type { Catalog } from "../../core/client/catalog/catalog";
-import { findProject } from "../../core/client/project/project-directory";
-import {
-  requireReadableProject,
-  requireSearchScope,
-} from "../../core/client/setup/reader-project";
-import type { PagePlace } from "../../core/documents/guides/guide";
-import {
-  type ParsedGuideLink,
-  parseGuideLink,
-} from "../../core/documents/guides/guide-link";
-import { isPage } from "../../core/documents/guides/page-names";
-import { userHome } from "../../core/machine/files/platform";
-import type { FoundEntry } from "../../core/machine/lookup/find-entry";
-import { getNoteNoun } from "../../core/model/entry/notes";
-import {
-  describeRenumberedLink,
-  type LinkedHub,
-  parseEntryLink,
-} from "../../core/model/protocol/entry-link";
-import {
-  parseGuideId,
-  parseSectionReference,
-} from "../../core/reading/page/section-reference";
-import {
-  type EntryView,
-  getNewestSequence,
-} from "../../core/reading/view/entry-view";
-import {
-  createOncePrinter,
-  createProgressPrinter,
-  openCatalog,
-} from "../common/open-catalog";
-import {
-  createNoticePrinter,
-  type JsonFlag,
-  sanitizeLine,
-} from "../common/output";
-import { requestQueryAccess } from "../common/query-consent";
-import {
-  syncBeforeRead,
-  warnIfNeverConnected,
-} from "../common/sync-before-read";
-import type { CommandContext } from "./command-context";
-import type { ResolvedGuide } from "./show-guide";
+import path from 'node:path';
+import { HubError, onHubError } from '../../core/base/errors';
+import { shellCommand } from '../../core/base/shell-quote';
+import type { Catalog } from '../../core/client/catalog/catalog';
+import { findProject } from '../../core/client/project/project-directory';
+import { requireReadableProject, requireSearchScope } from '../../core/client/setup/reader-project';
+import type { PagePlace } from '../../core/documents/guides/guide';
+import { type ParsedGuideLink, parseGuideLink } from '../../core/documents/guides/guide-link';
+import { isPage } from '../../core/documents/guides/page-names';
+import { userHome } from '../../core/machine/files/platform';
+import type { FoundEntry } from '../../core/machine/lookup/find-entry';
+import { getNoteNoun } from '../../core/model/entry/notes';
+import { describeRenumberedLink, type LinkedHub, parseEntryLink } from '../../core/model/protocol/entry-link';
+import { parseGuideId, parseSectionReference } from '../../core/reading/page/section-reference';
+import { type EntryView, getNewestSequence } from '../../core/reading/view/entry-view';
+import { createOncePrinter, createProgressPrinter, openCatalog } from '../common/open-catalog';
+import { createNoticePrinter, type JsonFlag, sanitizeLine } from '../common/output';
+import { requestQueryAccess } from '../common/query-consent';
+import { syncBeforeRead, warnIfNeverConnected } from '../common/sync-before-read';
+import type { CommandContext } from './command-context';
+import type { ResolvedGuide } from './show-guide';
 
-type IoContext = Pick<CommandContext, "io">;
+type IoContext = Pick<CommandContext, 'io'>;
 
-interface ResolvedEntry extends FoundEntry, Pick<PagePlace, "heading"> {
+interface ResolvedEntry extends FoundEntry, Pick<PagePlace, 'heading'> {
   readonly catalog: Catalog;
 }
 
 export function createUnknownIdError(id: string): HubError {
-  if (id.endsWith("/")) {
+  if (id.endsWith('/')) {
     const search = shellCommand`ctx search ${path.posix.basename(id)} --type guide`;
-    return new HubError(
-      "bad_data",
-      sanitizeLine(`"${id}" names a folder. To find its guides: ${search}`),
-    );
+    return new HubError('bad_data', sanitizeLine(`"${id}" names a folder. To find its guides: ${search}`));
   }
   // Words such as "rate limit" were probably meant as a search. Text with only the letters a to f could be part of an
   // ID.
@@ -69,58 +39,33 @@ export function createUnknownIdError(id: string): HubError {
   const idAdvice = /^#?\d+$/.test(id)
     ? 'It may have been retracted, you may not have access to it, or this project\'s subscription may leave it out. See "ctx connection status".'
     : 'Run "ctx list" to see all IDs.';
-  const advice = isWords
-    ? `To find it by its text, run "ctx search ${id}".`
-    : idAdvice;
-  return new HubError(
-    "bad_data",
-    `No entry has the ID "${sanitizeLine(id)}". ${advice}`,
-  );
+  const advice = isWords ? `To find it by its text, run "ctx search ${id}".` : idAdvice;
+  return new HubError('bad_data', `No entry has the ID "${sanitizeLine(id)}". ${advice}`);
 }
 
 /**
  * Throws a more helpful error if `12` may mean `ADR-12`. People call an ADR by its bare number, but ctx takes that for
  * a number on the hub.
  */
-async function rejectRecordNumber(
-  catalog: Catalog,
-  reference: string,
-): Promise<void> {
+async function rejectRecordNumber(catalog: Catalog, reference: string): Promise<void> {
   if (!/^\d+$/.test(reference)) return;
-  const { entries } = await catalog.list({ source: "record" });
-  const label = entries.find((entry) =>
-    entry.label?.endsWith(`-${Number(reference)}`),
-  )?.label;
+  const { entries } = await catalog.list({ source: 'record' });
+  const label = entries.find((entry) => entry.label?.endsWith(`-${Number(reference)}`))?.label;
   if (label !== undefined)
-    throw new HubError(
-      "bad_data",
-      `No entry has the ID "${reference}". For the ADR, use "${label}".`,
-    );
+    throw new HubError('bad_data', `No entry has the ID "${reference}". For the ADR, use "${label}".`);
 }
 
 /** Throws a more helpful error for the number of a reply, a flag or an answer, which looks like an entry's. */
-async function rejectNoteNumber(
-  catalog: Catalog,
-  reference: string,
-): Promise<void> {
+async function rejectNoteNumber(catalog: Catalog, reference: string): Promise<void> {
   const [, digits] = /^#?(\d{1,15})$/.exec(reference) ?? [];
   if (digits === undefined) return;
-  const note = await catalog
-    .findNote(Number(digits))
-    .catch(onHubError(() => undefined));
+  const note = await catalog.findNote(Number(digits)).catch(onHubError(() => undefined));
   if (note === undefined) return;
   const advice = `That is the number of a note. Use the number of the entry that has this ${getNoteNoun(note)}.`;
-  throw new HubError(
-    "bad_data",
-    `No entry has the ID "${reference}". ${advice}`,
-  );
+  throw new HubError('bad_data', `No entry has the ID "${reference}". ${advice}`);
 }
 
-async function rejectUnknownId(
-  catalog: Catalog,
-  reference: string,
-  { io }: IoContext,
-): Promise<never> {
+async function rejectUnknownId(catalog: Catalog, reference: string, { io }: IoContext): Promise<never> {
   await rejectRecordNumber(catalog, reference);
   await rejectNoteNumber(catalog, reference);
   await warnIfNeverConnected(catalog.paths, io);
@@ -132,70 +77,35 @@ async function rejectUnknownId(
  * `rule:no-console`. Syncs first, and works outside a project.
  * @throws HubError `usage` if several entries match, `bad_data` if none does
  */
-export async function resolveEntry(
-  reference: string,
-  { io }: IoContext,
-): Promise<ResolvedEntry> {
-  const paths = await requireReadableProject(
-    io.cwd,
-    io.env,
-    createNoticePrinter(io),
-  );
+export async function resolveEntry(reference: string, { io }: IoContext): Promise<ResolvedEntry> {
+  const paths = await requireReadableProject(io.cwd, io.env, createNoticePrinter(io));
   const catalog = await openCatalog(paths, io, {
     reader: await syncBeforeRead(paths, io),
     needsLineNumbers: true,
   });
   const [found] = await catalog.get([reference]);
-  return found === undefined
-    ? rejectUnknownId(catalog, reference, { io })
-    : { ...found, catalog };
+  return found === undefined ? rejectUnknownId(catalog, reference, { io }) : { ...found, catalog };
 }
 
 /** Returns a context whose current folder is a project that is connected to the link's hub. */
-async function enterLinkedProject(
-  link: Partial<LinkedHub>,
-  { io }: IoContext,
-): Promise<IoContext> {
-  const { findLinkedProject } =
-    await import("../../core/client/catalog/entry-links");
+async function enterLinkedProject(link: Partial<LinkedHub>, { io }: IoContext): Promise<IoContext> {
+  const { findLinkedProject } = await import('../../core/client/catalog/entry-links');
   const currentProject = findProject(io.cwd, userHome(io.env));
-  const { root } = await findLinkedProject(
-    link,
-    currentProject ? [currentProject] : [],
-    io.env,
-  );
+  const { root } = await findLinkedProject(link, currentProject ? [currentProject] : [], io.env);
   return { io: { ...io, cwd: root } };
 }
 
 /** Reads a linked guide from the hub, even if the checkout has a guide with the same path. */
-async function resolveGuideLink(
-  link: ParsedGuideLink,
-  flags: JsonFlag,
-  context: IoContext,
-): Promise<ResolvedGuide> {
+async function resolveGuideLink(link: ParsedGuideLink, flags: JsonFlag, context: IoContext): Promise<ResolvedGuide> {
   const { io } = await enterLinkedProject(link, context);
-  const paths = await requireReadableProject(
-    io.cwd,
-    io.env,
-    createNoticePrinter(io),
-  );
+  const paths = await requireReadableProject(io.cwd, io.env, createNoticePrinter(io));
   const catalog = await openCatalog(paths, io, {
     reader: await syncBeforeRead(paths, io),
   });
-  const access = await requestQueryAccess(
-    catalog.reader,
-    "guide-search",
-    flags,
-    io,
-  );
-  const { readHubGuide } = await import("../../core/client/catalog/hub-guides");
-  const guide =
-    access && (await readHubGuide(access, `${link.project}/${link.path}`));
-  if (guide === undefined)
-    throw new HubError(
-      "bad_data",
-      "This guide doesn't exist, or you don't have access to it.",
-    );
+  const access = await requestQueryAccess(catalog.reader, 'guide-search', flags, io);
+  const { readHubGuide } = await import('../../core/client/catalog/hub-guides');
+  const guide = access && (await readHubGuide(access, `${link.project}/${link.path}`));
+  if (guide === undefined) throw new HubError('bad_data', "This guide doesn't exist, or you don't have access to it.");
   return {
     catalog,
     guide: { ...guide, line: link.line, heading: link.heading },
@@ -208,17 +118,12 @@ export async function resolveEntryOrGuide(
   flags: JsonFlag,
   { io }: IoContext,
 ): Promise<ResolvedEntry | ResolvedGuide> {
-  if (parseEntryLink(reference) !== undefined)
-    return resolveEntryOrLink(reference, { io });
+  if (parseEntryLink(reference) !== undefined) return resolveEntryOrLink(reference, { io });
   const link = parseGuideLink(reference);
   if (link !== undefined) return resolveGuideLink(link, flags, { io });
 
   const onWarning = createOncePrinter(io);
-  const { paths, noProjectError } = await requireSearchScope(
-    io.cwd,
-    io.env,
-    onWarning,
-  );
+  const { paths, noProjectError } = await requireSearchScope(io.cwd, io.env, onWarning);
   const options = {
     needsLineNumbers: true,
     onWarning,
@@ -229,45 +134,35 @@ export async function resolveEntryOrGuide(
     reader: await syncBeforeRead(paths, io),
   });
 
-  const findEntry = async (id: string) =>
-    noProjectError === undefined ? (await catalog.get([id]))[0] : undefined;
+  const findEntry = async (id: string) => (noProjectError === undefined ? (await catalog.get([id]))[0] : undefined);
   const section = parseSectionReference(reference);
   const inSection = section && (await findEntry(section.page));
-  if (inSection?.entry.path !== undefined)
-    return { ...inSection, catalog, heading: section?.heading };
+  if (inSection?.entry.path !== undefined) return { ...inSection, catalog, heading: section?.heading };
   const found = await findEntry(reference);
   if (found !== undefined) return { ...found, catalog };
 
   const { name, ...place } = parseGuideId(reference);
-  const guide = await catalog.getGuide(name, () =>
-    requestQueryAccess(catalog.reader, "guide-search", flags, io),
-  );
+  const guide = await catalog.getGuide(name, () => requestQueryAccess(catalog.reader, 'guide-search', flags, io));
   if (guide !== undefined) return { catalog, guide: { ...guide, ...place } };
 
   if (isPage(name)) {
     await warnIfNeverConnected(catalog.paths, io);
     const message =
-      "No guide has this path. ctx reads no page that Git ignores, and the hub has only those that a mirror publishes.";
-    throw new HubError(noProjectError?.code ?? "bad_data", message);
+      'No guide has this path. ctx reads no page that Git ignores, and the hub has only those that a mirror publishes.';
+    throw new HubError(noProjectError?.code ?? 'bad_data', message);
   }
   if (noProjectError !== undefined) throw noProjectError;
   return rejectUnknownId(catalog, reference, { io });
 }
 
 /** Like {@link resolveEntry}, but also accepts a link, which asks for the newest version on any joined hub. */
-export async function resolveEntryOrLink(
-  reference: string,
-  { io }: IoContext,
-): Promise<ResolvedEntry> {
+export async function resolveEntryOrLink(reference: string, { io }: IoContext): Promise<ResolvedEntry> {
   const link = parseEntryLink(reference);
   if (link === undefined) return resolveEntry(reference, { io });
-  const resolved = await resolveEntry(
-    String(link.sequence),
-    await enterLinkedProject(link, { io }),
-  );
+  const resolved = await resolveEntry(String(link.sequence), await enterLinkedProject(link, { io }));
   const { id, first_id: firstId } = resolved.version ?? resolved.entry;
   if (link.id !== undefined && link.id !== id && link.id !== firstId)
-    throw new HubError("bad_data", describeRenumberedLink(link.sequence), {
+    throw new HubError('bad_data', describeRenumberedLink(link.sequence), {
       advice: `Try: ctx show ${link.id}`,
     });
   return { ...resolved, version: undefined, heading: link.heading };
@@ -279,14 +174,9 @@ export async function resolveEntryOrLink(
  */
 export function requireEntryNumber(entry: EntryView): number {
   const { id, share_state: state } = entry;
-  const number = state === "retracted" ? undefined : getNewestSequence(entry);
+  const number = state === 'retracted' ? undefined : getNewestSequence(entry);
   if (number !== undefined) return number;
   const advice =
-    state === "pending"
-      ? "It is queued. To send it, run: ctx sync"
-      : `To share it, run: ctx share --id ${id}`;
-  throw new HubError(
-    "bad_data",
-    `This entry isn't on the hub, so it has no link. ${sanitizeLine(advice)}`,
-  );
+    state === 'pending' ? 'It is queued. To send it, run: ctx sync' : `To share it, run: ctx share --id ${id}`;
+  throw new HubError('bad_data', `This entry isn't on the hub, so it has no link. ${sanitizeLine(advice)}`);
 }

@@ -1,71 +1,36 @@
 /** Formats the feed for a terminal, and as a Markdown digest. */
 
-import { groupBy } from "../../core/base/group-by";
-import { DAY_MS, pluralize } from "../../core/base/units";
-import type {
-  Backlog,
-  FlagAnswer,
-  RepliedEntry,
-} from "../../core/client/catalog/catalog";
-import {
-  describeFlagAnswer,
-  type UserFeed,
-} from "../../core/client/catalog/user-feed";
-import {
-  defuseForHost,
-  quoteForHost,
-} from "../../core/integrations/ci/host-markdown";
-import { formatLocalDay } from "../../core/model/context-files/entry-input";
-import { CLOCK_SKEW_LABEL } from "../../core/model/entry/clock-skew";
-import { getKindInfo, getPreviewText } from "../../core/model/entry/entry-kind";
-import { formatEntryName } from "../../core/model/entry/entry-name";
-import { listLabels as listStageLabels } from "../../core/model/entry/entry-warnings";
-import { findMentionLine, mentionsUser } from "../../core/model/entry/mentions";
-import {
-  describeReplyCount,
-  formatNoteText,
-  formatUndatedNote,
-} from "../../core/model/entry/notes";
-import {
-  type FeedReader,
-  isChangedRule,
-} from "../../core/model/entry/read-mark";
-import { getStage } from "../../core/model/entry/stage";
-import { getStageNotes, listCredits } from "../../core/model/entry/stage-notes";
-import {
-  toPlainTitle,
-  toSingleLine,
-} from "../../core/model/entry/untrusted-text";
-import {
-  buildEntryLink,
-  type LinkedHub,
-} from "../../core/model/protocol/entry-link";
-import { extractSummary } from "../../core/reading/search/excerpts";
-import { splitWholeSentences } from "../../core/reading/search/first-sentence";
-import {
-  getOriginBeside,
-  type ReceivedView,
-} from "../../core/reading/view/entry-view";
-import { findRetirementReason } from "../../core/reading/view/retirement-reason";
-import { WEEKDAYS } from "../common/parse-since";
-import {
-  fitToWidth,
-  formatRow,
-  measureWidth,
-  type TerminalStyle,
-  wrapBelowRow,
-} from "../common/terminal-style";
+import { groupBy } from '../../core/base/group-by';
+import { DAY_MS, pluralize } from '../../core/base/units';
+import type { Backlog, FlagAnswer, RepliedEntry } from '../../core/client/catalog/catalog';
+import { describeFlagAnswer, type UserFeed } from '../../core/client/catalog/user-feed';
+import { defuseForHost, quoteForHost } from '../../core/integrations/ci/host-markdown';
+import { formatLocalDay } from '../../core/model/context-files/entry-input';
+import { CLOCK_SKEW_LABEL } from '../../core/model/entry/clock-skew';
+import { getKindInfo, getPreviewText } from '../../core/model/entry/entry-kind';
+import { formatEntryName } from '../../core/model/entry/entry-name';
+import { listLabels as listStageLabels } from '../../core/model/entry/entry-warnings';
+import { findMentionLine, mentionsUser } from '../../core/model/entry/mentions';
+import { describeReplyCount, formatNoteText, formatUndatedNote } from '../../core/model/entry/notes';
+import { type FeedReader, isChangedRule } from '../../core/model/entry/read-mark';
+import { getStage } from '../../core/model/entry/stage';
+import { getStageNotes, listCredits } from '../../core/model/entry/stage-notes';
+import { toPlainTitle, toSingleLine } from '../../core/model/entry/untrusted-text';
+import { buildEntryLink, type LinkedHub } from '../../core/model/protocol/entry-link';
+import { extractSummary } from '../../core/reading/search/excerpts';
+import { splitWholeSentences } from '../../core/reading/search/first-sentence';
+import { getOriginBeside, type ReceivedView } from '../../core/reading/view/entry-view';
+import { findRetirementReason } from '../../core/reading/view/retirement-reason';
+import { WEEKDAYS } from '../common/parse-since';
+import { fitToWidth, formatRow, measureWidth, type TerminalStyle, wrapBelowRow } from '../common/terminal-style';
 
 function formatDay({ news }: ReceivedView, now: Date): string {
-  if (news === undefined) return "Imported";
+  if (news === undefined) return 'Imported';
   const date = new Date(news.at);
   const day = formatLocalDay(date);
-  const daysAgo = Math.max(
-    0,
-    (Date.parse(formatLocalDay(now)) - Date.parse(day)) / DAY_MS,
-  );
-  if (daysAgo === 0) return "Today";
-  if (daysAgo === 1) return "Yesterday";
+  const daysAgo = Math.max(0, (Date.parse(formatLocalDay(now)) - Date.parse(day)) / DAY_MS);
+  if (daysAgo === 0) return 'Today';
+  if (daysAgo === 1) return 'Yesterday';
   return daysAgo < 7 ? (WEEKDAYS[date.getDay()] ?? day) : day;
 }
 
@@ -73,13 +38,8 @@ function listChangeLabels(item: ReceivedView, reader: FeedReader): string[] {
   const { edited, merged } = item;
   const stageLabels = listStageLabels(item, getStageNotes(item));
   if (item.news === undefined) return stageLabels;
-  if (merged === true && getStage(item) !== "obsolete")
-    return ["merged", ...stageLabels];
-  return stageLabels.length > 0 ||
-    edited === undefined ||
-    isChangedRule(item, reader)
-    ? stageLabels
-    : ["updated"];
+  if (merged === true && getStage(item) !== 'obsolete') return ['merged', ...stageLabels];
+  return stageLabels.length > 0 || edited === undefined || isChangedRule(item, reader) ? stageLabels : ['updated'];
 }
 
 function listLabels(item: ReceivedView, reader: FeedReader): string[] {
@@ -95,34 +55,20 @@ const MAX_REPLACED_NUMBERS = 3;
 function formatTitleSuffix(item: ReceivedView, reader: FeedReader): string {
   const { predecessors, successor } = item;
   if (isChangedRule(item, reader)) return ' (run "ctx rules update")';
-  if (successor?.number !== undefined)
-    return ` (replaced by ${formatEntryName(successor)})`;
-  const numbers = predecessors
-    .slice(0, MAX_REPLACED_NUMBERS)
-    .map((predecessor) => formatEntryName(predecessor));
-  return numbers.length === 0 ? "" : ` (replaces ${numbers.join(", ")})`;
+  if (successor?.number !== undefined) return ` (replaced by ${formatEntryName(successor)})`;
+  const numbers = predecessors.slice(0, MAX_REPLACED_NUMBERS).map((predecessor) => formatEntryName(predecessor));
+  return numbers.length === 0 ? '' : ` (replaces ${numbers.join(', ')})`;
 }
 
-const describeImport = ({ count }: Backlog): string =>
-  `Imported ${pluralize(count, "entry", "entries")}`;
-const formatListCommand = ({ origin }: Backlog): string =>
-  `ctx list --all --project ${origin}`;
+const describeImport = ({ count }: Backlog): string => `Imported ${pluralize(count, 'entry', 'entries')}`;
+const formatListCommand = ({ origin }: Backlog): string => `ctx list --all --project ${origin}`;
 
 export const formatImports = (imports: readonly Backlog[]): string =>
-  imports
-    .map(
-      (backlog) =>
-        `  ${backlog.origin}  ${describeImport(backlog)}: ${formatListCommand(backlog)}\n`,
-    )
-    .join("");
+  imports.map((backlog) => `  ${backlog.origin}  ${describeImport(backlog)}: ${formatListCommand(backlog)}\n`).join('');
 
 function formatEntryRow(name: string, entry: ReceivedView): string {
-  const columns = [
-    name,
-    getOriginBeside(name, entry),
-    toPlainTitle(entry.title),
-  ];
-  return `  ${columns.filter((column) => column !== "").join("  ")}`;
+  const columns = [name, getOriginBeside(name, entry), toPlainTitle(entry.title)];
+  return `  ${columns.filter((column) => column !== '').join('  ')}`;
 }
 
 const MAX_QUOTED_REPLIES = 3;
@@ -135,36 +81,24 @@ export function formatReplies(
 ): string {
   const lines: string[] = [];
   for (const [index, { entry, replies }] of replied.entries()) {
-    lines.push(formatEntryRow(names[index] ?? "", entry));
+    lines.push(formatEntryRow(names[index] ?? '', entry));
     const earlierCount = replies.length - MAX_QUOTED_REPLIES;
     if (earlierCount > 0)
-      lines.push(
-        `    ${pluralize(earlierCount, "earlier reply", "earlier replies")}: ctx show ${entry.number}`,
-      );
+      lines.push(`    ${pluralize(earlierCount, 'earlier reply', 'earlier replies')}: ctx show ${entry.number}`);
     for (const reply of replies.slice(-MAX_QUOTED_REPLIES))
       lines.push(...wrapBelowRow(formatUndatedNote(reply), style));
   }
-  return lines.map((line) => `${line}\n`).join("");
+  return lines.map((line) => `${line}\n`).join('');
 }
 
 /** @param names the name that `ctx show` takes for each answer's entry */
-export function formatAnswers(
-  answers: readonly FlagAnswer[],
-  names: readonly string[],
-  style: TerminalStyle,
-): string {
+export function formatAnswers(answers: readonly FlagAnswer[], names: readonly string[], style: TerminalStyle): string {
   const formatAnswer = (answer: FlagAnswer, index: number): string => {
-    const lines = [
-      formatEntryRow(names[index] ?? "", answer.entry),
-      `    ${describeFlagAnswer(answer)}`,
-    ];
-    if (answer.note !== "")
-      lines.push(
-        ...wrapBelowRow(`Answer: ${formatNoteText(answer.note)}`, style),
-      );
-    return `${lines.join("\n")}\n`;
+    const lines = [formatEntryRow(names[index] ?? '', answer.entry), `    ${describeFlagAnswer(answer)}`];
+    if (answer.note !== '') lines.push(...wrapBelowRow(`Answer: ${formatNoteText(answer.note)}`, style));
+    return `${lines.join('\n')}\n`;
   };
-  return answers.map(formatAnswer).join("");
+  return answers.map(formatAnswer).join('');
 }
 
 interface FeedRow {
@@ -186,7 +120,7 @@ function formatItems(
   style: TerminalStyle,
 ): { readonly item: ReceivedView; readonly text: string }[] {
   const rows = items.map((item, index): FeedRow => {
-    const name = names[index] ?? "";
+    const name = names[index] ?? '';
     return { item, name, origin: getOriginBeside(name, item) };
   });
 
@@ -200,55 +134,23 @@ function formatItems(
     const { item } = row;
     const name = `  ${row.name.padEnd(nameWidth)}  `;
     const kind = `${item.kind.padEnd(kindWidth)}  `;
-    const origin =
-      originWidth === 0 ? "" : `${row.origin.padEnd(originWidth)}  `;
+    const origin = originWidth === 0 ? '' : `${row.origin.padEnd(originWidth)}  `;
     // A digest has no such label, because it is for everyone.
-    const mentionLabels = mentionsUser(item.content, reader.client)
-      ? ["mentions you"]
-      : [];
-    const labels = [...mentionLabels, ...listLabels(item, reader)]
-      .map((label) => `[${label}] `)
-      .join("");
+    const mentionLabels = mentionsUser(item.content, reader.client) ? ['mentions you'] : [];
+    const labels = [...mentionLabels, ...listLabels(item, reader)].map((label) => `[${label}] `).join('');
 
-    const replyCount =
-      item.reply_count === undefined
-        ? ""
-        : ` (${describeReplyCount(item.reply_count)})`;
+    const replyCount = item.reply_count === undefined ? '' : ` (${describeReplyCount(item.reply_count)})`;
     const suffix = formatTitleSuffix(item, reader) + replyCount;
-    const titleWidth = Math.max(
-      MIN_TITLE_WIDTH,
-      style.width - measureWidth(name + kind + origin + labels + suffix),
-    );
+    const titleWidth = Math.max(MIN_TITLE_WIDTH, style.width - measureWidth(name + kind + origin + labels + suffix));
     const title = fitToWidth(toPlainTitle(item.title), titleWidth);
     const line = formatRow(
-      [
-        [name, "yellow"],
-        [kind, "dim"],
-        [origin, "cyan"],
-        [labels, "yellow"],
-        [title],
-        [suffix, "dim"],
-      ],
+      [[name, 'yellow'], [kind, 'dim'], [origin, 'cyan'], [labels, 'yellow'], [title], [suffix, 'dim']],
       style,
     );
 
     const reason = findRetirementReason(item);
     if (reason === undefined) return line;
-    return (
-      line +
-      formatRow(
-        [
-          [
-            fitToWidth(
-              `${" ".repeat(name.length)}Reason: ${reason}`,
-              style.width,
-            ),
-            "dim",
-          ],
-        ],
-        style,
-      )
-    );
+    return line + formatRow([[fitToWidth(`${' '.repeat(name.length)}Reason: ${reason}`, style.width), 'dim']], style);
   };
 
   return rows.map((row) => ({ item: row.item, text: formatItem(row) }));
@@ -262,13 +164,9 @@ export function formatFeedRows(
   style: TerminalStyle,
 ): string {
   const rows = formatItems(items, names, reader, style);
-  let output = "";
-  for (const [day, dayRows] of groupBy(rows, ({ item }) =>
-    formatDay(item, now),
-  ))
-    output +=
-      formatRow([[day, "bold"]], style) +
-      dayRows.map(({ text }) => text).join("");
+  let output = '';
+  for (const [day, dayRows] of groupBy(rows, ({ item }) => formatDay(item, now)))
+    output += formatRow([[day, 'bold']], style) + dayRows.map(({ text }) => text).join('');
   return output;
 }
 
@@ -281,12 +179,12 @@ export function formatMentions(
   reader: FeedReader,
   style: TerminalStyle,
 ): string {
-  let output = "";
+  let output = '';
   for (const { item, text } of formatItems(items, names, reader, style)) {
     output += text;
     const line = findMentionLine(item.content, reader.client);
     if (line !== undefined)
-      output += `${wrapBelowRow(`> ${toSingleLine(line, MAX_QUOTE_LENGTH)}`, style).join("\n")}\n`;
+      output += `${wrapBelowRow(`> ${toSingleLine(line, MAX_QUOTE_LENGTH)}`, style).join('\n')}\n`;
   }
   return output;
 }
@@ -296,43 +194,32 @@ export function formatMentions(
  * even inside a code span. A backtick becomes an apostrophe, because Slack's code spans can't contain one.
  */
 const quoteForChat = (text: string): string =>
-  defuseForHost(quoteForHost(text.replaceAll("`", "'"))).replaceAll(
-    "<",
-    "<\u200B",
-  );
+  defuseForHost(quoteForHost(text.replaceAll('`', "'"))).replaceAll('<', '<\u200B');
 
 /**
  * Formats a digest, in which other people's text can't become a link, a mention or markup. Slack and Mattermost spell
  * bold text and named links differently, so it has only code spans and bare URLs.
  */
 export function formatFeedDigest(
-  {
-    entries: items,
-    imports,
-    hasMore,
-    reader,
-  }: Pick<UserFeed, "entries" | "imports" | "hasMore" | "reader">,
+  { entries: items, imports, hasMore, reader }: Pick<UserFeed, 'entries' | 'imports' | 'hasMore' | 'reader'>,
   since: Date | undefined,
   hub: LinkedHub,
 ): string {
   const formatItem = (item: ReceivedView): string => {
     const labels = listLabels(item, reader)
       .map((label) => ` (${label})`)
-      .join("");
+      .join('');
     const details = [
       quoteForChat(toPlainTitle(item.title)),
       ...listCredits(item).map(quoteForChat),
       `\`ctx show ${item.number}\``,
     ];
-    if (hub.webAddress !== undefined)
-      details.push(buildEntryLink(hub, item.number, item.first_id));
-    const [sentence = ""] = splitWholeSentences(
-      extractSummary(getPreviewText(item.kind, item.content)),
-    );
+    if (hub.webAddress !== undefined) details.push(buildEntryLink(hub, item.number, item.first_id));
+    const [sentence = ''] = splitWholeSentences(extractSummary(getPreviewText(item.kind, item.content)));
     // For a retired entry, show the reason, because what the entry said no longer applies.
     const text = findRetirementReason(item) ?? sentence;
-    const summary = text === "" ? "" : `  ${quoteForChat(text)}\n`;
-    return `- ${item.label ?? getKindInfo(item.kind).name}${labels}: ${details.join(" · ")}\n${summary}`;
+    const summary = text === '' ? '' : `  ${quoteForChat(text)}\n`;
+    return `- ${item.label ?? getKindInfo(item.kind).name}${labels}: ${details.join(' · ')}\n${summary}`;
   };
 
   const lines = [
@@ -343,14 +230,9 @@ export function formatFeedDigest(
     })),
   ];
   const sections = [...groupBy(lines, ({ origin }) => origin)].map(
-    ([origin, projectLines]) =>
-      `\n${quoteForChat(origin)}\n\n${projectLines.map(({ text }) => text).join("")}`,
+    ([origin, projectLines]) => `\n${quoteForChat(origin)}\n\n${projectLines.map(({ text }) => text).join('')}`,
   );
 
-  const heading = `New in ctx${since === undefined ? "" : ` since ${formatLocalDay(since)}`}\n`;
-  return (
-    heading +
-    sections.join("") +
-    (hasMore ? `\nThese are the latest ${items.length}. There are more.\n` : "")
-  );
+  const heading = `New in ctx${since === undefined ? '' : ` since ${formatLocalDay(since)}`}\n`;
+  return heading + sections.join('') + (hasMore ? `\nThese are the latest ${items.length}. There are more.\n` : '');
 }

@@ -6,6 +6,7 @@ import { whoLeads } from './cluster-clients';
 import { type ClusterNode, startCluster } from './cluster-processes';
 import { expectHealthy } from './hub-health';
 import type { HubProcess } from './hub-process';
+import { operate } from './people';
 import { copyWithModes } from './processes';
 
 interface Changes {
@@ -13,6 +14,11 @@ interface Changes {
   readonly before: (hub: HubProcess) => Promise<unknown>;
   /** Makes a change that only the intact node keeps. */
   readonly lost: (hub: HubProcess) => Promise<unknown>;
+}
+
+async function readTerm(nodes: readonly ClusterNode[]): Promise<number> {
+  const { peers } = await operate<{ peers: { term?: number }[] }>((await whoLeads(nodes)).hub, 'peer', 'list');
+  return Math.max(...peers.map(({ term = 0 }) => term));
 }
 
 /** @returns the intact node, which is stopped, and the reverted nodes, which have elected a leader */
@@ -37,6 +43,7 @@ export async function revertMajority(
   await restart(nodes);
   await changes.lost(intact.hub);
   await intact.hub.stop();
+  const lostTerm = await readTerm(reverted);
   await killAll();
 
   for (const { dataDir } of reverted) {
@@ -44,5 +51,10 @@ export async function revertMajority(
     fs.renameSync(`${dataDir}.old`, dataDir);
   }
   await restart(reverted);
+  // With a later term, the intact node would win the next election, and repair the others.
+  while ((await readTerm(reverted)) < lostTerm) {
+    await killAll();
+    await restart(reverted);
+  }
   return { intact, reverted };
 }

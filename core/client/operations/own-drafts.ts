@@ -5,41 +5,23 @@
  * A "draft" is a version that was shared from a branch before it was merged. `Checkout.listOwnDrafts` calls this.
  */
 
-import { lazy } from "../../base/lazy";
-import {
-  findDefaultBranch,
-  readCurrentBranch,
-} from "../../machine/git/default-branch";
-import {
-  type Branch,
-  listBranches,
-  listStashCommits,
-} from "../../machine/git/revisions";
-import { removeFormatting } from "../../model/context-files/formatting";
-import { getPersonName, getTitle } from "../../model/entry/entry";
-import { isRuleEntryId } from "../../model/entry/rule-id";
-import type { Abandonment, DraftEnd } from "../../model/entry/stage";
-import {
-  DRAFT_LIFETIME_MS,
-  findDraftBranches,
-  findDraftEnds,
-} from "../../model/lifecycle/draft-ends";
-import type { Version } from "../../model/lifecycle/lifecycle";
-import { isRemoval } from "../../model/lifecycle/verdicts";
-import { isDeletedInCommits } from "../history/entry-history";
-import { VIA_NO_FILE } from "../history/provenance";
-import {
-  type DraftEntry,
-  listDrafts,
-  MergedTexts,
-} from "../share-states/drafts";
-import { readConnection } from "../state/connection-file";
-import type { LoadedProject } from "./loaded-project";
+import { lazy } from '../../base/lazy';
+import { findDefaultBranch, readCurrentBranch } from '../../machine/git/default-branch';
+import { type Branch, listBranches, listStashCommits } from '../../machine/git/revisions';
+import { removeFormatting } from '../../model/context-files/formatting';
+import { getPersonName, getTitle } from '../../model/entry/entry';
+import { isRuleEntryId } from '../../model/entry/rule-id';
+import type { Abandonment, DraftEnd } from '../../model/entry/stage';
+import { DRAFT_LIFETIME_MS, findDraftBranches, findDraftEnds } from '../../model/lifecycle/draft-ends';
+import type { Version } from '../../model/lifecycle/lifecycle';
+import { isRemoval } from '../../model/lifecycle/verdicts';
+import { isDeletedInCommits } from '../history/entry-history';
+import { VIA_NO_FILE } from '../history/provenance';
+import { type DraftEntry, listDrafts, MergedTexts } from '../share-states/drafts';
+import { readConnection } from '../state/connection-file';
+import type { LoadedProject } from './loaded-project';
 
-export interface OwnDraft
-  extends
-    Pick<DraftEntry, "id" | "type" | "title" | "number" | "isReworded">,
-    DraftEnd {
+export interface OwnDraft extends Pick<DraftEntry, 'id' | 'type' | 'title' | 'number' | 'isReworded'>, DraftEnd {
   readonly content: string;
   /** The branch that it was shared from. Empty if the draft names none, as with a detached commit. */
   readonly branch: string;
@@ -55,9 +37,7 @@ const MAX_BRANCHES = 20;
  */
 function isOpenBranch(branch: Branch, allBranches: readonly Branch[]): boolean {
   if (branch.isUpstreamGone) return false;
-  return (
-    allBranches.find((other) => other.name === branch.name)?.ref === branch.ref
-  );
+  return allBranches.find((other) => other.name === branch.name)?.ref === branch.ref;
 }
 
 /** Looks for a draft's text in the working files, branches and stashes. It caches Git's answers. */
@@ -82,111 +62,70 @@ class DraftLocator {
    * Returns why a draft seems abandoned: its branch is gone, or has reverted the text. Returns undefined if the text is
    * still on its branch, in the files, in a stash or on another open branch.
    */
-  async findAbandonment(
-    entry: DraftEntry,
-    draft: Version,
-  ): Promise<Abandonment | undefined> {
+  async findAbandonment(entry: DraftEntry, draft: Version): Promise<Abandonment | undefined> {
     const { main, current, branches, stashes } = await this.readRefs();
     if (main === undefined || draft.meta?.via === VIA_NO_FILE) return undefined;
 
     // Is the text still on the draft's own branch?
-    const branchName = draft.meta?.draft === "" ? main.name : draft.meta?.draft;
+    const branchName = draft.meta?.draft === '' ? main.name : draft.meta?.draft;
     const isCheckedOut = branchName === current;
-    const draftBranch = branches.find(
-      (branch) => branch.name === branchName && isOpenBranch(branch, branches),
-    );
+    const draftBranch = branches.find((branch) => branch.name === branchName && isOpenBranch(branch, branches));
     const hasDraft = createDraftTest(entry, draft);
-    if (
-      draftBranch !== undefined &&
-      hasDraft(await this.readTip(entry, draftBranch.ref))
-    )
-      return undefined;
+    if (draftBranch !== undefined && hasDraft(await this.readTip(entry, draftBranch.ref))) return undefined;
 
     // Is it in the working files? That is ignored if the user is still on a branch that has been closed.
     const { content } = (await this.loaded.findItem(entry.id)) ?? {};
     const fileTexts = content === undefined ? [] : [removeFormatting(content)];
     const draftText = removeFormatting(draft.content);
-    const isInFiles = isCheckedOut
-      ? hasDraft(fileTexts)
-      : fileTexts.includes(draftText);
+    const isInFiles = isCheckedOut ? hasDraft(fileTexts) : fileTexts.includes(draftText);
     const isOnClosedBranch = isCheckedOut && draftBranch === undefined;
     if (isInFiles && !isOnClosedBranch) return undefined;
 
     // Is it anywhere else? The commit may have been merged or cherry-picked, or its branch renamed.
     const isDeletion = isRemoval(draft.content);
     const branchesWithText = await this.listBranchesWithText(entry, draftText);
-    const openBranches = branchesWithText.filter((branch) =>
-      isOpenBranch(branch, branches),
-    );
-    const refs = [
-      main.ref,
-      ...stashes,
-      ...openBranches.map((branch) => branch.ref),
-    ];
+    const openBranches = branchesWithText.filter((branch) => isOpenBranch(branch, branches));
+    const refs = [main.ref, ...stashes, ...openBranches.map((branch) => branch.ref)];
     for (const ref of refs.slice(0, MAX_BRANCHES)) {
       const tipTexts = await this.readTip(entry, ref);
-      const isAtTip = isDeletion
-        ? tipTexts?.length === 0
-        : tipTexts?.includes(draftText) === true;
+      const isAtTip = isDeletion ? tipTexts?.length === 0 : tipTexts?.includes(draftText) === true;
       if (isAtTip) return undefined;
     }
-    if (draftBranch === undefined) return "branch_gone";
+    if (draftBranch === undefined) return 'branch_gone';
 
     // The branch exists without the text. That is a revert only if the branch or this checkout once had the text.
     // Otherwise, it may be waiting for its first commit in another checkout of that branch.
     const wasSharedFromHere =
-      isCheckedOut &&
-      entry.versions.some(
-        (version) => version.id === draft.id && version.entry !== undefined,
-      );
+      isCheckedOut && entry.versions.some((version) => version.id === draft.id && version.entry !== undefined);
     const wasCommitted = isDeletion
       ? await isDeletedInCommits(this.loaded.paths, entry, [draftBranch.ref])
       : branchesWithText.some(({ ref }) => ref === draftBranch.ref);
-    return wasSharedFromHere || wasCommitted ? "reverted" : undefined;
+    return wasSharedFromHere || wasCommitted ? 'reverted' : undefined;
   }
 
   /** Lists the local and remote branches whose history has a commit with this text of the entry. */
-  private async listBranchesWithText(
-    entry: DraftEntry,
-    plainText: string,
-  ): Promise<readonly Branch[]> {
-    const history = await this.loaded
-      .getHistory()
-      .listCommits(entry, entry.versions, ["--branches", "--remotes"]);
-    const matches = history.filter(
-      ({ content }) => removeFormatting(content) === plainText,
-    );
+  private async listBranchesWithText(entry: DraftEntry, plainText: string): Promise<readonly Branch[]> {
+    const history = await this.loaded.getHistory().listCommits(entry, entry.versions, ['--branches', '--remotes']);
+    const matches = history.filter(({ content }) => removeFormatting(content) === plainText);
     const commits = matches.map(({ commit }) => commit);
-    return commits.length === 0
-      ? []
-      : listBranches(this.loaded.paths.root, commits);
+    return commits.length === 0 ? [] : listBranches(this.loaded.paths.root, commits);
   }
 
   /**
    * Reads an entry's text at the tip of a ref. Rules aren't read, so only the checkout and the branch's name tell what
    * became of one.
    */
-  private async readTip(
-    entry: DraftEntry,
-    ref: string,
-  ): Promise<readonly string[] | undefined> {
+  private async readTip(entry: DraftEntry, ref: string): Promise<readonly string[] | undefined> {
     if (isRuleEntryId(entry.id)) return undefined;
-    const tip =
-      this.tips.get(ref) ??
-      new MergedTexts(this.loaded.getFolder(), this.loaded.project, ref);
+    const tip = this.tips.get(ref) ?? new MergedTexts(this.loaded.getFolder(), this.loaded.project, ref);
     this.tips.set(ref, tip);
     return tip.read(entry);
   }
 }
 
 /** Creates a test of whether a branch still has a draft. Text that was never shared is a later edit of it. */
-function createDraftTest(
-  { received }: DraftEntry,
-  draft: Version,
-): (texts: readonly string[] | undefined) => boolean {
-  const otherTexts = new Set(
-    received.map(({ content }) => removeFormatting(content)),
-  );
+function createDraftTest({ received }: DraftEntry, draft: Version): (texts: readonly string[] | undefined) => boolean {
+  const otherTexts = new Set(received.map(({ content }) => removeFormatting(content)));
   otherTexts.delete(removeFormatting(draft.content));
   return (texts) => {
     if (isRemoval(draft.content)) return texts?.length === 0;
@@ -199,46 +138,31 @@ function createDraftTest(
  * Lists the user's latest draft of each entry on each branch. One that a teammate has withdrawn stays listed for a
  * while, so that its author learns of that.
  */
-export async function listOwnDrafts(
-  loaded: LoadedProject,
-): Promise<readonly OwnDraft[]> {
+export async function listOwnDrafts(loaded: LoadedProject): Promise<readonly OwnDraft[]> {
   const connection = await readConnection(loaded.paths, loaded.options.env);
   if (connection === undefined) return [];
-  const isOwn = ({ client = "" }: Pick<Version, "client">): boolean =>
+  const isOwn = ({ client = '' }: Pick<Version, 'client'>): boolean =>
     getPersonName(client) === getPersonName(connection.client);
-  const openMerged =
-    connection.mirrored === true ? () => Promise.resolve(undefined) : undefined;
+  const openMerged = connection.mirrored === true ? () => Promise.resolve(undefined) : undefined;
   const locator = new DraftLocator(loaded);
 
   const ownDrafts: OwnDraft[] = [];
-  for (const entry of await listDrafts(
-    loaded.getFolder(),
-    loaded.project,
-    openMerged,
-  )) {
-    const { id, type, number, received, openDrafts, isIdle, isReworded } =
-      entry;
+  for (const entry of await listDrafts(loaded.getFolder(), loaded.project, openMerged)) {
+    const { id, type, number, received, openDrafts, isIdle, isReworded } = entry;
     const ends = findDraftEnds(received, Date.now());
     const branches = findDraftBranches(openDrafts);
-    const latestByBranch = new Map(
-      openDrafts
-        .filter(isOwn)
-        .map((draft) => [branches.get(draft) ?? "", draft]),
-    );
+    const latestByBranch = new Map(openDrafts.filter(isOwn).map((draft) => [branches.get(draft) ?? '', draft]));
     for (const [branch, draft] of latestByBranch) {
       const { expired, withdrawn } = ends.get(draft) ?? {};
       if (withdrawn !== undefined) {
-        const isLongAgo =
-          Date.now() - Date.parse(withdrawn.at) > DRAFT_LIFETIME_MS;
+        const isLongAgo = Date.now() - Date.parse(withdrawn.at) > DRAFT_LIFETIME_MS;
         if (isOwn(withdrawn) || isLongAgo) continue;
       }
       const changesNothing = isIdle && draft === received.at(-1);
       if (changesNothing) continue;
 
       const mayBeAbandoned = withdrawn === undefined && !isReworded;
-      const abandoned = mayBeAbandoned
-        ? await locator.findAbandonment(entry, draft)
-        : undefined;
+      const abandoned = mayBeAbandoned ? await locator.findAbandonment(entry, draft) : undefined;
       const { content } = draft;
       ownDrafts.push({
         id,

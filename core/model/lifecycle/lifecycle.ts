@@ -22,28 +22,22 @@
  * - Another project's replacement applies only in that project.
  */
 
-import { type EntryMeta, type EntryType, getTitle } from "../entry/entry";
-import type { ProjectReplacement } from "../entry/entry-warnings";
-import { findBranchUrl } from "../entry/file-via";
-import { parseMirrorMeta, isReread } from "../entry/mirror-meta";
-import type { News } from "../entry/read-mark";
-import { findMirroredRecord } from "../entry/record-source";
-import {
-  ACCEPT_TOOL,
-  type LifecycleFields,
-  type RelatedEntry,
-  type Stage,
-  type DraftEnd,
-} from "../entry/stage";
-import { getDeclaredStage } from "../entry/status";
-import { REPLACES_MARKER } from "../fields/markers";
-import { parseRecordContent } from "../fields/record-content";
-import type { DeclaredStage } from "../fields/status";
-import { endsDraft, findDraftEnds, isWithdrawal } from "./draft-ends";
-import { isImported } from "./imports";
-import { findNews } from "./news";
-import { findReplacedReferences, findSuccessorReference } from "./references";
-import { isRemoval, wasNeverRecord } from "./verdicts";
+import { type EntryMeta, type EntryType, getTitle } from '../entry/entry';
+import type { ProjectReplacement } from '../entry/entry-warnings';
+import { findBranchUrl } from '../entry/file-via';
+import { parseMirrorMeta, isReread } from '../entry/mirror-meta';
+import type { News } from '../entry/read-mark';
+import { findMirroredRecord } from '../entry/record-source';
+import { ACCEPT_TOOL, type LifecycleFields, type RelatedEntry, type Stage, type DraftEnd } from '../entry/stage';
+import { getDeclaredStage } from '../entry/status';
+import { REPLACES_MARKER } from '../fields/markers';
+import { parseRecordContent } from '../fields/record-content';
+import type { DeclaredStage } from '../fields/status';
+import { endsDraft, findDraftEnds, isWithdrawal } from './draft-ends';
+import { isImported } from './imports';
+import { findNews } from './news';
+import { findReplacedReferences, findSuccessorReference } from './references';
+import { isRemoval, wasNeverRecord } from './verdicts';
 
 export interface Version {
   readonly origin: string;
@@ -65,7 +59,7 @@ export interface Version {
 
 /** The versions of one entry that the reader may see, oldest first. */
 export type Versions = readonly [Version, ...Version[]];
-export type VersionName = Pick<Version, "origin" | "id">;
+export type VersionName = Pick<Version, 'origin' | 'id'>;
 
 export interface VersionSource {
   /** Finds an entry by the ID of any version. It must return the same array for all of them. */
@@ -107,22 +101,16 @@ interface Succession {
   readonly hasWonCycle: boolean;
 }
 
-export const isDraft = ({ meta }: Pick<Version, "meta">): boolean =>
-  meta?.draft !== undefined;
-const getNewest = (versions: Versions): Version =>
-  versions.at(-1) ?? versions[0];
-const hasStage = (stage: DeclaredStage) => (version: Version) =>
-  getDeclaredStage(version) === stage;
-const isAccepted = hasStage("current");
-const isProposed = hasStage("proposed");
-const isRetired = hasStage("obsolete");
+export const isDraft = ({ meta }: Pick<Version, 'meta'>): boolean => meta?.draft !== undefined;
+const getNewest = (versions: Versions): Version => versions.at(-1) ?? versions[0];
+const hasStage = (stage: DeclaredStage) => (version: Version) => getDeclaredStage(version) === stage;
+const isAccepted = hasStage('current');
+const isProposed = hasStage('proposed');
+const isRetired = hasStage('obsolete');
 /** Whether a version retires its entry without a reference to follow. Its status may name a successor in words. */
 const isRetiredWithoutReference = (version: Version | undefined): boolean =>
-  version !== undefined &&
-  isRetired(version) &&
-  findSuccessorReference(version.content) === undefined;
-const listFinal = (versions: Versions): Version[] =>
-  versions.filter((version) => !isDraft(version));
+  version !== undefined && isRetired(version) && findSuccessorReference(version.content) === undefined;
+const listFinal = (versions: Versions): Version[] => versions.filter((version) => !isDraft(version));
 
 /** Whether an entry is or was more than a draft or a proposal. One that was turned down never was. */
 function wasEverInEffect(versions: Versions): boolean {
@@ -132,25 +120,13 @@ function wasEverInEffect(versions: Versions): boolean {
   if (finalVersions.some(isAccepted)) return true;
 
   // It may have been obsolete already when it was imported, or replaced on the branch that it came from.
-  const lastActive = versions
-    .slice(0, versions.indexOf(last))
-    .findLast((version) => !isRetired(version));
-  return (
-    lastActive === undefined ||
-    (isAccepted(lastActive) &&
-      findSuccessorReference(last.content) !== undefined)
-  );
+  const lastActive = versions.slice(0, versions.indexOf(last)).findLast((version) => !isRetired(version));
+  return lastActive === undefined || (isAccepted(lastActive) && findSuccessorReference(last.content) !== undefined);
 }
 
 /** Returns the sequence number at which the latest unbroken run of matching versions began. */
-function findRunStart(
-  versions: readonly Version[],
-  isMatch: (version: Version) => boolean,
-): number {
-  return (
-    versions[versions.findLastIndex((version) => !isMatch(version)) + 1]
-      ?.sequence ?? 0
-  );
+function findRunStart(versions: readonly Version[], isMatch: (version: Version) => boolean): number {
+  return versions[versions.findLastIndex((version) => !isMatch(version)) + 1]?.sequence ?? 0;
 }
 
 /** Returns the sequence number of the version that last made an obsolete entry current again, or 0. */
@@ -167,9 +143,7 @@ function findLastRestore(versions: Versions): number {
 function hasDraftText(version: Version, draft: Version): boolean {
   if (version.content === draft.content) return true;
 
-  const document = isDraft(draft)
-    ? parseRecordContent(draft.content)?.document
-    : undefined;
+  const document = isDraft(draft) ? parseRecordContent(draft.content)?.document : undefined;
   return (
     document !== undefined &&
     document === parseRecordContent(version.content)?.document &&
@@ -180,36 +154,23 @@ function hasDraftText(version: Version, draft: Version): boolean {
 }
 
 /** Finds the version that introduced a version's text. Merging, repeating or rereading it doesn't make anyone its editor. */
-export function findIntroducingVersion(
-  versions: readonly Version[],
-  version: Version,
-): Version {
+export function findIntroducingVersion(versions: readonly Version[], version: Version): Version {
   let introducing = version;
   for (let index = versions.indexOf(version) - 1; index >= 0; index--) {
     const earlier = versions[index] ?? version;
-    const hasSameText = isReread(introducing)
-      ? !isDraft(earlier)
-      : hasDraftText(introducing, earlier);
+    const hasSameText = isReread(introducing) ? !isDraft(earlier) : hasDraftText(introducing, earlier);
     if (hasSameText) introducing = earlier;
     else if (!isDraft(earlier)) break;
   }
   return introducing;
 }
 
-const toNumber = ([{ sequence }]: Versions): number | undefined =>
-  Number.isFinite(sequence) ? sequence : undefined;
+const toNumber = ([{ sequence }]: Versions): number | undefined => (Number.isFinite(sequence) ? sequence : undefined);
 
-function describeAuthorship(
-  versions: Versions,
-  shown: Version,
-): LifecycleFields {
+function describeAuthorship(versions: Versions, shown: Version): LifecycleFields {
   // After a restore, an edit may have been resent before the first version.
-  const first =
-    versions.find(({ supersedes }) => supersedes === undefined) ?? versions[0];
-  const writtenVersions =
-    first === versions[0]
-      ? versions
-      : [first, ...versions.filter((other) => other !== first)];
+  const first = versions.find(({ supersedes }) => supersedes === undefined) ?? versions[0];
+  const writtenVersions = first === versions[0] ? versions : [first, ...versions.filter((other) => other !== first)];
   const newest = getNewest(versions);
   const introducing = findIntroducingVersion(writtenVersions, shown);
   const { client, received_at: at } = introducing;
@@ -222,19 +183,13 @@ function describeAuthorship(
     ...(number !== undefined && { number, first_id: versions[0].id }),
     ...(author !== undefined && { author }),
     ...(author !== undefined && isImported(first) && { imported: true }),
-    ...(isEdit &&
-      client !== undefined &&
-      at !== undefined && { edited: { client, at } }),
-    ...(isMerge(versions, newest) &&
-      newest.meta?.tool !== ACCEPT_TOOL && { merged: true }),
+    ...(isEdit && client !== undefined && at !== undefined && { edited: { client, at } }),
+    ...(isMerge(versions, newest) && newest.meta?.tool !== ACCEPT_TOOL && { merged: true }),
   };
 }
 
 /** Whether a version is the first final one with the text of a draft. */
-export function isMerge(
-  versions: readonly Version[],
-  version: Version,
-): boolean {
+export function isMerge(versions: readonly Version[], version: Version): boolean {
   const introducing = findIntroducingVersion(versions, version);
   if (!isDraft(introducing)) return false;
   const laterVersions = versions.slice(versions.indexOf(introducing));
@@ -242,62 +197,37 @@ export function isMerge(
 }
 
 /** A merge is the work of the draft's author, whether a mirror, a CI job or a teammate's clone has reported it. */
-function findResponsibleClient(
-  versions: readonly Version[],
-  { id }: VersionName,
-): string | undefined {
+function findResponsibleClient(versions: readonly Version[], { id }: VersionName): string | undefined {
   const version = versions.findLast((candidate) => candidate.id === id);
   if (version === undefined) return undefined;
-  const isMerged =
-    isMerge(versions, version) && version.meta?.tool !== ACCEPT_TOOL;
-  return (isMerged ? findIntroducingVersion(versions, version) : version)
-    .client;
+  const isMerged = isMerge(versions, version) && version.meta?.tool !== ACCEPT_TOOL;
+  return (isMerged ? findIntroducingVersion(versions, version) : version).client;
 }
 
 /** Lists the drafts that may still be merged. Merging one leaves the drafts that were written after it open. */
-export function listOpenDrafts([
-  first,
-  ...later
-]: Versions): readonly Version[] {
-  const versions: Versions = [
-    first,
-    ...later.filter((version) => !endsDraft(version)),
-  ];
+export function listOpenDrafts([first, ...later]: Versions): readonly Version[] {
+  const versions: Versions = [first, ...later.filter((version) => !endsDraft(version))];
   const last = listFinal(versions).at(-1);
-  if (last === undefined)
-    return isRemoval(getNewest(versions).content) ? [] : versions;
+  if (last === undefined) return isRemoval(getNewest(versions).content) ? [] : versions;
 
   const index = versions.indexOf(last);
-  const start = isMerge(versions, last)
-    ? versions.indexOf(findIntroducingVersion(versions, last))
-    : index;
-  const overtaken = versions
-    .slice(start, index)
-    .filter((draft) => !hasDraftText(last, draft));
+  const start = isMerge(versions, last) ? versions.indexOf(findIntroducingVersion(versions, last)) : index;
+  const overtaken = versions.slice(start, index).filter((draft) => !hasDraftText(last, draft));
   const drafts = [...overtaken, ...versions.slice(index + 1)];
   if (parseMirrorMeta(last) === undefined) return drafts;
 
   // In a mirrored project, going back to the text in effect is a draft too. It ends its author's earlier drafts.
   const undoingDrafts = drafts.filter((draft) => hasDraftText(last, draft));
-  const undoneAt = new Map(
-    undoingDrafts.map(({ client, sequence }) => [client, sequence]),
-  );
-  return drafts.filter(
-    ({ client, sequence }) => sequence > (undoneAt.get(client) ?? 0),
-  );
+  const undoneAt = new Map(undoingDrafts.map(({ client, sequence }) => [client, sequence]));
+  return drafts.filter(({ client, sequence }) => sequence > (undoneAt.get(client) ?? 0));
 }
 
 /**
  * Describes the newest version, if it isn't in effect yet.
  * @param isMoot whether a retirement would change nothing, so that it isn't announced as a draft
  */
-function describePending(
-  newest: Version,
-  shown: Version,
-  isMoot: boolean,
-  end: DraftEnd | undefined,
-): LifecycleFields {
-  const { client = "", content, meta } = newest;
+function describePending(newest: Version, shown: Version, isMoot: boolean, end: DraftEnd | undefined): LifecycleFields {
+  const { client = '', content, meta } = newest;
   const draft = {
     client,
     ...(meta?.draft !== undefined && {
@@ -318,10 +248,7 @@ function describePending(
 }
 
 /** Finds the newest version that hasn't expired and wasn't withdrawn, or else the newest that has a text of its own. */
-function findNewestLive(
-  versions: Versions,
-  draftEnds: ReadonlyMap<Version, DraftEnd>,
-): Version {
+function findNewestLive(versions: Versions, draftEnds: ReadonlyMap<Version, DraftEnd>): Version {
   return (
     versions.findLast((version) => !draftEnds.has(version)) ??
     versions.findLast((version) => !isWithdrawal(version)) ??
@@ -329,12 +256,9 @@ function findNewestLive(
   );
 }
 
-const isSameProject = (a: Versions, b: Versions): boolean =>
-  a[0].origin === b[0].origin;
+const isSameProject = (a: Versions, b: Versions): boolean => a[0].origin === b[0].origin;
 
-function memoize<T>(
-  compute: (versions: Versions) => T,
-): (versions: Versions) => T {
+function memoize<T>(compute: (versions: Versions) => T): (versions: Versions) => T {
   const results = new Map<Versions, T>();
   return (versions) => {
     if (!results.has(versions)) results.set(versions, compute(versions));
@@ -363,25 +287,15 @@ export class Lifecycles {
     const { hasWonCycle } = succession;
     const draftEnds = findDraftEnds(versions, this.nowMs);
     const newest = findNewestLive(versions, draftEnds);
-    const lastAccepted = hasWonCycle
-      ? listFinal(versions).findLast(isAccepted)
-      : undefined;
+    const lastAccepted = hasWonCycle ? listFinal(versions).findLast(isAccepted) : undefined;
     const shown = lastAccepted ?? this.findVersionInEffect(versions) ?? newest;
     const stage = this.getStage(versions, shown, succession);
     const isDormant = draftEnds.has(shown);
 
     // There is nothing to announce about a retirement if the entry is obsolete anyway, or its successor was withdrawn.
     const successor = this.findNamedSuccessor(newest);
-    const isAbandoned =
-      successor !== undefined &&
-      isRetired(getNewest(successor)) &&
-      !wasEverInEffect(successor);
-    const pending = describePending(
-      newest,
-      shown,
-      stage === "obsolete" || isAbandoned,
-      draftEnds.get(newest),
-    );
+    const isAbandoned = successor !== undefined && isRetired(getNewest(successor)) && !wasEverInEffect(successor);
+    const pending = describePending(newest, shown, stage === 'obsolete' || isAbandoned, draftEnds.get(newest));
     // The winner of a cycle shows an earlier text. Its newest version is a draft only if it came from a branch.
     const omitsDraft = hasWonCycle && pending.draft?.branch === undefined;
 
@@ -396,19 +310,11 @@ export class Lifecycles {
     const replacements = hasWonCycle ? [] : this.listReplacements(versions);
 
     // A draft replacement is one piece of news, although it also changes the entry that it replaces.
-    const comesWithSuccessor =
-      successor !== undefined &&
-      this.namesAsReplaced(getNewest(successor), versions);
-    const isPending =
-      pending.draft !== undefined &&
-      pending.proposed !== undefined &&
-      !comesWithSuccessor;
-    const claim = stage === "obsolete" ? this.findClaim(versions) : undefined;
+    const comesWithSuccessor = successor !== undefined && this.namesAsReplaced(getNewest(successor), versions);
+    const isPending = pending.draft !== undefined && pending.proposed !== undefined && !comesWithSuccessor;
+    const claim = stage === 'obsolete' ? this.findClaim(versions) : undefined;
     const findSharer = (version: VersionName): string | undefined =>
-      findResponsibleClient(
-        (version === claim ? this.source.findVersions(claim) : versions) ?? [],
-        version,
-      );
+      findResponsibleClient((version === claim ? this.source.findVersions(claim) : versions) ?? [], version);
     const newsFacts = {
       versions,
       shown,
@@ -429,21 +335,17 @@ export class Lifecycles {
   listPredecessors({ shown, versions }: Lifecycle): readonly Lifecycle[] {
     if (!shown.content.includes(REPLACES_MARKER)) return [];
     const { project, id } = this.toRelated(versions);
-    const named = findReplacedReferences(shown.content).map(
-      ({ origin = project, id: replacedId }) =>
-        this.find({ origin, id: replacedId }),
+    const named = findReplacedReferences(shown.content).map(({ origin = project, id: replacedId }) =>
+      this.find({ origin, id: replacedId }),
     );
     const isReplacedByThis = (other: Lifecycle): boolean =>
       other.replacements.some((by) => by.id === id && by.project === project);
-    return [...new Set(named)]
-      .filter((other) => other !== undefined)
-      .filter(isReplacedByThis);
+    return [...new Set(named)].filter((other) => other !== undefined).filter(isReplacedByThis);
   }
 
   toRelated(versions: Versions): RelatedEntry {
     const { origin: project, id, type } = getNewest(versions);
-    const { content } =
-      this.findVersionInEffect(versions) ?? getNewest(versions);
+    const { content } = this.findVersionInEffect(versions) ?? getNewest(versions);
     const label = parseRecordContent(content)?.label;
     return {
       project,
@@ -458,8 +360,7 @@ export class Lifecycles {
   private findSuccession(versions: Versions): Succession {
     const inEffect = this.findVersionInEffect(versions);
     const end = this.findEnd(versions);
-    const isCycleEnd =
-      end === versions && this.findStep(versions) !== undefined;
+    const isCycleEnd = end === versions && this.findStep(versions) !== undefined;
     // Winning a cycle undoes a "Superseded by" status, but not a plain "Retired".
     return {
       end,
@@ -468,37 +369,26 @@ export class Lifecycles {
   }
 
   /** Names a replaced entry's successor, or the entry with which a restored one conflicts. */
-  private describeRelatives(
-    versions: Versions,
-    stage: Stage,
-    { end }: Succession,
-  ): LifecycleFields {
-    if (stage === "obsolete" && end !== versions) {
-      const isSuccessorRetired = isRetiredWithoutReference(
-        this.findVersionInEffect(end),
-      );
+  private describeRelatives(versions: Versions, stage: Stage, { end }: Succession): LifecycleFields {
+    if (stage === 'obsolete' && end !== versions) {
+      const isSuccessorRetired = isRetiredWithoutReference(this.findVersionInEffect(end));
       return {
         successor: this.toRelated(end),
         ...(isSuccessorRetired && { isSuccessorRetired }),
       };
     }
-    const conflicting =
-      stage === "current" ? this.findConflictingEntry(versions) : undefined;
-    return conflicting === undefined
-      ? {}
-      : { conflicts_with: this.toRelated(conflicting) };
+    const conflicting = stage === 'current' ? this.findConflictingEntry(versions) : undefined;
+    return conflicting === undefined ? {} : { conflicts_with: this.toRelated(conflicting) };
   }
 
   private listReplacements(versions: Versions): Replacement[] {
     // A replacement that has since been retired in favor of this entry has no effect.
-    const steps = this.listReplacingSteps(versions).filter(
-      ({ target }) => this.findEnd(target) !== versions,
-    );
+    const steps = this.listReplacingSteps(versions).filter(({ target }) => this.findEnd(target) !== versions);
     return steps.map(({ target }) => {
       const { timestamp } = this.findVersionInEffect(target) ?? target[0];
       return {
         ...this.toRelated(target),
-        date: timestamp.slice(0, "YYYY-MM-DD".length),
+        date: timestamp.slice(0, 'YYYY-MM-DD'.length),
       };
     });
   }
@@ -516,26 +406,19 @@ export class Lifecycles {
     };
   }
 
-  private getStage(
-    versions: Versions,
-    shown: Version,
-    { end, hasWonCycle }: Succession,
-  ): Stage {
+  private getStage(versions: Versions, shown: Version, { end, hasWonCycle }: Succession): Stage {
     const declaredStage = getDeclaredStage(shown);
     if (shown.isInFile === true) return declaredStage;
-    if (end !== versions) return "obsolete";
-    if (declaredStage !== "obsolete")
-      return versions.every(isDraft) ? "draft" : declaredStage;
+    if (end !== versions) return 'obsolete';
+    if (declaredStage !== 'obsolete') return versions.every(isDraft) ? 'draft' : declaredStage;
 
     const isRetirementInEffect = !hasWonCycle && !this.isPremature(shown);
-    if (isRetirementInEffect) return "obsolete";
-    return isDraft(shown) ? "draft" : "current";
+    if (isRetirementInEffect) return 'obsolete';
+    return isDraft(shown) ? 'draft' : 'current';
   }
 
   private findNamedSuccessor(version: Version): Versions | undefined {
-    const reference = isRetired(version)
-      ? findSuccessorReference(version.content)
-      : undefined;
+    const reference = isRetired(version) ? findSuccessorReference(version.content) : undefined;
     return (
       reference &&
       this.source.findVersions({
@@ -547,35 +430,21 @@ export class Lifecycles {
 
   /** Whether a version retires its entry in favor of a draft or proposal, as released clients do. */
   isPremature(version: Version): boolean {
-    const successor =
-      version.isInFile === true ? undefined : this.findNamedSuccessor(version);
+    const successor = version.isInFile === true ? undefined : this.findNamedSuccessor(version);
     // A mirror's retirement is merged, so it applies whether or not a user has shared a draft of the successor.
-    if (
-      successor === undefined ||
-      (parseMirrorMeta(version) !== undefined && successor.every(isDraft))
-    )
-      return false;
+    if (successor === undefined || (parseMirrorMeta(version) !== undefined && successor.every(isDraft))) return false;
     return !wasEverInEffect(successor);
   }
 
   /** Finds the version that is in effect. Returns undefined if the entry has only drafts. */
-  private readonly findVersionInEffect = memoize(
-    (versions): Version | undefined => {
-      const finalVersions = listFinal(versions);
-      return (
-        finalVersions.findLast((version) => !this.isPremature(version)) ??
-        finalVersions.at(-1)
-      );
-    },
-  );
+  private readonly findVersionInEffect = memoize((versions): Version | undefined => {
+    const finalVersions = listFinal(versions);
+    return finalVersions.findLast((version) => !this.isPremature(version)) ?? finalVersions.at(-1);
+  });
 
-  private namesAsReplaced(
-    { origin: project, content }: Version,
-    replaced: Versions,
-  ): boolean {
+  private namesAsReplaced({ origin: project, content }: Version, replaced: Versions): boolean {
     return findReplacedReferences(content).some(
-      ({ origin = project, id }) =>
-        this.source.findVersions({ origin, id }) === replaced,
+      ({ origin = project, id }) => this.source.findVersions({ origin, id }) === replaced,
     );
   }
 
@@ -584,44 +453,29 @@ export class Lifecycles {
     const claims: Step[] = [];
     for (const target of this.source.listClaimants(versions)) {
       const inEffect = this.findVersionInEffect(target);
-      if (
-        target === versions ||
-        inEffect === undefined ||
-        !wasEverInEffect(target)
-      )
-        continue;
+      if (target === versions || inEffect === undefined || !wasEverInEffect(target)) continue;
       if (!this.namesAsReplaced(inEffect, versions)) continue;
 
-      const isClaim = (version: Version): boolean =>
-        !isProposed(version) && this.namesAsReplaced(version, versions);
-      const finalVersions = listFinal(target).filter(
-        ({ sequence }) => sequence <= inEffect.sequence,
-      );
+      const isClaim = (version: Version): boolean => !isProposed(version) && this.namesAsReplaced(version, versions);
+      const finalVersions = listFinal(target).filter(({ sequence }) => sequence <= inEffect.sequence);
       claims.push({
         target,
-        since: Math.max(
-          findRunStart(finalVersions, isClaim),
-          findLastRestore(target),
-        ),
+        since: Math.max(findRunStart(finalVersions, isClaim), findLastRestore(target)),
       });
     }
     return claims;
   });
 
   private isRetiredAndUnreplaced(versions: Versions): boolean {
-    if (!isRetiredWithoutReference(this.findVersionInEffect(versions)))
-      return false;
-    return !this.listClaims(versions).some(({ target }) =>
-      isSameProject(target, versions),
-    );
+    if (!isRetiredWithoutReference(this.findVersionInEffect(versions))) return false;
+    return !this.listClaims(versions).some(({ target }) => isSameProject(target, versions));
   }
 
   /** Lists the claims that are in effect. Restoring an entry ends the earlier ones from its own project. */
   private readonly listReplacingSteps = memoize((versions): readonly Step[] =>
     this.listClaims(versions).filter(
       ({ target, since }) =>
-        !this.isRetiredAndUnreplaced(target) &&
-        (!isSameProject(target, versions) || since > findLastRestore(versions)),
+        !this.isRetiredAndUnreplaced(target) && (!isSameProject(target, versions) || since > findLastRestore(versions)),
     ),
   );
 
@@ -631,21 +485,11 @@ export class Lifecycles {
     if (inEffect?.isInFile === true && !isRetired(inEffect)) return undefined;
 
     // Another project's replacement applies only there.
-    const steps = this.listReplacingSteps(versions).filter(({ target }) =>
-      isSameProject(target, versions),
-    );
-    const target =
-      inEffect && !this.isPremature(inEffect)
-        ? this.findNamedSuccessor(inEffect)
-        : undefined;
+    const steps = this.listReplacingSteps(versions).filter(({ target }) => isSameProject(target, versions));
+    const target = inEffect && !this.isPremature(inEffect) ? this.findNamedSuccessor(inEffect) : undefined;
     if (inEffect !== undefined && target !== undefined && target !== versions) {
-      const finalVersions = listFinal(versions).filter(
-        ({ sequence }) => sequence <= inEffect.sequence,
-      );
-      const since = findRunStart(
-        finalVersions,
-        (version) => this.findNamedSuccessor(version) === target,
-      );
+      const finalVersions = listFinal(versions).filter(({ sequence }) => sequence <= inEffect.sequence);
+      const since = findRunStart(finalVersions, (version) => this.findNamedSuccessor(version) === target);
       steps.push({ target, since });
     }
 
@@ -659,9 +503,7 @@ export class Lifecycles {
   /** Finds the version with which an entry's direct successor began to say that it replaces the entry. */
   private findClaim(versions: Versions): Version | undefined {
     const successor = this.findStep(versions)?.target;
-    const step = this.listReplacingSteps(versions).find(
-      ({ target }) => target === successor,
-    );
+    const step = this.listReplacingSteps(versions).find(({ target }) => target === successor);
     return step?.target.find(({ sequence }) => sequence === step.since);
   }
 
@@ -688,9 +530,7 @@ export class Lifecycles {
   }
 
   private findCycleEnd(cycle: readonly Versions[]): Versions {
-    const steps = cycle
-      .map((member) => this.findStep(member))
-      .filter((step) => step !== undefined);
+    const steps = cycle.map((member) => this.findStep(member)).filter((step) => step !== undefined);
     return steps.reduce((a, b) => (this.isLaterStep(a, b) ? a : b)).target;
   }
 
@@ -704,8 +544,7 @@ export class Lifecycles {
     if (!Number.isFinite(step.since)) {
       const target = getNewest(step.target);
       const otherTarget = getNewest(other.target);
-      if (target.timestamp === otherTarget.timestamp)
-        return target.id > otherTarget.id;
+      if (target.timestamp === otherTarget.timestamp) return target.id > otherTarget.id;
       return target.timestamp > otherTarget.timestamp;
     }
     return other.target.some(({ sequence }) => sequence === other.since);
@@ -720,11 +559,7 @@ export class Lifecycles {
     return this.listClaims(versions)
       .filter(({ target }) => isSameProject(target, versions))
       .map(({ target }) => this.findEnd(target))
-      .find(
-        (end) =>
-          end !== versions &&
-          isAccepted(this.findVersionInEffect(end) ?? end[0]),
-      );
+      .find((end) => end !== versions && isAccepted(this.findVersionInEffect(end) ?? end[0]));
   }
 }
 
@@ -734,26 +569,17 @@ const NO_OTHER_ENTRIES: VersionSource = {
 };
 
 /** Describes an entry as far as one version tells, if the reader has no others. */
-export const describeVersion = (version: Version): Lifecycle =>
-  new Lifecycles(NO_OTHER_ENTRIES).describe([version]);
+export const describeVersion = (version: Version): Lifecycle => new Lifecycles(NO_OTHER_ENTRIES).describe([version]);
 
 /**
  * Keeps the replacements that come from other projects. A fork repeats its original's entries, so each is kept only
  * once.
  */
-export function toProjectReplacements({
-  replacements,
-  shown,
-}: Lifecycle): readonly ProjectReplacement[] {
+export function toProjectReplacements({ replacements, shown }: Lifecycle): readonly ProjectReplacement[] {
   const isFirstCopy = (replacement: Replacement): boolean =>
-    replacements.find(
-      ({ id, title }) => id === replacement.id && title === replacement.title,
-    ) === replacement;
+    replacements.find(({ id, title }) => id === replacement.id && title === replacement.title) === replacement;
   return replacements
-    .filter(
-      (replacement) =>
-        replacement.project !== shown.origin && isFirstCopy(replacement),
-    )
+    .filter((replacement) => replacement.project !== shown.origin && isFirstCopy(replacement))
     .map(({ project, date, id, type, title }) => ({
       project,
       date,

@@ -3,18 +3,14 @@
  * `ctx feed`, the editor, the web UI and agents all show this result.
  */
 
-import { isBacklog, isRepeat } from "../entry/backlog";
-import type { StoredEntry } from "../entry/entry";
-import type { News } from "../entry/read-mark";
-import { findSuccessorReference } from "./references";
+import { isBacklog, isRepeat } from '../entry/backlog';
+import type { StoredEntry } from '../entry/entry';
+import type { News } from '../entry/read-mark';
+import { findSuccessorReference } from './references';
 
 /** A version of an entry. One that exists only in the reader's checkout has no client and no time of arrival. */
-type Version = Pick<
-  StoredEntry,
-  "origin" | "id" | "content" | "sequence" | "timestamp"
-> & {
-  readonly [Key in "client" | "received_at" | "supersedes" | "meta"]?:
-    StoredEntry[Key] | undefined;
+type Version = Pick<StoredEntry, 'origin' | 'id' | 'content' | 'sequence' | 'timestamp'> & {
+  readonly [Key in 'client' | 'received_at' | 'supersedes' | 'meta']?: StoredEntry[Key] | undefined;
 };
 type Versions = readonly Version[];
 
@@ -34,36 +30,21 @@ const isNewsVersion = (version: Version | undefined): version is Version =>
   version?.received_at !== undefined && !isBacklog(version);
 
 /** Finds the version that makes the entry news: a pending change, or else the version that brought the current text. */
-function findNewsVersion({
-  versions,
-  shown,
-  pending,
-}: NewsFacts): Version | undefined {
+function findNewsVersion({ versions, shown, pending }: NewsFacts): Version | undefined {
   if (isNewsVersion(pending)) return pending;
 
   const original = versions.findLast(
-    (version) =>
-      version.sequence <= shown.sequence &&
-      version.meta?.draft === undefined &&
-      !isRepeat(version),
+    (version) => version.sequence <= shown.sequence && version.meta?.draft === undefined && !isRepeat(version),
   );
   const version = isRepeat(shown) ? original : shown;
   return isNewsVersion(version) ? version : undefined;
 }
 
 /** Whether a version is the first with a text that names its successor. A later edit is news of its own. */
-function startsRetirement(
-  versions: Versions,
-  { content, sequence }: Version,
-): boolean {
+function startsRetirement(versions: Versions, { content, sequence }: Version): boolean {
   const successor = findSuccessorReference(content);
-  const previous = versions.findLast(
-    (version) => version.sequence < sequence && version.content !== content,
-  );
-  return (
-    successor !== undefined &&
-    findSuccessorReference(previous?.content ?? "")?.id !== successor.id
-  );
+  const previous = versions.findLast((version) => version.sequence < sequence && version.content !== content);
+  return successor !== undefined && findSuccessorReference(previous?.content ?? '')?.id !== successor.id;
 }
 
 /**
@@ -74,13 +55,11 @@ export function findNews(facts: NewsFacts): News | undefined {
   const { versions, shown, claim, findSharer } = facts;
   const newsVersion = findNewsVersion(facts);
   const start = (newsVersion ?? shown).sequence;
-  const ids = versions
-    .filter(({ sequence }) => sequence >= start)
-    .map(({ id }) => id);
+  const ids = versions.filter(({ sequence }) => sequence >= start).map(({ id }) => id);
   const toNews = (version: Version): News => ({
     sequence: version.sequence,
-    at: version.received_at ?? "",
-    client: findSharer(version) ?? "",
+    at: version.received_at ?? '',
+    client: findSharer(version) ?? '',
     ids,
   });
   if (!isNewsVersion(claim)) return newsVersion && toNews(newsVersion);
@@ -88,9 +67,7 @@ export function findNews(facts: NewsFacts): News | undefined {
   const successor = { origin: claim.origin, id: claim.id };
   if (claim.sequence > start) return { ...toNews(claim), successor };
   if (newsVersion === undefined) return undefined;
-  return startsRetirement(versions, newsVersion)
-    ? { ...toNews(newsVersion), successor }
-    : toNews(newsVersion);
+  return startsRetirement(versions, newsVersion) ? { ...toNews(newsVersion), successor } : toNews(newsVersion);
 }
 
 /** Returns the sequence number of an entry's news for a reader who isn't shown the drafts of changes. */
@@ -101,22 +78,14 @@ export function findNewsInEffect({
   readonly news: News | undefined;
   readonly shown: Version;
 }): number | undefined {
-  const isPending =
-    news !== undefined &&
-    news.successor === undefined &&
-    news.sequence > shown.sequence;
+  const isPending = news !== undefined && news.successor === undefined && news.sequence > shown.sequence;
   if (!isPending) return news?.sequence;
   return isBacklog(shown) ? undefined : shown.sequence;
 }
 
-const getImportDay = ({
-  received_at,
-}: {
-  readonly received_at: string;
-}): string => received_at.slice(0, "YYYY-MM-DD".length);
+const getImportDay = ({ received_at }: { readonly received_at: string }): string =>
+  received_at.slice(0, 'YYYY-MM-DD'.length);
 
 /** A feed shows the backlog that a project has shared on one day as one row. */
-export const getImportKey = (backlog: {
-  readonly origin: string;
-  readonly received_at: string;
-}): string => `${backlog.origin} ${getImportDay(backlog)}`;
+export const getImportKey = (backlog: { readonly origin: string; readonly received_at: string }): string =>
+  `${backlog.origin} ${getImportDay(backlog)}`;

@@ -1,131 +1,97 @@
-import assert from "node:assert/strict";
+import assert from 'node:assert/strict';
 import {
   completeMention,
   findMentionLine,
   findTypedMention,
   listMentions,
   mentionsUser,
-} from "../../../../../core/model/entry/mentions";
-import { recordContent } from "../../../../support/record-content";
+} from '../../../../../core/model/entry/mentions';
+import { recordContent } from '../../../../support/record-content';
 
 const MENTIONS = [
-  "@ada please look",
-  "Ask @Ada.",
-  "Is that right, @ada?",
-  "(@ada) and **@ada**",
-  "_@ada_",
+  '@ada please look',
+  'Ask @Ada.',
+  'Is that right, @ada?',
+  '(@ada) and **@ada**',
+  '_@ada_',
   "@ada's idea",
-  "cc:@ada",
-  "@bob/@ada",
-  "@ada/@bob",
-  "- [ ] @ada: check it",
-  "> @ada wrote this",
-  "## For @ada",
-  "| Owner | @ada |",
-  "[@ada](https://example.org/people)",
-  "A lone ` before\n\n@ada and ` after",
-  "请@ada看一下",
+  'cc:@ada',
+  '@bob/@ada',
+  '@ada/@bob',
+  '- [ ] @ada: check it',
+  '> @ada wrote this',
+  '## For @ada',
+  '| Owner | @ada |',
+  '[@ada](https://example.org/people)',
+  'A lone ` before\n\n@ada and ` after',
+  '请@ada看一下',
 ];
 
 const OTHER_TEXTS = [
-  "ada, without the sign",
-  "@adam",
-  "@ada.lovelace",
-  "@ada-bot",
-  "@ada_2",
-  "bob@ada",
-  "bob@ada.example.org",
-  "@ada@social.example",
-  "https://example.org/@ada",
-  "https://example.org/?user=@ada",
-  "[a profile](/@ada)",
-  "example.org/@ada",
-  "Install @ada/parser",
-  "`@ada`",
-  "``a ` @ada``",
-  "```\n@ada\n```",
-  "~~~js\n@ada\n~~~",
-  "    @ada",
-  "<!-- @ada -->",
-  "\\@ada",
+  'ada, without the sign',
+  '@adam',
+  '@ada.lovelace',
+  '@ada-bot',
+  '@ada_2',
+  'bob@ada',
+  'bob@ada.example.org',
+  '@ada@social.example',
+  'https://example.org/@ada',
+  'https://example.org/?user=@ada',
+  '[a profile](/@ada)',
+  'example.org/@ada',
+  'Install @ada/parser',
+  '`@ada`',
+  '``a ` @ada``',
+  '```\n@ada\n```',
+  '~~~js\n@ada\n~~~',
+  '    @ada',
+  '<!-- @ada -->',
+  '\\@ada',
 ];
 
-describe("a mention", () => {
+describe('a mention', () => {
   for (const text of MENTIONS)
-    it(`is in ${JSON.stringify(text)}`, () =>
-      assert.ok(mentionsUser(`Title\n\n${text}`, "ada@laptop")));
+    it(`is in ${JSON.stringify(text)}`, () => assert.ok(mentionsUser(`Title\n\n${text}`, 'ada@laptop')));
 
   for (const text of OTHER_TEXTS)
-    it(`isn't in ${JSON.stringify(text)}`, () =>
-      assert.ok(!mentionsUser(`Title\n\n${text}`, "ada@laptop")));
+    it(`isn't in ${JSON.stringify(text)}`, () => assert.ok(!mentionsUser(`Title\n\n${text}`, 'ada@laptop')));
 
-  it("can be in the title, or in a decision record", () => {
-    assert.ok(mentionsUser("A question for @ada.l", "ada.l@laptop"));
-    assert.ok(
-      mentionsUser(
-        `${recordContent({ label: "ADR-1" })}\n\nAsk @ada first.`,
-        "ada@laptop",
-      ),
-    );
+  it('can be in the title, or in a decision record', () => {
+    assert.ok(mentionsUser('A question for @ada.l', 'ada.l@laptop'));
+    assert.ok(mentionsUser(`${recordContent({ label: 'ADR-1' })}\n\nAsk @ada first.`, 'ada@laptop'));
   });
 
-  it("can be the first part of a name, but no other part of it", () => {
-    for (const client of [
-      "ada-king@laptop",
-      "ada.king.l@laptop",
-      "ada_king@laptop",
-      "ada-king",
-    ]) {
-      assert.ok(mentionsUser("Ask @Ada.", client), client);
-      for (const text of ["@king", "@ad", "@ada-k", "@ada-lovelace"])
-        assert.ok(!mentionsUser(text, client), text);
+  it('can be the first part of a name, but no other part of it', () => {
+    for (const client of ['ada-king@laptop', 'ada.king.l@laptop', 'ada_king@laptop', 'ada-king']) {
+      assert.ok(mentionsUser('Ask @Ada.', client), client);
+      for (const text of ['@king', '@ad', '@ada-k', '@ada-lovelace']) assert.ok(!mentionsUser(text, client), text);
     }
-    assert.ok(mentionsUser("Ask @ada.king.l.", "ada.king.l@laptop"));
-    assert.ok(!mentionsUser("Ask @ada.king.", "ada.king.l@laptop"));
+    assert.ok(mentionsUser('Ask @ada.king.l.', 'ada.king.l@laptop'));
+    assert.ok(!mentionsUser('Ask @ada.king.', 'ada.king.l@laptop'));
   });
 
-  it("is listed once, in the order of the text", () => {
-    assert.deepEqual(listMentions("For @Bob\n\n@ada, `@cy` and @bob"), [
-      "bob",
-      "ada",
-    ]);
+  it('is listed once, in the order of the text', () => {
+    assert.deepEqual(listMentions('For @Bob\n\n@ada, `@cy` and @bob'), ['bob', 'ada']);
   });
 
-  it("is completed while it is typed, but not in an address or in code", () => {
-    const typed = ["@", "Ask @Ca", "(@carol-", "@ada/@b"].map(findTypedMention);
-    assert.deepEqual(typed, ["", "ca", "carol-", "b"]);
-    for (const text of [
-      "Ask",
-      "@ada ",
-      "bob@",
-      "https://example.org/@a",
-      "node_modules/@ty",
-      "Run `npm i @ty",
-      "\\@",
-    ])
+  it('is completed while it is typed, but not in an address or in code', () => {
+    const typed = ['@', 'Ask @Ca', '(@carol-', '@ada/@b'].map(findTypedMention);
+    assert.deepEqual(typed, ['', 'ca', 'carol-', 'b']);
+    for (const text of ['Ask', '@ada ', 'bob@', 'https://example.org/@a', 'node_modules/@ty', 'Run `npm i @ty', '\\@'])
       assert.equal(findTypedMention(text), undefined, text);
   });
 
-  it("is completed from the start of a name first, and then from its later parts", () => {
-    assert.deepEqual(completeMention("di", ["carol-diaz", "dina", "nadia"]), [
-      "dina",
-      "carol-diaz",
-    ]);
+  it('is completed from the start of a name first, and then from its later parts', () => {
+    assert.deepEqual(completeMention('di', ['carol-diaz', 'dina', 'nadia']), ['dina', 'carol-diaz']);
   });
 
-  it("is quoted as it was written, in an entry and in an ADR", () => {
-    const document =
-      '---\nowner: "@ada"\n---\n# Sessions\n\n```\n@ada in code\n```\n\nIs that right, @ada?';
-    const summary = "Ask @ada.";
-    assert.equal(
-      findMentionLine(recordContent({ document, summary }), "ada@desk"),
-      "Is that right, @ada?",
-    );
-    assert.equal(
-      findMentionLine("For @ada\n\nIs that right, @ada?", "ada@desk"),
-      "Is that right, @ada?",
-    );
+  it('is quoted as it was written, in an entry and in an ADR', () => {
+    const document = '---\nowner: "@ada"\n---\n# Sessions\n\n```\n@ada in code\n```\n\nIs that right, @ada?';
+    const summary = 'Ask @ada.';
+    assert.equal(findMentionLine(recordContent({ document, summary }), 'ada@desk'), 'Is that right, @ada?');
+    assert.equal(findMentionLine('For @ada\n\nIs that right, @ada?', 'ada@desk'), 'Is that right, @ada?');
   });
 
-  it("needs a user", () => assert.ok(!mentionsUser("Title @ all", "")));
+  it('needs a user', () => assert.ok(!mentionsUser('Title @ all', '')));
 });
