@@ -520,15 +520,15 @@ export class Checkout {
     const images = await listRemainingImages(this.loaded, id, versions);
     const report = await retractVersions(this.paths.root, id, this.loaded.options).finally(() => this.reload());
 
-    // Once the cache has the retraction, a restore that loses it is noticed.
-    if (report.count > 0) await this.receive();
-
     let restored: RestoredEntry[] = [];
     // Readers still have the entry if another user shared a version of it.
     if (report.others.length === 0) {
       // An unreadable file must not make a completed retraction look like a failure.
       restored = await this.restore(ids).catch(onHubError(() => []));
     }
+
+    // Once the cache has the retraction, a hub that loses it is noticed.
+    if (report.count > 0) await this.receive();
 
     // Restoring an entry removes the retracted title from its status.
     const restoredIds = new Set(restored.map((entry) => entry.id));
