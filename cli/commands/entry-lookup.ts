@@ -79,10 +79,7 @@ async function rejectUnknownId(catalog: Catalog, reference: string, { io }: IoCo
  */
 export async function resolveEntry(reference: string, { io }: IoContext): Promise<ResolvedEntry> {
   const paths = await requireReadableProject(io.cwd, io.env, createNoticePrinter(io));
-  const catalog = await openCatalog(paths, io, {
-    reader: await syncBeforeRead(paths, io),
-    needsLineNumbers: true,
-  });
+  const catalog = await openCatalog(paths, io, { reader: await syncBeforeRead(paths, io), needsLineNumbers: true });
   const [found] = await catalog.get([reference]);
   return found === undefined ? rejectUnknownId(catalog, reference, { io }) : { ...found, catalog };
 }
@@ -99,17 +96,12 @@ async function enterLinkedProject(link: Partial<LinkedHub>, { io }: IoContext): 
 async function resolveGuideLink(link: ParsedGuideLink, flags: JsonFlag, context: IoContext): Promise<ResolvedGuide> {
   const { io } = await enterLinkedProject(link, context);
   const paths = await requireReadableProject(io.cwd, io.env, createNoticePrinter(io));
-  const catalog = await openCatalog(paths, io, {
-    reader: await syncBeforeRead(paths, io),
-  });
+  const catalog = await openCatalog(paths, io, { reader: await syncBeforeRead(paths, io) });
   const access = await requestQueryAccess(catalog.reader, 'guide-search', flags, io);
   const { readHubGuide } = await import('../../core/client/catalog/hub-guides');
   const guide = access && (await readHubGuide(access, `${link.project}/${link.path}`));
   if (guide === undefined) throw new HubError('bad_data', "This guide doesn't exist, or you don't have access to it.");
-  return {
-    catalog,
-    guide: { ...guide, line: link.line, heading: link.heading },
-  };
+  return { catalog, guide: { ...guide, line: link.line, heading: link.heading } };
 }
 
 /** Like {@link resolveEntryOrLink}, but finds a guide if no entry has the name. Either may be followed by a heading. */
@@ -124,15 +116,8 @@ export async function resolveEntryOrGuide(
 
   const onWarning = createOncePrinter(io);
   const { paths, noProjectError } = await requireSearchScope(io.cwd, io.env, onWarning);
-  const options = {
-    needsLineNumbers: true,
-    onWarning,
-    onProgress: createProgressPrinter(io),
-  };
-  const catalog = await openCatalog(paths, io, {
-    ...options,
-    reader: await syncBeforeRead(paths, io),
-  });
+  const options = { needsLineNumbers: true, onWarning, onProgress: createProgressPrinter(io) };
+  const catalog = await openCatalog(paths, io, { ...options, reader: await syncBeforeRead(paths, io) });
 
   const findEntry = async (id: string) => (noProjectError === undefined ? (await catalog.get([id]))[0] : undefined);
   const section = parseSectionReference(reference);
@@ -162,9 +147,7 @@ export async function resolveEntryOrLink(reference: string, { io }: IoContext): 
   const resolved = await resolveEntry(String(link.sequence), await enterLinkedProject(link, { io }));
   const { id, first_id: firstId } = resolved.version ?? resolved.entry;
   if (link.id !== undefined && link.id !== id && link.id !== firstId)
-    throw new HubError('bad_data', describeRenumberedLink(link.sequence), {
-      advice: `Try: ctx show ${link.id}`,
-    });
+    throw new HubError('bad_data', describeRenumberedLink(link.sequence), { advice: `Try: ctx show ${link.id}` });
   return { ...resolved, version: undefined, heading: link.heading };
 }
 

@@ -24,12 +24,7 @@ import { buildVersionInEffect } from './plan-promotion';
 
 export interface WithdrawalPlan extends Plan {
   /** The first step withdraws this draft. The others withdraw the retirements in its favor. */
-  readonly draft: {
-    readonly title: string;
-    readonly number: number;
-    readonly client: string;
-    readonly branch: string;
-  };
+  readonly draft: { readonly title: string; readonly number: number; readonly client: string; readonly branch: string };
 }
 
 const getBranch = ({ meta }: Version): string => meta?.draft ?? '';
@@ -52,13 +47,7 @@ function toWithdrawal({ id, versions }: DraftEntry, draft: Version): Step {
     ...buildVersionInEffect({ id, type, content, versions }),
     meta: { tool: WITHDRAW_TOOL, via: VIA_NO_FILE, draft: getBranch(draft) },
   });
-  return {
-    id,
-    type,
-    title: getTitle(content),
-    version,
-    base: { id: versions.at(-1)?.id ?? id, isRetracted: false },
-  };
+  return { id, type, title: getTitle(content), version, base: { id: versions.at(-1)?.id ?? id, isRetracted: false } };
 }
 
 /**
@@ -82,9 +71,7 @@ export async function planWithdrawal(
   const item = await loaded.requireItem(id);
   const name = `"${toSingleLine(item.title)}"`;
   if (item.versions.some(({ sequence }) => sequence === undefined))
-    throw new HubError('bad_data', `${name} has text in the outbox.`, {
-      advice: 'Run "ctx sync", then try again.',
-    });
+    throw new HubError('bad_data', `${name} has text in the outbox.`, { advice: 'Run "ctx sync", then try again.' });
 
   const { client } = await requireConnection(loaded.paths, loaded.options.env);
   const entries = await listDrafts(loaded.getFolder(), loaded.project, () => Promise.resolve(undefined));

@@ -120,10 +120,7 @@ class OutboxSender {
     // Don't wait for an election twice.
     if (this.noLeaderError !== undefined && wouldWaitAgain) return { error: this.noLeaderError, hasOtherNode: false };
 
-    if (this.deadlineMs !== undefined)
-      signal.addEventListener('abort', () => session.terminate(), {
-        once: true,
-      });
+    if (this.deadlineMs !== undefined) signal.addEventListener('abort', () => session.terminate(), { once: true });
     this.lastAddress = session.address;
     this.lastNode = node;
     const hasOtherNode = listAddresses(connection).length > 1 || session.hello.cluster.length > 1;
@@ -134,11 +131,7 @@ class OutboxSender {
       await updateConnection(paths, env, connection, { mirrored: true });
 
     const onBatch = (outcome: BatchOutcome): void => this.handleBatch(outcome);
-    const error = await sendBatches(session, this.outbox, {
-      ...this.options,
-      signal,
-      onBatch,
-    });
+    const error = await sendBatches(session, this.outbox, { ...this.options, signal, onBatch });
     return { error, hasOtherNode };
   }
 

@@ -13,9 +13,7 @@ import { type DraftEnd, WITHDRAW_TOOL } from '../entry/stage';
 /** How long readers are shown a draft, so that an abandoned one needs no cleanup. */
 export const DRAFT_LIFETIME_MS = 30 * DAY_MS;
 
-type DraftVersion = {
-  readonly [Key in 'content' | 'client' | 'received_at' | 'meta']?: StoredEntry[Key] | undefined;
-};
+type DraftVersion = { readonly [Key in 'content' | 'client' | 'received_at' | 'meta']?: StoredEntry[Key] | undefined };
 
 /** Whether a version is a withdrawal, or the deletion of an entry that was only a draft. Neither prevents a merge. */
 export const endsDraft = ({ meta }: DraftVersion): boolean => meta?.tool?.startsWith(WITHDRAW_TOOL) === true;

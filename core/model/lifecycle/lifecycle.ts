@@ -228,22 +228,11 @@ export function listOpenDrafts([first, ...later]: Versions): readonly Version[] 
  */
 function describePending(newest: Version, shown: Version, isMoot: boolean, end: DraftEnd | undefined): LifecycleFields {
   const { client = '', content, meta } = newest;
-  const draft = {
-    client,
-    ...(meta?.draft !== undefined && {
-      branch: meta.draft,
-      url: findBranchUrl(meta),
-    }),
-    ...end,
-  };
+  const draft = { client, ...(meta?.draft !== undefined && { branch: meta.draft, url: findBranchUrl(meta) }), ...end };
   if (newest === shown) return isDraft(newest) ? { draft } : {};
   if (hasDraftText(shown, newest)) return {};
 
-  const proposed = {
-    title: getTitle(content),
-    content,
-    declaredStage: getDeclaredStage(newest),
-  };
+  const proposed = { title: getTitle(content), content, declaredStage: getDeclaredStage(newest) };
   return isMoot && isRetired(newest) ? { proposed } : { draft, proposed };
 }
 
@@ -315,20 +304,8 @@ export class Lifecycles {
     const claim = stage === 'obsolete' ? this.findClaim(versions) : undefined;
     const findSharer = (version: VersionName): string | undefined =>
       findResponsibleClient((version === claim ? this.source.findVersions(claim) : versions) ?? [], version);
-    const newsFacts = {
-      versions,
-      shown,
-      pending: isPending ? newest : undefined,
-      claim,
-      findSharer,
-    };
-    return {
-      fields,
-      shown,
-      versions,
-      replacements,
-      news: isDormant ? undefined : findNews(newsFacts),
-    };
+    const newsFacts = { versions, shown, pending: isPending ? newest : undefined, claim, findSharer };
+    return { fields, shown, versions, replacements, news: isDormant ? undefined : findNews(newsFacts) };
   });
 
   /** Lists the entries that an entry has replaced, and that haven't been restored since. */
@@ -347,14 +324,7 @@ export class Lifecycles {
     const { origin: project, id, type } = getNewest(versions);
     const { content } = this.findVersionInEffect(versions) ?? getNewest(versions);
     const label = parseRecordContent(content)?.label;
-    return {
-      project,
-      id,
-      type,
-      number: toNumber(versions),
-      title: getTitle(content),
-      ...(label && { label }),
-    };
+    return { project, id, type, number: toNumber(versions), title: getTitle(content), ...(label && { label }) };
   }
 
   private findSuccession(versions: Versions): Succession {
@@ -362,20 +332,14 @@ export class Lifecycles {
     const end = this.findEnd(versions);
     const isCycleEnd = end === versions && this.findStep(versions) !== undefined;
     // Winning a cycle undoes a "Superseded by" status, but not a plain "Retired".
-    return {
-      end,
-      hasWonCycle: isCycleEnd && !isRetiredWithoutReference(inEffect),
-    };
+    return { end, hasWonCycle: isCycleEnd && !isRetiredWithoutReference(inEffect) };
   }
 
   /** Names a replaced entry's successor, or the entry with which a restored one conflicts. */
   private describeRelatives(versions: Versions, stage: Stage, { end }: Succession): LifecycleFields {
     if (stage === 'obsolete' && end !== versions) {
       const isSuccessorRetired = isRetiredWithoutReference(this.findVersionInEffect(end));
-      return {
-        successor: this.toRelated(end),
-        ...(isSuccessorRetired && { isSuccessorRetired }),
-      };
+      return { successor: this.toRelated(end), ...(isSuccessorRetired && { isSuccessorRetired }) };
     }
     const conflicting = stage === 'current' ? this.findConflictingEntry(versions) : undefined;
     return conflicting === undefined ? {} : { conflicts_with: this.toRelated(conflicting) };
@@ -386,10 +350,7 @@ export class Lifecycles {
     const steps = this.listReplacingSteps(versions).filter(({ target }) => this.findEnd(target) !== versions);
     return steps.map(({ target }) => {
       const { timestamp } = this.findVersionInEffect(target) ?? target[0];
-      return {
-        ...this.toRelated(target),
-        date: timestamp.slice(0, 'YYYY-MM-DD'.length),
-      };
+      return { ...this.toRelated(target), date: timestamp.slice(0, 'YYYY-MM-DD'.length) };
     });
   }
 
@@ -419,13 +380,7 @@ export class Lifecycles {
 
   private findNamedSuccessor(version: Version): Versions | undefined {
     const reference = isRetired(version) ? findSuccessorReference(version.content) : undefined;
-    return (
-      reference &&
-      this.source.findVersions({
-        origin: reference.origin ?? version.origin,
-        id: reference.id,
-      })
-    );
+    return reference && this.source.findVersions({ origin: reference.origin ?? version.origin, id: reference.id });
   }
 
   /** Whether a version retires its entry in favor of a draft or proposal, as released clients do. */
@@ -458,10 +413,7 @@ export class Lifecycles {
 
       const isClaim = (version: Version): boolean => !isProposed(version) && this.namesAsReplaced(version, versions);
       const finalVersions = listFinal(target).filter(({ sequence }) => sequence <= inEffect.sequence);
-      claims.push({
-        target,
-        since: Math.max(findRunStart(finalVersions, isClaim), findLastRestore(target)),
-      });
+      claims.push({ target, since: Math.max(findRunStart(finalVersions, isClaim), findLastRestore(target)) });
     }
     return claims;
   });
@@ -563,10 +515,7 @@ export class Lifecycles {
   }
 }
 
-const NO_OTHER_ENTRIES: VersionSource = {
-  findVersions: () => undefined,
-  listClaimants: () => [],
-};
+const NO_OTHER_ENTRIES: VersionSource = { findVersions: () => undefined, listClaimants: () => [] };
 
 /** Describes an entry as far as one version tells, if the reader has no others. */
 export const describeVersion = (version: Version): Lifecycle => new Lifecycles(NO_OTHER_ENTRIES).describe([version]);
@@ -580,11 +529,5 @@ export function toProjectReplacements({ replacements, shown }: Lifecycle): reado
     replacements.find(({ id, title }) => id === replacement.id && title === replacement.title) === replacement;
   return replacements
     .filter((replacement) => replacement.project !== shown.origin && isFirstCopy(replacement))
-    .map(({ project, date, id, type, title }) => ({
-      project,
-      date,
-      id,
-      type,
-      title,
-    }));
+    .map(({ project, date, id, type, title }) => ({ project, date, id, type, title }));
 }

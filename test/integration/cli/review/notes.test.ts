@@ -13,20 +13,11 @@ import { type PageVisitor, visitPage } from '../../../support/web-ui-client';
 
 interface Notes {
   readonly flag?: { readonly reason: string };
-  readonly notes: readonly {
-    kind: string;
-    client: string;
-    at: string;
-    text: string;
-    open: boolean;
-  }[];
+  readonly notes: readonly { kind: string; client: string; at: string; text: string; open: boolean }[];
 }
 
 interface Feed {
-  readonly entries: readonly {
-    readonly title: string;
-    readonly mentions_you?: true;
-  }[];
+  readonly entries: readonly { readonly title: string; readonly mentions_you?: true }[];
   readonly flags: readonly Notes[];
   readonly answers: readonly { readonly note: string }[];
 }
