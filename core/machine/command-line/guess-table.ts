@@ -347,10 +347,7 @@ export const GUESSES: readonly Guess[] = [
     /for 'review'/,
   ],
   ['flags|flagged|stale', 'To see what was flagged or may be out of date: ctx review'],
-  [
-    'comment|reply',
-    'ctx has no comments. Discuss a draft in its pull request. To report a problem: ctx flag <id> wrong "<reason>". To answer a flag: ctx review confirm <id>',
-  ],
+  ['comment', 'To comment on an entry: ctx reply <id> "<text>". To report a problem: ctx flag <id> wrong "<reason>"'],
   ['find|grep|query|ask|why', 'To search: ctx search <words>'],
   ['digest', 'For a digest to post to a chat: ctx feed --markdown --since 7d'],
   ['log *', 'To see who changed an entry, and how: ctx history $2'],
