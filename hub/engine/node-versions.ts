@@ -51,6 +51,7 @@ function createUnsupportedError(nodes: readonly RunningNode[]): HubError {
  * over its mirrors.
  */
 export function assumeVersions(nodes: readonly RunningNode[], table: ClientTable): readonly RunningNode[] {
+  if (!nodes.some(({ isUnknown }) => isUnknown === true)) return nodes;
   const commandVersion =
     findReportedVersion(table) ?? (getSharingMode(table) === 'shared' ? SHARING_VERSION : undefined);
   if (commandVersion === undefined) return nodes;
