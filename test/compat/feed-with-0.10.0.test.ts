@@ -60,7 +60,11 @@ story('the feed of a cache that 0.10.0 shares', () => {
 
   /** @returns the feed */
   async function assertSameOutput(): Promise<string> {
-    for (const args of COMMANDS) assert.equal(await shop.current.print(...args), await shop.old.print(...args));
+    for (const args of COMMANDS) {
+      const output = await shop.current.print(...args);
+      // The old version has no replies.
+      assert.equal(output.replace(',"replies":[],"more_replies":false', ''), await shop.old.print(...args));
+    }
     assert.deepEqual(
       inCache((sql) =>
         [sql.all('pragma integrity_check'), sql.all('pragma user_version')].flat().flatMap((row) => Object.values(row)),

@@ -64,6 +64,8 @@ const ALLOWED = [
   'media/pictures/entry-light.png',
   'media/pictures/feed-dark.png',
   'media/pictures/feed-light.png',
+  'media/pictures/invite-dark.png',
+  'media/pictures/invite-light.png',
   'media/pictures/news-light.png',
   'media/pictures/page.png',
   'media/pictures/rules-light.png',
