@@ -21,7 +21,8 @@ const EVERYDAY_COMMANDS: CommandGroups = { 'Everyday commands': Object.keys(SUMM
 /** The other commands in `ctx --help`. Unlisted commands are either aliases or servers that other programs start. */
 const OTHER_COMMANDS: CommandGroups = {
   'Set up': ['join', 'import', 'agent', 'ci', 'completion', 'doctor', 'uninstall'],
-  Entries: ['list', 'history', 'accept', 'withdraw', 'delete', 'task', 'reply', 'flag', 'retract'],
+  Entries: ['list', 'history', 'accept', 'withdraw', 'delete', 'task', 'retract'],
+  Respond: ['reply', 'flag'],
   Hub: ['projects', 'sync', 'open', 'connection', 'hub'],
 };
 

@@ -48,6 +48,9 @@ story("a day's news", () => {
     model.setReadState('web', { mark, reader: { project: 'web', client: '', followedProjects: [], changedRules: [] } });
     const catalog = new Catalog({ paths, project: 'web', env: reader.env });
     model.setPage('web', await loadFeedPage(catalog, model.getQuery('web')));
+    // A long group starts folded.
+    for (const { name } of model.showGroups(new Date()).groups) model.addPage(name);
+    model.setPage('web', await loadFeedPage(catalog, model.getQuery('web')));
     return model;
   }
 
@@ -65,9 +68,10 @@ story("a day's news", () => {
     const listed = {
       feed: readToday(await reader.print('feed', '--since', '1d')),
       json: listWords(entries.flatMap(({ title, news_at }) => (news_at === undefined ? [] : title)).join()),
-      editor: listTitles(
-        editor.showGroups(new Date()).groups.flatMap(({ name, rows }) => (name.startsWith('Today') ? rows : [])),
-      ),
+      editor: listTitles([
+        ...editor.unreadGroup.rows,
+        ...editor.showGroups(new Date()).groups.flatMap(({ name, rows }) => (name.startsWith('Today') ? rows : [])),
+      ]),
       web: listWords(rows.flatMap(({ title, news_at }) => (news_at === undefined ? [] : title.join(''))).join()),
       'top of the timeline': listWords(timeline.slice(0, news.size).join()),
       agent: listWords(await agent.call('recent_team_knowledge', { days: 1 })),
