@@ -7,6 +7,7 @@ import type { VersionName, Versions } from '../../model/lifecycle/lifecycle';
 import { isReplyFor, type ReplyReader } from '../../model/lifecycle/reply-audience';
 import type { Sqlite, SqlValue } from '../database/sqlite';
 import { selectNotes } from './note-table';
+import { IN_LIST } from './reply-table';
 import { MENTIONING_CONDITION } from './schema';
 import { hasTable } from './side-cursor';
 import type { CachedVersions } from './version-source';
@@ -20,7 +21,6 @@ export interface ReplyRange {
   readonly since: string;
 }
 
-const IN_LIST = 'in (select value from json_each(?))';
 const IN_RANGE = `replies.sequence > ? and replies.sequence not ${IN_LIST} and (? = '' or at >= ?)`;
 const ON_ENTRY = `origin = ? and version_id ${IN_LIST} and type ${IN_LIST}`;
 

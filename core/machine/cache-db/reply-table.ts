@@ -16,7 +16,7 @@ export interface CachedReply extends Pick<Note, 'sequence' | 'client' | 'at' | '
   readonly type: EntryType;
 }
 
-const IN_LIST = 'in (select value from json_each(?))';
+export const IN_LIST = 'in (select value from json_each(?))';
 
 function insertReply(sql: Sqlite, { sequence, id, origin, versionId, type, client, at, text }: CachedReply): void {
   const values = [sequence, id, origin, versionId, type, client, getPersonName(client), at, text];
