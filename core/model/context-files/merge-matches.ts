@@ -166,7 +166,7 @@ export class Matches {
     return positions;
   }
 
-  /** A heading was renamed if a new one stands in its place, and has everything that is left of its section. */
+  /** A heading was renamed if a new one is in the same position, and has the rest of its section. */
   private linkRenamedHeadings(side: Side): void {
     const removedHeadings = this.locateChangedHeadings('base', side);
     const addedHeadings = this.locateChangedHeadings(side, side);
