@@ -68,7 +68,7 @@ async function getLastReceivedAt(engine: LogEngine): Promise<string> {
  * they can't be marked until their author's client resends them.
  */
 function createRedoItem(mark: keyof typeof COMMANDS, subject: string): RedoItem {
-  const message = `An entry that was ${mark} is not in the backup. If its author resends it, run: ctx hub ${COMMANDS[mark]} ${subject}`;
+  const message = `An entry that was ${mark} is missing. If its author resends it, run: ctx hub ${COMMANDS[mark]} ${subject}`;
   return { code: 'mark', subject, message };
 }
 

@@ -11,6 +11,7 @@ import { SerialQueue } from '../../core/base/serial-queue';
 import { ignoreMissing } from '../data-dir/disk';
 import type { ClientDirectory } from '../state/client-directory';
 import { IndexWorker } from '../worker/worker-client';
+import type { Chapter } from './guide-file';
 import type { GuideChanges, GuideIndex, IndexedProject } from './guide-index';
 
 export const getGuideFolder = (dataDir: string): string => path.join(dataDir, 'guides');
@@ -116,17 +117,16 @@ export class GuideStore {
   /**
    * Deletes guides without a pass. A later {@link apply} can add them again, so filter the changes
    * of a pass that is under way just before applying them.
-   * @param recordIds the records whose chapters must go too
+   * @param isHeld selects the chapters that must go too
    */
-  takeDown(project: string, paths: readonly string[], recordIds: readonly string[]): Promise<void> {
+  takeDown(project: string, paths: readonly string[], isHeld: (chapter: Chapter) => boolean): Promise<void> {
     const removal = this.enqueue(project, async () => {
       if (!this.publishers.has(project)) return;
       for (const guidePath of paths) this.waitingPaths.get(project)?.delete(guidePath);
       const indexed = await this.worker.call('describe', project);
       // A corrupt file may still have the text.
       if (indexed === undefined) return this.remove(project);
-      const withheldIds = new Set(recordIds);
-      const chapters = indexed.chapters.filter((chapter) => chapter.recordIds.some((id) => withheldIds.has(id)));
+      const chapters = indexed.chapters.filter(isHeld);
       const removed = [...paths, ...chapters.map((chapter) => chapter.path)].filter((file) => indexed.hashes.has(file));
       if (removed.length > 0) await this.write(project, { changed: [], removed });
     });

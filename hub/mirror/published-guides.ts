@@ -24,9 +24,9 @@ import {
 } from '../state/guide-holds';
 import type { SharedPass } from '../state/records';
 import { type LogLine, parseMark } from '../store/log-reader';
-import { isReleasedHold } from '../withholding/guide-releases';
 import type { KeptLines } from '../withholding/kept-lines';
 import { mergeWithheld } from '../withholding/merge-withheld';
+import { isActiveHold, isHeldChapter } from '../withholding/published-pages';
 import { rememberGuide } from './guide-lines';
 import type { GuideRequest, GuideUpdate } from './messages';
 import { type CloneReader, PublishedImages } from './published-images';
@@ -62,6 +62,7 @@ export class PublishedGuides {
       this.hasFailedToLoad = true;
       throw error;
     });
+    this.hub.withheldRecorder.recordHolds(this.holds.all);
     // Drop the indexes, because another node may have published later commits meanwhile. One without `keptLines` stays,
     // since after a pass of 0.10.0, only the index has those lines.
     const rebuilt = this.holds.isCopy ? this.listMirrors().filter(({ keptLines }) => keptLines !== undefined) : [];
@@ -73,7 +74,7 @@ export class PublishedGuides {
   });
 
   constructor(
-    private readonly hub: Pick<HubContext, 'engine' | 'hiddenEntries'>,
+    private readonly hub: Pick<HubContext, 'engine' | 'hiddenEntries' | 'withheldRecorder'>,
     private readonly store: GuideStore,
     private readonly listMirrors: () => readonly StoredMirror[],
     { getPath, readBlob }: CloneReader,
@@ -154,7 +155,7 @@ export class PublishedGuides {
   /** Like `listHolds`, but without the redactions that an operator has released. */
   listActiveHolds(project: string): readonly GuideHold[] {
     const { allowed = [] } = this.listMirrors().find((mirror) => mirror.project === project) ?? {};
-    return this.listHolds(project).filter((hold) => !isReleasedHold(hold, allowed));
+    return this.listHolds(project).filter((hold) => isActiveHold(hold, allowed));
   }
 
   /** Gathers what the mirror process needs to plan a project's guides. */
@@ -235,6 +236,7 @@ export class PublishedGuides {
 
   /** Applies the holds that an operator has added or removed, on any node. */
   private async applyHolds(changed: readonly GuideHold[]): Promise<void> {
+    this.hub.withheldRecorder.recordHolds(this.holds.all);
     if (!this.hasLoadedHolds) return;
     const holds = changed.filter((hold) => this.isInEffect(hold));
     const projects = new Set(holds.map(({ project }) => project));
@@ -292,7 +294,9 @@ export class PublishedGuides {
    */
   private async enforce(project: string, withheldIds: readonly string[] = []): Promise<void> {
     const paths = this.listActiveHolds(project).map(({ path }) => path);
-    if (paths.length + withheldIds.length > 0) await this.store.takeDown(project, paths, withheldIds);
+    const ids = new Set(withheldIds);
+    if (paths.length + ids.size > 0)
+      await this.store.takeDown(project, paths, ({ recordIds }) => isHeldChapter(recordIds, ids));
     await this.images.remember(project);
   }
 

@@ -30,10 +30,12 @@ async function hasSeenPosition(engine: LogEngine, dataDir: string): Promise<bool
 }
 
 /** @returns the reason, if the change can't be made */
-async function repeatRestriction(engine: LogEngine, { command, item }: LostRestriction): Promise<string | undefined> {
-  if (command === undefined) return 'the lost limits also grant something, so set them with "ctx hub client grant"';
-  const result = await engine.propose(command);
-  if (result.kind === 'refused') return result.error.message;
+async function repeatRestriction(engine: LogEngine, { commands, item }: LostRestriction): Promise<string | undefined> {
+  if (commands.length === 0) return 'the lost limits also grant something, so set them with "ctx hub client grant"';
+  for (const command of commands) {
+    const result = await engine.propose(command);
+    if (result.kind === 'refused') return result.error.message;
+  }
   if (item === undefined) return undefined;
   const base = findSharedItem(engine.clients.table, item.key)?.revision ?? 0;
   // Another hub has just stored the item, or one is too old for it. The change itself is made.
@@ -55,8 +57,12 @@ async function repeatChanges(engine: LogEngine, restrictions: readonly LostRestr
   const marks = await replayMarks(engine, new Map(), [], history).catch(
     onHubError((error) => error, 'unsupported_version'),
   );
-  if (marks instanceof HubError) failed.push(`erased or hidden some entries (${marks.message})`);
-  else if (marks.count > 0) repeated.push(`erased or hidden ${pluralize(marks.count, 'entry', 'entries')}`);
+  if (marks instanceof HubError) {
+    failed.push(`erased or hidden some entries (${marks.message})`);
+    return { repeated, failed };
+  }
+  if (marks.count > 0) repeated.push(`erased or hidden ${pluralize(marks.count, 'entry', 'entries')}`);
+  for (const { subject = '', message } of marks.redoItems) failed.push(`erased or hidden ${subject} (${message})`);
   return { repeated, failed };
 }
 

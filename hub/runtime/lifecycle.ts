@@ -18,6 +18,7 @@ import { nodeDisk } from '../data-dir/disk';
 import { DiskReserve } from '../data-dir/disk-reserve';
 import { readWholeFile } from '../data-dir/durable-file';
 import { recordAccess } from '../engine/access-recorder';
+import { WithheldRecorder } from '../engine/withheld-recorder';
 import { Alerts } from '../monitoring/alerts';
 import { createStdoutAuditLog, openAuditLog } from '../monitoring/audit-log';
 import type { WriteErrorHandler } from '../monitoring/logger';
@@ -167,7 +168,10 @@ async function prepareHub(options: StartOptions, addCleanup: (step: CleanupStep)
   const loss = config.database && (await repairDatabaseLoss(openedEngine.engine, dataDir));
   alerts.report(DATABASE_LOSS_SUBJECT, loss && describeLoss(loss));
   const accessRecorder = await recordAccess(openedEngine.engine, audit, key.trust);
+  const withheldRecorder = new WithheldRecorder(openedEngine.engine, audit, key.key);
+  withheldRecorder.followErasedLines();
   const recordingDeps = {
+    withheldRecorder,
     audit: accessRecorder.audit,
     openedEngine: { ...openedEngine, engine: accessRecorder.engine },
   };

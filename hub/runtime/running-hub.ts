@@ -23,6 +23,7 @@ import { LogSummary } from '../engine/log-summary';
 import { markArrivedEntries } from '../engine/lost-entries';
 import { getDraftSupport } from '../engine/node-versions';
 import { ProjectLines } from '../engine/project-lines';
+import type { WithheldRecorder } from '../engine/withheld-recorder';
 import { getGuideFolder, GuideStore } from '../guides/guide-store';
 import { ReadableGuides } from '../guides/readable-guides';
 import { MirrorGuideMarker } from '../mirror/mark-guides';
@@ -89,6 +90,7 @@ export interface RunningHubDeps {
   readonly controlToken: StoredToken;
   readonly readerToken: StoredToken;
   readonly audit: AuditLog;
+  readonly withheldRecorder: WithheldRecorder;
   readonly log: Logger;
   readonly stop: () => void;
   readonly crash: (error: unknown) => void;
@@ -290,6 +292,7 @@ export class RunningHub {
       lines: new ProjectLines(engine),
       listGuideHolds: (project) => this.mirrors.context.guides.listHolds(project),
       audit,
+      withheldRecorder: this.deps.withheldRecorder,
       auth,
       needsApproval,
       sso: config.sso,

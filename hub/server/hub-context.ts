@@ -5,6 +5,7 @@ import type { HiddenEntries } from '../engine/hidden-entries';
 import type { LogEngine } from '../engine/log-engine';
 import type { LogSummary } from '../engine/log-summary';
 import type { ProjectLines } from '../engine/project-lines';
+import type { WithheldRecorder } from '../engine/withheld-recorder';
 import type { AuditLog } from '../monitoring/audit-log';
 import type { GuideHold } from '../state/guide-holds';
 import type { Authenticator } from './authenticator';
@@ -16,6 +17,7 @@ export interface HubContext {
   readonly lines: ProjectLines;
   readonly listGuideHolds: (project: string) => readonly GuideHold[];
   readonly audit: AuditLog;
+  readonly withheldRecorder: Pick<WithheldRecorder, 'recordHolds'>;
   readonly auth: Authenticator;
   /** Whether clients registered with the admin token need operator approval before they can read. */
   readonly needsApproval: boolean;

@@ -4,6 +4,7 @@
  */
 
 import * as z from 'zod';
+import { groupBy } from '../../core/base/group-by';
 import { projectSchema } from '../../core/model/protocol/schemas';
 
 /** In base64url characters, which makes 48 bits. */
@@ -26,15 +27,15 @@ export const splitHashes = (hashes: string): string[] =>
   );
 
 export function mergeHashGroups(list: readonly HashGroup[]): readonly HashGroup[] {
-  const groups = new Map<string, HashGroup>();
-  for (const group of list) {
-    const earlier = groups.get(group.key);
-    if (earlier === undefined) {
-      groups.set(group.key, group);
+  const merged: HashGroup[] = [];
+  for (const [group, ...others] of groupBy(list, ({ key }) => key).values()) {
+    if (group === undefined) continue;
+    if (others.length === 0) {
+      merged.push(group);
       continue;
     }
-    const hashes = new Set(splitHashes(earlier.hashes + group.hashes));
-    groups.set(group.key, { ...group, hashes: [...hashes].join('') });
+    const hashes = new Set([group, ...others].flatMap((part) => splitHashes(part.hashes)));
+    merged.push({ ...group, hashes: [...hashes].join('') });
   }
-  return [...groups.values()];
+  return merged;
 }

@@ -26,8 +26,9 @@ import { mergeWithheld } from '../withholding/merge-withheld';
 import { requireIntact } from './integrity/diagnose';
 import { restoreAccess } from './replay/access';
 import { readAuditHistory } from './replay/audit-history';
-import { replayGuideMarks } from './replay/guide-marks';
+import { addLoggedHolds, replayGuideMarks } from './replay/guide-marks';
 import type { RedoItem } from './replay/redo';
+import { readLoggedWithheld } from './replay/withheld-records';
 import { mergeLists, readSavedMirrors, writeSavedMirrors } from './saved-mirrors';
 
 /** Returns the latest time for which the backup is known to include all earlier access changes. */
@@ -56,6 +57,22 @@ const REPLACED_KEY: RedoItem = {
   message:
     'The hub key was replaced after the backup, so the old one was not restored. Copy the current hub.key into the data directory, or start the hub with --new-key.',
 };
+
+const UNREADABLE_LINES: RedoItem = {
+  code: 'erased_lines',
+  message:
+    "The audit log's erased lines can't be read with this hub key, so a mirror may publish a copy of them. Copy the current hub.key into the data directory, and restore again.",
+};
+
+/** Reads the keys that the hub had at the backup and may have had since. */
+async function readHubKeys(disk: Disk, ...folders: readonly DataFiles[]): Promise<readonly string[]> {
+  const keys: string[] = [];
+  for (const { hubKey } of folders) {
+    const pem = (await readWholeFile(disk, hubKey))?.toString();
+    if (pem !== undefined) keys.push(pem);
+  }
+  return keys;
+}
 
 function createMirrorRedoItem(project: string, mirror: StoredMirror | undefined): RedoItem {
   const name = mirror?.member?.organization ?? project;
@@ -135,9 +152,12 @@ export async function planRestore(
   const saved = await readSavedMirrors(disk, NO_CLIENTS, backupDir);
   const surviving = await readSavedMirrors(disk, survivingClients ?? NO_CLIENTS, isSameHub ? dataDir : undefined);
   const survivingMirrors = surviving.mirrors.map((mirror) => limitKeptLines(mirror, saved.mirrors));
-  const replayedHolds = replayGuideMarks(saved.holds, history.lines, backupTime);
+  const hubKeys = await readHubKeys(disk, backupFiles, targetFiles);
+  const logged = readLoggedWithheld(history.lines, { hubId: meta.hub_id, time: backupTime }, hubKeys);
+  const replayedHolds = addLoggedHolds(replayGuideMarks(saved.holds, history.lines, backupTime), logged.holds);
+  const replayedLines = [...(backupClients.erasedLines ?? []), ...logged.erasedLines];
   const withheld = mergeWithheld(
-    { mirrors: saved.mirrors, holds: replayedHolds, erasedLines: backupClients.erasedLines },
+    { mirrors: saved.mirrors, holds: replayedHolds, erasedLines: replayedLines },
     { mirrors: survivingMirrors, holds: surviving.holds, erasedLines: survivingClients?.erasedLines },
   );
   const mirrors = mergeLists(MIRROR_LIST, saved.mirrors, withheld.mirrors).filter(({ project }) =>
@@ -153,6 +173,7 @@ export async function planRestore(
     redoItems.push(createMirrorRedoItem(project, settings));
   }
   if (isKeyReplaced) redoItems.push(REPLACED_KEY);
+  if (logged.isIncomplete && survivingClients === undefined) redoItems.push(UNREADABLE_LINES);
   if (!hasAdminToken) redoItems.push(NEW_ADMIN_TOKEN);
 
   return {

@@ -65,13 +65,15 @@ export interface JobEntry {
   readonly nameHold: (lines: readonly string[]) => string;
 }
 
-/** A file that may become a guide, by its place among the records. */
+/** A file that may become a guide, by its place in the repository. */
 export interface PagePlace {
   readonly kind: 'page';
   /** Whether it is a record or may be one, or may quote one. */
   readonly mayBeRecord: boolean;
   /** Whether it is where a record's chapter would be. */
   readonly isAmongRecords: boolean;
+  /** Whether it appeared when an item of `excludeGuides` stopped matching, or since. Its folder may have been renamed. */
+  readonly mayBeExcluded?: boolean;
   /** The records that it is a chapter of, including deleted ones. */
   readonly owners: readonly { readonly isPublished: boolean }[];
 }
@@ -83,6 +85,8 @@ export interface GuideCandidate {
   readonly holds: readonly GuideHold[];
   /** Missing if the publisher asks whether the file is worth reading. It asks again before it publishes a new text. */
   readonly source?: SourceText;
+  /** Readers have its text, which may be the one that was redacted. The publisher asks whether they may keep it. */
+  readonly isPublished?: boolean;
   /** Lists its text under each redacted name and as each version of ctx reads it. */
   readonly listReadings?: () => readonly string[];
 }

@@ -24,6 +24,7 @@ export interface Tie {
     | 'part'
     | 'chapter'
     | 'possible_record'
+    | 'new_page'
     | 'path'
     | 'redacted_path'
     | 'redacted_text'
@@ -88,6 +89,8 @@ function listPageTies(page: PagePlace): readonly Tie[] {
     return [{ cause: 'possible_record', message: 'It may be a record, or a part of one.', isFinal: true }];
   if (page.owners.some(({ isPublished }) => !isPublished))
     return [{ cause: 'chapter', message: "It belongs to a record that readers don't get.", isFinal: true }];
+  if (page.mayBeExcluded === true)
+    return [{ cause: 'new_page', message: 'It may be from a folder that was excluded.', isFinal: true }];
   return [];
 }
 
@@ -96,13 +99,18 @@ function describePathHold({ project, path, cause }: GuideHold): string {
   return `It is hidden. To undo that: ${shellCommand`ctx hub unhide ${`${project}/${path}`}`}`;
 }
 
+const listRedactionTies = (redactions: readonly GuideHold[], message: string): Tie[] =>
+  redactions.map((hold) => ({ cause: 'redacted_path', message, releaseKey: toPathReleaseKey(hold) }));
+
 function listGuideTies(guide: GuideCandidate, withheld: WithheldText): readonly Tie[] {
   const pathHold = guide.holds.findLast(({ cause }) => cause !== 'redacted');
   if (pathHold !== undefined) return [{ cause: 'path', message: describePathHold(pathHold), isFinal: true }];
 
   // Only redactions are left. A redacted guide may have been cleaned, which only its text can show.
   const redactions = guide.holds;
-  if (redactions.length === 0 || guide.source === undefined) return [];
+  if (redactions.length === 0) return [];
+  if (guide.source === undefined)
+    return guide.isPublished === true ? listRedactionTies(redactions, 'It was redacted.') : [];
   if (guide.listReadings?.().some((text) => withheld.erased.has(`page ${text}`)) === true) {
     const message = 'It was redacted. Once it is cleaned, an operator can release it.';
     return [{ cause: 'redacted_text', message, isFinal: true }];
@@ -112,7 +120,7 @@ function listGuideTies(guide: GuideCandidate, withheld: WithheldText): readonly 
   const message = hasUnknownLines
     ? "It was redacted, and the hub can't tell whether it was cleaned."
     : 'It was redacted.';
-  const ties = redactions.map((hold): Tie => ({ cause: 'redacted_path', message, releaseKey: toPathReleaseKey(hold) }));
+  const ties = listRedactionTies(redactions, message);
   // If the hub doesn't know what was redacted, it can't tell whether a text is clean, so each new one needs a release.
   if (hasUnknownLines) {
     const releaseKey = toReleaseKey(guide.path, `\0text ${formatRedactionTimes(redactions)}\n${guide.source.text}`);

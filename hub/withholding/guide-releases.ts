@@ -26,10 +26,6 @@ export const toFindingKey = (
 /** Returns the key that releases a redacted guide's path, until it is redacted again. Its lines need separate keys. */
 export const toPathReleaseKey = ({ path, at = '' }: GuideHold): string => toReleaseKey(path, `\0redacted ${at}`);
 
-/** Whether this is a redaction that an operator has released. A hide is undone by unhiding instead. */
-export const isReleasedHold = (hold: GuideHold, allowed: readonly string[]): boolean =>
-  hold.cause === 'redacted' && allowed.includes(toPathReleaseKey(hold));
-
 /**
  * Creates a test for the findings that an operator released under 0.9.0. That version had one key for all of a guide's
  * erased lines, and one for its whole text if that had a secret.

@@ -204,6 +204,19 @@ describe('user management on one node', () => {
     await operate(hub, 'redact', 'kiln/kiln-0');
   });
 
+  it('T08: retractions that are repeated after a restore count toward that limit', async () => {
+    const machine = await joined(hub, 'quinn');
+    assert.equal((await machine.run('loom', 'connection', 'register')).code, 0);
+    const session = await projectSession(machine, 'loom');
+    await session.publish([published('stored')]);
+    const { type } = published('stored');
+    const retractAgain = (id: string) => session.request({ kind: 'retract_again', id, type }, 'marked');
+    for (let count = 0; count < 20; count++) await retractAgain(`lost-${count}`);
+    for (const id of ['stored', 'lost-20'])
+      await assert.rejects(retractAgain(id), { code: 'forbidden', message: /20 entries per hour/ });
+    await session.close();
+  });
+
   it('T10: restoring a backup brings back neither removed users nor retracted text', async () => {
     const home = path.dirname(hub.dataDir);
     const run = async (...args: readonly string[]): Promise<string> => {

@@ -1,10 +1,11 @@
 /** A JSON Lines file in which each line is signed with this user's key. Writers must hold the file's lock. */
 
-import { createCipheriv, createDecipheriv, createHash, createHmac, randomBytes } from 'node:crypto';
+import { createHash, createHmac, randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
 import { appendLines, splitCompleteLines } from '../../machine/files/append-file';
 import { createOnce, writeFileAtomic } from '../../machine/files/atomic-file';
+import { decryptText, encryptText } from '../../machine/files/cipher';
 import { withFileErrors } from '../../machine/files/file-errors';
 import {
   ctxHome,
@@ -114,9 +115,6 @@ export class SignedFile {
   }
 }
 
-const CIPHER = 'aes-256-gcm';
-const NONCE_BYTES = 12;
-const TAG_BYTES = 16;
 const ID_BYTES = 8;
 const SIGNATURE_BYTES = 16;
 
@@ -153,10 +151,7 @@ export class Signer {
 
   /** Encrypts text that must stay secret from anyone who can read the folder but doesn't have the key. */
   encrypt(text: string): string {
-    const nonce = randomBytes(NONCE_BYTES);
-    const cipher = createCipheriv(CIPHER, this.key, nonce);
-    const ciphertext = Buffer.concat([cipher.update(text, 'utf8'), cipher.final()]);
-    return Buffer.concat([nonce, ciphertext, cipher.getAuthTag()]).toString('base64url');
+    return encryptText(this.key, text);
   }
 
   /**
@@ -164,11 +159,7 @@ export class Signer {
    * this location.
    */
   decrypt(ciphertext: string): string {
-    const bytes = Buffer.from(ciphertext, 'base64url');
-    const decipher = createDecipheriv(CIPHER, this.key, bytes.subarray(0, NONCE_BYTES));
-    decipher.setAuthTag(bytes.subarray(-TAG_BYTES));
-    const plaintext = decipher.update(bytes.subarray(NONCE_BYTES, -TAG_BYTES));
-    return Buffer.concat([plaintext, decipher.final()]).toString('utf8');
+    return decryptText(this.key, ciphertext);
   }
 
   private computeSignature(file: string, fields: string): string {

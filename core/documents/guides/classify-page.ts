@@ -15,14 +15,14 @@ import { findDatedPlace, hasIncidentPath, isTopPage, listPathOmissions, listSens
 import type { Omission, Reason } from './reasons';
 import type { GuideSettings } from './settings';
 
+export type HoldReason = 'possible_record' | 'chapter' | 'new_page';
+
 /** What a mirror knows beyond a checkout. */
 export interface Publishing {
-  /** Says why a page might give readers a record's text that they must not get. */
-  readonly findRecordReason: (page: string) => 'possible_record' | 'chapter' | undefined;
+  /** Says why a page might give readers a text that they must not get. */
+  readonly findHoldReason: (page: string) => HoldReason | undefined;
   /** The pages that 0.9.0 chose, if the operator has agreed only to those. They replace the rules about paths. */
   readonly formerPaths?: ReadonlySet<string> | undefined;
-  /** The only pages that may be published while an item of `excludeGuides` has stopped matching. */
-  readonly pinnedPaths?: ReadonlySet<string> | undefined;
 }
 
 export interface PageSettings extends Omit<GuideSettings, 'problems'> {
@@ -108,11 +108,9 @@ function findDefaultOmission(
 /** Finds a mirror's reason to leave a page out. No glob in the repository overrides these. */
 function findPublishingReason(page: string, publishing: Publishing, marks: PageMarks | undefined): Reason | undefined {
   if (publishing.formerPaths !== undefined && !publishing.formerPaths.has(page)) return 'new_kind';
-  const recordReason = publishing.findRecordReason(page);
-  if (recordReason !== undefined) return recordReason;
-  if (marks?.isUnpublished() === true) return 'unpublished';
-  if (publishing.pinnedPaths !== undefined && !publishing.pinnedPaths.has(page)) return 'new_page';
-  return undefined;
+  const holdReason = publishing.findHoldReason(page);
+  if (holdReason !== undefined) return holdReason;
+  return marks?.isUnpublished() === true ? 'unpublished' : undefined;
 }
 
 /**

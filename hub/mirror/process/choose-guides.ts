@@ -109,9 +109,9 @@ export async function chooseGuides(
 ): Promise<ChosenGuides> {
   const reader = createReader(request.clone, tip.files);
   const pinnedPaths = await findPinnedPaths(request, pages, guideRequest);
-  const publishing = {
-    findRecordReason: guard.findReason,
-    pinnedPaths: pinnedPaths && new Set(pinnedPaths),
+  const pinned = pinnedPaths && new Set(pinnedPaths);
+  const publishing: Publishing = {
+    findHoldReason: (page) => guard.findReason(page, pinned !== undefined && !pinned.has(page)),
   };
 
   const all = await findGuides(withPublishing(pages, publishing), reader);

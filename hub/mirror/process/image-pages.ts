@@ -12,7 +12,7 @@ import { parseRecordContent } from '../../../core/model/fields/record-content';
 import { listImages } from '../../../core/reading/page/list-images';
 import { hasFormerImages } from '../../data-dir/mirror-list';
 import type { GuideHold } from '../../state/guide-holds';
-import { isReleasedHold } from '../../withholding/guide-releases';
+import { isActiveHold } from '../../withholding/published-pages';
 import { hasStoredImages, type PageKey } from '../../withholding/withheld-images';
 import type { PassFacts } from './guide-sources';
 import type { TipItem } from './tip';
@@ -120,7 +120,7 @@ export async function listWithheldPages(
   const heldPaths = new Set(holds.map(({ path }) => path));
   const guides = [...heldPaths].map((path) => ({ key: `guide ${path}`, path, sources: [] }) as const);
   const { allowed } = facts.request;
-  const activePaths = new Set(holds.filter((hold) => !isReleasedHold(hold, allowed)).map(({ path }) => path));
+  const activePaths = new Set(holds.filter((hold) => isActiveHold(hold, allowed)).map(({ path }) => path));
   const unknownPaths = [...activePaths].filter((path) => needsReading(`guide ${path}`));
 
   // A guide that was renamed since is read under its new name.

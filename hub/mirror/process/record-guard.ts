@@ -8,6 +8,7 @@
 
 import { groupBy } from '../../../core/base/group-by';
 import { getParent } from '../../../core/base/parent-folder';
+import type { HoldReason } from '../../../core/documents/guides/classify-page';
 import { isIndexName, removeExtension } from '../../../core/documents/guides/page-names';
 import type { GuideGlob } from '../../../core/documents/guides/settings';
 import { ATTACHMENTS, listAncestors } from '../../../core/documents/records/candidates';
@@ -125,18 +126,23 @@ export class RecordGuard {
     return this.explanations.has(page) && !this.addedGlobs.some(isAddedByName);
   }
 
-  /** Returns why a page must not be published as a guide, or undefined if it may be. */
-  readonly findReason = (page: string): 'possible_record' | 'chapter' | undefined => {
+  /**
+   * Returns why a page must not be published as a guide, or undefined if it may be.
+   * @param mayBeExcluded see `PagePlace`
+   */
+  readonly findReason = (page: string, mayBeExcluded = false): HoldReason | undefined => {
     const { hold } = askGate(
       {
         kind: 'page',
         mayBeRecord: this.recordFiles.has(page) || this.isWaitingExplanation(page),
         isAmongRecords: isAmongRecords(page),
+        mayBeExcluded,
         owners: this.listOwners(page).map((file) => ({ isPublished: this.publishedFiles.has(file) })),
       },
       NO_WITHHELD_TEXT,
     );
     if (hold === undefined) return undefined;
-    return hold.ties.some(({ cause }) => cause === 'chapter') ? 'chapter' : 'possible_record';
+    const cause = hold.ties[0]?.cause;
+    return cause === 'chapter' || cause === 'new_page' ? cause : 'possible_record';
   };
 }

@@ -59,7 +59,7 @@ export async function surveyTip({ clone, hasBlobs }: CallRequest<'survey'>): Pro
     isMoreThanReadme(paths.filter((file) => !files.isLink(file) && findReason(file) === undefined));
   return {
     isProject: false,
-    hasGuides: hasEnough(findCandidates(withPublishing(pages, { findRecordReason: findReason })).paths),
+    hasGuides: hasEnough(findCandidates(withPublishing(pages, { findHoldReason: findReason })).paths),
     hasFormerGuides: hasEnough(listFormerGuides(pages, recordFiles.doubtful)),
     hint,
   };

@@ -4,7 +4,7 @@
  */
 
 import { GUIDE_MARK, GUIDE_STATE } from '../../monitoring/audit-log';
-import { applyGuideMark, type GuideHold, guideMarkSchema } from '../../state/guide-holds';
+import { applyGuideMark, getHoldKey, type GuideHold, guideMarkSchema } from '../../state/guide-holds';
 import type { AuditHistory } from './audit-history';
 
 /** @param lines oldest first */
@@ -31,4 +31,20 @@ export function replayGuideMarks(
     if (!isOutdatedUnhide) holds = applyGuideMark(holds, mark);
   }
   return holds;
+}
+
+/**
+ * Completes the replayed holds, because a mark has neither a guide's lines nor the time of its redaction.
+ * @param loggedHolds oldest first
+ */
+export function addLoggedHolds(holds: readonly GuideHold[], loggedHolds: readonly GuideHold[]): readonly GuideHold[] {
+  const holdsByKey = new Map(holds.map((hold) => [getHoldKey(hold), hold]));
+  for (const logged of loggedHolds) {
+    const hold = holdsByKey.get(getHoldKey(logged));
+    const wasUnhidden = logged.cause === 'hidden' && hold === undefined;
+    // A node that was behind logs an earlier redaction at its start, for which an operator may have given a release.
+    const isOutdated = (logged.at ?? '') < (hold?.at ?? '');
+    if (!wasUnhidden && !isOutdated) holdsByKey.set(getHoldKey(logged), { ...hold, ...logged });
+  }
+  return [...holdsByKey.values()];
 }

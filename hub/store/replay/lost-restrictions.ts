@@ -7,7 +7,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isWithin, type ReadLimits } from '../../../core/model/protocol/read-access';
 import { includesRole } from '../../../core/model/protocol/roles';
-import { type AccessRow, indexRowsById, isPersonRow } from '../../state/access-rows';
+import { type AccessRow, DISABLED_DIGEST, indexRowsById, isPersonRow } from '../../state/access-rows';
 import type { ClientTable } from '../../state/client-table';
 import type { Command } from '../../state/commands';
 import type { ClientRecord, PersonRecord } from '../../state/records';
@@ -15,8 +15,8 @@ import { findSharedItem } from '../../state/shared-items';
 import type { StateRecord } from './state-records';
 
 export interface LostRestriction {
-  /** Absent for limits that share nothing with the table's, because repeating them would also grant something. */
-  readonly command?: Command;
+  /** Empty for limits that share nothing with the table's, because repeating them would also grant something. */
+  readonly commands: readonly Command[];
   /** Such as `removed bob`. */
   readonly description: string;
   /**
@@ -49,7 +49,7 @@ function findRevocation(client: ClientRecord, history: RowHistory<ClientRecord>,
   // The mirrors are paused instead.
   if (!wasRevoked || client.mirror !== undefined) return [];
   const description = `revoked ${client.client} in ${client.project}`;
-  return [{ command: { kind: 'revoke', clientId: client.id, at }, description }];
+  return [{ commands: [{ kind: 'revoke', clientId: client.id, at }], description }];
 }
 
 const listTokenIds = ({ machines, invitations }: PersonRecord): string[] =>
@@ -65,14 +65,39 @@ function findRemovals(person: PersonRecord, history: RowHistory<PersonRecord>, a
   const isSameAccount =
     person.identity !== undefined && isDeepStrictEqual(person.identity, history.at(-2)?.row.identity);
   if (lastRow?.removed_at !== undefined && (hasOnlyOldTokens || (tokenIds.length === 0 && isSameAccount)))
-    return [{ command: { kind: 'remove', name, at }, description: `removed ${name}` }];
+    return [{ commands: [{ kind: 'remove', name, at }], description: `removed ${name}` }];
 
   const lastIds = new Set(lastRow?.machines.map(({ id }) => id));
   const removedMachines = machines.filter(({ id }) => knownIds.has(id) && !lastIds.has(id));
   return removedMachines.map(({ name: machine }) => ({
-    command: { kind: 'remove', name, machine, at },
+    commands: [{ kind: 'remove', name, machine, at }],
     description: `removed ${name}@${machine}`,
   }));
+}
+
+/**
+ * Finds the open invitations that were used or canceled. No command ends only an invitation, so a machine without a token
+ * uses it up, and is then removed.
+ */
+function findEndedInvitations(person: PersonRecord, history: RowHistory<PersonRecord>, at: string): LostRestriction[] {
+  const { name } = person;
+  const knownIds = new Set(history.flatMap(({ row }) => listTokenIds(row)));
+  const lastInvitations = history.at(-1)?.row.invitations ?? [];
+  const stillOpenIds = new Set(lastInvitations.filter(({ used }) => used === undefined).map(({ id }) => id));
+
+  const restrictions: LostRestriction[] = [];
+  for (const { id, used, expires_at } of person.invitations) {
+    const isOpen = used === undefined && Date.parse(expires_at) > Date.parse(at);
+    if (!isOpen || !knownIds.has(id) || stillOpenIds.has(id)) continue;
+
+    const machine = { id, name: `ended-${id}`, token_digest: DISABLED_DIGEST, joined_at: at };
+    const commands: Command[] = [
+      { kind: 'join', invitationId: id, machine, from: 'a machine that the database has lost' },
+      { kind: 'remove', name, machine: machine.name, at },
+    ];
+    restrictions.push({ commands, description: `ended an invitation for ${name}` });
+  }
+  return restrictions;
 }
 
 /** Whether the table has a setting from before the last change that this hub saw, and no operator has set it since. */
@@ -96,7 +121,9 @@ function findDemotion(table: ClientTable, person: PersonRecord, history: RowHist
   const role = history.at(-1)?.row.role ?? person.role;
   const key = `repeated role ${name}`;
   if (includesRole(role, person.role) || !isSettingLost(table, key, history, (row) => row.role, person.role)) return [];
-  return [{ command: { kind: 'role', name, role }, description: `made ${name} a ${role}`, item: { key, value: role } }];
+  return [
+    { commands: [{ kind: 'role', name, role }], description: `made ${name} a ${role}`, item: { key, value: role } },
+  ];
 }
 
 function getLimits({ access }: AccessRow): ReadLimits {
@@ -125,8 +152,8 @@ function findNarrowing(table: ClientTable, row: AccessRow, history: RowHistory<A
   const restriction = { description: `limited what ${name} reads`, item: { key, value } };
 
   const restrictions: LostRestriction[] = [];
-  if (!isDeepStrictEqual(value, limits)) restrictions.push({ ...restriction, command });
-  if (!isWithin(value, lastLimits)) restrictions.push(restriction);
+  if (!isDeepStrictEqual(value, limits)) restrictions.push({ ...restriction, commands: [command] });
+  if (!isWithin(value, lastLimits)) restrictions.push({ ...restriction, commands: [] });
   return restrictions;
 }
 
@@ -137,6 +164,8 @@ export function findLostRestrictions(
   at: string,
 ): LostRestriction[] {
   const histories = indexHistories(records);
+  // Invitations are ended first, because removing the user who issued one deletes it.
+  const endedInvitations: LostRestriction[] = [];
   const restrictions: LostRestriction[] = [];
   // The clients come before the users, which matters because removing a user also revokes their clients.
   for (const [id, row] of indexRowsById(table)) {
@@ -146,6 +175,7 @@ export function findLostRestrictions(
       const personHistory = history as RowHistory<PersonRecord>;
       if (personHistory.at(-1)?.row.removed_at === undefined)
         restrictions.push(...findDemotion(table, row, personHistory), ...findNarrowing(table, row, history));
+      endedInvitations.push(...findEndedInvitations(row, personHistory, at));
       restrictions.push(...findRemovals(row, personHistory, at));
     } else if (!isPersonRow(row) && row.revoked_at === undefined) {
       // A user's limits apply to all of their clients.
@@ -153,5 +183,5 @@ export function findLostRestrictions(
       restrictions.push(...findRevocation(row, history as RowHistory<ClientRecord>, at));
     }
   }
-  return restrictions;
+  return [...endedInvitations, ...restrictions];
 }

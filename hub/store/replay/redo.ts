@@ -28,6 +28,7 @@ export interface RedoItem {
     | 'identity'
     | 'read_limits'
     | 'mark'
+    | 'erased_lines'
     | 'admin_token'
     | 'hub_key';
   /** The affected client, user, entry or file. */

@@ -7,6 +7,8 @@ export type Pages = ReadonlyMap<string, readonly string[]>;
 export interface Mark {
   readonly command: 'hide' | 'redact' | 'unhide';
   readonly name: string;
+  /** The lines that readers had in it. */
+  readonly lines: readonly string[];
 }
 
 /** Returns the name that a page had at first: `page3` for `page3-moved`. */
@@ -17,8 +19,6 @@ export class GuideModel {
   /** The lines that each page had when it was hidden. */
   readonly hidden: Map<string, readonly string[]>;
   private readonly redacted: Map<string, readonly string[]>;
-  /** The withheld pages whose image the hub can't know. */
-  private readonly withoutImage = new Set<string>();
 
   constructor(other?: GuideModel) {
     this.published = other?.published ?? new Map();
@@ -34,28 +34,17 @@ export class GuideModel {
     this.published = new Map([...tip].filter(([name, lines]) => mayPublish(name, lines)));
   }
 
-  withhold(command: 'hide' | 'redact', name: string): void {
-    (command === 'hide' ? this.hidden : this.redacted).set(name, this.published.get(name) ?? []);
-    this.published = new Map([...this.published].filter(([other]) => other !== name));
-  }
-
-  /** Repeats a mark after a restore. The audit log has no text, and the image is known only from the page's file. */
-  replay({ command, name }: Mark, tip: Pages): void {
+  apply({ command, name, lines }: Mark): void {
     if (command === 'unhide') {
       this.hidden.delete(name);
       return;
     }
-    this.withhold(command, name);
-    if (![...tip.keys()].map(toFirstName).includes(name)) this.withoutImage.add(name);
+    (command === 'hide' ? this.hidden : this.redacted).set(name, lines);
+    this.published = new Map([...this.published].filter(([other]) => other !== name));
   }
 
   isMarked(name: string): boolean {
     return this.hidden.has(name) || this.redacted.has(name);
-  }
-
-  /** Whether another page may show a copy of this page's image. */
-  mayShowImage(name: string): boolean {
-    return !this.isMarked(name) || this.withoutImage.has(name);
   }
 
   listKept(): readonly { readonly name: string; readonly line: string }[] {

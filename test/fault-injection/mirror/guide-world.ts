@@ -93,12 +93,12 @@ export class GuideWorld {
     await this.check();
   }
 
-  async mark(mark: Mark): Promise<void> {
+  async mark({ command, name }: Omit<Mark, 'lines'>): Promise<void> {
+    const mark = { command, name, lines: this.model.published.get(name) ?? [] };
     if (this.backup !== undefined) this.backup.oldAudit = this.copyAudit(this.backup);
-    await this.run(this.pickNode(), mark.command, `shop/${toFile(mark.name)}`);
+    await this.run(this.pickNode(), command, `shop/${toFile(name)}`);
     this.backup?.marks.push(mark);
-    if (mark.command === 'unhide') this.model.hidden.delete(mark.name);
-    else this.model.withhold(mark.command, mark.name);
+    this.model.apply(mark);
   }
 
   createName(prefix: 'page' | 'line' | 'commit'): string {
@@ -137,7 +137,7 @@ export class GuideWorld {
     model.runPass(this.tip);
     const pages: Pages = new Map([...model.published, ['tip', [this.lastCommit]]]);
     const guides = [...pages].map(([name, lines]) => `${toFile(name)} ${lines.join()}`).sort();
-    const images = [...this.illustrated].filter((name) => model.mayShowImage(name)).map(toWidth);
+    const images = [...this.illustrated].filter((name) => !model.isMarked(name)).map(toWidth);
     const expected = [...guides, `images ${images.join()}`];
     for (const node of nodes.filter(({ isRunning }) => isRunning)) {
       let served: readonly string[] = [];
@@ -193,7 +193,7 @@ export class GuideWorld {
       startHub({ dataDir, ...(program && { program }) }),
     );
     const model = new GuideModel(backup.model);
-    for (const mark of audit.marks) model.replay(mark, this.tip);
+    for (const mark of audit.marks) model.apply(mark);
 
     await this.run(node, 'restore', backup.dir, ...audit.files.flatMap((file) => ['--audit-file', file]), '--yes');
     await node.restart(PROGRAM);

@@ -72,6 +72,7 @@ export class Runner {
     const hub = {
       engine,
       audit,
+      withheldRecorder: { recordHolds: () => undefined },
       hiddenEntries: await HiddenEntries.follow(engine),
       lines: new ProjectLines(engine),
       listGuideHolds: (project: string) => this.service.context.guides.listHolds(project),

@@ -2,6 +2,8 @@
 
 const RESTORES = ['test/fault-injection/failure-modes/erasures-after-restore.test.ts'];
 const REPLAY = ['test/unit/hub/engine/replay-marks.test.ts'];
+const LINES = ['test/fault-injection/failure-modes/lines-after-restore.test.ts'];
+const LIMITS = ['test/security/user-management-single-node.test.ts'];
 const OLDER_DATABASE = ['test/integration/postgres/older-database.test.ts'];
 
 const MUTANTS = [
@@ -100,6 +102,66 @@ const MUTANTS = [
     tests: RESTORES,
     grep: 'notes are lost',
     edits: [['describeLostNotes', 'lostNotes.length === 0', 'true']],
+  },
+  {
+    name: 'a lost entry can be retracted beyond the hourly limit',
+    tests: LIMITS,
+    grep: 'repeated after a restore count',
+    edits: [['retractAgain', 'author.beforeRedact?.(1);\n    await redactAgain', 'await redactAgain']],
+  },
+  {
+    name: 'a stored entry can be retracted again beyond the hourly limit',
+    tests: LIMITS,
+    grep: 'repeated after a restore count',
+    edits: [['retractAgain', 'author.beforeRedact?.(1);\n  const hashWarning', 'const hashWarning']],
+  },
+  {
+    name: 'a node of 0.12.0 gets a placeholder',
+    tests: ['test/compat/lost-entries-with-0.12.0.test.ts'],
+    grep: 'every node is upgraded',
+    edits: [['getMarkVersion', 'takesIds === true || ', '']],
+  },
+  {
+    name: 'a restore ignores the erased lines in the audit log',
+    tests: LINES,
+    grep: 'copy of an entry that the backup lacks',
+    edits: [['planRestore', ', ...logged.erasedLines', '']],
+  },
+  {
+    name: "a hidden guide's lines aren't in the audit log",
+    tests: LINES,
+    grep: 'copy of a guide after "hide"',
+    edits: [['WithheldRecorder.recordHolds', 'this.write({ hold })', 'void 0']],
+  },
+  {
+    name: 'a restore hides a guide that was unhidden',
+    tests: LINES,
+    grep: 'guide that was unhidden',
+    edits: [['addLoggedHolds', '!wasUnhidden && ', '']],
+  },
+  {
+    name: "a restore doesn't report erased lines that it can't read",
+    tests: LINES,
+    grep: 'hub key has been replaced',
+    edits: [['readLoggedWithheld', 'isIncomplete = true', 'isIncomplete = false']],
+  },
+  {
+    name: 'a used invitation works again',
+    tests: OLDER_DATABASE,
+    grep: 'invitation that was used',
+    edits: [['findLostRestrictions', '...endedInvitations, ', '']],
+  },
+  {
+    name: 'an open invitation is ended',
+    tests: OLDER_DATABASE,
+    grep: 'invitation that was used',
+    edits: [['findEndedInvitations', ' || stillOpenIds.has(id)', '']],
+  },
+  {
+    name: "a redaction that can't be repeated isn't reported",
+    tests: OLDER_DATABASE,
+    grep: 'exact record is damaged',
+    edits: [['repeatChanges', 'of marks.redoItems', 'of []']],
   },
   {
     name: 'an older database goes unnoticed',

@@ -7,7 +7,7 @@ import { openSession } from '../../../core/client/transport/hub-session';
 import { hubCommand, published, publishEach } from '../../support/hub-log';
 import { registerClient } from '../../support/hub-process';
 import { type MirrorNode, MirrorNodes } from '../../support/mirror-nodes';
-import { operate } from '../../support/people';
+import { invited, newMachine, operate } from '../../support/people';
 import { isPostgresHere } from '../../support/postgres-server';
 import { removeTempDirs, until } from '../../support/processes';
 import { joinTeam } from '../../support/team';
@@ -162,6 +162,36 @@ describe('hubs whose database is older than they last saw (needs PostgreSQL)', f
     assert.match(await readStatus(first), /It has again removed dee@/);
     assert.equal((await newMachine.run('feed')).stderr, '');
     assert.match((await oldMachine.run('feed')).stderr, /removed|revoked/);
+  });
+
+  it('reject an invitation that was used, and accept an unused one', async () => {
+    const join = async (invitation: string) => (await newMachine().run('.', 'join', invitation)).code;
+    const used = await invited(first.hub, 'dee');
+    const unused = await invited(first.hub, 'dee');
+    const restoreDatabase = await nodes.copyDatabase();
+    assert.equal(await join(used), 0);
+    await Promise.all(nodes.all.map((node) => node.stop()));
+    await restoreDatabase();
+
+    await first.restart();
+    assert.match(await readStatus(first), /It has again ended an invitation for dee/);
+    assert.notEqual(await join(used), 0);
+    assert.equal(await join(unused), 0);
+    const { people } = await operate<{ people: (Person & { machines: unknown[] })[] }>(first.hub, 'people');
+    assert.equal(people.find(({ name }) => name === 'dee')?.machines.length, 1);
+  });
+
+  it("name a redaction that they can't repeat, because its exact record is damaged", async () => {
+    const restoreDatabase = await nodes.copyDatabase();
+    await publishEach(first.hub, nodes.token, [published('late')]);
+    await first.run('redact', 'reader/late');
+    await Promise.all(nodes.all.map((node) => node.stop()));
+    await restoreDatabase();
+    const auditFile = path.join(first.dataDir, 'audit.jsonl');
+    fs.writeFileSync(auditFile, fs.readFileSync(auditFile, 'utf8').replaceAll(/("event":"mark_state").*/g, '$1'));
+
+    await first.restart();
+    assert.match(await readStatus(first), /It has not .*ctx hub redact reader\/late/);
   });
 
   it("say so if they can't repeat a limit without granting something", async () => {

@@ -80,6 +80,7 @@ const RELEASABLE: Record<string, Candidate> = {
     source: { text: CLEAN, readFormerText: () => LINE },
   },
   'a cleaned guide': guide(CLEAN, REDACTION),
+  'a published guide that was just redacted': { kind: 'guide', path: PATH, holds: [REDACTION], isPublished: true },
   "a withheld page's image": { ...IMAGE, withheldPages: new Map([['entry gone', ['blob']]]) },
   'an erased line in an SVG': { ...IMAGE, source: { text: LINE } },
 };
@@ -90,6 +91,7 @@ const FINAL: Record<string, Candidate> = {
   "a redacted guide that wasn't cleaned": guide(SHORT, REDACTION),
   'a ctx token in a guide': guide(CTX_TOKEN),
   'a record as a guide': { ...PAGE, mayBeRecord: true },
+  'a page whose exclusion may have broken': { ...PAGE, mayBeExcluded: true },
   'a chapter without a record': { ...PAGE, isAmongRecords: true },
   "an unpublished record's chapter": { ...PAGE, owners: [{ isPublished: true }, { isPublished: false }] },
   "a deleted image's namesake": { ...IMAGE, isShadowed: true },

@@ -30,7 +30,7 @@ async function find(paths: readonly string[], settings: string | Buffer = '', op
       new Map(files.map((file) => [file, () => Buffer.from(file === SETTINGS ? settings : getText(file))])),
     );
   const pages = await listPages({ paths: [SETTINGS, ...paths], read }, records);
-  const publishing = isMirror ? { findRecordReason: () => undefined } : undefined;
+  const publishing = isMirror ? { findHoldReason: () => undefined } : undefined;
   const found = await findGuides(
     { ...pages, settings: { ...pages.settings, publishing } },
     { read, readSizes: () => Promise.resolve(getSize) },
