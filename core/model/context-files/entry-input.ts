@@ -20,7 +20,7 @@ import { readBodyFields, replaceFields } from './body-fields';
 import { removeHtmlComments } from './comments';
 import { hasExplanation } from './completeness';
 import { findCommentedOutEntries, findCommentedOutItems, isSeparator } from './entry-bounds';
-import { toInputFieldName, isPlaceholder, toLf } from './fields';
+import { toInputFieldName, isPlaceholder, isUnfilled, toLf } from './fields';
 import type { EntryInput } from './model';
 import { nestInput } from './nest-body';
 import { isInside, isOpaque, parseRegionMarker } from './outline';
@@ -209,7 +209,8 @@ export function checkCompleteness(input: EntryInput, formatLabel: FieldLabel): v
       `A ${type} needs a sentence besides its title. Write it in ${formatLabel('body')}, or in any of ${fieldList}.`,
     );
   }
-  if (section !== undefined && isPlaceholder(section)) {
+  // A word that can't be a sentence, such as "Later" or "To do", is a fine name for a section.
+  if (section !== undefined && isUnfilled(section)) {
     throw createInvalidError(`${formatLabel('section')} is a placeholder ("${section}"). Specify a section name.`);
   }
 }

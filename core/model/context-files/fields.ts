@@ -37,12 +37,12 @@ const PLACEHOLDERS: ReadonlySet<string> = new Set(
  */
 const TEMPLATE_TEXT = /^(?:\[[^[\]]+\]|<[^<>]+>|\{+[^{}]+\}+)$/;
 
-/** Whether a value is a placeholder: `tbd`, `n/a`, `…`, punctuation alone, or unfilled template text. */
+/** Whether a value is punctuation alone, or unfilled template text. */
+export const isUnfilled = (value: string): boolean =>
+  TEMPLATE_TEXT.test(value.trim()) || !/[\p{L}\p{N}\p{Extended_Pictographic}]/u.test(value);
+
+/** Whether a value stands in for a sentence: it is unfilled, or only a word such as `tbd` or `n/a`. */
 export function isPlaceholder(value: string): boolean {
-  const normalizedValue = value.trim().toLowerCase();
-  return (
-    TEMPLATE_TEXT.test(normalizedValue) ||
-    !/[\p{L}\p{N}\p{Extended_Pictographic}]/u.test(normalizedValue) ||
-    PLACEHOLDERS.has(normalizedValue.replaceAll(/[\s"'`*_~.,;:!?…–—-]+/gu, ' ').trim())
-  );
+  const words = value.toLowerCase().replaceAll(/[\s"'`*_~.,;:!?…–—-]+/gu, ' ');
+  return isUnfilled(value) || PLACEHOLDERS.has(words.trim());
 }

@@ -23,4 +23,12 @@ describe('ctx task', () => {
     succeeded(await project.ctx(['task', 'reopen', 'guide']));
     assert.equal(project.read('TASKS.md'), before);
   });
+
+  it('adds a task to a section whose name would be a placeholder in a sentence', async () => {
+    const project = await newProject('later');
+    for (const section of ['Later', 'To do', 'Pending', 'Unknown']) {
+      succeeded(await project.ctx(['add', 'task', `Work for ${section}`, '--section', section]));
+      assert.ok(project.read('TASKS.md').includes(`### ${section}\n\n- [ ] Work for ${section}`));
+    }
+  });
 });

@@ -125,7 +125,7 @@ describe('inputs', () => {
   it('accept only the fields of their type', () => {
     refused(input('task', { fields: { context: 'why' } }), /no --context/);
     refused(input('task', { priority: 'very high' }), /--priority/);
-    refused(input('task', { section: 'TBD' }), /--section/);
+    for (const section of ['<section>', '[Phase]', '...']) refused(input('task', { section }), /--section/);
     check(input('decision', { fields: { ...input('decision').fields, 'alternatives considered': 'none was better' } }));
   });
 
