@@ -102,7 +102,7 @@ async function runWhy(typedPath: string, flags: JsonFlag, { io }: CommandContext
 const HELP = `
 Lists the entries whose About field names the file, its lines, its folder or a
 glob. Then lists the ADRs that the file cites, as in ADR-12, and the entries
-whose text has its path. It works without a hub.
+whose text has its path. Proposals and drafts come last. It works without a hub.
 
 Examples:
   $ ctx why src/db/pool.ts

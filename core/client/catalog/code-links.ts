@@ -19,6 +19,7 @@ import {
   createCandidateTest,
   groupByEntry,
   NEARBY_LINES,
+  dropRepeatedLinks,
 } from '../../reading/code-links/file-links';
 import { findOnlyBlock, followLines, type LineRange, overlaps } from '../../reading/code-links/follow-lines';
 import type { EntryQuery } from '../../reading/view/entry-query';
@@ -71,13 +72,15 @@ export class CodeLinks {
     return new CodeLinks(catalog, uniqueEntries, followsLines);
   }
 
-  /** Finds every link of a file. Only a citation leads to an entry that isn't current. */
+  /** Finds every link of a file. Only a citation leads to an obsolete entry. */
   async find(code: CodeFile, citations = findCitations(code.lines)): Promise<FileLink[]> {
     const aboutLinks = await this.findByAbout(code);
-    const directLinks = aboutLinks.filter(({ kind }) => kind === 'lines' || kind === 'file');
+    const directLinks = aboutLinks.filter(
+      ({ kind, pending }) => (kind === 'lines' || kind === 'file') && pending !== 'draft edit',
+    );
     const aboutEntries = new Set(directLinks.map(({ entry }) => entry));
     const textLinks = (await this.findByText(code.file)).filter(({ entry }) => !aboutEntries.has(entry));
-    return [...aboutLinks, ...(await this.findCited(code.file, citations, code)), ...textLinks];
+    return dropRepeatedLinks([...aboutLinks, ...(await this.findCited(code.file, citations, code)), ...textLinks]);
   }
 
   /**
@@ -114,12 +117,13 @@ export class CodeLinks {
 
   /** Finds the entries that have the file's path, or its address on the repository's code host. */
   private async findByText(file: string): Promise<FileLink[]> {
-    const links = new Map(this.linker.findByText(file).map((link) => [link.entry, link]));
+    const links = this.linker.findByText(file);
     for (const { repository, path, ...link } of this.linker.listHostLinks(file)) {
+      if (links.some(({ entry, pending }) => entry === link.entry && pending === link.pending)) continue;
       const { urls, prefix } = await this.readRemote();
-      if (path === prefix + file && urls.some((url) => isSameRepository(repository, url))) links.set(link.entry, link);
+      if (path === prefix + file && urls.some((url) => isSameRepository(repository, url))) links.push(link);
     }
-    return [...links.values()];
+    return links;
   }
 
   private async findLinkedEntry(link: ParsedEntryLink): Promise<EntryView | undefined> {

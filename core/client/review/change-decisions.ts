@@ -43,7 +43,7 @@ export function readLines(root: string, file: string): readonly string[] {
   }
 }
 
-/** Finds the decisions whose `About` field names a changed file, or changed lines of it. */
+/** Finds the current decisions whose `About` field names a changed file, or changed lines of it. */
 export async function findAboutLinks(links: CodeLinks, root: string, files: ChangedFiles): Promise<ChangeLink[]> {
   const changeLinks: ChangeLink[] = [];
   for (const [file, { ranges, isUntracked }] of files) {
@@ -52,7 +52,8 @@ export async function findAboutLinks(links: CodeLinks, root: string, files: Chan
     for (const link of hasLines ? await links.findByAbout({ file, lines: readLines(root, file) }) : namedLinks) {
       const { lines } = link;
       const isTouched = lines === undefined || isUntracked === true || ranges.some((range) => overlaps(range, lines));
-      if (isTouched && link.entry.kind === 'decision') changeLinks.push({ ...link, file });
+      if (isTouched && link.entry.kind === 'decision' && link.pending === undefined)
+        changeLinks.push({ ...link, file });
     }
   }
   return changeLinks;

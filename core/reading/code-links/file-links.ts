@@ -26,6 +26,8 @@ export interface FileLink extends Omit<AboutMatch, 'kind'> {
   readonly citation?: Citation;
   /** Set if the citation fits other records just as well. */
   readonly isAmbiguous?: boolean;
+  /** Set if the link is in a text that doesn't apply yet. A citation never has it, because the file makes that link. */
+  readonly pending?: 'entry' | 'draft edit' | undefined;
 }
 
 /** A link of one of several files, such as those that a change touches. */
@@ -51,7 +53,9 @@ const SITE_NAVIGATION = /(?:^|\/)(?:mkdocs|_?toc|sidebars|nav)\.(?:ya?ml|[jt]s|j
 export const isCode = (file: string): boolean =>
   !TEXT_FILE_PATTERN.test(file) && !SITE_NAVIGATION.test(file) && !isContextPath(file);
 
-const getRank = ({ kind }: FileLink): number => LINK_KINDS.indexOf(kind);
+/** What doesn't apply yet comes after everything that does. */
+const getRank = ({ kind, pending }: FileLink): number =>
+  LINK_KINDS.indexOf(kind) + (pending === undefined ? 0 : LINK_KINDS.length);
 
 /** Puts the strongest link first, and then the entry with the most links. */
 export function groupByEntry<L extends FileLink>(links: readonly L[]): LinkedEntry<L>[] {
@@ -80,9 +84,38 @@ export const keepObsoleteCitations = <L extends FileLink>(links: readonly L[]): 
 const HOST_LINK =
   /(https?:\/\/[^\s()<>]{1,200}?)\/(?:-\/)?(?:blob|tree|src(?:\/(?:branch|commit|tag))?)\/[^\s/]{1,100}\/([^\s()<>[\]"'`#?]{0,400}\w)/g;
 
-/** Returns the text to find links in. That is a teammate's newer version, even before a pull, unless it is a draft. */
-const getLinkingText = ({ content, newer_version: newer }: EntryView): string =>
-  (newer?.draft === undefined ? newer?.content : undefined) ?? content;
+interface LinkingText {
+  /** What each link in this text has in common. */
+  readonly source: Pick<FileLink, 'entry' | 'pending'>;
+  readonly text: string;
+  readonly about: AboutField;
+  readonly getPaths: () => readonly string[];
+}
+
+function toLinkingText(entry: EntryView, text: string, pending: FileLink['pending']): LinkingText {
+  const listPaths = (): string[] =>
+    [...findLinkedPaths(text).values()].map(({ path }) => path).filter((path) => path !== entry.path);
+  return { source: { entry, pending }, text, about: new AboutField(text), getPaths: lazy(listPaths) };
+}
+
+/** Lists the texts to find links in: the entry's, or a teammate's newer version even before a pull, and a draft edit. */
+function listLinkingTexts(entry: EntryView): LinkingText[] {
+  if (entry.kind === 'rule' || entry.stage === 'obsolete' || isLeftBehind(entry)) return [];
+  const { content, draft, proposed, newer_version: newer } = entry;
+  const text = (newer?.draft === undefined ? newer?.content : undefined) ?? content;
+  const texts = [toLinkingText(entry, text, entry.stage === 'current' ? undefined : 'entry')];
+
+  const sharedEdit = draft?.branch === undefined ? undefined : proposed?.content;
+  const draftEdit = newer?.draft === undefined ? sharedEdit : newer.content;
+  if (draftEdit !== undefined) texts.push(toLinkingText(entry, draftEdit, 'draft edit'));
+  return texts;
+}
+
+/** Drops the links of a draft edit if its entry has a link anyway. */
+export function dropRepeatedLinks(links: readonly FileLink[]): FileLink[] {
+  const linkedEntries = new Set(links.filter(({ pending }) => pending !== 'draft edit').map(({ entry }) => entry));
+  return links.filter(({ entry, pending }) => pending !== 'draft edit' || !linkedEntries.has(entry));
+}
 
 interface HostLink extends FileLink {
   readonly repository: string;
@@ -92,7 +125,7 @@ interface HostLink extends FileLink {
 /** Reads each entry's text once, and only as far as a file needs it. */
 export class FileLinker {
   private readonly getRecords: () => CitedRecords;
-  private readonly currentEntries;
+  private readonly texts: readonly LinkingText[];
 
   /** @param entries one project's entries, of any stage */
   constructor(
@@ -100,25 +133,18 @@ export class FileLinker {
     private readonly warn: (message: string) => void,
   ) {
     this.getRecords = lazy(() => new CitedRecords(entries));
-    this.currentEntries = entries
-      .filter((entry) => entry.kind !== 'rule' && entry.stage === 'current' && !isLeftBehind(entry))
-      .map((entry) => {
-        const text = getLinkingText(entry);
-        const listPaths = (): string[] =>
-          [...findLinkedPaths(text).values()].map(({ path }) => path).filter((path) => path !== entry.path);
-        return { entry, text, about: new AboutField(text), getPaths: lazy(listPaths) };
-      });
+    this.texts = entries.flatMap(listLinkingTexts);
   }
 
   /** @param file relative to the project, with forward slashes. A link's lines are still those that the entry has. */
   findByAbout(file: string): FileLink[] {
     const comparablePath = toPathKey(file);
-    return this.currentEntries.flatMap(({ entry, about }) => {
+    return this.texts.flatMap(({ source, about }) => {
       try {
-        return about.match(comparablePath).map((match) => ({ ...match, entry }));
+        return about.match(comparablePath).map((match) => ({ ...match, ...source }));
       } catch (error) {
         if (!(error instanceof HubError)) throw error;
-        this.warn(`Skipped the About field of "${toPlainTitle(entry.title)}". ${error.message}`);
+        this.warn(`Skipped the About field of "${toPlainTitle(source.entry.title)}". ${error.message}`);
         return [];
       }
     });
@@ -127,9 +153,9 @@ export class FileLinker {
   /** Finds the entries whose text has the file's path. */
   findByText(file: string): FileLink[] {
     const name = file.slice(file.lastIndexOf('/') + 1);
-    return this.currentEntries
+    return this.texts
       .filter(({ text, getPaths }) => text.includes(name) && getPaths().includes(file))
-      .map(({ entry }) => ({ kind: 'text', entry, text: file }));
+      .map(({ source }) => ({ kind: 'text', ...source, text: file }));
   }
 
   /**
@@ -138,10 +164,10 @@ export class FileLinker {
   listHostLinks(file: string): HostLink[] {
     const name = file.slice(file.lastIndexOf('/') + 1);
     const links: HostLink[] = [];
-    for (const { entry, text } of this.currentEntries) {
+    for (const { source, text } of this.texts) {
       if (!text.includes(`/${name}`)) continue;
       for (const [, repository = '', path = ''] of text.matchAll(HOST_LINK))
-        if (path.endsWith(file)) links.push({ kind: 'text', entry, text: file, repository, path });
+        if (path.endsWith(file)) links.push({ kind: 'text', ...source, text: file, repository, path });
     }
     return links;
   }

@@ -8,12 +8,13 @@ export function toLinkedJson({ entry, links }: LinkedEntry<FileLink & Partial<Ch
   return {
     ...toEntryJson(entry),
     summary: extractSentences(entry.content),
-    links: links.map(({ kind, text, file, lines, isAmbiguous }) => ({
+    links: links.map(({ kind, text, file, lines, isAmbiguous, pending }) => ({
       kind,
       text,
       file,
       line: lines?.start,
       end_line: lines?.end,
+      draft_edit: pending === 'draft edit' ? true : undefined,
       ambiguous: isAmbiguous === true ? true : undefined,
     })),
   };

@@ -46,7 +46,8 @@ export function describeLinks(links: readonly FileLink[]): string {
     const [firstLink] = linksOfKind;
     if (firstLink !== undefined) reasons.push(describeLinksOfKind(firstLink, linksOfKind));
   }
-  return reasons.join('; ');
+  const isOnlyInDraft = links.length > 0 && links.every(({ pending }) => pending === 'draft edit');
+  return reasons.join('; ') + (isOnlyInDraft ? ', in a draft edit' : '');
 }
 
 /** Puts a record's label before its title, as in `ADR-41: Use a queue`. */

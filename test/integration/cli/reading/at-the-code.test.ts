@@ -89,6 +89,26 @@ describe("a file's entries (needs Git)", () => {
     assert.equal((await why(shop, 'src/pool.ts'))[0], 'Keep `max` at 20 @all: file');
   });
 
+  it("include proposals, after what applies, but a pull request doesn't", async () => {
+    const propose = (...args: string[]) => output(shop, 'add', 'decision', ...args, '--status', 'Proposed');
+    await propose('Use a queue', '-m', 'Jobs overlap.', '--adr', '--about', 'old.ts');
+    await propose('Drop the pool', '-m', 'See `old.ts`.', '--about', 'src/pool.ts');
+    assert.equal((await why(shop, 'src/pool.ts')).at(-1), 'Drop the pool: file');
+    assert.deepEqual(await why(shop, 'old.ts'), ['Use a queue: file', 'Drop the pool: text']);
+    const text = await output(shop, 'why', 'old.ts');
+    assert.match(text, /\[proposed\].*Use a queue/);
+    assert.doesNotMatch(text, /No entries/);
+
+    const agent = await startAgent(shop);
+    const answer = await agent.call('search_team_knowledge', { query: 'old.ts' }).finally(agent.close);
+    assert.match(answer, /proposed\n.*Use a queue\n +\(about this file\)/);
+
+    commit(shop);
+    writeFiles(shop, { 'old.ts': 'changed();\n' });
+    const { decisions } = await json<{ decisions?: Linked[] }>(shop, 'review', '--diff', 'HEAD');
+    assert.deepEqual(summarize(decisions), []);
+  });
+
   it('keep their own lines when another entry names the same numbers, and get none if those are in doubt', async () => {
     change('open', 'load();\nopen');
     await add('Open once', 'src/pool.ts:2');
@@ -307,12 +327,13 @@ describe("a file's entries (needs Git)", () => {
       await repository.merge(hub, { ...repository.maintainer, cwd: ada.dir, env: ada.env });
       await output(ada, 'add', 'decision', 'Only a draft', '-m', 'No.', '--about', 'src/pool.ts', '--share');
       git(ada, 'checkout', '-qb', 'edit');
-      edit(ada, 'DECISIONS.md', 'Yes.', 'Perhaps.');
+      edit(ada, 'DECISIONS.md', 'Yes.', 'Perhaps. See `src/queue.ts`.');
       await output(ada, 'share', '--changed');
       await output(bob, 'sync');
       git(bob, 'pull', '-q');
       assert.match(await output(bob, 'why', 'src/pool.ts'), /\[draft edit\] Merged\n.*\n +Yes\./);
-      writeFiles(bob, { 'new.ts': '// ADR 3\n' });
+      writeFiles(bob, { 'new.ts': '// ADR 3\n', 'src/queue.ts': '' });
+      assert.match(await output(bob, 'why', 'src/queue.ts'), /Merged\n[^]*Mentions this file, in a draft edit\n/);
       assert.match(await output(bob, 'why', 'new.ts'), /No entry matches ADR 3\. An ADR appears once it is merged/);
       writeFiles(bob, { 'src/pool.ts': `${POOL}// ${link}\n// ADR 1\n` });
     } finally {
@@ -324,6 +345,7 @@ describe("a file's entries (needs Git)", () => {
       'Store money as cents: citation12',
       'Store money as floats: citation15',
       'Use UTC: citation14',
+      'Only a draft: file',
     ]);
     assert.equal(entries[2]?.successor?.title, 'Store money as cents');
     assert.equal((await review(bob))[0], 'Store money as floats: citation15');

@@ -115,7 +115,7 @@ describe('the About field', () => {
     assert.equal(match('app/[id]/page.tsx', 'app/[id]/page.tsx'), 'file');
   });
 
-  it("doesn't name other files, and suggests only a current entry", () => {
+  it("doesn't name other files, or suggest an obsolete entry", () => {
     const texts = [
       '',
       'a.ts',
@@ -129,7 +129,21 @@ describe('the About field', () => {
       '!b.ts',
     ];
     for (const about of texts) assert.equal(match(about), '', about);
-    for (const stage of ['draft', 'proposed', 'obsolete']) assert.equal(match('src/a.ts', 'src/a.ts', stage), '');
+    assert.equal(match('src/a.ts', 'src/a.ts', 'obsolete'), '');
+  });
+
+  it("marks the links of what doesn't apply yet", () => {
+    const text = 'Title\n\n**About**: src/a.ts';
+    const proposed = { title: 'Title', content: text, declaredStage: 'current' } as const;
+    const entries = [
+      ...['current', 'proposed', 'draft'].map((stage) => entry('Title', '**About**: src/a.ts', stage)),
+      { ...entry('Title', 'Text.'), draft: { client: 'ada', branch: 'ideas' }, proposed },
+      { ...entry('Title', 'Text.'), newer_version: { id: 'a', draft: 'ideas', content: text } },
+    ];
+    assert.deepEqual(
+      new FileLinker(entries, rejectWarning).findByAbout('src/a.ts').map(({ pending }) => pending),
+      [undefined, 'entry', 'entry', 'draft edit', 'draft edit'],
+    );
   });
 
   it('is reported if its glob is invalid', () => {
