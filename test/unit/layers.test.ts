@@ -355,6 +355,11 @@ describe('layers', () => {
       'core/machine/cache-db/version-source.ts',
       'core/model/lifecycle/lifecycle.ts',
     ]);
+    assert.deepEqual(listUsers(/ decideStage\(/), [
+      'core/model/lifecycle/decide-stage.ts',
+      'core/model/lifecycle/lifecycle.ts',
+      'core/reading/view/entry-view.ts',
+    ]);
     assert.deepEqual(listUsers(/ resolveFlag\(/), [
       'core/machine/cache-db/flag-queries.ts',
       'core/model/lifecycle/note-thread.ts',

@@ -150,7 +150,7 @@ function createLocalDescriber(query: SnapshotQuery, parts: SnapshotParts): Snaps
     const facts = entries
       .filter((_, index) => twins[index] === undefined)
       .map((entry) => ({
-        file: { ...toFileEntry(entry), isDraft: entry.isRecord && files.hasAllTwins },
+        file: { ...toFileEntry(entry), isMissingFromMirror: entry.isRecord && files.hasAllTwins },
         share: getFileShareFacts(entry, files, states),
       }));
     const fileViews = entryReader.describeFiles(facts, ambiguousIds).values();

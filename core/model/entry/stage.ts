@@ -1,5 +1,6 @@
 /**
- * An entry's lifecycle stage. `core/model/lifecycle/lifecycle.ts` computes these fields, and every surface shows them.
+ * An entry's lifecycle stage. `core/model/lifecycle/decide-stage.ts` decides it, `lifecycle.ts` there computes the other
+ * fields, and every surface shows them.
  * A version is "in effect" if readers get it as the entry's text. A draft isn't, until it is merged or accepted.
  */
 

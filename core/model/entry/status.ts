@@ -1,6 +1,6 @@
 /**
  * Determines an entry's "declared stage": whether its own text says that it is proposed, current or obsolete. The
- * entry's actual stage also depends on drafts and on other entries. See `lifecycle/lifecycle.ts`.
+ * entry's actual stage also depends on drafts and on other entries. See `lifecycle/decide-stage.ts`.
  */
 
 import { STATUS_MARKER } from '../fields/markers';

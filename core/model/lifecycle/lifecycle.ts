@@ -1,6 +1,7 @@
 /**
- * Gives each entry its stage, successor, number and author, from its versions and from the entries that replace it. The
- * CLI, the editor, agents and the web UI all show this result. Start reading at `Lifecycles.describe`.
+ * Gives each entry its successor, number and author, and the facts for `decideStage`, from its versions and from the
+ * entries that replace it. The CLI, the editor, agents and the web UI all show this result. Start reading at
+ * `Lifecycles.describe`.
  *
  * Terms:
  * - A version is "final" if it isn't a draft, which is a version shared from an unmerged branch.
@@ -33,6 +34,7 @@ import { getDeclaredStage } from '../entry/status';
 import { REPLACES_MARKER } from '../fields/markers';
 import { parseRecordContent } from '../fields/record-content';
 import type { DeclaredStage } from '../fields/status';
+import { decideStage, type StageFacts } from './decide-stage';
 import { endsDraft, findDraftEnds, isWithdrawal } from './draft-ends';
 import { isImported } from './imports';
 import { findNews } from './news';
@@ -78,6 +80,8 @@ export interface Replacement extends RelatedEntry {
 
 export interface Lifecycle {
   readonly fields: LifecycleFields & { readonly stage: Stage };
+  /** What the stage in `fields` was decided from. A reader who has the entry's file knows more. */
+  readonly stageFacts: StageFacts;
   /** The version whose text readers get: the one in effect, or the newest if the entry has only drafts. */
   readonly shown: Version;
   readonly versions: Versions;
@@ -278,7 +282,8 @@ export class Lifecycles {
     const newest = findNewestLive(versions, draftEnds);
     const lastAccepted = hasWonCycle ? listFinal(versions).findLast(isAccepted) : undefined;
     const shown = lastAccepted ?? this.findVersionInEffect(versions) ?? newest;
-    const stage = this.getStage(versions, shown, succession);
+    const stageFacts = this.findStageFacts(versions, shown, succession);
+    const { stage } = decideStage(stageFacts);
     const isDormant = draftEnds.has(shown);
 
     // There is nothing to announce about a retirement if the entry is obsolete anyway, or its successor was withdrawn.
@@ -305,7 +310,7 @@ export class Lifecycles {
     const findSharer = (version: VersionName): string | undefined =>
       findResponsibleClient((version === claim ? this.source.findVersions(claim) : versions) ?? [], version);
     const newsFacts = { versions, shown, pending: isPending ? newest : undefined, claim, findSharer };
-    return { fields, shown, versions, replacements, news: isDormant ? undefined : findNews(newsFacts) };
+    return { fields, stageFacts, shown, versions, replacements, news: isDormant ? undefined : findNews(newsFacts) };
   });
 
   /** Lists the entries that an entry has replaced, and that haven't been restored since. */
@@ -367,15 +372,16 @@ export class Lifecycles {
     };
   }
 
-  private getStage(versions: Versions, shown: Version, { end, hasWonCycle }: Succession): Stage {
+  private findStageFacts(versions: Versions, shown: Version, { end, hasWonCycle }: Succession): StageFacts {
     const declaredStage = getDeclaredStage(shown);
-    if (shown.isInFile === true) return declaredStage;
-    if (end !== versions) return 'obsolete';
-    if (declaredStage !== 'obsolete') return versions.every(isDraft) ? 'draft' : declaredStage;
-
-    const isRetirementInEffect = !hasWonCycle && !this.isPremature(shown);
-    if (isRetirementInEffect) return 'obsolete';
-    return isDraft(shown) ? 'draft' : 'current';
+    if (shown.isInFile === true) return { declaredStage };
+    return {
+      declaredStage,
+      isReplaced: end !== versions,
+      awaitsSuccessor: this.isPremature(shown),
+      hasWonCycle,
+      isOnlyOnBranch: versions.every(isDraft),
+    };
   }
 
   private findNamedSuccessor(version: Version): Versions | undefined {

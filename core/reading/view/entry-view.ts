@@ -23,6 +23,7 @@ import { escapeLine } from '../../model/entry/untrusted-text';
 import { getSourcePath } from '../../model/fields/parse';
 import { parseRecordContent } from '../../model/fields/record-content';
 import type { DeclaredStage } from '../../model/fields/status';
+import { decideStage, type StageFacts, type StageReason } from '../../model/lifecycle/decide-stage';
 import { type Replacement, type Lifecycle, type Version, toProjectReplacements } from '../../model/lifecycle/lifecycle';
 import { describeStatus } from './status-remarks';
 
@@ -55,7 +56,7 @@ export interface FileEntry {
   /** Set for a decision record that is read where its team keeps it, and not from `.context`. */
   readonly isRecord?: boolean | undefined;
   /** Set for a record of a mirrored project that the hub doesn't have. */
-  readonly isDraft?: boolean | undefined;
+  readonly isMissingFromMirror?: boolean | undefined;
 }
 
 /**
@@ -75,6 +76,8 @@ export interface EntryView extends FileEntry, LifecycleFields, ShareFields {
   readonly name?: string | undefined;
   readonly kind: EntryKind;
   readonly stage: Stage;
+  /** The rule in `decideStage` that gave the stage. It isn't in the JSON. */
+  readonly stageReason?: StageReason;
   /** When the entry was written (RFC 3339, in UTC), if anything tells. */
   readonly createdAt: string | undefined;
   /** Absent unless the entry was shared, merged or replaced after its project's first import. */
@@ -165,18 +168,34 @@ function findCreationTime({ id, date }: FileEntry, shared: Lifecycle | undefined
   return timeMs === undefined ? undefined : new Date(timeMs).toISOString();
 }
 
-/** Describes an entry in this checkout. Its file gives the text and status, and the hub adds authors and numbers. */
-function describeFile({ file, lifecycle, shared, share }: FileFacts) {
-  const { id, type, title, content, declaredStage, date, tags, section, state, line, rule, origin } = file;
-  const { author, imported, edited, draft, proposed, successor: sharedSuccessor } = shared?.fields ?? {};
-  const hasNewestText = share?.state === 'shared';
-
-  // A shared entry can replace this one without changing its text.
+/** Whether a shared entry has replaced the one in a file, which it can do without changing that one's text. */
+function isReplacedOnHub({ shared, share }: FileFacts): boolean {
+  const { successor, draft, proposed } = shared?.fields ?? {};
   const hasDraft = draft !== undefined || proposed !== undefined;
-  const isReplaced = hasNewestText && sharedSuccessor !== undefined && !hasDraft;
-  const isObsolete = isReplaced || (state ?? 'open') !== 'open' || declaredStage === 'obsolete';
-  const activeStage = file.isDraft === true ? 'draft' : declaredStage;
-  const stage: Stage = isObsolete ? 'obsolete' : activeStage;
+  return share?.state === 'shared' && successor !== undefined && !hasDraft;
+}
+
+function gatherStageFacts(facts: FileFacts | VersionFacts): StageFacts {
+  const isUnpublished = facts.held === 'unpublished';
+  if (!('file' in facts))
+    return { ...facts.lifecycle.stageFacts, isHeldAfterMerge: isUnpublished && facts.inCheckout !== undefined };
+
+  const { file } = facts;
+  return {
+    declaredStage: file.declaredStage,
+    isClosedTask: (file.state ?? 'open') !== 'open',
+    isReplaced: isReplacedOnHub(facts),
+    isMissingFromMirror: file.isMissingFromMirror === true,
+    isHeldAfterMerge: isUnpublished && file.isRecord === true,
+  };
+}
+
+/** Describes an entry in this checkout. Its file gives the text and status, and the hub adds authors and numbers. */
+function describeFile(facts: FileFacts) {
+  const { file, lifecycle, shared, share } = facts;
+  const { id, type, title, content, declaredStage, date, tags, section, state, line, rule, origin } = file;
+  const { author, imported, edited, draft, proposed } = shared?.fields ?? {};
+  const hasNewestText = share?.state === 'shared';
 
   const isUnsharedRecord = file.isRecord === true && (share?.versions ?? []).length === 0;
   const source: EntryView['source'] = isUnsharedRecord ? 'record' : 'local';
@@ -189,14 +208,13 @@ function describeFile({ file, lifecycle, shared, share }: FileFacts) {
   const mirrored = hasNewestText ? (share.isMirrored ?? shared?.fields.mirrored) : share?.isMirrored;
 
   const isReplacedInFile = declaredStage === 'obsolete' && lifecycle.fields.successor !== undefined;
-  const sharedReplacement = isReplaced ? shared?.fields : undefined;
+  const sharedReplacement = isReplacedOnHub(facts) ? shared?.fields : undefined;
   const replacement = isReplacedInFile ? lifecycle.fields : sharedReplacement;
 
   return {
     source,
     ...(file.isRecord === true && { isRecord: true }),
     kind,
-    stage,
     id,
     type,
     title,
@@ -231,11 +249,12 @@ function describeFile({ file, lifecycle, shared, share }: FileFacts) {
 
 /**
  * Describes a version from the hub. The newest one represents the whole entry, so it shows the text in effect. An
- * earlier one keeps its own text, and gets only the entry's stage, author and import, and the ID of the newest.
+ * earlier one keeps its own text, and gets only the entry's author and import, and the ID of the newest.
  */
 function describeReceived({ version, lifecycle, location, inCheckout }: VersionFacts) {
-  const { fields, shown, versions, news } = lifecycle;
-  const { stage, number = version.sequence, first_id: firstId = version.id, author, imported } = fields;
+  const { shown, versions, news } = lifecycle;
+  const { stage: _stage, ...fields } = lifecycle.fields;
+  const { number = version.sequence, first_id: firstId = version.id, author, imported } = fields;
   const newestId = versions.at(-1)?.id;
   const isNewest = newestId === version.id;
 
@@ -254,7 +273,7 @@ function describeReceived({ version, lifecycle, location, inCheckout }: VersionF
     createdAt: getCreationTime({ timestamp, received_at: version.received_at }),
     ...(inCheckout && { isRecord: true }),
     ...findFutureSkew(version),
-    ...(isNewest ? fields : { stage, author, imported, superseded_by: newestId }),
+    ...(isNewest ? fields : { author, imported, superseded_by: newestId }),
     type: version.type,
     title: getTitle(content),
     content,
@@ -293,14 +312,16 @@ export function buildEntryView(facts: FileFacts | VersionFacts): EntryView {
   const entry = 'file' in facts ? describeFile(facts) : describeReceived(facts);
   // `ctx check` enforces a rule in the project's files, whatever has become of its source.
   const isRuleInEffect = 'file' in facts && facts.file.rule !== undefined;
-  const isMergedRecord = held === 'unpublished' && entry.isRecord === true && entry.stage === 'draft';
+  const { stage, reason } = decideStage(gatherStageFacts(facts));
 
   return {
     ...entry,
+    stage,
+    stageReason: reason,
     ...(held && { held }),
-    ...(isMergedRecord && { stage: entry.declaredStage, draft: undefined }),
+    ...(reason === 'merged, but held back' && { draft: undefined }),
     ...describeRecord(entry),
-    ...describeStatus(entry, lifecycle.replacements),
+    ...describeStatus({ ...entry, stage }, lifecycle.replacements),
     ...(isProjectArchived === true && !isRuleInEffect && { archived: true as const }),
     name,
     flag,

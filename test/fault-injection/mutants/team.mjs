@@ -82,7 +82,7 @@ const TABLE_MUTANTS = [
     name: 'view table: a replaced entry stays current in its checkout',
     tests: [VIEWS],
     grep: 'a shared replacement',
-    edits: [['describeFile', 'isReplaced || ', '']],
+    edits: [['gatherStageFacts', 'isReplacedOnHub(facts)', 'false']],
   },
 ];
 

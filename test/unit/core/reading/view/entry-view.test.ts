@@ -298,7 +298,7 @@ const LOCAL: typeof RECEIVED = {
     { source: 'local', number: 1, shortName: 'ADR-41' },
   ],
   "an ADR that the mirror doesn't have": [
-    () => local([], {}, { content: RECORD, isRecord: true, isDraft: true }),
+    () => local([], {}, { content: RECORD, isRecord: true, isMissingFromMirror: true }),
     { stage: 'draft' },
   ],
   "a shared entry has its readers' time in every time zone": [
