@@ -1,4 +1,4 @@
-/** The help of `ctx add`, and the options that differ between the types of entry. */
+/** The help of `ctx add`, and the options that only one type of entry has. `field-table.ts` has those for fields. */
 
 import { hasHeadingEntries } from '../../core/model/context-files/parse';
 import type { EntryType } from '../../core/model/entry/entry';
@@ -6,24 +6,14 @@ import { renderField } from '../../core/model/fields/labels';
 
 interface TypeHelp {
   readonly description: string;
-  readonly flags: readonly (readonly [flag: string, help: string])[];
+  readonly flags?: readonly (readonly [flag: string, help: string])[];
   readonly example: string;
 }
-
-const buildSectionOption = (headingMarker: string): readonly [string, string] => [
-  '--section <name>',
-  `The "${headingMarker}" section to add the entry to, created if missing (default: General)`,
-];
 
 export const TYPE_HELP: Readonly<Record<EntryType, TypeHelp>> = {
   decision: {
     description: 'Record a decision and its rationale',
     flags: [
-      ['--context <text>', 'Why the decision was needed'],
-      ['--rationale <text>', 'Why you chose this option'],
-      ['--consequence <text>', 'What changes as a result'],
-      ['--decision <text>', 'What was decided, if the title leaves something out'],
-      ['--status <text>', 'Status, such as Accepted (default) or Proposed'],
       [
         '--adr',
         'Write it as the next ADR (default if there are ADRs and no .context). A whole document is only numbered and linked',
@@ -35,22 +25,15 @@ export const TYPE_HELP: Readonly<Record<EntryType, TypeHelp>> = {
   },
   learning: {
     description: 'Record a lesson learned',
-    flags: [
-      ['--context <text>', 'What happened'],
-      ['--lesson <text>', 'What you learned'],
-      ['--application <text>', 'What to do differently from now on'],
-    ],
     example: `"A closed laptop keeps its sockets open" \\
       -m "Only a missed heartbeat reveals a dead peer" --share`,
   },
   convention: {
     description: 'Record a convention that the project follows',
-    flags: [buildSectionOption('##')],
     example: '"End duration names with the unit" --section Naming',
   },
   task: {
     description: 'Add a task',
-    flags: [buildSectionOption('###'), ['--priority <word>', 'Priority, such as high, medium or low']],
     example: '"Rotate the signing key" --section Security --priority high',
   },
 };

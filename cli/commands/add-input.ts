@@ -2,21 +2,28 @@
 
 import fsp from 'node:fs/promises';
 import path from 'node:path';
+import { Option } from 'commander';
 import { detectBomEncoding } from '../../core/base/decode';
 import { HubError, getErrorMessage } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
+import { shellQuote } from '../../core/base/shell-quote';
 import type { NewEntry } from '../../core/client/operations/change';
 import type { ParsedDocument } from '../../core/documents/authoring/entry-document';
 import { toFileError } from '../../core/machine/files/file-errors';
 import type { InputFlags } from '../../core/machine/terminal/prompts';
 import type { EntryInput } from '../../core/model/context-files/model';
 import type { EntryType } from '../../core/model/entry/entry';
-import { getTypeInfo } from '../../core/model/entry/entry-types';
-import { createNoticePrinter, sanitizeLine } from '../common/output';
+import {
+  type CustomFieldName,
+  INPUT_FIELDS,
+  listInputFields,
+  listTextFields,
+} from '../../core/model/fields/field-table';
+import { collectValues, createNoticePrinter, sanitizeLine } from '../common/output';
 
 /**
- * The options as parsed by Commander, which turns `--json-file` into `jsonFile`. Each entry type adds options for its
- * own fields.
+ * The options as parsed by Commander, which turns `--json-file` into `jsonFile`. The options for fields are read with
+ * {@link readFieldOptions}.
  */
 export interface AddFlags extends InputFlags {
   readonly [field: string]: unknown;
@@ -24,11 +31,6 @@ export interface AddFlags extends InputFlags {
   readonly adr?: boolean;
   readonly adrFolder?: string;
   readonly edit?: boolean;
-  readonly section?: string;
-  readonly priority?: string;
-  readonly question?: readonly string[];
-  readonly about?: readonly string[];
-  readonly replaces?: readonly string[];
   readonly file?: string;
   readonly jsonFile?: string;
   readonly id?: string;
@@ -36,12 +38,56 @@ export interface AddFlags extends InputFlags {
   readonly allowSecret?: boolean;
 }
 
+type InputField = (typeof INPUT_FIELDS)[number];
+
 interface GivenInput
   extends Omit<EntryInput, 'type' | 'date'>, Pick<NewEntry, 'source'>, Pick<ParsedDocument, 'titleGuess'> {
   readonly questions: readonly string[];
   readonly about: readonly string[];
   /** The IDs of the entries that this one replaces. */
   readonly replaces: readonly string[];
+}
+
+const isList = (field: InputField | undefined): boolean => field?.input === 'custom' && field.isList === true;
+const toOptionFlags = (field: InputField): string =>
+  field.input === 'custom' ? field.option : `--${field.name} <text>`;
+
+export function createFieldOption(field: InputField & { readonly help: string }, io: ProgramIo): Option {
+  const option = new Option(toOptionFlags(field), field.help);
+  if (isList(field)) return option.argParser(collectValues);
+  return option.argParser((value: string, previous: string | undefined) => {
+    if (previous !== undefined && previous !== value)
+      createNoticePrinter(io)(`--${option.name()} was given more than once, so only its last value is used.`);
+    return value;
+  });
+}
+
+/** Sorts values by their field's name into the parts of an input. A value must already have the type of its field. */
+function toInput(type: EntryType, values: readonly (readonly [name: string, value: unknown])[]): Partial<GivenInput> {
+  const textNames = listTextFields(type);
+  const texts = values.filter(([name]) => textNames.includes(name));
+  const others = values.filter(([name]) => !textNames.includes(name));
+  return { ...Object.fromEntries(others), fields: Object.fromEntries(texts) as GivenInput['fields'] };
+}
+
+function readFieldOptions(type: EntryType, options: AddFlags): Partial<GivenInput> {
+  const values: [string, unknown][] = [];
+  for (const field of listInputFields(type)) {
+    const value = options[new Option(toOptionFlags(field)).attributeName()];
+    if (value !== undefined) values.push([field.name, value]);
+  }
+  return toInput(type, values);
+}
+
+/** Repeats the options of the custom fields for a suggested command, because a draft's text doesn't have them. */
+export function formatCustomOptions(type: EntryType, options: AddFlags): string {
+  let text = '';
+  for (const field of listInputFields(type).filter(({ input }) => input === 'custom')) {
+    const option = new Option(toOptionFlags(field));
+    const values = [options[option.attributeName()] ?? []].flat() as string[];
+    for (const value of values) text += ` --${option.name()} ${shellQuote(value)}`;
+  }
+  return text;
 }
 
 export async function readFileOrStdin(source: string, io: ProgramIo): Promise<string> {
@@ -74,34 +120,27 @@ function parseJson(text: string, source: string): object {
   throw new HubError('bad_data', `${source} must contain one JSON object, such as {"title": "…"}.`);
 }
 
-/** The JSON fields that accept a string or an array of strings. */
-const LIST_FIELDS = ['questions', 'about', 'replaces'];
-
 /**
  * Parses JSON input, whose field names match the option names. Unknown fields are rejected, so that a typo can't
  * silently drop text.
  */
 function parseJsonInput(type: EntryType, text: string, source: string): Partial<GivenInput> {
-  const validNames = [...getTypeInfo(type).fields, 'body', 'id', 'section', 'priority', ...LIST_FIELDS];
-  const properties: Record<string, string | readonly string[]> = {};
-  const fields: Record<string, string> = {};
-
+  const validNames = ['title', 'body', 'id', ...listInputFields(type).map(({ name }) => name)];
+  const values: [string, unknown][] = [];
   for (const [name, value] of Object.entries(parseJson(text, source)) as [string, unknown][]) {
-    if (name !== 'title' && !validNames.includes(name)) {
-      const advice = `Valid fields are: title, ${validNames.join(', ')}.`;
+    const field = INPUT_FIELDS.find((candidate) => candidate.name === name);
+    // Scripts may pass a custom field such as `section` for any type. `fitFields` reports that it was left out.
+    if (!validNames.includes(name) && field?.input !== 'custom') {
+      const advice = `Valid fields are: ${validNames.join(', ')}.`;
       throw new HubError('bad_data', `${source}: a ${type} has no field "${sanitizeLine(name)}". ${advice}`);
     }
 
-    const isList = LIST_FIELDS.includes(name);
-    const texts = isList && Array.isArray(value) ? (value as unknown[]) : [value];
+    const texts = isList(field) && Array.isArray(value) ? (value as unknown[]) : [value];
     if (!texts.every((item) => typeof item === 'string'))
       throw new HubError('bad_data', `${source}: "${name}" must be a string.`);
-
-    const [firstText = ''] = texts;
-    if (getTypeInfo(type).fields.includes(name)) fields[name] = firstText;
-    else properties[name] = isList ? texts : firstText;
+    values.push([name, isList(field) ? texts : value]);
   }
-  return { ...properties, fields };
+  return toInput(type, values);
 }
 
 async function readInputFile(
@@ -144,8 +183,8 @@ export function findDocumentFile({ file }: { readonly file?: string | undefined 
  * script may leave its input open.
  */
 function warnAboutDashes(type: EntryType, options: AddFlags, io: ProgramIo): void {
-  const names = getTypeInfo(type)
-    .fields.filter((name) => options[name] === '-')
+  const names = listTextFields(type)
+    .filter((name) => options[name] === '-')
     .map((name) => `--${name}`);
   if (options.message?.includes('-') === true) names.push('-m');
   const warn = createNoticePrinter(io);
@@ -178,25 +217,25 @@ export async function readAddInput(
     );
 
   // A flag overrides the input file, except that the text of -m goes before the file's body.
-  const fields: Record<string, string> = { ...fileInput.fields };
-  for (const name of getTypeInfo(type).fields) {
-    const optionValue = options[name];
-    if (typeof optionValue === 'string') fields[name] = optionValue;
-  }
+  const optionInput = readFieldOptions(type, options);
+  const given = { ...fileInput, ...optionInput };
+  const customFields = {
+    section: given.section,
+    priority: given.priority,
+    questions: given.questions ?? [],
+    about: given.about ?? [],
+    replaces: given.replaces ?? [],
+  } satisfies Record<CustomFieldName, unknown>;
   const input = {
     type,
     title: title ?? '',
     titleGuess: fileInput.titleGuess,
-    fields,
+    fields: { ...fileInput.fields, ...optionInput.fields },
+    ...customFields,
     body: options.message === undefined ? fileInput.body : [...options.message, fileInput.body ?? ''].join('\n\n'),
     isWholeText: fileInput.isWholeText,
     source: fileInput.source && { ...fileInput.source, message: options.message?.join('\n\n') },
-    section: options.section ?? fileInput.section,
-    priority: options.priority ?? fileInput.priority,
     id: options.id ?? fileInput.id,
-    questions: options.question ?? fileInput.questions ?? [],
-    about: options.about ?? fileInput.about ?? [],
-    replaces: options.replaces ?? fileInput.replaces ?? [],
   };
 
   if (options.jsonFile === undefined) warnAboutUnreadInput(input, io);

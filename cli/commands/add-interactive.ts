@@ -11,33 +11,25 @@ import type { Prompter } from '../../core/machine/terminal/prompter';
 import { hasExplanation } from '../../core/model/context-files/completeness';
 import { readInputParts } from '../../core/model/context-files/entry-input';
 import { isPlaceholder } from '../../core/model/context-files/fields';
-import { getTypeInfo } from '../../core/model/entry/entry-types';
+import { listInputFields, listAskedFields } from '../../core/model/fields/field-table';
 import { capitalize } from '../../core/model/fields/labels';
 import { editText, writeDraftFile } from '../common/draft-file';
 import { createNoticePrinter, sanitizeLine } from '../common/output';
-import type { AddFlags } from './add-input';
+import { type AddFlags, formatCustomOptions } from './add-input';
 
 export type EditableEntry = NewText & Pick<NewEntry, 'source'>;
 
-const QUESTIONS: Readonly<Record<string, string>> = {
-  context: 'what led to this?',
-  rationale: 'why this option?',
-  consequence: 'what changes?',
-  lesson: 'what did you learn?',
-  application: 'what will you do differently?',
-};
-
 function renderWithHelp(entry: EditableEntry): string {
   const advice =
-    getTypeInfo(entry.type).requiredFields.length === 0
+    listAskedFields(entry.type).length === 0
       ? 'Any text below is optional.'
       : 'One sentence below, or in any field, is enough. Empty fields are dropped.';
   const lines = ['The first line is the title.', advice, 'To cancel, empty the file, or close it without saving.'];
   return renderTemplate(entry, lines.join('\n'));
 }
 
-const describeDraft = ({ type }: EditableEntry, file: string): string =>
-  `Your text is in ${file}. To continue: ctx add ${type} --edit --file ${shellQuote(file)}`;
+const describeDraft = ({ type }: EditableEntry, file: string, flags: AddFlags): string =>
+  `Your text is in ${file}. To continue: ctx add ${type} --edit --file ${shellQuote(file)}${formatCustomOptions(type, flags)}`;
 
 interface Target<T> {
   readonly checkout: Checkout;
@@ -71,7 +63,7 @@ export async function addInEditor<T>(
       text: document?.text ?? renderWithHelp(entry),
       acceptsUnchanged: isComplete,
       alternative: 'Pass the text with -m or --file instead.',
-      describeDraft: (file) => describeDraft(entry, file),
+      describeDraft: (file) => describeDraft(entry, file, flags),
       save: (text, file) =>
         checkout.writeWithPastedFiles({ file, text, adrFolder }, (moved) => {
           for (const warning of moved.warnings) createNoticePrinter(io)(warning);
@@ -96,6 +88,7 @@ export async function addInEditor<T>(
 export async function addWithPrompts<T>(
   entry: EditableEntry,
   save: (entry: EditableEntry) => Promise<T>,
+  flags: AddFlags,
   io: ProgramIo,
   prompter: Prompter,
 ): Promise<T> {
@@ -103,8 +96,10 @@ export async function addWithPrompts<T>(
   const answers: Record<string, string> = {};
   const getEntry = (): EditableEntry => ({ ...entry, fields: { ...entry.fields, ...answers } });
   try {
-    for (const name of getTypeInfo(entry.type).requiredFields) {
-      const answer = (await prompter.ask(`${capitalize(name)} (${QUESTIONS[name] ?? ''}): `)) ?? '';
+    for (const field of listInputFields(entry.type)) {
+      if (field.role !== 'explanation' || field.question === undefined) continue;
+      const { name, question } = field;
+      const answer = (await prompter.ask(`${capitalize(name)} (${question}): `)) ?? '';
       // People also skip a question with "-" or "n/a".
       if (!isPlaceholder(answer)) answers[name] = answer;
     }
@@ -112,14 +107,15 @@ export async function addWithPrompts<T>(
     return await save(getEntry());
   } catch (error) {
     prompter.close();
-    if (Object.keys(answers).length > 0) keepAnswers(getEntry(), io);
+    if (Object.keys(answers).length > 0) keepAnswers(getEntry(), flags, io);
     throw error;
   }
 }
 
-function keepAnswers(entry: EditableEntry, io: ProgramIo): void {
+function keepAnswers(entry: EditableEntry, flags: AddFlags, io: ProgramIo): void {
   try {
-    io.stderr(`${sanitizeLine(describeDraft(entry, writeDraftFile(`${entry.type}.md`, renderWithHelp(entry))))}\n`);
+    const file = writeDraftFile(`${entry.type}.md`, renderWithHelp(entry));
+    io.stderr(`${sanitizeLine(describeDraft(entry, file, flags))}\n`);
   } catch (error) {
     // The answers are still on the screen, and the first error matters more.
     if (!(error instanceof HubError)) throw error;

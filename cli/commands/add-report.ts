@@ -25,12 +25,12 @@ export function formatAddition(type: EntryType, addition: AddedItem, cwd: string
   return `Already in ${location}: ${title} (${addition.id})\n`;
 }
 
-/** Reports what else changed. Outside a terminal, it does so only if the new entry is an ADR, or replaces one. */
-export function reportRecordChanges({ record }: AddedItem, result: ChangeResult, io: ProgramIo): void {
+/** Prints the notes, and what else changed. Outside a terminal, that is only if the new entry is an ADR, or replaces one. */
+export function reportRecordChanges({ record, notes = [] }: AddedItem, result: ChangeResult, io: ProgramIo): void {
   const recordEdits = result.steps.filter((step) => step.edit?.kind === 'record');
   const steps = record === undefined && !io.stderrIsTty ? recordEdits : result.steps;
   reportSuperseded({ steps }, io);
-  for (const note of record?.notes ?? []) io.stderr(`${sanitizeLine(note)}\n`);
+  for (const note of notes) io.stderr(`${sanitizeLine(note)}\n`);
 }
 
 function formatSimilarEntry(entry: EntryView, isTerminal: boolean): string {

@@ -22,6 +22,7 @@ import { hasExplanation } from '../../core/model/context-files/completeness';
 import { COLOR_CODES_NOTICE, losesColorCodes, readInputParts } from '../../core/model/context-files/entry-input';
 import { isPlaceholder } from '../../core/model/context-files/fields';
 import { ENTRY_TYPES, type EntryType } from '../../core/model/entry/entry';
+import { listInputFields } from '../../core/model/fields/field-table';
 import { capitalize } from '../../core/model/fields/labels';
 import type { EntryReference } from '../../core/model/lifecycle/references';
 import type { EntryView } from '../../core/reading/view/entry-view';
@@ -31,7 +32,7 @@ import { warnIfIgnored } from '../common/warn-if-ignored';
 import { resolveAboutPaths } from './about-paths';
 import { moveDocumentLinks, reportDocumentFacts, requireDocumentTitle } from './add-document';
 import { formatAddHelp, TYPE_HELP } from './add-help';
-import { type AddFlags, readAddInput } from './add-input';
+import { type AddFlags, createFieldOption, readAddInput } from './add-input';
 import type { EditableEntry } from './add-interactive';
 import { asksForAdr, choosePlace } from './add-place';
 import { formatAddition, formatAdditionJson, formatSimilarEntries, reportRecordChanges } from './add-report';
@@ -160,7 +161,7 @@ async function writeEntry(
   }
   if (prompter !== undefined && hasOnlyTitle(input)) {
     const { addWithPrompts } = await import('./add-interactive');
-    const result = await addWithPrompts(input, save, io, prompter);
+    const result = await addWithPrompts(input, save, options, io, prompter);
     return { result, prompter };
   }
   const result = await save(input);
@@ -235,30 +236,20 @@ async function shareNewEntry(
 }
 
 function addTypeCommand(parent: Command, name: string, type: EntryType, context: CommandContext): void {
-  const { description, flags } = TYPE_HELP[type];
+  const { description, flags = [] } = TYPE_HELP[type];
   const helpText = formatAddHelp(type, `ctx ${parent.name()} ${name}`);
   const command = addCommand(parent, name, description, helpText);
 
   command.argument('[title]', 'One-line title, or - to read the entry from standard input');
   command.option('-m, --message <text>', 'The text below the title. Repeat it for more paragraphs', collectValues);
   command.option('-e, --edit', "Write the entry in your editor ($VISUAL, $EDITOR or Git's core.editor)");
+  for (const field of listInputFields(type)) command.addOption(createFieldOption(field, context.io));
   for (const [flag, help] of flags) command.option(flag, help);
 
   command
     .option('--file <path>', 'Read the entry from a Markdown file (- for standard input)')
     .addOption(
       new Option('--json-file <path>', 'Read the entry from a JSON file (- for standard input)').conflicts('file'),
-    )
-    .option('--question <text>', 'A question this entry answers, to improve search (repeatable)', collectValues)
-    .option(
-      '--about <file>',
-      'A file, file:lines, folder or glob that the entry is about, for "ctx why" (repeatable)',
-      collectValues,
-    )
-    .option(
-      '--replaces <id>',
-      'An entry that this one replaces. If the old entry is local, it is marked as replaced (repeatable)',
-      collectValues,
     )
     .option('--id <id>', 'Entry ID. Repeating the command with the same ID and content has no effect')
     .option('--share', 'Also share the entry with other projects')

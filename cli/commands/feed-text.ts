@@ -20,6 +20,7 @@ import { buildEntryLink, type LinkedHub } from '../../core/model/protocol/entry-
 import { extractSummary } from '../../core/reading/search/excerpts';
 import { splitWholeSentences } from '../../core/reading/search/first-sentence';
 import { getOriginBeside, type ReceivedView } from '../../core/reading/view/entry-view';
+import { formatProperties } from '../../core/reading/view/properties';
 import { findRetirementReason } from '../../core/reading/view/retirement-reason';
 import { WEEKDAYS } from '../common/parse-since';
 import { fitToWidth, formatRow, measureWidth, type TerminalStyle, wrapBelowRow } from '../common/terminal-style';
@@ -148,9 +149,11 @@ function formatItems(
       style,
     );
 
+    const details = formatProperties(item.properties);
     const reason = findRetirementReason(item);
-    if (reason === undefined) return line;
-    return line + formatRow([[fitToWidth(`${' '.repeat(name.length)}Reason: ${reason}`, style.width), 'dim']], style);
+    if (reason !== undefined) details.push(`Reason: ${reason}`);
+    const indent = ' '.repeat(name.length);
+    return line + details.map((text) => formatRow([[fitToWidth(indent + text, style.width), 'dim']], style)).join('');
   };
 
   return rows.map((row) => ({ item: row.item, text: formatItem(row) }));
@@ -212,6 +215,7 @@ export function formatFeedDigest(
     const details = [
       quoteForChat(toPlainTitle(item.title)),
       ...listCredits(item).map(quoteForChat),
+      ...formatProperties(item.properties).map(quoteForChat),
       `\`ctx show ${item.number}\``,
     ];
     if (hub.webAddress !== undefined) details.push(buildEntryLink(hub, item.number, item.first_id));

@@ -32,8 +32,8 @@ import { userHome } from '../../core/machine/files/platform';
 import { findRepositoryRoot } from '../../core/machine/git/repository';
 import { COLOR_CODES_NOTICE, losesColorCodes } from '../../core/model/context-files/entry-input';
 import { ENTRY_TYPES, FLAG_KINDS } from '../../core/model/entry/entry';
-import { getTypeInfo } from '../../core/model/entry/entry-types';
 import { escapeLine, toSingleLine } from '../../core/model/entry/untrusted-text';
+import { type CustomFieldName, listTextFields, listAskedFields } from '../../core/model/fields/field-table';
 import type { EntryReference } from '../../core/model/lifecycle/references';
 import { sortNewestFirst } from '../../core/reading/view/entry-query';
 import type { EntryView } from '../../core/reading/view/entry-view';
@@ -57,9 +57,9 @@ import { runReadTool, runSearchTool } from './search-tools';
 
 declare const CTX_VERSION: string;
 
-const ENTRY_FIELDS = [...new Set(ENTRY_TYPES.flatMap((type) => getTypeInfo(type).fields))];
-const requiredFieldHints = ENTRY_TYPES.filter((type) => getTypeInfo(type).requiredFields.length > 0).map(
-  (type) => `a ${type} needs ${getTypeInfo(type).requiredFields.join(', ')}`,
+const TEXT_FIELDS = [...new Set(ENTRY_TYPES.flatMap(listTextFields))];
+const requiredFieldHints = ENTRY_TYPES.filter((type) => listAskedFields(type).length > 0).map(
+  (type) => `a ${type} needs ${listAskedFields(type).join(', ')}`,
 );
 
 const RECENT_TOOL = {
@@ -111,17 +111,22 @@ Set share = true to share it with other projects, but only if the user asked you
 };
 
 const textFieldSchema = z.string().max(100_000).optional();
-const ADD_INPUT = {
-  type: z.enum(ENTRY_TYPES),
-  title: z.string().min(1).max(500).describe('one-line summary'),
-  ...Object.fromEntries(ENTRY_FIELDS.map((name) => [name, textFieldSchema])),
-  body: textFieldSchema.describe('other text, or a whole ADR'),
+const CUSTOM_FIELDS_INPUT = {
   section: textFieldSchema.describe('for a convention or task: the heading to add it under'),
+  priority: z.string().optional().describe('for a task'),
   questions: QUESTIONS_INPUT.default([]).describe(
     'two short questions the entry answers, worded differently from it, as a user would ask them',
   ),
   about: z.array(z.string().min(1).max(300)).max(20).default([]).describe('paths of related files'),
   replaces: z.array(z.string().min(1).max(200)).max(10).default([]).describe('IDs of the entries this one replaces'),
+} satisfies Record<CustomFieldName, z.ZodType>;
+
+const ADD_INPUT = {
+  type: z.enum(ENTRY_TYPES),
+  title: z.string().min(1).max(500).describe('one-line summary'),
+  ...Object.fromEntries(TEXT_FIELDS.map((name) => [name, textFieldSchema])),
+  body: textFieldSchema.describe('other text, or a whole ADR'),
+  ...CUSTOM_FIELDS_INPUT,
   adr: z.boolean().optional().describe('write a decision as the next ADR; use it if the project has ADRs'),
   share: z.boolean().default(false).describe("also share the entry with the team's other projects"),
 };
@@ -178,7 +183,7 @@ function listRemarks(entry: NewEntry, result: ChangeResult, placeHint: string | 
   for (const { edit } of result.steps.slice(1)) {
     if (edit?.kind === 'record') remarks.push(`Marked ${edit.path} as superseded.`);
   }
-  remarks.push(...(requireAddedEntry(result).record?.notes ?? []));
+  remarks.push(...(requireAddedEntry(result).notes ?? []));
   if (losesColorCodes(entry)) remarks.push(COLOR_CODES_NOTICE);
   return remarks;
 }
@@ -192,12 +197,13 @@ async function runAddTool(
   const checkout = await openAgentCheckout(knowledgeBase, args.folder, io);
 
   const fields = Object.fromEntries(
-    Object.entries(args).filter(([name]) => ENTRY_FIELDS.includes(name)) as [string, string][],
+    Object.entries(args).filter(([name]) => TEXT_FIELDS.includes(name)) as [string, string][],
   );
-  const { type, title, body, section, questions, about } = args;
+  const { type, title, body, section, priority, questions, about } = args;
   const replaces: EntryReference[] = [];
   for (const id of args.replaces) replaces.push(requireMatch(await checkout.findReference(id)));
-  const entry = { type, title, body, section, questions, about, fields, replaces };
+  const customFields = { section, priority, questions, about, replaces } satisfies Record<CustomFieldName, unknown>;
+  const entry = { type, title, body, fields, ...customFields };
 
   const { folder, hint } = await choosePlace(checkout, entry, args);
   if (folder === undefined) knowledgeBase.requireWritableProject(args.folder, args.share);

@@ -7,7 +7,7 @@ import * as vscode from 'vscode';
 import type { EntryType } from '../../core/model/entry/entry';
 import { parseFieldArguments } from '../common/field-prompts';
 import { pressShiftEnter } from '../common/text-prompt';
-import { type CommandHandler, showInfo } from '../common/vscode-helpers';
+import { type CommandHandler, showInfo, showWarning } from '../common/vscode-helpers';
 import type { SelectedEntry } from '../feed/entry-actions';
 import { findActivePage, showLocalEntry } from '../feed/entry-uri';
 import { SHOW_ALL } from '../feed/feed-filter';
@@ -90,8 +90,11 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
 
   const createEntryHandler =
     (type: EntryType): CommandHandler =>
-    (args) =>
-      share.newEntry(app, type, parseFieldArguments(type, args));
+    (args) => {
+      const { values, warning } = parseFieldArguments(type, args);
+      if (warning !== undefined) void showWarning(warning);
+      return share.newEntry(app, type, values);
+    };
 
   const withEntry =
     (run: (app: App, selected: SelectedEntry, option: unknown) => unknown): CommandHandler =>

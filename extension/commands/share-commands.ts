@@ -11,11 +11,11 @@ import type { ContextEntry, Splice } from '../../core/model/context-files/model'
 import { hasHeadingEntries } from '../../core/model/context-files/parse';
 import { ENTRY_TYPES, type EntryType } from '../../core/model/entry/entry';
 import { getTypeInfo } from '../../core/model/entry/entry-types';
+import { listAskedFields } from '../../core/model/fields/field-table';
 import type { Span } from '../../core/model/fields/fields';
 import { getField } from '../../core/model/fields/parse';
 import { isContextPath } from '../../core/reading/code-links/file-links';
 import { pickAndContinue, type TakeEarlyText } from '../common/early-text';
-import { FIELD_STEPS } from '../common/field-prompts';
 import { showUntilEdited } from '../common/passing-notice';
 import { showInfo, showSuccess } from '../common/vscode-helpers';
 import type { SelectedEntry } from '../feed/entry-actions';
@@ -62,8 +62,7 @@ export async function newEntry(
   const hasValue = (name: string): boolean => (values[name] ?? '') !== '';
   if (!hasValue('title')) return shareFromPrompts(app, project, type, { values, code, takeEarlyText });
 
-  // The title says what was decided, so the Decision field is optional.
-  const isComplete = FIELD_STEPS[type].every(([name]) => name === 'decision' || hasValue(name));
+  const isComplete = listAskedFields(type).every(hasValue);
   if (!isComplete && type === 'decision') return startDecision(app, project, { values, code });
   if (!isComplete) return startDocument(app, project, type, { values, code });
 
@@ -77,18 +76,18 @@ export const newEntryOfAnyType = (app: App): Promise<unknown> =>
 
 /** @returns the new entry's ID, or undefined if the user canceled */
 async function saveNewEntry(project: Project, type: EntryType, values: FieldValues): Promise<string | undefined> {
+  const entry = toNewEntry(type, values);
   if (type === 'decision') {
-    const { title = '', ...fields } = values;
     const checkout = await openEditorCheckout(project.paths);
-    const place = await choosePlace(checkout, { title });
+    const place = await choosePlace(checkout, entry);
     if (place === undefined) return undefined;
     if (place.folder !== undefined) {
-      const record = await addRecord(project, checkout, place.folder, { title, fields });
+      const record = await addRecord(project, checkout, place.folder, entry);
       return record.id;
     }
   }
   await ensureContextFolder(project);
-  return addLocally(project, toNewEntry(type, values));
+  return addLocally(project, entry);
 }
 
 /** Starts an entry that takes the place of one of the project's own. */

@@ -12,6 +12,7 @@ import { addRecord, choosePlace, openNewRecord } from '../records/new-record';
 import { addCodeSelection, type CodeSelection } from '../share/code-selection';
 import type { DocumentPurpose } from '../share/document-store';
 import { EarlyTyping } from '../share/early-typing';
+import { toNewEntry } from '../share/local-entry';
 import { listUserNames } from '../share/mentions';
 import type { SavedEntry } from '../share/saved-entry';
 import { startWriting } from '../share/start-writing';
@@ -78,10 +79,9 @@ export async function placeDecision(
   typing: EarlyTyping,
 ): Promise<'record' | 'context' | undefined> {
   const { values = {}, code, predecessor } = options;
-  const { title = '', ...fields } = values;
   const about = code?.file === undefined ? [] : [code.file];
   const replaces = predecessor === undefined ? undefined : [{ id: predecessor.id }];
-  const entry = { title, fields, about, replaces };
+  const entry = { ...toNewEntry('decision', values), about, replaces };
 
   const checkout = await openEditorCheckout(project.paths);
   const place = await choosePlace(checkout, entry, typing);

@@ -2,7 +2,7 @@
 
 import { isPlaceholder } from '../../core/model/context-files/fields';
 import type { ContextEntry, EntryInput, Splice } from '../../core/model/context-files/model';
-import { getTypeInfo } from '../../core/model/entry/entry-types';
+import { listTemplateFields, listAskedFields } from '../../core/model/fields/field-table';
 import { renderField } from '../../core/model/fields/labels';
 import { STATUS_MARKER } from '../../core/model/fields/markers';
 import { FIELD_STEPS } from '../common/field-prompts';
@@ -52,17 +52,17 @@ export const toPlainTemplate = (type: ContextEntry['type'], rendered: string): s
 /** Lists required fields that are missing or still contain a placeholder. */
 export function findIncompleteFields(entry: ContextEntry): readonly string[] {
   const filledFields = new Set(entry.fields.filter(({ value }) => !isPlaceholder(value)).map(({ key }) => key));
-  return getTypeInfo(entry.type).requiredFields.filter((name) => !filledFields.has(name));
+  return listAskedFields(entry.type).filter((name) => !filledFields.has(name));
 }
 
 export const renderEmptyField = (name: string): string => renderField(name, STOP_START + name + STOP_END);
 
 /** Builds edits that insert each missing required field in its usual position. */
 export function findMissingFields(entry: ContextEntry): Splice[] {
-  const fieldOrder = getTypeInfo(entry.type).fields;
+  const fieldOrder = listTemplateFields(entry.type);
   const names = entry.fields.map(({ key }) => key);
   const insertions = new Map<number, string[]>();
-  for (const name of getTypeInfo(entry.type).requiredFields.filter((field) => !names.includes(field))) {
+  for (const name of listAskedFields(entry.type).filter((field) => !names.includes(field))) {
     const previousField = entry.fields.findLast(
       (_, index) => fieldOrder.indexOf(names[index] ?? '') < fieldOrder.indexOf(name),
     );

@@ -79,7 +79,7 @@ export async function addRecord(
   if (entry.replaces !== undefined) await saveEntryFiles(project);
   checkout.reload();
   const added = requireAddedEntry(await checkout.change({ kind: 'add record', folder, entry, isUnfinished: true }));
-  for (const note of added.record?.notes ?? []) void showInfo(note, DISMISS_ACTION);
+  for (const note of added.notes ?? []) void showInfo(note, DISMISS_ACTION);
   return added;
 }
 

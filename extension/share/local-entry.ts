@@ -9,6 +9,7 @@ import { COLOR_CODES_NOTICE, losesColorCodes } from '../../core/model/context-fi
 import type { ContextEntry } from '../../core/model/context-files/model';
 import { parseContext } from '../../core/model/context-files/parse';
 import type { EntryType, StoredEntry } from '../../core/model/entry/entry';
+import type { PlacementFieldName } from '../../core/model/fields/field-table';
 import { saveDocument } from '../common/save-document';
 import { showWarning } from '../common/vscode-helpers';
 import { showIgnoredWarning } from '../project/ignored-warning';
@@ -28,7 +29,11 @@ export async function saveEntryFiles({ paths, records }: Project): Promise<void>
 /** Sorts the values of prompts or of a keybinding into the parts of an entry. */
 export function toNewEntry(type: EntryType, values: Readonly<Record<string, string>>): NewEntry {
   const { title = '', body, section, priority, ...fields } = values;
-  return { type, title, body, fields, section, priority: priority === '' ? undefined : priority };
+  const placement = { section, priority: priority === '' ? undefined : priority } satisfies Record<
+    PlacementFieldName,
+    unknown
+  >;
+  return { type, title, body, fields, ...placement };
 }
 
 /**
@@ -43,7 +48,8 @@ export async function addLocally(project: Project, entry: NewEntry): Promise<str
   await startWithOneFilePerEntry(project.paths);
   const checkout = await openEditorCheckout(project.paths);
   const result = await checkout.change({ kind: 'add', entry, formatLabel: (field) => field });
-  const { id, file } = requireAddedEntry(result);
+  const { id, file, notes = [] } = requireAddedEntry(result);
+  for (const note of notes) void showWarning(note);
   void showIgnoredWarning(project.paths, [file]);
   if (losesColorCodes(entry)) void showWarning(COLOR_CODES_NOTICE);
   return id;

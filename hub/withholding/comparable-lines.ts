@@ -6,7 +6,8 @@
  */
 
 import { blankFencedCode } from '../../core/base/code-fence';
-import { isBookkeepingField, readLabelKey } from '../../core/model/fields/labels';
+import { isBookkeepingField } from '../../core/model/fields/field-table';
+import { readLabelKey } from '../../core/model/fields/labels';
 import { parseRecordContent, splitDocument } from '../../core/model/fields/record-content';
 import { REMOVED_STATUS } from '../../core/model/lifecycle/verdicts';
 import { listSentences } from './sentences';

@@ -32,14 +32,18 @@ export type SharedOutcome = Extract<ShareOutcome, { kind: 'shared' }>;
 export const getSharedName = ({ label, number, sequence }: SharedOutcome): string =>
   formatEntryName({ label, number: number ?? sequence });
 
+/** A new entry as a user or an agent gives it. Each `custom` field of `field-table.ts` has a property here. */
 export interface NewEntry extends Pick<EntryInput, 'title' | 'body' | 'isWholeText' | 'section' | 'priority'> {
   readonly type: EntryType;
+  /** The `text` fields of the table, and any labels of the author's own. */
   readonly fields?: EntryInput['fields'] | undefined;
   /** The Markdown that the title and body were read from. An ADR keeps it, if it is a whole document. */
   readonly source?:
     | {
         readonly text: string;
         readonly hasTitle: boolean;
+        /** Set if ctx has made the title from the file's name. It then gives way to the document's own. */
+        readonly isTitleFromName?: boolean;
         /** Text that the user gave in addition to the Markdown. It starts the body. */
         readonly message?: string | undefined;
         /** Its path, with `/` separators. It starts at the project's root, if the project has the file. */
@@ -210,13 +214,15 @@ export interface RecordEdit {
 
 export interface AddedItem extends Omit<AddedEntry, 'entry' | 'updated'> {
   readonly entry: Pick<AddedEntry['entry'], 'title' | 'content'>;
-  /** Set for an ADR. The notes are for the user. */
-  readonly record?: { readonly label: string | undefined; readonly path: string; readonly notes: readonly string[] };
+  /** Set for an ADR. */
+  readonly record?: { readonly label: string | undefined; readonly path: string };
+  /** What the user must be told, such as a field that was left out. */
+  readonly notes?: readonly string[] | undefined;
 }
 
 export type FileEdit =
   | RecordEdit
-  | { readonly kind: 'add'; readonly input: EntryInput }
+  | { readonly kind: 'add'; readonly input: EntryInput; readonly notes?: AddedItem['notes'] }
   | { readonly kind: 'replace'; readonly text: string }
   | ({ readonly kind: 'update' } & PartEdit)
   | { readonly kind: 'delete' };

@@ -76,7 +76,7 @@ export async function editFiles(loaded: LoadedProject, step: Step): Promise<Step
 
   if (edit?.kind === 'add') {
     const added = await addEntry(paths, edit.input, writeOptions);
-    return { ...step, title: added.entry.title, added, isChanged: added.added };
+    return { ...step, title: added.entry.title, added: { ...added, notes: edit.notes }, isChanged: added.added };
   }
   // `writeRecords` has written all of the plan's records together.
   if (edit?.kind === 'record') return { ...step, isChanged: edit.text !== edit.previousText };

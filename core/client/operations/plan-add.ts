@@ -18,9 +18,11 @@ import { hasHeadingEntries } from '../../model/context-files/parse';
 import { renderInput } from '../../model/context-files/render';
 import { isRuleEntryId } from '../../model/entry/rule-id';
 import { getDeclaredStage } from '../../model/entry/status';
+import { type CustomFieldName, listTextFields } from '../../model/fields/field-table';
 import { type EntryReference, formatReference } from '../../model/lifecycle/references';
 import { getLayout } from '../project/context-file';
 import type { Change, EntryUpdate, NewEntry, Plan, Policy, Step } from './change';
+import { fitFields } from './fit-fields';
 import type { LoadedProject } from './loaded-project';
 
 /** Returns the body, with its status in the field that readers use. */
@@ -40,27 +42,38 @@ async function normalizeBodyStatus({ type, title, body = '', fields = {}, source
 
 /** Cleans the input, fits it below an entry's heading, and gives it an ID and a date. */
 function buildInput(entry: NewEntry): EntryInput {
-  const { id = uuid(), fields = {}, questions = [], about = [], replaces = [], ...parts } = entry;
-  const metadata = {
-    questions: questions.join(' '),
-    about: about.join(', '),
-    replaces: replaces.map(formatReference).join('; '),
-  };
-  const input = addMetadataFields({ ...parts, id, fields, date: formatLocalDate(new Date()) }, metadata);
+  const { type, title, body, isWholeText, id = uuid() } = entry;
+  const { section, priority, ...metadata } = {
+    section: entry.section,
+    priority: entry.priority,
+    questions: (entry.questions ?? []).join(' '),
+    about: (entry.about ?? []).join(', '),
+    replaces: (entry.replaces ?? []).map(formatReference).join('; '),
+  } satisfies Record<CustomFieldName, string | undefined>;
+
+  // A list item has its fields in its body. Any that its type doesn't take stay in `fields`, and are rejected later.
+  const bodyNames = hasHeadingEntries(type) ? [] : listTextFields(type);
+  const givenFields = Object.entries(entry.fields ?? {});
+  const fields = Object.fromEntries(givenFields.filter(([name]) => !bodyNames.includes(name)));
+  const bodyFields = Object.fromEntries(givenFields.filter(([name]) => bodyNames.includes(name)));
+
+  const parts = { type, id, title, body, isWholeText, fields, section, priority, date: formatLocalDate(new Date()) };
+  const input = addMetadataFields(parts, { ...bodyFields, ...metadata });
   return nestInput(cleanInput(overrideBodyFields(input)));
 }
 
 /** @throws HubError `invalid` if the entry is incomplete or malformed */
 export async function planAddition(
   loaded: LoadedProject,
-  { entry, formatLabel }: Change<'add'>,
+  { entry: givenEntry, formatLabel }: Change<'add'>,
   policy: Policy,
 ): Promise<Plan> {
+  const { entry, notes } = fitFields(givenEntry, givenEntry.type);
   const replaces = await Promise.all((entry.replaces ?? []).map((reference) => loaded.addTitle(reference)));
   const input = buildInput({ ...entry, body: await normalizeBodyStatus(entry), replaces });
   checkInput(input, formatLabel);
   const { id, type, title } = input;
-  const addition: Step = { id, type, title, edit: { kind: 'add', input } };
+  const addition: Step = { id, type, title, edit: { kind: 'add', input, notes } };
 
   const replacedEntries: EntryReference[] = [];
   // A proposal replaces nothing until it is accepted.

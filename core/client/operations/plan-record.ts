@@ -10,16 +10,18 @@ import { type DecisionRecord, getRecordStage } from '../../documents/records/rec
 import { chooseSeries, type Series } from '../../documents/records/series';
 import { getStem, nameRecord } from '../../documents/records/writing/file-name';
 import { listEmptyFields, listEmptySections } from '../../documents/records/writing/outline';
-import { renderRecord } from '../../documents/records/writing/template';
+import { renderRecord, type NewRecord } from '../../documents/records/writing/template';
 import { isWholeDocument, removeNumber } from '../../documents/records/writing/whole-document';
 import { listDirectory } from '../../machine/files/regular-file';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { readAuthorName } from '../../machine/git/config';
 import { formatLocalDate, formatLocalDay } from '../../model/context-files/entry-input';
 import { isRuleEntryId } from '../../model/entry/rule-id';
+import type { HeaderFieldName } from '../../model/fields/field-table';
 import { classifyStatusText } from '../../model/fields/status';
 import { getRecordName, listNeighbors, listTakenNames, listTitleNumbers } from '../records/numbering';
 import type { Change, EntryUpdate, Plan, Policy, RecordEdit, Step } from './change';
+import { fitFields } from './fit-fields';
 import type { LoadedProject } from './loaded-project';
 import {
   assertReplaceable,
@@ -32,7 +34,7 @@ import {
 } from './plan-record-status';
 import { planUpdates } from './plan-update';
 import { formatPath, isMarkdown, previewRecords, readRecordText, resolveInside } from './record-files';
-import { readRecordInput } from './record-input';
+import { readRecordInput, retitleDocument } from './record-input';
 import { findTemplateZero, readNeighbors, readTemplate } from './record-neighbors';
 
 type Addition = Change<'add record'>;
@@ -50,10 +52,11 @@ function findNeighbors(records: readonly DecisionRecord[], series: Series<Decisi
 /** Names and renders the new record's file, following the folder's template and neighboring records. */
 async function buildFile(
   loaded: LoadedProject,
-  input: ReturnType<typeof readRecordInput> & { readonly about: readonly string[] },
+  { entry }: Addition,
+  input: ReturnType<typeof readRecordInput>,
   folder: string,
   targets: readonly Target[],
-): Promise<{ readonly edit: RecordEdit; readonly neighbors: readonly DecisionRecord[] }> {
+): Promise<{ readonly edit: RecordEdit; readonly notes: readonly string[] }> {
   const { root } = loaded.paths;
   const now = new Date();
   const collection = await loaded.readRecordCollection();
@@ -78,21 +81,32 @@ async function buildFile(
       `${formatPath(file)} already exists, so nothing was changed. Choose another title.`,
     );
 
+  const isTitleGiven = entry.source?.hasTitle !== true && entry.source?.isTitleFromName !== true;
+  const retitled = input.isDocument && isTitleGiven ? retitleDocument(input.body, title, outlines) : undefined;
+  const headerFields = {
+    about: entry.about ?? [],
+    replaces: targets.map((target) => toMention(target, file)),
+  } satisfies Pick<NewRecord, HeaderFieldName>;
   const record = {
     ...input,
+    ...headerFields,
     title,
+    body: retitled?.text ?? input.body,
     digits: digits ?? listTitleNumbers(1, series)[0]?.toString(),
     stem: getStem(name),
     day: formatLocalDay(now),
     author: await readAuthorName(root),
-    replaces: targets.map((target) => toMention(target, file)),
   };
   const template =
     readTemplate(root, folder, series?.home) ?? (templateZero && readRecordText(root, templateZero.path));
   const text = renderRecord(record, template, outlines);
+
+  const notes = describeOtherFormat(neighbors);
+  if (retitled !== undefined)
+    notes.push(`The given title replaced the document's own, "${formatPath(retitled.oldTitle)}".`);
   return {
     edit: { kind: 'record', path: file, text, numbered: numbered && path.posix.join(folder, numbered) },
-    neighbors,
+    notes,
   };
 }
 
@@ -141,7 +155,6 @@ function listFollowUps(
   if (emptyFields.length > 0) notes.push(`Fill in or remove the empty fields: ${formatPath(emptyFields.join(', '))}.`);
   if (index !== undefined)
     notes.push(`If ${formatPath(path.posix.join(folder, index))} lists the ADRs, add this one. ctx doesn't edit it.`);
-  if (entry.questions?.length) notes.push('An ADR has no search questions, so those were left out.');
   for (const { title } of unmarked)
     notes.push(`"${formatPath(title)}" can't be marked in this checkout, so it stays current until it is retired.`);
   return notes;
@@ -162,7 +175,9 @@ function describeOtherFormat([latest]: readonly DecisionRecord[]): string[] {
 }
 
 /** @throws HubError if anything is unclear. Nothing is written then. */
-export async function planRecord(loaded: LoadedProject, change: Addition, policy: Policy): Promise<Plan> {
+export async function planRecord(loaded: LoadedProject, givenChange: Addition, policy: Policy): Promise<Plan> {
+  const fitted = fitFields(givenChange.entry, 'adr');
+  const change = { ...givenChange, entry: fitted.entry };
   const { root } = loaded.paths;
   const items = await loaded.readRecords();
   const folder = toRelativePath(root, resolveInside(root, change.folder)) || '.';
@@ -170,7 +185,7 @@ export async function planRecord(loaded: LoadedProject, change: Addition, policy
   const targets = [...new Map(allTargets.map((target) => [target.id ?? target.title, target])).values()];
 
   const input = readRecordInput(change);
-  const { edit, neighbors } = await buildFile(loaded, { ...input, about: change.entry.about ?? [] }, folder, targets);
+  const { edit, notes: fileNotes } = await buildFile(loaded, change, input, folder, targets);
   const record = (await previewRecords(loaded, [edit])).find((candidate) => candidate.path === edit.path);
   if (record === undefined)
     throw new HubError('bad_data', `ctx wouldn't read ${formatPath(edit.path)} as an ADR, so nothing was changed.`, {
@@ -198,7 +213,8 @@ export async function planRecord(loaded: LoadedProject, change: Addition, policy
       .filter((step) => items.find(step.id) !== undefined)
       .flatMap((step) => describeUnmarked(step, targets)),
     ...listFollowUps(root, change, folder, targets, edit.text),
-    ...describeOtherFormat(neighbors),
+    ...fitted.notes,
+    ...fileNotes,
   ];
   const added = {
     id,
@@ -206,7 +222,8 @@ export async function planRecord(loaded: LoadedProject, change: Addition, policy
     line: 1,
     added: true,
     entry: { title, content: items.getContent(record) },
-    record: { label, path: edit.path, notes },
+    record: { label, path: edit.path },
+    notes,
   };
   return { steps: [{ id, type: 'decision', title, edit, added }, ...retirements] };
 }

@@ -4,12 +4,15 @@
 
 import { scanBlocks } from '../../base/blocks';
 import { HubError } from '../../base/errors';
-import { outlineRecord } from '../../documents/records/writing/outline';
+import { classifyFieldName } from '../../documents/records/formats/field-names';
+import { outlineRecord, escapeInline, replaceSpans, setField } from '../../documents/records/writing/outline';
 import { findSection } from '../../documents/records/writing/section-roles';
+import type { Neighbor } from '../../documents/records/writing/style';
 import { type NewRecord, takeStatus } from '../../documents/records/writing/template';
-import { readOwnTitle, hasOwnHead } from '../../documents/records/writing/whole-document';
+import { readOwnTitle, hasOwnHead, removeNumber } from '../../documents/records/writing/whole-document';
 import { checkCompleteness, cleanInput, readInputParts } from '../../model/context-files/entry-input';
 import type { EntryInput } from '../../model/context-files/model';
+import { isBookkeepingField } from '../../model/fields/field-table';
 import type { Change, NewEntry } from './change';
 
 /**
@@ -36,9 +39,9 @@ function readDocument(input: EntryInput, source: NewEntry['source']): EntryInput
   const { sections } = outlineRecord(`# Title\n\n${body}`);
   if (findSection(sections, 'decision') !== undefined) return input;
 
-  const hasNoFieldsButStatus = Object.keys(input.fields).every((name) => name === 'status');
+  const hasNoProseFields = Object.keys(input.fields).every(isBookkeepingField);
   const startsWithHeading = /^\s*#/.test(body);
-  return hasNoFieldsButStatus && startsWithHeading && sections.length > 1 ? input : undefined;
+  return hasNoProseFields && startsWithHeading && sections.length > 1 ? input : undefined;
 }
 
 /** @throws HubError `invalid` */
@@ -69,4 +72,29 @@ export function readRecordInput({
   if (document !== undefined) return { title, fields, body: text, isDocument: true };
   const { body, status } = takeStatus(text);
   return { title, body, fields: { ...(status && { status }), ...fields } };
+}
+
+/**
+ * Gives a whole document the title that was passed with it, so that its heading agrees with its file's name.
+ * @returns undefined if it has that title already, or none, in which case it gets one when it is written
+ */
+export function retitleDocument(
+  document: string,
+  title: string,
+  neighbors: readonly Neighbor[],
+): { readonly text: string; readonly oldTitle: string } | undefined {
+  const outline = outlineRecord(document);
+  const oldTitle = readOwnTitle(outline);
+  if (oldTitle === undefined) return undefined;
+  const oldWords = removeNumber(oldTitle, neighbors).replaceAll(/\s+/g, ' ').trim();
+  if (oldWords === title || oldWords === escapeInline(title)) return undefined;
+
+  const edits = outline.fields
+    .filter(({ name, form }) => form === 'front matter' && classifyFieldName(name) === 'title')
+    .map((field) => setField(field, title));
+  if (outline.title?.name === oldTitle) {
+    const start = outline.title.heading.textStart;
+    edits.push({ start, end: start + oldTitle.length, text: escapeInline(title) });
+  }
+  return { text: replaceSpans(document, edits), oldTitle };
 }

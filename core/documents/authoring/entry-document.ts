@@ -16,7 +16,7 @@ import { hasHeadingEntries } from '../../model/context-files/parse';
 import { escapeTitle } from '../../model/context-files/render';
 import { separateStatus } from '../../model/context-files/separate-status';
 import { type EntryType, normalizeContent } from '../../model/entry/entry';
-import { getTypeInfo } from '../../model/entry/entry-types';
+import { listTemplateFields, listAskedFields } from '../../model/fields/field-table';
 import { capitalize, renderField } from '../../model/fields/labels';
 import { moveEditedStatus } from './document-status';
 import { findOpening, type Opening, readStatedTitle, splitTitle, type TitledText } from './document-title';
@@ -28,7 +28,9 @@ export type NewText = Pick<EntryInput, 'type' | 'title' | 'fields' | 'body' | 'i
 
 export interface ParsedDocument extends Omit<NewText, 'type'> {
   /** The Markdown as it was written, for an ADR. */
-  readonly source?: { readonly text: string; readonly hasTitle: boolean } | undefined;
+  readonly source?:
+    | { readonly text: string; readonly hasTitle: boolean; readonly isTitleFromName?: boolean }
+    | undefined;
   readonly titleGuess?: TitledText['guess'];
 }
 
@@ -47,7 +49,7 @@ const renderDocument = (title: string, body: string): string => `# ${title}\n\n$
 function renderBody(entry: NewText, promptedFields: readonly string[]): string {
   const { type, fields, body = '' } = overrideBodyFields(entry);
   const bodyKeys = readBodyFields(type, body).map(({ key }) => key);
-  const names = [...new Set([...getTypeInfo(type).fields, ...Object.keys(fields)])].filter(
+  const names = [...new Set([...listTemplateFields(type), ...Object.keys(fields)])].filter(
     (name) => (fields[name] ?? '').trim() !== '' || (promptedFields.includes(name) && !bodyKeys.includes(name)),
   );
   return joinParagraphs(body.trimEnd(), ...names.map((name) => renderField(name, fields[name] ?? '')));
@@ -62,7 +64,7 @@ export const renderNewDocument = (entry: NewText): string =>
 
 /** Renders the document with instructions and with a label for each missing field. Parsing removes both again. */
 export function renderTemplate(entry: NewText, instructions: string): string {
-  const body = renderBody(entry, getTypeInfo(entry.type).requiredFields);
+  const body = renderBody(entry, listAskedFields(entry.type));
   const text = renderDocument(
     escapeTitle(entry.title),
     joinParagraphs(`${HELP_COMMENT_START} ${instructions} -->`, body),
@@ -91,7 +93,7 @@ function splitItemTitle(text: UnwrappedText, file: string): TitledText {
 export function parseNewDocument(type: EntryType, text: string, file = ''): ParsedDocument {
   const markdown = text.replace(HELP_COMMENT, '').trimStart().replace(UNUSED_HEADING, '');
   const isTemplate = HELP_COMMENT.test(text);
-  const templateLabels = isTemplate ? getTypeInfo(type).requiredFields.map(capitalize) : [];
+  const templateLabels = isTemplate ? listAskedFields(type).map(capitalize) : [];
   const unwrapped = unwrapFrontMatter(type, closeLastFence(cleanText(markdown), file));
   const { title, body, guess } = hasHeadingEntries(type)
     ? splitTitle(unwrapped, file)
@@ -100,13 +102,14 @@ export function parseNewDocument(type: EntryType, text: string, file = ''): Pars
   const sourceText = isTemplate ? removeEmptyFields(type, markdown, templateLabels) : markdown;
   // An ADR knows more names for a title in front matter.
   const mayBeRecord = title !== '' || unwrapped.appendix !== '';
+  const isTitleFromName = title !== '' && guess === 'file name';
   return {
     title,
     titleGuess: guess,
     fields: {},
     body: removeEmptyFields(type, joinParagraphs(body, unwrapped.appendix), templateLabels),
     isWholeText: true,
-    source: mayBeRecord ? { text: sourceText, hasTitle: title === '' || guess !== 'file name' } : undefined,
+    source: mayBeRecord ? { text: sourceText, hasTitle: !isTitleFromName, isTitleFromName } : undefined,
   };
 }
 

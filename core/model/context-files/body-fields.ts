@@ -7,6 +7,7 @@
 import { HubError } from '../../base/errors';
 import type { EntryType } from '../entry/entry';
 import { getTypeInfo } from '../entry/entry-types';
+import { listTemplateFields } from '../fields/field-table';
 import type { Field } from '../fields/fields';
 import { renderField } from '../fields/labels';
 import { findLiteralText } from '../fields/literal-text';
@@ -62,7 +63,7 @@ export function removeEmptyFields(type: EntryType, body: string, templateLabels:
   const fields = endAtHeadings(body, readBodyFields(type, body), 2);
   const fieldStarts = new Set(omitGroupLabels(type, fields).map(({ span }) => span.start));
   return replaceFields(body, fields, ({ key, name, value, span }) => {
-    const isEmpty = value === '' && getTypeInfo(type).fields.includes(key);
+    const isEmpty = value === '' && listTemplateFields(type).includes(key);
     return isEmpty && (fieldStarts.has(span.start) || templateLabels.includes(name)) ? '' : undefined;
   });
 }

@@ -1,8 +1,8 @@
 /** Decides whether an entry says enough to be saved or shared: a title and one sentence. */
 
-import { getTypeInfo } from '../entry/entry-types';
+import { listTemplateFields, isBookkeepingField } from '../fields/field-table';
 import type { Field } from '../fields/fields';
-import { toFieldKey, isBookkeepingField } from '../fields/labels';
+import { toFieldKey } from '../fields/labels';
 import { removeHtmlComments } from './comments';
 import { isPlaceholder } from './fields';
 import type { EntryInput } from './model';
@@ -13,7 +13,7 @@ import { hasHeadingEntries } from './parse';
  * `**Good**:`.
  */
 export function omitGroupLabels(type: EntryInput['type'], fields: readonly Field[]): Field[] {
-  const isCustomLabel = (key: string): boolean => !isBookkeepingField(key) && !getTypeInfo(type).fields.includes(key);
+  const isCustomLabel = (key: string): boolean => !isBookkeepingField(key) && !listTemplateFields(type).includes(key);
   return fields.filter(({ value }, index) => {
     const nextField = fields[index + 1];
     return value !== '' || nextField === undefined || !isCustomLabel(nextField.key);

@@ -1,7 +1,7 @@
 /** Finds problems in a `.context` file, for the extension and `ctx doctor`. */
 
 import type { OpaqueBlock } from '../../base/blocks';
-import { getTypeInfo } from '../entry/entry-types';
+import { listTemplateFields } from '../fields/field-table';
 import { parseEntryText } from '../fields/parse';
 import { hasExplanation, omitGroupLabels } from './completeness';
 import { findEntryHeadings } from './entry-headings';
@@ -18,7 +18,7 @@ import { findUnparsedText, createProblem, FORMAT_HINTS } from './unparsed-text';
 function findEntryProblems({ type, title, titleSpan, fields, content }: ContextEntry): Problem[] {
   // Only the standard fields are checked. Under the author's own label, as in "**Cons**: none", a short answer is fine.
   const templateFields = omitGroupLabels(type, fields).filter(({ key }) =>
-    [...getTypeInfo(type).fields, 'questions'].includes(key),
+    [...listTemplateFields(type), 'questions'].includes(key),
   );
   const labeledValues = [
     { label: 'The title', value: title, span: titleSpan },

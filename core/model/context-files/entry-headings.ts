@@ -4,7 +4,7 @@
 
 import type { HeadingBlock } from '../../base/blocks';
 import { type EntryType, isCalendarDay } from '../entry/entry';
-import { getTypeInfo } from '../entry/entry-types';
+import { listTemplateFields } from '../fields/field-table';
 import { toFieldKey, buildLabelPattern } from '../fields/labels';
 import { findDate } from './dates';
 import { findSectionEnds, getHeadingText, isInside, type Outline } from './outline';
@@ -66,7 +66,7 @@ function readLabelsBelow(
  * an entry only if it is outside all entries and either has a date or is directly followed by entry fields.
  */
 export function findEntryHeadings(text: string, type: EntryType, outline: Outline): readonly EntryHeading[] {
-  const { fields } = getTypeInfo(type);
+  const fields = listTemplateFields(type);
   const { headings, managedRegions } = outline;
   const sectionEnds = findSectionEnds(headings, text.length);
   const entryHeadings: EntryHeading[] = [];

@@ -11,8 +11,8 @@ import { HubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
 import { MAX_ID_LENGTH } from '../../base/limits';
 import { type EntryType, isEntryId, normalizeContent } from '../entry/entry';
-import { getTypeInfo } from '../entry/entry-types';
 import { type UntrustedEntry, removeInvisible } from '../entry/untrusted-text';
+import { listTemplateFields, listAskedFields, listTextFields } from '../fields/field-table';
 import { renderField } from '../fields/labels';
 import { removeReferenceTitles } from '../fields/reference-titles';
 import { classifyStatusText } from '../fields/status';
@@ -179,7 +179,7 @@ function findPlaceholderField(input: EntryInput, parts: EntryInput): readonly [s
 
     // This field is part of a whole text. An empty label there introduces other labels, and under the author's own
     // label, as in "**Cons**: none", a short answer is fine.
-    if (value.trim() === '' || !getTypeInfo(input.type).fields.includes(name)) return false;
+    if (value.trim() === '' || !listTemplateFields(input.type).includes(name)) return false;
     if (!isPlaceholder(value)) return false;
     // "Pending" looks like a placeholder, but is a real status.
     return name !== 'status' || classifyStatusText(value) === undefined;
@@ -204,7 +204,7 @@ export function checkCompleteness(input: EntryInput, formatLabel: FieldLabel): v
   }
 
   if (!hasExplanation(parts)) {
-    const fieldList = getTypeInfo(type).requiredFields.map(formatLabel).join(', ');
+    const fieldList = listAskedFields(type).map(formatLabel).join(', ');
     throw createInvalidError(
       `A ${type} needs a sentence besides its title. Write it in ${formatLabel('body')}, or in any of ${fieldList}.`,
     );
@@ -233,7 +233,7 @@ export function checkInputStructure(input: EntryInput, formatLabel = formatField
 
   for (const [field, value] of Object.entries(fields)) {
     if (!hasHeadingEntries(type) || !isFieldName(field)) {
-      const validFields = getTypeInfo(type).fields.map(formatLabel).join(', ') || 'none';
+      const validFields = listTextFields(type).map(formatLabel).join(', ') || 'none';
       throw createInvalidError(`A ${type} has no ${formatLabel(field)}. Valid fields: ${validFields}.`);
     }
     checkText(formatLabel(field), value, type);

@@ -1,6 +1,7 @@
 /** Helpers for the names and values of an input's fields. */
 
-import { ENTRY_TYPES, getTypeInfo } from '../entry/entry-types';
+import { ENTRY_TYPES } from '../entry/entry-types';
+import { listTemplateFields } from '../fields/field-table';
 import { toFieldKey, capitalize } from '../fields/labels';
 
 export const toLf = (text: string): string => (text.includes('\r') ? text.replaceAll(/\r\n?/g, '\n') : text);
@@ -20,7 +21,7 @@ export const removeAccents = (text: string): string => text.normalize('NFD').rep
 export function toInputFieldName(name: string): string {
   const key = toFieldKey(name);
   const capitalizedName = capitalize(name.trim());
-  const isStandardField = ENTRY_TYPES.some((type) => getTypeInfo(type).fields.includes(key));
+  const isStandardField = ENTRY_TYPES.some((type) => listTemplateFields(type).includes(key));
   return isStandardField || capitalizedName === capitalize(capitalizedName.toLowerCase()) ? key : capitalizedName;
 }
 

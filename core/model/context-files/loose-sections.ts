@@ -11,7 +11,7 @@
 
 import type { HeadingBlock, MarkdownBlock } from '../../base/blocks';
 import { getAt } from '../../base/get-at';
-import { getTypeInfo } from '../entry/entry-types';
+import { listTemplateFields } from '../fields/field-table';
 import type { Span } from '../fields/fields';
 import { findDate } from './dates';
 import { findContentEnd, findLastSeparator, isSeparator, subtractBlocks } from './entry-bounds';
@@ -133,7 +133,7 @@ function readSections(
 
 /** Lists the positions that an entry's fields have in its type's template. */
 function listFieldPositions({ type, fields }: ContextEntry): number[] {
-  const template = getTypeInfo(type).fields;
+  const template = listTemplateFields(type);
   return fields.map(({ key }) => template.indexOf(key)).filter((position) => position !== -1);
 }
 
@@ -150,7 +150,7 @@ function continuesFields(earlierPositions: readonly number[], entry: ContextEntr
   if (earlierPositions.length === 0) return text.slice(entry.titleSpan.end, entry.fields[0]?.span.start).trim() !== '';
 
   const lastPosition = earlierPositions.reduce((last, position) => Math.max(last, position));
-  const hasOnlyStatus = getTypeInfo(entry.type).fields[lastPosition] === 'status';
+  const hasOnlyStatus = listTemplateFields(entry.type)[lastPosition] === 'status';
   return !hasOnlyStatus && positions.every((position) => position > lastPosition);
 }
 

@@ -6,7 +6,8 @@
 
 import type { EntryType } from '../entry/entry';
 import { planFieldChange } from '../fields/edit';
-import { type MetadataFieldName, removeLabel, renderLabel } from '../fields/labels';
+import type { MetadataFieldName } from '../fields/field-table';
+import { removeLabel, renderLabel } from '../fields/labels';
 import { findLiteralText } from '../fields/literal-text';
 import { readEntryText } from '../fields/parse';
 import { toLf } from './fields';

@@ -4,7 +4,7 @@
  */
 
 import type { EntryType } from '../entry/entry';
-import { getTypeInfo } from '../entry/entry-types';
+import { listTemplateFields } from '../fields/field-table';
 import { renderField, toFieldKey } from '../fields/labels';
 import { readBodyFields } from './body-fields';
 import { renderIdComment } from './comments';
@@ -17,7 +17,7 @@ export const escapeTitle = (title: string): string => title.replace(/(^|\s)(#+)$
 export const unescapeTitle = (title: string): string => title.replace(/\\(#+)$/, '$1');
 
 function renderHeadingEntry({ type, title, date, id, body, isWholeText, fields: inputFields }: EntryInput): string {
-  const standardFields = getTypeInfo(type).fields;
+  const standardFields = listTemplateFields(type);
   const needsStatus =
     type === 'decision' &&
     isWholeText !== true &&

@@ -1,8 +1,8 @@
 /**
- * The table of entry types, used by all code that enumerates them. Type-specific text also lives in `ctx add`
- * (cli/commands/add.ts), the file templates (core/model/context-files/render.ts), and the extension's prompts
- * (extension/common/field-prompts.ts) and outline (extension/language/features.ts). Omitting an entry type from any of
- * those files causes a compile error.
+ * The table of entry types, used by all code that enumerates them. Each type's fields are in `fields/field-table.ts`.
+ * Type-specific text also lives in `ctx add` (cli/commands/add-help.ts), the file templates
+ * (core/model/context-files/render.ts), and the extension's prompts (extension/common/field-prompts.ts) and outline
+ * (extension/language/features.ts). Omitting an entry type from any of those files causes a compile error.
  */
 interface EntryTypeInfo {
   /** The display name, for headings and labels. */
@@ -14,10 +14,6 @@ interface EntryTypeInfo {
   readonly form: 'heading' | 'item';
   /** The level of the section headings that group entries. */
   readonly sectionLevel: number;
-  /** The field names, in the order they appear in the file. */
-  readonly fields: readonly string[];
-  /** The fields that templates and agents are asked for. Any one of them, or a body, makes an entry complete. */
-  readonly requiredFields: readonly string[];
   /** The relative usefulness of this type to an agent when there is no search query. */
   readonly weight: number;
   /** A VS Code product icon ID. */
@@ -31,8 +27,6 @@ const TYPE_TABLE = {
     file: 'DECISIONS.md',
     form: 'heading',
     sectionLevel: 2,
-    fields: ['status', 'context', 'decision', 'rationale', 'consequence'],
-    requiredFields: ['context', 'rationale', 'consequence'],
     weight: 1,
     icon: 'law',
   },
@@ -42,8 +36,6 @@ const TYPE_TABLE = {
     file: 'LEARNINGS.md',
     form: 'heading',
     sectionLevel: 2,
-    fields: ['context', 'lesson', 'application'],
-    requiredFields: ['context', 'lesson', 'application'],
     weight: 0.8,
     icon: 'lightbulb',
   },
@@ -53,8 +45,6 @@ const TYPE_TABLE = {
     file: 'CONVENTIONS.md',
     form: 'item',
     sectionLevel: 2,
-    fields: [],
-    requiredFields: [],
     weight: 0.9,
     icon: 'book',
   },
@@ -64,8 +54,6 @@ const TYPE_TABLE = {
     file: 'TASKS.md',
     form: 'item',
     sectionLevel: 3,
-    fields: [],
-    requiredFields: [],
     weight: 0.3,
     icon: 'checklist',
   },

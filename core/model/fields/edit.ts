@@ -1,7 +1,8 @@
 /** Changes the field that readers use, in a file or in shared text, and keeps all other text. */
 
+import type { MetadataFieldName } from './field-table';
 import type { Field } from './fields';
-import { type MetadataFieldName, renderLabel } from './labels';
+import { renderLabel } from './labels';
 import { STATUS_MARKER, mayHaveField } from './markers';
 import { type EntryText, parseEntryText, getField } from './parse';
 

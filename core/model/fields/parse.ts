@@ -4,8 +4,9 @@
  */
 
 import { lazy } from '../../base/lazy';
+import type { MetadataFieldName } from './field-table';
 import { type Field, findFields } from './fields';
-import { type MetadataFieldName, STATUS_NAME } from './labels';
+import { STATUS_NAME } from './labels';
 import { blankSpans, findLiteralText, type LiteralText } from './literal-text';
 import { SOURCE_MARKER, mayHaveField } from './markers';
 import { findOptionStatuses } from './option-statuses';

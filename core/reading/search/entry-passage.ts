@@ -3,7 +3,7 @@
 import { getTitle } from '../../model/entry/entry';
 import { getEntryKind, getPreviewText } from '../../model/entry/entry-kind';
 import { removeQuestions } from '../../model/fields/edit';
-import { isBookkeepingField } from '../../model/fields/labels';
+import { isBookkeepingField } from '../../model/fields/field-table';
 import { parseEntryText } from '../../model/fields/parse';
 import { toPlainText } from '../../model/fields/plain';
 import { parseRecordContent, toProse } from '../../model/fields/record-content';

@@ -9,7 +9,7 @@ import { hasStatedSummary, readStatedSummary } from '../../documents/records/sum
 import { getTitle } from '../../model/entry/entry';
 import { toSingleLine } from '../../model/entry/untrusted-text';
 import { omitFields } from '../../model/fields/edit';
-import { isBookkeepingField } from '../../model/fields/labels';
+import { isBookkeepingField } from '../../model/fields/field-table';
 import { parseEntryText } from '../../model/fields/parse';
 import { toPlainText, MAX_CONVERTED_CHARS, toPlainLine } from '../../model/fields/plain';
 import {

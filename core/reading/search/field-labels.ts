@@ -3,19 +3,14 @@
  * nothing about an entry's topic. A label that an author chose is part of the text.
  */
 
-import { ENTRY_TYPES, getTypeInfo } from '../../model/entry/entry-types';
 import { decodeEntities } from '../../model/entry/text-symbols';
-import { capitalize, FIELD_NAMES, buildLabelPattern } from '../../model/fields/labels';
+import { buildLabelPattern } from '../../model/fields/labels';
 
-export const STANDARD_LABELS: readonly string[] = [
-  ...new Set(ENTRY_TYPES.flatMap((type) => getTypeInfo(type).fields)),
-  ...FIELD_NAMES,
-  'consequences',
-  'applies to',
-  'authors',
-  'links',
-  'document',
-].map(capitalize);
+/** Indexes on users' disks were built without these labels, and released clients share them. So don't add a new field. */
+export const STANDARD_LABELS: readonly string[] = (
+  'Status|Context|Decision|Rationale|Consequence|Lesson|Application|Questions|About|Replaces|Confirmed|Not confirmed|' +
+  'Date|Source|Record|Copied from|Consequences|Applies to|Authors|Links|Document'
+).split('|');
 
 const LABEL = String.raw`[ \t]*${buildLabelPattern(STANDARD_LABELS.join('|'))}`;
 const LABEL_BELOW_TITLE = new RegExp(String.raw`\n${LABEL}`, 'gi');

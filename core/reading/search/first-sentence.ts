@@ -11,7 +11,7 @@ import { toPlainText } from '../../documents/records/plain-text';
 import { BOILERPLATE, completeLeadIn } from '../../documents/records/summary';
 import { findDate } from '../../model/context-files/dates';
 import { isPlaceholder } from '../../model/context-files/fields';
-import { isBookkeepingField } from '../../model/fields/labels';
+import { isBookkeepingField } from '../../model/fields/field-table';
 import { MAX_CONVERTED_CHARS, splitSentences } from '../../model/fields/plain';
 
 /** Matches an ordinal number after a German article, as in "im 3. Quartal", and a person's title. */

@@ -2,7 +2,8 @@
 
 import { getTitle } from '../../model/entry/entry';
 import { getEntryKind, getPreviewText } from '../../model/entry/entry-kind';
-import { isBookkeepingField, readLabelKey, removeLabel } from '../../model/fields/labels';
+import { isBookkeepingField } from '../../model/fields/field-table';
+import { readLabelKey, removeLabel } from '../../model/fields/labels';
 import { toProse } from '../../model/fields/record-content';
 import { containsPhrases, removeLineLabel } from './field-labels';
 import type { TermFinder } from './query';

@@ -25,6 +25,7 @@ import { parseRecordContent } from '../../model/fields/record-content';
 import type { DeclaredStage } from '../../model/fields/status';
 import { decideStage, type StageFacts, type StageReason } from '../../model/lifecycle/decide-stage';
 import { type Replacement, type Lifecycle, type Version, toProjectReplacements } from '../../model/lifecycle/lifecycle';
+import { type Properties, readProperties } from './properties';
 import { describeStatus } from './status-remarks';
 
 export interface RuleProvenance {
@@ -78,6 +79,8 @@ export interface EntryView extends FileEntry, LifecycleFields, ShareFields {
   readonly stage: Stage;
   /** The rule in `decideStage` that gave the stage. It isn't in the JSON. */
   readonly stageReason?: StageReason;
+  /** Absent if it has none. */
+  readonly properties?: Properties | undefined;
   /** When the entry was written (RFC 3339, in UTC), if anything tells. */
   readonly createdAt: string | undefined;
   /** Absent unless the entry was shared, merged or replaced after its project's first import. */
@@ -320,6 +323,7 @@ export function buildEntryView(facts: FileFacts | VersionFacts): EntryView {
     stageReason: reason,
     ...(held && { held }),
     ...(reason === 'merged, but held back' && { draft: undefined }),
+    properties: readProperties(entry.content),
     ...describeRecord(entry),
     ...describeStatus({ ...entry, stage }, lifecycle.replacements),
     ...(isProjectArchived === true && !isRuleInEffect && { archived: true as const }),

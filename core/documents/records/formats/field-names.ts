@@ -4,7 +4,7 @@
  */
 
 import { lazy } from '../../../base/lazy';
-import { getTypeInfo } from '../../../model/entry/entry-types';
+import { listTemplateFields } from '../../../model/fields/field-table';
 
 /** Normalizes a name for comparison: lowercase, with no accents, punctuation or leading numbers. */
 export function normalizeFieldName(name: string): string {
@@ -168,6 +168,6 @@ export function isKindOfConsequence(name: string): boolean {
 
 /** Whether a name refers to one of the standard decision fields. */
 export function isStandardFieldName(name: string): boolean {
-  const fields: readonly string[] = getTypeInfo('decision').fields;
+  const fields: readonly string[] = listTemplateFields('decision');
   return fields.includes(classifyFieldName(name) ?? '') || isKindOfConsequence(name);
 }

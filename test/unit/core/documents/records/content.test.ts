@@ -8,7 +8,8 @@ import { renderSharedEntry } from '../../../../../core/model/entry/entry-warning
 import { listCredits } from '../../../../../core/model/entry/stage-notes';
 import { escapeInvisible } from '../../../../../core/model/entry/untrusted-text';
 import { removeQuestions, setStatusField } from '../../../../../core/model/fields/edit';
-import { FIELD_NAMES, capitalize } from '../../../../../core/model/fields/labels';
+import { FIELD_NAMES } from '../../../../../core/model/fields/field-table';
+import { capitalize } from '../../../../../core/model/fields/labels';
 import { getStaleNote } from '../../../../../core/model/fields/parse';
 import { parseRecordContent } from '../../../../../core/model/fields/record-content';
 import { describeVersion } from '../../../../../core/model/lifecycle/lifecycle';

@@ -12,12 +12,12 @@ import { applySplice } from '../../../../../core/model/context-files/insert';
 import type { EntryInput } from '../../../../../core/model/context-files/model';
 import { parseContext } from '../../../../../core/model/context-files/parse';
 import { checkContent, ENTRY_TYPES, type EntryType } from '../../../../../core/model/entry/entry';
-import { getTypeInfo } from '../../../../../core/model/entry/entry-types';
+import { listAskedFields } from '../../../../../core/model/fields/field-table';
 import { toFieldKey } from '../../../../../core/model/fields/labels';
 import { insertEntry } from '../../../../support/insert-entry';
 
 function input(type: EntryType, more: Partial<EntryInput> = {}): EntryInput {
-  const fields = Object.fromEntries(getTypeInfo(type).requiredFields.map((field) => [field, `About ${field}`]));
+  const fields = Object.fromEntries(listAskedFields(type).map((field) => [field, `About ${field}`]));
   return { type, id: 'id-1', title: 'A title', date: '2026-06-01-120000', fields, ...more };
 }
 
@@ -38,7 +38,7 @@ describe('inputs', () => {
     for (const type of ENTRY_TYPES) check(input(type));
     for (const type of ['decision', 'learning'] as const) {
       check(input(type, { fields: {}, body: 'It is cheaper.' }));
-      for (const field of [...getTypeInfo(type).requiredFields, 'Alternatives'])
+      for (const field of [...listAskedFields(type), 'Alternatives'])
         check(input(type, { fields: { [field]: 'It is cheaper.' } }));
     }
     check(input('decision', { fields: { decision: 'We use Stripe for cards.' } }));
@@ -189,7 +189,7 @@ describe('inputs', () => {
         body: fc.option(lines, { nil: undefined }),
       })
       .map(({ type, title, text, body }) => {
-        const fields = Object.fromEntries(getTypeInfo(type).requiredFields.map((field) => [field, text]));
+        const fields = Object.fromEntries(listAskedFields(type).map((field) => [field, text]));
         return cleanInput(input(type, { title, fields, body }));
       });
     let written = 0;
