@@ -192,7 +192,7 @@ function readExportedEntry(sql: Sqlite, reader: EntryReader, row: CachedEntry) {
 }
 
 /** Increase this when the same entries are exported differently, so that the next export rewrites its files. */
-const EXPORT_LAYOUT = 3;
+const EXPORT_LAYOUT = 4;
 
 /** Exports one entry type. Appends when possible, because a typical update adds one entry to a multi-megabyte file. */
 async function exportType(

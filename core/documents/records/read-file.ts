@@ -40,7 +40,7 @@ import { findClaims } from './replacement-claims';
 import type { ClaimingRecord } from './replacements';
 import { countRecordLinks, isIndexText, isRecordTemplate, listSections } from './shape';
 import { findStatusText, listNoticeHeadings, readStatus } from './status';
-import { findHeadNotice, clarifyStatus } from './status-corrections';
+import { correctAsReleased, correctStatus, findHeadNotice, removeTemplateText } from './status-corrections';
 import { summarize } from './summary';
 import { readTitle } from './title';
 
@@ -52,10 +52,18 @@ export interface RecordFacts
   readonly date: FoundDate | undefined;
   /** What its other dates say about an ambiguous one. */
   readonly dateOrder?: DateOrder;
-  /** This and the next two are how earlier releases read the file. See `DecisionRecord.formerReadings`. */
+  /** This and the next three are how earlier releases read the file. See `DecisionRecord.formerReadings`. */
   readonly withComments?: Partial<DecisionRecord>;
   readonly formerStatus?: StatusFacts;
   readonly statusWithoutLimits?: StatusFacts;
+  readonly statusWithMenus?: StatusFacts;
+}
+
+/** Returns the facts as 0.12.0 read them, which took some of a template's choices for a status. */
+export function undoMenuRemoval<T extends RecordFacts>(facts: T): T {
+  const { statusWithMenus: former } = facts;
+  // The cache drops keys whose value is undefined, so spreading `former` alone could leave today's status in place.
+  return former === undefined ? facts : { ...facts, ...former, status: former.status };
 }
 
 export interface FileFacts {
@@ -106,18 +114,30 @@ function listProperties({ parts, body }: RecordParts): readonly LabeledPart[] {
 }
 
 /**
- * Reads the status after clarifying its wording and adding any notice from the top of the document. If that changes
- * the text, the uncorrected reading is returned too, as `formerStatus`.
+ * Reads the status after correcting its wording and adding any notice from the top of the document. Where that changes
+ * the text, it also returns the readings of released versions: `formerStatus` and `statusWithMenus`.
  */
 function readCorrectedStatus(
-  read: (correct: (text: string) => string) => StatusFacts,
+  read: (parts: RecordParts, correct: (text: string) => string) => StatusFacts,
+  record: RecordParts,
   statusText: string,
   document: string,
-): StatusFacts & Pick<RecordFacts, 'formerStatus'> {
-  const formerStatus = read((text) => text);
-  const notice = formerStatus.stage === 'obsolete' ? undefined : findHeadNotice(document);
-  const correct = (text: string): string => [clarifyStatus(text), notice ?? ''].join('\n\n').trim();
-  return correct(statusText) === statusText ? formerStatus : { ...read(correct), formerStatus };
+): StatusFacts & Pick<RecordFacts, 'formerStatus' | 'statusWithMenus'> {
+  const formerStatus = read(record, (text) => text);
+  const notice = findHeadNotice(document) ?? '';
+  const addNotice = (text: string, { stage }: StatusFacts): string =>
+    [text, stage === 'obsolete' ? '' : notice].join('\n\n').trim();
+
+  const correctReleased = (text: string): string => addNotice(correctAsReleased(text), formerStatus);
+  const releasedText = correctReleased(statusText);
+  const released = releasedText === statusText ? formerStatus : read(record, correctReleased);
+  const facts = released === formerStatus ? released : { ...released, formerStatus };
+
+  const filledRecord = removeTemplateText(record);
+  if (filledRecord === record && addNotice(correctStatus(statusText), formerStatus) === releasedText) return facts;
+  const withoutNotice = read(filledRecord, correctStatus);
+  const corrected = read(filledRecord, (text) => addNotice(correctStatus(text), withoutNotice));
+  return { ...facts, ...corrected, statusWithMenus: released };
 }
 
 /** Matches a line such as `[summary]: #summary`, which Rust's RFCs have below each heading. */
@@ -147,8 +167,8 @@ function readRecord({ path, name }: Location, markdown: string, exists: Exists, 
 
   const links = createLinkResolver(path, text, exists);
   const document = trimLines(heading.isInHeading ? removeTitleLine(markdown) : markdown);
-  const readStatusFacts = (correct: (text: string) => string): StatusFacts => ({
-    ...readStatus(path, { ...record, title }, correct(statusText)),
+  const readStatusFacts = (parts: RecordParts, correct: (text: string) => string): StatusFacts => ({
+    ...readStatus(path, { ...parts, title }, correct(statusText)),
     claims: findClaims({ ...entry, fields: { ...entry.fields, status: correct(claimingStatus) } }, links),
   });
 
@@ -162,7 +182,7 @@ function readRecord({ path, name }: Location, markdown: string, exists: Exists, 
     authors: readAuthors(properties),
     about: readAbout(properties, links.resolve, exists),
     links: links.listTargets(),
-    ...readCorrectedStatus(readStatusFacts, statusText, document),
+    ...readCorrectedStatus(readStatusFacts, record, statusText, document),
     summary: summarize(title, record),
     document,
   };
@@ -209,12 +229,17 @@ function readMarkdown(location: Location, markdown: string, exists: Exists): Fil
 
 /** Takes only the status and the claims from the marked text, so that the document stays as it was written. */
 function applyLimits(facts: RecordFacts, explicitFacts: RecordFacts): RecordFacts {
-  const { status, stage, claims } = facts;
+  const limit = (plain: StatusFacts, { status, stage, claims }: StatusFacts): StatusFacts => ({
+    status: plain.stage === stage ? plain.status : status,
+    stage,
+    claims,
+  });
+  const released = undoMenuRemoval(facts);
+  const { status, stage, claims } = released;
   return {
     ...facts,
-    status: explicitFacts.stage === stage ? status : explicitFacts.status,
-    stage: explicitFacts.stage,
-    claims: explicitFacts.claims,
+    ...limit(facts, explicitFacts),
+    ...(released !== facts && { statusWithMenus: limit(released, undoMenuRemoval(explicitFacts)) }),
     statusWithoutLimits: { status, stage, claims },
   };
 }
@@ -239,8 +264,10 @@ function readText(location: Location, text: string, exists: Exists): FileFacts {
 const COMMENTED_FACTS = ['title', 'status', 'authors', 'about', 'links', 'summary', 'document'] as const;
 
 function addCommentedFacts(facts: RecordFacts, commented: RecordFacts): RecordFacts {
-  const names = COMMENTED_FACTS.filter((name) => String(facts[name]) !== String(commented[name]));
-  return { ...facts, withComments: Object.fromEntries(names.map((name) => [name, commented[name]])) };
+  const released = undoMenuRemoval(facts);
+  const former = undoMenuRemoval(commented);
+  const names = COMMENTED_FACTS.filter((name) => String(released[name]) !== String(former[name]));
+  return { ...facts, withComments: Object.fromEntries(names.map((name) => [name, former[name]])) };
 }
 
 /**

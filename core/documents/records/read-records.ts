@@ -17,7 +17,7 @@ import { isUnsupportedFormat } from './formats/source-locations';
 import { listNamedFolders, type NamedFolder } from './named-folders';
 import { formatLabel, getFolderSeries } from './number';
 import { isHistoricFolder, isUnreadableDocument } from './paths';
-import type { RecordFacts } from './read-file';
+import { type RecordFacts, undoMenuRemoval } from './read-file';
 import type {
   DecisionRecord,
   FileOrigin,
@@ -257,8 +257,8 @@ const CORRECTED_FACTS = ['label', 'date', 'status', 'replaces', 'replacedBy'] as
  *
  * One record's status can change what others replace, so each release's facts are linked as a whole before they are
  * compared.
- * @param facts as 0.11.0 read them
- * @param hasChanged whether the records may differ from that reading
+ * @param facts before `archiveIfHistoric`
+ * @param hasChanged whether that, or a successor in another folder, has changed a record. 0.11.0 lacked both.
  */
 function addFormerReadings(
   records: readonly DecisionRecord[],
@@ -266,9 +266,9 @@ function addFormerReadings(
   hasChanged: boolean,
   origins: ReadonlyMap<string, FileOrigin> | undefined,
 ): readonly DecisionRecord[] {
-  const listDifferences = (formerFacts: readonly StyledFacts[]): Partial<DecisionRecord>[] => {
+  const listDifferences = (formerFacts: readonly StyledFacts[], mayCrossFolders = false): Partial<DecisionRecord>[] => {
     if (!hasChanged && formerFacts.every((former, index) => former === facts[index])) return [];
-    return linkRecords(formerFacts, { mayCrossFolders: false }).records.map((linked, index) => {
+    return linkRecords(formerFacts, { mayCrossFolders }).records.map((linked, index) => {
       const former = toRecord(linked, origins?.get(linked.source), []);
       const names = CORRECTED_FACTS.filter(
         (name) => JSON.stringify(former[name]) !== JSON.stringify(records[index]?.[name]),
@@ -277,13 +277,17 @@ function addFormerReadings(
     });
   };
 
-  const withoutLimits = facts.map(undoLimits);
-  const inVersion11 = listDifferences(facts);
+  const withMenus = facts.map(undoMenuRemoval);
+  const withoutLimits = withMenus.map(undoLimits);
+  const hasMenus = facts.some(({ statusWithMenus }) => statusWithMenus !== undefined);
+  const inVersion12 = hasMenus ? listDifferences(withMenus.map(archiveIfHistoric), true) : [];
+  const inVersion11 = listDifferences(withMenus);
   const inVersion9 = listDifferences(withoutLimits);
   const inVersion8 = listDifferences(withoutLimits.map(undoCorrections));
 
   return records.map((record, index) => {
     const readings = [
+      inVersion12[index] ?? {},
       inVersion11[index] ?? {},
       inVersion9[index] ?? {},
       { ...inVersion8[index], ...facts[index]?.withComments },

@@ -1,7 +1,7 @@
 /** Tells a real decision record from a blank template or an index of records, by its sections and its text. */
 
-import { isStatusMenu } from '../../model/fields/record-head';
 import { classifyStatusText } from '../../model/fields/status';
+import { removeStatusMenus } from '../../model/fields/status-menu';
 import { isPlaceholderTitle, isTemplate, isTemplateName, type RecordParts } from './formats/decision-record';
 import { classifyFieldName, normalizeFieldName } from './formats/field-names';
 import { getNameNumber, isRealNumber } from './number';
@@ -51,32 +51,12 @@ const TEMPLATE_WORD = /(?:^| )(?:template|tpl|skeleton|boilerplate|example|sampl
 const TEMPLATE_TITLE = /^(?:adr|rfc|decision record) template|^template(?: for|:|$)/i;
 /** Matches a date without any digit, such as `YYYY-MM-DD`. */
 const BLANK_DATE = /^(?=\D*$).*y{4}/i;
-/** Matches a sign that one of several statuses was chosen: a checked box, struck or bold text, or a date. */
-const CHOICE_SIGN = /\[x\]|~~|\*\*|\d{4}-/i;
 
-/** Whether a line offers statuses to choose from, as "proposed | accepted | rejected" does. */
-function isMenu(line: string): boolean {
-  const stages = line.split(/[|/]| or /i).map(classifyStatusText);
-  const hasAlternatives = stages.includes('proposed') && stages.includes('current');
-  if (hasAlternatives && !CHOICE_SIGN.test(line)) return true;
-
-  // A template's "superseded by ADR-0005" is only an example, but would look like a real successor.
-  return isStatusMenu(line.replaceAll(/ by .*/gi, ''));
-}
-
-/** Whether a status only lists the choices, on one line or as a list. */
+/** Whether a status only lists the choices. */
 function isUnchosenStatus(statusText: string): boolean {
-  const lines = statusText
-    .slice(0, MAX_MENU_LENGTH)
-    .split('\n')
-    .filter((line) => /\p{L}/u.test(line));
-
-  // If one line is a menu, no other line may state a status.
-  if (lines.some(isMenu)) return lines.every((line) => isMenu(line) || classifyStatusText(line) === undefined);
-
-  // Otherwise, the lines together may be the menu.
-  const areEmptyCheckboxes = lines.every((line) => line.includes('[ ]'));
-  return isMenu(lines.join(areEmptyCheckboxes ? ' | ' : ', '));
+  const text = statusText.slice(0, MAX_MENU_LENGTH);
+  const rest = removeStatusMenus(text);
+  return rest !== text && classifyStatusText(rest) === undefined;
 }
 
 /** Whether a file is a template. `0007-email-template.md` is a record about one. */

@@ -1,12 +1,17 @@
 /**
- * Corrects the text of a record's status before `readStatus` reads it. `clarifyStatus` removes misleading words, and
+ * Corrects the text of a record's status before `readStatus` reads it. `correctStatus` removes misleading words, and
  * `findHeadNotice` finds a notice outside the status, such as "This ADR is superseded by ADR 12."
  *
- * These steps are separate because version 0.8.0 lacked them, and `read-file.ts` also needs the status as that version
- * read it (see `DecisionRecord.formerReadings`).
+ * These steps are separate because `read-file.ts` also needs the status as released versions read it (see
+ * `DecisionRecord.formerReadings`). Version 0.8.0 lacked them, and up to 0.12.0 there was only `correctAsReleased`.
  */
 
-import { getRecordHead, isStatusMenu } from '../../model/fields/record-head';
+import { isPlaceholder } from '../../model/context-files/fields';
+import { getRecordHead } from '../../model/fields/record-head';
+import { classifyStatusText } from '../../model/fields/status';
+import { BLANK, removeStatusMenus } from '../../model/fields/status-menu';
+import { REPLACED_WORDS_CJK } from '../../model/fields/status-words';
+import type { RecordParts } from './formats/decision-record';
 
 /** Matches "Extended by ADR 92, which adds notes. Superseded by ADR 93", whose second sentence is about ADR 92. */
 const REPLACED_EXTENSION =
@@ -25,16 +30,68 @@ const SENTENCE_WITH_SUCCESSOR =
   /^[>*_ ]{0,9}this (?:adr|rfc|decision|record|choice|design|proposal) (?:is|was|has been) (?:now )?(?:super[sc]eded|replaced) by(?: (?:the )?(?:decision|record))?:? (\[[^[\]\n]{1,200}\]\([^()\s]{1,300}\)|(?:adr|rfc)[- ]?\d+)(?:[*_]{0,2}\.[*_ ]{0,4}$|[*_ ]{0,4}$(?!\n[> ]*[a-z(]))/im;
 const REINSTATEMENT = /\b(?:reinstated|restored|revived|re-?accepted|(?:accepted|in force) again)\b/i;
 
-/** Adds the comma in "Rejected, April 2022", and drops lists of choices and sentences that are about an extension. */
-export const clarifyStatus = (statusText: string): string =>
-  statusText
-    .replaceAll(WORD_BEFORE_MONTH, '$1,')
-    .split('\n')
-    .filter((line) => !isStatusMenu(line))
-    .join('\n')
+/** Adds the comma in "Rejected, April 2022", and drops the sentences that are about an extension. */
+const clarify = (statusText: string, removeMenus: (text: string) => string): string =>
+  removeMenus(statusText.replaceAll(WORD_BEFORE_MONTH, '$1,'))
     .split('\n\n')
     .map((paragraph) => paragraph.replace(REPLACED_EXTENSION, '$1'))
     .join('\n\n');
+
+const MAX_SCANNED_LENGTH = 2_000;
+const removeLeadingMenus = (text: string): string =>
+  removeStatusMenus(text.slice(0, MAX_SCANNED_LENGTH)) + text.slice(MAX_SCANNED_LENGTH);
+
+const REFERENCE = String.raw`(\[[^\n]{1,300}?\]\([^()\s]{1,300}\)|(?:ADR|RFC)[- ]?\d+)`;
+/** Matches the passive forms in scripts other than Latin, such as "Заменено на ADR 7" and "已被 ADR 7 取代". */
+const OTHER_SCRIPT_SUCCESSOR = new RegExp(
+  String.raw`(?:[Зз]амен[её]н[ао]?(?: на)?|ЗАМЕН[ЕЁ]Н[АО]? НА|(?:${REPLACED_WORDS_CJK})(?:済み?|됨)|被(?:${REPLACED_WORDS_CJK}))[*_:： ]{0,5}${REFERENCE}|(?:[被由] ?${REFERENCE} ?|${REFERENCE} ?(?:に(?:より|よって)?|で|으?로) ?)(?:${REPLACED_WORDS_CJK})`,
+  'u',
+);
+
+/** Repeats such a successor in English, which is a form that `findClaims` reads. */
+function spellOutSuccessor(statusText: string): string {
+  if (!/[\u0400-\u04FF\u3040-\uD7AF]/.test(statusText)) return statusText;
+  const [claim = '', ...references] = OTHER_SCRIPT_SUCCESSOR.exec(statusText.slice(0, MAX_SCANNED_LENGTH)) ?? [];
+  const isStatus = claim !== '' && classifyStatusText(statusText) === 'obsolete';
+  return isStatus ? `${statusText}\n\nSuperseded by ${references.join('')}` : statusText;
+}
+
+export const correctStatus = (statusText: string): string => spellOutSuccessor(clarify(statusText, removeLeadingMenus));
+
+/**
+ * Removes what is left of a template outside the status, and would pass for a notice: a list of choices below the
+ * title, or a field such as `Superseded by: ADR-XXXX`.
+ * @returns the same object if there is nothing to remove
+ */
+export function removeTemplateText(record: RecordParts): RecordParts {
+  const isUnfilled = (value: string): boolean => isPlaceholder(value) || (BLANK.test(value) && !/\d/.test(value));
+  const parts = record.parts.filter(({ name, text }) => !/ed[-_ ]?by$/i.test(name) || !isUnfilled(text));
+  const body = record.body.replace(/^.+(?:\n.+)*/, removeLeadingMenus);
+  return parts.length === record.parts.length && body === record.body ? record : { ...record, parts, body };
+}
+
+/** Matches a sign that a status was chosen, such as `[x]`, or that a line tells a history, such as a date or "then". */
+const CHOICE_OR_HISTORY = /[1-9→]|\[x\]|~~|\*\*|\b(?:then|now|later|but|was)\b/i;
+
+/** Whether released versions took a line for a template's choices. This must not change. */
+function wasTakenForMenu(line: string): boolean {
+  const menu = line.replace(/^[^:]{0,40}:\**/, '');
+  const choices = menu.split(/[|/,·]| or /);
+  if (choices.length < 3 || CHOICE_OR_HISTORY.test(menu)) return false;
+
+  const stages = choices.map(classifyStatusText);
+  // With only commas, "Proposed, Accepted, Deprecated" may be a history. Two obsolete statuses suggest a menu.
+  const isList = /[|/·]| or /.test(menu) || stages.filter((stage) => stage === 'obsolete').length > 1;
+  return isList && stages.includes('proposed') && stages.includes('obsolete');
+}
+
+export const correctAsReleased = (statusText: string): string =>
+  clarify(statusText, (text) =>
+    text
+      .split('\n')
+      .filter((line) => !wasTakenForMenu(line))
+      .join('\n'),
+  );
 
 /** Returns a notice at the top of a record, in the words of a status. */
 export function findHeadNotice(document: string): string | undefined {

@@ -83,7 +83,7 @@ const STARTS_REMARKS = /^\W{0,4}(?:(?:positive|negative|neutral)\b|(?:rejected|d
 const STARTS_OTHER_LIST = /\b(?:options?|alternatives?|related)\b.{0,40}:\W*$/i;
 
 /** Returns the lines up to the first that states a status, and any later steps. Remarks and options are dropped. */
-function listStatementLines(text: string): readonly string[] {
+export function listStatementLines(text: string): readonly string[] {
   const lines = unwrapLines(text.replaceAll(UNUSED_LABEL, ''))
     .replaceAll(ABOUT_OTHERS, '')
     .replaceAll(PROGRESS, '')

@@ -5,7 +5,6 @@
 
 import { blankFencedCode } from '../../base/code-fence';
 import { startsOption } from './option-statuses';
-import { classifyStatusText } from './status';
 
 const MAX_PART_LENGTH = 3_000;
 /** Matches `## Status` or `## Current state: Accepted`. */
@@ -69,18 +68,3 @@ export const getRecordSummary = (document: string): string =>
   blankFencedCode(getRecordStart(document))
     .split(/^#{1,6} \W{0,9}(?:summary|abstract|tl;?dr)\W{0,9}$/im, 2)[1]
     ?.split(/^#{1,6} /m, 1)[0] ?? '';
-
-/** Matches a sign that a status was chosen, such as `[x]`, or that a line tells a history, such as a date or "then". */
-const CHOICE_OR_HISTORY = /[1-9→]|\[x\]|~~|\*\*|\b(?:then|now|later|but|was)\b/i;
-
-/** Whether a line lists the statuses that a template offers, with none chosen: "Proposed | Accepted | Deprecated". */
-export function isStatusMenu(line: string): boolean {
-  const menu = line.replace(/^[^:]{0,40}:\**/, '');
-  const choices = menu.split(/[|/,·]| or /);
-  if (choices.length < 3 || CHOICE_OR_HISTORY.test(menu)) return false;
-
-  const stages = choices.map(classifyStatusText);
-  // With only commas, "Proposed, Accepted, Deprecated" may be a history. Two obsolete statuses suggest a menu.
-  const isList = /[|/·]| or /.test(menu) || stages.filter((stage) => stage === 'obsolete').length > 1;
-  return isList && stages.includes('proposed') && stages.includes('obsolete');
-}

@@ -9,7 +9,8 @@ import { getField } from './parse';
 import { REPLACED } from './partial-replacement';
 import { splitSentences, toPlainText } from './plain';
 import { parseRecordContent, type RecordContent } from './record-content';
-import { getRecordHead, getRecordStart, getRecordSummary, isStatusMenu, listOpeningParagraphs } from './record-head';
+import { getRecordHead, getRecordStart, getRecordSummary, listOpeningParagraphs } from './record-head';
+import { isStatusMenu, removeStatusMenus } from './status-menu';
 import { buildPhrasePattern, foldText, POSTPONED_WORDS, POSTPONED_WORDS_CJK } from './status-words';
 
 const REJECTED =
@@ -107,7 +108,7 @@ export function findRetiringSentence({ document }: RecordContent): string | unde
   const { word, aboutItself, notice, introduction } = getPatterns();
   // Try the head first, then the first sentence of the introduction, then each section's opening, and last the summary.
   const head = getRecordHead(document);
-  const inHead = (word.test(head) ? listSentences(head) : []).find(
+  const inHead = (word.test(head) ? listSentences(removeStatusMenus(head)) : []).find(
     (sentence) =>
       [aboutItself, notice, introduction].some((pattern) => pattern.test(sentence)) && isClaimAboutRecord(sentence),
   );

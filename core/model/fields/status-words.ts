@@ -91,60 +91,99 @@ export const POSTPONED_WORDS = `
   отложен*
   보류`;
 
-export const PROPOSED_WORDS = `${POSTPONED_WORDS}
-  proposed, proposal, propose~, propsed, suggested, suggestion, draft*, wip, work in progress, in progress, pending, open, rfc, request for comment*,
-  in review, under review, in discussion, under discussion, under consideration, in consideration, under evaluation, being discussed, discussing, discussion,
-  for review, for discussion, for comment*, to be decided, to be discussed, to be confirmed, to be approved, to be reviewed, needs revision, tbd, tbc,
-  undecided, unapproved, idea, planned, needs review, needs decision, needs approval, needs discussion,
-  ready for review, review, provisional, incomplete, placeholder, new, submitted, candidate, experimental, exploring, investigating, trial, needs a, feedback welcome, under construction,
-  tentative, preliminary, in preparation, in the works, outline, sketch, brainstorm*, early, upcoming, under study, under vote,
-  voting, in voting, last call, soliciting, unresolved, to do, todo, to be written, not started, in consultation, comments welcome, circulated,
-  in draft, stub, unfinished, ongoing, active discussion, considering, rfd, circulating, suggested
-  vorgeschlagen*, vorschlag, entwurf*, offen*, in arbeit, in bearbeitung, in prüfung, in diskussion, in abstimmung, in klärung, in vorbereitung,
-  zur diskussion, zur abstimmung, zur prüfung, zur entscheidung, zur freigabe, zu entscheiden, ausstehend*, steht aus, diskutiert, geplant*,
-  unentschieden, idee, wartet auf, in review, in der diskussion, in beratung, angedacht,
-  im entwurf, vorläufig*, zur kommentierung, geprüft wird, noch geprüft, geprüft~, in planung, unfertig*, unter vorbehalt, zur durchsicht, zur ansicht,
-  in begutachtung, strittig*, beantragt*, eingereicht*, skizze, arbeitsstand, in entstehung, wird geprüft, unvollständig*, in erarbeitung
-  propose*, proposition, brouillon*, ebauche*, en discussion, en cours*, en revue, en relecture, a valider, a decider, a discuter,
-  a l'etude, projet, a confirmer, en projet, a definir, en preparation, en redaction, provisoire*, en debat, en etude,
-  en evaluation, en examen, en consultation, soumis*, a revoir, a completer, en concertation, a approuver, en redaction, en chantier, suggere*
-  propuest*, borrador*, en revision, en discusion, en debate, en curso, en evaluacion, en estudio, pendiente*,
-  por decidir, por aprobar, a decidir, en consideracion, en proceso, en borrador, por definir, sin decidir, en preparacion, en elaboracion, en consulta,
-  en redaccion, provisional*, sugerid*, planificad*, en votacion, en tramite, por revisar, por confirmar, por validar, a definir, abiert*, en analisis, esperando
-  propost*, rascunho*, em analise, em discussao, em revisao, em avaliacao, em andamento, em estudo, em aberto, pendente*,
-  a decidir, em elaboracao, em votacao, em rascunho, a definir, em preparacao, em consulta, em curso, em consideracao, provisori*,
-  sugerid*, planejad*, por decidir, por aprovar, em debate, abert*, minuta, esboco, em construcao, a aprovar, a discutir, indefinid*
-  bozza*, in discussione, in revisione, in valutazione, in corso*, da decidere, da approvare, da discutere, da valutare,
-  apert*, in esame, in lavorazione, in bozza, da definire, in preparazione, in stesura, provvisori*, suggerit*, pianificat*,
-  in consultazione, in votazione, in fase di*, in studio, in elaborazione, da confermare, da rivedere, da validare, in dibattito, indecis*, pendente
-  voorgesteld*, voorstel, concept*, in bespreking, in behandeling, in discussie, ter discussie, ter beoordeling, ter goedkeuring, ter besluitvorming,
-  onder review, onder bespreking, open, in overweging, in beoordeling, te beslissen, in voorbereiding, in concept, voorlopig*, gepland, in uitvoering, in review,
-  in onderzoek, in overleg, ter review, ter beslissing, ter inzage, ter consultatie, onbeslist, ingediend, schets, te bespreken, idee, kladversie, klad, onderhanden
-  proponowan*, zaproponowan*, propozycja, szkic*, robocz*, projekt, w dyskusji, do decyzji, do dyskusji, do zatwierdzenia,
-  do akceptacji, w przeglądzie, w przygotowaniu, niezatwierdzon*, rozwazan*, w toku, otwart*, do przeglądu, nierozstrzygniet*, do omówienia, wstępn*, tymczasow*, w opracowaniu, w konsultacji*,
-  planowan*, sugerowan*, zgłoszon*, do uzgodnienia, do potwierdzenia, do rozwazenia, w recenzji, brudnopis, do weryfikacji, w ocenie, pomysł
-  предложен*, черновик, на рассмотрении, на обсуждении, на согласовании
-  제안, 제안됨, 초안, 검토 중`;
+/** Words by language code. A new ADR's language is the one whose words its neighbors use. */
+type WordsByLanguage = Readonly<Record<string, string>>;
+
+export const PROPOSED_WORDS: WordsByLanguage = {
+  en: `
+    proposed, proposal, propose~, propsed, suggested, suggestion, draft*, wip, work in progress, in progress, pending, open, rfc, request for comment*,
+    in review, under review, in discussion, under discussion, under consideration, in consideration, under evaluation, being discussed, discussing, discussion,
+    for review, for discussion, for comment*, to be decided, to be discussed, to be confirmed, to be approved, to be reviewed, needs revision, tbd, tbc,
+    undecided, unapproved, idea, planned, needs review, needs decision, needs approval, needs discussion,
+    ready for review, review, provisional, incomplete, placeholder, new, submitted, candidate, experimental, exploring, investigating, trial, needs a, feedback welcome, under construction,
+    tentative, preliminary, in preparation, in the works, outline, sketch, brainstorm*, early, upcoming, under study, under vote,
+    voting, in voting, last call, soliciting, unresolved, to do, todo, to be written, not started, in consultation, comments welcome, circulated,
+    in draft, stub, unfinished, ongoing, active discussion, considering, rfd, circulating, suggested`,
+  de: `
+    vorgeschlagen*, vorschlag, entwurf*, offen*, in arbeit, in bearbeitung, in prüfung, in diskussion, in abstimmung, in klärung, in vorbereitung,
+    zur diskussion, zur abstimmung, zur prüfung, zur entscheidung, zur freigabe, zu entscheiden, ausstehend*, steht aus, diskutiert, geplant*,
+    unentschieden, idee, wartet auf, in review, in der diskussion, in beratung, angedacht,
+    im entwurf, vorläufig*, zur kommentierung, geprüft wird, noch geprüft, geprüft~, in planung, unfertig*, unter vorbehalt, zur durchsicht, zur ansicht,
+    in begutachtung, strittig*, beantragt*, eingereicht*, skizze, arbeitsstand, in entstehung, wird geprüft, unvollständig*, in erarbeitung`,
+  fr: `
+    propose*, proposition, brouillon*, ebauche*, en discussion, en cours*, en revue, en relecture, a valider, a decider, a discuter,
+    a l'etude, projet, a confirmer, en projet, a definir, en preparation, en redaction, provisoire*, en debat, en etude,
+    en evaluation, en examen, en consultation, soumis*, a revoir, a completer, en concertation, a approuver, en redaction, en chantier, suggere*`,
+  es: `
+    propuest*, borrador*, en revision, en discusion, en debate, en curso, en evaluacion, en estudio, pendiente*,
+    por decidir, por aprobar, a decidir, en consideracion, en proceso, en borrador, por definir, sin decidir, en preparacion, en elaboracion, en consulta,
+    en redaccion, provisional*, sugerid*, planificad*, en votacion, en tramite, por revisar, por confirmar, por validar, a definir, abiert*, en analisis, esperando`,
+  pt: `
+    propost*, rascunho*, em analise, em discussao, em revisao, em avaliacao, em andamento, em estudo, em aberto, pendente*,
+    a decidir, em elaboracao, em votacao, em rascunho, a definir, em preparacao, em consulta, em curso, em consideracao, provisori*,
+    sugerid*, planejad*, por decidir, por aprovar, em debate, abert*, minuta, esboco, em construcao, a aprovar, a discutir, indefinid*`,
+  it: `
+    bozza*, in discussione, in revisione, in valutazione, in corso*, da decidere, da approvare, da discutere, da valutare,
+    apert*, in esame, in lavorazione, in bozza, da definire, in preparazione, in stesura, provvisori*, suggerit*, pianificat*,
+    in consultazione, in votazione, in fase di*, in studio, in elaborazione, da confermare, da rivedere, da validare, in dibattito, indecis*, pendente`,
+  nl: `
+    voorgesteld*, voorstel, concept*, in bespreking, in behandeling, in discussie, ter discussie, ter beoordeling, ter goedkeuring, ter besluitvorming,
+    onder review, onder bespreking, open, in overweging, in beoordeling, te beslissen, in voorbereiding, in concept, voorlopig*, gepland, in uitvoering, in review,
+    in onderzoek, in overleg, ter review, ter beslissing, ter inzage, ter consultatie, onbeslist, ingediend, schets, te bespreken, idee, kladversie, klad, onderhanden`,
+  pl: `
+    proponowan*, zaproponowan*, propozycja, szkic*, robocz*, projekt, w dyskusji, do decyzji, do dyskusji, do zatwierdzenia,
+    do akceptacji, w przeglądzie, w przygotowaniu, niezatwierdzon*, rozwazan*, w toku, otwart*, do przeglądu, nierozstrzygniet*, do omówienia, wstępn*, tymczasow*, w opracowaniu, w konsultacji*,
+    planowan*, sugerowan*, zgłoszon*, do uzgodnienia, do potwierdzenia, do rozwazenia, w recenzji, brudnopis, do weryfikacji, w ocenie, pomysł`,
+  ru: `
+    предложен*, черновик, на рассмотрении, на обсуждении, на согласовании`,
+  ko: `
+    제안, 제안됨, 초안, 검토 중`,
+};
 
 /**
  * Words that mean an entry is current. Unknown words also count as current, so this list matters only for words that
  * follow a negation or another status word.
  */
-export const CURRENT_WORDS = `
-  accepted, accpeted, approved, adopted, agreed, active, valid, current, in force, in effect, effective, implemented, implementable, implementing, decided, ratified,
-  confirmed, released, ready for release, shipped, deployed, completed, final, finalized, done, merged, endorsed, enacted, used, in use, applicable, chosen, relevant, resolved, passed, reinstated, used, followed, binding, supported, needed, required, maintained, recommended,
-  accurate, true, correct, pursued, selected, up to date, signed off, live, official, taken, applied, enforced, ok, good, wanted, doable, viable, possible, feasible
-  angenommen*, akzeptiert*, beschlossen*, genehmigt*, gültig*, aktuell, aktiv*, in kraft, umgesetzt*, entschieden*, verabschiedet*,
-  freigegeben*, bestätigt*, zugestimmt, gilt, relevant, übernommen*, festgelegt*, gebilligt*, verbindlich*, abgestimmt*, abgenommen*, zulässig*, verwendet, benutzt, genutzt,
-  anwendbar, notwendig, nötig, weiterverfolgt, empfohlen, unterstützt, wirksam*, zutreffend*, gewählt*, gewünscht*, machbar
-  accepte*, approuve*, adopte*, valide*, valable*, retenu*, en vigueur, decide(?!r)*, acte~, actif, active, applique*, applicable, confirme*, ratifie*, utilise*, pertinent*, choisi*, autorise*, suivi*, recommande*, necessaire, a jour, d'actualite
-  aceptad*, aprobad*, adoptad*, vigente*, en vigor, valid*, decidid*, activ*, acordad*, confirmad*, implementad*, aplicable, ratificad*, en uso, usad*, utilizad*, necesari*, recomendad*, elegid*, autorizad*, relevante, actual, aceptable, validad*, viable
-  aceit*, aprovad*, adotad*, em vigor, ativ*, homologad*, aplicavel, acordad*, usad*, utilizad*, necessari*, recomendad*, escolhid*, autorizad*, em uso, validad*, viavel, atual
-  accettat*, approvat*, adottat*, in vigore, deciso, decisa, attiv*, implementat*, confermat*, applicabile, ratificat*, valid*, in uso, usat*, utilizzat*, necessari*, raccomandat*, scelt*, autorizzat*, attuale, convalidat*, accolt*, vigente
-  geaccepteerd*, aanvaard*, goedgekeurd*, aangenomen, besloten, actief, actueel, van kracht, geldig*, vastgesteld*, van toepassing, akkoord, in gebruik, gebruikt, nodig, relevant, aanbevolen, gekozen, bekrachtigd, ingevoerd, bindend, haalbaar
-  zaakceptowan*, przyjęt*, zatwierdzon*, obowiązuj*, aktywn*, aktualn*, wazn*, wdrozon*, uchwalon*, potwierdzon*, w uzyciu, uzywan*, stosowan*, potrzebn*, zalecan*, wybran*, akceptowan*, uzgodnion*
-  принят*, утвержден*, одобрен*, согласован*, действует, актуальн*, реализован*
-  승인, 승인됨, 채택, 채택됨`;
+export const CURRENT_WORDS: WordsByLanguage = {
+  en: `
+    accepted, accpeted, approved, adopted, agreed, active, valid, current, in force, in effect, effective, implemented, implementable, implementing, decided, ratified,
+    confirmed, released, ready for release, shipped, deployed, completed, final, finalized, done, merged, endorsed, enacted, used, in use, applicable, chosen, relevant, resolved, passed, reinstated, used, followed, binding, supported, needed, required, maintained, recommended,
+    accurate, true, correct, pursued, selected, up to date, signed off, live, official, taken, applied, enforced, ok, good, wanted, doable, viable, possible, feasible`,
+  de: `
+    angenommen*, akzeptiert*, beschlossen*, genehmigt*, gültig*, aktuell, aktiv*, in kraft, umgesetzt*, entschieden*, verabschiedet*,
+    freigegeben*, bestätigt*, zugestimmt, gilt, relevant, übernommen*, festgelegt*, gebilligt*, verbindlich*, abgestimmt*, abgenommen*, zulässig*, verwendet, benutzt, genutzt,
+    anwendbar, notwendig, nötig, weiterverfolgt, empfohlen, unterstützt, wirksam*, zutreffend*, gewählt*, gewünscht*, machbar`,
+  fr: `
+    accepte*, approuve*, adopte*, valide*, valable*, retenu*, en vigueur, decide(?!r)*, acte~, actif, active, applique*, applicable, confirme*, ratifie*, utilise*, pertinent*, choisi*, autorise*, suivi*, recommande*, necessaire, a jour, d'actualite`,
+  es: `
+    aceptad*, aprobad*, adoptad*, vigente*, en vigor, valid*, decidid*, activ*, acordad*, confirmad*, implementad*, aplicable, ratificad*, en uso, usad*, utilizad*, necesari*, recomendad*, elegid*, autorizad*, relevante, actual, aceptable, validad*, viable`,
+  pt: `
+    aceit*, aprovad*, adotad*, em vigor, ativ*, homologad*, aplicavel, acordad*, usad*, utilizad*, necessari*, recomendad*, escolhid*, autorizad*, em uso, validad*, viavel, atual`,
+  it: `
+    accettat*, approvat*, adottat*, in vigore, deciso, decisa, attiv*, implementat*, confermat*, applicabile, ratificat*, valid*, in uso, usat*, utilizzat*, necessari*, raccomandat*, scelt*, autorizzat*, attuale, convalidat*, accolt*, vigente`,
+  nl: `
+    geaccepteerd*, aanvaard*, goedgekeurd*, aangenomen, besloten, actief, actueel, van kracht, geldig*, vastgesteld*, van toepassing, akkoord, in gebruik, gebruikt, nodig, relevant, aanbevolen, gekozen, bekrachtigd, ingevoerd, bindend, haalbaar`,
+  pl: `
+    zaakceptowan*, przyjęt*, zatwierdzon*, obowiązuj*, aktywn*, aktualn*, wazn*, wdrozon*, uchwalon*, potwierdzon*, w uzyciu, uzywan*, stosowan*, potrzebn*, zalecan*, wybran*, akceptowan*, uzgodnion*`,
+  ru: `
+    принят*, утвержден*, одобрен*, согласован*, действует, актуальн*, реализован*`,
+  ko: `
+    승인, 승인됨, 채택, 채택됨`,
+};
+
+/** The current words that report progress. ctx doesn't write them for "accepted", because they claim more. */
+export const COMPLETED_WORDS = `
+  implemented, implementing, release, shipped, deployed, completed, done, merged, applied, live, reinstated, amended, extended, refined, clarified
+  umgesetzt, applique, implementad, implementat, ingevoerd, wdrozon, реализован, 実装, 稼働, 实施, 實施, 执行, 运行`;
+
+/** The obsolete words that turn a proposal down. */
+export const REJECTED_WORDS = `
+  rejected, refuse, declined, denied, abgelehnt, verworfen, abgewiesen, rejete, rechazad, denegad, descartad, rejeitad, recusad, reprovad
+  rifiutat, respint, rigettat, bocciat, scartat, afgewezen, verworpen, afgekeurd, odrzucon, отклонен, отвергнут, 거부, 거절, 기각
+  却下, 不採用, 不採択, 不承認, 否決, 棄却, 拒绝, 拒絕, 否决, 驳回, 駁回, 未采纳, 未通过`;
+
+/** A pattern for "replaced" in Japanese, Chinese and Korean. */
+export const REPLACED_WORDS_CJK = '置き?換え?|取代|替代|替[换換]|대체';
 
 export const NOT_YET_WORDS = `awaiting, waiting for, up for, needs more, seeking, looking for, nog te, non encore, not yet, noch nicht, pas encore, aun no, todavia no, ainda nao, ancora non, non ancora, nog niet, jeszcze nie,
   yet to be, awaits, not final, not decided, not finished, not complete, not ready, wartet, noch offen, noch in, noch zu, aguardando,

@@ -18,6 +18,9 @@ import { buildPhrasePattern, foldText } from './status-words';
 /** What a status means. An entry's stage also depends on its other versions and on Git, so it can be a draft. */
 export type DeclaredStage = 'current' | 'proposed' | 'obsolete';
 
+const PROPOSED_WORDS = [words.POSTPONED_WORDS, ...Object.values(words.PROPOSED_WORDS)].join('\n');
+const CURRENT_WORDS = Object.values(words.CURRENT_WORDS).join('\n');
+
 const buildWordPattern = (phrases: string): string => `${buildPhrasePattern(phrases)}(?![a-z'])`;
 /** A lookahead that ensures a status word describes the entry itself, rather than modifying a following noun. */
 const STANDALONE_LOOKAHEAD = String.raw`(?= *$| +(?:[\d#]|(?!only)[a-z]+ly(?![a-z])|${buildWordPattern(words.TRAILING_WORDS)}))`;
@@ -28,9 +31,7 @@ const getLatinPatterns = lazy((): readonly (readonly [RegExp, DeclaredStage])[] 
   [new RegExp(`^${buildWordPattern(words.NOT_YET_WORDS)}`), 'proposed'],
   [new RegExp(`^${buildWordPattern(words.NO_LONGER_WORDS)}`), 'obsolete'],
   [
-    new RegExp(
-      `^${buildWordPattern(words.NEGATION_WORDS)} *${buildWordPattern(words.CURRENT_WORDS)}${STANDALONE_LOOKAHEAD}`,
-    ),
+    new RegExp(`^${buildWordPattern(words.NEGATION_WORDS)} *${buildWordPattern(CURRENT_WORDS)}${STANDALONE_LOOKAHEAD}`),
     'obsolete',
   ],
   [
@@ -40,14 +41,12 @@ const getLatinPatterns = lazy((): readonly (readonly [RegExp, DeclaredStage])[] 
     'current',
   ],
   [buildLeadingStatusPattern(words.OBSOLETE_WORDS), 'obsolete'],
-  [buildLeadingStatusPattern(words.PROPOSED_WORDS), 'proposed'],
-  [buildLeadingStatusPattern(words.CURRENT_WORDS), 'current'],
+  [buildLeadingStatusPattern(PROPOSED_WORDS), 'proposed'],
+  [buildLeadingStatusPattern(CURRENT_WORDS), 'current'],
   // German and Dutch put the participle last: "durch 12 ersetzt".
   [new RegExp(`^(?:durch|von|door) [^,]{1,60} ${buildWordPattern(words.OBSOLETE_WORDS)} *$`), 'obsolete'],
   [
-    new RegExp(
-      `^no longer (?:${buildWordPattern(words.CURRENT_WORDS)}|appl|hold|exist|do(?:es|ne)? (?:this|it)|the case)`,
-    ),
+    new RegExp(`^no longer (?:${buildWordPattern(CURRENT_WORDS)}|appl|hold|exist|do(?:es|ne)? (?:this|it)|the case)`),
     'obsolete',
   ],
   [

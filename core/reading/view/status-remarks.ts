@@ -1,5 +1,6 @@
 /** Finds what readers are told about a decision record's status, beyond its stage. `buildEntryView` calls this. */
 
+import { findUnreadStatus, hasObsoleteStatus } from '../../documents/records/own-status';
 import type { LifecycleFields, RelatedEntry, Stage } from '../../model/entry/stage';
 import { toSingleLine } from '../../model/entry/untrusted-text';
 import { parseRecordContent } from '../../model/fields/record-content';
@@ -15,7 +16,8 @@ interface RemarkedEntry extends Pick<LifecycleFields, 'successor'> {
 
 /**
  * Returns at most one of these:
- * - `doubt`: the record isn't obsolete, but a sentence in it suggests that it is, or warns against it.
+ * - `doubt`: the record isn't obsolete, but a sentence in it suggests that it is, or warns against it. Or it has a
+ *   status that ctx can't read.
  * - `rejection`: the record is obsolete without a successor, and says that it was rejected.
  * - `retired_by`: only the successor says that the record is replaced, and the record itself doesn't.
  * @param replacements the entries that say that they replace it
@@ -27,7 +29,7 @@ export function describeStatus(
   const record = parseRecordContent(content);
   if (record === undefined) return undefined;
   if (stage !== 'obsolete') {
-    const sentence = findRetiringSentence(record) ?? findOpeningWarning(record.document);
+    const sentence = findRetiringSentence(record) ?? findOpeningWarning(record.document) ?? findUnreadStatus(record);
     // A double quote would let the sentence pass for ctx's own words.
     return sentence === undefined
       ? undefined
@@ -35,5 +37,5 @@ export function describeStatus(
   }
   if (successor === undefined) return { rejection: findRejection(record) };
   const claimant = replacements.findLast(({ project }) => project === successor.project);
-  return statesRetirement(record) ? undefined : { retired_by: claimant };
+  return statesRetirement(record) || hasObsoleteStatus(record) ? undefined : { retired_by: claimant };
 }

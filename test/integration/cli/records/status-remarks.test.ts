@@ -16,6 +16,8 @@ const FILES = {
   'docs/adr/0004-disk.md': adr('Use disks', 'Supersedes ADR-3\n\nSuperseded by ADR-5'),
   'docs/adr/0005-cloud.md': adr('Use the cloud'),
   'docs/adr/0006-fax.md': adr('Use fax', 'Deprecated\nDeprecated by [Use the cloud](0005-cloud.md)'),
+  'docs/adr/0007-mail.md': adr('Use mail', '{proposed | rejected | accepted | … | superseded by ADR-0123}'),
+  'docs/adr/0008-telex.md': adr('Use telex', '![Badge](https://badges.example.org/badge/ADR/rejected/red)'),
 };
 const DOUBT = /The record says: "Partially superseded by the queue"/;
 
@@ -40,6 +42,10 @@ describe("remarks on a record's status", () => {
       assert.match(await folder.print('show', 'ADR-2', '--json'), /"stage":"obsolete"/);
       assert.match(await folder.print('show', 'ADR-3'), /ADR-4 says that it replaces this record/);
       assert.doesNotMatch(await folder.print('show', 'ADR-4'), /says that it replaces/);
+      for (const name of ['mail', 'telex']) {
+        assert.match(await folder.print('list'), new RegExp(String.raw`\[check status\] Use ${name}`));
+        assert.match(await folder.print('search', name, '--json'), /"stage":"current".*"doubt":"/);
+      }
       const deprecated = await folder.print('show', 'ADR-6');
       assert.match(deprecated, folder === reader ? /Replaced by \w+\/ADR-5/ : /Replaced by ADR-5/);
       assert.doesNotMatch(deprecated, /says that it replaces/);
