@@ -2,7 +2,7 @@
 
 import type { Command } from 'commander';
 import type { StepResult } from '../../core/client/operations/change';
-import { ACCEPTANCE_LABELS } from '../../core/model/entry/stage-notes';
+import { getAcceptanceLabel } from '../../core/model/entry/stage-notes';
 import { chooseWording } from '../../core/model/entry/wording';
 import { capitalize } from '../../core/model/fields/labels';
 import { IDENTIFIER_HELP } from '../common/entry-options';
@@ -28,8 +28,9 @@ async function runAccept(reference: string, flags: JsonFlag, context: CommandCon
   const acceptanceStep = result.steps.find((step) => step.id === id);
   const retirements = result.steps.filter((step) => step !== acceptanceStep);
   const replacedLabel = capitalize(chooseWording(io).replacementVerb);
+  const label = getAcceptanceLabel(was, acceptanceStep?.edit !== undefined);
   const lines = [
-    `${ACCEPTANCE_LABELS[was]}: ${sanitizeTitle(title)}.${describeOutcome(acceptanceStep?.outcome)}`,
+    `${label}: ${sanitizeTitle(title)}.${describeOutcome(acceptanceStep?.outcome)}`,
     ...retirements.map((step) => `${replacedLabel}: ${sanitizeTitle(step.title)}.${describeOutcome(step.outcome)}`),
   ];
   if (note !== undefined) lines.push(note);

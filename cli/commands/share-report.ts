@@ -41,10 +41,11 @@ export async function printShareHint(checkout: Checkout, changedIds: readonly st
   }
 }
 
-/** Says which changes readers don't get yet. */
+/** Says which changes readers don't get yet, and any notice about an edited file. */
 export function reportHeld({ steps }: ChangeResult, io: ProgramIo): void {
   const warn = createNoticePrinter(io);
-  for (const { held } of steps) {
+  for (const { held, notice } of steps) {
+    if (notice !== undefined) warn(notice);
     if (held !== undefined) warn(held);
   }
 }

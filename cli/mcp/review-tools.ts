@@ -253,7 +253,7 @@ export async function updateAndDescribe(checkout: Checkout, update: EntryUpdate)
   const { steps } = await checkout.change({ kind: 'update', updates: [update] });
   const step = requireMatch(steps[0]);
   const { id, type, location, contents, isChanged } = step;
-  const sharingText = describeSharing(step);
+  const sharingText = (step.notice === undefined ? '' : ` ${step.notice}`) + describeSharing(step);
   if (location === undefined || contents === undefined) return `Confirmed.${sharingText}`;
   const place = `${location.file}:${location.line}`;
   if (!isChanged) return `${place} is already up to date.${sharingText}`;

@@ -5,7 +5,7 @@ import * as vscode from 'vscode';
 import type { Change, ChangeResult } from '../../core/client/operations/change';
 import { toEntryDocument } from '../../core/documents/authoring/entry-document';
 import { hasHeadingEntries } from '../../core/model/context-files/parse';
-import { ACCEPTANCE_LABELS, formatDraftName } from '../../core/model/entry/stage-notes';
+import { formatDraftName, getAcceptanceLabel } from '../../core/model/entry/stage-notes';
 import { toPlainTitle } from '../../core/model/entry/untrusted-text';
 import { WORDING } from '../../core/model/entry/wording';
 import { toMessageText } from '../common/safe-text';
@@ -87,7 +87,8 @@ export async function acceptEntry({ projects, hub, sharing }: App, { source, ent
 
   const verb = was === 'obsolete' ? 'Restore' : 'Accept';
   if (!(await showConfirmation(`${verb} ${name}?`, detail.join(' '), verb))) return;
-  await reportChange(sharing, project, await checkout.apply(plan), `${ACCEPTANCE_LABELS[was]}: ${name}`);
+  const label = getAcceptanceLabel(was, steps.find((step) => step.id === id)?.edit !== undefined);
+  await reportChange(sharing, project, await checkout.apply(plan), `${label}: ${name}`);
 }
 
 /** Hides a draft from readers, after a confirmation that names its author and branch. */
@@ -177,7 +178,9 @@ async function reportChange(sharing: Sharing, project: Project, result: ChangeRe
   project.syncNow();
   await project.refreshShares();
   sharing.reportEarlierRejections(result);
-  const problems = result.steps.map(describeProblem).filter((problem) => problem !== undefined);
+  const problems = result.steps
+    .flatMap((step) => [step.notice, describeProblem(step)])
+    .filter((problem) => problem !== undefined);
   if (problems.length === 0) showSuccess(summary);
   else void showInfo(toMessageText(`${summary}. ${[...new Set(problems)].join(' ')}`), DISMISS_ACTION);
 }

@@ -252,6 +252,8 @@ export interface Step extends Pick<ProjectItem, 'id' | 'type' | 'title'> {
   readonly takesEffectNow?: boolean;
   /** Set if readers may not get what the user expects. `onNotice` gets the same text when it is sent. */
   readonly warning?: string | undefined;
+  /** Something to tell the user about the edited file, such as that its new status had to be in English. */
+  readonly notice?: string | undefined;
   /** The newest version when the step was planned. The step fails if that was retracted or replaced here since. */
   readonly base?: { readonly id: string; readonly isRetracted: boolean } | undefined;
   /** The item without which this version isn't sent. */

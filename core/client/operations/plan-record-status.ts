@@ -10,12 +10,20 @@ import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { shellQuote } from '../../base/shell-quote';
 import { type DecisionRecord, getRecordStage } from '../../documents/records/record';
-import { editStatus, type Mention, removeSupersedes } from '../../documents/records/writing/edit-status';
+import { SUPERSEDES_LINE } from '../../documents/records/replacement-claims';
+import {
+  editStatus,
+  hasUnfilledStatus,
+  type Mention,
+  removeSupersedes,
+} from '../../documents/records/writing/edit-status';
 import { parseName } from '../../documents/records/writing/file-name';
-import { escapeInline, outlineRecord } from '../../documents/records/writing/outline';
-import { locateStatuses, type StatusKind } from '../../documents/records/writing/status-style';
+import { escapeInline, type Outline, outlineRecord } from '../../documents/records/writing/outline';
+import { locateStatuses } from '../../documents/records/writing/status-style';
+import { describeEnglishStatus } from '../../documents/records/writing/status-wording';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { getDeclaredStage } from '../../model/entry/status';
+import type { StatusKind } from '../../model/fields/status-kinds';
 import type { EntryReference } from '../../model/lifecycle/references';
 import { listNeighbors, splitRecordPath } from '../records/numbering';
 import type { ProjectItem } from '../share-states/project-item';
@@ -87,6 +95,11 @@ export function toMention({ title, path: file, label }: Target, from: string): M
 const createStatusError = (record: DecisionRecord, problem: string, advice = 'Edit its status yourself.'): HubError =>
   new HubError('bad_data', `${formatPath(record.path)} ${problem}, so nothing was changed.`, { advice });
 
+function readOutlinesBeside(root: string, records: readonly DecisionRecord[], record: DecisionRecord): Outline[] {
+  const wholeFileRecords = records.filter(({ key }) => key === '');
+  return readNeighbors(root, listNeighbors(wholeFileRecords, splitRecordPath(record.path)[0]));
+}
+
 function toEdit(
   root: string,
   records: readonly DecisionRecord[],
@@ -100,9 +113,7 @@ function toEdit(
   const mention = successor && toMention(successor, record.path);
   const baseText = mention === undefined ? previousText : removeSupersedes(previousText, mention);
   const status = { kind, successor: mention, reason: reason && escapeInline(reason.trim().replaceAll(/\s+/g, ' ')) };
-  const wholeFileRecords = records.filter(({ key }) => key === '');
-  const neighbors = listNeighbors(wholeFileRecords, splitRecordPath(record.path)[0]);
-  const text = editStatus(baseText, status, readNeighbors(root, neighbors));
+  const text = editStatus(baseText, status, readOutlinesBeside(root, records, record));
   if (text !== undefined) return { kind: 'record', path: record.path, text, previousText };
   throw createStatusError(
     record,
@@ -200,7 +211,9 @@ export async function planStatusChanges(
       continue;
     }
     const location = { file: path.join(root, record.path), line: 1, text: edit.text.replace(/^\uFEFF/, '') };
-    steps.push({ ...step, edit, location, awaitedId, contents: { before: edit.previousText ?? '', after: edit.text } });
+    const contents = { before: edit.previousText ?? '', after: edit.text };
+    const notice = describeEnglishStatus(kind, readOutlinesBeside(root, items.collection.records, record));
+    steps.push({ ...step, edit, location, awaitedId, contents, notice });
   }
   return steps;
 }
@@ -273,7 +286,10 @@ export async function planRecordAcceptance(
   const retirements = [...rivals]
     .filter((rival) => getRecordStage(rival) !== 'obsolete')
     .map((rival): StatusChange => ({ record: rival, kind: 'superseded', successor }));
-  return planStatusChanges(loaded, status === 'current' ? [] : [{ record, kind: 'accepted' }, ...retirements]);
+  // A status that was never filled in counts as current, but accepting the record is how to settle it.
+  const isSettled =
+    status === 'current' && (record.key !== '' || !hasUnfilledStatus(readRecordText(loaded.paths.root, record.path)));
+  return planStatusChanges(loaded, isSettled ? [] : [{ record, kind: 'accepted' }, ...retirements]);
 }
 
 /** Lists the current entries in `.context` that a record says it supersedes. */
@@ -281,7 +297,7 @@ export async function listReplacedEntryIds(loaded: LoadedProject, record: Decisi
   // Lines such as "Supersedes [Use Redis](…)" or "- **Supersedes:** …".
   const claims = record.document
     .split('\n')
-    .filter((line) => /^\W*supersedes\b/i.test(line))
+    .filter((line) => SUPERSEDES_LINE.test(line))
     .join('\n');
 
   const ids: string[] = [];

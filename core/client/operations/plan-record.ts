@@ -10,7 +10,7 @@ import { type DecisionRecord, getRecordStage } from '../../documents/records/rec
 import { chooseSeries, type Series } from '../../documents/records/series';
 import { getStem, nameRecord } from '../../documents/records/writing/file-name';
 import { listEmptyFields, listEmptySections } from '../../documents/records/writing/outline';
-import { renderRecord, type NewRecord } from '../../documents/records/writing/template';
+import { describeStatusLanguage, renderRecord, type NewRecord } from '../../documents/records/writing/template';
 import { isWholeDocument, removeNumber } from '../../documents/records/writing/whole-document';
 import { listDirectory } from '../../machine/files/regular-file';
 import { toRelativePath } from '../../machine/files/relative-path';
@@ -102,6 +102,8 @@ async function buildFile(
   const text = renderRecord(record, template, outlines);
 
   const notes = describeOtherFormat(neighbors);
+  const statusNote = describeStatusLanguage(record, text, outlines);
+  if (statusNote !== undefined) notes.push(statusNote);
   if (retitled !== undefined)
     notes.push(`The given title replaced the document's own, "${formatPath(retitled.oldTitle)}".`);
   return {

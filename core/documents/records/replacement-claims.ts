@@ -36,6 +36,11 @@ const REPLACED = String.raw`super[sc]ee?ded|replaced|obsoleted|abgel[öo]e?st|re
 const RETIRED = 'deprecated|retired|obsolete|withdrawn|succeeded';
 const REPLACES =
   'super[sc]ee?des|replaces|obsoletes|ersetzt|remplace|reemplaza(?: a)?|sustituye(?: a)?|substitui|sostituisce|vervangt|zastępuje';
+/** Matches a line such as `Supersedes ADR 7` or `- **Replaces:** ADR 7`, but not "Ersetzt durch ADR 7". */
+export const SUPERSEDES_LINE = new RegExp(
+  String.raw`^[^\p{L}\d\n]{0,8}(?:${REPLACES})(?!\p{L}| (?:durch|von|par) )`,
+  'iu',
+);
 const AMENDED = 'amended|extended|refined|clarified';
 /** Matches the verb of a claim. The four groups say which of the lists above it is from. */
 const VERB = new RegExp(

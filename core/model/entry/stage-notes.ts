@@ -173,13 +173,19 @@ export function renderProposedText({ proposed, number = 0 }: LifecycleFields, ma
   return renderFencedEntry(heading, proposed.content, number, maxBytes);
 }
 
-/** Says what accepting an entry has done, by the stage that it had. */
-export const ACCEPTANCE_LABELS: Readonly<Record<Stage, string>> = {
+const ACCEPTANCE_LABELS: Readonly<Record<Stage, string>> = {
   proposed: 'Accepted',
   draft: 'No longer a draft',
   obsolete: 'Restored',
   current: 'Already current',
 };
+
+/**
+ * Says what accepting an entry has done, by the stage that it had.
+ * @param isEdited whether its file has changed, as that of a current ADR does if its status was never filled in
+ */
+export const getAcceptanceLabel = (was: Stage, isEdited: boolean): string =>
+  ACCEPTANCE_LABELS[was === 'current' && isEdited ? 'proposed' : was];
 
 export const NO_DRAFTS_NOTICE =
   'This hub has no drafts yet, so what you share from a branch is current at once. Ask its operator to upgrade it.';

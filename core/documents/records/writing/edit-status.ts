@@ -4,9 +4,14 @@
  * records in the folder. Start at `editStatus`.
  */
 
+import { isPlaceholder } from '../../../model/context-files/fields';
 import { detectLineEnding } from '../../../model/context-files/insert';
 import { classifyStatusText } from '../../../model/fields/status';
+import { readStatusWords, type StatusKind } from '../../../model/fields/status-kinds';
+import { isStatusMenu } from '../../../model/fields/status-menu';
 import { classifyFieldName } from '../formats/field-names';
+import { SUPERSEDES_LINE } from '../replacement-claims';
+import { SUCCESSOR_SLOT } from './languages';
 import {
   decodeValue,
   encodeValue,
@@ -17,7 +22,8 @@ import {
   replaceSpans,
   setField,
 } from './outline';
-import { isStatusName, locateStatuses, splitRemarks, type StatusKind, wordStatus } from './status-style';
+import { isStatusName, locateStatuses, readStatusLabel, splitRemarks } from './status-style';
+import { getStatusLabel, omitSuccessor, wordStatus } from './status-wording';
 
 /** How a record refers to another decision. */
 export interface Mention {
@@ -40,6 +46,16 @@ const MAX_STATUS_WORDS = 4;
 /** Matches a line break and an indented line, with which a YAML value continues. */
 const INDENTED_NEXT_LINE = /^\r?\n[ \t]+[^\s#]/;
 
+/** Whether a status is still what the template had: a list of choices, or a placeholder such as `{status}`. */
+const isUnfilled = (field: Field): boolean => {
+  const value = decodeValue(field);
+  return (
+    isStatusMenu(value) || (/\p{L}/u.test(value) && isPlaceholder(value) && classifyStatusText(value) === undefined)
+  );
+};
+
+export const hasUnfilledStatus = (text: string): boolean => locateStatuses(outlineRecord(text)).some(isUnfilled);
+
 /** Whether a status is a short, plain value, so that overwriting it loses nothing. */
 function isReplaceable(field: Field, { text }: Outline): boolean {
   const [status, remarks] = splitRemarks(decodeValue(field));
@@ -47,6 +63,7 @@ function isReplaceable(field: Field, { text }: Outline): boolean {
   if (field.form === 'front matter' && INDENTED_NEXT_LINE.test(text.slice(field.line.end))) return false;
   // Later rows are a history.
   if (field.form === 'column' && /^\r?\n\|/.test(text.slice(field.line.end))) return false;
+  if (isUnfilled(field)) return true;
 
   // In a line such as `2025-01-05: Accepted`, a new status would need a new date.
   if (!/\p{L}/u.test(status) || /^[[!|>{<]|~~|→|->|^see\b/i.test(status)) return false;
@@ -70,38 +87,44 @@ function formatStatus(
   neighbors: readonly Outline[],
   isBrief: boolean,
 ): string {
-  const [status, remarks] = splitRemarks(decodeValue(field));
+  const [status, remarks] = splitRemarks(isUnfilled(field) ? '' : decodeValue(field));
   const phrase = wordStatus(kind, neighbors, field);
-  if (isBrief) return kind === 'superseded' ? phrase.replace(/ \S+$/, '') : phrase;
+  const brief = kind === 'superseded' ? omitSuccessor(phrase) : phrase;
+  if (isBrief) return brief;
 
   const [, opening = ''] = /^[^\p{L}*_]*([*_]{1,2})/u.exec(status) ?? [];
   const isClosed = status.split(opening).length > 2;
   const name = field.form === 'front matter' ? successor?.plain : successor?.markdown;
 
-  // A date or a reason belongs to the old status. Other remarks may still apply.
+  // A date, a translation or a reason belongs to the old status. Other remarks may still apply.
   const hasOnlyDate = /^(?:\P{L}|and|implemented)*$/iu.test(remarks);
-  const isOutdated = hasOnlyDate
-    ? remarks !== '.'
-    : remarks.startsWith(':') && classifyStatusText(status) === 'obsolete';
+  const [, aside = ''] = /^ ?[(（]([\p{L} ]+)[)）]$/u.exec(remarks) ?? [];
+  const isOutdated =
+    hasOnlyDate || readStatusWords(aside) === aside
+      ? remarks !== '.'
+      : remarks.startsWith(':') && classifyStatusText(status) === 'obsolete';
   const closing = isClosed || isOutdated ? opening : '';
   const keptRemarks = isOutdated ? '' : remarks;
   const explanation = keptRemarks.startsWith('.') ? reason?.replace(/\.$/, '') : reason;
 
-  const successorText = name ? ` ${name}` : '';
+  const statement = name ? phrase.replace(SUCCESSOR_SLOT, () => name) : brief;
   const reasonText = explanation ? `: ${explanation}` : '';
-  return `${opening}${phrase}${successorText}${closing}${reasonText}${keptRemarks}`;
+  return `${opening}${statement}${closing}${reasonText}${keptRemarks}`;
 }
 
 /** Returns where a new status line goes, and the text before and after its value. */
-function placeStatusLine({ text, title, fields }: Outline): readonly [offset: number, before: string, after: string] {
+function placeStatusLine(
+  { text, title, fields }: Outline,
+  statusName: string,
+): readonly [offset: number, before: string, after: string] {
   // A line such as `- **Date:** 2024-03-04` shows how the record writes its labels.
   const model = fields.find(
     ({ form, name, line, end }) =>
       form === 'line' && classifyFieldName(name) === 'date' && text.slice(end, line.end).trim() === '',
   );
   const label = model
-    ? `${text.slice(model.line.start, model.start).replace(model.name, 'Status').trim()} `
-    : 'Status: ';
+    ? `${text.slice(model.line.start, model.start).replace(model.name, statusName).trim()} `
+    : `${statusName}: `;
   if (model !== undefined && /^[-*+]\s/.test(model.line.text)) return [model.line.start, label, '\n'];
   const start = text.startsWith('\uFEFF') ? 1 : 0;
   if (title === undefined) return [start, label, '\n\n'];
@@ -122,7 +145,7 @@ function addStatus(outline: Outline, status: NewStatus, neighbors: readonly Outl
       line,
       form,
       name: 'status',
-      value: form === 'front matter' ? 'accepted' : 'Accepted',
+      value: '',
     };
     const addition = before + encodeValue(field, formatStatus(field, status, neighbors, false)) + after;
     return text.slice(0, offset) + addition.replaceAll('\n', detectLineEnding(text)) + text.slice(offset);
@@ -141,7 +164,7 @@ function addStatus(outline: Outline, status: NewStatus, neighbors: readonly Outl
   if (lastSetting !== undefined) return insert('front matter', lastSetting.end, '\nstatus: ');
   // Other front matter must stay at the top.
   if (outline.title === undefined && /^\W?(?:---|\+\+\+)/.test(text)) return undefined;
-  return insert('line', ...placeStatusLine(outline));
+  return insert('line', ...placeStatusLine(outline, getStatusLabel(neighbors)));
 }
 
 /** @returns undefined if it isn't clear which words are the status */
@@ -157,16 +180,16 @@ export function editStatus(text: string, status: NewStatus, neighbors: readonly 
   return replaceSpans(text, edits);
 }
 
-/** Matches `Supersedes ADR 7` or `- **Supersedes:** ADR 7`. */
-const SUPERSEDES_LINE = /^\W*super[sc]edes\b/i;
-
 /** Matches a list of records, such as `ADR 7, ADR 8` or `ADR 7 and ADR 8`. */
 const SEVERAL_REFERENCES = /[)\d](?:[,;]| and| &) /;
 
 /** Removes the status line which says that this record supersedes one other, so that the other can apply again. */
 export function removeSupersedes(text: string, { markdown, plain }: Mention): string {
   const { frontMatter = [], header, sections } = outlineRecord(text);
-  const lines = [...frontMatter, ...header, ...sections.filter(holdsFields).flatMap((section) => section.lines)];
+  const statusSections = sections.filter(
+    (section) => holdsFields(section) || readStatusLabel(section.name) !== undefined,
+  );
+  const lines = [...frontMatter, ...header, ...statusSections.flatMap((section) => section.lines)];
   const names = [markdown.slice(Math.max(0, markdown.lastIndexOf(']('))), plain];
   // `ADR-12` is also the start of `ADR-123`.
   const mentions = (line: string, name: string): boolean => {

@@ -259,7 +259,7 @@ export function listEmptySections(text: string): string[] {
   for (const [index, { name, heading }] of sections.entries()) {
     const next = sections[index + 1]?.heading;
     const isEmpty = (next?.level ?? 0) <= heading.level && text.slice(heading.end, next?.start).trim() === '';
-    if (isEmpty && !name.includes(': ')) names.push(name);
+    if (isEmpty && !/: |：/.test(name)) names.push(name);
   }
   return names;
 }

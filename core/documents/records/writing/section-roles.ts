@@ -4,7 +4,8 @@
  */
 
 import { classifyFieldName, isSummaryHeading, normalizeFieldName } from '../formats/field-names';
-import type { Section } from './outline';
+import { findHeadingLanguage } from './languages';
+import type { Field, Outline, Section } from './outline';
 import { getNameKey } from './style';
 
 /**
@@ -53,6 +54,24 @@ export function findSection(sections: readonly Section[], wanted: string): Secti
   for (const fits of listNameTests(wanted))
     matches.push(...sections.filter(({ name }) => fits(name) || fits(toBareName(name))));
   return matches.sort((a, b) => a.heading.level - b.heading.level)[0];
+}
+
+/** Whether a field holds text. `Issue: #12` and `context: billing` don't mean what the sections of those names do. */
+function holdsText({ name, value, form }: Field): boolean {
+  if (form !== 'front matter' && !/^(?:issue|impact)$/i.test(name)) return true;
+  return /^[|>]/.test(value) || (value.split(' ').length > 3 && !/\]\(|https?:|#\d/.test(value));
+}
+
+/** Finds the field with this name or meaning, such as `**Context:** …`. */
+export function findTextField(fields: readonly Field[], wanted: string): Field | undefined {
+  const candidates = fields.filter(holdsText);
+  return listNameTests(wanted).flatMap((fits) => candidates.filter(({ name }) => fits(name)))[0];
+}
+
+/** Returns the heading for a section that the model lacks, such as "Consequences", in the neighbors' language. */
+export function translateHeading(name: string, neighbors: readonly Outline[]): string {
+  const names: Readonly<Record<string, string>> = findHeadingLanguage(neighbors)?.names ?? {};
+  return Object.hasOwn(names, name) ? (names[name] ?? name) : name;
 }
 
 type MainSections = Record<'context' | 'decision', Section | undefined>;

@@ -1,15 +1,15 @@
 /**
- * Finds the values and lines that a new record can copy from its "neighbors", the folder's latest records. Those are
- * conventions, such as `layout: adr` or a license comment. Facts, such as a record's reviewers, aren't copied.
+ * Finds the values that a new record can copy from its "neighbors", the folder's latest records. Those are
+ * conventions, such as `layout: adr`. Facts, such as a record's reviewers, aren't copied.
  *
  * A value may depend on its record. To compare such values, each is turned into a pattern, with a "slot" in place of
  * the record's name, number or status. `adr-12` and `adr-13` have the same pattern, which gives `adr-14` for record 14.
  */
 
 import { parseName } from './file-name';
-import type { Field, Line, Outline } from './outline';
+import type { Field, Outline } from './outline';
 import { locateStatuses } from './status-style';
-import { findHabit, isUsual, type RecordStyle } from './style';
+import { findHabit, type RecordStyle } from './style';
 
 /** The parts of a record's name and status that a field's value may repeat, as `slug: 0012-queue` does. */
 interface Identity {
@@ -91,36 +91,4 @@ export function findSharedValue(
   const getPart = (slot: string): string | undefined => parts[(slot.codePointAt(0) ?? 0) - FIRST_SLOT];
   const canFillAll = usual.match(SLOT)?.every(getPart) === true;
   return canFillAll ? usual.replaceAll(SLOT, (slot) => getPart(slot) ?? '') : undefined;
-}
-
-/** `<Banner />` or `<Banner></Banner>` */
-const COMPONENT = String.raw`<[A-Z].*(?:\/>|><\/\w+>)`;
-/** `import Banner from './banner'` */
-const IMPORT = 'import .* from .*';
-/** `{{< toc >}}` or `{% include toc.html %}` */
-const SHORTCODE = String.raw`\{[{%].*[%}]\}`;
-/** `[All decisions](../README.md)` */
-const INDEX_LINK = String.raw`\[[^[\]]+\]\((?:\.{1,2}\/)*(?:readme|index)\.\w+\)`;
-const SITE_MARKUP = new RegExp(`^(?:${COMPONENT}|${IMPORT}|${SHORTCODE}|${INDEX_LINK})$`, 'i');
-
-/** Whether a line is a website's markup that the neighbors usually have above their first section. */
-export const isSharedMarkup = ({ text }: Line, { neighbors }: RecordStyle): boolean =>
-  SITE_MARKUP.test(text.trim()) &&
-  isUsual(neighbors, ({ header }) => header.some((line) => line.text.trim() === text.trim())) === true;
-
-function findLicenseComment({ text, header }: Outline): string | undefined {
-  const [comment = ''] = /<!--[^]*?-->/.exec(text.slice(header[0]?.start ?? 0, header.at(-1)?.end ?? 0)) ?? [];
-  return /SPDX-|copyright|licen[cs]ed? /i.test(comment) ? comment.replaceAll('\r', '') : undefined;
-}
-
-/**
- * Returns the license comment that most neighbors have, whatever its year. Comments that name each author differ, so
- * none of them is chosen.
- */
-export function findSharedLicense({ neighbors }: RecordStyle): string | undefined {
-  const readWithoutYear = (outline: Outline): string | undefined =>
-    findLicenseComment(outline)?.replaceAll(/\d{4}/g, '');
-  const usual = findHabit(neighbors.map(readWithoutYear));
-  const newest = neighbors.find((neighbor) => readWithoutYear(neighbor) === usual);
-  return newest && findLicenseComment(newest);
 }

@@ -1,29 +1,17 @@
-/**
- * Finds each place in which a record states its status (a "statement"), and words a new status as the other records in
- * its folder (the "neighbors") do. If they say "Approved", for example, a newly accepted record does too.
- */
+/** Finds each place in which a record states its status (a "statement"). */
 
 import { groupBy } from '../../../base/group-by';
 import { classifyStatusText } from '../../../model/fields/status';
 import { classifyFieldName } from '../formats/field-names';
-import { decodeValue, type Field, type Outline, type Section, toField } from './outline';
-
-export type StatusKind = 'accepted' | 'proposed' | 'deprecated' | 'rejected' | 'superseded';
-type Wording = Readonly<Record<StatusKind, string>>;
-
-const toWording = (words: string): Wording => {
-  const [accepted = '', proposed = '', deprecated = '', rejected = '', superseded = ''] = words.split(', ');
-  return { accepted, proposed, deprecated, rejected, superseded };
-};
-const ENGLISH = toWording('Accepted, Proposed, Deprecated, Rejected, Superseded by');
-const TRANSLATIONS = [
-  'Akzeptiert, Vorgeschlagen, Veraltet, Abgelehnt, Ersetzt durch',
-  'Accepté, Proposé, Déprécié, Rejeté, Remplacé par',
-  'Aceptado, Propuesto, Obsoleto, Rechazado, Reemplazado por',
-  'Aceito, Proposto, Obsoleto, Rejeitado, Substituído por',
-].map(toWording);
+import { type Field, type Outline, type Section, toField } from './outline';
 
 export const isStatusName = (name: string): boolean => classifyFieldName(name) === 'status';
+
+/** Returns the label of a heading that states the status, such as the `Status: ` of "Status: Accepted". */
+export function readStatusLabel(heading: string): string | undefined {
+  const [label, name = ''] = /^([^:：]{1,20})(?:: +|： *)(?=\S)/.exec(heading) ?? [];
+  return isStatusName(name) ? label : undefined;
+}
 
 /** On a tie, the first value wins. */
 export const findMostCommon = <T>(
@@ -38,7 +26,7 @@ const LINK = /\[(?:\\.|[^[\]\\])*\](?:\([^()]*\))?/g;
 
 /** Matches where a status ends, as in `Accepted. Amends ADR-93`, `Accepted (2024)` or `Accepted with changes`. */
 const REMARKS_START =
-  /[.;:](?: |$)|,(?! \d{4})| \(|(?<=[\p{L}\d*])(?: [*_]{2}\p{L}| {2})|<br| [-–—·|] | (?:and|but|with|for) /u;
+  /[.;:](?: |$)|[。；：，（]|,(?! \d{4})| \(|(?<=[\p{L}\d*])(?: [*_]{2}\p{L}| {2})|<br| [-–—·|] | (?:and|but|with|for) /u;
 
 /** Splits `Accepted. Amends ADR-93` into the status itself and the remarks after it. */
 export function splitRemarks(value: string): readonly [status: string, remarks: string] {
@@ -76,53 +64,13 @@ export function locateStatuses({ text, fields, sections }: Outline): readonly Fi
   const mainSections = sections.filter(({ heading }) => heading.level <= Math.max(2, sections[0]?.heading.level ?? 0));
   const sectionFields: Field[] = [];
   for (const section of mainSections) {
-    const [label, name = ''] = /^([^:]{1,20}): +(?=\S)/.exec(section.name) ?? [];
+    const label = readStatusLabel(section.name);
+    const name = label?.replace(/[:：]/, '').trim() ?? '';
     const { textStart: start, textEnd: end } = section.heading;
-    if (label !== undefined && isStatusName(name))
+    if (label !== undefined)
       sectionFields.push(toField(name, 'line', { start, end, text: text.slice(start, end) }, label.length));
     else if (isStatusName(section.name) && !/^state$/i.test(section.name))
       sectionFields.push(...readSectionStatements(section, fieldLines));
   }
   return [...statusFields, ...sectionFields];
-}
-
-/** Reads the words and the symbol that start a status, such as `⌛ Superseded by`. */
-const readPhrase = (field: Field): string =>
-  splitRemarks(decodeValue(field))[0]
-    .replaceAll(/[*_`]/g, '')
-    .replace(/(?:\[|\b(?:ADR|RFC|on)\b|[#\d]).*/, '')
-    .trim();
-
-const getWords = (phrase: string): string =>
-  phrase
-    .replaceAll(/[^\p{L} ]/gu, '')
-    .trim()
-    .toLowerCase();
-
-/** Matches a team's other word for "accepted", such as `approved`, or any word in a script other than Latin. */
-const ACCEPTED_SYNONYM = /^(?:approved|adopted|decided|agreed|active|angenommen|\P{Script=Latin}+)$/u;
-
-/**
- * Words a status in the neighbors' language, with their synonym ("Approved" for accepted), emoji and letter case.
- * @param neighbors newest first
- * @param field the statement that gets the status. Its case is kept.
- */
-export function wordStatus(kind: StatusKind, neighbors: readonly Outline[], field?: Field): string {
-  const phrases = neighbors.flatMap(locateStatuses).map(readPhrase);
-  const usualWords = getWords(findMostCommon(phrases) ?? '');
-  const wording =
-    TRANSLATIONS.find(({ accepted, proposed }) => [accepted, proposed].map(getWords).includes(usualWords)) ?? ENGLISH;
-
-  const fits = (words: string): boolean =>
-    words === getWords(wording[kind]) ||
-    // "Implemented" and "Done" claim more than the user has said.
-    (kind === 'accepted' && ACCEPTED_SYNONYM.test(words) && classifyStatusText(words) === 'current');
-  const phrase = findMostCommon(phrases.filter((candidate) => fits(getWords(candidate)))) ?? wording[kind];
-
-  const presentPhrase = (field && readPhrase(field)) ?? '';
-  const model = presentPhrase || (findMostCommon(phrases) ?? phrase);
-  const text = /\p{Extended_Pictographic}/u.test(model) ? phrase : phrase.replaceAll(/[^\p{L} ]/gu, '').trim();
-  if (/^\P{L}*\p{Ll}/u.test(model)) return text.toLowerCase();
-  if (/^\P{L}*\p{Lu}{4}/u.test(model)) return text.toUpperCase();
-  return text.toLowerCase().replace(/\p{L}/u, (letter) => letter.toUpperCase());
 }

@@ -62,12 +62,17 @@ const listTraits = ({ title, fields, sections }: Outline): ReadonlySet<string> =
       .map(({ name, heading }) => `${heading.level} ${name}`),
   ]);
 
+/** Whether a record has named places for its text: sections, or labeled lines such as `**Decision:** …`. */
+const hasLayout = ({ sections, fields }: Outline): boolean =>
+  sections.length > 0 ||
+  fields.some(({ name, form }) => form !== 'front matter' && classifyFieldName(name) === 'decision');
+
 /**
  * Finds the newest of the records that have the most of what is usual, since the very newest may be an exception.
  * @returns the template, unless it lacks something that is usual
  */
 export function findModel(neighbors: readonly Outline[], template: Outline | undefined): Outline | undefined {
-  const records = neighbors.filter(({ sections }) => sections.length > 0);
+  const records = neighbors.filter(hasLayout);
   if (template !== undefined && records.length < MIN_NEIGHBORS) return template;
   const traits = records.map(listTraits);
   const isShared = (trait: string): boolean =>

@@ -6,6 +6,7 @@
 import { isTableRule } from '../../../base/table-row';
 import { classifyStatusText } from '../../../model/fields/status';
 import { classifyFieldName, normalizeFieldName } from '../formats/field-names';
+import { SUPERSEDES_LINE } from '../replacement-claims';
 import { fillHistoryColumn, formatStatusLine } from './dated-lines';
 import type { Mention } from './edit-status';
 import { formatDay } from './format-day';
@@ -19,8 +20,10 @@ import {
   replaceSpans,
   setField,
 } from './outline';
-import { findSharedValue, isSharedMarkup } from './shared-values';
+import { isSharedSiteLine, listMarkupBlocks } from './shared-markup';
+import { findSharedValue } from './shared-values';
 import { findMostCommon, isStatusName, locateStatuses } from './status-style';
+import { getStatusLanguage } from './status-wording';
 import { findHabit, getNameKey, isUsual, MIN_NEIGHBORS, type RecordStyle } from './style';
 
 export interface RecordHeader {
@@ -34,6 +37,8 @@ export interface RecordHeader {
   readonly author: string | undefined;
   readonly about: readonly string[];
   readonly replaces: readonly Mention[];
+  /** The user's texts for the model's fields, such as `**Context:**`. */
+  readonly fieldTexts?: ReadonlyMap<Field, string>;
 }
 
 const AUTHOR_NAME =
@@ -44,8 +49,13 @@ const POSITION_NAME = /^(?:nav order|sidebar position|weight|order)$/;
 const SITE_KEY = /^(?:layout|(?:grand )?parent|(?:doc )?type|kind|toc|lang)$/;
 /** Matches what a template's title has in place of a number, such as `{number}`, `NNNN` or `0000`. */
 const NUMBER_PLACEHOLDER = /[{[<]{1,2} ?(?:number|num|id|n+|x+) ?[}\]>]{1,2}|\b(?:number|n{3,5}|x{2,5}|0{3,5})\b/i;
+/** Matches the punctuation between a number and a title, but no mark that opens the title, such as a quote. */
+const TITLE_SEPARATOR = String.raw`[号號호]?(?:[^\p{L}\p{N}\p{Extended_Pictographic}]{0,6}\s|[\p{Pe}\p{Pd}*]{0,2}[.:|_·：．、｜\p{Pe}\p{Pd}])(?=\D|(?<=\s|\P{ASCII})\d)`;
 /** Matches the start of `ADR-098: Title`, and captures the text before the digits, the digits and the text after. */
-const NUMBERED_TITLE = /^(\[?(?:\p{L}+[-_ #]{1,2}){0,3}\p{Lu}{0,4})(\d{1,6})(\]?\s?[.:)–—-]?\s+)/u;
+const NUMBERED_TITLE = new RegExp(
+  String.raw`^([^\p{L}\d]{0,4}(?:\p{L}[\p{L}\d]*[^\p{L}\d]{1,3}){0,3}?\p{L}{0,4})(\d{1,6})(${TITLE_SEPARATOR})`,
+  'u',
+);
 
 /** Pads a number with zeros if the model's number has them: 13 becomes `013` if the model has `012`. */
 const padLike = (digits: string, model: string): string =>
@@ -59,9 +69,10 @@ export function formatTitlePrefix(
 ): string {
   const toPrefix = (title: string, titleDigits: string | undefined): string => {
     const [, before = '', number, after = ''] = NUMBERED_TITLE.exec(title) ?? [];
-    const isRecordNumber = Number(number) === Number(titleDigits) || /^\W?(?:ADR|RFC)/.test(before);
+    const isRecordNumber =
+      Number(number) === Number(titleDigits) || /^\W{0,4}(?:ADR|RFC)\P{L}*(?:\p{Lu}+\P{L}+)*$/u.test(before);
     if (digits !== undefined && number !== undefined && isRecordNumber) return before + padLike(digits, number) + after;
-    return /^(?:ADR|RFC|Decision|[\w ]{0,20}Decision Record): /i.exec(title)?.[0] ?? '';
+    return /^(?:ADR|RFC|Decision|[\w ]{0,20}Decision Record)(?: ?: |： ?)/i.exec(title)?.[0] ?? '';
   };
 
   const prefixes: string[] = [];
@@ -78,6 +89,19 @@ export function formatTitlePrefix(
     findMostCommon(prefixes) ??
     toPrefix((getTitle(model) ?? '').replace(NUMBER_PLACEHOLDER, toZeros), '0')
   );
+}
+
+/** Matches the end of `Use cron (ADR-012)`, and captures the text before the digits, the digits and the text after. */
+const TRAILING_NUMBER = /( ?(?:[([（]|[-–—|] )[A-Z]{2,5}[- ]?)(\d{1,6})([)\]）]?)$/;
+
+/** Returns what the folder's titles end with, if that is their number. */
+function formatTitleSuffix(digits: string | undefined, { neighbors }: RecordStyle): string {
+  const suffixes = neighbors.map((neighbor) => {
+    const [, before = '', number, after = ''] = TRAILING_NUMBER.exec(neighbor.title?.name ?? '') ?? [];
+    if (digits === undefined || number === undefined || Number(number) !== Number(neighbor.digits)) return '';
+    return before + padLike(digits, number) + after;
+  });
+  return findHabit(suffixes) ?? findMostCommon(suffixes) ?? '';
 }
 
 /** Returns a field's value. For a YAML block such as `title: >`, that is the block's first line. */
@@ -168,6 +192,19 @@ export function listExtraFields(
   return fields.filter(([, values]) => values.length > 0);
 }
 
+/**
+ * Returns the neighbors' label for what a record replaces, or else the one of their language.
+ * @param isInStatus whether it goes into the status section, where "Ersetzt" would read as "replaced"
+ */
+export function getSupersedesLabel(neighbors: readonly Outline[], isInStatus: boolean): string {
+  const labels = neighbors.flatMap(({ fields }) => fields.filter(({ form }) => form !== 'front matter'));
+  const usual = findMostCommon(labels.map(({ name }) => name).filter(isSupersedesLabel));
+  const label = usual ?? getStatusLanguage(neighbors).names.Supersedes;
+  return isInStatus && classifyStatusText(label) !== undefined ? 'Supersedes' : label;
+}
+
+const isSupersedesLabel = (name: string): boolean => /^\S+(?: a)?$/.test(name) && SUPERSEDES_LINE.test(name);
+
 /** Writes the "Supersedes" and "Applies to" fields in the same form as the status field. */
 export function formatExtraFields(
   status: Field,
@@ -186,14 +223,16 @@ export function formatExtraFields(
       if (name !== 'Supersedes') return `applies_to: ${JSON.stringify(values)}`;
       return formatList('supersedes', values, [...neighbors, model]) ?? `supersedes: ${value}`;
     }
-    if (form === 'row') return `| ${name} | ${value} |`;
-    if (form !== 'line') return `\n${name}: ${value}`;
+    const isInStatus = form === 'section' || !model.header.includes(line);
+    const teamName = name === 'Supersedes' ? getSupersedesLabel(neighbors, isInStatus) : name;
+    if (form === 'row') return `| ${teamName} | ${value} |`;
+    if (form !== 'line') return `\n${teamName}: ${value}`;
 
     // Copy the status line's markup, so that `- **Status:** Accepted` gives `- **Supersedes:** …`.
-    const casedName = /^\p{Ll}/u.test(statusName) ? name.toLowerCase() : name;
+    const casedName = /^\p{Ll}/u.test(statusName) ? teamName.toLowerCase() : teamName;
     const label = line.text.slice(0, start - line.start).replace(statusName, casedName);
     const afterValue = line.text.slice(end - line.start).trim();
-    return `${isParagraph ? '\n' : ''}${label.trimEnd()} ${value}${afterValue}`;
+    return `${isParagraph ? '\n' : ''}${label.endsWith('：') ? label : `${label.trimEnd()} `}${value}${afterValue}`;
   });
 }
 
@@ -221,7 +260,7 @@ function isAbandoned({ name }: Field, style: RecordStyle): boolean {
 function renderUnknownField(field: Field, header: RecordHeader, style: RecordStyle): string[] {
   const { name, form, line, start, end } = field;
   const { model, isTemplate, neighbors } = style;
-  const key = getNameKey(name);
+  const key = getNameKey(isSupersedesLabel(name) ? 'Supersedes' : name);
   const source = model.text.slice(line.start, line.end);
   const isRequired = isTemplate && !/optional|remove|super[sc]ed|replace|applies.to/i.test(source);
   const isExpected = isUsualField(name, style) ?? isRequired;
@@ -254,11 +293,25 @@ function renderUnknownField(field: Field, header: RecordHeader, style: RecordSty
   return withValue(form === 'row' ? ' '.repeat(end - start) : '');
 }
 
+/** Fits the user's text into a field. Further lines are indented, so that they stay in its list item or quote. */
+function formatFieldText({ form, line }: Field, text: string): string {
+  if (form === 'front matter') return text;
+  if (form !== 'line') return text.replaceAll('\n', '<br>');
+  const [marker = ''] = /^[\s>]*(?:[-*+]\s+)?/.exec(line.text) ?? [];
+  const indent = marker.replace(/[-*+]/, ' ');
+  // A list or a code block can't start in the middle of a line.
+  const lines = (/^(?:[-*+>] |\d+[.)] |[#|]|```|~~~)/.test(text) ? `\n${text}` : text).split('\n');
+  return lines.map((part, index) => (index === 0 ? part : (indent + part).trimEnd())).join('\n');
+}
+
 /** Rewrites one of the model's lines with the new record's values. The status line is followed by the extra fields. */
 function renderFieldLine(line: Line, fields: readonly Field[], header: RecordHeader, style: RecordStyle): string[] {
   const source = style.model.text.slice(line.start, line.end);
   const isHistory = fields.some(({ name }) => /^(?:revision|version)$/i.test(name));
-  const values = fields.map(({ name, form }) => {
+  const values = fields.map((field) => {
+    const { name, form } = field;
+    const userText = header.fieldTexts?.get(field);
+    if (userText !== undefined) return formatFieldText(field, userText);
     if (form === 'line' && isStatusName(name)) return formatStatusLine(header.status, header.day, form, style);
     return fillValue(name, header, style) ?? (isHistory ? fillHistoryColumn(name) : undefined);
   });
@@ -266,7 +319,7 @@ function renderFieldLine(line: Line, fields: readonly Field[], header: RecordHea
   // A line with a single field may be dropped. A table's row of several fields is always kept.
   const [first] = fields;
   if (first !== undefined && first.form !== 'column') {
-    if (isAbandoned(first, style)) return [];
+    if (isAbandoned(first, style) && !header.fieldTexts?.has(first)) return [];
     if (values[0] === undefined) return renderUnknownField(first, header, style);
   }
   if (first?.form === 'front matter' && AUTHOR_NAME.test(normalizeFieldName(first.name))) {
@@ -300,16 +353,24 @@ function renderFieldLine(line: Line, fields: readonly Field[], header: RecordHea
 /** Matches a blank line, a rule (`---`), or the marker for a table of contents (`[TOC]`). */
 const LAYOUT_LINE = /^\s*$|^(?:-{3,}|\[\[_TOC_\]\]|\[TOC\])\s*$/;
 
-/** Keeps the title, the fields and their layout, and drops all prose. */
+/** Keeps the title, the fields, their layout and shared markup, and drops all prose. */
 export function renderLines(lines: readonly Line[], header: RecordHeader, style: RecordStyle): string {
   const { title, fields } = style.model;
+  const blocks = lines === style.model.header ? listMarkupBlocks(style) : [];
   const rendered: string[] = [];
   for (const [index, line] of lines.entries()) {
+    const block = blocks.find(({ start, end }) => line.start >= start && line.start < end);
+    if (block !== undefined) {
+      if (line.start === block.start) rendered.push(block.text);
+      continue;
+    }
+
     if (title !== undefined && line.end > title.heading.start && line.start < title.heading.end) {
       // An underlined heading has a second line, which `formatHeading` writes too.
       if (line.start > title.heading.textStart) continue;
       const prefix = formatTitlePrefix((outline) => outline.title?.name, header.digits, style);
-      rendered.push(formatHeading(prefix + escapeInline(header.title), title.heading));
+      const suffix = formatTitleSuffix(header.digits, style);
+      rendered.push(formatHeading(prefix + escapeInline(header.title) + suffix, title.heading));
       continue;
     }
 
@@ -320,7 +381,7 @@ export function renderLines(lines: readonly Line[], header: RecordHeader, style:
     }
 
     const isLayout = LAYOUT_LINE.test(line.text) || isTableRule(line.text) || isTableRule(lines[index + 1]?.text);
-    if (isLayout || isSharedMarkup(line, style)) rendered.push(line.text.trimEnd());
+    if (isLayout || isSharedSiteLine(line, style)) rendered.push(line.text.trimEnd());
   }
 
   return rendered

@@ -9,16 +9,27 @@ import { toLf } from '../../../model/context-files/fields';
 import { detectLineEnding } from '../../../model/context-files/insert';
 import { capitalize } from '../../../model/fields/labels';
 import { classifyStatusText } from '../../../model/fields/status';
+import type { StatusKind } from '../../../model/fields/status-kinds';
 import { classifyFieldName, isKindOfConsequence, normalizeFieldName } from '../formats/field-names';
 import { formatHistory, formatStatusLine, isHistoryName } from './dated-lines';
-import { escapeInline, holdsFields, type Outline, outlineRecord, replaceSpans, type Section } from './outline';
-import { findMainSections, findSection } from './section-roles';
-import { findSharedLicense } from './shared-values';
-import { isStatusName, locateStatuses, wordStatus } from './status-style';
+import {
+  escapeInline,
+  type Field,
+  holdsFields,
+  type Outline,
+  outlineRecord,
+  replaceSpans,
+  type Section,
+} from './outline';
+import { findMainSections, findSection, findTextField, translateHeading } from './section-roles';
+import { findSharedLicense } from './shared-markup';
+import { isStatusName, locateStatuses, readStatusLabel } from './status-style';
+import { describeEnglishStatus, hasStatusWords, wordStatus } from './status-wording';
 import { findModel, getNameKey, isUsual, type Neighbor, RECENT_NEIGHBORS, type RecordStyle } from './style';
 import {
   fillValue,
   formatHeading,
+  getSupersedesLabel,
   type HeadingForm,
   listExtraFields,
   type RecordHeader,
@@ -39,9 +50,9 @@ export interface NewRecord extends Omit<RecordHeader, 'status'> {
 const DEFAULT_TEMPLATE =
   '# NUMBER. TITLE\n\nDate: DATE\n\n## Status\n\nSTATUS\n\n## Context\n\n## Decision\n\n## Consequences\n';
 
-/** Matches usual headings, such as "Considered Options" or "Status: Accepted". */
+/** Matches usual headings, such as "Considered Options". */
 const COMMON_SECTION =
-  /^(?:status:|(?:considered options|decision drivers|alternatives(?: considered)?|metadata|summary|context and problem statement)$)/i;
+  /^(?:considered options|decision drivers|alternatives(?: considered)?|metadata|summary|context and problem statement)$/i;
 /** Matches the sections that only make sense with something in them, such as "References". */
 const APPENDIX = /^(?:related\b|(?:link|lien|reference|note|see also|more information|further reading|open question)$)/;
 /** The key for the text above the first section, for teams that state the decision without a heading. */
@@ -86,7 +97,9 @@ function isExpected({ name, heading }: Section, { model: { text }, isTemplate, n
 }
 
 const isStandard = (name: string): boolean =>
-  COMMON_SECTION.test(name) || (classifyFieldName(name) !== undefined && name.split(' ').length <= 3);
+  COMMON_SECTION.test(name) ||
+  readStatusLabel(name) !== undefined ||
+  (classifyFieldName(name) !== undefined && name.split(' ').length <= 3);
 
 /**
  * Lists the model's sections that make sense in another record. That leaves out a template's placeholders, and a
@@ -140,22 +153,28 @@ function toSentence(title: string, { model, neighbors }: RecordStyle): string {
   return text.replace(/^[#>~*+-]/, String.raw`\$&`).replace(/[\p{L}\d`)]$/u, '$&.');
 }
 
-/**
- * Sorts the user's text into sections.
- * @returns the paragraphs by section, or by name if the model has none for them
- */
+/** Where a text goes: a section or a field of the model, or else the name of a new section. */
+type Place = Section | Field | string;
+
+/** Sorts the user's text into paragraphs by place. */
 function sortTexts(
   { title, fields, body }: NewRecord,
   sections: readonly Section[],
+  modelFields: readonly Field[],
   style: RecordStyle,
-): Map<Section | string, string[]> {
-  const parts = new Map<Section | string, string[]>();
-  const add = (place: Section | string, text = ''): void => {
+): Map<Place, string[]> {
+  const parts = new Map<Place, string[]>();
+  const add = (place: Place, text = ''): void => {
     if (text.trim() !== '') parts.set(place, [...(parts.get(place) ?? []), text.replace(/^\n+/, '').trimEnd()]);
   };
 
+  // A field gets a text unless a section has that meaning by its name.
+  const findField = (name: string): Field | undefined =>
+    findSection(sections, name) === undefined ? findTextField(modelFields, name) : undefined;
+  const findPlace = (name: string): Place | undefined => findField(name) ?? findSection(sections, name);
   const main = findMainSections(sections);
-  const decisionPlace = main.decision ?? (main.context === undefined ? OPENING : 'Decision');
+  const contextPlace = findField('context') ?? main.context ?? findField('rationale');
+  const decisionPlace = findField('decision') ?? main.decision ?? (main.context === undefined ? OPENING : 'Decision');
 
   // Split the user's body into its own sections, and the text above them.
   const outline = outlineRecord(`# Title\n\n${body}`);
@@ -169,16 +188,16 @@ function sortTexts(
   add(decisionPlace, decision ?? (needsSentence ? toSentence(title, style) : ''));
 
   // The title says what was decided, so text without a section says why.
-  for (const reason of [context, lead]) add(main.context ?? decisionPlace, reason);
+  for (const reason of [context, lead]) add(contextPlace ?? decisionPlace, reason);
 
   // Everything else goes to the model's section with the same meaning, if there is one.
   for (const [index, { name, heading }] of userSections.entries()) {
     const text = outline.text.slice(heading.end, userSections[index + 1]?.heading.start);
     add(findSection(sections, name) ?? name, text);
   }
-  add(findSection(sections, 'rationale') ?? decisionPlace, rationale);
+  add(findPlace('rationale') ?? decisionPlace, rationale);
   for (const [name, text] of Object.entries({ consequences: consequence, ...otherFields }))
-    add(findSection(sections, name) ?? capitalize(name), text);
+    add(findPlace(name) ?? capitalize(name), text);
   return parts;
 }
 
@@ -211,20 +230,26 @@ function renderFacts(section: Section, record: NewRecord & RecordHeader, style: 
   const hasStatusField = style.model.fields.some((field) => isStatusName(field.name) && lines.includes(field.line));
   if (holdsFields(section) && (hasStatusField || !isStatusName(name))) return renderLines(lines, record, style);
 
-  const isStatusSection = isStatusName(name.replace(/:.*/, ''));
+  const isStatusSection = isStatusName(name) || readStatusLabel(name) !== undefined;
   if (isStatusSection) return renderStatusSection(section, record, style);
   return fillValue(name, { ...record, title: escapeInline(record.title) }, style);
 }
 
-/** Writes the status, unless the heading states it, and then lines such as "Supersedes …". */
-function renderStatusSection({ name }: Section, record: NewRecord & RecordHeader, style: RecordStyle): string {
+/** Writes the status, unless the heading states it, and then lines such as "Supersedes …" or "Context: …". */
+function renderStatusSection({ name, lines }: Section, record: NewRecord & RecordHeader, style: RecordStyle): string {
   const paragraphs: string[] = [];
-  const isStatusInHeading = /: ./.test(name);
+  const isStatusInHeading = readStatusLabel(name) !== undefined;
   if (!isStatusInHeading) paragraphs.push(formatStatusLine(record.status, record.day, 'section', style));
   for (const [label, values] of listExtraFields(record, 'markdown')) {
-    if (label === 'Supersedes') paragraphs.push(...values.map((value) => `${label} ${value}`));
+    if (label === 'Supersedes')
+      paragraphs.push(...values.map((value) => `${getSupersedesLabel(style.neighbors, true)} ${value}`));
     else paragraphs.push(`${label}: ${values.join(', ')}`);
   }
+
+  const textLines = [...(record.fieldTexts?.keys() ?? [])]
+    .map(({ line }) => line)
+    .filter((line) => lines.includes(line));
+  paragraphs.push(...textLines.map((line) => renderLines([line], record, style)));
   return paragraphs.join('\n\n');
 }
 
@@ -239,29 +264,39 @@ function renderGuidance({ name }: Section, { template }: RecordStyle): string {
   return guidance && `<!-- ${guidance} -->`;
 }
 
-/** Matches "Status: Accepted", and captures the label. */
-const STATUS_IN_HEADING = /^(status: +)\S.*/i;
 /** Matches the end of "Links (optional)". */
 const OPTIONAL_SUFFIX = / [*_]?[([]optional[)\]][*_]?$/i;
 /** Matches the 2 in "2. Decision" or "2.1 Details". */
 const HEADING_NUMBER = /^[1-9]\d?(?=[.) ])/;
 
+/** Gives each of the user's texts its place in the model. */
+function placeTexts(record: NewRecord & RecordHeader, style: RecordStyle): ReadonlyMap<Place, string[]> {
+  const sections = listReusableSections(style);
+  const proseSections = sections.filter((section) => renderFacts(section, record, style) === undefined);
+
+  // The fields of a section that may be left out would take the text with them.
+  const uncertainLines = style.model.sections
+    .filter((section) => !sections.includes(section) || section.heading.level > 2)
+    .flatMap(({ lines }) => lines);
+  const fields = style.model.fields.filter(({ line }) => !uncertainLines.includes(line));
+  return sortTexts(record.isDocument ? { ...record, body: '', fields: {} } : record, proseSections, fields, style);
+}
+
 /**
  * Writes the model's sections that the record needs, in the model's order. A text that the model has no section for
  * is "unplaced". It gets a new section, at the end unless it is the decision or its consequences.
  */
-function renderSections(record: NewRecord & RecordHeader, style: RecordStyle): string[] {
+function renderSections(
+  record: NewRecord & RecordHeader,
+  userTexts: ReadonlyMap<Place, string[]>,
+  style: RecordStyle,
+): string[] {
   const { model, isTemplate, template } = style;
   const sections = listReusableSections(style);
   const topSections = listTopSections({ ...model, sections });
 
   // Each section gets either facts that ctx fills in, or the user's text.
   const facts = new Map(sections.map((section) => [section, renderFacts(section, record, style)]));
-  const userTexts = sortTexts(
-    record.isDocument ? { ...record, body: '', fields: {} } : record,
-    sections.filter((section) => facts.get(section) === undefined),
-    style,
-  );
 
   // Choose the sections to write. A subsection also needs its parents.
   const showsGuidance = template !== undefined && userTexts.size === 0;
@@ -280,7 +315,7 @@ function renderSections(record: NewRecord & RecordHeader, style: RecordStyle): s
   const unplaced = new Set([...userTexts.keys()].filter((place) => typeof place === 'string'));
   const renderUnplaced = (name: string, heading = form): string[] => {
     if (!unplaced.delete(name)) return [];
-    return [formatHeading(name, heading), ...(userTexts.get(name) ?? [])];
+    return [formatHeading(translateHeading(name, style.neighbors), heading), ...(userTexts.get(name) ?? [])];
   };
   const renderAllUnplaced = (): string[] =>
     [...unplaced].filter((name) => name !== OPENING).flatMap((name) => renderUnplaced(name));
@@ -310,8 +345,8 @@ function renderSections(record: NewRecord & RecordHeader, style: RecordStyle): s
   const blocks: string[] = [];
   for (const section of sections) {
     if (!needed.has(section)) continue;
-    const name = section.name
-      .replace(STATUS_IN_HEADING, (_, label: string) => label + record.status)
+    const statusLabel = readStatusLabel(section.name);
+    const name = (statusLabel === undefined ? section.name : statusLabel + record.status)
       .replace(OPTIONAL_SUFFIX, '')
       // Renumber the headings, so that a section that is left out leaves no gap.
       .replace(HEADING_NUMBER, (modelNumber) => {
@@ -329,8 +364,16 @@ function renderSections(record: NewRecord & RecordHeader, style: RecordStyle): s
 }
 
 /** Writes the record in the model's layout: front matter, license, title, header fields and sections. */
-function fillModel(record: NewRecord & RecordHeader, style: RecordStyle): string {
+function fillModel(input: NewRecord & RecordHeader, style: RecordStyle): string {
   const { frontMatter, header, title, fields, sections } = style.model;
+  const userTexts = placeTexts(input, style);
+  const fieldTexts = new Map<Field, string>();
+  for (const field of fields) {
+    const paragraphs = userTexts.get(field);
+    if (paragraphs !== undefined) fieldTexts.set(field, paragraphs.join('\n\n'));
+  }
+  const record = { ...input, fieldTexts };
+
   const hasTitle =
     title !== undefined || [...fields, ...sections].some(({ name }) => classifyFieldName(name) === 'title');
   const keys = renderLines(frontMatter?.filter(({ text }) => /^\w/.test(text)) ?? [], record, style);
@@ -340,7 +383,7 @@ function fillModel(record: NewRecord & RecordHeader, style: RecordStyle): string
     // A file name can't express every title, so the record gets a heading even if the model has none.
     hasTitle ? '' : `# ${escapeInline(record.title)}`,
     renderLines(header, record, style),
-    ...renderSections(record, style),
+    ...renderSections(record, userTexts, style),
   ];
   return blocks.filter(Boolean).join('\n\n');
 }
@@ -364,6 +407,32 @@ function renderDocument(record: NewRecord & RecordHeader, style: RecordStyle): s
 
 const outlineWithLf = (text: string): Outline => outlineRecord(toLf(text).replace(/^\uFEFF/, ''));
 
+const findStandardStatus = ({ fields }: NewRecord): StatusKind | undefined =>
+  (['accepted', 'proposed', 'rejected', 'deprecated'] as const).find(
+    (kind) => kind === (fields['status']?.toLowerCase() ?? 'accepted'),
+  );
+
+/** Lists the documents whose status words a new record uses. A folder's first record has only the template. */
+function listStatusModels(template: string | undefined, records: readonly Outline[]): readonly Outline[] {
+  if (template === undefined || records.length > 0) return records;
+  return [outlineWithLf(template)].filter(hasStatusWords);
+}
+
+/**
+ * Returns a notice if ctx had to write a new record's status in English.
+ * @param text what `renderRecord` has returned
+ */
+export function describeStatusLanguage(
+  input: NewRecord,
+  text: string,
+  records: readonly Neighbor[],
+): string | undefined {
+  const kind = findStandardStatus(input);
+  const hasOwnStatus = input.fields['status'] === undefined && locateStatuses(outlineRecord(input.body)).length > 0;
+  if (kind === undefined || hasOwnStatus || locateStatuses(outlineRecord(text)).length === 0) return undefined;
+  return describeEnglishStatus(kind, records);
+}
+
 /**
  * Returns the text of a new record's file.
  * @param template the text of the folder's template, if it has one
@@ -382,18 +451,17 @@ export function renderRecord(input: NewRecord, template: string | undefined, rec
     isUsual(neighbors, (neighbor) => locateStatuses(neighbor).length > 0) !== false;
   const style = {
     // The `x` only makes room for the status. `fillModel` replaces it.
-    model: needsStatus ? ensureStatus(model, 'x') : model,
+    model: needsStatus ? ensureStatus(model, 'x', neighbors) : model,
     isTemplate: template !== undefined && chosenModel === templateOutline,
     template: templateOutline,
     neighbors,
   };
 
   // A standard status is written in the team's own wording. Any other stays as the user typed it.
-  const status = input.fields['status']?.replaceAll(/\s+/g, ' ') ?? 'Accepted';
-  const kind = (['accepted', 'proposed', 'rejected', 'deprecated'] as const).find(
-    (word) => word === status.toLowerCase(),
-  );
-  const record = { ...input, status: kind === undefined ? status : wordStatus(kind, records) };
+  const kind = findStandardStatus(input);
+  const typedStatus = input.fields['status']?.replaceAll(/\s+/g, ' ') ?? '';
+  const status = kind === undefined ? typedStatus : wordStatus(kind, listStatusModels(template, records));
+  const record = { ...input, status };
 
   const text = input.isDocument ? renderDocument(record, style) : fillModel(record, style);
   return `${text}\n`.replaceAll('\n', detectLineEnding(neighbors[0]?.text ?? template ?? ''));

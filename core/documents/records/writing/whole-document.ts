@@ -5,16 +5,18 @@
 
 import { capitalize } from '../../../model/fields/labels';
 import { classifyFieldName } from '../formats/field-names';
+import { SUPERSEDES_LINE } from '../replacement-claims';
 import type { Mention } from './edit-status';
 import { decodeValue, escapeInline, type Outline, outlineRecord, replaceSpans, setField } from './outline';
 import { findSection } from './section-roles';
 import { locateStatuses, splitRemarks } from './status-style';
+import { getStatusLabel } from './status-wording';
 import type { Neighbor, RecordStyle } from './style';
 import { fillValue, formatExtraFields, formatTitlePrefix, type RecordHeader } from './template-header';
 
 /** Matches a number or a placeholder for one, such as `12`, `NNNN`, `{XXX}` or `TBD`. */
 const NUMBER = String.raw`[{<[]?(?:\d{1,6}|N{1,5}|X{1,5}|n{3,5}|x{3,5}|\?{1,5}|NUMBER|TBD)[}>\]]?`;
-const SEPARATOR = String.raw`(?: ?[.:)]| [-–—]) +`;
+const SEPARATOR = String.raw`(?:(?: ?[.:)]| [-–—|·]) +| ?[：．、｜】] *)`;
 /** As in `404: Show a search box` or `2027 - The roadmap`. */
 const LARGE_NUMBER = /^[1-9]\d{2,}[: ]/;
 const OPENING_SECTION = /^(?:problem|context|summary|status|background|motivation)(?: and problem)?(?: statement)?$/i;
@@ -27,7 +29,7 @@ export function removeNumber(title: string, neighbors: readonly Neighbor[]): str
   const labels = neighbors
     .map((neighbor) => /^\p{L}[\p{L}-]*(?=[- ]0|-\d+:)/u.exec(neighbor.title?.name ?? '')?.[0])
     .filter((found) => found !== undefined);
-  const label = String.raw`\[?(?:${['ADR', 'Decision', ...labels].join('|')})`;
+  const label = String.raw`[[【]?(?:${['ADR', 'Decision', ...labels].join('|')})`;
   const prefix = String.raw`^(?:${label}[-_ #]{0,2}${NUMBER}(?:${SEPARATOR}| +)|(?:ADR|(?:RFC[- ])?${NUMBER})${SEPARATOR}|0\d+ +)`;
   return title.replace(new RegExp(prefix), '');
 }
@@ -81,13 +83,10 @@ function setNumber(outline: Outline, header: RecordHeader, style: RecordStyle): 
   return replaceSpans(text, edits);
 }
 
-/** Matches a line such as `Supersedes ADR 7` or `- **Replaces:** ADR 7`. */
-const SUPERSEDES_LINE = /^[^\w\n]{0,8}(?:super[sc]edes|replaces)\b.*/gim;
-
 /** Adds what the document replaces and applies to, after its status. */
 function addLinks(outline: Outline, header: RecordHeader): string {
   const { text, fields } = outline;
-  const claims = text.match(SUPERSEDES_LINE) ?? [];
+  const claims = text.split('\n').filter((line) => SUPERSEDES_LINE.test(line));
   const isStated = ({ markdown, plain }: Mention): boolean =>
     claims.some((claim) => claim.includes(markdown.replace(/^.*\]\(/, '(')) || claim.split(/[^\w-]+/).includes(plain));
   const status = locateStatuses(outline).at(-1);
@@ -114,7 +113,7 @@ function addText(text: string, name: string, addition: string): string {
 }
 
 /** Gives a text without a status one that ctx can change later. */
-export function ensureStatus(outline: Outline, status: string): Outline {
+export function ensureStatus(outline: Outline, status: string, neighbors: readonly Outline[]): Outline {
   const { text, frontMatter, title, sections } = outline;
   if (locateStatuses(outline).length > 0) return outline;
   const insert = (offset: number, addition: string): Outline =>
@@ -124,7 +123,7 @@ export function ensureStatus(outline: Outline, status: string): Outline {
   const lastSetting = frontMatter?.at(-1);
   if (lastSetting !== undefined) return insert(lastSetting.end, `\nstatus: ${status}`);
   const offset = title?.heading.end ?? 0;
-  return insert(offset, `\n\nStatus: ${status}${text.startsWith('\n\n', offset) ? '' : '\n\n'}`);
+  return insert(offset, `\n\n${getStatusLabel(neighbors)}: ${status}${text.startsWith('\n\n', offset) ? '' : '\n\n'}`);
 }
 
 /** @param fields what was given separately from the document. A status among them replaces the document's. */
@@ -136,7 +135,7 @@ export function completeDocument(
 ): string {
   let outline = outlineRecord(setNumber(outlineRecord(document), header, style));
   if (status !== undefined || header.replaces.length + header.about.length > 0)
-    outline = ensureStatus(outline, header.status);
+    outline = ensureStatus(outline, header.status, style.neighbors);
   const outdated = locateStatuses(outline).filter(
     (field) => status !== undefined && !decodeValue(field).toLowerCase().startsWith(status.toLowerCase()),
   );

@@ -52,6 +52,18 @@ describe('writing ADRs (needs Git)', () => {
   });
   after(removeTempDirs);
 
+  it("says so if it has to write a status in English, and accepts a status that wasn't filled in", async () => {
+    const shop = createShop();
+    write(shop, CRON, CRON_TEXT.replace('Accepted', 'Godkänd'));
+    assert.match((await shop.run(...ADD)).stderr, /word for "Accepted", so it wrote that status in English/);
+    fs.rmSync(path.join(shop.cwd, QUEUE));
+    assert.match((await shop.run('retire', 'ADR-7', 'Too slow')).stderr, /word for "Deprecated", so it wrote/);
+
+    write(shop, CRON, CRON_TEXT.replace('Accepted', '{proposed | accepted | rejected}'));
+    assert.match(await shop.print('accept', 'ADR-7'), /^Accepted: Use cron/);
+    assert.equal(read(shop, CRON), CRON_TEXT.replace('Accepted', 'accepted'));
+  });
+
   it('replaces a record that has no status without changing it, and retires one with one line', async () => {
     const shop = createShop();
     const text = CRON_TEXT.replace('## Status\n\nAccepted\n\n', '');
