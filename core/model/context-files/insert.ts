@@ -30,6 +30,7 @@ import {
 } from './outline';
 import { buildDocument, findHeadingEntryId, hasHeadingEntries, parseContext } from './parse';
 import { renderInput } from './render';
+import { findTaskSectionPlace, listTaskHeadings, selectOpenSections } from './task-parts';
 
 /** The default section for conventions and tasks. */
 const DEFAULT_SECTION = 'General';
@@ -225,22 +226,26 @@ function insertIntoSection(
   return createInsertion(text, introduction.end, `\n\n${renderList(inputs)}`);
 }
 
-/** Inserts new sections above the table of contents, or at the end of the file if there is no table of contents. */
+/** Inserts new sections above the table of contents, or else at the end of the file. For tasks, see `task-parts.ts`. */
 function insertSections(
   text: string,
   type: EntryType,
   sections: readonly (readonly EntryInput[])[],
   outline: Outline,
 ): Splice {
-  const headingMarker = '#'.repeat(getTypeInfo(type).sectionLevel);
-  const markdown = sections
-    .map((inputs) => `${headingMarker} ${inputs[0]?.section ?? DEFAULT_SECTION}\n\n${renderList(inputs)}`)
-    .join('\n\n');
   const indexHeading = listUnmanagedHeadings(outline).find(
     (heading) => heading.level === 2 && isIndexSection(getHeadingText(text, heading)),
   );
-  if (indexHeading === undefined) return appendAtEnd(text, markdown, outline.blocks);
-  return createInsertion(text, indexHeading.start, `${getGapBefore(text, indexHeading.start)}${markdown}\n\n`);
+  const { level, nextHeading } =
+    type === 'task'
+      ? findTaskSectionPlace(text, outline, indexHeading)
+      : { level: getTypeInfo(type).sectionLevel, nextHeading: indexHeading };
+
+  const markdown = sections
+    .map((inputs) => `${'#'.repeat(level)} ${inputs[0]?.section ?? DEFAULT_SECTION}\n\n${renderList(inputs)}`)
+    .join('\n\n');
+  if (nextHeading === undefined) return appendAtEnd(text, markdown, outline.blocks);
+  return createInsertion(text, nextHeading.start, `${getGapBefore(text, nextHeading.start)}${markdown}\n\n`);
 }
 
 /** Inserts each convention or task at the end of its section, and creates the sections that are missing. */
@@ -250,8 +255,9 @@ function insertBullets(text: string, type: EntryType, inputs: readonly EntryInpu
     throw new HubError('invalid', `"${section}" is the file's table of contents. Choose a different section.`);
   });
 
-  const headings = listUnmanagedHeadings(outline);
-  const headingsByTitle = mapSectionsByTitle(text, type, headings);
+  const headings = type === 'task' ? listTaskHeadings(outline) : listUnmanagedHeadings(outline);
+  const sections = type === 'task' ? selectOpenSections(text, headings, DEFAULT_SECTION) : headings;
+  const headingsByTitle = mapSectionsByTitle(text, type, sections);
   const splices: Splice[] = [];
   const newSections: (readonly EntryInput[])[] = [];
   for (const [titleKey, sectionInputs] of inputsBySection) {

@@ -314,7 +314,11 @@ function listItemEntries(text: string, type: EntryType, { blocks, managedRegions
   let section: string | undefined;
   for (const [index, block] of blocks.entries()) {
     if (block.depth > 0 || isInside(block.start, managedRegions)) continue;
-    if (block.kind === 'heading' && !block.isSetext && block.level > 1) section = getHeadingText(text, block);
+    if (block.kind === 'heading' && !block.isSetext) {
+      if (block.level > 1) section = getHeadingText(text, block);
+      // A title such as `# Done` ends a section. It has never ended a table of contents, whose items must not be shared.
+      else if (!isIndexSection(section ?? '')) section = undefined;
+    }
     // Numbered lists are explanations rather than entries, unless they have checkboxes.
     if (block.kind !== 'item' || (block.isOrdered && type !== 'task') || isIndexSection(section ?? '')) continue;
 

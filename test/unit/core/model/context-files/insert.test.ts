@@ -220,3 +220,34 @@ describe('insertEntries', () => {
     );
   });
 });
+
+describe('a new task in a file with parts', () => {
+  /** Returns the headings in order, with `*` in the place of the new task. */
+  const place = (text: string, section?: string): string =>
+    add(text, input('task', { section }))
+      .match(/^#+ .*|^\w+(?=\r?\n---)|A new entry/gm)
+      ?.join(', ')
+      .replace('A new entry', '*') ?? '';
+
+  for (const [text, expected, section] of [
+    ['# T\n\n### One\n\n- [ ] a\n\n## Blocked', '# T, ### One, ### General, *, ## Blocked'],
+    ['# T\r\n### One\r\n## Erledigt\r\n- [x] a\r\n', '# T, ### One, ### New, *, ## Erledigt', 'New'],
+    ['# T\n\n## Now\n\n- [ ] a\n\n## Icebox\n', '# T, ## Now, ## Icebox, ## General, *'],
+    ['# T\n\n## Now\n\n## Done\n\n## Index\n', '# T, ## Now, ## Done, ## General, *, ## Index'],
+    ['# T\n\n- [ ] a\n\n## Fertig\n\n- [x] b\n', '# T, ## Fertig, ## General, *'],
+    ['# T\n\n## Done\n\n- [x] a\n', '# T, ## Done, ## General, *'],
+    ['# To do\n\n- [ ] a\n\n# Done\n\n- [x] b\n', '# To do, ### General, *, # Done'],
+    ['# T\n\n### General\n\n- [ ] a\n\nDone\n----\n\n- [x] b\n', '# T, ### General, *, Done'],
+    ['# T\n### One\n## Stuck\n### General\n- [ ] a\n', '# T, ### One, ### General, *, ## Stuck, ### General'],
+    ['# T\n## Now\n### General\n- [ ] a\n## Done\n', '# T, ## Now, ### General, *, ## Done'],
+    ['# T\n## Done\n### Web\n## Now\n### Web\n', '# T, ## Done, ### Web, ## Now, ### Web, *', 'Web'],
+    ['# T\n## Now\n## ✅ Done\n### Web\n', '# T, ## Now, ## ✅ Done, ### Web, ## Web, *', 'Web'],
+    ['# T\n### One\n## Blocked\n', '# T, ### One, ## Blocked, *', 'Blocked'],
+  ] as const) {
+    it(`gives ${expected}`, () => {
+      assert.equal(place(text, section), expected);
+      const once = add(text, input('task', { section }));
+      assert.equal(place(once, section).replace(', A new entry', ''), expected, 'the next task joins it');
+    });
+  }
+});
