@@ -3,6 +3,7 @@
 import { HubError } from '../../base/errors';
 import { MAX_GLOB_LENGTH } from '../base/limits';
 import { type CommitAuthor, describeAuthor } from './commit-check';
+import { looksLikeField } from './misplaced-mapping';
 import { readSettingPatterns, type RuleSetting } from './rule-settings';
 
 /** A commit, or the work that isn't committed yet. */
@@ -15,8 +16,9 @@ const normalizeAuthor = (text: string): string => text.normalize('NFC').toLowerC
 /** Reads names or email addresses. They aren't split at commas or spaces, which a name can contain. */
 export function readAuthors(setting: RuleSetting): string[] {
   const authors = readSettingPatterns(setting).map((author) => author.trim());
-  if (authors.length > 0 && authors.every((author) => /[^\s*]/.test(author) && author.length <= MAX_GLOB_LENGTH))
-    return authors;
+  const isAuthor = (author: string): boolean =>
+    /[^\s*]/.test(author) && author.length <= MAX_GLOB_LENGTH && !looksLikeField(author);
+  if (authors.length > 0 && authors.every(isAuthor)) return authors;
   throw new HubError('bad_data', "Expected an author's name or email address, such as 'renovate[bot]'.");
 }
 

@@ -9,6 +9,7 @@ import { parseYaml } from '../../base/parse-yaml';
 import { findLooseFrontMatter } from '../../model/context-files/front-matter';
 import { MAX_RULE_PATTERNS } from '../base/limits';
 import { splitGlobList, splitSpacedGlobs } from '../patterns/globs';
+import { hasMapping } from './misplaced-mapping';
 
 export interface RuleSetting {
   /** The setting's name, as written. */
@@ -130,7 +131,7 @@ function parseYamlValue(text: string): unknown {
   const simpleMatch = /^(?:'([^'\n]*)'|(\w+))$/.exec(text);
   if (simpleMatch !== null) return simpleMatch[1] ?? simpleMatch[2];
   if (text.split(/[[{]|[-?] /).length > MAX_NESTING) return undefined;
-  const document = parseYaml(`value: ${text}`, { schema: 'failsafe' });
+  const document = parseYaml(`value: ${text}`, { schema: 'failsafe', logLevel: 'error' });
   if (document.errors.length > 0 || document.warnings.length > 0) return undefined;
   try {
     return (document.toJS({ maxAliasCount: 0 }) as { value: unknown }).value ?? '';
@@ -165,6 +166,18 @@ function getListItems(setting: RuleSetting): string[] | undefined {
   const lines = getContentLines(setting);
   const isList = isBlankOrComment(setting.lines[0] ?? '') && lines.every((line) => line.startsWith('-'));
   return isList ? lines.map((line) => line.slice(1).trim()) : undefined;
+}
+
+/**
+ * @param expected what belongs there, such as "a glob"
+ * @throws HubError `bad_data` if the value is a mapping, or a list that has one
+ */
+export function rejectMapping({ lines, isItem = false }: RuleSetting, expected: string): void {
+  const position = isBlankOrComment(lines[0] ?? '') ? 'below' : 'inline';
+  const contentLines = lines.filter((line) => !isBlankOrComment(line));
+  if (!hasMapping(contentLines, isItem ? 'item' : position, parseYamlValue)) return;
+  const advice = 'If the colon is part of the text, put all of the text in single quotes.';
+  throw new HubError('bad_data', `Expected ${expected}, not "name: value". ${advice}`);
 }
 
 /** Reads a setting as free text. Reading never fails, because a description may contain anything. */
@@ -209,6 +222,7 @@ const QUOTED_LIST_START = /^\[\s*(?:'[^']*'|"[^"]*")\s*(?:,|\]?$)/;
  * @throws HubError `bad_data`
  */
 export function readSettingPatterns(setting: RuleSetting): string[] {
+  rejectMapping(setting, 'a pattern or a list of patterns');
   const lines = getContentLines(setting);
   const parsedValue = readSettingYaml(setting);
   const items = getListItems(setting);
@@ -253,6 +267,7 @@ function readUnquotedPattern(text: string): string {
  * @throws HubError `bad_data`
  */
 export function readSettingString(setting: RuleSetting): string {
+  rejectMapping(setting, 'text');
   const [firstContentLine, ...remainingLines] = getContentLines(setting);
   const parsedValue = /^["'|>]/.test(firstContentLine ?? '') ? readSettingYaml(setting) : undefined;
   if (typeof parsedValue === 'string') return parsedValue.replace(/\n$/, '');
@@ -266,6 +281,7 @@ export function readSettingString(setting: RuleSetting): string {
  * @throws HubError `bad_data`
  */
 export function readSettingGlobs(setting: RuleSetting): string[] {
+  rejectMapping(setting, 'a glob or a list of globs');
   const parsedValue = readSettingYaml(setting);
   const removeComment = (line: string): string => line.replace(/\s#.*/s, '').trim();
 

@@ -6,7 +6,7 @@ import { MAX_RULE_PATTERNS, MAX_RULE_TITLE_LENGTH } from '../base/limits';
 import { findTypoOf, normalizeSettingKey } from '../base/misspellings';
 import { SKIP_TARGETS, type SkipTarget } from '../patterns/skip';
 import { splitSettingFields, splitSettingItems } from './nested-settings';
-import { readSettingText, readSettingYaml, type RuleSetting, withSettingLine } from './rule-settings';
+import { readSettingText, readSettingYaml, rejectMapping, type RuleSetting, withSettingLine } from './rule-settings';
 
 export type SettingFields<Name extends string> = Partial<Record<Name, RuleSetting>>;
 
@@ -75,6 +75,7 @@ export function readSkipTargets(setting: RuleSetting): SkipTarget[] {
 }
 
 export function readCheckMessage(setting: RuleSetting): string | undefined {
+  rejectMapping(setting, 'text');
   const text = toSingleLine(readSettingText(setting), MAX_RULE_TITLE_LENGTH);
   return text === '' ? undefined : text;
 }

@@ -16,12 +16,14 @@ import { normalizeSettingKey } from '../base/misspellings';
 import type { CheckDefinition, SettingValue } from '../checks/check-base';
 import type { Check, CheckCompiler, CheckKind } from '../checks/check-kind';
 import { CHECK_KINDS, isExtendedKind } from '../checks/check-kinds';
+import { looksLikeField } from '../checks/misplaced-mapping';
 import {
   getSettingErrorLine,
   readSettingGlobs,
   readSettingProse,
   readSettingText,
   readSettingYaml,
+  rejectMapping,
   type RuleSetting,
   splitRuleFrontMatter,
 } from '../checks/rule-settings';
@@ -212,6 +214,14 @@ function describeGlobMistake(glob: string): string | undefined {
   return mistake === undefined ? undefined : `"${toSingleLine(glob, 60)}" ${mistake}`;
 }
 
+/** Warns about an unquoted item such as `- match: WIP`. It is read as a pattern, but may be meant as a mapping. */
+function describeAmbiguousPattern(source: string, frontMatter: readonly string[]): string | undefined {
+  if (!looksLikeField(source)) return undefined;
+  const isUnquotedItem = frontMatter.some((line) => /^\s*-\s+(.*)/s.exec(line)?.[1]?.trim() === source);
+  if (!isUnquotedItem) return undefined;
+  return `All of "${toSingleLine(source, 60)}" is read as one pattern. If you mean that, put it in single quotes.`;
+}
+
 /** Parses a rule file and never throws. Every error is returned as a problem with a file and line number. */
 export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleFile {
   const { file, name, source, line: firstLine = 1 } = location;
@@ -286,7 +296,8 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
       let pattern: Pattern | undefined;
       try {
         pattern = compilePattern(...args);
-        if (pattern.warning !== undefined) patternWarnings.push(pattern.warning);
+        const warning = pattern.warning ?? describeAmbiguousPattern(args[0], frontMatter);
+        if (warning !== undefined) patternWarnings.push(warning);
         return pattern;
       } finally {
         // Rejecting a pattern can take as long as compiling a pattern of the maximum size.
@@ -302,8 +313,10 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
   const matchesPath =
     scope === 'on-demand' ? () => false : tryStep(globSettings[0], () => compiler.compileGlobs(globs).matches);
 
+  const hasCheckSettings = findSettings(...CHECK_KEYS).length > 0;
   // A top-level `message` is for checks that can't have their own. A pattern's message goes inside its mapping.
-  const [ruleMessage] = hasPatternSetting(settings) ? [] : findSettings('message').map(readCheckMessage);
+  const [messageSetting] = hasCheckSettings && !hasPatternSetting(settings) ? findSettings('message') : [];
+  const ruleMessage = messageSetting && tryStep(messageSetting, () => readCheckMessage(messageSetting));
   const readChecks = (kind: CheckKind, setting: RuleSetting): readonly Check[] => {
     patternWarnings.length = 0;
     const settingChecks = kind.read(setting, compiler, ruleMessage);
@@ -313,14 +326,14 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
   const checks = CHECK_KINDS.flatMap((kind) => readSetting(kind.name, (setting) => readChecks(kind, setting)) ?? []);
 
   // Other tools give `severity` and `examples` different meanings, so read these keys only if the rule has checks.
-  const hasCheckSettings = findSettings(...CHECK_KEYS).length > 0;
   const severity = (hasCheckSettings ? readSetting('severity', readSeverity) : undefined) ?? 'warning';
   const examples = (hasCheckSettings ? readSetting('examples', readExamples) : undefined) ?? { pass: [], fail: [] };
 
   const content = lines.slice(bodyStart).join('\n').trim();
   const needsDescription = !/^#{1,6}[ \t]/.test(content);
-  const [description] = needsDescription ? findSettings('description', 'title').map(readSettingProse) : [];
-  const { title, body } = splitTitle(content, description ?? '');
+  const [description] = needsDescription ? findSettings('description', 'title') : [];
+  if (description !== undefined && hasCheckSettings) tryStep(description, () => rejectMapping(description, 'text'));
+  const { title, body } = splitTitle(content, description === undefined ? '' : readSettingProse(description));
 
   if (title === '' && hasCheckSettings)
     reportProblem(bodyStart, 'The rule has no text. Add a title below the front matter.');

@@ -111,4 +111,15 @@ describe('rules.yml', () => {
       { numRuns: 300 },
     );
   });
+
+  it('rejects a mapping in the place of any scalar', () => {
+    const scalars =
+      /platform$|security|'http.*?'|main|\.\/rules\/|(?<=\[)a|\.cursor.*|platform\/.*|The .*|'\*.*|2030.*|40/gm;
+    const matches = [...CONFIG.matchAll(scalars)];
+    assert.equal(matches.length, 12);
+    for (const { 0: scalar, index } of matches) {
+      const text = `${CONFIG.slice(0, index)}{ a: b }${CONFIG.slice(index + scalar.length)}`;
+      assert.equal(parseRulesConfig(text).problems[0]?.severity, 'error', scalar);
+    }
+  });
 });

@@ -267,3 +267,69 @@ describe('settings that ctx could misread', () => {
     }, 4000);
   });
 });
+
+describe('a mapping in the place of a scalar', () => {
+  const VALUES = [
+    ' { match: WIP }',
+    ' {"match":"WIP"} # why',
+    ' { match: \\d{3}[a] }',
+    ' [a, { match: WIP }]',
+    '\n  match: WIP',
+    '\n  any:\n    - WIP',
+    '\n  - a\n  - { match: WIP }',
+    "\n  - match: 'WIP'",
+    '\n  - regex: WIP',
+    '\n  - any:\n    - WIP',
+  ];
+  const SETTINGS = [
+    ...['forbid', 'require', 'multilineForbid', 'forbidCommit', 'requireCommit', 'maxLines'],
+    ...['forbidChange', 'requireChange', 'onlyChangedBy', 'checks:\n  forbidCommit'],
+    ...['globs', 'exclude', 'severity', 'message'].map((name) => `forbidCommit: a\n${name}`),
+    ...['when', 'unless', 'skip', 'message', 'fix'].map((name) => `forbid:\n  pattern: a\n  ${name}`),
+    ...['addedLine', 'exceptAuthors', 'on'].map((name) => `alsoChange:\n  files: a\n  ${name}`),
+    'forbid:\n  pattern',
+    'alsoChange:\n  files',
+  ];
+
+  for (const setting of SETTINGS) {
+    it(`is an error in ${setting.replaceAll(/\s+/g, ' ')}`, () => {
+      const indent = /\n( *).*$/.exec(setting)?.[1] ?? '';
+      for (const value of VALUES) {
+        const text = withSettings(`${setting}:${value.replaceAll('\n', `\n${indent}`)}`);
+        assert.match(listProblems(text), /^\d+ error Invalid /m, text);
+      }
+    });
+  }
+
+  it('is an error inside another mapping on one line, and as the title', () => {
+    for (const settings of [
+      "checks: { forbidCommit: { pattern: 'WIP' } }",
+      'checks: { requireCommit: [{ pattern: a }] }',
+      'checks: { requireChange: { files: a } }',
+      'forbid: { pattern: { a: b } }',
+      'forbid: [{ pattern: a, unless: { a: b } }]',
+      'alsoChange: { files: { a: b } }',
+      'onlyChangedBy: { authors: [{ name: bot }] }',
+      'onlyChangedBy:\n  authors:\n    - name: bot',
+    ])
+      assert.match(listProblems(withSettings(settings)), /^\d+ error Invalid /, settings);
+    assert.match(listProblems('---\nforbid: a\ndescription: { en: b }\n---\nText'), /^3 error Invalid description/);
+  });
+
+  it('leaves alone the scalars that look like one', () => {
+    for (const kind of ['forbid', 'forbidCommit']) {
+      for (const pattern of ['123', 'TODO: x', '{{.*}}', '{a,b}', '{id:.*}', '{}', '[^: ]', '{ passive: false'])
+        assert.deepEqual(listValues(`${kind}: ${pattern}`), [pattern]);
+      for (const pattern of ['Co-authored-by: .+', 'WIP:', '^(feat|fix): .+', 'http://a'])
+        assert.deepEqual(listValues(`${kind}:\n  - ${pattern}`), [pattern]);
+      assert.deepEqual(listValues(`${kind}: ['{ a: b }', 'c,{d: e}']`), ['{ a: b }', 'c,{d: e}']);
+      assert.deepEqual(listValues(`checks: { ${kind}: ['{ a: b }', 1.10] }`), ['{ a: b }', '1.10']);
+    }
+  });
+
+  it('warns about an item that may be either, and reads it as a pattern', () => {
+    const text = withSettings('forbid:\n  - privileged: true');
+    assert.equal(parse(text).rule?.checks[0]?.value, 'privileged: true');
+    assert.match(listProblems(text), /^2 warning All of "privileged: true" is read as one pattern/);
+  });
+});
