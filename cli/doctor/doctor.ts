@@ -5,7 +5,7 @@ import type { Command } from 'commander';
 import { HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { getImportHistoryPath } from '../../core/client/project/import-history';
-import { findProject } from '../../core/client/project/project-directory';
+import { describeSearchedFolders, findProject } from '../../core/client/project/project-directory';
 import { findReadableProject, findRepository } from '../../core/client/records/find-project';
 import { readConnection } from '../../core/client/state/connection-file';
 import { userHome } from '../../core/machine/files/platform';
@@ -59,7 +59,8 @@ async function runChecks(
   };
 
   if (paths === undefined) {
-    const projectResult = skippedResult(`no .context in ${sanitizeLine(io.cwd)} or its parents`, 'Create it: ctx init');
+    const searchedFolders = sanitizeLine(describeSearchedFolders(io.cwd, userHome(io.env)));
+    const projectResult = skippedResult(`no .context ${searchedFolders}`, 'Create it: ctx init');
     return {
       ...machineResults,
       ...signInResults,

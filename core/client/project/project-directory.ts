@@ -41,23 +41,42 @@ export function projectPaths(root: string): ProjectPaths {
  */
 export const isEntryFileName = (name: string): boolean => /^(?!\.|readme\.md$).*\.md$/i.test(name);
 
+const endsSearch = (dir: string, home: string): boolean => dir === path.resolve(home) || isRepositoryRoot(dir);
+
 /** Finds the nearest folder that contains `.context`. The search stops at the repository root or home folder. */
 export function findProject(cwd: string, home: string): ProjectPaths | undefined {
   for (const dir of walkUp(path.resolve(cwd))) {
     if (isDirectory(path.join(dir, CONTEXT_DIR))) return projectPaths(dir);
-    if (dir === path.resolve(home) || isRepositoryRoot(dir)) return undefined;
+    if (endsSearch(dir, home)) return undefined;
   }
   return undefined;
+}
+
+const findOuterProject = (cwd: string): string | undefined =>
+  [...walkUp(path.resolve(cwd))].find((dir) => isDirectory(path.join(dir, CONTEXT_DIR)));
+
+/**
+ * Says where {@link findProject} has looked in vain, to follow "No .context folder". A parent may have one after all, if
+ * the search has stopped at a submodule or another nested repository.
+ */
+export function describeSearchedFolders(cwd: string, home: string): string {
+  const outerRoot = findOuterProject(cwd);
+  const lastFolder = [...walkUp(path.resolve(cwd))].find((dir) => endsSearch(dir, home));
+  if (outerRoot === undefined || lastFolder === undefined) return `in ${cwd} or its parents`;
+  const kind = isRepositoryRoot(lastFolder) ? 'a Git repository of its own' : 'your home folder';
+  return `in ${cwd}. The search stops at ${lastFolder}, which is ${kind}, so it doesn't reach the project in ${outerRoot}`;
 }
 
 /** @param needsHub whether the user wants to share, which takes a connection too */
 export function requireProject(cwd: string, home: string, needsHub = false): ProjectPaths {
   const project = findProject(cwd, home);
   if (project !== undefined) return project;
-  throw new HubError(
-    'config',
-    `No ${CONTEXT_DIR} folder in ${cwd} or its parents. Run "ctx init${needsHub ? ' --share' : ''}" in the project first.`,
-  );
+  const initCommand = needsHub ? 'ctx init --share' : 'ctx init';
+  const advice =
+    findOuterProject(cwd) === undefined
+      ? `Run "${initCommand}" in the project first.`
+      : `Run ctx there, or run "${initCommand}" to start a project here.`;
+  throw new HubError('config', `No ${CONTEXT_DIR} folder ${describeSearchedFolders(cwd, home)}. ${advice}`);
 }
 
 /** Where `ctx init` creates a project: the root of the repository that contains `cwd`, or `cwd` itself. */

@@ -11,7 +11,7 @@ import { HubError, onHubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
 import { ctxHome, type Env, PRIVATE_DIR_MODE, userHome } from '../../machine/files/platform';
 import { defaultDataDir } from '../../machine/local-hub/default-data-dir';
-import { findProject, projectPaths, type ProjectPaths } from '../project/project-directory';
+import { describeSearchedFolders, findProject, projectPaths, type ProjectPaths } from '../project/project-directory';
 import { findReadableProject, findRepository } from '../records/find-project';
 import {
   type Connection,
@@ -93,7 +93,8 @@ export async function requireHubProject(cwd: string, env: Env): Promise<ProjectP
     'Run "ctx init" in your project, or join a hub to read its entries from any folder: ctx join <invitation>';
   const hasStoppedHub = await (await import('./own-hub')).isOwnHubStopped(env);
   const startAdvice = 'To read the hub on this machine from any folder, start it: ctx hub start --daemon';
-  throw new HubError('config', `No .context folder in ${cwd} or its parents. ${hasStoppedHub ? startAdvice : advice}`);
+  const problem = `No .context folder ${describeSearchedFolders(cwd, home)}.`;
+  throw new HubError('config', `${problem} ${hasStoppedHub ? startAdvice : advice}`);
 }
 
 /**
