@@ -125,18 +125,34 @@ export function listEntryFiles(paths: ProjectPaths, type: EntryType): readonly s
 
 const isTextFileName = (name: string): boolean => isEntryFileName(name) || /^[^.].*\.(markdown|mdx|txt)$/i.test(name);
 
-/** Returns a warning for each file in `.context/entries` that looks like an entry file but isn't read. */
+/** Resolves the spelling of a path, because the file system may ignore case. */
+const toRealPath = (file: string): string => (fs.existsSync(file) ? fs.realpathSync.native(file) : file);
+
+/** Warns about a file such as `decisions.md`, which is read on macOS and Windows, but not on Linux. */
+function describeMisnamedMainFiles({ contextDir, files }: ProjectPaths): string[] {
+  const toStem = (file: string): string => path.parse(file).name.toLowerCase();
+  const messages: string[] = [];
+  for (const dirent of readFolder(contextDir)) {
+    if (!dirent.isFile() || !isTextFileName(dirent.name)) continue;
+    const file = path.join(contextDir, dirent.name);
+    const mainFile = Object.values(files).find((candidate) => toStem(candidate) === toStem(file));
+    if (mainFile !== undefined && toRealPath(mainFile) !== toRealPath(file))
+      messages.push(`${file} is not read. Move its entries to ${path.basename(mainFile)}.`);
+  }
+  return messages;
+}
+
+/** Returns a warning for each file in `.context` that looks like an entry file but isn't read. */
 export function describeUnreadEntryFiles(paths: ProjectPaths): readonly string[] {
   withFileErrors('read', paths.entriesDir, () => rejectLinkedFolder(paths.entriesDir));
-  // Compare real paths, because the file system may ignore the case of a folder's name.
-  const toRealPath = (file: string): string => (fs.existsSync(file) ? fs.realpathSync.native(file) : file);
   const entryFolderPrefixes = ENTRY_TYPES.map((type) => toRealPath(paths.entryFolders[type]) + path.sep);
   const isEntryFile = (file: string): boolean =>
     isEntryFileName(path.basename(file)) && entryFolderPrefixes.some((folder) => file.startsWith(folder));
   const folderList = ENTRY_TYPES.map((type) => path.basename(paths.entryFolders[type])).join(', ');
-  return listFiles(toRealPath(paths.entriesDir), isTextFileName)
+  const messages = listFiles(toRealPath(paths.entriesDir), isTextFileName)
     .filter((file) => !isEntryFile(file))
     .map((file) => `${file} is not read. An entry file must end in .md and be in one of these folders: ${folderList}.`);
+  return [...describeMisnamedMainFiles(paths), ...messages];
 }
 
 /** Keeps paths well below the Windows limit of 260 characters. */

@@ -6,14 +6,18 @@
 
 import fsp from 'node:fs/promises';
 import path from 'node:path';
+import { getLineNumberAt } from '../../base/blocks';
 import { HubError } from '../../base/errors';
+import { groupBy } from '../../base/group-by';
 import { rethrowFileError } from '../../machine/files/file-errors';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { findFilesWithText } from '../../machine/git/grep';
 import { findGit } from '../../machine/git/process';
 import { findRepositoryRoot } from '../../machine/git/repository';
+import { parseText } from '../../model/context-files/add-inputs';
 import { isDerivedId } from '../../model/context-files/model';
 import { hasHeadingEntries, parseContext } from '../../model/context-files/parse';
+import { findSkippedEntries } from '../../model/context-files/skipped-entries';
 import type { EntryType } from '../../model/entry/entry';
 import { getDeclaredStage } from '../../model/entry/status';
 import { getLocalId } from '../project/local-entries';
@@ -35,6 +39,21 @@ async function findFilesContaining(root: string, texts: readonly string[]): Prom
   const { files, failure } = await findFilesWithText(root, texts, EXCLUDED_PATHSPECS);
   if (failure !== undefined) throw new HubError('config', `Could not search for moved entries with Git. ${failure}`);
   return files.map((file) => path.resolve(root, file));
+}
+
+/** Finds the entries that a file in `.context` still has, in a place that the parser skips. */
+function describeSkipped<E extends MissingEntry>(name: string, text: string, missingEntries: readonly E[]) {
+  const messages = new Map<E, string>();
+  for (const [type, entriesOfType] of groupBy(missingEntries, (entry) => entry.type)) {
+    const { document, outline } = parseText(type, text);
+    const entriesByTitle = new Map(entriesOfType.map((entry) => [entry.title, entry]));
+    for (const { title, span, message } of findSkippedEntries(document, text, outline)) {
+      const entry = entriesByTitle.get(title);
+      if (entry === undefined) continue;
+      messages.set(entry, `${name}:${getLineNumberAt(text, span.start)}: ${message} Readers still see "${title}".`);
+    }
+  }
+  return messages;
 }
 
 /**
@@ -61,6 +80,9 @@ export async function findMovedEntries<E extends MissingEntry>(
   for (const file of await findFilesContaining(paths.root, [...missingById.keys(), ...titles])) {
     const text = await fsp.readFile(file, 'utf8').catch(rethrowFileError('read', file));
     const isInContext = file.startsWith(paths.contextDir + path.sep);
+    const skipMessages = isInContext ? describeSkipped(toRelativePath(paths.root, file), text, missingEntries) : [];
+    for (const [entry, message] of skipMessages) moveMessages.set(entry, message);
+
     for (const entry of [...types].flatMap((type) => parseContext(type, text).entries)) {
       const missingEntry = missingById.get(getLocalId(entry, project));
       if (missingEntry?.type !== entry.type || getDeclaredStage(entry) === 'obsolete') continue;

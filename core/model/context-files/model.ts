@@ -64,6 +64,7 @@ export type ProblemCode =
   | 'unclosed-fence'
   | 'conflict'
   | 'loose-section'
+  | 'skipped-entry'
   | 'not-read';
 
 export interface Problem {

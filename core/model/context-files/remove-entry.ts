@@ -1,12 +1,15 @@
 /** Removes an entry from a hand-edited file, and preserves all other text. */
 
 import { THEMATIC_BREAK } from '../../base/block-starts';
+import { getLineNumberAt } from '../../base/blocks';
 import { HubError } from '../../base/errors';
 import type { Span } from '../fields/fields';
 import { type ParsedText, parseText } from './add-inputs';
 import { applySplice, detectLineEnding } from './insert';
 import type { ContextEntry, Splice } from './model';
+import { isInside } from './outline';
 import { hasHeadingEntries } from './parse';
+import { findSkippedEntries } from './skipped-entries';
 
 const LINE_ENDING = /\r\n|\n|\r/g;
 const SEPARATOR = /^-[ \t]*-[ \t]*-[-\t ]*(?=[\r\n]|$)/;
@@ -99,9 +102,17 @@ function listRemovals(source: ParsedText, entry: ContextEntry): Splice[] {
 /**
  * Removes an entry in the first way that leaves the other entries as they are.
  * @returns the file's new text
- * @throws HubError `bad_data` if removing the entry would change another one
+ * @throws HubError `bad_data` if removing the entry would change or remove another one
  */
 export function removeEntry(source: ParsedText, entry: ContextEntry): string {
+  const skippedEntries = findSkippedEntries(source.document, source.text, source.outline);
+  const swallowedEntry = skippedEntries.find(({ span }) => isInside(span.start, [entry.span]));
+  if (swallowedEntry !== undefined) {
+    const line = getLineNumberAt(source.text, swallowedEntry.span.start);
+    const problem = `Removing this entry would also remove the one in line ${line}.`;
+    throw new HubError('bad_data', problem, { advice: swallowedEntry.message });
+  }
+
   const expectedEntries = source.document.entries.filter((candidate) => candidate !== entry);
   for (const splice of listRemovals(source, entry)) {
     const newText = applySplice(source.text, splice);

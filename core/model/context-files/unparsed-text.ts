@@ -15,6 +15,7 @@ import {
   type Outline,
 } from './outline';
 import { hasHeadingEntries } from './parse';
+import { findSkippedEntries } from './skipped-entries';
 
 export const FORMAT_HINTS: Readonly<Record<EntryType, string>> = {
   decision: '"## [YYYY-MM-DD] Title"',
@@ -200,5 +201,10 @@ export function findUnparsedText(document: ContextDocument, text: string, outlin
       }),
     ];
   const malformedHeadings = hasHeadingEntries(document.type) ? findMalformedHeadings(document, text, outline) : [];
-  return [...findCommentedEntries(text, outline), ...malformedHeadings, ...findIgnoredText(document, text, outline)];
+  const ignoredText = findIgnoredText(document, text, outline);
+  const ignoredSpans = ignoredText.map(({ span }) => span);
+  const skippedEntries = findSkippedEntries(document, text, outline)
+    .filter(({ span }) => !isInside(span.start, ignoredSpans))
+    .map(({ message, span }) => createProblem('skipped-entry', message, span));
+  return [...findCommentedEntries(text, outline), ...malformedHeadings, ...ignoredText, ...skippedEntries];
 }

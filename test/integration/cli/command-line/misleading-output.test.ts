@@ -31,6 +31,38 @@ describe('output that could mislead', () => {
     removeTempDirs();
   });
 
+  it("says where the search for .context stops, in a repository inside a project's folder", async () => {
+    const outer = await newProject('outer');
+    const inner = { dir: path.join(outer.dir, 'vendor', 'parser'), env: outer.env };
+    fs.mkdirSync(inner.dir, { recursive: true });
+    git(inner, 'init', '-q');
+    for (const args of [['add', 'task', 'Fix the parser'], ['list'], ['status'], ['doctor']]) {
+      const { stdout, stderr } = await ctx(args, { cwd: inner.dir, env: inner.env });
+      assert.match(stdout + stderr, /stops at .*parser, which is a Git repository of its own.*project in .*outer/);
+    }
+  });
+
+  it('reports an entry inside the index and a misnamed file, and keeps that entry shared', async () => {
+    const project = await newProject('indexed');
+    git(project, 'init', '-q');
+    await connect(project, hub);
+    await run(project, 'add', 'learning', 'Gzip hides the length', '-m', 'Use another header.', '--share');
+    commit(project);
+    const file = path.join(project.dir, '.context', 'LEARNINGS.md');
+    const text = project
+      .read('LEARNINGS.md')
+      .replace(/^## \[\d[^]*/m, '<!-- INDEX:START -->\n$&\n<!-- INDEX:END -->\n');
+    fs.writeFileSync(file, text);
+    for (const args of [['list', '--local'], ['doctor'], ['status']]) {
+      const { stdout, stderr } = await project.ctx(args);
+      assert.match(stdout + stderr, /LEARNINGS\.md:\d+: This learning is ignored because it is below "<!-- INDEX/);
+      assert.doesNotMatch(stdout, /Deleted locally/);
+    }
+
+    fs.writeFileSync(path.join(project.dir, '.context', 'tasks.markdown'), '- [ ] Sell it\n');
+    assert.match((await project.ctx(['doctor'])).stdout, /tasks\.markdown is not read\. Move its entries to TASKS\.md/);
+  });
+
   it('warns about files that Git ignores, until they are tracked', async () => {
     const project = await newProject('ignored');
     git(project, 'init', '-q');

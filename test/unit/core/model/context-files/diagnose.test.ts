@@ -124,6 +124,7 @@ describe('diagnose', () => {
       'DECISIONS.md not-read: ## [2020-02-02] A heading with a date, still in the comment',
       'DECISIONS.md placeholder: **Consequence**: TBD',
       'TASKS.md not-read: - Note without checkbox',
+      'TASKS.md skipped-entry: - [ ] quoted, no task',
       'decisions-archive.md malformed-heading: ## [2025-13-40] A month that does not exist',
     ]);
   });
