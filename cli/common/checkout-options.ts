@@ -13,5 +13,6 @@ export const toCheckoutOptions = (
   signal: io.signal,
   askGit: io.askGit,
   onNotice: createNoticePrinter(io),
+  onSourceNote: (message) => io.stderr(`${message}\n`),
   log: (message) => io.stderr(`${message}\n`),
 });

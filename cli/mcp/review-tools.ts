@@ -250,7 +250,7 @@ function describeSharing(step: StepResult): string {
 
 /** Updates an entry, and says what changed, where the entry is, and whether the change was shared. */
 export async function updateAndDescribe(checkout: Checkout, update: EntryUpdate): Promise<string> {
-  const { steps } = await checkout.change({ kind: 'update', updates: [update] });
+  const { steps, sourceNotes = [] } = await checkout.change({ kind: 'update', updates: [update] });
   const step = requireMatch(steps[0]);
   const { id, type, location, contents, isChanged } = step;
   const sharingText = (step.notice === undefined ? '' : ` ${step.notice}`) + describeSharing(step);
@@ -268,5 +268,6 @@ export async function updateAndDescribe(checkout: Checkout, update: EntryUpdate)
     (replaced) =>
       `\n\nIt replaced entry ${replaced.id}, which is still superseded. If that applies again, update it with holds = true.`,
   );
-  return `Updated: ${place}, id ${id}.${sharingText}\n\n${wrapInFence(diff, 'diff')}${restoreHints.join('')}`;
+  const sourceText = sourceNotes.map((note) => ` ${note}`).join('');
+  return `Updated: ${place}, id ${id}.${sourceText}${sharingText}\n\n${wrapInFence(diff, 'diff')}${restoreHints.join('')}`;
 }

@@ -183,7 +183,7 @@ function listRemarks(entry: NewEntry, result: ChangeResult, placeHint: string | 
   for (const { edit } of result.steps.slice(1)) {
     if (edit?.kind === 'record') remarks.push(`Marked ${edit.path} as superseded.`);
   }
-  remarks.push(...(requireAddedEntry(result).notes ?? []));
+  remarks.push(...(result.sourceNotes ?? []), ...(requireAddedEntry(result).notes ?? []));
   if (losesColorCodes(entry)) remarks.push(COLOR_CODES_NOTICE);
   return remarks;
 }

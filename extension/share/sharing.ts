@@ -36,7 +36,7 @@ import {
 } from '../common/vscode-helpers';
 import type { HubService } from '../hub/hub-service';
 import type { ConnectionInfo } from '../project/connection-status';
-import { openEditorCheckout } from '../project/open-checkout';
+import { openEditorCheckout, sourceNotes } from '../project/open-checkout';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
 import { showFollowUpOffers } from './follow-up-offers';
@@ -58,6 +58,9 @@ export const createConnectActions = (project?: Project): readonly MessageAction[
 
 export const CONNECT_ACTIONS = createConnectActions();
 
+/** Such a note has a title and a path before it says what to do. */
+const MAX_SOURCE_NOTE_LENGTH = 500;
+
 /** An outcome, with the sentence that says whom the shared text mentions. */
 export type ReportedOutcome = ShareOutcome & { readonly mentionSummary?: string };
 
@@ -76,6 +79,7 @@ export class Sharing {
     private readonly projects: WorkspaceProjects,
   ) {
     this.showLogAction = { title: 'Show Log', run: () => log.show() };
+    sourceNotes.on('note', (note) => void showInfo(toMessageText(note, MAX_SOURCE_NOTE_LENGTH)));
     projects.onDidChange((project) => {
       // Once the hub responds, the outage is over. Reset the warning so that the next outage is reported too.
       const status = project?.status;

@@ -308,6 +308,8 @@ export interface ChangeResult {
   readonly outcomes: readonly ShareOutcome[];
   /** These include the entries that were queued earlier. Undefined if nothing was sent. */
   readonly totals?: SendTotals | undefined;
+  /** Sentences that say whether the files that the entries were imported from have their new statuses too. */
+  readonly sourceNotes?: readonly string[];
 }
 
 /** Returns the entry that a change of the kind `add` or `add record` has written. */

@@ -333,11 +333,12 @@ export class Checkout {
   async apply(plan: Plan, options: SendOptions = {}): Promise<ChangeResult> {
     try {
       const savedSteps = await this.save(plan);
+      const sourceNotes = await this.updateSources(plan);
       const { steps, totals } = await this.send(plan, savedSteps, options);
       const finishedSteps: StepResult[] = [];
       for (const step of steps) finishedSteps.push(await this.clearFlag(step));
       const outcomes = finishedSteps.map(({ outcome }) => outcome).filter((outcome) => outcome !== undefined);
-      return { steps: finishedSteps, outcomes, totals };
+      return { steps: finishedSteps, outcomes, totals, sourceNotes };
     } finally {
       this.reload();
     }
@@ -579,6 +580,21 @@ export class Checkout {
     if (recordEdits.length === 0) return this.saveSteps(steps);
     const { writeRecords } = await import('./record-files');
     return writeRecords(this.loaded, recordEdits, () => this.saveSteps(steps));
+  }
+
+  /** Repeats a new status in the file that the entry was imported from. */
+  private async updateSources({ steps }: Plan): Promise<string[]> {
+    const editingSteps = steps.filter(({ edit }) => edit?.kind === 'update' || edit?.kind === 'replace');
+    if (editingSteps.length === 0) return [];
+    const loaded = this.loaded.reload();
+    const { listChangedCopies } = await import('./changed-copies');
+    const copies = await listChangedCopies(loaded, editingSteps);
+    if (copies.length === 0) return [];
+
+    const { updateSources } = await import('./imported-sources');
+    const notes = await updateSources(loaded, copies);
+    for (const note of notes) loaded.options.onSourceNote?.(note);
+    return notes;
   }
 
   private async saveSteps(steps: readonly Step[]): Promise<StepResult[]> {

@@ -33,14 +33,17 @@ import { compareStrings } from '../../model/context-files/fields';
 import { type ContextEntry, deriveId } from '../../model/context-files/model';
 import { getEntryHeading, hasContent } from '../../model/context-files/parse';
 import { ENTRY_TYPES, type EntryType } from '../../model/entry/entry';
+import { getDeclaredStage } from '../../model/entry/status';
 import { getSourcePath } from '../../model/fields/parse';
 import { addEntries, type UpdateFileOptions, readContextFiles } from '../project/context-file';
 import {
   createImportRecord,
+  formatSourceLine,
   hashUnformatted,
   type ImportRecord,
   matchesImportRecord,
-  readImportHistory,
+  parseImportHistory,
+  readImportHistoryText,
   writeImportHistory,
 } from '../project/import-history';
 import { getLocalId } from '../project/local-entries';
@@ -129,6 +132,8 @@ interface ImportOptions extends UpdateFileOptions {
 interface ImportRun extends LinkScope {
   readonly paths: ProjectPaths;
   readonly options: ImportOptions;
+  /** The files whose text is the one that the history has. */
+  readonly knownSources: ReadonlySet<string>;
   /** The import history to save for the next run. */
   readonly newHistory: Map<string, ImportRecord>;
   readonly removedEntries: ImportResult['removedEntries'][number][];
@@ -229,7 +234,23 @@ function addImportedEntry(
   );
 }
 
-function addFailure(run: ImportRun, sourceInput: Omit<LinkedInput, 'key' | 'sourceText'>, error: HubError): void {
+/** Whether the entry already has what has changed in its source, as after ctx has set the status in both. */
+function isUpToDate(
+  run: ImportRun,
+  { source, input }: Pick<SourceInput, 'source' | 'input'>,
+  entry: ContextEntry | undefined,
+): boolean {
+  if (entry === undefined || !run.knownSources.has(source)) return false;
+  // Another ADR may have replaced this one, without a change to its file.
+  return getDeclaredStage(entry) === getDeclaredStage({ type: input.type, content: predictContent(input) });
+}
+
+function addFailure(
+  run: ImportRun,
+  sourceInput: Omit<LinkedInput, 'key' | 'sourceText'>,
+  error: HubError,
+  entry: ContextEntry | undefined,
+): void {
   const { source, input, unlinkedInput } = sourceInput;
   const { id } = input;
   if (error.code !== 'id_conflict') {
@@ -239,7 +260,9 @@ function addFailure(run: ImportRun, sourceInput: Omit<LinkedInput, 'key' | 'sour
   }
 
   const record = run.history.get(id);
-  const isSourceUnchanged = listContentVariants(sourceInput).some((text) => matchesImportRecord(record, text));
+  const isSourceUnchanged =
+    listContentVariants(sourceInput).some((text) => matchesImportRecord(record, text)) ||
+    isUpToDate(run, sourceInput, entry);
   const reason = `Already imported as ${id}, but the source or the entry has changed since. The entry was not updated.`;
   addSkippedSource(run, source, reason, { isQuiet: isSourceUnchanged });
   if (!isSourceUnchanged && record !== undefined) run.conflicts.push(source);
@@ -315,6 +338,7 @@ async function importType(type: EntryType, allInputs: readonly InputFromSource[]
   const mayReplace = (id: string, content: string): boolean => matchesImportRecord(history.get(id), content);
   const inputsToWrite = matches.filter((match) => match.kind === 'write').map(({ input }) => input);
   const outcomes = await addEntries(paths, type, inputsToWrite, { ...options, matchContent: true, mayReplace });
+  const entriesById = new Map(entries.map((entry) => [entry.id, entry]));
   // There is one outcome for each match that had to be written, in the same order.
   let outcomeIndex = 0;
   for (const match of matches) {
@@ -325,8 +349,9 @@ async function importType(type: EntryType, allInputs: readonly InputFromSource[]
       continue;
     }
     const outcome = outcomes[outcomeIndex++];
-    if (outcome instanceof HubError) addFailure(run, { ...sourceInput, input: match.input }, outcome);
-    else if (outcome !== undefined) addImportedEntry(run, sourceInput, outcome);
+    if (outcome instanceof HubError) {
+      addFailure(run, { ...sourceInput, input: match.input }, outcome, entriesById.get(match.input.id));
+    } else if (outcome !== undefined) addImportedEntry(run, sourceInput, outcome);
   }
 }
 
@@ -400,13 +425,19 @@ export async function importSources(
   options: ImportOptions,
 ): Promise<ImportResult> {
   const { inputs } = parsedSources;
-  const history = await readImportHistory(paths);
+  const historyText = await readImportHistoryText(paths);
+  const history = parseImportHistory(historyText);
   const skippedSources = [...parsedSources.skippedSources];
   const notices = [...parsedSources.notices];
   const reportedItems = [...skippedSources, ...notices];
   const namedSources = new Set(files.filter(({ isNamed }) => isNamed).map(({ source }) => source));
 
   notices.push(...moveHandwrittenFiles(paths, files, inputs, options));
+
+  const historyLines = new Set(historyText.split('\n').map((line) => line.trim()));
+  const knownSources = [...new Map(inputs.map(({ source, sourceText }) => [source, sourceText]))]
+    .filter(([source, text]) => historyLines.has(formatSourceLine(source, text).trim()))
+    .map(([source]) => source);
 
   const run: ImportRun = {
     paths,
@@ -415,6 +446,7 @@ export async function importSources(
     isRequested,
     sources: new Set(files.map(({ source }) => source)),
     history,
+    knownSources: new Set(knownSources),
     newHistory: new Map(),
     entries: [],
     removedEntries: [],

@@ -34,6 +34,8 @@ export interface CheckoutOptions {
   readonly signal?: AbortSignal | undefined;
   /** Receives warnings for the user. */
   readonly onNotice?: ((message: string) => void) | undefined;
+  /** Receives each of a change's `sourceNotes`. */
+  readonly onSourceNote?: ((message: string) => void) | undefined;
   /** Set by a command that keeps Git's answers across reloads. */
   readonly askGit?: AskGit | undefined;
   /** Receives the messages of a sync. */

@@ -91,6 +91,24 @@ export function parseImportHistory(text: string): ImportHistory {
 export const readImportHistory = async (paths: ProjectPaths): Promise<ImportHistory> =>
   parseImportHistory(await readImportHistoryText(paths));
 
+/**
+ * Records that ctx itself has made the same change to these sources and to their entries, so that it isn't reported as
+ * a change to import. A source that had already changed since its import stays reported.
+ */
+export async function recordSourceEdits(
+  paths: ProjectPaths,
+  edits: readonly { readonly path: string; readonly text: string; readonly previousText?: string }[],
+): Promise<void> {
+  const oldText = await readImportHistoryText(paths);
+  let text = oldText;
+  for (const edit of edits) {
+    // An import reads the file without its byte order mark.
+    const toLine = (sourceText = ''): string => formatSourceLine(edit.path, sourceText.replace(/^\uFEFF/, '')).trim();
+    text = text.replace(toLine(edit.previousText), () => toLine(edit.text));
+  }
+  if (text !== oldText) await writeFileAtomic(getImportHistoryPath(paths), text);
+}
+
 /** @param textsBySource the files that this import has read */
 export async function writeImportHistory(
   paths: ProjectPaths,
