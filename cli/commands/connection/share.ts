@@ -81,7 +81,7 @@ interface ShareFlags extends InputFlags {
   readonly rules?: boolean;
   readonly merged?: boolean;
   readonly type?: readonly string[];
-  readonly id?: string;
+  readonly id?: readonly string[];
   readonly replace?: boolean;
   readonly from?: string;
   readonly dryRun?: boolean;
@@ -120,7 +120,7 @@ export async function runShare(
   // `ctx share ADR-7` is short for `ctx share --id ADR-7`.
   const isOnlyArgument = type !== undefined && content === undefined && flags.id === undefined;
   if (isOnlyArgument && isRecordName(type))
-    return runShare(undefined, undefined, { ...flags, id: type }, commandContext);
+    return runShare(undefined, undefined, { ...flags, id: [type] }, commandContext);
 
   const io = withGitMemory(commandContext.io);
   checkFlags(type, flags);
@@ -136,7 +136,7 @@ export async function runShare(
     return shareEdits(context, flags.type && parseKinds(flags.type));
   if (merged === true) return shareMergedBranch(context);
   if (sourceFile !== undefined) return shareFile(sourceFile, context);
-  return id === undefined ? shareText(type ?? '', content, context) : shareById(id, context);
+  return id === undefined ? shareText(type ?? '', content, context) : shareByIds(id, context);
 }
 
 async function shareQueued(context: ShareContext): Promise<number> {
@@ -389,25 +389,36 @@ async function shareText(typeName: string, content: string | undefined, context:
   return sendAndPrintOutcomes(plan, context);
 }
 
-async function shareById(reference: string, context: ShareContext): Promise<number> {
+async function requireId(reference: string, checkout: Checkout): Promise<string> {
+  const id = (await findOwnId(checkout, reference, 'share --id')) ?? parseIdentifier(reference).id;
+  if (id.startsWith(RULE_ID_PREFIX) || isEntryId(id)) return id;
+  throw new HubError(
+    'usage',
+    `"${sanitizeLine(reference)}" is not a valid entry ID. Use up to 128 characters from A-Z a-z 0-9 . _ : -`,
+  );
+}
+
+/** Runs `--id`. If one of the entries can't be sent, none is, because they may belong together. */
+async function shareByIds(references: readonly string[], context: ShareContext): Promise<number> {
   const { checkout, flags, io } = context;
   const shouldReplace = flags.replace === true;
   // Sync first, so that the replacement supersedes the hub's latest version.
   if (shouldReplace) await checkout.receive(REQUEST_TIMEOUT_MS);
 
-  const id = (await findOwnId(checkout, reference, 'share --id')) ?? parseIdentifier(reference).id;
-  if (!id.startsWith(RULE_ID_PREFIX) && !isEntryId(id))
-    throw new HubError(
-      'usage',
-      `"${sanitizeLine(reference)}" is not a valid entry ID. Use up to 128 characters from A-Z a-z 0-9 . _ : -`,
-    );
+  const ids = new Set<string>();
+  for (const reference of references) ids.add(await requireId(reference, checkout));
 
-  const firstPlan = await checkout.plan({ kind: 'share', ids: [id], isDeliberate: true, shouldReplace });
+  const firstPlan = await checkout.plan({ kind: 'share', ids: [...ids], isDeliberate: true, shouldReplace });
   const plan = await offerToJoin(checkout, firstPlan, flags, io);
-  const { question, refusal } = plan.steps[0] ?? {};
-  const prompt = 'This entry was retracted, maybe because of a secret. Is your text safe to share?';
-  const isAgreed = question === 'reshare' && (await createPrompter(flags, io)?.confirm(prompt)) === true;
-  if (refusal !== undefined && !isAgreed) throw toError(refusal);
+  // The steps for the IDs come first. The others are retirements that go with them.
+  for (const { id, question, refusal } of plan.steps.slice(0, ids.size)) {
+    const subject = ids.size === 1 ? 'This entry' : `Entry ${id}`;
+    const prompt = `${subject} was retracted, maybe because of a secret. Is your text safe to share?`;
+    const isAgreed = question === 'reshare' && (await createPrompter(flags, io)?.confirm(prompt)) === true;
+    if (refusal === undefined || isAgreed) continue;
+    const prefix = ids.size === 1 ? '' : `Nothing was shared, because of entry ${id}. `;
+    throw toError({ ...refusal, problem: prefix + refusal.problem });
+  }
   return sendAndPrintOutcomes(plan, context);
 }
 
@@ -532,7 +543,7 @@ export function addShareCommand(parent: Command, name: 'share' | 'publish', cont
     )
     .option('--rules', 'Share all new, edited and deleted rules')
     .option('--merged', 'Share all new, edited and deleted entries (for CI jobs)')
-    .option('--id <id>', 'Share the entry with this ID')
+    .option('--id <id>', 'Share the entry with this ID (repeatable)', collectValues)
     .option('--replace', 'With --id, overwrite a newer version from another branch or machine')
     .option('--from <file>', "Share this project's entries from a JSON Lines file, such as entries.jsonl.rejected")
     .option('--dry-run', 'Only show what --changed, --type, --rules, --merged or --from would send')
