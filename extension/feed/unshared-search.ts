@@ -110,7 +110,7 @@ export class UnsharedSearch {
       .filter((draft) => formatDraftState(draft) !== '')
       .map((draft) => toDraftRow(project, draft, isOneOfMany));
     const entryRows = [...undecided, ...listedEntries, ...pending]
-      .filter((entry) => !isLeftToMirror(entry))
+      .filter((entry) => !isLeftToMirror(entry, drafts))
       .map((entry) => toUnsharedRow(project, entry, isOneOfMany));
     return [...entryRows, ...draftRows];
   }

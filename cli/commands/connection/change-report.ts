@@ -161,6 +161,8 @@ export function formatChangeLines(
   const edits = items.filter(
     ({ hasUnsharedEdit, state }) => hasUnsharedEdit && !['unmerged', 'shared'].includes(state),
   );
+  // In a mirrored project, `--changed` would also send the edits that wait for their merge, and aren't listed here.
+  const editCommand = edits[0]?.isMirrored === true ? `ctx share --id ${formatId(edits)}` : 'ctx share --changed';
   const diverged = select('diverged');
   const awaitingSuccessor = items.filter(
     ({ awaitedId, newerVersion }) => awaitedId !== undefined && newerVersion === undefined,
@@ -194,7 +196,7 @@ export function formatChangeLines(
       incomplete.flatMap(withLeftOutSections),
     ),
     ...formatSection(
-      formatHeading('Changed since they were shared:', 'ctx share --changed'),
+      formatHeading('Changed since they were shared:', editCommand),
       edits.map((item) => toEditRow(item, wording)),
     ),
     ...formatSection(

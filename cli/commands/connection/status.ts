@@ -10,6 +10,7 @@ import type { ProgramIo } from '../../../core/base/program-io';
 import { loadLastSync } from '../../../core/client/cache/not-modified-check';
 import { readCursor, readSyncProgress } from '../../../core/client/cache/project-cache';
 import { fetchWithheldRules } from '../../../core/client/follow/withheld-rules';
+import type { OwnDraft } from '../../../core/client/operations/checkout';
 import { promoteDrafts } from '../../../core/client/operations/promote-drafts';
 import { mayHaveDropped, readVersionNames, viewOutbox } from '../../../core/client/outbox/outbox-view';
 import { requireHubProject } from '../../../core/client/setup/reader-project';
@@ -68,9 +69,9 @@ import { formatSubscription } from './subscription';
 const SYNC_TIMEOUT_MS = 1_000;
 
 /** Leaves out the changes that the hub's mirror publishes after a merge, unless some sections would be left out. */
-const omitLeftToMirror = (states: ProjectStates): ProjectStates => ({
+const omitLeftToMirror = (states: ProjectStates, drafts: readonly OwnDraft[]): ProjectStates => ({
   ...states,
-  items: states.items.filter((item) => !isLeftToMirror(item) || item.leftOutSections !== undefined),
+  items: states.items.filter((item) => !isLeftToMirror(item, drafts) || item.leftOutSections !== undefined),
 });
 
 /**
@@ -146,13 +147,14 @@ async function collectStatus(
   const { held = {} } = syncProgress ?? {};
   const pendingEntries = await outbox.listPending();
   const rejections = await outbox.listRejected();
+  const drafts = await (await openCommandCheckout(paths, io)).listOwnDrafts();
   // Scripts may look for a version's ID, so only a terminal gets its entry's name.
   const needsNames = io.stdoutIsTty && isText && pendingEntries.length + rejections.length > 0;
   return {
     wording: chooseWording(io),
     names: needsNames ? await readVersionNames(folder) : undefined,
     unpublishedCount: Object.keys(held).filter((key) => key.startsWith(`${connection.project}/`)).length,
-    drafts: await (await openCommandCheckout(paths, io)).listOwnDrafts(),
+    drafts,
     connection,
     cursor,
     hub,
@@ -160,7 +162,7 @@ async function collectStatus(
     isSyncIncomplete: syncResult?.failure !== undefined && !isHarmlessTimeout,
     pendingEntries,
     rejections,
-    states: omitLeftToMirror(await readStates()),
+    states: omitLeftToMirror(await readStates(), drafts),
     mirror: mirrors.find(({ project }) => project === connection.project),
     staleImports: omitRecords(staleImports, isMirrored),
     news: await collectNews(paths, { isOnline, mayHaveDropped: mayHaveDropped(await readVersions()), isText }, io),

@@ -6,6 +6,7 @@
 import type { DecisionRecord } from '../../documents/records/record';
 import type { EntryType } from '../../model/entry/entry';
 import type { NewerVersion, ShareState } from '../../model/entry/share-state';
+import type { DraftEnd } from '../../model/entry/stage';
 import type { DeclaredStage } from '../../model/fields/status';
 import type { EntryVersion } from '../outbox/entry-versions';
 import { getTextAsShared } from '../project/legacy-text';
@@ -71,9 +72,22 @@ export interface ProjectItem extends ItemFacts, LeftOutText {
 export const isQueuedFromElsewhere = ({ newerVersion }: ProjectItem): boolean =>
   newerVersion !== undefined && newerVersion.sequence === undefined;
 
-/** Whether the user has nothing to share, because the hub's mirror publishes the item once it is merged. */
-export const isLeftToMirror = ({ isMirrored, state }: Pick<ProjectItem, 'isMirrored' | 'state'>): boolean =>
-  isMirrored === true && (state === 'local' || state === 'edited' || state === 'retracted');
+/**
+ * Whether the user has nothing to share, because the hub's mirror publishes the item once it is merged. An edit of the
+ * user's own open draft is theirs to share, because until the merge, readers see that draft's old text.
+ */
+export function isLeftToMirror(
+  { isMirrored, state, versions }: Pick<ProjectItem, 'isMirrored' | 'state' | 'versions'>,
+  ownDrafts: readonly ({ readonly id: string } & DraftEnd)[],
+): boolean {
+  if (isMirrored !== true) return false;
+  if (state !== 'edited') return state === 'local' || state === 'retracted';
+
+  // Whatever a mirrored project has queued is a draft.
+  const hasQueuedDraft = versions.some(({ sequence }) => sequence === undefined);
+  const openDrafts = ownDrafts.filter(({ expired, withdrawn }) => !expired && withdrawn === undefined);
+  return !hasQueuedDraft && !openDrafts.some((draft) => versions.some(({ id }) => id === draft.id));
+}
 
 /**
  * Whether the user has to act on an item's state. A draft needs nothing, and `ctx review` lists colleagues' unmerged

@@ -113,6 +113,21 @@ describe('the clones of a mirrored project', () => {
     assert.ok((await readDecisions(reader, 'proposals')).includes('current: Use planes.'));
   });
 
+  it("lists an unshared edit of the user's own draft, and no other edit", async () => {
+    const { ada } = await mirror('edited-drafts');
+    await ada.print('add', 'decision', 'Rail', '-m', 'Use trains.', '--id', 'rail', '--share');
+    replaceText(ada, DECISIONS, 'trains', 'night trains');
+    replaceText(ada, DECISIONS, 'trucks', 'vans');
+    assert.match(await ada.print('status'), /Changed since they were shared: +ctx share --id rail\n.*Rail\n\n/);
+    const { states } = await ada.json<{ states: { id: string }[] }>('status');
+    assert.deepEqual(
+      states.map(({ id }) => id),
+      ['rail'],
+    );
+    await ada.print('share', '--id', 'rail');
+    assert.doesNotMatch(await ada.print('status'), /Changed since/);
+  });
+
   it('has no chores for new, edited or deleted entries and rules', async () => {
     const { repository, ada } = await mirror('chores');
     await ada.print('add', 'learning', 'Logs', '-m', 'Keep them.', '--id', 'logs');
