@@ -10,7 +10,7 @@ import { CLOCK_SKEW_LABEL } from '../../core/model/entry/clock-skew';
 import { getKindInfo, getPreviewText } from '../../core/model/entry/entry-kind';
 import { formatEntryName } from '../../core/model/entry/entry-name';
 import { listLabels as listStageLabels } from '../../core/model/entry/entry-warnings';
-import { findMentionLine, mentionsUser } from '../../core/model/entry/mentions';
+import { findMentionLine } from '../../core/model/entry/mentions';
 import { describeReplyCount, formatNoteText, formatUndatedNote } from '../../core/model/entry/notes';
 import { type FeedReader, isChangedRule } from '../../core/model/entry/read-mark';
 import { getStage } from '../../core/model/entry/stage';
@@ -117,7 +117,7 @@ const MIN_TITLE_WIDTH = 16;
 function formatItems(
   items: readonly ReceivedView[],
   names: readonly string[],
-  reader: FeedReader,
+  { reader, hasMention }: UserFeed,
   style: TerminalStyle,
 ): { readonly item: ReceivedView; readonly text: string }[] {
   const rows = items.map((item, index): FeedRow => {
@@ -137,7 +137,7 @@ function formatItems(
     const kind = `${item.kind.padEnd(kindWidth)}  `;
     const origin = originWidth === 0 ? '' : `${row.origin.padEnd(originWidth)}  `;
     // A digest has no such label, because it is for everyone.
-    const mentionLabels = mentionsUser(item.content, reader.client) ? ['mentions you'] : [];
+    const mentionLabels = hasMention(item) ? ['mentions you'] : [];
     const labels = [...mentionLabels, ...listLabels(item, reader)].map((label) => `[${label}] `).join('');
 
     const replyCount = item.reply_count === undefined ? '' : ` (${describeReplyCount(item.reply_count)})`;
@@ -162,11 +162,11 @@ function formatItems(
 export function formatFeedRows(
   items: readonly ReceivedView[],
   names: readonly string[],
-  reader: FeedReader,
+  page: UserFeed,
   now: Date,
   style: TerminalStyle,
 ): string {
-  const rows = formatItems(items, names, reader, style);
+  const rows = formatItems(items, names, page, style);
   let output = '';
   for (const [day, dayRows] of groupBy(rows, ({ item }) => formatDay(item, now)))
     output += formatRow([[day, 'bold']], style) + dayRows.map(({ text }) => text).join('');
@@ -179,13 +179,13 @@ const MAX_QUOTE_LENGTH = 300;
 export function formatMentions(
   items: readonly ReceivedView[],
   names: readonly string[],
-  reader: FeedReader,
+  page: UserFeed,
   style: TerminalStyle,
 ): string {
   let output = '';
-  for (const { item, text } of formatItems(items, names, reader, style)) {
+  for (const { item, text } of formatItems(items, names, page, style)) {
     output += text;
-    const line = findMentionLine(item.content, reader.client);
+    const line = findMentionLine(item.content, page.reader.client);
     if (line !== undefined)
       output += `${wrapBelowRow(`> ${toSingleLine(line, MAX_QUOTE_LENGTH)}`, style).join('\n')}\n`;
   }

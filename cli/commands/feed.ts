@@ -22,7 +22,6 @@ import {
 } from '../../core/client/setup/reader-project';
 import { formatLocalDay } from '../../core/model/context-files/entry-input';
 import { ENTRY_KINDS } from '../../core/model/entry/entry-kind';
-import { mentionsUser } from '../../core/model/entry/mentions';
 import { keepNewestNotes } from '../../core/model/entry/notes';
 import { isChangedRule } from '../../core/model/entry/read-mark';
 import { formatTimeAgo } from '../../core/model/entry/stage-notes';
@@ -111,14 +110,14 @@ async function printFeed(
   filter: EntryQuery,
   io: ProgramIo,
 ): Promise<void> {
-  const { mentions, backlogEntries, answers, replied, flags, reader, hasMore } = page;
+  const { mentions, backlogEntries, answers, replied, flags, hasMore } = page;
   const imports = listSummarizedImports(page);
   const now = new Date();
   const style = getTerminalStyle(io);
 
   const shownItems = [...listOtherEntries(page), ...backlogEntries, ...latestItems];
   const names = await catalog.listShortIds(shownItems);
-  const mentionText = formatMentions(mentions, await catalog.listShortIds(mentions), reader, style);
+  const mentionText = formatMentions(mentions, await catalog.listShortIds(mentions), page, style);
   const answerNames = await catalog.listShortIds(answers.map(({ entry }) => entry));
   const answerText = formatAnswers(answers, answerNames, style);
   const replyText = formatReplies(replied, await catalog.listShortIds(replied.map(({ entry }) => entry)), style);
@@ -126,7 +125,7 @@ async function printFeed(
 
   const sections = [
     `${formatHeading(page, filter, now)}${latestItems.length > 0 ? '. These are the latest entries:' : ''}\n`,
-    formatFeedRows(shownItems, names, reader, now, style) + formatImports(imports),
+    formatFeedRows(shownItems, names, page, now, style) + formatImports(imports),
     mentions.length === 0 ? '' : formatRow([['Entries that mention you', 'bold']], style) + mentionText,
     replied.length === 0 ? '' : formatRow([['Replies for you', 'bold']], style) + replyText,
     answers.length === 0 ? '' : formatRow([['Answers to your flags', 'bold']], style) + answerText,
@@ -199,7 +198,7 @@ async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: Command
       formatJsonOutput('feed', {
         entries: [...items, ...backlogEntries].map((entry) => ({
           ...toFeedJson(entry, page.isUnread(entry), isChangedRule(entry, page.reader)),
-          ...(mentionsUser(entry.content, page.reader.client) && { mentions_you: true }),
+          ...(page.hasMention(entry) && { mentions_you: true }),
         })),
         more: hasMore,
         flags: flags.map(toFlagJson),

@@ -22,6 +22,7 @@ import {
   type FeedReader,
   getAnswerKey,
   getFeedSequence,
+  hasReadMentions,
   hasReadPast,
   isAnswerKeyAfter,
   isAnswerUnread,
@@ -62,6 +63,8 @@ export interface UserFeed extends Feed {
   readonly flags: readonly OpenFlag[];
   /** With `listsMentions`, the unread entries that mention the user, even beyond the limit. Empty for a time range. */
   readonly mentions: readonly ReceivedView[];
+  /** Whether an entry mentions the user. Without a time range, not if they have read that in an earlier version. */
+  readonly hasMention: (entry: ReceivedView) => boolean;
   /** The answers to the user's own flags. */
   readonly answers: readonly FlagAnswer[];
   /** The entries with replies for the user. */
@@ -163,16 +166,24 @@ export async function loadUserFeed(catalog: Catalog, query: UserFeedQuery): Prom
     ? listUnreadReplies(catalog, readMark, replyQuery.limit, isInFeed)
     : catalog.listRepliedEntries({ ...replyQuery, since: since.toISOString() }));
 
-  const mentionQuery = { afterSequence, kinds, project, isSelected, mentioned: reader.client, limit: MAX_MENTIONS };
+  const hasMention = (entry: ReceivedView): boolean =>
+    mentionsUser(entry.content, reader.client) && (since !== undefined || !hasReadMentions(readMark, entry));
+  const mentionQuery = {
+    afterSequence,
+    kinds,
+    project,
+    isSelected: (entry: ArrivedEntry): boolean => isSelected(entry) && !hasReadMentions(readMark, entry),
+    mentioned: reader.client,
+    limit: MAX_MENTIONS,
+  };
   const listMentions = async (): Promise<readonly ReceivedView[]> =>
-    feed.hasMore
-      ? (await catalog.feed(mentionQuery)).entries
-      : feed.entries.filter(({ content }) => mentionsUser(content, reader.client)).slice(0, MAX_MENTIONS);
+    feed.hasMore ? (await catalog.feed(mentionQuery)).entries : feed.entries.filter(hasMention).slice(0, MAX_MENTIONS);
   const mentions = listsMentions === true && since === undefined ? await listMentions() : [];
 
   return {
     ...feed,
     mentions,
+    hasMention,
     isUnread,
     answers,
     replied: replied.slice(0, MAX_REPLIED_ENTRIES),

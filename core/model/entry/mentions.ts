@@ -60,6 +60,13 @@ export function mentionsUser(content: string, client: string): boolean {
   return listMentions(content, toMention(client)).some((name) => names.includes(name));
 }
 
+/** Lists the paragraphs that may have a mention, in a form that rewrapping them doesn't change. */
+export const listMentioningParagraphs = (content: string): string[] =>
+  (getRecordBody(content) ?? content)
+    .split(/\n[ \t]*\n/)
+    .filter((paragraph) => paragraph.includes('@'))
+    .map((paragraph) => paragraph.replaceAll(/\s+/g, ' ').trim());
+
 /** Finds the first line below an entry's title that mentions a client's user. */
 export function findMentionLine(content: string, client: string): string | undefined {
   const body = getRecordBody(content);

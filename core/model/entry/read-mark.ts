@@ -83,6 +83,8 @@ export interface News {
   readonly client: string;
   /** The entry's versions since then. A user who has read any of them has seen the news. */
   readonly ids: readonly string[];
+  /** The earlier news that brought the same mentions, as before the entry was merged or finished. */
+  readonly mentionedIn?: readonly Pick<StoredEntry, 'id' | 'sequence'>[];
   /** Set if the entry has only been replaced, which the row of this successor says too. */
   readonly successor?: Pick<StoredEntry, 'origin' | 'id'>;
 }
@@ -137,6 +139,14 @@ export function createUnseenTest(mark: ReadMark, reader: FeedReader): (entry: Ar
 export function createUnreadTest(mark: ReadMark, reader: FeedReader): (entry: ArrivedEntry) => boolean {
   const isUnseen = createUnseenTest(mark, reader);
   return (entry) => isUnseen(entry) && (entry.kind !== 'task' || entry.origin === reader.project);
+}
+
+/** Whether the user has read an entry's mentions in an earlier version. The news itself may still be unread. */
+export function hasReadMentions(mark: ReadMark, entry: ArrivedEntry): boolean {
+  return (entry.news?.mentionedIn ?? []).some(
+    ({ id, sequence }) =>
+      hasReadPast(mark, sequence, entry) || mark.beyond.includes(entryKey({ origin: entry.origin, id })),
+  );
 }
 
 /** Sets an answer's key apart from the keys of entries. No entry's key has a space. */

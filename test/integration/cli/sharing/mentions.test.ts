@@ -5,10 +5,11 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { openSession, withSession } from '../../../../core/client/transport/hub-session';
 import { type HubProcess, registerClient, startHub } from '../../../support/hub-process';
+import { replaceText } from '../../../support/mirrored-repository';
 import { invited, operate } from '../../../support/people';
 import { removeTempDirs } from '../../../support/processes';
 import { succeeded } from '../../../support/projects';
-import { type Folder, joinTeam, startProject } from '../../../support/team';
+import { type Folder, joinTeam, mergeBranch, startBranch, startProject } from '../../../support/team';
 
 interface Feed {
   readonly entries: readonly { readonly title: string; readonly mentions_you?: true }[];
@@ -97,6 +98,36 @@ describe('mentions', () => {
       fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace('@zed', '@carol-diaz'));
     }
     assert.equal(succeeded(await ada.run('share', '--changed')).stderr, 'Mentions carol-diaz.\n');
+  });
+
+  it('a mention that was read stays read when its entry is merged or finished, until the mention changes', async () => {
+    const sam = await startProject(await joinTeam(hub, 'sam'), 'billing');
+    const readMentions = async (): Promise<string> => {
+      const status = await carol.print('status');
+      const { entries } = await carol.json<Feed>('feed');
+      const feed = await carol.look('feed');
+      const titles = entries.filter((entry) => entry.mentions_you).map(({ title }) => title);
+      for (const text of [status, feed]) assert.equal(/mentions? you/.test(text), titles.length > 0, text);
+      return titles.sort().join();
+    };
+    await carol.look('feed');
+
+    startBranch(sam, 'invoices');
+    const decision = ['decision', 'Invoices are slow', '-m', '@carol, is that the database?', '--id', 'slow'];
+    assert.match(await sam.print('add', ...decision, '--share'), /as a draft/);
+    await sam.print('add', 'task', 'Ask @carol for the plan', '--id', 'plan', '--share');
+    assert.equal(await readMentions(), 'Ask @carol for the plan,Invoices are slow');
+    await share(sam, 'Refunds are slow', '@carol, you have not seen this yet.');
+
+    mergeBranch(sam);
+    await sam.print('task', 'done', 'plan');
+    await sam.print('share', '--changed');
+    assert.match(await carol.print('feed'), /Invoices are slow/, 'the merge is news');
+    assert.equal(await readMentions(), 'Refunds are slow');
+
+    replaceText(sam, '.context/DECISIONS.md', 'the database', 'the network');
+    await sam.print('share', '--id', 'slow');
+    assert.equal(await readMentions(), 'Invoices are slow');
   });
 
   it('a user with read limits learns only the names in their cache, and gets no warning', async () => {
