@@ -11,5 +11,13 @@ export const formatUtcTime = (timestamp: string): string => `${timestamp.slice(0
 export const pluralize = (count: number, singular: string, plural = `${singular}s`): string =>
   `${count} ${count === 1 ? singular : plural}`;
 
+/**
+ * Shortens a list to its first items, followed by one such as `and 3 more`.
+ * @param conjunction empty for a caller that adds its own
+ */
+export function abbreviateList(items: readonly string[], limit: number, conjunction = 'and '): readonly string[] {
+  return items.length <= limit ? items : [...items.slice(0, limit), `${conjunction}${items.length - limit} more`];
+}
+
 /** Abbreviates a commit ID to Git's default length. */
 export const shortenCommit = (commit: string): string => commit.slice(0, 7);

@@ -1,6 +1,7 @@
 /** Lists the names that match a mention below an input box, which can't complete text. */
 
 import * as vscode from 'vscode';
+import { abbreviateList } from '../../core/base/units';
 import { completeMention, findTypedMention } from '../../core/model/entry/mentions';
 
 /** Lists the users that a text can mention. It must not reject. */
@@ -19,9 +20,8 @@ function getTextBeforeCursor(text: string, previousText: string): string {
 }
 
 function formatHint(names: readonly string[]): string {
-  const list = names.slice(0, MAX_LISTED_NAMES).map((name) => `@${name}`);
-  if (names.length > MAX_LISTED_NAMES) list.push(`and ${names.length - MAX_LISTED_NAMES} more`);
-  return `Matching users: ${list.join(', ')}`;
+  const mentions = names.map((name) => `@${name}`);
+  return `Matching users: ${abbreviateList(mentions, MAX_LISTED_NAMES).join(', ')}`;
 }
 
 /** The hint is the box's validation message, so the caller must clear that on each change. */

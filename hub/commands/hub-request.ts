@@ -15,6 +15,7 @@ import { readSmallFile } from '../../core/machine/files/regular-file';
 import { requestLocalHub, findLocalHub, createNotRunningError } from '../../core/machine/local-hub/control-client';
 import { parseHubAddress } from '../../core/model/protocol/hub-address';
 import { type HubResponse, parseServerMessage } from '../../core/model/protocol/responses';
+import { isUnknownRequest } from '../../core/model/protocol/unknown-request';
 import type { CommandFlags, CommandRun } from './command-helpers';
 
 export type HubFlags<Texts extends string = never, Switches extends string = never> = CommandFlags<
@@ -91,8 +92,7 @@ export async function requestHub<K extends HubResponse['kind']>(
   return withSession(openRemoteSession(run), (session) =>
     session.request(body, kind).catch(
       onHubError((error) => {
-        // Older hubs have no error code for an unknown request, so recognize it by its message.
-        if (!error.message.includes('unknown message kind')) throw error;
+        if (!isUnknownRequest(error)) throw error;
         const problem = `The hub at ${session.address} runs an older ctx, which doesn't support this command.`;
         throw new HubError('unsupported_version', problem, {
           advice: 'Upgrade the hub, and restart it.',

@@ -4,7 +4,7 @@
  */
 
 import { onHubError } from '../../base/errors';
-import { pluralize } from '../../base/units';
+import { abbreviateList, pluralize } from '../../base/units';
 import { selectVersion } from '../../machine/cache-db/feed-queries';
 import { selectAllNotes } from '../../machine/cache-db/note-table';
 import { selectAllReplies } from '../../machine/cache-db/reply-table';
@@ -68,7 +68,7 @@ export async function describeLostNotes(
   const lostNotes = await filterLost(session, connection.project, ownNotes).catch(onHubError(() => [], 'forbidden'));
   if (lostNotes.length === 0) return undefined;
 
-  const descriptions = lostNotes.slice(0, MAX_LISTED_NOTES).map(({ description }) => description);
-  if (lostNotes.length > MAX_LISTED_NOTES) descriptions.push(`and ${lostNotes.length - MAX_LISTED_NOTES} more`);
-  return `The restore lost ${pluralize(lostNotes.length, 'note')} of yours, which ctx doesn't resend: ${descriptions.join(', ')}.`;
+  const descriptions = lostNotes.map(({ description }) => description);
+  const list = abbreviateList(descriptions, MAX_LISTED_NOTES).join(', ');
+  return `The restore lost ${pluralize(lostNotes.length, 'note')} of yours, which ctx doesn't resend: ${list}.`;
 }

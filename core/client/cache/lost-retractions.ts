@@ -7,6 +7,7 @@
 
 import { HubError, onHubError } from '../../base/errors';
 import { shellCommand } from '../../base/shell-quote';
+import { isUnknownRequest } from '../../model/protocol/unknown-request';
 import type { Outbox } from '../outbox/outbox';
 import { getErasure, type Ledger, type SharedRecord } from '../outbox/share-ledger';
 import type { HubSession } from '../transport/hub-session';
@@ -32,8 +33,8 @@ async function readRetractedIds(session: HubSession, project: string): Promise<R
   return retractedIds;
 }
 
-function describeRefusal(id: string, { message }: HubError): string {
-  const reason = message.includes('unknown message kind') ? 'The hub is too old to take it back.' : message;
+function describeRefusal(id: string, error: HubError): string {
+  const reason = isUnknownRequest(error) ? 'The hub is too old to take it back.' : error.message;
   return `The hub has lost your retraction of entry ${id}, so readers may get its text. ctx will try again. ${reason}`;
 }
 

@@ -1,6 +1,7 @@
 /** Finds the users that a text can mention, and tells its writer whom it does. */
 
 import { HubError, onHubError } from '../../base/errors';
+import { abbreviateList } from '../../base/units';
 import { selectRecentClients } from '../../machine/cache-db/client-queries';
 import { getPersonName } from '../../model/entry/entry';
 import { listMentions, listNamesOf } from '../../model/entry/mentions';
@@ -62,11 +63,8 @@ export async function loadUserNames(loaded: LoadedProject): Promise<UserNames> {
   return isExpected ? { names, isComplete: false } : { names, isComplete: false, error: response };
 }
 
-function formatNames(names: readonly string[]): string {
-  const listedNames = names.slice(0, MAX_LISTED_NAMES);
-  if (names.length > MAX_LISTED_NAMES) listedNames.push(`${names.length - MAX_LISTED_NAMES} more`);
-  return new Intl.ListFormat('en-GB').format(listedNames);
-}
+const formatNames = (names: readonly string[]): string =>
+  new Intl.ListFormat('en-GB').format(abbreviateList(names, MAX_LISTED_NAMES, ''));
 
 function describeUnmatched(mentions: readonly string[], users: UserNames): string | undefined {
   if (mentions.length === 0) return undefined;

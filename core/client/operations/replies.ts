@@ -6,6 +6,7 @@
 import { HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { parseReplyText } from '../../model/protocol/reply-text';
+import { isUnknownRequest } from '../../model/protocol/unknown-request';
 import { type EntryView, getFirstVersionName } from '../../reading/view/entry-view';
 import { requireConnection } from '../state/connection-file';
 import { openProjectSession } from '../transport/address-failover';
@@ -20,7 +21,7 @@ export interface SentReply {
 }
 
 function explainOldHub(cause: HubError): never {
-  if (!cause.message.includes('unknown message kind')) throw cause;
+  if (!isUnknownRequest(cause)) throw cause;
   const advice = 'Ask its operator to upgrade it to 0.13.0 or later.';
   throw new HubError('unsupported_version', 'This hub is too old for that. Nothing was changed.', { cause, advice });
 }

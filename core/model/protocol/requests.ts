@@ -13,6 +13,7 @@ import { linkSchema } from './repository-link';
 import { envelopeFields, type DeepReadonly } from './responses';
 import { ROLES } from './roles';
 import { cursorSchema, parseWithSchema, projectSchema } from './schemas';
+import { UNKNOWN_REQUEST } from './unknown-request';
 
 /** Entry fields shared by several schemas, so that they all validate entries the same way. */
 export const metaSchema = z.strictObject({
@@ -228,7 +229,7 @@ const requestSchemas = [
   /** Returns the most recent audit log lines. */
   z.object({ ...envelopeFields('audit'), since: z.string().optional(), person: z.string().optional() }),
 ] as const;
-const requestSchema = z.discriminatedUnion('kind', requestSchemas, { error: 'unknown message kind' });
+const requestSchema = z.discriminatedUnion('kind', requestSchemas, { error: UNKNOWN_REQUEST });
 
 export type Request = DeepReadonly<z.infer<typeof requestSchema>>;
 export type RequestKind = Request['kind'];
