@@ -33,6 +33,8 @@ export class SyncSession {
   /** Settles when the last batch from the hub has been applied. */
   applyTask: Promise<void> = Promise.resolve();
   private hasEnded = false;
+  /** Tells the sender that the session is closed on purpose, so that it doesn't report that as a failure. */
+  private readonly resetController = new AbortController();
 
   constructor(
     private readonly session: HubSession,
@@ -54,7 +56,7 @@ export class SyncSession {
     try {
       status.update({ address: session.address, head: session.hello.head, etag: session.hello.etag });
       // Start sending without waiting for missed entries to be replayed.
-      if (shouldSend) sender.start(session, signal);
+      if (shouldSend) sender.start(session, AbortSignal.any([signal, this.resetController.signal]));
       const head = await this.listen(ledger).catch(onHubError(() => this.resync(), 'diverged'));
       status.updateSilently({ phase: 'replaying' });
       status.advance(undefined, head);
@@ -159,8 +161,12 @@ export class SyncSession {
     const { writer, status } = this.options;
     const outcome = await writer.apply(batch);
     this.wasCacheReset = outcome === 'cache reset';
-    if (this.wasCacheReset) void this.session.close();
-    else status.advance(batch.cursor, batch.cursor);
+    if (this.wasCacheReset) {
+      this.resetController.abort();
+      void this.session.close();
+    } else {
+      status.advance(batch.cursor, batch.cursor);
+    }
   }
 
   /** Records the task as {@link applyTask}, so that the caller can wait for it after the session has closed. */

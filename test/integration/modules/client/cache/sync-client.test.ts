@@ -236,6 +236,25 @@ describe('sync client', () => {
     );
   });
 
+  it('reports no error for the queued entries when it reconnects for an unhidden one', async () => {
+    hub.append('beta', entry());
+    const hidden = hub.log[0] ?? assert.fail();
+    hub.mark('hidden', hidden);
+    const { settled, said, client } = start();
+    await settled(hub);
+    const outbox = new Outbox(project.folder);
+    // While another process has this lock, the client is in the middle of sending.
+    const lock = await acquireLock(outbox.folder.sendLock);
+    await outbox.add([entry()]);
+    await until('the entry is queued', () => client.snapshot().outbox === 1);
+
+    hub.mark('shown', hidden);
+    await until('it is there again', async () => (await received(project)).length === 1);
+    assert.deepEqual([client.snapshot().outboxError, said], [undefined, []]);
+    await lock.release();
+    await settled(hub);
+  });
+
   it('reports no entry twice when entries are unhidden, even after a restart', async () => {
     for (let i = 0; i < 10; i++) hub.append('beta', entry());
     const { settled, seen, client } = start();
