@@ -161,7 +161,9 @@ export class HiddenEntries {
     const isReapplied = content === REAPPLIED_REASON;
     const countsFromMs = isReapplied ? Date.parse(timestamp) : redactedAtMs;
     for (const key of [...keys, ...awaited.map((id) => entryKey({ origin, id }))]) {
-      if (kind === 'hidden' && !this.hiddenAt.has(key)) this.hiddenAt.set(key, countsFromMs);
+      // The mark for an awaited entry's arrival isn't a new hide.
+      const isArrival = this.hiddenAt.has(key) && this.awaitedEntries.has(key);
+      if (kind === 'hidden' && !isArrival) this.hiddenAt.set(key, countsFromMs);
       if (kind === 'shown') this.hiddenAt.delete(key);
     }
     if (kind === 'redacted' && notes === undefined) {

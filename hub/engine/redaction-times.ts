@@ -66,3 +66,15 @@ export async function describeMarkedEntries(
   }
   return entries;
 }
+
+/**
+ * Returns the time from which each entry's last hide counts, by entry key.
+ * @param marks in log order
+ */
+export function indexLastHides(marks: readonly MarkRecord[]): ReadonlyMap<string, string> {
+  const times = new Map<string, string>();
+  for (const { kind, origin, ids, counts_from, received_at } of marks) {
+    if (kind === 'hidden') for (const id of ids) times.set(entryKey({ origin, id }), counts_from ?? received_at);
+  }
+  return times;
+}

@@ -19,7 +19,7 @@ import { HiddenEntries } from './hidden-entries';
 import type { LogEngine } from './log-engine';
 import { hideOnArrival, redactAgain } from './lost-entries';
 import { markEntries, OPERATOR, withholdAgain } from './mark-entries';
-import { describeMarkedEntries, type MarkedBefore } from './redaction-times';
+import { describeMarkedEntries, indexLastHides, type MarkedBefore } from './redaction-times';
 
 const markRequestSchema = z.object(markRequestFields);
 const recordSchema = z.object({
@@ -163,9 +163,13 @@ export async function replayMarks(
     if (withheld.get(key) !== 'redacted') withheld.set(key, mark);
   }
 
-  // Leave out the entries that the restored log has marked already.
+  // Leave out the entries that the restored log has marked already, unless they were unhidden and hidden again since.
+  const markedEntries = await describeMarkedEntries(thisHubsAuditMarks, withheld.size > 0 ? replacedLogs : []);
+  const backupHideTimes = indexLastHides(backupMarks);
   for (const [key, mark] of foldMarks(backupMarks)) {
-    if (withheld.get(key) === mark) withheld.delete(key);
+    const isHiddenAgain =
+      mark === 'hidden' && (markedEntries.get(key)?.hiddenAt ?? '') > (backupHideTimes.get(key) ?? '');
+    if (withheld.get(key) === mark && !isHiddenAgain) withheld.delete(key);
   }
 
   // Find the requests since the backup whose exact marks may be missing from the audit log.
@@ -177,7 +181,6 @@ export async function replayMarks(
   // Mark the entries. Those in the backup can keep their original time only if all later marks are known.
   let count = 0;
   if (withheld.size > 0) {
-    const markedEntries = await describeMarkedEntries(thisHubsAuditMarks, replacedLogs);
     const areMarksKnown = unrecordedRequests.length === 0 && corruptLines.length === 0;
     const findTime = (key: string): string | undefined =>
       areMarksKnown ? markedEntries.get(key)?.[withheld.get(key) === 'hidden' ? 'hiddenAt' : 'redactedAt'] : undefined;
