@@ -9,13 +9,20 @@ import { nodeDisk } from '../data-dir/disk';
 import { DATABASE_LOSS, type DatabaseLoss, SEEN_POSITION } from '../data-dir/seen-database';
 import type { LogEngine } from '../engine/log-engine';
 import { replayMarks } from '../engine/replay-marks';
-import { putSharedItem } from '../engine/shared-store';
+import { updateSharedItem } from '../engine/shared-store';
 import type { AlertCause, Alerts } from '../monitoring/alerts';
-import { listAuditFiles } from '../monitoring/audit-log';
+import { ACCESS_STATE, listAuditFiles } from '../monitoring/audit-log';
 import { indexDigests } from '../state/access-rows';
-import { findSharedItem } from '../state/shared-items';
 import { type AuditHistory, readAuditHistory } from '../store/replay/audit-history';
-import { findLostRestrictions, type LostRestriction } from '../store/replay/lost-restrictions';
+import {
+  findLostRestrictions,
+  findSettingsAfterLoss,
+  listSettings,
+  type LostRestriction,
+  type Settings,
+  type SettingsAfterLoss,
+  SETTINGS_KEY,
+} from '../store/replay/lost-restrictions';
 import { collectRecords } from '../store/replay/state-records';
 
 export const DATABASE_LOSS_SUBJECT = 'database loss';
@@ -30,29 +37,45 @@ async function hasSeenPosition(engine: LogEngine, dataDir: string): Promise<bool
 }
 
 /** @returns the reason, if the change can't be made */
-async function repeatRestriction(engine: LogEngine, { commands, item }: LostRestriction): Promise<string | undefined> {
+async function repeatRestriction(engine: LogEngine, { commands }: LostRestriction): Promise<string | undefined> {
   if (commands.length === 0) return 'the lost limits also grant something, so set them with "ctx hub client grant"';
   for (const command of commands) {
     const result = await engine.propose(command);
     if (result.kind === 'refused') return result.error.message;
   }
-  if (item === undefined) return undefined;
-  const base = findSharedItem(engine.clients.table, item.key)?.revision ?? 0;
-  // Another hub has just stored the item, or one is too old for it. The change itself is made.
-  await putSharedItem(engine, item.key, item.value, base).catch(
+  return undefined;
+}
+
+/**
+ * The first hub to find a loss stores all settings, including those that it leaves alone. Later hubs change only those
+ * that they have repeated, because the table may have an operator's changes by then.
+ * @param lastSeenAt when this hub last saw a change of access before the loss
+ */
+async function saveSettings(engine: LogEngine, repeated: Settings, lastSeenAt: string): Promise<void> {
+  const addRepeated = (): SettingsAfterLoss => {
+    const { table } = engine.clients;
+    const stored = findSettingsAfterLoss(table, lastSeenAt);
+    const settings = { ...(stored?.settings ?? listSettings(table)), ...repeated };
+    return { at: stored?.at ?? new Date().toISOString(), settings };
+  };
+  // A hub may be too old for the item. The changes themselves are made.
+  await updateSharedItem(engine, SETTINGS_KEY, addRepeated).catch(
     onHubError(() => undefined, 'id_conflict', 'unsupported_version'),
   );
-  return undefined;
 }
 
 async function repeatChanges(engine: LogEngine, restrictions: readonly LostRestriction[], history: AuditHistory) {
   const repeated: string[] = [];
   const failed: string[] = [];
+  const settings: Record<string, unknown> = {};
   for (const restriction of restrictions) {
     const refusal = await repeatRestriction(engine, restriction);
     if (refusal === undefined) repeated.push(restriction.description);
     else failed.push(`${restriction.description} (${refusal})`);
+    if (refusal === undefined && restriction.item !== undefined)
+      settings[restriction.item.key] = restriction.item.value;
   }
+  await saveSettings(engine, settings, history.lines.findLast(({ event }) => event === ACCESS_STATE)?.at ?? '');
 
   const marks = await replayMarks(engine, new Map(), [], history).catch(
     onHubError((error) => error, 'unsupported_version'),

@@ -20,11 +20,41 @@ export interface LostRestriction {
   /** Such as `removed bob`. */
   readonly description: string;
   /**
-   * Set for a role or read limits, which an operator can also widen again. The hub that repeats the change stores its
-   * result under this key. If another hub later finds a different value in the table, an operator has changed it since.
-   * Tokens need no such item: one that was taken away never comes back, except through a loss.
+   * Set for a role or read limits, which an operator can also widen again: the result, for {@link SETTINGS_KEY}. Tokens
+   * need no such item: one that was taken away never comes back, except through a loss.
    */
   readonly item?: { readonly key: string; readonly value: unknown };
+}
+
+/**
+ * The key of the shared item with every role and limit as the hubs left it after the last loss. If a hub that returns
+ * later finds a different one in the table, an operator has changed it since.
+ */
+export const SETTINGS_KEY = 'settings after loss';
+export type Settings = Readonly<Record<string, unknown>>;
+
+export interface SettingsAfterLoss {
+  /** When the first hub found the loss. */
+  readonly at: string;
+  readonly settings: Settings;
+}
+
+/** @returns undefined if they were stored before that time, and so are about an earlier loss */
+export function findSettingsAfterLoss(table: ClientTable, time: string): SettingsAfterLoss | undefined {
+  const stored = findSharedItem(table, SETTINGS_KEY)?.value as SettingsAfterLoss | undefined;
+  return stored !== undefined && stored.at >= time ? stored : undefined;
+}
+
+const toRoleKey = ({ name }: PersonRecord): string => `role ${name}`;
+const toLimitsKey = (row: AccessRow): string => `limits ${isPersonRow(row) ? row.name : row.id}`;
+
+export function listSettings(table: ClientTable): Settings {
+  const settings: Record<string, unknown> = {};
+  for (const row of indexRowsById(table).values()) {
+    if (isPersonRow(row)) settings[toRoleKey(row)] = row.role;
+    if (isPersonRow(row) || row.person === undefined) settings[toLimitsKey(row)] = getLimits(row);
+  }
+  return settings;
 }
 
 /** The states of one user or client that the audit log has, oldest first. */
@@ -111,15 +141,14 @@ function isSettingLost<Row>(
   const lastIndex = history.findLastIndex(({ row }) => isDeepStrictEqual(getSetting(row), setting));
   const change = lastIndex === -1 ? undefined : history[lastIndex + 1];
   if (change === undefined) return false;
-  const item = findSharedItem(table, key);
-  // An item from before the change is about an earlier loss.
-  return item === undefined || item.revision < Date.parse(change.at) || isDeepStrictEqual(item.value, setting);
+  const item = findSettingsAfterLoss(table, change.at);
+  return item === undefined || isDeepStrictEqual(item.settings[key], setting);
 }
 
 function findDemotion(table: ClientTable, person: PersonRecord, history: RowHistory<PersonRecord>): LostRestriction[] {
   const { name } = person;
   const role = history.at(-1)?.row.role ?? person.role;
-  const key = `repeated role ${name}`;
+  const key = toRoleKey(person);
   if (includesRole(role, person.role) || !isSettingLost(table, key, history, (row) => row.role, person.role)) return [];
   return [
     { commands: [{ kind: 'role', name, role }], description: `made ${name} a ${role}`, item: { key, value: role } },
@@ -142,7 +171,7 @@ function findNarrowing(table: ClientTable, row: AccessRow, history: RowHistory<A
   const [id, name] = isPersonRow(row) ? [row.name, row.name] : [row.id, row.client];
   const limits = getLimits(row);
   const lastLimits = getLimits(history.at(-1)?.row ?? row);
-  const key = `repeated limits ${id}`;
+  const key = toLimitsKey(row);
   if (isWithin(limits, lastLimits) || !isSettingLost(table, key, history, getLimits, limits)) return [];
 
   const types = keepAllowed(limits.types, lastLimits.types) ?? limits.types;

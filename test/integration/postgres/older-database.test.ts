@@ -148,6 +148,24 @@ describe('hubs whose database is older than they last saw (needs PostgreSQL)', f
     assert.equal(await readServed(second), 'hidden');
   });
 
+  it('leave access that was widened after the failover, also for a user whose changes were not lost', async () => {
+    await first.run('role', 'ada', 'reader');
+    await first.run('client', 'grant', 'cy', '--types', 'decision');
+    const restoreDatabase = await nodes.copyDatabase();
+    await first.run('remove', 'bob');
+    await stopWhenCurrent(second);
+    await Promise.all([first.stop(), third.stop()]);
+    await restoreDatabase();
+
+    await first.restart();
+    await first.run('role', 'ada', 'operator');
+    await first.run('client', 'grant', 'cy', '--all');
+    for (const node of [second, third]) {
+      await node.restart();
+      assert.deepEqual(await readRoles(node), { ada: 'operator', cy: 'writer' });
+    }
+  });
+
   it("remove only the old machine of a user who was invited again on a hub that didn't know", async () => {
     const oldMachine = await joinTeam(first.hub, 'dee');
     await stopWhenCurrent(second);
