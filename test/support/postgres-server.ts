@@ -57,6 +57,12 @@ export class PostgresServer {
 
   /** Starts a standby that replicates this server. */
   async addStandby(): Promise<PostgresServer> {
+    const standby = await this.createStandby();
+    await standby.restart();
+    return standby;
+  }
+
+  private async createStandby(): Promise<PostgresServer> {
     const standby = await PostgresServer.place();
     await standby.toEnd(
       'pg_basebackup',
@@ -65,8 +71,21 @@ export class PostgresServer {
       '--no-sync',
       `--dbname=${this.own}`,
     );
-    await standby.restart();
     return standby;
+  }
+
+  /** Returns the folder of a standby that receives nothing from now on. */
+  async copyAsStandby(): Promise<string> {
+    return (await this.createStandby()).folder;
+  }
+
+  /** Stops this server, and promotes a standby from {@link copyAsStandby} at the same address. */
+  async failOverTo(standbyFolder: string): Promise<void> {
+    await this.stop();
+    fs.rmSync(path.join(this.folder, 'data'), { recursive: true });
+    execFileSync('cp', ['-a', path.join(standbyFolder, 'data'), this.folder]);
+    await this.restart('primary_conninfo=');
+    await this.promote();
   }
 
   /** Promotes a standby to primary. */
@@ -135,8 +154,8 @@ export class PostgresServer {
     return `postgres://${USER}@127.0.0.1:${port}/postgres?schema=${schema}`;
   }
 
-  dump(file: string): Promise<void> {
-    return this.runClient('pg_dump', '-f', file);
+  dump(file: string, schema?: string): Promise<void> {
+    return this.runClient('pg_dump', '-f', file, ...(schema === undefined ? [] : ['--schema', schema]));
   }
 
   /** Loads a `pg_dump` file. */

@@ -3,19 +3,26 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { backupTarget, hubCommand, logText } from '../../support/hub-log';
-import { type HubProcess, startHub } from '../../support/hub-process';
+import { hubCommand } from '../../support/hub-log';
 import { operate, projectSession } from '../../support/people';
-import { hasGit, removeTempDirs, tempDir, until } from '../../support/processes';
-import { succeeded } from '../../support/projects';
+import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
+import { hasGit, removeTempDirs, until } from '../../support/processes';
 import { unpackReleasedProgram } from '../../support/released';
+import {
+  type Deployment,
+  DEPLOYMENTS,
+  needsPostgres,
+  RestorableHub,
+  rewindsDatabase,
+} from '../../support/restorable-hub';
+import { fullScale } from '../../support/scale';
 import { type Folder, joinTeam, startProject } from '../../support/team';
 
 const LEAK = 'walrus-seven';
 
-describe('erasures after a restore (needs Git and its history)', function () {
-  this.timeout(120_000);
-  let hub: HubProcess;
+function defineTests(deployment: Deployment): void {
+  let server: PostgresServer | undefined;
+  let hub: RestorableHub;
   /** Two clones of one project. */
   let ada: Folder;
   let bob: Folder;
@@ -36,70 +43,95 @@ describe('erasures after a restore (needs Git and its history)', function () {
 
   /** Returns all that the hub sends to a reader. */
   async function readServed(): Promise<string> {
+    await hub.settle();
     const session = await projectSession(reader, 'web');
     const { entries } = await session.syncPage({}).finally(() => session.close());
     return JSON.stringify(entries);
   }
 
   async function backUp(): Promise<void> {
-    backup = backupTarget();
-    succeeded(await hubCommand(hub.dataDir, 'backup', backup));
-  }
-
-  async function restart(dataDir = hub.dataDir, program?: string): Promise<void> {
-    await hub.stop();
-    hub = await startHub({
-      dataDir,
-      args: ['--port', String(hub.port), '--no-rate-limit'],
-      ...(program && { program }),
-    });
+    backup = await hub.backUp();
   }
 
   /** @param source what tells the restore of the later erasures */
-  async function restore(source: 'replaced log' | 'audit log' | 'nothing'): Promise<string> {
-    await hub.stop();
-    const dataDir = source === 'replaced log' ? hub.dataDir : tempDir('ctx-restored');
-    const auditFile = path.join(hub.dataDir, 'audit.jsonl');
-    if (source === 'replaced log') fs.rmSync(auditFile);
-    const auditArgs = source === 'audit log' ? ['--audit-file', auditFile] : [];
-    const { stdout, stderr } = succeeded(await hubCommand(dataDir, 'restore', backup, '--yes', ...auditArgs));
-    await restart(dataDir);
-    return stdout + stderr;
+  function restore(source: 'replaced log' | 'audit log' | 'nothing'): Promise<string> {
+    const auditFile = source === 'audit log' ? hub.copyAuditLog() : undefined;
+    return hub.restore(backup, { auditFile, replacesLog: source === 'replaced log' });
   }
 
-  before(function () {
-    if (!hasGit) this.skip();
+  /** Connects a user's project to one of the nodes. Each command waits until the nodes have the same log. */
+  async function join(name: string, project: string, nodeIndex: number): Promise<Folder> {
+    const folder = await startProject(await joinTeam(hub.nodes.at(nodeIndex) ?? hub.first, name), project);
+    // A read waits only a second for the hub, which a busy machine can exceed.
+    folder.env['CTX_WAIT_SECONDS'] = '20';
+    return {
+      ...folder,
+      run: (...args) => hub.settle().then(() => folder.run(...args)),
+      print: (...args) => hub.settle().then(() => folder.print(...args)),
+      json: (...args) => hub.settle().then(() => folder.json(...args)),
+    };
+  }
+
+  async function mark(command: 'redact' | 'hide' | 'unhide', id = 'door'): Promise<void> {
+    await hub.settle();
+    await operate(hub.first, command, `shop/${id}`);
+  }
+
+  /** Defines a test that only the campaign repeats on the other deployments, unless it is one of the main cases. */
+  function test(title: string, isMainCase: boolean, run: () => Promise<void>): void {
+    if (deployment === 'a single hub' || fullScale || isMainCase) it(title, run);
+  }
+
+  before(async function () {
+    if (!hasGit || (needsPostgres(deployment) && !isPostgresHere)) this.skip();
+    if (needsPostgres(deployment)) server = await PostgresServer.start();
   });
   beforeEach(async () => {
-    hub = await startHub({ args: ['--no-rate-limit'] });
-    ada = await startProject(await joinTeam(hub, 'ada'), 'shop');
-    bob = await startProject(await joinTeam(hub, 'bob'), 'shop');
-    reader = await startProject(await joinTeam(hub, 'cy'), 'web');
-    // A read waits only a second for the hub, which a busy machine can exceed.
-    for (const { env } of [ada, bob, reader]) env['CTX_WAIT_SECONDS'] = '20';
+    hub = await RestorableHub.start(deployment, server);
+    ada = await join('ada', 'shop', 0);
+    bob = await join('bob', 'shop', 1);
+    reader = await join('cy', 'web', -1);
     await backUp();
   });
-  afterEach(() => hub.stop());
-  after(removeTempDirs);
+  afterEach(() => hub.stop('kill9'));
+  after(async () => {
+    await server?.stop();
+    removeTempDirs();
+  });
+
+  test('keep a removed user out, and a demoted one from sharing', true, async () => {
+    await operate(hub.first, 'remove', 'bob');
+    await operate(hub.first, 'role', 'ada', 'reader');
+    await restore('audit log');
+
+    assert.match(await sync(bob), /does not accept the token/);
+    await ada.run('add', 'learning', 'Doors', '-m', LEAK, '--share');
+    assert.ok(!(await readServed()).includes(LEAK));
+    if (rewindsDatabase(deployment))
+      assert.match((await hubCommand(hub.dataDir, 'status')).stdout, /^Problem.*database is older/m);
+  });
 
   for (const source of ['replaced log', 'audit log'] as const) {
-    it(`keep an author from resending a redacted entry that only the ${source} knows`, async () => {
+    if (source === 'replaced log' && needsPostgres(deployment)) continue;
+    const isMain = source === 'audit log';
+
+    test(`keep an author from resending a redacted entry that only the ${source} knows`, isMain, async () => {
       await share(bob);
-      await operate(hub, 'redact', 'shop/door');
+      await mark('redact');
       assert.doesNotMatch(await restore(source), /ctx hub redact/);
 
       await sync(bob);
       await bob.run('share', '--id', 'door', '--replace');
-      assert.ok(!logText(hub.dataDir).join().includes(LEAK));
+      assert.ok(!(await hub.readLog()).includes(LEAK));
       assert.deepEqual((await reader.json<{ entries: unknown[] }>('list', '--all')).entries, []);
       assert.notEqual((await hubCommand(hub.dataDir, 'redact', 'shop/doors')).code, 0);
     });
 
-    it(`keep an entry hidden that only the ${source} knows, until an operator unhides it`, async () => {
+    test(`keep an entry hidden that only the ${source} knows, until an operator unhides it`, isMain, async () => {
       await share(bob);
-      await operate(hub, 'hide', 'shop/door');
+      await mark('hide');
       await restore(source);
-      await restart();
+      await hub.restart();
       const listener = await projectSession(reader, 'web');
       let pushed = '';
       await listener.listen(undefined, {}, (batch) => {
@@ -111,26 +143,26 @@ describe('erasures after a restore (needs Git and its history)', function () {
       await until('the hub has hidden it', () => pushed.includes('"ids":["door"]'));
       await listener.close();
       assert.ok(!pushed.includes(LEAK));
-      await restart(hub.dataDir, unpackReleasedProgram('f6ba083'));
+      await hub.restart(unpackReleasedProgram('f6ba083'));
       assert.ok(!(await readServed()).includes(LEAK));
 
-      await restart();
-      await operate(hub, 'unhide', 'shop/door');
-      await restart();
+      await hub.restart();
+      await mark('unhide');
+      await hub.restart();
       assert.ok((await readServed()).includes(LEAK));
     });
   }
 
   for (const loss of ['no restore', 'a backup that has it', 'a backup that lacks it'] as const)
-    it(`reject an edit that was queued before a hide, and take one from after it, with ${loss}`, async () => {
+    test(`reject an edit that was queued before a hide, and take one from after it, with ${loss}`, false, async () => {
       for (const id of ['door', 'gate']) await share(ada, id);
       await pull();
       if (loss === 'a backup that has it') await backUp();
       await hub.stop();
       fs.writeFileSync(getFile(bob), fs.readFileSync(getFile(bob), 'utf8').replaceAll(`${LEAK}.`, `${LEAK}. Knock.`));
       assert.equal((await bob.run('share', '--id', 'door')).code, 75);
-      await restart();
-      for (const id of ['door', 'gate']) await operate(hub, 'hide', `shop/${id}`);
+      await hub.restart();
+      for (const id of ['door', 'gate']) await mark('hide', id);
       fs.writeFileSync(getFile(ada), fs.readFileSync(getFile(ada), 'utf8').replaceAll(LEAK, 'in the vault'));
       await ada.print('share', '--id', 'gate', '--replace');
       if (loss !== 'no restore') for (let count = 0; count < 2; count++) await restore('audit log');
@@ -141,21 +173,40 @@ describe('erasures after a restore (needs Git and its history)', function () {
       assert.ok(!(await readServed()).includes(LEAK));
     });
 
-  it('keep an entry hidden through a second restore, before it has returned', async () => {
+  test('reject an edit that was queued between a lost unhide and a second hide', false, async () => {
+    await share(ada);
+    await pull();
+    await mark('hide');
+    await backUp();
+    await mark('unhide');
+    await sync(bob);
+    await hub.stop();
+    rewrite(bob, `${LEAK}.`, `${LEAK}. Knock.`);
+    assert.equal((await bob.run('share', '--id', 'door')).code, 75);
+    await hub.restart();
+    await mark('hide');
+    await restore('audit log');
+
+    assert.match(await sync(bob), /rejected.*hidden/);
+    assert.ok(!(await readServed()).includes(LEAK));
+  });
+
+  test('keep an entry hidden through a second restore, before it has returned', false, async () => {
     await share(bob);
-    await operate(hub, 'hide', 'shop/door');
+    await mark('hide');
     await restore('audit log');
     await restore('audit log');
     await sync(bob);
-    assert.ok(logText(hub.dataDir).join().includes(LEAK));
+    assert.ok((await hub.readLog()).includes(LEAK));
     assert.ok(!(await readServed()).includes(LEAK));
   });
 
   for (const source of ['audit log', 'nothing'] as const) {
     for (const isInBackup of [true, false]) {
       const entry = `a retracted entry that the backup ${isInBackup ? 'has' : 'lacks'}, with ${source} to go by`;
+      const isMain = source === 'audit log' && !isInBackup;
 
-      it(`never let its author share ${entry}, and take a correction`, async () => {
+      test(`never let its author share ${entry}, and take a correction`, isMain, async () => {
         await share(ada);
         if (isInBackup) await backUp();
         await ada.print('retract', 'door');
@@ -165,14 +216,14 @@ describe('erasures after a restore (needs Git and its history)', function () {
         assert.doesNotMatch(JSON.stringify(await ada.run('share')), /never shared/);
         for (const args of [['--type', 'learning'], ['--id', 'door'], ['--id', 'door', '--replace'], ['--changed']])
           await ada.run('share', ...args);
-        assert.ok(!logText(hub.dataDir).join().includes(LEAK));
+        assert.ok(!(await hub.readLog()).includes(LEAK));
 
         rewrite(ada, LEAK, 'in the vault');
         await ada.print('share', '--id', 'door', '--replace');
         assert.match(await readServed(), /in the vault/);
       });
 
-      it(`drop a stale clone's queued edit of ${entry}`, async () => {
+      test(`drop a stale clone's queued edit of ${entry}`, isMain, async () => {
         await share(ada);
         await pull();
         if (isInBackup) await backUp();
@@ -185,12 +236,12 @@ describe('erasures after a restore (needs Git and its history)', function () {
         // Without the audit log, the hub knows of the erasure only once its author is back.
         if (source === 'nothing') await sync(ada);
         await sync(bob);
-        assert.ok(!logText(hub.dataDir).join().includes(LEAK));
+        assert.ok(!(await hub.readLog()).includes(LEAK));
       });
     }
   }
 
-  it('erase only the retracted version, and keep its correction through two restores', async () => {
+  test('erase only the retracted version, and keep its correction through two restores', true, async () => {
     await share(ada);
     await backUp();
     await ada.print('retract', 'door');
@@ -201,11 +252,11 @@ describe('erasures after a restore (needs Git and its history)', function () {
       await restore(source);
       assert.doesNotMatch(await sync(ada), /rejected/);
       assert.match(await readServed(), /in the vault/);
-      assert.ok(!logText(hub.dataDir).join().includes(LEAK));
+      assert.ok(!(await hub.readLog()).includes(LEAK));
     }
   });
 
-  it('are handed back even if another project on the machine has noticed the restore first', async () => {
+  test('are handed back even if another project on the machine has noticed the restore first', false, async () => {
     const other = await startProject(ada, 'other');
     await share(ada);
     await backUp();
@@ -217,7 +268,7 @@ describe('erasures after a restore (needs Git and its history)', function () {
     assert.ok(!(await readServed()).includes(LEAK));
   });
 
-  it("never erase another user's version that has taken the ID", async () => {
+  test("never erase another user's version that has taken the ID", false, async () => {
     await share(ada);
     await ada.print('retract', 'door');
     await restore('nothing');
@@ -228,36 +279,37 @@ describe('erasures after a restore (needs Git and its history)', function () {
     assert.doesNotMatch(await sync(ada), /Another user/);
   });
 
-  it("say so if the hub can't take them back, and try again", async () => {
+  test("say so if the hub can't take them back, and try again", false, async () => {
     await share(ada);
     await backUp();
     await ada.print('retract', 'door');
     await restore('nothing');
-    await restart(hub.dataDir, unpackReleasedProgram('f6ba083'));
+    await hub.restart(unpackReleasedProgram('f6ba083'));
 
     for (let count = 0; count < 2; count++) assert.match(await sync(ada), /retraction of entry door.*too old/);
     await ada.print('add', 'learning', 'Windows', '-m', 'They stay shut.', '--share');
-    await restart();
+    await hub.restart();
     await sync(ada);
     assert.ok(!(await readServed()).includes(LEAK));
     assert.match(await readServed(), /stay shut/);
   });
 
-  it('tell each user once which of their notes are lost', async () => {
+  test('tell each user once which of their notes are lost', true, async () => {
     await share(ada);
     await reader.print('reply', '1', 'It stays');
     await backUp();
     await reader.print('flag', '1', 'wrong', 'The walrus gets in');
     await reader.print('reply', '1', 'And the otter');
     await bob.print('sync');
-    assert.match(await restore('audit log'), /Flags, answers and replies .* after the backup are gone/);
+    const output = await restore('audit log');
+    if (!rewindsDatabase(deployment)) assert.match(output, /Flags, answers and replies .* after the backup are gone/);
 
     assert.match(await sync(reader), /lost 2 notes of yours.*flag on "About the door", reply on "About the door"\./);
     for (const folder of [reader, bob]) assert.doesNotMatch(await sync(folder), /of yours/);
     assert.doesNotMatch(await readServed(), /walrus gets in|otter/);
   });
 
-  it("leave an entry its author, even if a teammate's edit is resent first", async () => {
+  test("leave an entry its author, even if a teammate's edit is resent first", true, async () => {
     await share(ada);
     await pull();
     rewrite(bob, LEAK, 'in the vault');
@@ -270,4 +322,13 @@ describe('erasures after a restore (needs Git and its history)', function () {
     assert.deepEqual([author.split('@')[0], edited.client.split('@')[0]], ['ada', 'bob']);
     assert.match(content, /in the vault/);
   });
-});
+}
+
+for (const deployment of DEPLOYMENTS) {
+  // A dump loses the same as a standby.
+  if (deployment === 'a database dump' && !fullScale) continue;
+  describe(`erasures after a restore, with ${deployment} (needs Git and its history)`, function () {
+    this.timeout(120_000);
+    defineTests(deployment);
+  });
+}
