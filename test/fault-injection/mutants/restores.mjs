@@ -50,6 +50,12 @@ const MUTANTS = [
     edits: [['HiddenEntries.applyMark', 'isReapplied ? Date.parse(timestamp) : redactedAtMs', 'redactedAtMs']],
   },
   {
+    name: 'a hide counts from before a lost unhide',
+    tests: RESTORES,
+    grep: 'lost unhide',
+    edits: [['replayMarks', ' && !isHiddenAgain', '']],
+  },
+  {
     name: 'a placeholder rejects the correction',
     tests: RESTORES,
     grep: 'keep its correction',
@@ -222,6 +228,20 @@ const MUTANTS = [
     tests: OLDER_DATABASE,
     grep: 'even days later',
     edits: [['isSettingLost', 'item === undefined', 'true']],
+  },
+  {
+    name: 'a late hub undoes a change to a user for whom nothing was repeated',
+    tests: OLDER_DATABASE,
+    grep: 'changes were not lost',
+    edits: [
+      ['saveSettings', 'await updateSharedItem(', 'if (Object.keys(repeated).length > 0) await updateSharedItem('],
+    ],
+  },
+  {
+    name: "the simulated team's hubs don't repair an older database",
+    tests: ['test/fault-injection/team/restores.test.ts'],
+    grep: 'undo no later change',
+    edits: [['repairDatabaseLoss', '!hasRevivedToken && (await hasSeenPosition(engine, dataDir))', 'true']],
   },
   {
     name: 'a hub that was only stopped repeats a demotion',

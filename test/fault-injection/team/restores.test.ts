@@ -4,8 +4,12 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import fc from 'fast-check';
 import { git } from '../../support/git';
+import { isPostgresHere } from '../../support/postgres-server';
 import { hasGit } from '../../support/processes';
+import { type Deployment, needsPostgres, rewindsDatabase } from '../../support/restorable-hub';
 import { scaled } from '../../support/scale';
+import { Random } from '../simulation/random';
+import { Members } from './members';
 import { commitAll } from './repository';
 import { AUDIT_LOGS, ERASURES, RestoredTeam } from './restores';
 import { KINDS, TOPICS } from './texts';
@@ -40,7 +44,10 @@ const round = fc.noBias(
 );
 
 async function playRounds(world: World, seed: number): Promise<void> {
-  const team = new RestoredTeam(world);
+  const members = new Members(world, new Random(seed));
+  const team = new RestoredTeam(world, members);
+  // `restore-property.ts` covers what `ctx hub restore` does to access.
+  const isDatabase = rewindsDatabase(world.hub.deployment);
   const ada = world.getFolder('ada');
   const bob = world.getFolder('bob');
   const play = async (name: string, run: () => unknown): Promise<void> => {
@@ -48,7 +55,13 @@ async function playRounds(world: World, seed: number): Promise<void> {
     await run();
     await team.checkErasures();
   };
+  const playOnDatabase = async (name: string, run: () => unknown): Promise<void> => {
+    if (!isDatabase) return;
+    await play(name, run);
+    await members.check();
+  };
 
+  await playOnDatabase('users join', () => members.setUp());
   await team.backUp();
   const rounds = fc.sample(round, { seed, numRuns: ROUND_TOPICS.length });
   for (const [index, { isAdaAuthor, before, after, auditLog, later }] of rounds.entries()) {
@@ -71,11 +84,34 @@ async function playRounds(world: World, seed: number): Promise<void> {
     for (const step of before) await play(step, steps[step]);
     await play(kind, () => team.erase(author, topic, kind));
     for (const step of after) await play(step, steps[step]);
+    await playOnDatabase('access changes', () => members.change());
     await play(`restore with the audit log: ${auditLog}`, () => team.restore(auditLog));
+    await members.check();
     for (const step of later) await play(step, steps[step]);
+    await playOnDatabase('access changes after the loss', () => members.change());
+    await playOnDatabase('the other hub returns', () => world.hub.startMissing());
   }
   for (const folder of [ada, bob]) await play(`${folder.name} syncs`, () => team.sync(folder));
   await team.checkCorrections();
+}
+
+async function simulate(deployment: Deployment, seed: number): Promise<void> {
+  const world = new World(undefined);
+  const file = `${TRANSCRIPT_FOLDER}/${needsPostgres(deployment) ? 'database' : 'restores'}-${seed}.log`;
+  try {
+    await world.start(deployment);
+    await world.clone('ada');
+    commitAll(world.getFolder('ada'));
+    git(world.getFolder('ada'), 'push', '-q', 'origin', 'main');
+    for (const name of ['bob', 'dee'] as const) await world.clone(name);
+    await playRounds(world, seed);
+  } catch (error) {
+    assert.fail(`${(error as Error).message}\nEvery command and its output: ${file}`);
+  } finally {
+    fs.mkdirSync(TRANSCRIPT_FOLDER, { recursive: true });
+    fs.writeFileSync(file, world.transcript.join('\n'));
+    await world.stop();
+  }
 }
 
 describe("a simulated team's restores (needs Git and a POSIX shell)", function () {
@@ -86,23 +122,13 @@ describe("a simulated team's restores (needs Git and a POSIX shell)", function (
 
   for (let run = 0; run < RUNS; run++) {
     const seed = (fc.readConfigureGlobal().seed ?? 1) + run;
-    it(`bring back no erased or hidden text, and lose no correction, with seed ${seed}`, async () => {
-      const world = new World(undefined);
-      const file = `${TRANSCRIPT_FOLDER}/restores-${seed}.log`;
-      try {
-        await world.start();
-        await world.clone('ada');
-        commitAll(world.getFolder('ada'));
-        git(world.getFolder('ada'), 'push', '-q', 'origin', 'main');
-        for (const name of ['bob', 'dee'] as const) await world.clone(name);
-        await playRounds(world, seed);
-      } catch (error) {
-        assert.fail(`${(error as Error).message}\nEvery command and its output: ${file}`);
-      } finally {
-        fs.mkdirSync(TRANSCRIPT_FOLDER, { recursive: true });
-        fs.writeFileSync(file, world.transcript.join('\n'));
-        await world.stop();
-      }
+    it(`bring back no erased or hidden text, and lose no correction, with seed ${seed}`, () =>
+      simulate('a single hub', seed));
+
+    const deployment = seed % 2 === 0 ? 'a database dump' : 'a lagging standby';
+    it(`bring back no text or access, and undo no later change, with ${deployment} and seed ${seed}`, function () {
+      if (!isPostgresHere) this.skip();
+      return simulate(deployment, seed);
     });
   }
 });

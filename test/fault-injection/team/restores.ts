@@ -1,15 +1,15 @@
 /**
- * The simulated team erases and hides entries while its hub is restored again and again. Every text has a word of its
- * own, and the model is one sentence: no reader gets an erased or hidden word, once the hub can know of the erasure.
+ * The simulated team erases and hides entries while its hub is restored, or its database goes back in time, again and
+ * again. Every text has a word of its own, and the model is one sentence: no reader gets an erased or hidden word, once
+ * the hub can know of the erasure.
  */
 
 import fs from 'node:fs';
 import path from 'node:path';
 import { git } from '../../support/git';
-import { backupTarget } from '../../support/hub-log';
 import { projectSession } from '../../support/people';
-import { tempDir } from '../../support/processes';
 import { succeeded } from '../../support/projects';
+import type { Access, Members } from './members';
 import { FOLDERS } from './model';
 import { pull } from './repository';
 import { findTopic, formatBody, formatTitle, getFile, KINDS, readTexts, splitAtHeadings, type Topic } from './texts';
@@ -27,10 +27,11 @@ interface Erasure {
   readonly words: readonly string[];
 }
 
-/** A backup or a copy of the audit log, with the erasures that the hub knew of at the time. */
+/** A backup or a copy of the audit log, with the erasures that the hub knew of and the users' access at the time. */
 interface Copy {
   readonly file: string;
   readonly erasures: ReadonlySet<Erasure>;
+  readonly access: Access;
 }
 
 const listWords = (texts: readonly { readonly content: string }[]): string[] =>
@@ -44,8 +45,13 @@ export class RestoredTeam {
   private readonly hiddenTopics = new Set<Topic>();
   private backup: Copy | undefined;
   private oldLog: Copy | undefined;
+  /** The words that an operator has unhidden since the last restore, by topic. */
+  private readonly unhiddenWords = new Map<Topic, readonly string[]>();
 
-  constructor(private readonly world: World) {}
+  constructor(
+    private readonly world: World,
+    private readonly members: Members,
+  ) {}
 
   private async readServed(topic: Topic) {
     const session = await projectSession(this.world.getReaderFolder(), 'web');
@@ -59,18 +65,18 @@ export class RestoredTeam {
     fs.writeFileSync(file, parts.map((part) => (findTopic(part) === topic ? change(part) : part)).join(''));
   }
 
+  private describeCopy(file: string): Copy {
+    return { file, erasures: new Set(this.knownErasures), access: this.members.access };
+  }
+
   private copyLog(): Copy {
-    const file = path.join(tempDir('ctx-audit'), 'audit.jsonl');
-    fs.copyFileSync(path.join(this.world.dataDir, 'audit.jsonl'), file);
-    return { file, erasures: new Set(this.knownErasures) };
+    return this.describeCopy(this.world.hub.copyAuditLog());
   }
 
   /** Shares a new entry, and brings it into the other clones. */
   async add(folder: Folder, topic: Topic): Promise<void> {
     const { world } = this;
     const body = formatBody(world.model.createWord());
-    // Nobody merges an edit that keeps erased text. A restore that lacks the entry couldn't recognize its lines.
-    for (const name of ['ada', 'bob'] as const) git(world.getFolder(name), 'checkout', '-q', '.');
     pull(world.model, folder, 'merge');
     succeeded(await world.ctx(folder, ['add', KINDS[topic], formatTitle(topic), '-m', body, '--id', topic, '--share']));
     pull(world.model, folder, 'merge');
@@ -122,6 +128,7 @@ export class RestoredTeam {
 
   async unhide(topic: Topic): Promise<void> {
     await this.world.operate('unhide', `shop/${topic}`);
+    if (this.hiddenTopics.has(topic)) this.unhiddenWords.set(topic, listWords(await this.readServed(topic)));
     this.erasures = this.erasures.filter((erasure) => erasure.kind !== 'hide' || erasure.topic !== topic);
   }
 
@@ -154,8 +161,7 @@ export class RestoredTeam {
   }
 
   async backUp(): Promise<void> {
-    this.backup = { file: backupTarget(), erasures: new Set(this.knownErasures) };
-    succeeded(await this.world.operate('backup', this.backup.file));
+    this.backup = this.describeCopy(await this.world.hub.backUp());
     this.keepLog();
   }
 
@@ -166,7 +172,10 @@ export class RestoredTeam {
   async restore(auditLog: (typeof AUDIT_LOGS)[number]): Promise<void> {
     if (this.backup === undefined) throw new Error('There is no backup yet');
     const log = { current: this.copyLog(), old: this.oldLog, none: undefined }[auditLog];
-    await this.world.restoreHub(this.backup.file, log?.file);
+    const { hub, transcript } = this.world;
+    transcript.push(await hub.restore(this.backup.file, { auditFile: log?.file, startsOnlyFirst: true }));
+    this.members.goBack(this.backup.access, log?.access);
+    this.unhiddenWords.clear();
     this.knownErasures = new Set([...this.backup.erasures, ...(log?.erasures ?? [])]);
     // An operator's erasure that nobody knows of any more is over.
     this.erasures = this.erasures.filter((erasure) => erasure.kind === 'retract' || this.knownErasures.has(erasure));
@@ -176,6 +185,11 @@ export class RestoredTeam {
     for (const { kind, topic, words } of this.erasures.filter((erasure) => this.knownErasures.has(erasure))) {
       const leakedWords = listWords(await this.readServed(topic)).filter((word) => words.includes(word));
       expectThat(leakedWords.length === 0, `8: text is back after a ${kind}`, `${topic} ${leakedWords.join()}`);
+    }
+    for (const [topic, words] of this.unhiddenWords) {
+      const served = listWords(await this.readServed(topic));
+      const lostWords = words.filter((word) => !served.includes(word));
+      expectThat(lostWords.length === 0, '8: an unhide was undone', `${topic} ${lostWords.join()}`);
     }
   }
 

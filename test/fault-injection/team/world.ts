@@ -6,12 +6,12 @@ import { pathToFileURL } from 'node:url';
 import { startAgent } from '../../support/agent-client';
 import { git } from '../../support/git';
 import { hubCommand } from '../../support/hub-log';
-import { type HubProcess, startHub } from '../../support/hub-process';
 import { operate } from '../../support/people';
-import { freePort } from '../../support/ports';
+import { PostgresServer } from '../../support/postgres-server';
 import { CTX, type Finished, removeTempDirs, tempDir, userEnv } from '../../support/processes';
 import { logOf, succeeded } from '../../support/projects';
 import { unpackReleasedProgram } from '../../support/released';
+import { type Deployment, needsPostgres, RestorableHub } from '../../support/restorable-hub';
 import { runCommand } from '../../support/run-command';
 import { TcpProxy } from '../../support/tcp-proxy';
 import { FOLDER_NAMES, type FolderName, FOLDERS, Model, type User } from './model';
@@ -60,10 +60,10 @@ export class World {
   /** The commands that have run, with their output, for a failure's report. */
   readonly transcript: string[] = [];
   private readonly root = tempDir('ctx-team');
-  readonly dataDir = path.join(this.root, 'hub');
   private readonly links = new Map<User, TcpProxy>();
   private readonly envs = new Map<User, NodeJS.ProcessEnv>();
-  private hub: HubProcess | undefined;
+  hub!: RestorableHub;
+  private database: PostgresServer | undefined;
   private worktreeCount = 0;
   private shallowCloneCount = 0;
   private branchCount = 0;
@@ -72,9 +72,11 @@ export class World {
     this.model = new Model(releasedUser, (name, topic) => new History(this.getFolder(name)).readMerged(topic));
   }
 
-  async start(): Promise<void> {
-    const port = await freePort();
-    const hub = await this.startHub(port);
+  async start(deployment: Deployment = 'a single hub'): Promise<void> {
+    if (needsPostgres(deployment)) this.database = await PostgresServer.start();
+    this.hub = await RestorableHub.start(deployment, this.database);
+    const hub = this.hub.first;
+    const { port } = hub;
     const editor = path.join(this.root, 'set-word');
     const gitConfig = path.join(this.root, 'gitconfig');
     fs.writeFileSync(editor, EDITOR_SCRIPT, { mode: 0o755 });
@@ -97,36 +99,22 @@ export class World {
   }
 
   async stop(): Promise<void> {
-    await this.hub?.kill9();
+    await (this.hub as RestorableHub | undefined)?.stop('kill9');
+    await this.database?.stop();
     for (const link of this.links.values()) await link.close();
     removeTempDirs();
   }
 
-  private async startHub(port: number): Promise<HubProcess> {
-    this.hub = await startHub({ dataDir: this.dataDir, args: ['--port', String(port), '--no-rate-limit'] });
-    return this.hub;
-  }
-
   async restartHub(how: 'stop' | 'kill9'): Promise<void> {
-    if (this.hub === undefined) return;
-    await this.hub[how]();
-    await this.startHub(this.hub.port);
+    await this.hub.stop(how);
+    await this.hub.startMissing();
   }
 
   /** Runs a command as the hub's operator. */
   async operate(...args: readonly string[]): Promise<Finished> {
-    const done = await hubCommand(this.dataDir, ...args);
+    const done = await hubCommand(this.hub.dataDir, ...args);
     this.transcript.push(`operator$ ctx hub ${args.join(' ')}\n${done.stdout}${done.stderr}`);
     return done;
-  }
-
-  /** Replaces a lost data directory with a backup. */
-  async restoreHub(backup: string, auditFile: string | undefined): Promise<void> {
-    if (this.hub === undefined) return;
-    await this.hub.stop();
-    fs.rmSync(this.dataDir, { recursive: true });
-    succeeded(await this.operate('restore', backup, '--yes', ...(auditFile ? ['--audit-file', auditFile] : [])));
-    await this.startHub(this.hub.port);
   }
 
   setOffline(user: User, isOffline: boolean): void {
@@ -172,7 +160,7 @@ export class World {
 
   /** Erases every version of an entry as the hub's operator, so that no user's machine knows of it yet. */
   async redact(sequence: number): Promise<void> {
-    if (this.hub !== undefined) await operate(this.hub, 'redact', String(sequence));
+    await operate(this.hub.first, 'redact', String(sequence));
   }
 
   /** Removes the worktree with all its uncommitted work, and creates a new one without any setup, as an agent does. */
@@ -224,6 +212,6 @@ export class World {
   /** Tells the model what is now in the files and in the hub's log. */
   observe(): void {
     for (const name of FOLDER_NAMES) this.model.files.set(name, readTexts(this.getFolder(name).dir));
-    if (this.hub !== undefined) this.model.receive(logOf(this.hub));
+    this.model.receive(logOf(this.hub));
   }
 }
