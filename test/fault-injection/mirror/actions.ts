@@ -69,7 +69,7 @@ function restartWork(world: World, laptop: Laptop): void {
   laptop.files = world.pushedTip;
 }
 
-async function shareDraft(world: World): Promise<boolean> {
+export async function shareDraft(world: World): Promise<boolean> {
   const laptop = pickLaptop(world);
   const { folder, isReleased, files: oldFiles } = laptop;
   const { tree, topics } = changeTree(world, oldFiles);
@@ -79,7 +79,8 @@ async function shareDraft(world: World): Promise<boolean> {
     const text = tree.get(topic) ?? oldFiles.get(topic) ?? assert.fail();
     if (text.kind === 'record' && (isReleased || !tree.has(topic))) continue;
     const sharing = world.random.chance(0.2) ? ['share', '--changed'] : ['share', '--id', toId(text)];
-    const { code, stderr } = await folder.run(...(tree.has(topic) ? sharing : ['delete', toId(text), '--share']));
+    const args = tree.has(topic) ? sharing : ['delete', toId(text), '--share'];
+    const { code, stderr } = await world.markers.share(() => folder.run(...args));
     // Only a retraction may stop a draft.
     const isUnhindered = !isReleased && tree.has(topic) && !world.erasedTopics.has(topic);
     if (isUnhindered) assert.equal(code, 0, stderr);
@@ -93,16 +94,15 @@ async function bypassReview(world: World): Promise<boolean> {
   const text = world.random.oneOf([...files.values()].filter(({ kind }) => kind !== 'record'));
   if (text === undefined) return false;
   const id = toId(text);
-  await folder.run(
-    ...world.random.pick([
-      ['accept', id],
-      ['review', 'retire', id, 'Not needed'],
-      ['delete', id, '--share', '--yes'],
-      ['share', '--id', id, '--replace'],
-      ['share', '--merged'],
-      ['share', 'learning', `Ship parcels as in ${world.createText('learning').revision}`],
-    ]),
-  );
+  const args = world.random.pick([
+    ['accept', id],
+    ['review', 'retire', id, 'Not needed'],
+    ['delete', id, '--share', '--yes'],
+    ['share', '--id', id, '--replace'],
+    ['share', '--merged'],
+    ['share', 'learning', `Ship parcels as in ${world.createText('learning').revision}`],
+  ]);
+  await world.markers.share(() => folder.run(...args));
   writeTree(folder.cwd, files);
   return true;
 }
@@ -122,19 +122,24 @@ function mergeWork(world: World, isSquash: boolean): boolean {
   return true;
 }
 
-async function finishPass(world: World, ...args: readonly string[]): Promise<void> {
+/** @returns the IDs of what the pass has held back, by topic */
+export async function runPass(world: World, args: readonly string[]): Promise<ReadonlyMap<string, string>> {
   const { stdout } = succeeded(await world.operate('mirror', ...args, '--json'));
   type Report = Readonly<Record<'held' | 'problems', readonly { readonly id: string; readonly file: string }[]>>;
   const [mirror] = (JSON.parse(stdout) as { mirrors: { commit: string; last_pass: Report }[] }).mirrors;
   assert.equal(mirror?.commit, world.git(world.host, 'rev-parse', 'origin/main'));
   assert.deepEqual(mirror.last_pass.problems, []);
+  const toTopic = ({ id, file }: Report['held'][number]): string =>
+    findTopic(id) || `topic${Number(/\d+/.exec(file)?.[0])}`;
+  return new Map(mirror.last_pass.held.map((entry) => [toTopic(entry), entry.id]));
+}
+
+async function finishPass(world: World, ...args: readonly string[]): Promise<void> {
+  const heldIds = await runPass(world, args);
   const allowed = world.held.find(({ id }) => args.includes(id))?.text;
   const logFacts = world.readLogFacts();
   checkErasedLines(world, allowed);
   const held = world.model.runPass(world.pushedTip, logFacts, allowed?.topic);
-  const toTopic = ({ id, file }: Report['held'][number]): string =>
-    findTopic(id) || `topic${Number(/\d+/.exec(file)?.[0])}`;
-  const heldIds = new Map(mirror.last_pass.held.map((entry) => [toTopic(entry), entry.id]));
   assert.deepEqual([...heldIds.keys()].sort(), held.map(({ topic }) => topic).sort(), 'other entries are held back');
   world.held = held.map((text) => ({ text, id: heldIds.get(text.topic) ?? '' }));
   await checkReaders(world);
@@ -175,25 +180,35 @@ async function killPass(world: World, attempt = 1): Promise<boolean> {
   return wasInterrupted || (attempt < MAX_KILL_ATTEMPTS && killPass(world, attempt + 1));
 }
 
+const retractDraft = ({ markers }: World, folder: Laptop['folder'], id: string): Promise<boolean> =>
+  markers.withhold('retract', id, async () => (await folder.run('retract', id)).code === 0);
+
 async function retract(world: World): Promise<boolean> {
   const { name, folder } = pickLaptop(world);
   const log = world.readLog();
   const draft = world.random.oneOf(log.filter(({ client, isErased }) => client.startsWith(`${name}@`) && !isErased));
   if (draft === undefined) return false;
-  const { code } = await folder.run('retract', draft.id);
+  const isRetracted = await retractDraft(world, folder, draft.id);
   world.noteErasures(log);
   await finishPass(world, '--now');
-  return code === 0;
+  return isRetracted;
+}
+
+/** Shares a draft of an ADR. Its file stays until the laptop's next change. */
+export async function shareNewRecord(world: World, text: Text): Promise<Laptop> {
+  const laptop = world.random.oneOf(world.laptops.filter(({ isReleased }) => !isReleased)) ?? assert.fail();
+  writeTree(laptop.folder.cwd, new Map([...laptop.files, [text.topic, text]]));
+  await laptop.folder.print('share', toId(text));
+  return laptop;
 }
 
 /** Shares a new ADR and retracts it. A review then renames its file, and squashes the branch. */
 async function mergeRetracted(world: World): Promise<boolean> {
-  const { folder, files } = world.random.oneOf(world.laptops.filter(({ isReleased }) => !isReleased)) ?? assert.fail();
   const text = world.createText('record');
-  writeTree(folder.cwd, new Map([...files, [text.topic, text]]));
-  await folder.print('share', toId(text));
+  const { folder, files } = await shareNewRecord(world, text);
   const log = world.readLog();
-  await folder.print('retract', toId(text));
+  const { id } = log.find(({ topic }) => topic === text.topic) ?? assert.fail();
+  await world.markers.withhold('retract', id, () => folder.print('retract', toId(text)).then(() => true));
   world.noteErasures(log);
   writeTree(folder.cwd, files);
   world.commit(new Map([...world.tip, [text.topic, { ...text, name: 1 }]]));
@@ -207,7 +222,9 @@ async function redact(world: World, isWanted: (key: string) => boolean = () => t
       log.filter((version) => version.topic !== '' && !version.isErased && isWanted(version.key ?? '')),
     ) ?? {};
   if (id === undefined) return false;
-  succeeded(await world.operate('redact', `shop/${id}`));
+  assert.ok(
+    await world.markers.withhold('redact', id, async () => (await world.operate('redact', `shop/${id}`)).code === 0),
+  );
   world.noteErasures(log);
   world.model.redact(topic);
   world.backup?.redactedTopics.push(topic);
@@ -218,6 +235,7 @@ async function redact(world: World, isWanted: (key: string) => boolean = () => t
 async function allow(world: World): Promise<boolean> {
   const held = world.random.oneOf(world.held);
   if (held === undefined) return false;
+  world.markers.release(held.text.revision);
   await finishPass(world, '--allow', held.id);
   return true;
 }

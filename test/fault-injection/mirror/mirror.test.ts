@@ -4,10 +4,12 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import fc from 'fast-check';
 import { hasGit, removeTempDirs } from '../../support/processes';
+import { succeeded } from '../../support/projects';
 import { scaled } from '../../support/scale';
 import { Random } from '../simulation/random';
 import { ACTIONS, pushAndPass } from './actions';
 import { checkAfterAMonth, checkLaptop, checkLog } from './checks';
+import { AUDIT_LOGS, COMMANDS, playIncident } from './incidents';
 import { World } from './world';
 
 const RUNS = Number(process.env['CTX_MIRROR_RUNS'] ?? scaled(1, 20));
@@ -19,18 +21,23 @@ async function simulate(world: World): Promise<ReadonlySet<string>> {
   const effective = new Set<string>();
   await world.setUp();
   for (let round = 0; round < ROUNDS; round++) {
-    const steps = ACTIONS.flatMap(([name, count, action]) =>
-      Array.from({ length: count }, () => ({ name, action, order: world.random.next() })),
-    );
-    for (const { name, action } of steps.sort((a, b) => a.order - b.order)) {
+    const steps = ACTIONS.flatMap(([name, count, action]) => Array.from({ length: count }, () => ({ name, action })));
+    for (const { name, action } of world.random.shuffle(steps)) {
       world.transcript.push(`\n### ${name}`);
       if (await action(world)) effective.add(name);
       checkLog(world);
+      await world.markers.check();
     }
   }
   await pushAndPass(world);
   for (const laptop of world.laptops) await checkLaptop(laptop);
   await checkAfterAMonth(world);
+
+  // The model can't follow these, so they come last. A restore may have undone the reread, which new texts would wait for.
+  succeeded(await world.operate('mirror', '--reread', '--yes'));
+  const commands = world.random.shuffle(COMMANDS);
+  for (const [index, auditLog] of world.random.shuffle(AUDIT_LOGS).entries())
+    await playIncident(world, auditLog, commands[index] ?? 'retract');
   return effective;
 }
 

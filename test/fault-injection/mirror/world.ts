@@ -1,15 +1,18 @@
 /** A real hub that mirrors a real repository, three laptops with clones of it, and two readers in other repositories. */
 
+import assert from 'node:assert/strict';
 import path from 'node:path';
 import { git } from '../../support/git';
 import { hubCommand, logEntries } from '../../support/hub-log';
 import { type HubProcess, startHub } from '../../support/hub-process';
+import { projectSession } from '../../support/people';
 import { freePort } from '../../support/ports';
 import { type Finished, tempDir, userEnv } from '../../support/processes';
 import { succeeded } from '../../support/projects';
 import { unpackReleasedProgram } from '../../support/released';
 import { type Folder, joinTeam, openFolder, startProject } from '../../support/team';
 import type { Random } from '../simulation/random';
+import { Markers, type ServedVersion } from './markers';
 import { type LogFacts, Model } from './model';
 import { findKey, findTopic, getKey, type Kind, listRevisions, type Text, type Tree, writeTree } from './texts';
 
@@ -50,6 +53,7 @@ interface Backup {
 export class World {
   readonly transcript: string[] = [];
   model = new Model();
+  readonly markers = new Markers(() => this.readServed());
   /** The first-parent history of the default branch. The mirror sees it only after {@link push}. */
   commits: Commit[] = [];
   /** The keys of all texts that the remote's default branch has ever had. */
@@ -200,6 +204,20 @@ export class World {
       this.erasedTopics.add(topic);
       this.numbers.delete(topic);
     }
+  }
+
+  private async readServed(): Promise<readonly ServedVersion[]> {
+    const session = await projectSession(this.readers[0] ?? assert.fail(), 'web');
+    const { entries, more } = await session.syncPage({}).finally(() => session.close());
+    assert.ok(!more);
+    return entries
+      .filter(({ origin, mark }) => origin === 'shop' && mark === undefined)
+      .map(({ id, client, content }) => ({
+        id,
+        client,
+        topic: findTopic(`${id} ${content}`),
+        markers: listRevisions(content),
+      }));
   }
 
   private note(name: string, args: readonly string[], result: Finished): Finished {

@@ -29,6 +29,11 @@ export class Random {
     return items[this.between(0, items.length - 1)] ?? items[0];
   }
 
+  shuffle<T>(items: readonly T[]): T[] {
+    const orderedItems = items.map((item) => ({ item, order: this.next() }));
+    return orderedItems.sort((a, b) => a.order - b.order).map(({ item }) => item);
+  }
+
   /** Returns a random item, or undefined if the list is empty. */
   oneOf<T>(items: readonly T[]): T | undefined {
     return items[this.between(0, items.length - 1)];
