@@ -18,6 +18,9 @@ import {
   INPUT_FIELDS,
   listInputFields,
   listTextFields,
+  type InputRow,
+  isListField,
+  joinList,
 } from '../../core/model/fields/field-table';
 import { collectValues, createNoticePrinter, sanitizeLine } from '../common/output';
 
@@ -38,7 +41,7 @@ export interface AddFlags extends InputFlags {
   readonly allowSecret?: boolean;
 }
 
-type InputField = (typeof INPUT_FIELDS)[number];
+type NamedValue = readonly [name: string, value: string | readonly string[]];
 
 interface GivenInput
   extends Omit<EntryInput, 'type' | 'date'>, Pick<NewEntry, 'source'>, Pick<ParsedDocument, 'titleGuess'> {
@@ -48,13 +51,11 @@ interface GivenInput
   readonly replaces: readonly string[];
 }
 
-const isList = (field: InputField | undefined): boolean => field?.input === 'custom' && field.isList === true;
-const toOptionFlags = (field: InputField): string =>
-  field.input === 'custom' ? field.option : `--${field.name} <text>`;
+const toOptionFlags = (field: InputRow): string => (field.input === 'custom' ? field.option : `--${field.name} <text>`);
 
-export function createFieldOption(field: InputField & { readonly help: string }, io: ProgramIo): Option {
+export function createFieldOption(field: InputRow & { readonly help: string }, io: ProgramIo): Option {
   const option = new Option(toOptionFlags(field), field.help);
-  if (isList(field)) return option.argParser(collectValues);
+  if (isListField(field)) return option.argParser(collectValues);
   return option.argParser((value: string, previous: string | undefined) => {
     if (previous !== undefined && previous !== value)
       createNoticePrinter(io)(`--${option.name()} was given more than once, so only its last value is used.`);
@@ -63,18 +64,22 @@ export function createFieldOption(field: InputField & { readonly help: string },
 }
 
 /** Sorts values by their field's name into the parts of an input. A value must already have the type of its field. */
-function toInput(type: EntryType, values: readonly (readonly [name: string, value: unknown])[]): Partial<GivenInput> {
+function toInput(type: EntryType, values: readonly NamedValue[]): Partial<GivenInput> {
   const textNames = listTextFields(type);
-  const texts = values.filter(([name]) => textNames.includes(name));
-  const others = values.filter(([name]) => !textNames.includes(name));
-  return { ...Object.fromEntries(others), fields: Object.fromEntries(texts) as GivenInput['fields'] };
+  const fields: Record<string, string> = {};
+  const others: Record<string, unknown> = {};
+  for (const [name, value] of values) {
+    if (textNames.includes(name)) fields[name] = joinList(value);
+    else others[name] = value;
+  }
+  return { ...others, fields };
 }
 
 function readFieldOptions(type: EntryType, options: AddFlags): Partial<GivenInput> {
-  const values: [string, unknown][] = [];
+  const values: NamedValue[] = [];
   for (const field of listInputFields(type)) {
     const value = options[new Option(toOptionFlags(field)).attributeName()];
-    if (value !== undefined) values.push([field.name, value]);
+    if (value !== undefined) values.push([field.name, value as NamedValue[1]]);
   }
   return toInput(type, values);
 }
@@ -126,7 +131,7 @@ function parseJson(text: string, source: string): object {
  */
 function parseJsonInput(type: EntryType, text: string, source: string): Partial<GivenInput> {
   const validNames = ['title', 'body', 'id', ...listInputFields(type).map(({ name }) => name)];
-  const values: [string, unknown][] = [];
+  const values: NamedValue[] = [];
   for (const [name, value] of Object.entries(parseJson(text, source)) as [string, unknown][]) {
     const field = INPUT_FIELDS.find((candidate) => candidate.name === name);
     // Scripts may pass a custom field such as `section` for any type. `fitFields` reports that it was left out.
@@ -135,10 +140,10 @@ function parseJsonInput(type: EntryType, text: string, source: string): Partial<
       throw new HubError('bad_data', `${source}: a ${type} has no field "${sanitizeLine(name)}". ${advice}`);
     }
 
-    const texts = isList(field) && Array.isArray(value) ? (value as unknown[]) : [value];
+    const texts = isListField(field) && Array.isArray(value) ? (value as unknown[]) : [value];
     if (!texts.every((item) => typeof item === 'string'))
       throw new HubError('bad_data', `${source}: "${name}" must be a string.`);
-    values.push([name, isList(field) ? texts : value]);
+    values.push([name, isListField(field) ? texts : (texts[0] ?? '')]);
   }
   return toInput(type, values);
 }

@@ -33,7 +33,14 @@ import { findRepositoryRoot } from '../../core/machine/git/repository';
 import { COLOR_CODES_NOTICE, losesColorCodes } from '../../core/model/context-files/entry-input';
 import { ENTRY_TYPES, FLAG_KINDS } from '../../core/model/entry/entry';
 import { escapeLine, toSingleLine } from '../../core/model/entry/untrusted-text';
-import { type CustomFieldName, listTextFields, listAskedFields } from '../../core/model/fields/field-table';
+import {
+  type CustomFieldName,
+  listAskedFields,
+  INPUT_FIELDS,
+  type InputRow,
+  isListField,
+  joinList,
+} from '../../core/model/fields/field-table';
 import type { EntryReference } from '../../core/model/lifecycle/references';
 import { sortNewestFirst } from '../../core/reading/view/entry-query';
 import type { EntryView } from '../../core/reading/view/entry-view';
@@ -57,7 +64,7 @@ import { runReadTool, runSearchTool } from './search-tools';
 
 declare const CTX_VERSION: string;
 
-const TEXT_FIELDS = [...new Set(ENTRY_TYPES.flatMap(listTextFields))];
+const TEXT_FIELDS = INPUT_FIELDS.filter(({ input }) => input === 'text');
 const requiredFieldHints = ENTRY_TYPES.filter((type) => listAskedFields(type).length > 0).map(
   (type) => `a ${type} needs ${listAskedFields(type).join(', ')}`,
 );
@@ -111,6 +118,15 @@ Set share = true to share it with other projects, but only if the user asked you
 };
 
 const textFieldSchema = z.string().max(100_000).optional();
+
+function toTextSchema(field: InputRow): z.ZodType {
+  const schema = isListField(field) ? z.array(z.string().max(1_000)).max(100).optional() : textFieldSchema;
+  if (field.role !== 'property') return schema;
+  // The tool's description explains the other fields.
+  const helps = Object.entries(field.types).map(([type, { help }]) => `${type}: ${help}`);
+  return schema.describe(helps.join('; '));
+}
+
 const CUSTOM_FIELDS_INPUT = {
   section: textFieldSchema.describe('for a convention or task: the heading to add it under'),
   priority: z.string().optional().describe('for a task'),
@@ -124,7 +140,7 @@ const CUSTOM_FIELDS_INPUT = {
 const ADD_INPUT = {
   type: z.enum(ENTRY_TYPES),
   title: z.string().min(1).max(500).describe('one-line summary'),
-  ...Object.fromEntries(TEXT_FIELDS.map((name) => [name, textFieldSchema])),
+  ...Object.fromEntries(TEXT_FIELDS.map((field) => [field.name, toTextSchema(field)])),
   body: textFieldSchema.describe('other text, or a whole ADR'),
   ...CUSTOM_FIELDS_INPUT,
   adr: z.boolean().optional().describe('write a decision as the next ADR; use it if the project has ADRs'),
@@ -196,9 +212,10 @@ async function runAddTool(
 ): Promise<string> {
   const checkout = await openAgentCheckout(knowledgeBase, args.folder, io);
 
-  const fields = Object.fromEntries(
-    Object.entries(args).filter(([name]) => TEXT_FIELDS.includes(name)) as [string, string][],
-  );
+  const fields: Record<string, string> = {};
+  for (const [name, value] of Object.entries(args)) {
+    if (TEXT_FIELDS.some((field) => field.name === name)) fields[name] = joinList(value as string | string[]);
+  }
   const { type, title, body, section, priority, questions, about } = args;
   const replaces: EntryReference[] = [];
   for (const id of args.replaces) replaces.push(requireMatch(await checkout.findReference(id)));

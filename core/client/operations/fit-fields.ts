@@ -4,7 +4,7 @@
  */
 
 import type { EntryType } from '../../model/entry/entry-types';
-import { type CustomFieldName, INPUT_FIELDS } from '../../model/fields/field-table';
+import { type CustomFieldName, INPUT_FIELDS, type InputRow } from '../../model/fields/field-table';
 import type { NewEntry } from './change';
 
 type GivenFields = Pick<NewEntry, 'fields' | CustomFieldName>;
@@ -16,7 +16,7 @@ interface FittedEntry<Entry> {
 }
 
 /** Another type's text field stays, because a decision or learning can have any label. The other types reject it. */
-function canHold(place: EntryType | 'adr', field: (typeof INPUT_FIELDS)[number]): boolean {
+function canHold(place: EntryType | 'adr', field: InputRow): boolean {
   if (place === 'adr') return field.adr !== 'none';
   return field.input === 'text' || place in field.types;
 }

@@ -42,10 +42,12 @@ interface DescriptionField {
   readonly role: 'property' | 'metadata';
   readonly types: Types<TypeName>;
   readonly adr: 'section' | 'none';
+  /** Set if its option can be repeated, and JSON and MCP take an array. See {@link joinList}. */
+  readonly isList?: true;
 }
 
 /**
- * A field with code of its own, because it is a list or isn't written as a label. It is a property of `NewEntry`. The
+ * A field with code of its own, because its value is looked up, or isn't written as a label. It is a property of `NewEntry`. The
  * compiler names each place that must handle it. A `placement` is kept in the entry's file, but isn't shared.
  */
 interface CustomField {
@@ -200,6 +202,8 @@ export type HeaderFieldName = NameWith<{ adr: 'header' }>;
 
 type Row<Info = FieldInfo> = Info & { readonly name: string };
 
+export type InputRow = Row<InputField>;
+
 const ROWS: readonly Row[] = Object.entries(FIELDS).map(([name, info]) => ({ name, ...info }));
 const toNames = (rows: readonly Row[]): string[] => rows.map(({ name }) => name);
 
@@ -208,11 +212,16 @@ export const METADATA_FIELD_NAMES = toNames(ROWS.filter(({ role }) => role === '
 export const PROPERTY_NAMES: readonly string[] = toNames(ROWS.filter(({ role }) => role === 'property'));
 
 /** The fields that a user or an agent can give to a new entry of some type. */
-export const INPUT_FIELDS: readonly Row<InputField>[] = ROWS.filter((row) => row.input !== 'none');
+export const INPUT_FIELDS: readonly InputRow[] = ROWS.filter((row) => row.input !== 'none');
+
+export const isListField = (field: InputField | undefined): boolean => field !== undefined && 'isList' in field;
+
+/** Returns the text of a `text` field, which may have been given as a list. */
+export const joinList = (value: string | readonly string[]): string => [value].flat().join(', ');
 
 /** Lists the fields that a type takes, each with its wording for that type. */
-export function listInputFields(type: TypeName): (Row<InputField> & FieldWording)[] {
-  const fields: (Row<InputField> & FieldWording)[] = [];
+export function listInputFields(type: TypeName): (InputRow & FieldWording)[] {
+  const fields: (InputRow & FieldWording)[] = [];
   for (const field of INPUT_FIELDS) {
     const types: Types<TypeName> = field.types;
     const wording = types[type];

@@ -23,8 +23,9 @@ function findInRecord(document: string, name: string): string | undefined {
     part !== undefined && normalizeFieldName(part.name) === normalizeFieldName(name);
 
   // The document has lost its title, so its first section may be taken for one.
-  const firstLine = [title, ...sections].find(hasName)?.lines.find(({ text }) => text.trim() !== '');
-  if (firstLine !== undefined) return firstLine.text;
+  const lines = [title, ...sections].find(hasName)?.lines ?? [];
+  const sectionText = lines.map(({ text }) => text).join(' ');
+  if (sectionText.trim() !== '') return sectionText;
   const field = fields.find(hasName);
   return field && decodeValue(field);
 }

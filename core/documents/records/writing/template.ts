@@ -232,6 +232,8 @@ function renderFacts(section: Section, record: NewRecord & RecordHeader, style: 
 
   const isStatusSection = isStatusName(name) || readStatusLabel(name) !== undefined;
   if (isStatusSection) return renderStatusSection(section, record, style);
+  const isGiven = Object.keys(record.fields).some((field) => findSection([section], field) !== undefined);
+  if (isGiven) return undefined;
   return fillValue(name, { ...record, title: escapeInline(record.title) }, style);
 }
 

@@ -4,14 +4,12 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import type { EntryType } from '../../../../core/model/entry/entry-types';
-import { INPUT_FIELDS } from '../../../../core/model/fields/field-table';
+import { INPUT_FIELDS, type InputRow, isListField } from '../../../../core/model/fields/field-table';
 import { type AgentClient, startAgent } from '../../../support/agent-client';
 import { git } from '../../../support/git';
 import { hasGit, removeTempDirs, tempDir, userEnv } from '../../../support/processes';
 import { type Folder, openFolder } from '../../../support/team';
 import { scriptEditor } from '../../../support/text-editor';
-
-type Field = (typeof INPUT_FIELDS)[number];
 
 interface Place {
   readonly type: EntryType;
@@ -57,12 +55,12 @@ describe('every field of a new entry (needs Git)', () => {
     return { file: /^Written to (.*?):\d+ as /.exec(text)?.[1], messages: text };
   }
 
-  const toJson = (field: Field, value: string): object => ({
-    [field.name]: field.input === 'custom' && field.isList ? [value] : value,
+  const toJson = (field: InputRow, value: string): object => ({
+    [field.name]: isListField(field) ? [value] : value,
   });
 
   const SURFACES: Readonly<
-    Record<string, (place: Place, title: string, field: Field, value: string) => Promise<Outcome>>
+    Record<string, (place: Place, title: string, field: InputRow, value: string) => Promise<Outcome>>
   > = {
     options(place, title, field, value) {
       const option = field.input === 'custom' ? field.option.replace(/ .*/, '') : `--${field.name}`;

@@ -17,6 +17,10 @@ describe("an entry's properties", () => {
   }))
     it(`are read from ${form}`, () => assert.equal(read(content), 'Ticket: PAY-12'));
 
+  it("have all of an ADR's section, to which an option may have added", () => {
+    assert.equal(read(toRecord('## Ticket\n\nPAY-1\n\nPAY-2\n\n## Context\n\nText.')), 'Ticket: PAY-1 PAY-2');
+  });
+
   it("aren't read from prose, code or an empty section", () => {
     for (const content of [
       'A ticket\n\nThe team has a ticket: PAY-12.',
