@@ -215,12 +215,11 @@ describe('editing and deleting (needs a POSIX shell)', () => {
     }
   });
 
-  it('warns that a repeated --id shares only the last entry', async () => {
-    for (const id of ['stripe', 'kafka', 'redis']) await addDecision(id);
-    const ids = ['stripe', 'kafka', 'redis', 'redis'].flatMap((id) => ['--id', id]);
-    const { stderr } = succeeded(await project.ctx(['share', ...ids]));
+  it('warns that only the last value of a repeated option is used', async () => {
+    const ids = ['stripe', 'kafka', 'redis'].flatMap((id) => ['--id', id]);
+    const { stdout, stderr } = succeeded(await project.ctx(['add', 'task', 'Rotate the key', ...ids]));
     assert.match(stderr, /--id takes one value, so only the last one is used/);
-    assert.match(listShared().join('|'), /^Use redis[^|]*$/);
+    assert.match(stdout, /Rotate the key \(redis\)/);
   });
 
   it('names what was never shared, shares it by type, and warns about an uncommitted rule', async () => {
