@@ -4,13 +4,15 @@
  * the record works this out, so the stored text stays the same.
  */
 
+import { RECORD_EXTENSION } from '../../model/entry/record-source';
+import { getField, getSourcePath, parseEntryText } from '../../model/fields/parse';
 import { IN_PART } from '../../model/fields/partial-replacement';
 import { toPlainText } from '../../model/fields/plain';
 import { type RecordContent, splitDocument } from '../../model/fields/record-content';
 import { getRecordHead } from '../../model/fields/record-head';
 import { classifyStatusText } from '../../model/fields/status';
 import { splitRecord } from './formats/decision-record';
-import { classifyFieldName } from './formats/field-names';
+import { classifyFieldName, mayStateStatus } from './formats/field-names';
 import type { LabeledPart } from './formats/labels';
 import { findStatusText, listStatementLines } from './status';
 import { correctStatus } from './status-corrections';
@@ -29,6 +31,7 @@ function listSettings(frontMatter: string): LabeledPart[] {
 }
 
 function findOwnStatusText(document: string): string {
+  if (!mayStateStatus(document)) return '';
   const { frontMatter, body } = splitDocument(document);
   // A document usually lacks its title, and its first section must not be taken for that.
   const text = /^# /m.test(body) ? body : `# Title\n\n${body}`;
@@ -76,6 +79,12 @@ const showsAcceptance = (status: string): boolean =>
   /^[*_\s]*[✅✔☑🟢👍]/u.test(status) ||
   (DEGREE.test(status) && classifyStatusText(status.replace(DEGREE, '')) === 'current');
 
+/** Quotes a status without a stage, unless it shows acceptance or is only about others, as "Supersedes ADR 3" is. */
+function quoteUnreadStatus(status: string): string | undefined {
+  const isAboutOthers = /\p{L}/u.test(status) && !/\p{L}/u.test(listStatementLines(status).join(''));
+  return isAboutOthers || showsAcceptance(status) ? undefined : toQuote(status);
+}
+
 /** Returns a record's status if it states one that ctx can't read, such as a template's choices or an unknown word. */
 export function findUnreadStatus(record: RecordContent): string | undefined {
   const stored = record.fields.get('Status');
@@ -83,9 +92,20 @@ export function findUnreadStatus(record: RecordContent): string | undefined {
 
   const { document } = record;
   const status = findOwnStatusText(document) || (stored ?? findStatusImage(getRecordHead(document)));
-  if (status === undefined || showsAcceptance(stored ?? status)) return undefined;
+  return status === undefined ? undefined : quoteUnreadStatus(status);
+}
 
-  // A status such as "Supersedes ADR 3" is only about other records.
-  const isAboutOthers = /\p{L}/u.test(status) && !/\p{L}/u.test(listStatementLines(status).join(''));
-  return isAboutOthers ? undefined : toQuote(status);
+/** The status of an imported copy whose original has only a list of choices. That list is in its "status notes". */
+export const UNCLEAR_STATUS = 'Unclear';
+
+/** Like {@link findUnreadStatus}, for an entry that `ctx import` has copied from a record. */
+export function findUnreadCopyStatus(content: string): string | undefined {
+  const isCopy = content.includes('**Source') && RECORD_EXTENSION.test(getSourcePath(content) ?? '');
+  const status = isCopy ? getField(content, 'status') : undefined;
+  if (status === undefined) return undefined;
+  // Only a status with a list's punctuation needs the slow search for choices.
+  if (classifyStatusText(/[\n|/,;]| or /.test(status) ? correctStatus(status) : status) !== undefined) return undefined;
+  return quoteUnreadStatus(
+    status === UNCLEAR_STATUS ? (parseEntryText(content).findAll('status notes')[0]?.value ?? status) : status,
+  );
 }

@@ -144,7 +144,7 @@ function reportUnknownStatus(entry: ParsedEntry, { source, claims }: SourceEntry
   // A status may only say what the record supersedes.
   if (claims.some(({ place }) => place === 'status')) return;
 
-  const text = `the status ${quote(status)} was not recognized, so the record counts as current`;
+  const text = `the status ${quote(entry.fields['status notes'] ?? status)} was not recognized, so the record counts as current`;
   notices.push({ source, text, needsReview: true });
 }
 

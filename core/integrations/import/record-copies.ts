@@ -10,10 +10,12 @@ import { normalizeFieldName } from '../../documents/records/formats/field-names'
 import type { ParsedEntries, ParsedEntry } from '../../documents/records/formats/parsed-entries';
 import { isGuidelineFile, isIndexFile } from '../../documents/records/formats/source-locations';
 import { formatLabel, getFileNumber } from '../../documents/records/number';
+import { UNCLEAR_STATUS } from '../../documents/records/own-status';
 import { findHome, getName, isLogName, isSerialName, isTopicLogName } from '../../documents/records/paths';
 import { readRecordFile, type RecordFacts } from '../../documents/records/read-file';
 import { getDeclaredStage } from '../../model/entry/status';
 import { renderField } from '../../model/fields/labels';
+import { removeStatusMenus } from '../../model/fields/status-menu';
 import { parseImportFile } from './parse-file';
 
 /**
@@ -22,14 +24,19 @@ import { parseImportFile } from './parse-file';
  */
 function correctStatus(
   { title, body = '', fields }: ParsedEntry,
-  { stage, status = 'Accepted' }: RecordFacts,
+  { stage, status }: RecordFacts,
 ): ParsedEntry['fields'] {
   const content = [title, body, ...Object.entries(fields).map(([name, value]) => renderField(name, value))]
     .filter(Boolean)
     .join('\n\n');
   if (getDeclaredStage({ content }) === stage) return fields;
   const { status: oldStatus, ...otherFields } = fields;
-  return { status, ...(oldStatus !== undefined && { 'status notes': oldStatus }), ...otherFields };
+  const isUnchosen = oldStatus !== undefined && removeStatusMenus(oldStatus) !== oldStatus;
+  return {
+    status: status ?? (isUnchosen ? UNCLEAR_STATUS : 'Accepted'),
+    ...(oldStatus !== undefined && { 'status notes': oldStatus }),
+    ...otherFields,
+  };
 }
 
 /** Closes unclosed code blocks, which would swallow the entries below them in a `.context` file. */

@@ -85,11 +85,22 @@ const listSentences = (markdown: string): readonly string[] =>
     .replaceAll(/^(?:> ?)+(?:\[!\w+\])?/gm, '')
     .replaceAll(/^#.*|^[-=]{3,}$/gm, '\n$&\n')
     .split(/\n(?=\n| {0,8}(?:[-*+] |\||---|\**[\w -]{1,30}\**:))/)
-    .filter((block) => getPatterns().word.test(block) && !isStatusMenu(block.trim()))
+    .filter((block) => getPatterns().word.test(block))
     .flatMap((block) => splitSentences(toPlainText(block)));
 
 /** Rules out a sentence that has a word such as "superseded", but doesn't say that this record is. */
 const isClaimAboutRecord = (sentence: string): boolean => !EMPTY_CLAIM.test(sentence) && !OTHER_SUBJECT.test(sentence);
+
+/** Matches a status that a template offers beside the obsolete ones, in the languages that `RETIRED` has most of. */
+const USUAL_CHOICE = /\b(?:proposed|draft|accepted|approved|active)\b|vorgeschlagen|propos[éto]|propuest|proponowan/i;
+
+/** Finds a claim that passes a test, outside a template's choices. Those are slow to find, so they are ruled out last. */
+function findClaim(markdown: string, test: (sentence: string, index: number) => boolean): string | undefined {
+  const find = (text: string): string | undefined =>
+    listSentences(text).find((sentence, index) => test(sentence, index) && isClaimAboutRecord(sentence));
+  const claim = find(markdown);
+  return claim !== undefined && USUAL_CHOICE.test(markdown) ? find(removeStatusMenus(markdown)) : claim;
+}
 
 /** Finds the sentence in which a summary says that the first record it mentions is a successor. */
 function findSuccessorInSummary(document: string): string | undefined {
@@ -108,19 +119,19 @@ export function findRetiringSentence({ document }: RecordContent): string | unde
   const { word, aboutItself, notice, introduction } = getPatterns();
   // Try the head first, then the first sentence of the introduction, then each section's opening, and last the summary.
   const head = getRecordHead(document);
-  const inHead = (word.test(head) ? listSentences(removeStatusMenus(head)) : []).find(
-    (sentence) =>
-      [aboutItself, notice, introduction].some((pattern) => pattern.test(sentence)) && isClaimAboutRecord(sentence),
-  );
+  const isAboutItself = (sentence: string): boolean =>
+    [aboutItself, notice, introduction].some((pattern) => pattern.test(sentence));
+  const inHead = word.test(head) ? findClaim(head, isAboutItself) : undefined;
   if (inHead !== undefined || !word.test(getRecordStart(document))) return inHead;
+
   const paragraphs = listOpeningParagraphs(document);
-  const [first] = listSentences(paragraphs[0] ?? '');
-  // Even for an empty text, the pattern would take 20 ms to compile.
-  if (first !== undefined && introduction.test(first) && isClaimAboutRecord(first)) return first;
-  const opening = paragraphs
-    .flatMap(listSentences)
-    .find((sentence) => notice.test(sentence) && isClaimAboutRecord(sentence));
-  return opening ?? findSuccessorInSummary(document);
+  const first = findClaim(paragraphs[0] ?? '', (sentence, index) => index === 0 && introduction.test(sentence));
+  if (first !== undefined) return first;
+  for (const paragraph of paragraphs) {
+    const opening = findClaim(paragraph, (sentence) => notice.test(sentence));
+    if (opening !== undefined) return opening;
+  }
+  return findSuccessorInSummary(document);
 }
 
 /** Whether a record says that it is retired. Some name their successor only among the links at the end. */

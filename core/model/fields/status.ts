@@ -236,6 +236,8 @@ function removeRemarks(lines: readonly string[]): readonly string[] {
   );
 }
 
+const getEnglishCurrentWords = lazy(() => new Set(words.CURRENT_WORDS['en']?.trim().split(/[,\n]\s*/)));
+
 /**
  * Classifies a status text in these steps:
  * 1. If all of it is struck through, it means the opposite: "~~Accepted~~" is obsolete.
@@ -245,8 +247,8 @@ function removeRemarks(lines: readonly string[]): readonly string[] {
  * 4. Without a status word, an amendment, a struck-through "Accepted" or an emoji decides.
  */
 function readStatus(statusText: string): DeclaredStage | undefined {
-  // Fast path for the status that ctx itself writes. The patterns for other status words are slow to compile.
-  if (statusText === 'Accepted') return 'current';
+  // Fast path for a status such as "Accepted" or "Implemented". The patterns for all status words are slow to compile.
+  if (getEnglishCurrentWords().has(statusText.toLowerCase())) return 'current';
 
   const textWithoutBadges = statusText.replaceAll(BADGE, (_, badgeText: string) => badgeText.replaceAll('%20', ' '));
   const visibleText = textWithoutBadges.replaceAll(/<!--[\s\S]*?(?:-->|$)/g, ' ').replaceAll(UNRELATED_LINE, '');

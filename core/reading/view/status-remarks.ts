@@ -1,6 +1,6 @@
 /** Finds what readers are told about a decision record's status, beyond its stage. `buildEntryView` calls this. */
 
-import { findUnreadStatus, hasObsoleteStatus } from '../../documents/records/own-status';
+import { findUnreadCopyStatus, findUnreadStatus, hasObsoleteStatus } from '../../documents/records/own-status';
 import type { LifecycleFields, RelatedEntry, Stage } from '../../model/entry/stage';
 import { toSingleLine } from '../../model/entry/untrusted-text';
 import { parseRecordContent } from '../../model/fields/record-content';
@@ -12,6 +12,14 @@ const MAX_DOUBT_LENGTH = 240;
 interface RemarkedEntry extends Pick<LifecycleFields, 'successor'> {
   readonly content: string;
   readonly stage: Stage;
+}
+
+function findDoubt(content: string, stage: Stage): string | undefined {
+  const record = parseRecordContent(content);
+  const sentence = record && (findRetiringSentence(record) ?? findOpeningWarning(record.document));
+  // A proposal's status has been read, and reading it again would take time.
+  if (sentence !== undefined || stage === 'proposed') return sentence;
+  return record === undefined ? findUnreadCopyStatus(content) : findUnreadStatus(record);
 }
 
 /**
@@ -26,15 +34,15 @@ export function describeStatus(
   { content, stage, successor }: RemarkedEntry,
   replacements: readonly RelatedEntry[],
 ): Pick<LifecycleFields, 'doubt' | 'rejection' | 'retired_by'> | undefined {
-  const record = parseRecordContent(content);
-  if (record === undefined) return undefined;
   if (stage !== 'obsolete') {
-    const sentence = findRetiringSentence(record) ?? findOpeningWarning(record.document) ?? findUnreadStatus(record);
+    const sentence = findDoubt(content, stage);
     // A double quote would let the sentence pass for ctx's own words.
     return sentence === undefined
       ? undefined
       : { doubt: toSingleLine(sentence.replaceAll('"', "'"), MAX_DOUBT_LENGTH) };
   }
+  const record = parseRecordContent(content);
+  if (record === undefined) return undefined;
   if (successor === undefined) return { rejection: findRejection(record) };
   const claimant = replacements.findLast(({ project }) => project === successor.project);
   return statesRetirement(record) || hasObsoleteStatus(record) ? undefined : { retired_by: claimant };

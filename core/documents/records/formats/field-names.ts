@@ -22,10 +22,24 @@ export function normalizeFieldName(name: string): string {
 const toNameSet = (names: string): (() => ReadonlySet<string>) =>
   lazy(() => new Set(names.split(/[|\n]+/).map(normalizeFieldName)));
 
+const STATUS_NAMES = `status|state|decision status|adr status|statut|état|estado|estatus|situação|stato|stan|toestand|
+  ステータス|状態|状态|狀態|статус|состояние|상태`;
+
+/** Matches a name for the status where it may be a heading or a label, because no other word is next to it. */
+const getStatusLabelPattern = lazy(
+  () =>
+    new RegExp(
+      `(?:status|(?<![a-z] ?)(?:${STATUS_NAMES.replace(/\n */, '')}|etat|stage|lifecycle|maturity))(?! ?[a-z])`,
+      'i',
+    ),
+);
+
+/** A quick test that spares parsing a record which states no status. */
+export const mayStateStatus = (text: string): boolean => getStatusLabelPattern().test(text);
+
 /** The names of each field. `date` and `updated` set the entry's date instead of becoming fields. */
 const NAMES_BY_FIELD: Readonly<Record<string, () => ReadonlySet<string>>> = {
-  status: toNameSet(`status|state|decision status|adr status|statut|état|estado|estatus|situação|stato|stan|toestand|
-    ステータス|状態|状态|狀態|статус|состояние|상태`),
+  status: toNameSet(STATUS_NAMES),
   context: toNameSet(`context|problem|problem statement|problem description|background|motivation|issue|situation|
     kontext|problemstellung|ausgangslage|ausgangssituation|hintergrund|contexte|problème|problématique|
     énoncé du problème|contexto|problema|planteamiento del problema|antecedentes|descrição do problema|contesto|

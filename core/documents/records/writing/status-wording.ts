@@ -40,7 +40,12 @@ function readPhrases(field: Field): Phrase[] {
   return /\p{L}/u.test(words) ? [{ symbol, words }] : [];
 }
 
-const listPhrases = (neighbors: readonly Outline[]): Phrase[] => neighbors.flatMap(locateStatuses).flatMap(readPhrases);
+/** A list of choices counts only if no status was chosen, because one unfilled record would outvote several others. */
+function listPhrases(neighbors: readonly Outline[]): Phrase[] {
+  const phrasesByField = neighbors.flatMap(locateStatuses).map(readPhrases);
+  const chosen = phrasesByField.filter((phrases) => phrases.length === 1);
+  return (chosen.length > 0 ? chosen : phrasesByField).flat();
+}
 
 /** Whether a template shows its team's status words, unlike one that only says `STATUS`. */
 export const hasStatusWords = (template: Outline): boolean =>

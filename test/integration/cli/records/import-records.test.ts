@@ -38,6 +38,25 @@ describe('importing records', () => {
     removeTempDirs();
   });
 
+  it("labels a copy whose status it can't read, and doesn't call a list of choices accepted", async () => {
+    const statuses = [
+      '{proposed | rejected | superseded by ADR-0123}',
+      'Proposed | Accepted',
+      'Mothballed',
+      'Accepted',
+    ];
+    put(
+      Object.fromEntries(
+        statuses.map((status, index) => [`0${index + 1}-a.md`, `# Step ${index}\n\nStatus: ${status}${BODY}`]),
+      ),
+    );
+    const { stderr } = await project.ctx(['import', 'adr']);
+    assert.match(stderr, /the status "\{proposed .*" was not recognized/);
+    const { stdout } = await project.ctx(['list', 'decision']);
+    assert.deepEqual(stdout.match(/(?<=\[check status\] Step )\d/g)?.sort(), ['0', '1', '2']);
+    assert.match(stdout, /says: "\{proposed/);
+  });
+
   it('keeps each status, warns about an unknown one, and names the files that it rejects', async () => {
     put({
       '01-a.md': `---\nstage: discontinued # Is it?\n---\n\n# Aa${BODY}`,

@@ -41,6 +41,7 @@ describe('the words of a status', () => {
     ['PRZYJĘTA', 'accepted', 'PRZYJĘTA'],
     ['Przyjęta', 'rejected', 'Odrzucona'],
     ['Przyjęty; Nieaktualny', 'deprecated', 'Nieaktualny'],
+    ['Przyjęty; Proposed | Accepted | Deprecated', 'deprecated', 'Wycofany'],
     ['Wdrożony', 'accepted', 'Zaakceptowany'],
     ['Aprobada', 'superseded', 'Reemplazada por @'],
     ['En vigueur depuis mai', 'accepted', 'En vigueur'],
