@@ -3,7 +3,13 @@
 import * as z from 'zod';
 import { NodeCopy } from './node-copy';
 
-const positionSchema = z.object({ sequence: z.number(), digest: z.string(), clientsVersion: z.number() });
+const positionSchema = z.object({
+  sequence: z.number(),
+  digest: z.string(),
+  clientsVersion: z.number(),
+  /** The time of the last loss that the database had a record of. */
+  lossAt: z.string().optional(),
+});
 export type SeenPosition = Readonly<z.infer<typeof positionSchema>>;
 export const SEEN_POSITION = new NodeCopy('seen-position', 'position', positionSchema);
 

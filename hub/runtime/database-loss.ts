@@ -33,7 +33,11 @@ const NO_HISTORY: AuditHistory = { lines: [], corruptLines: [], firstTime: '', l
 async function hasSeenPosition(engine: LogEngine, dataDir: string): Promise<boolean> {
   const position = await SEEN_POSITION.read(nodeDisk, dataDir, engine.hubId);
   if (position === undefined) return true;
-  return engine.clients.table.version >= position.clientsVersion && engine.hasCursor(position);
+  const { table } = engine.clients;
+  // Another hub's repair has raised the table's version, which must not hide the loss from this one.
+  const loss = findSettingsAfterLoss(table);
+  const version = loss === undefined || loss.at === position.lossAt ? table.version : loss.clientsVersion;
+  return version >= position.clientsVersion && engine.hasCursor(position);
 }
 
 /** @returns the reason, if the change can't be made */
@@ -51,12 +55,17 @@ async function repeatRestriction(engine: LogEngine, { commands }: LostRestrictio
  * that they have repeated, because the table may have an operator's changes by then.
  * @param lastSeenAt when this hub last saw a change of access before the loss
  */
-async function saveSettings(engine: LogEngine, repeated: Settings, lastSeenAt: string): Promise<void> {
+async function saveSettings(
+  engine: LogEngine,
+  repeated: Settings,
+  clientsVersion: number,
+  lastSeenAt: string,
+): Promise<void> {
   const addRepeated = (): SettingsAfterLoss => {
     const { table } = engine.clients;
     const stored = findSettingsAfterLoss(table, lastSeenAt);
     const settings = { ...(stored?.settings ?? listSettings(table)), ...repeated };
-    return { at: stored?.at ?? new Date().toISOString(), settings };
+    return { at: new Date().toISOString(), clientsVersion, ...stored, settings };
   };
   // A hub may be too old for the item. The changes themselves are made.
   await updateSharedItem(engine, SETTINGS_KEY, addRepeated).catch(
@@ -68,6 +77,7 @@ async function repeatChanges(engine: LogEngine, restrictions: readonly LostRestr
   const repeated: string[] = [];
   const failed: string[] = [];
   const settings: Record<string, unknown> = {};
+  const { version } = engine.clients.table;
   for (const restriction of restrictions) {
     const refusal = await repeatRestriction(engine, restriction);
     if (refusal === undefined) repeated.push(restriction.description);
@@ -75,7 +85,12 @@ async function repeatChanges(engine: LogEngine, restrictions: readonly LostRestr
     if (refusal === undefined && restriction.item !== undefined)
       settings[restriction.item.key] = restriction.item.value;
   }
-  await saveSettings(engine, settings, history.lines.findLast(({ event }) => event === ACCESS_STATE)?.at ?? '');
+  await saveSettings(
+    engine,
+    settings,
+    version,
+    history.lines.findLast(({ event }) => event === ACCESS_STATE)?.at ?? '',
+  );
 
   const marks = await replayMarks(engine, new Map(), [], history).catch(
     onHubError((error) => error, 'unsupported_version'),

@@ -36,11 +36,13 @@ export type Settings = Readonly<Record<string, unknown>>;
 export interface SettingsAfterLoss {
   /** When the first hub found the loss. */
   readonly at: string;
+  /** The client table's version before that hub changed it. */
+  readonly clientsVersion: number;
   readonly settings: Settings;
 }
 
 /** @returns undefined if they were stored before that time, and so are about an earlier loss */
-export function findSettingsAfterLoss(table: ClientTable, time: string): SettingsAfterLoss | undefined {
+export function findSettingsAfterLoss(table: ClientTable, time = ''): SettingsAfterLoss | undefined {
   const stored = findSharedItem(table, SETTINGS_KEY)?.value as SettingsAfterLoss | undefined;
   return stored !== undefined && stored.at >= time ? stored : undefined;
 }
