@@ -41,7 +41,9 @@ async function listTitles(files: readonly string[]): Promise<string[]> {
     fs.writeFileSync(entry, suites.join('\n'));
     await bundleTests([{ in: entry, out: 'bundle' }], folder);
     const mocha = ['node_modules/mocha/bin/mocha.js', '--config', 'test/support/mocha.json', '--reporter', 'json'];
-    const report = execFileSync(process.execPath, [...mocha, '--dry-run', path.join(folder, 'bundle.js')]);
+    const report = execFileSync(process.execPath, [...mocha, '--dry-run', path.join(folder, 'bundle.js')], {
+      maxBuffer: 2 ** 28,
+    });
     const { tests } = JSON.parse(report.toString()) as { tests: { fullTitle: string }[] };
     return tests.map(({ fullTitle }) => fullTitle);
   } finally {
