@@ -38,6 +38,8 @@ export interface StateRecord extends Omit<z.infer<typeof lineSchema>, 'id' | 'ro
 /** @returns the records, oldest first. A record written by several nodes gets the earliest timestamp. */
 export function collectRecords(history: AuditHistory, digests: ReadonlyMap<string, string>): readonly StateRecord[] {
   const records = new Map<string, StateRecord>();
+  // Every start of a hub records all rows again, so most texts are repeats.
+  const rowsByText = new Map<string, AccessRow | undefined>();
   for (const line of history.lines) {
     const fields = lineSchema.safeParse(line).data;
     if (fields === undefined) continue;
@@ -48,7 +50,8 @@ export function collectRecords(history: AuditHistory, digests: ReadonlyMap<strin
     records.set(recordKey, record);
 
     if (id === undefined || text === undefined) continue;
-    const row = decodeRow(text, digests);
+    const row = rowsByText.get(text) ?? decodeRow(text, digests);
+    rowsByText.set(text, row);
     const isDeletion = text === '';
     if (row !== undefined || isDeletion) record.changes.set(id, row);
   }
