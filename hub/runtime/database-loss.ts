@@ -6,37 +6,40 @@
 import { HubError, onHubError } from '../../core/base/errors';
 import { pluralize } from '../../core/base/units';
 import { nodeDisk } from '../data-dir/disk';
-import { DATABASE_LOSS, type DatabaseLoss, SEEN_POSITION } from '../data-dir/seen-database';
+import { DATABASE_LOSS, type DatabaseLoss, SEEN_POSITION, type SeenPosition } from '../data-dir/seen-database';
 import type { LogEngine } from '../engine/log-engine';
 import { replayMarks } from '../engine/replay-marks';
 import { updateSharedItem } from '../engine/shared-store';
 import type { AlertCause, Alerts } from '../monitoring/alerts';
-import { ACCESS_STATE, listAuditFiles } from '../monitoring/audit-log';
+import { listAuditFiles } from '../monitoring/audit-log';
 import { indexDigests } from '../state/access-rows';
 import { type AuditHistory, readAuditHistory } from '../store/replay/audit-history';
 import {
   findLostRestrictions,
-  findSettingsAfterLoss,
+  listRecordedLosses,
   listSettings,
+  LOSSES_KEY,
   type LostRestriction,
+  type RecordedLoss,
   type Settings,
-  type SettingsAfterLoss,
-  SETTINGS_KEY,
 } from '../store/replay/lost-restrictions';
 import { collectRecords } from '../store/replay/state-records';
 
 export const DATABASE_LOSS_SUBJECT = 'database loss';
 
 const MAX_LISTED_CHANGES = 20;
+/** Each has a copy of every role and limit. */
+const MAX_RECORDED_LOSSES = 10;
 const NO_HISTORY: AuditHistory = { lines: [], corruptLines: [], firstTime: '', lastTime: '' };
 
-async function hasSeenPosition(engine: LogEngine, dataDir: string): Promise<boolean> {
-  const position = await SEEN_POSITION.read(nodeDisk, dataDir, engine.hubId);
+async function hasPosition(
+  engine: LogEngine,
+  position: SeenPosition | undefined,
+  missedLosses: readonly RecordedLoss[],
+): Promise<boolean> {
   if (position === undefined) return true;
-  const { table } = engine.clients;
   // Another hub's repair has raised the table's version, which must not hide the loss from this one.
-  const loss = findSettingsAfterLoss(table);
-  const version = loss === undefined || loss.at === position.lossAt ? table.version : loss.clientsVersion;
+  const version = Math.min(engine.clients.table.version, ...missedLosses.map(({ clientsVersion }) => clientsVersion));
   return version >= position.clientsVersion && engine.hasCursor(position);
 }
 
@@ -50,34 +53,50 @@ async function repeatRestriction(engine: LogEngine, { commands }: LostRestrictio
   return undefined;
 }
 
-/**
- * The first hub to find a loss stores all settings, including those that it leaves alone. Later hubs change only those
- * that they have repeated, because the table may have an operator's changes by then.
- * @param lastSeenAt when this hub last saw a change of access before the loss
- */
-async function saveSettings(
+async function updateLosses(
   engine: LogEngine,
-  repeated: Settings,
-  clientsVersion: number,
-  lastSeenAt: string,
+  change: (losses: readonly RecordedLoss[]) => readonly RecordedLoss[],
 ): Promise<void> {
-  const addRepeated = (): SettingsAfterLoss => {
-    const { table } = engine.clients;
-    const stored = findSettingsAfterLoss(table, lastSeenAt);
-    const settings = { ...(stored?.settings ?? listSettings(table)), ...repeated };
-    return { at: new Date().toISOString(), clientsVersion, ...stored, settings };
-  };
-  // A hub may be too old for the item. The changes themselves are made.
-  await updateSharedItem(engine, SETTINGS_KEY, addRepeated).catch(
+  // Another hub may be too old for the item, which must not keep this one from repeating the changes.
+  await updateSharedItem(engine, LOSSES_KEY, () => change(listRecordedLosses(engine.clients.table))).catch(
     onHubError(() => undefined, 'id_conflict', 'unsupported_version'),
   );
 }
 
-async function repeatChanges(engine: LogEngine, restrictions: readonly LostRestriction[], history: AuditHistory) {
+/**
+ * Comes before the repair, which raises the table's version. Otherwise, a crash during it would hide the loss.
+ * @param seenUntil this hub has missed the losses that were recorded after this time
+ */
+function recordLoss(engine: LogEngine, seenUntil: string): Promise<void> {
+  return updateLosses(engine, (losses) => {
+    if (losses.some(({ at }) => at > seenUntil)) return losses;
+    const loss = { at: new Date().toISOString(), clientsVersion: engine.clients.table.version };
+    return [...losses, loss].slice(-MAX_RECORDED_LOSSES);
+  });
+}
+
+/**
+ * The first hub to repair a loss stores all settings, including those that it leaves alone. Later hubs change only those
+ * that they have repeated, because the table may have an operator's changes by then.
+ */
+function saveSettings(engine: LogEngine, repeated: Settings, seenUntil: string): Promise<void> {
+  const addRepeated = (loss: RecordedLoss): RecordedLoss => {
+    const settings = loss.settings ?? listSettings(engine.clients.table);
+    return { ...loss, settings: { ...settings, ...repeated } };
+  };
+  return updateLosses(engine, (losses) => losses.map((loss) => (loss.at > seenUntil ? addRepeated(loss) : loss)));
+}
+
+async function repeatChanges(
+  engine: LogEngine,
+  restrictions: readonly LostRestriction[],
+  history: AuditHistory,
+  seenUntil: string,
+) {
   const repeated: string[] = [];
   const failed: string[] = [];
   const settings: Record<string, unknown> = {};
-  const { version } = engine.clients.table;
+  await recordLoss(engine, seenUntil);
   for (const restriction of restrictions) {
     const refusal = await repeatRestriction(engine, restriction);
     if (refusal === undefined) repeated.push(restriction.description);
@@ -85,12 +104,7 @@ async function repeatChanges(engine: LogEngine, restrictions: readonly LostRestr
     if (refusal === undefined && restriction.item !== undefined)
       settings[restriction.item.key] = restriction.item.value;
   }
-  await saveSettings(
-    engine,
-    settings,
-    version,
-    history.lines.findLast(({ event }) => event === ACCESS_STATE)?.at ?? '',
-  );
+  await saveSettings(engine, settings, seenUntil);
 
   const marks = await replayMarks(engine, new Map(), [], history).catch(
     onHubError((error) => error, 'unsupported_version'),
@@ -111,18 +125,25 @@ async function repeatChanges(engine: LogEngine, restrictions: readonly LostRestr
  */
 export async function repairDatabaseLoss(engine: LogEngine, dataDir: string): Promise<DatabaseLoss | undefined> {
   const earlierLoss = await DATABASE_LOSS.read(nodeDisk, dataDir, engine.hubId);
+  const position = await SEEN_POSITION.read(nodeDisk, dataDir, engine.hubId);
   const history = await readAuditHistory(listAuditFiles(dataDir)).catch(onHubError(() => NO_HISTORY));
   const { table } = engine.clients;
   const records = collectRecords(history, indexDigests([table])).filter(({ hub }) => hub === engine.hubId);
   const at = new Date().toISOString();
-  const restrictions = findLostRestrictions(table, records, at);
+
+  // 0.12.0 doesn't save which losses it has seen, but every start of a hub writes a record.
+  const seenUntil = position?.lossAt ?? records.at(-1)?.at ?? at;
+  const missedLosses = listRecordedLosses(table).filter((loss) => loss.at > seenUntil);
+  const restrictions = findLostRestrictions(table, records, missedLosses, at);
 
   // Other hubs may have raised the table's version again, but a token that has come back still proves a loss.
   const hasRevivedToken = restrictions.some(({ item }) => item === undefined);
-  if (!hasRevivedToken && (await hasSeenPosition(engine, dataDir))) return earlierLoss;
+  if (!hasRevivedToken && (await hasPosition(engine, position, missedLosses))) return earlierLoss;
 
-  const { repeated, failed } = await repeatChanges(engine, restrictions, history);
-  const loss = { at, repeated: [...(earlierLoss?.repeated ?? []), ...repeated], failed, has_paused_mirrors: false };
+  const changes = await repeatChanges(engine, restrictions, history, seenUntil);
+  const repeated = [...(earlierLoss?.repeated ?? []), ...changes.repeated];
+  const failed = [...new Set([...(earlierLoss?.failed ?? []), ...changes.failed])];
+  const loss = { at, repeated, failed, has_paused_mirrors: false };
   await DATABASE_LOSS.write(nodeDisk, dataDir, engine.hubId, loss);
   return loss;
 }

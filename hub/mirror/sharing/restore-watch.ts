@@ -14,7 +14,7 @@ import { NodeCopy } from '../../data-dir/node-copy';
 import { DATABASE_LOSS, SEEN_POSITION, type SeenPosition } from '../../data-dir/seen-database';
 import { executeCommand } from '../../engine/log-engine';
 import { type HashGroup, hashGroupSchema, splitHashes } from '../../state/erased-lines';
-import { findSettingsAfterLoss } from '../../store/replay/lost-restrictions';
+import { listRecordedLosses } from '../../store/replay/lost-restrictions';
 import type { SharedState } from './shared-state';
 
 /** This isn't part of the position's file, because that changes often, and the lines can take megabytes. */
@@ -76,8 +76,8 @@ export class RestoreWatch {
     if (this.isRestored !== false) return;
     const { sequence, digest } = engine.head();
     const { version: clientsVersion, erasedLines = [] } = engine.clients.table;
-    const loss = findSettingsAfterLoss(engine.clients.table);
-    const position = { sequence, digest, clientsVersion, ...(loss && { lossAt: loss.at }) };
+    const lossAt = listRecordedLosses(engine.clients.table).at(-1)?.at ?? '';
+    const position = { sequence, digest, clientsVersion, lossAt };
     if (!isDeepStrictEqual(erasedLines, this.groups))
       await SEEN_LINES.write(nodeDisk, dataDir, engine.hubId, erasedLines);
     this.groups = erasedLines;

@@ -20,32 +20,31 @@ export interface LostRestriction {
   /** Such as `removed bob`. */
   readonly description: string;
   /**
-   * Set for a role or read limits, which an operator can also widen again: the result, for {@link SETTINGS_KEY}. Tokens
+   * Set for a role or read limits, which an operator can also widen again: the result, for {@link RecordedLoss}. Tokens
    * need no such item: one that was taken away never comes back, except through a loss.
    */
   readonly item?: { readonly key: string; readonly value: unknown };
 }
 
-/**
- * The key of the shared item with every role and limit as the hubs left it after the last loss. If a hub that returns
- * later finds a different one in the table, an operator has changed it since.
- */
-export const SETTINGS_KEY = 'settings after loss';
+/** The key of the shared item that lists the latest {@link RecordedLoss}es, oldest first. */
+export const LOSSES_KEY = 'database losses';
 export type Settings = Readonly<Record<string, unknown>>;
 
-export interface SettingsAfterLoss {
-  /** When the first hub found the loss. */
+/** What the hubs that found a loss tell those that return later. */
+export interface RecordedLoss {
+  /** When the first hub found it. */
   readonly at: string;
   /** The client table's version before that hub changed it. */
   readonly clientsVersion: number;
-  readonly settings: Settings;
+  /**
+   * Every role and limit as the hubs left it. If the table has a different one, an operator has changed it since. Missing
+   * until a hub has finished its repair.
+   */
+  readonly settings?: Settings;
 }
 
-/** @returns undefined if they were stored before that time, and so are about an earlier loss */
-export function findSettingsAfterLoss(table: ClientTable, time = ''): SettingsAfterLoss | undefined {
-  const stored = findSharedItem(table, SETTINGS_KEY)?.value as SettingsAfterLoss | undefined;
-  return stored !== undefined && stored.at >= time ? stored : undefined;
-}
+export const listRecordedLosses = (table: ClientTable): readonly RecordedLoss[] =>
+  (findSharedItem(table, LOSSES_KEY)?.value as readonly RecordedLoss[] | undefined) ?? [];
 
 const toRoleKey = ({ name }: PersonRecord): string => `role ${name}`;
 const toLimitsKey = (row: AccessRow): string => `limits ${isPersonRow(row) ? row.name : row.id}`;
@@ -60,14 +59,14 @@ export function listSettings(table: ClientTable): Settings {
 }
 
 /** The states of one user or client that the audit log has, oldest first. */
-type RowHistory<Row> = readonly { readonly row: Row; readonly at: string }[];
+type RowHistory<Row> = readonly Row[];
 
 function indexHistories(records: readonly StateRecord[]): ReadonlyMap<string, RowHistory<AccessRow>> {
-  const histories = new Map<string, { row: AccessRow; at: string }[]>();
-  for (const { changes, at } of records) {
+  const histories = new Map<string, AccessRow[]>();
+  for (const { changes } of records) {
     for (const [id, row] of changes) {
       const history = histories.get(id) ?? [];
-      if (row !== undefined) history.push({ row, at });
+      if (row !== undefined) history.push(row);
       histories.set(id, history);
     }
   }
@@ -75,9 +74,7 @@ function indexHistories(records: readonly StateRecord[]): ReadonlyMap<string, Ro
 }
 
 function findRevocation(client: ClientRecord, history: RowHistory<ClientRecord>, at: string): LostRestriction[] {
-  const wasRevoked = history.some(
-    ({ row }) => row.revoked_at !== undefined && row.token_digest === client.token_digest,
-  );
+  const wasRevoked = history.some((row) => row.revoked_at !== undefined && row.token_digest === client.token_digest);
   // The mirrors are paused instead.
   if (!wasRevoked || client.mirror !== undefined) return [];
   const description = `revoked ${client.client} in ${client.project}`;
@@ -89,13 +86,12 @@ const listTokenIds = ({ machines, invitations }: PersonRecord): string[] =>
 
 function findRemovals(person: PersonRecord, history: RowHistory<PersonRecord>, at: string): LostRestriction[] {
   const { name, machines } = person;
-  const lastRow = history.at(-1)?.row;
-  const knownIds = new Set(history.flatMap(({ row }) => listTokenIds(row)));
+  const lastRow = history.at(-1);
+  const knownIds = new Set(history.flatMap(listTokenIds));
   // A token that this hub has never seen shows that the user was invited again. A user without tokens may be new too.
   const tokenIds = listTokenIds(person);
   const hasOnlyOldTokens = tokenIds.length > 0 && tokenIds.every((id) => knownIds.has(id));
-  const isSameAccount =
-    person.identity !== undefined && isDeepStrictEqual(person.identity, history.at(-2)?.row.identity);
+  const isSameAccount = person.identity !== undefined && isDeepStrictEqual(person.identity, history.at(-2)?.identity);
   if (lastRow?.removed_at !== undefined && (hasOnlyOldTokens || (tokenIds.length === 0 && isSameAccount)))
     return [{ commands: [{ kind: 'remove', name, at }], description: `removed ${name}` }];
 
@@ -113,8 +109,8 @@ function findRemovals(person: PersonRecord, history: RowHistory<PersonRecord>, a
  */
 function findEndedInvitations(person: PersonRecord, history: RowHistory<PersonRecord>, at: string): LostRestriction[] {
   const { name } = person;
-  const knownIds = new Set(history.flatMap(({ row }) => listTokenIds(row)));
-  const lastInvitations = history.at(-1)?.row.invitations ?? [];
+  const knownIds = new Set(history.flatMap(listTokenIds));
+  const lastInvitations = history.at(-1)?.invitations ?? [];
   const stillOpenIds = new Set(lastInvitations.filter(({ used }) => used === undefined).map(({ id }) => id));
 
   const restrictions: LostRestriction[] = [];
@@ -134,24 +130,27 @@ function findEndedInvitations(person: PersonRecord, history: RowHistory<PersonRe
 
 /** Whether the table has a setting from before the last change that this hub saw, and no operator has set it since. */
 function isSettingLost<Row>(
-  table: ClientTable,
+  losses: readonly RecordedLoss[],
   key: string,
   history: RowHistory<Row>,
   getSetting: (row: Row) => unknown,
   setting: unknown,
 ): boolean {
-  const lastIndex = history.findLastIndex(({ row }) => isDeepStrictEqual(getSetting(row), setting));
-  const change = lastIndex === -1 ? undefined : history[lastIndex + 1];
-  if (change === undefined) return false;
-  const item = findSettingsAfterLoss(table, change.at);
-  return item === undefined || isDeepStrictEqual(item.settings[key], setting);
+  const lastIndex = history.findLastIndex((row) => isDeepStrictEqual(getSetting(row), setting));
+  if (lastIndex === -1 || lastIndex === history.length - 1) return false;
+  return losses.every(({ settings }) => settings === undefined || isDeepStrictEqual(settings[key], setting));
 }
 
-function findDemotion(table: ClientTable, person: PersonRecord, history: RowHistory<PersonRecord>): LostRestriction[] {
+function findDemotion(
+  losses: readonly RecordedLoss[],
+  person: PersonRecord,
+  history: RowHistory<PersonRecord>,
+): LostRestriction[] {
   const { name } = person;
-  const role = history.at(-1)?.row.role ?? person.role;
+  const role = history.at(-1)?.role ?? person.role;
   const key = toRoleKey(person);
-  if (includesRole(role, person.role) || !isSettingLost(table, key, history, (row) => row.role, person.role)) return [];
+  if (includesRole(role, person.role) || !isSettingLost(losses, key, history, (row) => row.role, person.role))
+    return [];
   return [
     { commands: [{ kind: 'role', name, role }], description: `made ${name} a ${role}`, item: { key, value: role } },
   ];
@@ -169,12 +168,16 @@ function keepAllowed<T>(names: readonly T[] | undefined, allowed: readonly T[] |
   return keptNames.length > 0 ? keptNames : undefined;
 }
 
-function findNarrowing(table: ClientTable, row: AccessRow, history: RowHistory<AccessRow>): LostRestriction[] {
+function findNarrowing(
+  losses: readonly RecordedLoss[],
+  row: AccessRow,
+  history: RowHistory<AccessRow>,
+): LostRestriction[] {
   const [id, name] = isPersonRow(row) ? [row.name, row.name] : [row.id, row.client];
   const limits = getLimits(row);
-  const lastLimits = getLimits(history.at(-1)?.row ?? row);
+  const lastLimits = getLimits(history.at(-1) ?? row);
   const key = toLimitsKey(row);
-  if (isWithin(limits, lastLimits) || !isSettingLost(table, key, history, getLimits, limits)) return [];
+  if (isWithin(limits, lastLimits) || !isSettingLost(losses, key, history, getLimits, limits)) return [];
 
   const types = keepAllowed(limits.types, lastLimits.types) ?? limits.types;
   const origins = keepAllowed(limits.origins, lastLimits.origins) ?? limits.origins;
@@ -188,10 +191,14 @@ function findNarrowing(table: ClientTable, row: AccessRow, history: RowHistory<A
   return restrictions;
 }
 
-/** @param records this hub's records, oldest first */
+/**
+ * @param records this hub's records, oldest first
+ * @param losses those that other hubs have found since this one last ran
+ */
 export function findLostRestrictions(
   table: ClientTable,
   records: readonly StateRecord[],
+  losses: readonly RecordedLoss[],
   at: string,
 ): LostRestriction[] {
   const histories = indexHistories(records);
@@ -204,13 +211,13 @@ export function findLostRestrictions(
     const history = histories.get(id) ?? [];
     if (isPersonRow(row) && row.removed_at === undefined) {
       const personHistory = history as RowHistory<PersonRecord>;
-      if (personHistory.at(-1)?.row.removed_at === undefined)
-        restrictions.push(...findDemotion(table, row, personHistory), ...findNarrowing(table, row, history));
+      if (personHistory.at(-1)?.removed_at === undefined)
+        restrictions.push(...findDemotion(losses, row, personHistory), ...findNarrowing(losses, row, history));
       endedInvitations.push(...findEndedInvitations(row, personHistory, at));
       restrictions.push(...findRemovals(row, personHistory, at));
     } else if (!isPersonRow(row) && row.revoked_at === undefined) {
       // A user's limits apply to all of their clients.
-      if (row.person === undefined) restrictions.push(...findNarrowing(table, row, history));
+      if (row.person === undefined) restrictions.push(...findNarrowing(losses, row, history));
       restrictions.push(...findRevocation(row, history as RowHistory<ClientRecord>, at));
     }
   }

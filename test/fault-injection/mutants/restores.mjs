@@ -5,6 +5,7 @@ const REPLAY = ['test/unit/hub/engine/replay-marks.test.ts'];
 const LINES = ['test/fault-injection/failure-modes/lines-after-restore.test.ts'];
 const LIMITS = ['test/security/user-management-single-node.test.ts'];
 const OLDER_DATABASE = ['test/integration/postgres/older-database.test.ts'];
+const LOSSES = ['test/unit/hub/runtime/database-loss.test.ts'];
 
 const MUTANTS = [
   {
@@ -173,7 +174,7 @@ const MUTANTS = [
     name: 'an older database goes unnoticed',
     tests: OLDER_DATABASE,
     grep: 'gone or damaged',
-    edits: [['hasSeenPosition', 'position === undefined', 'true']],
+    edits: [['hasPosition', 'position === undefined', 'true']],
   },
   {
     name: 'a revoked token works again',
@@ -227,21 +228,19 @@ const MUTANTS = [
     name: 'a late hub undoes what an operator has changed since',
     tests: OLDER_DATABASE,
     grep: 'even days later',
-    edits: [['isSettingLost', 'item === undefined', 'true']],
+    edits: [['isSettingLost', 'settings === undefined', 'true']],
   },
   {
     name: 'a late hub undoes a change to a user for whom nothing was repeated',
     tests: OLDER_DATABASE,
     grep: 'changes were not lost',
-    edits: [
-      ['saveSettings', 'await updateSharedItem(', 'if (Object.keys(repeated).length > 0) await updateSharedItem('],
-    ],
+    edits: [['repeatChanges', 'await saveSettings(', 'if (Object.keys(settings).length > 0) await saveSettings(']],
   },
   {
     name: "the simulated team's hubs don't repair an older database",
     tests: ['test/fault-injection/team/restores.test.ts'],
     grep: 'undo no later change',
-    edits: [['repairDatabaseLoss', '!hasRevivedToken && (await hasSeenPosition(engine, dataDir))', 'true']],
+    edits: [['repairDatabaseLoss', '!hasRevivedToken && (await hasPosition(engine, position, missedLosses))', 'true']],
   },
   {
     name: 'a hub that was only stopped repeats a demotion',
@@ -254,6 +253,30 @@ const MUTANTS = [
     tests: OLDER_DATABASE,
     grep: 'before they serve anyone',
     edits: [['repeatChanges', '[], history)', '[], NO_HISTORY)']],
+  },
+  {
+    name: 'several losses: only the last is recorded',
+    tests: LOSSES,
+    grep: 'stopped through two losses',
+    edits: [['recordLoss', '[...losses, loss]', '[loss]']],
+  },
+  {
+    name: 'several losses: a promotion between them is undone',
+    tests: LOSSES,
+    grep: 'promotion between losses',
+    edits: [['isSettingLost', 'losses.every(', 'losses.slice(-1).every(']],
+  },
+  {
+    name: 'several losses: the second hides what the first left undone',
+    tests: LOSSES,
+    grep: 'after a second loss',
+    edits: [['repairDatabaseLoss', '...(earlierLoss?.failed ?? []), ', '']],
+  },
+  {
+    name: 'several losses: one that 0.12.0 has seen is found again',
+    tests: LOSSES,
+    grep: 'has run 0.12.0',
+    edits: [['repairDatabaseLoss', 'records.at(-1)?.at ?? at', "''"]],
   },
 ];
 
