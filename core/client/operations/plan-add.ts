@@ -18,7 +18,7 @@ import { hasHeadingEntries } from '../../model/context-files/parse';
 import { renderInput } from '../../model/context-files/render';
 import { isRuleEntryId } from '../../model/entry/rule-id';
 import { getDeclaredStage } from '../../model/entry/status';
-import { type CustomFieldName, listTextFields } from '../../model/fields/field-table';
+import { type CustomFieldName, listTextFields, type PlacementFieldName } from '../../model/fields/field-table';
 import { type EntryReference, formatReference } from '../../model/lifecycle/references';
 import { getLayout } from '../project/context-file';
 import type { Change, EntryUpdate, NewEntry, Plan, Policy, Step } from './change';
@@ -43,13 +43,12 @@ async function normalizeBodyStatus({ type, title, body = '', fields = {}, source
 /** Cleans the input, fits it below an entry's heading, and gives it an ID and a date. */
 function buildInput(entry: NewEntry): EntryInput {
   const { type, title, body, isWholeText, id = uuid() } = entry;
-  const { section, priority, ...metadata } = {
-    section: entry.section,
-    priority: entry.priority,
+  const placement = { section: entry.section, priority: entry.priority } satisfies Record<PlacementFieldName, unknown>;
+  const metadata = {
     questions: (entry.questions ?? []).join(' '),
     about: (entry.about ?? []).join(', '),
     replaces: (entry.replaces ?? []).map(formatReference).join('; '),
-  } satisfies Record<CustomFieldName, string | undefined>;
+  } satisfies Record<Exclude<CustomFieldName, PlacementFieldName>, string>;
 
   // A list item has its fields in its body. Any that its type doesn't take stay in `fields`, and are rejected later.
   const bodyNames = hasHeadingEntries(type) ? [] : listTextFields(type);
@@ -57,7 +56,7 @@ function buildInput(entry: NewEntry): EntryInput {
   const fields = Object.fromEntries(givenFields.filter(([name]) => !bodyNames.includes(name)));
   const bodyFields = Object.fromEntries(givenFields.filter(([name]) => bodyNames.includes(name)));
 
-  const parts = { type, id, title, body, isWholeText, fields, section, priority, date: formatLocalDate(new Date()) };
+  const parts = { type, id, title, body, isWholeText, fields, ...placement, date: formatLocalDate(new Date()) };
   const input = addMetadataFields(parts, { ...bodyFields, ...metadata });
   return nestInput(cleanInput(overrideBodyFields(input)));
 }

@@ -4,6 +4,7 @@
  */
 
 import { isTableRule } from '../../../base/table-row';
+import type { HeaderFieldName } from '../../../model/fields/field-table';
 import { classifyStatusText } from '../../../model/fields/status';
 import { classifyFieldName, normalizeFieldName } from '../formats/field-names';
 import { SUPERSEDES_LINE } from '../replacement-claims';
@@ -180,16 +181,18 @@ export function fillValue(name: string, header: RecordHeader, style: RecordStyle
   return prefix + padLike(header.digits, digits);
 }
 
+type ExtraField = readonly [name: string, values: readonly string[]];
+
 /** Lists the fields that follow the status. */
 export function listExtraFields(
-  { replaces, about }: RecordHeader,
+  { replaces, about }: Pick<RecordHeader, HeaderFieldName>,
   form: keyof Mention,
-): (readonly [name: string, values: readonly string[]])[] {
-  const fields = [
-    ['Supersedes', replaces.map((mention) => mention[form])],
-    ['Applies to', about.map((file) => (form === 'plain' ? file : `\`${file}\``))],
-  ] as const;
-  return fields.filter(([, values]) => values.length > 0);
+): ExtraField[] {
+  const fields: Record<HeaderFieldName, ExtraField> = {
+    replaces: ['Supersedes', replaces.map((mention) => mention[form])],
+    about: ['Applies to', about.map((file) => (form === 'plain' ? file : `\`${file}\``))],
+  };
+  return Object.values(fields).filter(([, values]) => values.length > 0);
 }
 
 /**
@@ -220,7 +223,7 @@ export function formatExtraFields(
   return listExtraFields(header, form === 'front matter' ? 'plain' : 'markdown').map(([name, values]) => {
     const value = encodeValue({ form, value: '' }, values.join(', '));
     if (form === 'front matter') {
-      if (name !== 'Supersedes') return `applies_to: ${JSON.stringify(values)}`;
+      if (name !== 'Supersedes') return `${name.toLowerCase().replaceAll(' ', '_')}: ${JSON.stringify(values)}`;
       return formatList('supersedes', values, [...neighbors, model]) ?? `supersedes: ${value}`;
     }
     const isInStatus = form === 'section' || !model.header.includes(line);

@@ -449,7 +449,7 @@ export function renderRecord(input: NewRecord, template: string | undefined, rec
   // The status is left out only if the team doesn't write one, and the user gave no status, `replaces` or `about`.
   const needsStatus =
     input.fields['status'] !== undefined ||
-    input.replaces.length + input.about.length > 0 ||
+    listExtraFields(input, 'plain').length > 0 ||
     isUsual(neighbors, (neighbor) => locateStatuses(neighbor).length > 0) !== false;
   const style = {
     // The `x` only makes room for the status. `fillModel` replaces it.

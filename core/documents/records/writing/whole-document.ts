@@ -12,7 +12,7 @@ import { findSection } from './section-roles';
 import { locateStatuses, splitRemarks } from './status-style';
 import { getStatusLabel } from './status-wording';
 import type { Neighbor, RecordStyle } from './style';
-import { fillValue, formatExtraFields, formatTitlePrefix, type RecordHeader } from './template-header';
+import { fillValue, formatExtraFields, formatTitlePrefix, listExtraFields, type RecordHeader } from './template-header';
 
 /** Matches a number or a placeholder for one, such as `12`, `NNNN`, `{XXX}` or `TBD`. */
 const NUMBER = String.raw`[{<[]?(?:\d{1,6}|N{1,5}|X{1,5}|n{3,5}|x{3,5}|\?{1,5}|NUMBER|TBD)[}>\]]?`;
@@ -134,7 +134,7 @@ export function completeDocument(
   style: RecordStyle,
 ): string {
   let outline = outlineRecord(setNumber(outlineRecord(document), header, style));
-  if (status !== undefined || header.replaces.length + header.about.length > 0)
+  if (status !== undefined || listExtraFields(header, 'plain').length > 0)
     outline = ensureStatus(outline, header.status, style.neighbors);
   const outdated = locateStatuses(outline).filter(
     (field) => status !== undefined && !decodeValue(field).toLowerCase().startsWith(status.toLowerCase()),
