@@ -1,8 +1,7 @@
 /**
  * Decides an entry's stage, and gives the reason. Every rule is in `decideStage`, and nothing changes its result.
  *
- * `Lifecycles` gathers the facts of an entry's shared versions, and `buildEntryView` those of a file and a mirror. The
- * view has the result as `stage` and `stageReason`.
+ * `Lifecycles` gathers the facts of an entry's shared versions, and `buildEntryView` those of a file and a mirror.
  */
 
 import type { Stage } from '../entry/stage';

@@ -23,7 +23,7 @@ import { escapeLine } from '../../model/entry/untrusted-text';
 import { getSourcePath } from '../../model/fields/parse';
 import { parseRecordContent } from '../../model/fields/record-content';
 import type { DeclaredStage } from '../../model/fields/status';
-import { decideStage, type StageFacts, type StageReason } from '../../model/lifecycle/decide-stage';
+import { decideStage, type StageFacts } from '../../model/lifecycle/decide-stage';
 import { type Replacement, type Lifecycle, type Version, toProjectReplacements } from '../../model/lifecycle/lifecycle';
 import { type Properties, readProperties } from './properties';
 import { describeStatus } from './status-remarks';
@@ -77,8 +77,6 @@ export interface EntryView extends FileEntry, LifecycleFields, ShareFields {
   readonly name?: string | undefined;
   readonly kind: EntryKind;
   readonly stage: Stage;
-  /** The rule in `decideStage` that gave the stage. It isn't in the JSON. */
-  readonly stageReason?: StageReason;
   /** Absent if it has none. */
   readonly properties?: Properties | undefined;
   /** When the entry was written (RFC 3339, in UTC), if anything tells. */
@@ -320,7 +318,6 @@ export function buildEntryView(facts: FileFacts | VersionFacts): EntryView {
   return {
     ...entry,
     stage,
-    stageReason: reason,
     ...(held && { held }),
     ...(reason === 'merged, but held back' && { draft: undefined }),
     properties: readProperties(entry.content),
