@@ -6,46 +6,31 @@
  * - a proposal or an earlier decision. Its status is changed, and the entries that compete with it are retired.
  */
 
-import { HubError } from "../../base/errors";
-import { isUnfilledCopy } from "../../documents/records/own-status";
-import type { DecisionRecord } from "../../documents/records/record";
-import { removeFormatting } from "../../model/context-files/formatting";
-import {
-  getPersonName,
-  getTitle,
-  type PublishedEntry,
-} from "../../model/entry/entry";
-import { isRuleEntryId } from "../../model/entry/rule-id";
-import { ACCEPT_TOOL, type Stage } from "../../model/entry/stage";
-import { formatBranch } from "../../model/entry/stage-notes";
-import { getDeclaredStage } from "../../model/entry/status";
-import { toSafeName, toSingleLine } from "../../model/entry/untrusted-text";
-import { setField } from "../../model/fields/edit";
-import { findDraftEnds, isWithdrawal } from "../../model/lifecycle/draft-ends";
-import {
-  findReplacedReferences,
-  findSuccessorReference,
-  isSupersededBy,
-} from "../../model/lifecycle/references";
-import { assertStatus } from "../../model/lifecycle/verdicts";
-import { VIA_NO_FILE } from "../history/provenance";
-import { isWithheldText } from "../outbox/build-version";
-import type { LocalEntry } from "../project/local-entries";
-import type { ProjectItem } from "../share-states/project-item";
-import { type SharedText, SharedTexts } from "../share-states/shared-texts";
-import {
-  type Change,
-  type EntryUpdate,
-  type Plan,
-  type Policy,
-  type Step,
-  toError,
-} from "./change";
-import type { LoadedProject } from "./loaded-project";
-import { assertNotRecord } from "./mirrored-records";
-import { buildVersionInEffect } from "./plan-promotion";
-import { planUpdates } from "./plan-update";
-import { toSendingStep } from "./share-rules";
+import { HubError } from '../../base/errors';
+import { isUnfilledCopy } from '../../documents/records/own-status';
+import type { DecisionRecord } from '../../documents/records/record';
+import { removeFormatting } from '../../model/context-files/formatting';
+import { getPersonName, getTitle, type PublishedEntry } from '../../model/entry/entry';
+import { isRuleEntryId } from '../../model/entry/rule-id';
+import { ACCEPT_TOOL, type Stage } from '../../model/entry/stage';
+import { formatBranch } from '../../model/entry/stage-notes';
+import { getDeclaredStage } from '../../model/entry/status';
+import { toSafeName, toSingleLine } from '../../model/entry/untrusted-text';
+import { setField } from '../../model/fields/edit';
+import { findDraftEnds, isWithdrawal } from '../../model/lifecycle/draft-ends';
+import { findReplacedReferences, findSuccessorReference, isSupersededBy } from '../../model/lifecycle/references';
+import { assertStatus } from '../../model/lifecycle/verdicts';
+import { VIA_NO_FILE } from '../history/provenance';
+import { isWithheldText } from '../outbox/build-version';
+import type { LocalEntry } from '../project/local-entries';
+import type { ProjectItem } from '../share-states/project-item';
+import { type SharedText, SharedTexts } from '../share-states/shared-texts';
+import { type Change, type EntryUpdate, type Plan, type Policy, type Step, toError } from './change';
+import type { LoadedProject } from './loaded-project';
+import { assertNotRecord } from './mirrored-records';
+import { buildVersionInEffect } from './plan-promotion';
+import { planUpdates } from './plan-update';
+import { toSendingStep } from './share-rules';
 
 export interface AcceptPlan extends Plan {
   /** What the entry was. A `current` one may still have had entries to retire. */
@@ -58,77 +43,53 @@ export interface AcceptPlan extends Plan {
 }
 
 /** Only a decision says that it is accepted. For other types, the empty status removes the field. */
-const getAcceptedStatus = ({ type }: ProjectItem): string =>
-  type === "decision" ? "Accepted" : "";
+const getAcceptedStatus = ({ type }: ProjectItem): string => (type === 'decision' ? 'Accepted' : '');
 
 /**
  * Finds the "rivals" that accepting an entry has to retire: the current entries that it replaces, and those that have
  * replaced it or its predecessors, over any number of steps.
  */
-async function findRivals(
-  loaded: LoadedProject,
-  { id, content = "" }: ProjectItem,
-): Promise<readonly LocalEntry[]> {
+async function findRivals(loaded: LoadedProject, { id, content = '' }: ProjectItem): Promise<readonly LocalEntry[]> {
   const entries = await loaded.readEntries();
   const index = await loaded.readVersions();
   const entriesById = await loaded.indexEntries();
 
   // A reference may name any version of an entry, while the files have only one ID for it.
   const toFileId = (versionId: string): string =>
-    index.get(versionId)?.find((version) => entriesById.has(version.id))?.id ??
-    versionId;
+    index.get(versionId)?.find((version) => entriesById.has(version.id))?.id ?? versionId;
   const listReplaced = (text: string): string[] =>
     findReplacedReferences(text)
       .filter(({ origin = loaded.project }) => origin === loaded.project)
       .map((reference) => toFileId(reference.id));
   // A successor is named in its predecessor's text, or claims in its own text to replace the predecessor.
   const listSuccessors = (predecessorId: string): string[] => {
-    const predecessorText = entriesById.get(predecessorId)?.entry.content ?? "";
-    const { origin, id: successorId } =
-      findSuccessorReference(predecessorText) ?? {};
-    const claimants = entries.filter(({ entry }) =>
-      listReplaced(entry.content).includes(predecessorId),
-    );
+    const predecessorText = entriesById.get(predecessorId)?.entry.content ?? '';
+    const { origin, id: successorId } = findSuccessorReference(predecessorText) ?? {};
+    const claimants = entries.filter(({ entry }) => listReplaced(entry.content).includes(predecessorId));
     const claimantIds = claimants.map((claimant) => claimant.id);
     if (origin !== undefined || successorId === undefined) return claimantIds;
     return [toFileId(successorId), ...claimantIds];
   };
 
-  const isCurrent =
-    getDeclaredStage({ type: "decision", content }) === "current";
+  const isCurrent = getDeclaredStage({ type: 'decision', content }) === 'current';
   const relatedIds = new Set([id, ...listReplaced(content)]);
   // The loop also visits the IDs that it adds. If the entry is already current, its predecessors' other successors are
   // left alone, because two entries may have split a predecessor on purpose.
   for (const relatedId of relatedIds) {
     if (isCurrent && listReplaced(content).includes(relatedId)) continue;
-    for (const successor of listSuccessors(relatedId))
-      relatedIds.add(successor);
+    for (const successor of listSuccessors(relatedId)) relatedIds.add(successor);
   }
   return entries.filter(
-    (entry) =>
-      entry.id !== id &&
-      relatedIds.has(entry.id) &&
-      getDeclaredStage(entry.entry) === "current",
+    (entry) => entry.id !== id && relatedIds.has(entry.id) && getDeclaredStage(entry.entry) === 'current',
   );
 }
 
-async function findReplacedRecords(
-  loaded: LoadedProject,
-  { content = "" }: ProjectItem,
-): Promise<ProjectItem[]> {
-  const references = findReplacedReferences(content).filter(
-    ({ origin }) => origin === undefined,
-  );
-  const items = await Promise.all(
-    references.map(({ id }) => loaded.findItem(id)),
-  );
+async function findReplacedRecords(loaded: LoadedProject, { content = '' }: ProjectItem): Promise<ProjectItem[]> {
+  const references = findReplacedReferences(content).filter(({ origin }) => origin === undefined);
+  const items = await Promise.all(references.map(({ id }) => loaded.findItem(id)));
   return items
     .filter((item) => item !== undefined)
-    .filter(
-      (item) =>
-        item.record !== undefined &&
-        getDeclaredStage({ content: item.content ?? "" }) === "current",
-    );
+    .filter((item) => item.record !== undefined && getDeclaredStage({ content: item.content ?? '' }) === 'current');
 }
 
 /**
@@ -137,15 +98,14 @@ async function findReplacedRecords(
  */
 async function findDraft(
   loaded: LoadedProject,
-  { versions, content = "" }: ProjectItem,
+  { versions, content = '' }: ProjectItem,
 ): Promise<SharedText | undefined> {
   const texts = await SharedTexts.load(loaded.getFolder(), versions);
   const lastDrafts = versions
     .slice(texts.dropLastDrafts(versions).length)
     .map((version) => texts.get(version))
     .filter((text) => text !== undefined);
-  const hasFileText = (draft: SharedText): boolean =>
-    removeFormatting(draft.content) === removeFormatting(content);
+  const hasFileText = (draft: SharedText): boolean => removeFormatting(draft.content) === removeFormatting(content);
 
   // Readers no longer see a draft that has ended, for example by being withdrawn. It can still be accepted if the entry
   // has nothing but such drafts, or if the file has its text.
@@ -153,9 +113,7 @@ async function findDraft(
   const hasOnlyEndedDrafts = endedDrafts.size === versions.length;
   const isAcceptable = (draft: SharedText): boolean =>
     !endedDrafts.has(draft) || hasOnlyEndedDrafts || hasFileText(draft);
-  const candidates = lastDrafts.filter(
-    (draft) => !isWithdrawal(draft) && isAcceptable(draft),
-  );
+  const candidates = lastDrafts.filter((draft) => !isWithdrawal(draft) && isAcceptable(draft));
 
   const closestDraft = candidates.findLast(hasFileText) ?? candidates.at(-1);
   const branch = closestDraft?.meta?.draft;
@@ -177,40 +135,26 @@ async function planTakingEffect(
   const content = draft && select(draft);
   if (draft === undefined || content === undefined) return undefined;
   const text = { id: draft.id, type, content, versions };
-  if (isWithheldText(text, await loaded.readVersions()))
-    throw new HubError("invalid", "This text was retracted.");
-  const isInFile =
-    item.location !== undefined &&
-    item.newerVersion === undefined &&
-    state !== "deleted";
+  if (isWithheldText(text, await loaded.readVersions())) throw new HubError('invalid', 'This text was retracted.');
+  const isInFile = item.location !== undefined && item.newerVersion === undefined && state !== 'deleted';
   const version = {
     ...buildVersionInEffect(text),
     meta: { tool: ACCEPT_TOOL, ...(!isInFile && { via: VIA_NO_FILE }) },
   };
-  return {
-    ...toSendingStep(item, version),
-    location: isInFile ? item.location : undefined,
-    takesEffectNow: true,
-  };
+  return { ...toSendingStep(item, version), location: isInFile ? item.location : undefined, takesEffectNow: true };
 }
 
 /**
  * Plans accepting a draft. If the entries that it replaces were retired in drafts too, those take effect along with it.
  */
-async function planDraft(
-  loaded: LoadedProject,
-  item: ProjectItem,
-  draft: SharedText,
-): Promise<readonly Step[]> {
+async function planDraft(loaded: LoadedProject, item: ProjectItem, draft: SharedText): Promise<readonly Step[]> {
   const step = await planTakingEffect(loaded, item, draft, () => {
     const status = getDeclaredStage(draft);
-    if (status === "obsolete") return undefined;
-    return status === "proposed"
-      ? setField(draft.content, "status", getAcceptedStatus(item))
-      : draft.content;
+    if (status === 'obsolete') return undefined;
+    return status === 'proposed' ? setField(draft.content, 'status', getAcceptedStatus(item)) : draft.content;
   });
   if (step?.version === undefined) return [];
-  assertStatus(item.id, step.version.content, "current");
+  assertStatus(item.id, step.version.content, 'current');
 
   const ids = [item.id, ...item.versions.map(({ id }) => id)];
   const steps = [step];
@@ -220,38 +164,30 @@ async function planDraft(
     if (predecessor === undefined) continue;
 
     const predecessorDraft = await findDraft(loaded, predecessor);
-    const retirement = await planTakingEffect(
-      loaded,
-      predecessor,
-      predecessorDraft,
-      ({ content }) => (isSupersededBy(content, ids) ? content : undefined),
+    const retirement = await planTakingEffect(loaded, predecessor, predecessorDraft, ({ content }) =>
+      isSupersededBy(content, ids) ? content : undefined,
     );
-    if (retirement !== undefined)
-      steps.push({ ...retirement, awaitedId: item.id });
+    if (retirement !== undefined) steps.push({ ...retirement, awaitedId: item.id });
   }
   return steps;
 }
 
 /** Returns a note if the accepted draft's text isn't the one in the user's file, so that nobody accepts it unawares. */
-function describeDraft(
-  item: ProjectItem,
-  draft: SharedText,
-): string | undefined {
-  if (removeFormatting(draft.content) === removeFormatting(item.content ?? ""))
-    return undefined;
-  const author = toSafeName(getPersonName(draft.client ?? ""));
-  const branch = formatBranch(draft.meta?.draft ?? "");
+function describeDraft(item: ProjectItem, draft: SharedText): string | undefined {
+  if (removeFormatting(draft.content) === removeFormatting(item.content ?? '')) return undefined;
+  const author = toSafeName(getPersonName(draft.client ?? ''));
+  const branch = formatBranch(draft.meta?.draft ?? '');
   const source = `Your files don't have the accepted text, which ${author} shared from ${branch}.`;
-  return getDeclaredStage(draft) === "proposed"
+  return getDeclaredStage(draft) === 'proposed'
     ? `${source} The file there still says that it is proposed, so accept it again after the merge.`
     : source;
 }
 
 const createBehindError = (title: string): HubError =>
   new HubError(
-    "id_conflict",
+    'id_conflict',
     `"${toSingleLine(title)}" has a newer version than this checkout, so nothing was changed.`,
-    { advice: "Pull or merge it first." },
+    { advice: 'Pull or merge it first.' },
   );
 
 async function planRecordSteps(
@@ -260,18 +196,10 @@ async function planRecordSteps(
   record: DecisionRecord,
   policy: Policy,
 ): Promise<Step[]> {
-  const { listReplacedEntryIds, planRecordAcceptance } =
-    await import("./plan-record-status");
-  const verdict = { kind: "retire", by: { id: item.id } } as const;
-  const updates = (await listReplacedEntryIds(loaded, record)).map((id) => ({
-    id,
-    verdict,
-  }));
-  const { steps: retirements } = await planUpdates(
-    loaded,
-    { updates },
-    { ...policy, sendsEditsWithVerdict: false },
-  );
+  const { listReplacedEntryIds, planRecordAcceptance } = await import('./plan-record-status');
+  const verdict = { kind: 'retire', by: { id: item.id } } as const;
+  const updates = (await listReplacedEntryIds(loaded, record)).map((id) => ({ id, verdict }));
+  const { steps: retirements } = await planUpdates(loaded, { updates }, { ...policy, sendsEditsWithVerdict: false });
   const steps = [
     ...(await planRecordAcceptance(loaded, item, record)),
     ...retirements.map((step) => ({ ...step, awaitedId: item.id })),
@@ -281,28 +209,20 @@ async function planRecordSteps(
 }
 
 function assertNoRefusal(steps: readonly Step[]): void {
-  const { refusal, title = "" } =
-    steps.find((step) => step.refusal !== undefined) ?? {};
-  if (refusal !== undefined)
-    throw refusal.code === "id_conflict"
-      ? createBehindError(title)
-      : toError(refusal);
+  const { refusal, title = '' } = steps.find((step) => step.refusal !== undefined) ?? {};
+  if (refusal !== undefined) throw refusal.code === 'id_conflict' ? createBehindError(title) : toError(refusal);
 }
 
 /** Whether a newer version is in effect for readers, so that the user has to pull it before changing the status. */
 function mustPullFirst(item: ProjectItem): boolean {
   const { content, state, newerVersion } = item;
   const isBehind =
-    newerVersion !== undefined &&
-    newerVersion.draft === undefined &&
-    !item.hasUnsharedEdit &&
-    state !== "unmerged";
+    newerVersion !== undefined && newerVersion.draft === undefined && !item.hasUnsharedEdit && state !== 'unmerged';
   // If the newer version only marks this text as accepted, the file may be updated. That acceptance was made outside
   // the proposal's branch, so no commit has it, and no pull could bring it.
   const lacksOnlyAcceptance =
     newerVersion?.merged !== true &&
-    newerVersion?.content ===
-      setField(content ?? "", "status", getAcceptedStatus(item));
+    newerVersion?.content === setField(content ?? '', 'status', getAcceptedStatus(item));
   return isBehind && !lacksOnlyAcceptance;
 }
 
@@ -314,17 +234,12 @@ async function planEntrySteps(
   policy: Policy,
 ): Promise<Step[]> {
   const { id } = item;
-  const isSettled = status === "current" && !isUnfilledCopy(item.content ?? "");
-  const acceptance: EntryUpdate[] = isSettled
-    ? []
-    : [{ id, fields: { status: getAcceptedStatus(item) } }];
-  const rivals = [
-    ...(await findRivals(loaded, item)),
-    ...(await findReplacedRecords(loaded, item)),
-  ];
+  const isSettled = status === 'current' && !isUnfilledCopy(item.content ?? '');
+  const acceptance: EntryUpdate[] = isSettled ? [] : [{ id, fields: { status: getAcceptedStatus(item) } }];
+  const rivals = [...(await findRivals(loaded, item)), ...(await findReplacedRecords(loaded, item))];
   const retirements = rivals.map((rival): EntryUpdate => ({
     id: rival.id,
-    verdict: { kind: "retire", by: { id } },
+    verdict: { kind: 'retire', by: { id } },
   }));
   const { steps } = await planUpdates(
     loaded,
@@ -334,12 +249,10 @@ async function planEntrySteps(
   assertNoRefusal(steps);
 
   const acceptStep = steps.find((step) => step.id === id);
-  if (acceptStep?.contents !== undefined)
-    assertStatus(id, acceptStep.contents.after, "current");
+  if (acceptStep?.contents !== undefined) assertStatus(id, acceptStep.contents.after, 'current');
 
   // The retirements are sent only along with the accepted entry, unless readers already see that entry as current.
-  const hasNothingToSend =
-    acceptStep?.version === undefined && acceptStep?.held === undefined;
+  const hasNothingToSend = acceptStep?.version === undefined && acceptStep?.held === undefined;
   const isCurrentForReaders = item.versions.length > 0 && hasNothingToSend;
   const awaitedId = isCurrentForReaders ? undefined : id;
   return steps.map((step) => (step.id === id ? step : { ...step, awaitedId }));
@@ -348,61 +261,35 @@ async function planEntrySteps(
 /** @throws HubError if the entry can't be made current from this checkout. Nothing is written then. */
 export async function planAcceptance(
   loaded: LoadedProject,
-  change: Change<"accept">,
+  change: Change<'accept'>,
   policy: Policy,
 ): Promise<AcceptPlan> {
   const item = await loaded.requireItem(change.id);
   const { id, type, title, content, state } = item;
   const name = `"${toSingleLine(title)}"`;
   if (isRuleEntryId(id))
-    throw new HubError(
-      "usage",
-      "A rule applies for as long as its file exists, so there is nothing to accept.",
-    );
-  if (type === "task")
-    throw new HubError("usage", `${name} is a task.`, {
-      advice: `To reopen it: ctx task reopen ${id}`,
-    });
-  if (item.record === undefined)
-    await assertNotRecord(loaded, item, "change status");
+    throw new HubError('usage', 'A rule applies for as long as its file exists, so there is nothing to accept.');
+  if (type === 'task')
+    throw new HubError('usage', `${name} is a task.`, { advice: `To reopen it: ctx task reopen ${id}` });
+  if (item.record === undefined) await assertNotRecord(loaded, item, 'change status');
 
   // Accept a shared draft, unless the file itself says that the entry is proposed or obsolete.
   const isMirrored = await loaded.isMirrored();
-  const status =
-    content === undefined ? undefined : getDeclaredStage({ type, content });
-  const draft =
-    status === "proposed" || status === "obsolete"
-      ? undefined
-      : await findDraft(loaded, item);
-  const draftSteps =
-    draft === undefined ? [] : await planDraft(loaded, item, draft);
+  const status = content === undefined ? undefined : getDeclaredStage({ type, content });
+  const draft = status === 'proposed' || status === 'obsolete' ? undefined : await findDraft(loaded, item);
+  const draftSteps = draft === undefined ? [] : await planDraft(loaded, item, draft);
   const acceptedText = draftSteps[0]?.version?.content;
   if (isMirrored && acceptedText !== undefined) {
     const advice = `${loaded.project} is mirrored, so a draft becomes current only when it is merged. To warn readers now, flag the entry that it replaces.`;
-    throw new HubError(
-      "usage",
-      `${name} has a draft, which can't be accepted here.`,
-      { advice },
-    );
+    throw new HubError('usage', `${name} has a draft, which can't be accepted here.`, { advice });
   }
   if (draft !== undefined && acceptedText !== undefined)
-    return {
-      steps: draftSteps,
-      was: "draft",
-      id,
-      title: getTitle(acceptedText),
-      note: describeDraft(item, draft),
-    };
+    return { steps: draftSteps, was: 'draft', id, title: getTitle(acceptedText), note: describeDraft(item, draft) };
 
   // Otherwise, change the status in the entry's file, which has to exist and be up to date.
   if (status === undefined) {
-    const advice =
-      state === "deleted"
-        ? "Restore it with Git first."
-        : "Pull, or check out the branch that has it.";
-    throw new HubError("bad_data", `${name} isn't in this folder's files.`, {
-      advice,
-    });
+    const advice = state === 'deleted' ? 'Restore it with Git first.' : 'Pull, or check out the branch that has it.';
+    throw new HubError('bad_data', `${name} isn't in this folder's files.`, { advice });
   }
   if (mustPullFirst(item) && !isMirrored) throw createBehindError(title);
 

@@ -6,31 +6,24 @@
  *     ## Blocked      <- a part. A section that is appended to the file would be inside it.
  */
 
-import type { HeadingBlock } from "../../base/blocks";
-import { getTypeInfo } from "../entry/entry-types";
-import { getHeadingText, isInside, type Outline } from "./outline";
+import type { HeadingBlock } from '../../base/blocks';
+import { getTypeInfo } from '../entry/entry-types';
+import { getHeadingText, isInside, type Outline } from './outline';
 
-const SECTION_LEVEL = getTypeInfo("task").sectionLevel;
+const SECTION_LEVEL = getTypeInfo('task').sectionLevel;
 const OPEN_TASK = /^\S+[ \t]+\[ \]/m;
 
 /** Lists the headings below the file's title, including the underlined ones. */
-export function listTaskHeadings({
-  blocks,
-  managedRegions,
-}: Outline): HeadingBlock[] {
+export function listTaskHeadings({ blocks, managedRegions }: Outline): HeadingBlock[] {
   const headings = blocks.filter(
     (block): block is HeadingBlock =>
-      block.kind === "heading" &&
-      block.depth === 0 &&
-      !isInside(block.start, managedRegions),
+      block.kind === 'heading' && block.depth === 0 && !isInside(block.start, managedRegions),
   );
   return headings[0]?.level === 1 ? headings.slice(1) : headings;
 }
 
 const isClosedPart = (text: string, part: HeadingBlock): boolean =>
-  /^\P{L}*(?:blocked|done|completed?|archived?)\b/iu.test(
-    getHeadingText(text, part),
-  );
+  /^\P{L}*(?:blocked|done|completed?|archived?)\b/iu.test(getHeadingText(text, part));
 
 /**
  * Selects the headings that a new task may go under. A section inside "Done" only has the same name as the one that the
@@ -45,9 +38,7 @@ export function selectOpenSections(
   let parts: HeadingBlock[] = [];
   for (const heading of headings) {
     parts = parts.filter(({ level }) => level < heading.level);
-    const isDefault =
-      getHeadingText(text, heading).toLowerCase() ===
-      defaultTitle.toLowerCase();
+    const isDefault = getHeadingText(text, heading).toLowerCase() === defaultTitle.toLowerCase();
     const isWrongPart = (part: HeadingBlock): boolean =>
       (isDefault && part !== headings[0]) || isClosedPart(text, part);
     if (!heading.isSetext && !parts.some(isWrongPart)) sections.push(heading);
@@ -74,35 +65,19 @@ export function findTaskSectionPlace(
   indexHeading: HeadingBlock | undefined,
 ): SectionPlace {
   const headings = listTaskHeadings(outline);
-  const [firstPart, secondPart] = headings.filter(
-    ({ level }) => level < SECTION_LEVEL,
-  );
-  if (firstPart === undefined)
-    return { level: SECTION_LEVEL, nextHeading: undefined };
+  const [firstPart, secondPart] = headings.filter(({ level }) => level < SECTION_LEVEL);
+  if (firstPart === undefined) return { level: SECTION_LEVEL, nextHeading: undefined };
 
-  const isWholeFile =
-    firstPart === headings[0] &&
-    firstPart.level === 2 &&
-    secondPart === undefined;
-  const firstItem = outline.blocks.find(({ kind }) => kind === "item");
-  const hasAllTasks =
-    firstItem !== undefined && firstItem.start > firstPart.start;
+  const isWholeFile = firstPart === headings[0] && firstPart.level === 2 && secondPart === undefined;
+  const firstItem = outline.blocks.find(({ kind }) => kind === 'item');
+  const hasAllTasks = firstItem !== undefined && firstItem.start > firstPart.start;
   const isOpen = OPEN_TASK.test(text) && !isClosedPart(text, firstPart);
   if (isWholeFile && hasAllTasks && isOpen && firstPart !== indexHeading)
     return { level: SECTION_LEVEL, nextHeading: undefined };
 
   // To the parser, an underlined heading is text, so the tasks below it would become part of a section above it.
   const boundaries = headings.filter(({ isSetext }) => !isSetext);
-  const hasRoomAbove =
-    firstPart !== headings[0] ||
-    firstPart === indexHeading ||
-    firstPart.level === 1;
-  if (hasRoomAbove && !firstPart.isSetext)
-    return { level: SECTION_LEVEL, nextHeading: firstPart };
-  return {
-    level: 2,
-    nextHeading: boundaries.find(
-      (heading) => heading.level === 1 || heading === indexHeading,
-    ),
-  };
+  const hasRoomAbove = firstPart !== headings[0] || firstPart === indexHeading || firstPart.level === 1;
+  if (hasRoomAbove && !firstPart.isSetext) return { level: SECTION_LEVEL, nextHeading: firstPart };
+  return { level: 2, nextHeading: boundaries.find((heading) => heading.level === 1 || heading === indexHeading) };
 }

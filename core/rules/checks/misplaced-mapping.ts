@@ -10,48 +10,35 @@ const FIELD_NAME = /^(?:patterns?|regexp?|match(?:es)?|unless|message)$/i;
 /** Matches `name: value` or `name:`, and captures the quote around the name, the name and the value. */
 const FIELD = /^(["']?)([\p{L}_][\p{L}\p{N}_-]*)\1 *:(?:\s+(\S.*))?$/su;
 /** Matches the start of `{ name: `, also as an item of a list in brackets. */
-const BRACED_FIELD =
-  /^(?:\[(?:.*,)?\s*)?\{\s*(?:(?:"[^"]*"|'[^']*'|pattern)\s*:|[\w-]+\s*:\s)/s;
+const BRACED_FIELD = /^(?:\[(?:.*,)?\s*)?\{\s*(?:(?:"[^"]*"|'[^']*'|pattern)\s*:|[\w-]+\s*:\s)/s;
 
 /** Matches a comment, or the YAML tag or anchor in `!!map { … }` and `&name { … }`. */
 const ANNOTATION = /\s#[^#'"]*$|^\s*(?:!!|&)[\w-]+\s+(?=\{)/g;
 
-const removeAnnotations = (line: string): string =>
-  line.replaceAll(ANNOTATION, "").trim();
+const removeAnnotations = (line: string): string => line.replaceAll(ANNOTATION, '').trim();
 const getIndent = (line: string): number => line.search(/\S/);
 
 /** YAML also takes `{a,b}` and `[^: ]` for mappings, but those have no values. */
 const hasFilledMapping = (value: unknown): boolean =>
-  [value]
-    .flat(2)
-    .some(
-      (item) =>
-        typeof item === "object" &&
-        item !== null &&
-        Object.values(item).some(Boolean),
-    );
+  [value].flat(2).some((item) => typeof item === 'object' && item !== null && Object.values(item).some(Boolean));
 
 /** Whether a value is `{ name: value }`, or a list in brackets that has one. */
-function isBracedMapping(
-  text: string,
-  parse: (text: string) => unknown,
-): boolean {
+function isBracedMapping(text: string, parse: (text: string) => unknown): boolean {
   if (!/^[[{]/.test(text) || !/[\]}]$/.test(text)) return false;
   const value = parse(text);
-  const isTextList =
-    Array.isArray(value) && value.every((item) => typeof item === "string");
+  const isTextList = Array.isArray(value) && value.every((item) => typeof item === 'string');
   return !isTextList && (hasFilledMapping(value) || BRACED_FIELD.test(text));
 }
 
 /** Whether a text is `name: value`, with a name in lowercase like that of a setting. */
 export function looksLikeField(text: string): boolean {
-  const [, , name = "", value] = FIELD.exec(text) ?? [];
+  const [, , name = '', value] = FIELD.exec(text) ?? [];
   return /^\p{Ll}/u.test(name) && value !== undefined;
 }
 
 /** Whether a text starts like `pattern: WIP`. After a setting's name that isn't YAML, but it is meant as a mapping. */
 export function startsWithFieldName(text: string): boolean {
-  const [, , name = "", value] = FIELD.exec(text) ?? [];
+  const [, , name = '', value] = FIELD.exec(text) ?? [];
   return FIELD_NAME.test(name) && value !== undefined;
 }
 
@@ -60,22 +47,16 @@ function isField(text: string, hasLinesBelow: boolean): boolean {
   const [, quote, name, value] = FIELD.exec(text) ?? [];
   if (name === undefined) return false;
   if (value === undefined) return hasLinesBelow;
-  return FIELD_NAME.test(name) || quote !== "" || /^(["']).*\1$/s.test(value);
+  return FIELD_NAME.test(name) || quote !== '' || /^(["']).*\1$/s.test(value);
 }
 
 /** Whether a list with dashes has a mapping among its items. */
-function hasMappingItem(
-  lines: readonly string[],
-  parse: (text: string) => unknown,
-): boolean {
-  const indent = getIndent(lines[0] ?? "");
+function hasMappingItem(lines: readonly string[], parse: (text: string) => unknown): boolean {
+  const indent = getIndent(lines[0] ?? '');
   return lines.some((line, index) => {
     if (getIndent(line) !== indent) return false;
-    const item = removeAnnotations(line).replace(/^(?:-\s+)+/, "");
-    return (
-      isBracedMapping(item, parse) ||
-      isField(item, getIndent(lines[index + 1] ?? "") > indent)
-    );
+    const item = removeAnnotations(line).replace(/^(?:-\s+)+/, '');
+    return isBracedMapping(item, parse) || isField(item, getIndent(lines[index + 1] ?? '') > indent);
   });
 }
 
@@ -86,16 +67,12 @@ function hasMappingItem(
  */
 export function hasMapping(
   lines: readonly string[],
-  position: "inline" | "below" | "item",
+  position: 'inline' | 'below' | 'item',
   parse: (text: string) => unknown,
 ): boolean {
-  const [firstLine = ""] = lines.map(removeAnnotations);
-  if (/^[[{]/.test(firstLine))
-    return isBracedMapping(lines.map(removeAnnotations).join(" "), parse);
-  if (position === "inline") return false;
+  const [firstLine = ''] = lines.map(removeAnnotations);
+  if (/^[[{]/.test(firstLine)) return isBracedMapping(lines.map(removeAnnotations).join(' '), parse);
+  if (position === 'inline') return false;
   if (/^-\s/.test(firstLine)) return hasMappingItem(lines, parse);
-  return (
-    isField(firstLine, lines.length > 1) ||
-    (position === "below" && looksLikeField(firstLine))
-  );
+  return isField(firstLine, lines.length > 1) || (position === 'below' && looksLikeField(firstLine));
 }
