@@ -1,23 +1,26 @@
 /** Version 0.12.0 took some of a template's choices for a status. */
 
 import assert from 'node:assert/strict';
+import { commit } from '../support/git';
 import { type HubProcess, startHub } from '../support/hub-process';
 import { operate } from '../support/people';
 import { freePort } from '../support/ports';
 import { removeTempDirs } from '../support/processes';
+import { formatAdr, writeFiles } from '../support/record-repository';
 import { adr } from '../support/record-trees';
 import { unpackReleasedProgram } from '../support/released';
-import { joinTeam, startProject } from '../support/team';
+import { joinTeam, openFolder, startProject } from '../support/team';
 import { newUpstream } from '../support/upstream';
 
+const MENU = '{proposed | rejected | accepted | superseded by ADR-0123}';
 const FILES = {
-  'docs/adr/0001-cron.md': adr('Use cron', '{proposed | rejected | accepted | superseded by ADR-0123}'),
+  'docs/adr/0001-cron.md': adr('Use cron', MENU),
   'docs/adr/0002-fax.md': adr('Use fax', '![Badge](img/4.svg)'),
   'docs/adr/0003-tape.md': adr('Use tape', 'Mothballed'),
   'docs/adr/0004-disk.md': adr('Use disks'),
 };
 
-describe('statuses that 0.12.0 has mirrored (needs Git history)', function () {
+describe('statuses that 0.12.0 has published (needs Git history)', function () {
   this.timeout(400_000);
   let hub: HubProcess;
 
@@ -43,5 +46,27 @@ describe('statuses that 0.12.0 has mirrored (needs Git history)', function () {
       republished.map(({ title }) => title),
       ['Use cron'],
     );
+  });
+
+  it("aren't edited in the checkout that shared them, which doesn't share a redacted text again", async () => {
+    const program = unpackReleasedProgram('f6ba083');
+    hub = await startHub({ program });
+    const released = await startProject(await joinTeam(hub, 'ada', program), 'shop', program);
+    const records = {
+      'docs/adr/0001-cron.md': formatAdr('Use cron', MENU, 'Ask Vandelay.'),
+      'docs/adr/0002-fax.md': formatAdr('Use fax', MENU),
+    };
+    writeFiles(released, records);
+    commit(released);
+    for (const path of Object.keys(records)) await released.print('share', path);
+    await operate(hub, 'redact', '1');
+    await released.print('sync');
+
+    const shop = openFolder(released.cwd, released.env);
+    assert.doesNotMatch(await shop.print('status'), /edited|changed/i);
+    await shop.run('share', '--changed');
+    const listed = await (await joinTeam(hub, 'bob')).print('list', '--json');
+    assert.match(listed, /Use fax/);
+    assert.doesNotMatch(listed, /Vandelay/);
   });
 });

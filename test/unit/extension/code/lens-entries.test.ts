@@ -22,6 +22,12 @@ describe("a file's lenses", () => {
     assert.deepEqual(listLenses('pool.ts', ...others, ...cited), ['1: Twice,About,Once,Named', '7: Lines']);
   });
 
+  it("leave out what doesn't apply yet", () => {
+    const proposal = { ...link('Idea', 'file'), pending: 'entry' } as const;
+    const draftEdit = { ...link('Edit', 'lines', 7), pending: 'draft edit' } as const;
+    assert.deepEqual(listLenses('pool.ts', proposal, draftEdit, link('About', 'file')), ['1: About']);
+  });
+
   it('leave out an ambiguous citation, and the citations in a document', () => {
     assert.deepEqual(listLenses('pool.ts', link('Maybe', 'citation', 3, true), link('About', 'file')), ['1: About']);
     assert.deepEqual(listLenses('README.md', ...cited), []);
