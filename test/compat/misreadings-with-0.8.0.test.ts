@@ -74,7 +74,7 @@ describe('records that 0.8.0 misread', function () {
     const shop = openFolder(released.cwd, released.env);
     assert.match(await shop.print('show', REST, '--json'), /"share_state":"shared"/);
     assert.doesNotMatch(await shop.print('status'), /edited/i);
-    await shop.run('share', '--changed', '--yes');
+    await shop.print('share', '--changed');
     const listed = await (await joinTeam(hub, 'bob')).print('list', '--json');
     assert.match(listed, /Send JSON/);
     assert.doesNotMatch(listed, /Vandelay/);

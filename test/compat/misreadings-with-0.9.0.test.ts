@@ -81,7 +81,7 @@ describe('records that 0.9.0 misread', function () {
 
     const shop = openFolder(released.cwd, released.env);
     assert.doesNotMatch(await shop.print('status'), /edited/i);
-    await shop.run('share', '--changed', '--yes');
+    await shop.print('share', '--changed');
     const listed = await (await joinTeam(hub, 'bob')).print('list', '--json');
     assert.match(listed, /Send receipts/);
     assert.doesNotMatch(listed, /Vandelay/);

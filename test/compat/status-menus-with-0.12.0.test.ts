@@ -64,7 +64,7 @@ describe('statuses that 0.12.0 has published (needs Git history)', function () {
 
     const shop = openFolder(released.cwd, released.env);
     assert.doesNotMatch(await shop.print('status'), /edited|changed/i);
-    await shop.run('share', '--changed');
+    await shop.print('share', '--changed');
     const listed = await (await joinTeam(hub, 'bob')).print('list', '--json');
     assert.match(listed, /Use fax/);
     assert.doesNotMatch(listed, /Vandelay/);
