@@ -31,7 +31,8 @@ import {
   readRestoreTime,
 } from '../history/entry-history';
 import { VIA_NO_FILE } from '../history/provenance';
-import type { EntryVersion } from '../outbox/entry-versions';
+import { type EntryVersion, readVersions } from '../outbox/entry-versions';
+import { listUnseenIds, recognizeUnseenVersion } from '../outbox/unseen-versions';
 import { readContextFiles } from '../project/context-file';
 import { getTextAsShared, getTextForms, listForms } from '../project/legacy-text';
 import { getLocalId } from '../project/local-entries';
@@ -242,7 +243,8 @@ export class VersionHistory {
       return 'newest';
 
     // No commit has the newest version, but the local text may still include the change that it made.
-    const earlierVersions = chain.slice(0, -1).filter(({ sha256 }) => sha256 !== newestVersion.sha256);
+    const fullChain = await this.addUnseenVersions(localText, chain, commits);
+    const earlierVersions = fullChain.slice(0, -1).filter(({ sha256 }) => sha256 !== newestVersion.sha256);
     const baseTexts = listBaseTexts(earlierVersions, commits, textsByHash);
     const localHash = sha256Hex(localText.content);
     const isOlderVersion = earlierVersions.some(({ sha256 }) => sha256 === localHash);
@@ -259,6 +261,25 @@ export class VersionHistory {
     // heading.
     const isCopyOfNewest = newestVersion.id === localText.id && !isDerivedId(localText.id);
     return isCopyOfNewest ? 'newest' : 'older';
+  }
+
+  private readonly readUnseenIds = lazy(async () => listUnseenIds((await readVersions(this.folder)).values()));
+
+  /**
+   * Adds the retracted versions that this branch has had, and the chain lacks, for example after a restore. Without
+   * them, a correction would seem not to have removed anything, and an edit of the retracted text would include it.
+   */
+  private async addUnseenVersions(
+    { id, type }: LocalText,
+    chain: readonly EntryVersion[],
+    commits: readonly CommittedText[],
+  ): Promise<readonly EntryVersion[]> {
+    if (!chain.some(({ redacted }) => redacted === true)) return chain;
+    const unseenIds = await this.readUnseenIds();
+    let versions = chain;
+    for (const text of new Set(commits.map(({ content }) => content).reverse()))
+      versions = recognizeUnseenVersion({ id, type, versions }, text, unseenIds);
+    return versions;
   }
 
   /**

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { commit } from '../../support/git';
 import { hubCommand } from '../../support/hub-log';
 import { operate, projectSession } from '../../support/people';
 import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
@@ -255,6 +256,38 @@ function defineTests(deployment: Deployment): void {
       assert.ok(!(await hub.readLog()).includes(LEAK));
     }
   });
+
+  for (const source of ['audit log', 'nothing'] as const)
+    test(
+      `never take an edit of a lost version for an edit of its correction, with ${source} to go by`,
+      false,
+      async () => {
+        await ada.print('add', 'learning', 'About the door', '-m', 'Shut it.', '--id', 'door', '--share');
+        await pull();
+        commit(bob);
+        await backUp();
+        const leak = `\n\nThe code is ${LEAK}.`;
+        rewrite(ada, 'Shut it.', `Shut it.\n\nOil the hinges.${leak}`);
+        await ada.print('share', '--changed');
+        await pull();
+        commit(bob);
+        await ada.print('retract', 'door');
+        rewrite(ada, leak, '');
+        await ada.print('share', '--id', 'door');
+        await restore(source);
+        for (const folder of [bob, ada, bob]) await sync(folder);
+
+        // This text has all that the correction added to the last version in the backup.
+        rewrite(bob, 'Shut it.', 'Lock it.');
+        assert.doesNotMatch((await bob.run('status')).stdout, /Changed since/);
+        for (const args of [['--changed'], ['--id', 'door']]) await bob.run('share', ...args);
+        assert.ok(!(await hub.readLog()).includes(LEAK));
+
+        rewrite(bob, leak, '');
+        await bob.print('share', '--changed');
+        assert.match(await readServed(), /Lock it/);
+      },
+    );
 
   test('are handed back even if another project on the machine has noticed the restore first', false, async () => {
     const other = await startProject(ada, 'other');

@@ -15,6 +15,12 @@ const MUTANTS = [
     edits: [['withholdLost', 'lostEntries.size === 0', 'true']],
   },
   {
+    name: 'an edit of a lost version counts as an edit of its correction',
+    tests: RESTORES,
+    grep: 'edit of a lost version.*with nothing',
+    edits: [['VersionHistory.addUnseenVersions', 'return versions;', 'return chain;']],
+  },
+  {
     name: "the replaced log's marks are ignored",
     tests: RESTORES,
     grep: 'resending a redacted entry that only the replaced log',
