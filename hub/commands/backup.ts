@@ -40,13 +40,21 @@ function isReadOnly(dataDir: string): boolean {
   }
 }
 
-async function backUp(
-  { dataDir, withLock }: BackupRun,
-  target: string,
-  onProgress: ProgressReporter['update'],
-): Promise<BackupReport> {
-  const copyUpTo = (watermark: Watermark): Promise<BackupReport> =>
-    backUpData({ disk: nodeDisk, folder: dataDir, target, watermark, onProgress });
+async function readHubKey({ io, flags, dataDir }: BackupRun): Promise<Buffer | undefined> {
+  const secretsDir = path.resolve(io.cwd, flags.secrets ?? dataDir);
+  const key = await readWholeFile(nodeDisk, dataFiles(secretsDir).hubKey);
+  if (key === undefined) {
+    io.stderr(
+      `ctx: warning: there is no hub.key in ${secretsDir}, so clients will not recognize a hub restored from this backup. Specify the key's directory with --secrets.\n`,
+    );
+  }
+  return key;
+}
+
+async function backUp(run: BackupRun, target: string, onProgress: ProgressReporter['update']): Promise<BackupReport> {
+  const { dataDir, withLock } = run;
+  const copyUpTo = async (watermark: Watermark): Promise<BackupReport> =>
+    backUpData({ disk: nodeDisk, folder: dataDir, target, watermark, onProgress, key: await readHubKey(run) });
   const hub = await findLocalHub(dataDir);
   if (hub.kind === 'silent' && hub.host !== undefined) throw createNotRespondingError(dataDir, hub);
   if (hub.kind === 'running') {
@@ -63,12 +71,12 @@ async function backUp(
 
 /** Backs up a hub whose entries are in a database. The hub keeps running. */
 async function backUpDatabase(
-  { io, flags, dataDir: folder }: BackupRun,
+  run: BackupRun,
   url: DatabaseUrl,
   target: string,
   onRead: ProgressReporter['update'],
 ): Promise<BackupReport> {
-  const secretsDir = path.resolve(io.cwd, flags.secrets ?? folder);
+  const { io, dataDir: folder } = run;
   const { openPostgresEngine } = await import('../engine/postgres/open');
   const engine = await openPostgresEngine({
     url,
@@ -82,16 +90,10 @@ async function backUpDatabase(
   });
   try {
     const { hubId, clients, marks } = engine;
-    const key = await readWholeFile(nodeDisk, dataFiles(secretsDir).hubKey);
-    if (key === undefined) {
-      io.stderr(
-        `ctx: warning: there is no hub.key in ${secretsDir}, so clients will not recognize a hub restored from this backup. Specify the key's directory with --secrets.\n`,
-      );
-    }
     const contents = {
       hubId,
       clients: clients.table,
-      key,
+      key: await readHubKey(run),
       lines: readPages(engine, { onRead }),
       marks,
       now: new Date(),
@@ -192,7 +194,7 @@ Examples:
 export function addBackupCommand(hub: Command, context: HubCommandContext): void {
   addHubCommand(hub, context, 'backup', "Create a verified backup of the hub's data", HELP, runBackup)
     .argument('<dir>', 'Directory to create')
-    .option('--secrets <dir>', 'Directory with hub.key, for hubs that share a database (default: --data-dir)')
+    .option('--secrets <dir>', 'Directory with hub.key, if the hub was started with this option (default: --data-dir)')
     .option(...ENGINE_URL_FLAG)
     .option('--keep <n>', 'Create a timestamped backup in <dir>, and keep only the newest <n> backups');
 }

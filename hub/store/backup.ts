@@ -107,9 +107,9 @@ async function backUp(
  * @throws HubError `bad_data` if the log is corrupt
  */
 export async function backUpData(
-  options: BackupTarget & { readonly folder: string; readonly watermark: Watermark },
+  options: BackupTarget & { readonly folder: string; readonly watermark: Watermark; readonly key?: Buffer | undefined },
 ): Promise<BackupReport> {
-  const { disk, folder, watermark, onProgress } = options;
+  const { disk, folder, watermark, key, onProgress } = options;
   const sourceFiles = dataFiles(folder);
   // Drop the Raft position, which is meaningless without the Raft log.
   const meta = {
@@ -143,7 +143,6 @@ export async function backUpData(
     await writeSavedMirrors(disk, targetFiles.folder, await readSavedMirrors(disk, table, folder));
 
     // Back up the hub key, because clients use it to recognize the restored hub.
-    const key = await readWholeFile(disk, sourceFiles.hubKey);
     if (key !== undefined) await writeNewFile(disk, targetFiles.hubKey, key);
     return meta;
   };

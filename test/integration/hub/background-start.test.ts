@@ -217,6 +217,18 @@ describe('a background hub', () => {
     assert.doesNotMatch(await restore('new'), /warning/);
   });
 
+  it('backs up the hub key from --secrets, and warns if it finds none', async () => {
+    await start(['--port', port, '--secrets', 'secrets']);
+    assert.match((await hub(['backup', 'keyless'])).stderr, /warning: there is no hub\.key.*--secrets/);
+
+    const readKey = (folder: string): string => fs.readFileSync(path.join(home, folder, 'hub.key'), 'utf8');
+    for (const backup of ['running', 'stopped']) {
+      if (backup === 'stopped') await hub(['stop']);
+      assert.doesNotMatch((await hub(['backup', backup, '--secrets', 'secrets'])).stderr, /warning/);
+      assert.equal(readKey(backup), readKey('secrets'));
+    }
+  });
+
   it('says who is locked out, and its advice lets them in again (skipped without a network address)', async function () {
     if (NETWORK_ADDRESS === undefined) this.skip();
     await startOpen();
