@@ -6,7 +6,7 @@ import type { CallFailure } from './messages';
 export const describeRestore = (subject: string): CallFailure => ({
   code: 'config',
   problem: `The ${subject} is paused, because the hub was restored from a backup.`,
-  advice: 'Repeat any redactions made after the backup, then run: ctx hub mirror --resume',
+  advice: "Repeat any hides and redactions that the restore's audit log lacked, then run: ctx hub mirror --resume",
 });
 
 export const PAUSE_REASONS: Readonly<Record<Pause, string>> = {

@@ -79,7 +79,7 @@ function createMirrorRedoItem(project: string, mirror: StoredMirror | undefined)
   const message =
     mirror === undefined
       ? `${project} is still mirrored, but the backup lacks its mirror. Repeat any later redactions, and add it again: ctx hub mirror <url> --project ${project}`
-      : `The mirror of ${name} is paused, because it would publish again what was redacted after the backup. Start the hub, repeat those redactions, and run: ctx hub mirror --resume`;
+      : `The mirror of ${name} is paused, so that it can't publish again what was hidden or redacted after the backup. Start the hub, repeat any such change that the audit log lacks, and run: ctx hub mirror --resume`;
   return { code: 'mirror', subject: project, message };
 }
 

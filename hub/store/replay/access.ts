@@ -43,7 +43,7 @@ export interface RestoredAccess {
 }
 
 const CHANGE_KINDS =
-  'revocations, removals, role changes, read limits, replaced tokens, used invitations and redactions';
+  'revocations, removals, role changes, read limits, replaced tokens, used invitations, hides and redactions';
 
 function isFromOtherHub(lines: readonly AuditLine[], hubId: string): boolean {
   const hubs = new Set(lines.map(({ hub }) => hub).filter((hub) => typeof hub === 'string'));

@@ -289,6 +289,10 @@ function defineTests(deployment: Deployment): void {
       },
     );
 
+  test('name hides among the changes to repeat without the audit log', false, async () => {
+    if (!rewindsDatabase(deployment)) assert.match(await restore('nothing'), /No audit log was found.*\bhides\b/);
+  });
+
   test('are handed back even if another project on the machine has noticed the restore first', false, async () => {
     const other = await startProject(ada, 'other');
     await share(ada);

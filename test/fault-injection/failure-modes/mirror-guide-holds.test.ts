@@ -211,7 +211,7 @@ story('a mirror with guides', () => {
       await hubCommand(dataDir, 'restore', backup, '--yes', '--audit-file', path.join(hub.dataDir, 'audit.jsonl')),
     );
     // Only a running hub takes a redaction.
-    assert.match(stdout + stderr, /Start the hub, repeat those redactions, and run/);
+    assert.match(stdout + stderr, /Start the hub, repeat any such change that the audit log lacks, and run/);
     hub = await startHub({ dataDir });
     await run('mirror', '--resume', '--yes');
     await expectServed('e');
