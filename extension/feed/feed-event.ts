@@ -11,10 +11,11 @@ type FeedEntry = LifecycleFields & Pick<EntryView, 'type' | 'content' | 'news'>;
  * Returns a word for the start of a row, such as `proposed`, if the title alone would suggest that the entry applies.
  */
 export function findCaveat(entry: FeedEntry): string | undefined {
-  const { stage, draft, proposed } = entry;
+  const { stage, draft, proposed, doubt } = entry;
   if (stage === 'obsolete') return getStateLabel(entry);
   if (draft !== undefined && proposed !== undefined) return getStageNotes({ stage, draft, proposed })[0]?.label;
-  return stage === 'current' ? undefined : stage;
+  if (stage !== 'current') return stage;
+  return doubt === undefined ? undefined : 'check status';
 }
 
 function describeChange(entry: FeedEntry): string {

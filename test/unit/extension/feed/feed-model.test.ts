@@ -282,6 +282,7 @@ describe('feed model', () => {
       ['retired', 'Retired', { stage: 'obsolete', merged: true }],
       ['rejected', 'Rejected', { stage: 'obsolete', rejection: 'rejected' }],
       ['done', 'Done', { stage: 'obsolete', type: 'task', content: 'Ship it\n\n**Status**: Done' }],
+      ['check status', 'Shared', { doubt: '{proposed | accepted}' }],
     ];
     for (const [caveat, event, fields] of cases) {
       assert.equal(findCaveat(entry(1, fields)), caveat);
