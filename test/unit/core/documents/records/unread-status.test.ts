@@ -173,3 +173,15 @@ describe('a record that says itself that it is superseded', () => {
       }
     });
 });
+
+describe('a list of choices that 0.12.0 took for a status', () => {
+  it('keeps the text that it had with a predecessor in another folder, which a redaction has the hash of', async () => {
+    const { records } = await readFiles({
+      'docs/historic-adrs/0001-cron.md': adr('Cron', 'Superseded by [Queue](0002-queue.md)'),
+      'docs/adr/0002-queue.md': adr('Queue', '{proposed | rejected | accepted | superseded by ADR-0123}'),
+    });
+    const queue = records.find(({ title }) => title === 'Queue') ?? assert.fail();
+    const [, ...formerContents] = listRecordContents(queue, () => 'other');
+    assert.ok(formerContents.some((text) => text.includes('**Status**: Rejected\n\n**Replaces**: (other)')));
+  });
+});
