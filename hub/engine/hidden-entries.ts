@@ -94,6 +94,14 @@ export class HiddenEntries {
     return this.redactedAt.has(entryKey(entry));
   }
 
+  /** Lists the IDs of a project's awaited entries that haven't arrived. */
+  listAwaitedIds(project: string): string[] {
+    const missing = [...this.awaitedEntries].filter(
+      ([key, { origin }]) => origin === project && !this.arrivedEntries.has(key),
+    );
+    return missing.map(([, { id }]) => id);
+  }
+
   /** Lists the awaited entries that have arrived. */
   listArrived(): Pick<LogLine, 'origin' | 'type' | 'id'>[] {
     return [...this.arrivedEntries.values()];

@@ -54,6 +54,8 @@ export interface ProjectLog {
   readonly lines: Uint8Array;
   /** The IDs of the versions that are retracted, redacted or hidden. */
   readonly withheldIds: readonly string[];
+  /** The IDs of the hidden versions that a restore has lost. See `hub/engine/lost-entries.ts`. */
+  readonly awaitedIds?: readonly string[];
   readonly erasedLines: readonly HashGroup[];
   /** The lines of a hidden guide hold back entries too. */
   readonly guideHolds?: readonly GuideHold[];

@@ -26,6 +26,7 @@ export async function readProjectLog(hub: HubContext, project: string, counts: L
   return {
     lines: concatLines(lines),
     withheldIds,
+    awaitedIds: hub.hiddenEntries.listAwaitedIds(project),
     erasedLines: listHashGroups(hub.engine.clients.table, project),
     guideHolds: hub.listGuideHolds(project),
   };

@@ -211,7 +211,7 @@ const keepRemovals = (update: GuideUpdate): GuideUpdate => ({
 /**
  * Plans a pass from the clone, and stores its guides. The caller publishes the `versions`, even if the guides failed.
  *
- * In the result, `applied` is true if the guides were stored, false if their plan was outdated, an error if storing
+ * In the result, `applied` is true if the guides were stored, false if the plan must be made again, an error if storing
  * them failed, and undefined if the mirror has none. `isPartial` says that a node other than the runner only removed
  * guides.
  * @param isRunner false on a node that only follows the decisions of the node which runs the mirror
@@ -248,6 +248,14 @@ export async function planClone(
       throw error;
     }),
   );
+
+  // The gate learns a lost hidden entry's lines from the log, so such entries go first, and the rest is planned again.
+  const awaitedIds = new Set(log.awaitedIds);
+  const awaited = versions.filter(({ id }) => awaitedIds.has(id));
+  if (isRunner && awaited.length > 0) {
+    const report: PassResult = { ...plan, publishedIds: [], retired: [], commit, guideRevision, counts };
+    return { versions: awaited, report, applied: false, isPartial };
+  }
 
   const applyGuides = async (update: GuideUpdate): Promise<boolean> => {
     const apply = (changes: GuideUpdate): Promise<boolean> =>

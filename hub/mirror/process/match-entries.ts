@@ -6,6 +6,7 @@
 import {
   deriveRecordId,
   type KnownEntry,
+  listRecordIds,
   matchRecords,
   type RecordName,
 } from '../../../core/documents/records/identity';
@@ -35,6 +36,8 @@ interface MatchInput {
   readonly copyPaths: ReadonlyMap<string, string>;
   readonly records: readonly RecordName[];
   readonly chains: ProjectChains;
+  /** See `ProjectLog`. Something that has been renamed since keeps such an ID, so that it stays hidden. */
+  readonly awaitedIds: ReadonlySet<string>;
   /** Whether a file is where the mirror looks for records, and gave no error. */
   readonly isReadable: (file: string) => boolean;
 }
@@ -112,11 +115,16 @@ class IdClaims {
 }
 
 /** Gives each entry its ID. If the hub doesn't know an entry's ID, a former ID that it knows is used instead. */
-function assignEntryIds(entries: readonly TipItem[], chains: ProjectChains, claims: IdClaims): readonly TipItem[] {
+function assignEntryIds(
+  entries: readonly TipItem[],
+  { chains, awaitedIds }: MatchInput,
+  claims: IdClaims,
+): readonly TipItem[] {
+  const isKnown = (id: string): boolean => chains.find(id) !== undefined || awaitedIds.has(id);
   const ids = new Map<TipItem, string>();
   for (const item of entries.toSorted((a, b) => rankEntry(a, chains) - rankEntry(b, chains))) {
-    const formerIds = chains.find(item.id) === undefined ? item.formerIds : undefined;
-    const publishedFormerId = formerIds?.find((id) => chains.find(id) !== undefined && claims.isFree(id));
+    const formerIds = isKnown(item.id) ? undefined : item.formerIds;
+    const publishedFormerId = formerIds?.find((id) => isKnown(id) && claims.isFree(id));
     ids.set(item, claims.claim(publishedFormerId ?? item.id));
   }
 
@@ -128,7 +136,7 @@ function assignEntryIds(entries: readonly TipItem[], chains: ProjectChains, clai
 
 /** Returns an ID for each record, in the order of the records. */
 function assignRecordIds(
-  { records, chains }: MatchInput,
+  { records, chains, awaitedIds }: MatchInput,
   copiesByRecord: ReadonlyMap<RecordName, { readonly id: string }>,
   claims: IdClaims,
 ): readonly string[] {
@@ -152,6 +160,11 @@ function assignRecordIds(
   continueChains(({ lastFinal }) => lastFinal !== undefined);
   // 4. An entry that has only drafts.
   continueChains(() => true);
+  // 5. A hidden entry that a restore has lost.
+  for (const record of awaitedIds.size > 0 ? records : []) {
+    const id = listRecordIds(record, sha256).find((candidate) => awaitedIds.has(candidate) && claims.isFree(candidate));
+    if (id !== undefined && !ids.has(record)) ids.set(record, claims.claim(id));
+  }
 
   // Any other record is new.
   return records.map((record) => ids.get(record) ?? claims.claim(deriveRecordId(record, sha256)));
@@ -163,7 +176,7 @@ export function matchEntries(input: MatchInput): Identities {
   const claims = new IdClaims(input.chains);
 
   const remainingEntries = input.entries.filter(({ id }) => !replacedIds.has(id));
-  const entries = assignEntryIds(remainingEntries, input.chains, claims);
+  const entries = assignEntryIds(remainingEntries, input, claims);
   const recordIds = assignRecordIds(input, copiesByRecord, claims);
   return { entries, recordIds };
 }

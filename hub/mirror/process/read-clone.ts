@@ -116,13 +116,14 @@ function listDraftPaths({ all }: ProjectChains): readonly string[] {
 
 /** Finds the former paths and IDs of the tip's items. It reads Git's history only if something may be renamed. */
 async function readRenames(
-  { clone, settings }: PlanRequest,
+  { clone, settings, log }: PlanRequest,
   tip: Tip,
   chains: ProjectChains,
   readHistory: HistoryReader,
 ) {
   const { files, entries, records, rules } = tip;
-  // An erased version no longer names its file, so it can only be matched through the IDs of former paths.
+  // An erased or lost version doesn't name its file, so it can only be matched through the IDs of former paths.
+  const hasLostEntry = (log.awaitedIds ?? []).length > 0;
   const hasErasedEntry = chains.all.some(
     ({ lastFinal, versions }) => (lastFinal ?? versions.at(-1))?.isWithheld === true,
   );
@@ -140,10 +141,11 @@ async function readRenames(
     ...records.failures.keys(),
     ...rules.items.map(({ file }) => file),
   ];
-  const { formerPaths } = await readHistory(hasErasedEntry || isPathGone ? tipPaths : []);
+  const { formerPaths } = await readHistory(hasErasedEntry || hasLostEntry || isPathGone ? tipPaths : []);
 
   // A derived ID depends on the entry's heading, so an ID that the hub doesn't know may only mean a new heading.
-  const newEntries = entries.items.filter(({ id }) => chains.all.length > 0 && isDerivedId(id) && !chains.find(id));
+  const knowsEntries = chains.all.length > 0 || hasLostEntry;
+  const newEntries = entries.items.filter(({ id }) => knowsEntries && isDerivedId(id) && !chains.find(id));
   const formerIds = await readFormerIds(clone, toPrefix(settings.folder), settings.project, newEntries);
   return { formerPaths, formerIds };
 }
@@ -154,6 +156,7 @@ function identifyItems(
   chains: ProjectChains,
   formerPaths: FormerPaths,
   formerIds: ReadonlyMap<string, readonly string[]>,
+  awaitedIds: ReadonlySet<string>,
 ): readonly TipItem[] {
   // Match the entries and records with the chains that they continue.
   const tipRecords = records.all.map((record) => ({ ...record, formerPaths: formerPaths.get(record.path) }));
@@ -167,6 +170,7 @@ function identifyItems(
     copyPaths: entries.copyPaths,
     records: tipRecords,
     chains,
+    awaitedIds,
     isReadable,
   });
 
@@ -286,7 +290,7 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
 
   // Give each item its ID, following renames.
   const { formerPaths, formerIds } = await readRenames(request, tip, chains, readHistory);
-  const items = identifyItems(tip, chains, formerPaths, formerIds);
+  const items = identifyItems(tip, chains, formerPaths, formerIds, new Set(request.log.awaitedIds));
 
   // Prepare to recognize the items that differ only because ctx was upgraded.
   const namedRecords = items.map(({ record }) => record).filter((record) => record !== undefined);

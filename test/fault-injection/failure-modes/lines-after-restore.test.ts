@@ -9,6 +9,7 @@ import { startHub } from '../../support/hub-process';
 import { MirrorNode } from '../../support/mirror-nodes';
 import { hasGit, removeTempDirs, tempDir } from '../../support/processes';
 import { formatGuide, listServedGuides } from '../../support/served-guides';
+import { joinTeam } from '../../support/team';
 import { formatAdr, newUpstream, type Upstream } from '../../support/upstream';
 
 const LEAK = 'The code of the back door is walrus-seven.';
@@ -73,6 +74,41 @@ describe('withheld lines after the data directory is lost (needs Git)', function
       assert.ok(!logText(node.dataDir).join().includes(LEAK));
     }
   });
+
+  const DOOR = { 'docs/adr/0002-door.md': formatAdr('2. Lock the door', LEAK) };
+  const formatLearning = (title: string) => ({
+    '.context/LEARNINGS.md': `# Learnings\n\n## [2025-01-05-120000] ${title}\n\n${LEAK}\n`,
+  });
+  for (const [name, files, change] of [
+    ['ADR', DOOR, {}],
+    [
+      'ADR with a new name',
+      DOOR,
+      { 'docs/adr/0002-door.md': undefined, 'docs/adr/0005-back-door.md': DOOR['docs/adr/0002-door.md'] },
+    ],
+    ['entry with a new heading', formatLearning('Lock the door'), formatLearning('Lock the door at night')],
+  ] as const)
+    it(`hold back the copies of a hidden ${name} that the backup lacks, until it is unhidden`, async () => {
+      await merge(files);
+      await node.run('hide', '2');
+      if (name !== 'ADR') shop.merge(change);
+      shop.merge({
+        'docs/adr/0003-gate.md': formatAdr('3. Lock the gate', LEAK),
+        'docs/adr/0004-cron.md': formatAdr('4. Use cron'),
+        'docs/copy.md': formatGuide('Copies', LEAK),
+      });
+
+      await restore();
+      assert.equal(await listServedGuides(node.hub), 'shop/docs/a.md');
+      const reader = await joinTeam(node.hub, 'bob');
+      const listTitles = async () => (await reader.print('list')).match(/Lock the \w+|Use \w+/g)?.sort();
+      assert.deepEqual(await listTitles(), ['Use UTC', 'Use cron']);
+
+      await node.run('unhide', '--project', 'shop');
+      await node.run('mirror', '--now');
+      await reader.print('sync');
+      assert.deepEqual(await listTitles(), ['Lock the door', 'Lock the gate', 'Use UTC', 'Use cron']);
+    });
 
   for (const command of ['hide', 'redact'])
     it(`hold back a copy of a guide after "${command}"`, async () => {

@@ -26,20 +26,18 @@ interface Copy {
 
 /** Runs a pass, after which readers have each text of the tip, or the operator knows why they don't. */
 async function pass(world: World, ...args: readonly string[]): Promise<void> {
-  const listMissing = async (passArgs: readonly string[]): Promise<readonly Text[]> => {
-    const heldIds = await runPass(world, passArgs);
-    const texts = [...world.tip.values()];
-    world.held = texts
-      .filter(({ topic }) => heldIds.has(topic))
-      .map((text) => ({ text, id: heldIds.get(text.topic) ?? '' }));
-    const published = (await world.markers.readServed()).filter(({ client }) => client === REPOSITORY);
-    const markers = published.flatMap((version) => version.markers);
-    return texts.filter(({ topic, revision }) => !heldIds.has(topic) && !markers.includes(revision));
-  };
-
   world.push();
-  // A lost hidden entry is hidden again when it arrives, which only the next pass reports.
-  if ((await listMissing(args)).length > 0) assert.deepEqual(await listMissing(['--now']), [], 'texts are missing');
+  const heldIds = await runPass(world, args);
+  const texts = [...world.tip.values()];
+  world.held = texts
+    .filter(({ topic }) => heldIds.has(topic))
+    .map((text) => ({ text, id: heldIds.get(text.topic) ?? '' }));
+
+  const published = (await world.markers.readServed()).filter(({ client }) => client === REPOSITORY);
+  const markers = published.flatMap((version) => version.markers);
+  const missing = texts.filter(({ topic, revision }) => !heldIds.has(topic) && !markers.includes(revision));
+  assert.deepEqual(missing, [], 'texts are missing');
+
   const { everWithheld } = world.markers;
   const needless = world.held.filter(({ text }) => !everWithheld.has(text.topic) && !everWithheld.has(text.revision));
   assert.deepEqual(needless, [], 'texts are held back without a reason');

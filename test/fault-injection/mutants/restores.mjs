@@ -39,6 +39,24 @@ const MUTANTS = [
     edits: [['markArrivedEntries', '!isEntryType(type)', 'true']],
   },
   {
+    name: 'a mirror publishes a lost hidden entry together with its copies',
+    tests: LINES,
+    grep: 'copies of a hidden ADR that',
+    edits: [['planClone', 'isRunner && awaited.length > 0', 'false']],
+  },
+  {
+    name: 'a lost hidden ADR counts as new after a rename',
+    tests: LINES,
+    grep: 'copies of a hidden ADR with a new name',
+    edits: [['assignRecordIds', 'awaitedIds.size > 0 ? records : []', '[]']],
+  },
+  {
+    name: 'a lost hidden entry counts as new with another heading',
+    tests: LINES,
+    grep: 'copies of a hidden entry with a new heading',
+    edits: [['assignEntryIds', ' || awaitedIds.has(id)', '']],
+  },
+  {
     name: 'a second restore forgets a hidden entry that has not arrived',
     tests: RESTORES,
     grep: 'through a second restore',
