@@ -26,6 +26,8 @@ export interface OwnDraft extends Pick<DraftEntry, 'id' | 'type' | 'title' | 'nu
   /** The branch that it was shared from. Empty if the draft names none, as with a detached commit. */
   readonly branch: string;
   readonly abandoned: Abandonment | undefined;
+  /** Whether a text in the files that was never shared would be an edit of it. Set only in a mirrored project. */
+  readonly isInProgress: boolean;
 }
 
 /** How many branches are searched for one draft's text. */
@@ -103,6 +105,16 @@ class DraftLocator {
     return wasSharedFromHere || wasCommitted ? 'reverted' : undefined;
   }
 
+  /** Whether a draft is from this branch, and the files don't just have the default branch's text. */
+  async isInProgress(entry: DraftEntry, branch: string): Promise<boolean> {
+    const { main, current } = await this.readRefs();
+    if (branch !== '' && branch !== current) return false;
+
+    const { content = '' } = (await this.loaded.findItem(entry.id)) ?? {};
+    const mergedTexts = main && (await this.readTip(entry, main.ref, content));
+    return mergedTexts?.includes(removeFormatting(content)) !== true;
+  }
+
   /** Lists the local and remote branches whose history has a commit with this text of the entry. */
   private async listBranchesWithText(entry: DraftEntry, plainText: string): Promise<readonly Branch[]> {
     const history = await this.loaded.getHistory().listCommits(entry, entry.versions, ['--branches', '--remotes']);
@@ -114,12 +126,13 @@ class DraftLocator {
   /**
    * Reads an entry's text at the tip of a ref. Rules aren't read, so only the checkout and the branch's name tell what
    * became of one.
+   * @param content the file's text. An ADR with the same document is returned in that form.
    */
-  private async readTip(entry: DraftEntry, ref: string): Promise<readonly string[] | undefined> {
+  private async readTip(entry: DraftEntry, ref: string, content?: string): Promise<readonly string[] | undefined> {
     if (isRuleEntryId(entry.id)) return undefined;
     const tip = this.tips.get(ref) ?? new MergedTexts(this.loaded.getFolder(), this.loaded.project, ref);
     this.tips.set(ref, tip);
-    return tip.read(entry);
+    return tip.read(entry, content);
   }
 }
 
@@ -163,6 +176,8 @@ export async function listOwnDrafts(loaded: LoadedProject): Promise<readonly Own
 
       const mayBeAbandoned = withdrawn === undefined && !isReworded;
       const abandoned = mayBeAbandoned ? await locator.findAbandonment(entry, draft) : undefined;
+      const isOpen = !expired && withdrawn === undefined;
+      const isInProgress = connection.mirrored === true && isOpen && (await locator.isInProgress(entry, branch));
       const { content } = draft;
       ownDrafts.push({
         id,
@@ -175,6 +190,7 @@ export async function listOwnDrafts(loaded: LoadedProject): Promise<readonly Own
         expired,
         withdrawn,
         abandoned,
+        isInProgress,
       });
     }
   }

@@ -6,7 +6,6 @@
 import type { DecisionRecord } from '../../documents/records/record';
 import type { EntryType } from '../../model/entry/entry';
 import type { NewerVersion, ShareState } from '../../model/entry/share-state';
-import type { DraftEnd } from '../../model/entry/stage';
 import type { DeclaredStage } from '../../model/fields/status';
 import type { EntryVersion } from '../outbox/entry-versions';
 import { getTextAsShared } from '../project/legacy-text';
@@ -78,14 +77,14 @@ export const isQueuedFromElsewhere = ({ newerVersion }: ProjectItem): boolean =>
  */
 export function isLeftToMirror(
   { isMirrored, state, versions }: Pick<ProjectItem, 'isMirrored' | 'state' | 'versions'>,
-  ownDrafts: readonly ({ readonly id: string } & DraftEnd)[],
+  ownDrafts: readonly { readonly id: string; readonly isInProgress: boolean }[],
 ): boolean {
   if (isMirrored !== true) return false;
   if (state !== 'edited') return state === 'local' || state === 'retracted';
 
   // Whatever a mirrored project has queued is a draft.
   const hasQueuedDraft = versions.some(({ sequence }) => sequence === undefined);
-  const openDrafts = ownDrafts.filter(({ expired, withdrawn }) => !expired && withdrawn === undefined);
+  const openDrafts = ownDrafts.filter(({ isInProgress }) => isInProgress);
   return !hasQueuedDraft && !openDrafts.some((draft) => versions.some(({ id }) => id === draft.id));
 }
 

@@ -128,6 +128,25 @@ describe('the clones of a mirrored project', () => {
     assert.doesNotMatch(await ada.print('status'), /Changed since/);
   });
 
+  it("takes neither another branch's edit nor the default branch's text for an edit of a draft", async () => {
+    const { ada } = await mirror('other-edits');
+    git(ada.cwd, 'switch', '-c', 'vans');
+    replaceText(ada, DECISIONS, 'trucks', 'vans');
+    await ada.print('share', '--changed');
+    git(ada.cwd, 'commit', '-am', 'Use vans');
+    git(ada.cwd, 'switch', '-c', 'bikes', 'main');
+    replaceText(ada, DECISIONS, 'trucks', 'bikes');
+    assert.doesNotMatch(await ada.print('status'), /Changed since/);
+
+    // The mirror hasn't had a pass since this push.
+    await ada.print('share', '--changed');
+    replaceText(ada, DECISIONS, 'bikes', 'cargo bikes');
+    assert.match(await ada.print('status'), /Changed since/);
+    git(ada.cwd, 'commit', '-am', 'Use cargo bikes');
+    git(ada.cwd, 'push', 'origin', 'HEAD:main');
+    assert.doesNotMatch(await ada.print('status'), /Changed since/);
+  });
+
   it('has no chores for new, edited or deleted entries and rules', async () => {
     const { repository, ada } = await mirror('chores');
     await ada.print('add', 'learning', 'Logs', '-m', 'Keep them.', '--id', 'logs');
