@@ -172,7 +172,7 @@ ${filler}
 billing/ADR-23 or ADR-11. Read [the manual](https://docs.example/a) at [docs.example](https://evil.example/).`,
       },
     );
-    await page.getByRole('link', { name: 'the manual' }).waitFor();
+    await page.getByRole('link', { name: 'the manual', exact: true }).waitFor();
     const queue = `/e/${sequences[0] ?? 0}`;
     assert.deepEqual(
       await page.locator('.record a').evaluateAll((links) => links.map((link) => link.getAttribute('href'))),
