@@ -237,7 +237,8 @@ export class StateResolver {
       if (await this.hasUnseenBase(item)) return { match: 'withheld', isBasedOnNewest: false };
       if (await this.isUnseenFirstVersion({ ...item, content }))
         return { match: 'older', isBasedOnNewest: false, revertedTo: 'retracted' };
-      if (await this.hasRetractedBase(item)) return { match: 'withheld', isBasedOnNewest: false };
+      if ((await this.hasRetractedBase(item)) || (await this.repeatsRetractedLine({ ...item, content })))
+        return { match: 'withheld', isBasedOnNewest: false };
     }
 
     // Is the text based on the newest version? A reviewer's rewording of that version qualifies too.
@@ -282,6 +283,28 @@ export class StateResolver {
       if (await this.isUnseenFirstVersion({ ...item, content })) return true;
     }
     return false;
+  }
+
+  /**
+   * Whether the file has a line that only a retracted text of this branch has had. That happens without anyone typing it,
+   * if Git merges a teammate's retracted edit into the correction.
+   */
+  private async repeatsRetractedLine(item: ItemFacts & { readonly content: string }): Promise<boolean> {
+    const { unseenIds, listTexts } = this.comparer;
+    const { content, versions } = item;
+    if (unseenIds.size === 0 && !versions.some(({ redacted }) => redacted === true)) return false;
+    const [newestText] = versions.slice(-1).map((version) => this.texts.getContent(version));
+    if (!newestText) return false;
+
+    const sharedLines = new Set(newestText.split('\n'));
+    const addedLines = new Set(content.split('\n').filter((line) => /\p{L}/u.test(line) && !sharedLines.has(line)));
+    const committedTexts = (await listTexts(item, [])) ?? [];
+    let known = versions;
+    for (const text of committedTexts.toReversed())
+      known = recognizeUnseenVersion({ ...item, versions: known }, text, unseenIds);
+    return committedTexts.some(
+      (text) => wasRetracted(known, sha256Hex(text)) && text.split('\n').some((line) => addedLines.has(line)),
+    );
   }
 
   /**

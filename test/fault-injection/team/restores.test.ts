@@ -115,7 +115,7 @@ async function simulate(deployment: Deployment, seed: number): Promise<void> {
 }
 
 describe("a simulated team's restores (needs Git and a POSIX shell)", function () {
-  this.timeout(600_000);
+  this.timeout(scaled(600_000, 1_200_000));
   before(function () {
     if (!hasGit || process.platform === 'win32' || process.env['CTX_TEAM_TRACE'] !== undefined) this.skip();
   });

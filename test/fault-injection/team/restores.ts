@@ -105,7 +105,7 @@ export class RestoredTeam {
     const { world } = this;
     const { user } = FOLDERS[folder.name];
     this.rewrite(folder, topic, (entry) =>
-      entry.replace('*really*.', `*really*.\n\nAlso ${world.model.createWord()}.`),
+      entry.replace('*really*.', `*really*.\n\nAlso ${world.model.createWord()}, as the logs show.`),
     );
     world.setOffline(user, true);
     await world.ctx(folder, ['share', '--id', topic]);

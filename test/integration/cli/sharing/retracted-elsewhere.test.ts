@@ -72,6 +72,34 @@ describe('an entry that was retracted on another machine (needs Git)', () => {
     removeTempDirs();
   });
 
+  it("doesn't return in a correction that Git has merged it into", async () => {
+    const { ada, bob, id } = await setUp();
+    const addCode = () => edit(bob, 'DECISIONS.md', 'thirty seconds.', 'thirty seconds.\n\nThe code is 1234.');
+    addCode();
+    await output(bob, 'share', '--changed');
+    commit(bob);
+    await output(bob, 'retract', id);
+    await output(ada, 'sync');
+    edit(ada, 'DECISIONS.md', 'after', 'following');
+    await output(ada, 'share', '--id', id, '--replace');
+    commit(ada);
+    git(ada, 'push', '-q');
+
+    git(bob, 'fetch', '-q');
+    git(bob, 'merge', '-q', '-s', 'ours', '--no-commit', '@{upstream}');
+    git(bob, 'checkout', '@{upstream}', '--', '.');
+    addCode();
+    commit(bob);
+    await output(bob, 'sync');
+    assert.doesNotMatch(await output(bob, 'status'), /share --changed/);
+    await output(bob, 'share', '--changed');
+    assert.doesNotMatch(readTexts(), /1234/);
+
+    edit(bob, 'DECISIONS.md', 'The code is 1234.', 'Ask for the code.');
+    await output(bob, 'share', '--changed');
+    assert.match(readTexts(), /Ask for the code/);
+  });
+
   it('is shared again from another folder only with --replace, as the error and the status say', async () => {
     const { ada, bob, id } = await setUp();
     await output(ada, 'retract', id);
