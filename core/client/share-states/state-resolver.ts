@@ -33,6 +33,8 @@ import { getPersonName, getTitle, type PublishedEntry, type StoredEntry } from '
 import { type Evidence, getShareState, MERGE_WAIT_MS, type NewerVersion } from '../../model/entry/share-state';
 import { isPlaceholder } from '../../model/entry/shared-versions';
 import { getDeclaredStage } from '../../model/entry/status';
+import { isBookkeepingField } from '../../model/fields/field-table';
+import { readLabelKey } from '../../model/fields/labels';
 import type { EntryVersion } from '../outbox/entry-versions';
 import { Outbox } from '../outbox/outbox';
 import { wasRetracted } from '../outbox/share-ledger';
@@ -293,11 +295,13 @@ export class StateResolver {
     const { unseenIds, listTexts } = this.comparer;
     const { content, versions } = item;
     if (unseenIds.size === 0 && !versions.some(({ redacted }) => redacted === true)) return false;
-    const [newestText] = versions.slice(-1).map((version) => this.texts.getContent(version));
-    if (!newestText) return false;
+    const sharedTexts = versions.map((version) => this.texts.getContent(version) ?? '');
+    if (sharedTexts.at(-1) === '') return false;
 
-    const sharedLines = new Set(newestText.split('\n'));
-    const addedLines = new Set(content.split('\n').filter((line) => /\p{L}/u.test(line) && !sharedLines.has(line)));
+    // Any edit may have the same status or date as a retracted text.
+    const isProse = (line: string): boolean => /\p{L}/u.test(line) && !isBookkeepingField(readLabelKey(line));
+    const sharedLines = new Set(sharedTexts.flatMap((text) => text.split('\n')));
+    const addedLines = new Set(content.split('\n').filter((line) => isProse(line) && !sharedLines.has(line)));
     const committedTexts = (await listTexts(item, [])) ?? [];
     let known = versions;
     for (const text of committedTexts.toReversed())
