@@ -57,6 +57,21 @@ export function recognizeUnseenVersion(
 }
 
 /**
+ * Returns an entry's versions, including the unseen ones that a branch has had.
+ * @param committedTexts the entry's text in each commit, newest first
+ */
+export function recognizeCommittedVersions(
+  entry: VersionedEntry,
+  committedTexts: readonly string[],
+  unseenIds: ReadonlySet<string>,
+): readonly EntryVersion[] {
+  let { versions } = entry;
+  for (const text of new Set(committedTexts.toReversed()))
+    versions = recognizeUnseenVersion({ ...entry, versions }, text, unseenIds);
+  return versions;
+}
+
+/**
  * Whether a branch has had an unseen version that came after the last of these versions.
  * @param committedTexts the entry's text in each commit, newest first
  */

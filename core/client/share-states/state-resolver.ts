@@ -38,7 +38,7 @@ import { readLabelKey } from '../../model/fields/labels';
 import type { EntryVersion } from '../outbox/entry-versions';
 import { Outbox } from '../outbox/outbox';
 import { wasRetracted } from '../outbox/share-ledger';
-import { hasUnseenSuccessor, recognizeUnseenVersion } from '../outbox/unseen-versions';
+import { hasUnseenSuccessor, recognizeCommittedVersions, recognizeUnseenVersion } from '../outbox/unseen-versions';
 import { listForms } from '../project/legacy-text';
 import { isMirrored } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
@@ -276,10 +276,14 @@ export class StateResolver {
     return isUnseen && this.locator.precedesReadableVersions(item);
   }
 
+  private mayHaveRetractedText({ versions }: ItemFacts): boolean {
+    return this.comparer.unseenIds.size > 0 || versions.some(({ redacted }) => redacted === true);
+  }
+
   /** Whether this branch has gone back from the newest version to retracted text, which an edit may then repeat. */
   private async hasRetractedBase(item: ItemFacts): Promise<boolean> {
     const { unseenIds } = this.comparer;
-    if (unseenIds.size === 0 && !item.versions.some(({ redacted }) => redacted === true)) return false;
+    if (!this.mayHaveRetractedText(item)) return false;
     for (const content of await this.locator.listTextsAfterNewest(item)) {
       if (wasRetracted(recognizeUnseenVersion(item, content, unseenIds), sha256Hex(content))) return true;
       if (await this.isUnseenFirstVersion({ ...item, content })) return true;
@@ -294,7 +298,7 @@ export class StateResolver {
   private async repeatsRetractedLine(item: ItemFacts & { readonly content: string }): Promise<boolean> {
     const { unseenIds, listTexts } = this.comparer;
     const { content, versions } = item;
-    if (unseenIds.size === 0 && !versions.some(({ redacted }) => redacted === true)) return false;
+    if (!this.mayHaveRetractedText(item)) return false;
     const sharedTexts = versions.map((version) => this.texts.getContent(version) ?? '');
     if (sharedTexts.at(-1) === '') return false;
 
@@ -303,9 +307,7 @@ export class StateResolver {
     const sharedLines = new Set(sharedTexts.flatMap((text) => text.split('\n')));
     const addedLines = new Set(content.split('\n').filter((line) => isProse(line) && !sharedLines.has(line)));
     const committedTexts = (await listTexts(item, [])) ?? [];
-    let known = versions;
-    for (const text of committedTexts.toReversed())
-      known = recognizeUnseenVersion({ ...item, versions: known }, text, unseenIds);
+    const known = recognizeCommittedVersions(item, committedTexts, unseenIds);
     return committedTexts.some(
       (text) => wasRetracted(known, sha256Hex(text)) && text.split('\n').some((line) => addedLines.has(line)),
     );

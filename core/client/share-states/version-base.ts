@@ -32,7 +32,7 @@ import {
 } from '../history/entry-history';
 import { VIA_NO_FILE } from '../history/provenance';
 import { type EntryVersion, readVersions } from '../outbox/entry-versions';
-import { listUnseenIds, recognizeUnseenVersion } from '../outbox/unseen-versions';
+import { listUnseenIds, recognizeCommittedVersions } from '../outbox/unseen-versions';
 import { readContextFiles } from '../project/context-file';
 import { getTextAsShared, getTextForms, listForms } from '../project/legacy-text';
 import { getLocalId } from '../project/local-entries';
@@ -275,11 +275,8 @@ export class VersionHistory {
     commits: readonly CommittedText[],
   ): Promise<readonly EntryVersion[]> {
     if (!chain.some(({ redacted }) => redacted === true)) return chain;
-    const unseenIds = await this.readUnseenIds();
-    let versions = chain;
-    for (const text of new Set(commits.map(({ content }) => content).reverse()))
-      versions = recognizeUnseenVersion({ id, type, versions }, text, unseenIds);
-    return versions;
+    const texts = commits.map(({ content }) => content);
+    return recognizeCommittedVersions({ id, type, versions: chain }, texts, await this.readUnseenIds());
   }
 
   /**

@@ -18,7 +18,7 @@ const MUTANTS = [
     name: 'an edit of a lost version counts as an edit of its correction',
     tests: RESTORES,
     grep: 'edit of a lost version.*with nothing',
-    edits: [['VersionHistory.addUnseenVersions', 'return versions;', 'return chain;']],
+    edits: [['VersionHistory.addUnseenVersions', '!chain.some(({ redacted }) => redacted === true)', 'true']],
   },
   {
     name: "the replaced log's marks are ignored",

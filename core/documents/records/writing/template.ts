@@ -422,15 +422,20 @@ function listStatusModels(template: string | undefined, records: readonly Outlin
 }
 
 /** Names the labels, such as "Supersedes", that are English in a record whose neighbors aren't. */
-function describeEnglishLabels(input: NewRecord, text: string, records: readonly Neighbor[]): string | undefined {
+function describeEnglishLabels(
+  input: NewRecord,
+  written: Outline,
+  body: Outline,
+  records: readonly Neighbor[],
+): string | undefined {
   if (findHeadingLanguage(records) === ENGLISH && getStatusLanguage(records) === ENGLISH) return undefined;
   // The keys of front matter are for tools, and are English in any language.
   const hasLabel = ({ text: source, frontMatter }: Outline, label: string): boolean =>
     new RegExp(String.raw`^[^\p{L}\n]*${label}\b`, 'imu').test(source.slice(frontMatter?.at(-1)?.end));
-  const earlier = [...records, outlineRecord(input.body)];
+  const earlier = [...records, body];
   const labels = listExtraFields(input, 'plain')
     .map(([label]) => label)
-    .filter((label) => hasLabel(outlineRecord(text), label) && !earlier.some((other) => hasLabel(other, label)));
+    .filter((label) => hasLabel(written, label) && !earlier.some((other) => hasLabel(other, label)));
   if (labels.length === 0) return undefined;
   return `ctx wrote ${labels.map((label) => `"${label}"`).join(' and ')} in English, because it couldn't read a translation there.`;
 }
@@ -441,10 +446,12 @@ function describeEnglishLabels(input: NewRecord, text: string, records: readonly
  */
 export function describeEnglishWords(input: NewRecord, text: string, records: readonly Neighbor[]): string[] {
   const kind = findStandardStatus(input);
-  const hasOwnStatus = input.fields['status'] === undefined && locateStatuses(outlineRecord(input.body)).length > 0;
-  const hasWordedStatus = kind !== undefined && !hasOwnStatus && locateStatuses(outlineRecord(text)).length > 0;
+  const written = outlineRecord(text);
+  const body = outlineRecord(input.body);
+  const hasOwnStatus = input.fields['status'] === undefined && locateStatuses(body).length > 0;
+  const hasWordedStatus = kind !== undefined && !hasOwnStatus && locateStatuses(written).length > 0;
   const statusNotice = hasWordedStatus ? describeEnglishStatus(kind, records) : undefined;
-  return [statusNotice, describeEnglishLabels(input, text, records)].filter((notice) => notice !== undefined);
+  return [statusNotice, describeEnglishLabels(input, written, body, records)].filter((notice) => notice !== undefined);
 }
 
 /**
