@@ -45,7 +45,7 @@ async function readHubKey({ io, flags, dataDir }: BackupRun): Promise<Buffer | u
   const key = await readWholeFile(nodeDisk, dataFiles(secretsDir).hubKey);
   if (key === undefined) {
     io.stderr(
-      `ctx: warning: there is no hub.key in ${secretsDir}, so clients will not recognize a hub restored from this backup. Specify the key's directory with --secrets.\n`,
+      `ctx: warning: hub.key was not found in ${secretsDir}, so clients won't recognize a hub restored from this backup. Specify the key's directory with --secrets.\n`,
     );
   }
   return key;

@@ -219,7 +219,7 @@ describe('a background hub', () => {
 
   it('backs up the hub key from --secrets, and warns if it finds none', async () => {
     await start(['--port', port, '--secrets', 'secrets']);
-    assert.match((await hub(['backup', 'keyless'])).stderr, /warning: there is no hub\.key.*--secrets/);
+    assert.match((await hub(['backup', 'keyless'])).stderr, /warning: hub\.key was not found.*--secrets/);
 
     const readKey = (folder: string): string => fs.readFileSync(path.join(home, folder, 'hub.key'), 'utf8');
     for (const backup of ['running', 'stopped']) {

@@ -1,4 +1,4 @@
-/** Tests the repair of an older database in the orders that real hubs make hard to arrange. A store stands in for it. */
+/** Tests the repair after a database loss. A simulated store allows sequences that are hard to arrange with real hubs. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
