@@ -4,8 +4,11 @@ import { escapeInvisible } from '../../model/entry/untrusted-text';
 import { splitDocument } from '../../model/fields/record-content';
 import { buildPage } from './build-page';
 
+/** Matches the start of an image in Markdown, in HTML, in MyST (`{image}`) and in Hugo (`{{< figure`). */
+const IMAGE_START = /!\[|<img\b|\{[<% ]*(?:image|figure)\b/i;
+
 /** Most pages have none, and this test is far quicker. */
-export const mayHaveImage = (text: string): boolean => /!\[|<img\b|\b(?:image|figure)\b/i.test(text);
+export const mayHaveImage = (text: string): boolean => IMAGE_START.test(text);
 
 /** @returns the destinations of those that may be files in the repository */
 export function listImages(document: string): readonly string[] {

@@ -3,6 +3,7 @@
  * the published pages to know which images to serve, and the withheld ones to know which images to hold back.
  */
 
+import type { Guide } from '../../../core/documents/guides/guide';
 import { MAX_GUIDE_BYTES } from '../../../core/documents/guides/limits';
 import { parseGuide } from '../../../core/documents/guides/parse-guide';
 import { hashEntryPage } from '../../../core/machine/files/record-page-hash';
@@ -31,8 +32,13 @@ export interface IllustratedPage {
 /** Matches any file that may have an image, so that the others needn't be parsed. A zero byte means UTF-16. */
 const IMAGE_MARKUP = /!\[|img|image|figure|\0/i;
 
-async function readGuides({ tip }: PassFacts, paths: readonly string[]): Promise<IllustratedPage[]> {
+async function readGuides(
+  { tip }: PassFacts,
+  paths: readonly string[],
+  parsedGuides: readonly Guide[] = [],
+): Promise<IllustratedPage[]> {
   const { files } = tip;
+  const documents = new Map(parsedGuides.map(({ path, document }) => [path, document]));
   const unloadedPaths = paths.filter((path) => !files.loaded.has(path));
   const contents = await files.read(unloadedPaths, MAX_GUIDE_BYTES);
 
@@ -42,7 +48,7 @@ async function readGuides({ tip }: PassFacts, paths: readonly string[]): Promise
     return parseGuide(path, bytes)?.document;
   };
   return paths.map((path) => {
-    const document = tryRead(() => readDocument(path));
+    const document = documents.get(path) ?? tryRead(() => readDocument(path));
     return { key: `guide ${path}`, path, sources: listImages(document ?? '') };
   });
 }
@@ -74,8 +80,9 @@ export function listPublishedEntries(facts: PassFacts, kind: TipItem['kind']): r
 export async function listPublishedPages(
   facts: PassFacts,
   guidePaths: readonly string[],
+  parsedGuides: readonly Guide[],
 ): Promise<readonly IllustratedPage[]> {
-  const guides = (await readGuides(facts, guidePaths)).filter(({ sources }) => sources.length > 0);
+  const guides = (await readGuides(facts, guidePaths, parsedGuides)).filter(({ sources }) => sources.length > 0);
   const entries = hasFormerImages(facts.request.settings) ? [] : listPublishedEntries(facts, 'entry');
   return [...guides, ...listPublishedEntries(facts, 'record'), ...entries];
 }

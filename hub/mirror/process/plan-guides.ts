@@ -161,14 +161,13 @@ async function plan(facts: PassFacts, guideRequest: GuideRequest): Promise<Guide
     leftOut: countOmissions(chosen.leftOut.values()),
     awaitingCount: chosen.awaitingCount,
   };
-  const findImages = async (shownPaths: readonly string[], holdsByPath: GuideChoice['holdsByPath'] = new Map()) =>
+  const findImages = async (shown: Pick<GuideChoice, 'paths' | 'parsedGuides' | 'holdsByPath'>) =>
     guideRequest.images &&
-    planImages(
-      facts,
-      { pages, chosen, paths: shownPaths, holds: guideRequest.holds, holdsByPath },
-      guideRequest.images,
-    );
-  if (request.settings.guides !== true) return { guides: { ...report, images: (await findImages(paths))?.report } };
+    planImages(facts, { ...shown, pages, chosen, holds: guideRequest.holds }, guideRequest.images);
+  if (request.settings.guides !== true) {
+    const images = await findImages({ paths, parsedGuides: [], holdsByPath: new Map() });
+    return { guides: { ...report, images: images?.report } };
+  }
 
   // The index has a guide already if its blob, the parser's version and its links' address are the same.
   const urlHash = filesUrl === undefined ? '' : ` ${sha256Hex(filesUrl).slice(0, 16)}`;
@@ -199,7 +198,7 @@ async function plan(facts: PassFacts, guideRequest: GuideRequest): Promise<Guide
   ]);
   const changed = guides.filter(({ path }) => !isIndexed(path));
   const chapters = listChapters(facts, [...published].sort(), guard);
-  const images = await findImages([...published], active);
+  const images = await findImages({ paths: [...published], parsedGuides: guides, holdsByPath: active });
 
   return {
     guides: {

@@ -6,6 +6,7 @@
 
 import { groupBy } from '../../../core/base/group-by';
 import type { Pages } from '../../../core/documents/guides/find-guides';
+import type { Guide } from '../../../core/documents/guides/guide';
 import { createImageGuard } from '../../../core/documents/guides/image-rules';
 import { readGitBlobs } from '../../../core/machine/git/changes';
 import { toSingleLine } from '../../../core/model/entry/untrusted-text';
@@ -38,6 +39,8 @@ export interface GuideChoice {
   readonly chosen: ChosenGuides;
   /** The guides that readers get. */
   readonly paths: readonly string[];
+  /** Those of them that this pass has already parsed. */
+  readonly parsedGuides: readonly Guide[];
   readonly holds: readonly GuideHold[];
   /** See `traceGuides`. */
   readonly holdsByPath: ReadonlyMap<string, readonly GuideHold[]>;
@@ -135,7 +138,7 @@ export async function planImages(
 
   // Find the file behind each image. If that file was deleted, another one with its name must not take its place.
   const links: ImageLink[] = [];
-  for (const page of await listPublishedPages(facts, choice.paths))
+  for (const page of await listPublishedPages(facts, choice.paths, choice.parsedGuides))
     for (const src of page.sources) links.push({ page, src, path: finder.find(src, page.path) });
 
   const shadowed = new ShadowedImages(files, finder, links, settings.shadowedImages);

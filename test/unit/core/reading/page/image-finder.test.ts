@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { ImageFinder } from '../../../../../core/reading/page/image-finder';
-import { listImages } from '../../../../../core/reading/page/list-images';
+import { listImages, mayHaveImage } from '../../../../../core/reading/page/list-images';
 
 /** The file is the only one that may be found, of those that the rows with the same page have. */
 const IMAGES: readonly (readonly [name: string, page: string, markdown: string, file: string | undefined])[] = [
@@ -16,6 +16,7 @@ const IMAGES: readonly (readonly [name: string, page: string, markdown: string, 
   ['Docusaurus, beside the pages', 'docs/j.md', '![](/img/a.png)', 'website/static/img/a.png'],
   ['MDX', 'docs/j.md', "<img src={require('./b.png').default} />", 'docs/b.png'],
   ['Hugo', 'content/k.md', '{{< figure src="/a.png" caption="The flow" >}}', 'static/a.png'],
+  ['Hugo, with percent signs', 'content/k.md', '{{%figure src="/b.png" %}}', 'static/b.png'],
   ['below the name of the site', 'site/docs/c.md', '![](/manual/img/c.png)', 'site/static/img/c.png'],
   ['VitePress', 'docs/guide/d.md', '![](/a.png)', 'docs/public/a.png'],
   ['Jekyll', 'docs/e.md', '![]({{ site.baseurl }}/assets/a.png)', 'docs/assets/a.png'],
@@ -23,6 +24,7 @@ const IMAGES: readonly (readonly [name: string, page: string, markdown: string, 
   ['Antora', 'docs/modules/ops/pages/g.adoc', '![](a.png)', 'docs/modules/ops/images/a.png'],
   ['Antora, from a module', 'docs/modules/ops/pages/g.adoc', '![](ROOT:b.png)', 'docs/modules/ROOT/images/b.png'],
   ['MyST', 'docs/h.md', '```{figure} /images/a.png\nA caption\n```', 'docs/images/a.png'],
+  ['MyST, between colons', 'docs/h.md', '::: {image} /images/b.png\n:::', 'docs/images/b.png'],
   ['Obsidian', 'notes/i.md', '![[a.png|200]]', 'attachments/a.png'],
   ['not by its name alone', 'notes/i.md', '![](a.png)', undefined],
   ['not outside the project', 'docs/a.md', '![](../../../b.png)', undefined],
@@ -48,5 +50,9 @@ describe('the images of a page', () => {
       '[![](g.png)](h.png)',
     ];
     assert.deepEqual(listImages(markdown.join('\n\n')), ['g.png']);
+  });
+
+  it('are not looked for in a page that only talks about images', () => {
+    assert.equal(mayHaveImage('Build the image, and figure out its tag.\n\n```yaml\nimage: shop\n```'), false);
   });
 });
