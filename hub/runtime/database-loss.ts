@@ -127,20 +127,28 @@ export async function repairDatabaseLoss(engine: LogEngine, dataDir: string): Pr
   const earlierLoss = await DATABASE_LOSS.read(nodeDisk, dataDir, engine.hubId);
   const position = await SEEN_POSITION.read(nodeDisk, dataDir, engine.hubId);
   const history = await readAuditHistory(listAuditFiles(dataDir)).catch(onHubError(() => NO_HISTORY));
-  const { table } = engine.clients;
-  const records = collectRecords(history, indexDigests([table])).filter(({ hub }) => hub === engine.hubId);
+  const records = collectRecords(history, indexDigests([engine.clients.table])).filter(
+    ({ hub }) => hub === engine.hubId,
+  );
   const at = new Date().toISOString();
 
   // 0.12.0 doesn't save which losses it has seen, but every start of a hub writes a record.
   const seenUntil = position?.lossAt ?? records.at(-1)?.at ?? at;
-  const missedLosses = listRecordedLosses(table).filter((loss) => loss.at > seenUntil);
-  const restrictions = findLostRestrictions(table, records, missedLosses, at);
+  const listMissedLosses = (): readonly RecordedLoss[] =>
+    listRecordedLosses(engine.clients.table).filter((loss) => loss.at > seenUntil);
+  const findRestrictions = (): readonly LostRestriction[] =>
+    findLostRestrictions(engine.clients.table, records, listMissedLosses(), at);
 
   // Other hubs may have raised the table's version again, but a token that has come back still proves a loss.
-  const hasRevivedToken = restrictions.some(({ item }) => item === undefined);
-  if (!hasRevivedToken && (await hasPosition(engine, position, missedLosses))) return earlierLoss;
+  const hasRevivedToken = findRestrictions().some(({ item }) => item === undefined);
+  if (!hasRevivedToken && (await hasPosition(engine, position, listMissedLosses()))) return earlierLoss;
 
-  const changes = await repeatChanges(engine, restrictions, history, seenUntil);
+  // Another hub may have repeated some changes while this one waited. Repeating a demotion could then promote a user.
+  const repair = async () => {
+    await engine.catchUp();
+    return repeatChanges(engine, findRestrictions(), history, seenUntil);
+  };
+  const changes = await (engine.withRepairLock?.(repair) ?? repair());
   const repeated = [...(earlierLoss?.repeated ?? []), ...changes.repeated];
   const failed = [...new Set([...(earlierLoss?.failed ?? []), ...changes.failed])];
   const loss = { at, repeated, failed, has_paused_mirrors: false };

@@ -264,13 +264,27 @@ const MUTANTS = [
     name: "the simulated team's hubs don't repair an older database",
     tests: ['test/fault-injection/team/restores.test.ts'],
     grep: 'undo no later change',
-    edits: [['repairDatabaseLoss', '!hasRevivedToken && (await hasPosition(engine, position, missedLosses))', 'true']],
+    edits: [
+      ['repairDatabaseLoss', '!hasRevivedToken && (await hasPosition(engine, position, listMissedLosses()))', 'true'],
+    ],
   },
   {
     name: 'a hub that was only stopped repeats a demotion',
     tests: OLDER_DATABASE,
     grep: 'only stopped',
     edits: [['repairDatabaseLoss', 'item === undefined', 'true']],
+  },
+  {
+    name: 'hubs repair an older database at the same time',
+    tests: ['test/integration/postgres/repair-lock.test.ts'],
+    grep: 'keeps another hub waiting',
+    edits: [['waitForLock', 'row?.locked === true', 'true']],
+  },
+  {
+    name: "a hub repairs an older database before it's its turn",
+    tests: LOSSES,
+    grep: 'while it waited',
+    edits: [['repairDatabaseLoss', 'engine.withRepairLock?.(repair) ?? ', '']],
   },
   {
     name: "an older database's erased entries are served",

@@ -130,6 +130,30 @@ describe('hubs whose database is older than they last saw (needs PostgreSQL)', f
       await until('both agree', async () => (await readRoles(second))['ada'] === 'reader');
     });
 
+  it('reach the same result, and report no failure, if they all return at once', async () => {
+    const jobs = await Promise.all(['one', 'two', 'three'].map((name) => registerClient(first.hub, name)));
+    await invited(first.hub, 'dee');
+    await publishEach(first.hub, nodes.token, [published('erased'), published('hidden'), published('kept')]);
+    const restoreDatabase = await nodes.copyDatabase();
+    for (const { clientId } of jobs) await first.run('client', 'revoke', clientId);
+    for (const command of ['remove bob', 'remove dee', 'redact reader/erased', 'hide reader/hidden', 'role ada writer'])
+      await first.run(...command.split(' '));
+    await stopWhenCurrent(second);
+    await first.run('role', 'ada', 'reader');
+    await stopWhenCurrent(third);
+    await first.stop();
+    await restoreDatabase();
+
+    await Promise.all(nodes.all.map((node) => node.restart()));
+    for (const node of nodes.all) {
+      const status = await readStatus(node);
+      assert.match(status, /^Problem.*database is older/m);
+      assert.doesNotMatch(status, /It has not/);
+      assert.equal(await readServed(node), 'kept');
+    }
+    assert.deepEqual(await readRoles(first), { ada: 'reader', cy: 'writer' });
+  });
+
   it('undo nothing that was changed after the failover, even days later', async () => {
     await publishEach(first.hub, nodes.token, [published('hidden')]);
     const restoreDatabase = await nodes.copyDatabase();

@@ -144,6 +144,22 @@ describe('repairing an older database', () => {
     assert.match((await runHubs([first]))?.failed.join() ?? '', /^limited what ada reads/);
   });
 
+  it('promotes nobody, and reports no failure, if another hub has repaired more while it waited', async () => {
+    const copy = copyDatabase();
+    await runHubs([first, second], setRole('ada', 'writer'), {
+      kind: 'remove',
+      name: 'bob',
+      at: new Date().toISOString(),
+    });
+    await runHubs([first], setRole('ada', 'reader'));
+    await goBack(copy);
+    const withRepairLock: LogEngine['withRepairLock'] = (work) => repairDatabaseLoss(engine, first).then(work);
+
+    const loss = await repairDatabaseLoss({ ...engine, withRepairLock }, second);
+    assert.equal(getRole('ada'), 'reader');
+    assert.deepEqual(loss?.failed, []);
+  });
+
   it('notices a loss that another hub has repaired', async () => {
     const copy = copyDatabase();
     await runHubs([first, second], setRole('ada', 'reader'));
