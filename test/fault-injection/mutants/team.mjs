@@ -125,6 +125,24 @@ const CLONE_MUTANTS = [
     grep: 'made the draft count',
     edits: [['isOwnRetraction', ' && old.received_at === undefined', '']],
   },
+  {
+    name: 'clones: a retracted line that Git has merged into the correction is shared',
+    tests: [`${SHARING}/retracted-elsewhere.test.ts`],
+    grep: 'Git has merged it into',
+    edits: [['StateResolver.repeatsRetractedLine', 'addedLines.has(line)', 'false']],
+  },
+  {
+    name: "clones: an edit can't have the status of a retracted text",
+    tests: [`${SHARING}/retracted-elsewhere.test.ts`],
+    grep: 'repeat its status',
+    edits: [['StateResolver.repeatsRetractedLine', ' && !isBookkeepingField(readLabelKey(line))', '']],
+  },
+  {
+    name: "clones: an edit can't have a line that a retracted text shared with an earlier version",
+    tests: [`${SHARING}/retracted-elsewhere.test.ts`],
+    grep: 'repeat its status',
+    edits: [['StateResolver.repeatsRetractedLine', ' && !sharedLines.has(line)', '']],
+  },
 ];
 
 export const teamMutants = [

@@ -100,6 +100,22 @@ describe('an entry that was retracted on another machine (needs Git)', () => {
     assert.match(readTexts(), /Ask for the code/);
   });
 
+  it('lets an edit of its correction repeat its status, and a line that readers still have', async () => {
+    const { bob, id } = await setUp();
+    const status = '\n\n**Status**: Proposed';
+    edit(bob, 'DECISIONS.md', 'thirty seconds.', `thirty seconds.\n\nThe code is 1234.${status}`);
+    await output(bob, 'share', '--changed');
+    commit(bob);
+    await output(bob, 'retract', id);
+    edit(bob, 'DECISIONS.md', `The code is 1234.${status}`, 'Ask for the code.');
+    await output(bob, 'share', '--id', id, '--replace');
+    commit(bob);
+
+    edit(bob, 'DECISIONS.md', 'Ask for the code.', `Ask for the code.${status}`);
+    await output(bob, 'share', '--changed');
+    assert.match(readTexts(), /thirty seconds\.\n\nAsk for the code\.\n\n\*\*Status\*\*: Proposed/);
+  });
+
   it('is shared again from another folder only with --replace, as the error and the status say', async () => {
     const { ada, bob, id } = await setUp();
     await output(ada, 'retract', id);
