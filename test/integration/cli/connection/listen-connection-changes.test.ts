@@ -83,8 +83,16 @@ describe('listen, while the connection changes', () => {
   it('reports a file that has replaced its folder, and resumes once the file is removed (Wine cannot delete a watched folder)', async function () {
     if (isWine) this.skip();
     const hubDir = path.join(beta.dir, '.context', 'hub');
-    fs.rmSync(hubDir, { recursive: true, force: true });
-    fs.writeFileSync(hubDir, 'not a folder');
+    // The listener may write to the folder, or create it again, in between.
+    await until('a file has replaced the folder', () =>
+      fs.promises
+        .rm(hubDir, { recursive: true, force: true })
+        .then(() => fs.promises.writeFile(hubDir, 'not a folder'))
+        .then(
+          () => true,
+          () => false,
+        ),
+    );
     await listener.says(/hub: the path already exists/);
     fs.rmSync(hubDir);
     await share();
