@@ -70,11 +70,6 @@ export interface LogEngine extends LogReader {
    * @returns the names of those that haven't confirmed it. Never rejects.
    */
   readonly findUnconfirmedNodes?: () => Promise<readonly string[]>;
-  /**
-   * Runs `work` once no other process is repairing a database loss. Absent without a database.
-   * @throws HubError
-   */
-  readonly withRepairLock?: <T>(work: () => Promise<T>) => Promise<T>;
   /** Returns what an operator should know, but doesn't make the hub unhealthy. */
   readonly notes?: () => readonly string[];
   /** Returns the engine's alerts, such as a failed store or corruption detected at run time. */

@@ -24,6 +24,7 @@ import {
   type Settings,
 } from '../store/replay/lost-restrictions';
 import { collectRecords } from '../store/replay/state-records';
+import { repairInTurn, type TurnOptions } from './repair-turn';
 
 export const DATABASE_LOSS_SUBJECT = 'database loss';
 
@@ -96,7 +97,6 @@ async function repeatChanges(
   const repeated: string[] = [];
   const failed: string[] = [];
   const settings: Record<string, unknown> = {};
-  await recordLoss(engine, seenUntil);
   for (const restriction of restrictions) {
     const refusal = await repeatRestriction(engine, restriction);
     if (refusal === undefined) repeated.push(restriction.description);
@@ -123,7 +123,11 @@ async function repeatChanges(
  * @returns the loss that no operator has dismissed yet, if there is one
  * @throws HubError if the database takes no writes. The hub must not serve what it knows to be taken away.
  */
-export async function repairDatabaseLoss(engine: LogEngine, dataDir: string): Promise<DatabaseLoss | undefined> {
+export async function repairDatabaseLoss(
+  engine: LogEngine,
+  dataDir: string,
+  options: TurnOptions,
+): Promise<DatabaseLoss | undefined> {
   const earlierLoss = await DATABASE_LOSS.read(nodeDisk, dataDir, engine.hubId);
   const position = await SEEN_POSITION.read(nodeDisk, dataDir, engine.hubId);
   const history = await readAuditHistory(listAuditFiles(dataDir)).catch(onHubError(() => NO_HISTORY));
@@ -143,12 +147,11 @@ export async function repairDatabaseLoss(engine: LogEngine, dataDir: string): Pr
   const hasRevivedToken = findRestrictions().some(({ item }) => item === undefined);
   if (!hasRevivedToken && (await hasPosition(engine, position, listMissedLosses()))) return earlierLoss;
 
-  // Another hub may have repeated some changes while this one waited. Repeating a demotion could then promote a user.
-  const repair = async () => {
-    await engine.catchUp();
-    return repeatChanges(engine, findRestrictions(), history, seenUntil);
-  };
-  const changes = await (engine.withRepairLock?.(repair) ?? repair());
+  await recordLoss(engine, seenUntil);
+  // Compare again after the wait. If another hub has made a user a reader, making them a writer again would promote them.
+  const changes = await repairInTurn(engine, options, () =>
+    repeatChanges(engine, findRestrictions(), history, seenUntil),
+  );
   const repeated = [...(earlierLoss?.repeated ?? []), ...changes.repeated];
   const failed = [...new Set([...(earlierLoss?.failed ?? []), ...changes.failed])];
   const loss = { at, repeated, failed, has_paused_mirrors: false };
@@ -166,7 +169,7 @@ export function describeLoss({ at, repeated, failed }: DatabaseLoss): AlertCause
   const sentences = [`On ${at.slice(0, 10)}, this hub found that the database is older than it last saw.`];
   if (repeated.length > 0) sentences.push(`It has again ${formatChanges(repeated)}.`);
   if (failed.length > 0) sentences.push(`It has not ${formatChanges(failed)}.`);
-  if (repeated.length + failed.length === 0) sentences.push('Its audit log had nothing to repeat.');
+  if (repeated.length + failed.length === 0) sentences.push('It found nothing left to repeat in its audit log.');
   return { name: 'database_older', what: sentences.join(' ') };
 }
 

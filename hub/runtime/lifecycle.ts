@@ -141,17 +141,19 @@ async function prepareHub(options: StartOptions, addCleanup: (step: CleanupStep)
     });
 
   const sharedDeps = { config, nonce, controlToken, audit, log, crash, stop };
+  const signal = AbortSignal.any([options.signal, stopController.signal]);
+  const warn = (message: string): void => log.warn(message);
   const openedEngine = await openEngine({
     ...options,
     reserve,
     bootstrapView: createBootstrapView({ ...sharedDeps, onWaiting, saveEndpoint }),
-    signal: AbortSignal.any([options.signal, stopController.signal]),
+    signal,
     key: () => key,
     replaceKey: async (pem) => {
       await writeSecret(hubKeyFile, pem);
       key = await openHubKey(hubKeyFile);
     },
-    warn: (message) => log.warn(message),
+    warn,
   });
   addCleanup(() => openedEngine.engine.close());
 
@@ -165,7 +167,7 @@ async function prepareHub(options: StartOptions, addCleanup: (step: CleanupStep)
   alerts.addSource(
     config.database === undefined ? () => explainFullDisk(listEngineAlerts(), dataDir) : listEngineAlerts,
   );
-  const loss = config.database && (await repairDatabaseLoss(openedEngine.engine, dataDir));
+  const loss = config.database && (await repairDatabaseLoss(openedEngine.engine, dataDir, { signal, warn }));
   alerts.report(DATABASE_LOSS_SUBJECT, loss && describeLoss(loss));
   const accessRecorder = await recordAccess(openedEngine.engine, audit, key.trust);
   const withheldRecorder = new WithheldRecorder(openedEngine.engine, audit, key.key);

@@ -4,7 +4,7 @@ import { escapeInvisible } from '../../model/entry/untrusted-text';
 import { splitDocument } from '../../model/fields/record-content';
 import { buildPage } from './build-page';
 
-/** Matches the start of an image in Markdown, in HTML, in MyST (`{image}`) and in Hugo (`{{< figure`). */
+/** Matches the start of every image that the lexer knows: in Markdown, HTML, MyST (`{image}`) and Hugo (`{{< figure`). */
 const IMAGE_START = /!\[|<img\b|\{[<% ]*(?:image|figure)\b/i;
 
 /** Most pages have none, and this test is far quicker. */

@@ -9,7 +9,6 @@ import { LogUnreachableError } from '../shared-log/shared-log';
 import { createProcessName, PgConnection } from './connection';
 import { NodeRegistry, type LocalNode } from './node-registry';
 import { PostgresLog } from './postgres-log';
-import { withRepairLock } from './repair-lock';
 import { addMissingTables, openSchema } from './schema';
 
 export interface PostgresEngineOptions {
@@ -92,6 +91,5 @@ export async function openPostgresEngine(options: PostgresEngineOptions): Promis
     findUnconfirmedNodes: () => processes.findUnconfirmedNodes(engine.clients.table.version, maxAuthAgeMs),
     listOtherProcessNames: () => processes.listOtherProcessNames(),
     notes: () => processes.notes(),
-    withRepairLock: (work) => withRepairLock(url, localNode.id, work),
   };
 }

@@ -275,16 +275,25 @@ const MUTANTS = [
     edits: [['repairDatabaseLoss', 'item === undefined', 'true']],
   },
   {
-    name: 'hubs repair an older database at the same time',
-    tests: ['test/integration/postgres/repair-lock.test.ts'],
-    grep: 'keeps another hub waiting',
-    edits: [['waitForLock', 'row?.locked === true', 'true']],
+    name: 'repair turns: hubs repair at the same time',
+    tests: LOSSES,
+    grep: 'can be stopped meanwhile',
+    edits: [['waitForTurn', 'performance.now() < awaited.deadline', 'false']],
   },
   {
-    name: "a hub repairs an older database before it's its turn",
+    name: 'repair turns: a hub keeps its turn',
     tests: LOSSES,
-    grep: 'while it waited',
-    edits: [['repairDatabaseLoss', 'engine.withRepairLock?.(repair) ?? ', '']],
+    grep: 'can be stopped meanwhile',
+    edits: [['repairInTurn', 'revision !== undefined', 'false']],
+  },
+  {
+    name: 'repair turns: a hub repeats what it found before its turn',
+    tests: LOSSES,
+    grep: 'start at once',
+    edits: [
+      ['repairDatabaseLoss', 'await recordLoss(', 'const found = findRestrictions(); await recordLoss('],
+      ['repairDatabaseLoss', 'findRestrictions(), history', 'found, history'],
+    ],
   },
   {
     name: "an older database's erased entries are served",

@@ -272,7 +272,7 @@ describe('hubs whose database is older than they last saw (needs PostgreSQL)', f
     for (const node of [first, second]) {
       await node.restart();
       assert.deepEqual(await readRoles(node), { ada: 'operator', bob: 'writer', cy: 'writer' });
-      assert.match(await readStatus(node), /^Problem.*database is older.*nothing to repeat/m);
+      assert.match(await readStatus(node), /^Problem.*database is older.*nothing left to repeat/m);
     }
   });
 });

@@ -12,10 +12,14 @@ import { RestoreWatch } from '../../../../hub/mirror/sharing/restore-watch';
 import type { SharedState } from '../../../../hub/mirror/sharing/shared-state';
 import { auditPath, openAuditLog } from '../../../../hub/monitoring/audit-log';
 import { repairDatabaseLoss } from '../../../../hub/runtime/database-loss';
+import type { TurnOptions } from '../../../../hub/runtime/repair-turn';
 import type { Command } from '../../../../hub/state/commands';
 import { diskWith, type Files, NO_BYTES, openOn } from '../../../fault-injection/simulation/stopped-stores';
-import { removeTempDirs, tempDir } from '../../../support/processes';
+import { removeTempDirs, tempDir, until } from '../../../support/processes';
 import type { SimulatedDisk } from '../../../support/simulated-disk';
+
+const repair = (engine: LogEngine, dataDir: string, options?: Partial<TurnOptions>) =>
+  repairDatabaseLoss(engine, dataDir, { signal: new AbortController().signal, warn: assert.fail, ...options });
 
 describe('repairing an older database', () => {
   let disk: SimulatedDisk;
@@ -39,7 +43,7 @@ describe('repairing an older database', () => {
     const stops: (() => Promise<void>)[] = [];
     for (const dataDir of dataDirs) {
       mock.timers.tick(1000);
-      loss = await repairDatabaseLoss(engine, dataDir);
+      loss = await repair(engine, dataDir);
       mock.timers.tick(1000);
       const audit = openAuditLog(dataDir, () => undefined);
       await recordAccess(engine, audit, 'pin');
@@ -120,7 +124,7 @@ describe('repairing an older database', () => {
         if (command.kind === kind) throw new Error('crashed');
         return result;
       };
-      await assert.rejects(repairDatabaseLoss({ ...engine, propose }, first), /crashed/);
+      await assert.rejects(repair({ ...engine, propose }, first), /crashed/);
 
       assert.notEqual(await runHubs([first]), undefined);
       assert.equal(getRole('ada'), 'reader');
@@ -144,20 +148,59 @@ describe('repairing an older database', () => {
     assert.match((await runHubs([first]))?.failed.join() ?? '', /^limited what ada reads/);
   });
 
-  it('promotes nobody, and reports no failure, if another hub has repaired more while it waited', async () => {
-    const copy = copyDatabase();
-    await runHubs([first, second], setRole('ada', 'writer'), {
-      kind: 'remove',
-      name: 'bob',
-      at: new Date().toISOString(),
-    });
-    await runHubs([first], setRole('ada', 'reader'));
-    await goBack(copy);
-    const withRepairLock: LogEngine['withRepairLock'] = (work) => repairDatabaseLoss(engine, first).then(work);
+  for (const most of ['first', 'last'])
+    it(`promotes nobody and reports no failure if hubs start at once, and the one that knows most writes ${most}`, async () => {
+      const copy = copyDatabase();
+      const removal: Command = { kind: 'remove', name: 'bob', at: new Date().toISOString() };
+      await runHubs([first, second], setRole('ada', 'writer'), removal);
+      await runHubs([first], setRole('ada', 'reader'));
+      await goBack(copy);
+      const [quick, slow] = most === 'first' ? [first, second] : [second, first];
 
-    const loss = await repairDatabaseLoss({ ...engine, withRepairLock }, second);
-    assert.equal(getRole('ada'), 'reader');
-    assert.deepEqual(loss?.failed, []);
+      // The slow hub has found the loss, but writes only once the other has finished.
+      let quickRepair: ReturnType<typeof repair> | undefined;
+      const propose: LogEngine['propose'] = async (command) => {
+        await (quickRepair ??= repair(engine, quick));
+        return engine.propose(command);
+      };
+      const loss = await repair({ ...engine, propose }, slow);
+      assert.equal(getRole('ada'), 'reader');
+      assert.deepEqual(loss?.failed, []);
+    });
+
+  /** Leaves a hub in the middle of its repair. Returns a function that lets it finish. */
+  async function pauseRepair(): Promise<() => Promise<unknown>> {
+    const copy = copyDatabase();
+    await runHubs([first, second], setRole('ada', 'reader'));
+    await goBack(copy);
+    let resume: (() => void) | undefined;
+    const propose: LogEngine['propose'] = async (command) => {
+      if (command.kind === 'role') await new Promise<void>((resolve) => (resume = resolve));
+      return engine.propose(command);
+    };
+    const paused = repair({ ...engine, propose }, first);
+    await until('the first hub repairs', () => resume !== undefined);
+    return () => {
+      resume?.();
+      return paused;
+    };
+  }
+
+  it("waits for another hub's repair, and can be stopped meanwhile", async () => {
+    const finish = await pauseRepair();
+    await assert.rejects(repair(engine, second, { signal: AbortSignal.abort() }), { code: 'going_away' });
+    assert.equal(getRole('ada'), 'operator');
+    await finish();
+    assert.deepEqual((await repair(engine, second, { signal: AbortSignal.abort() }))?.repeated, []);
+  });
+
+  it('takes over from a hub that hangs in its repair, and says so', async () => {
+    const finish = await pauseRepair();
+    const warnings: string[] = [];
+    const loss = await repair(engine, second, { maxTurnMs: 1, warn: (message) => void warnings.push(message) });
+    assert.deepEqual(loss?.repeated, ['made ada a reader']);
+    assert.match(warnings.join(), /takes over/);
+    await finish();
   });
 
   it('notices a loss that another hub has repaired', async () => {
