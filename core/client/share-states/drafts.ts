@@ -185,7 +185,9 @@ export async function listDrafts(
     let merged: Version | undefined;
     for (const draft of openDrafts) if ((await mergedTexts?.has(item, draft.content, texts)) === true) merged = draft;
 
-    const branchTexts = (await mergedTexts?.read(item)) ?? [];
+    // Until a correction is merged, the default branch has the withheld text, which matches no received version either.
+    const isCorrection = texts.dropLastDrafts(item.versions).at(-1)?.redacted === true;
+    const branchTexts = isCorrection ? [] : ((await mergedTexts?.read(item)) ?? []);
     const isReworded =
       branchTexts.length > 0 && !received.some(({ content }) => branchTexts.includes(removeFormatting(content)));
     drafts.push({

@@ -116,6 +116,22 @@ describe('an entry that was retracted on another machine (needs Git)', () => {
     assert.match(readTexts(), /thirty seconds\.\n\nAsk for the code\.\n\n\*\*Status\*\*: Proposed/);
   });
 
+  it("isn't taken for a reviewer's wording of a correction that is still on its branch", async () => {
+    const { ada, bob, id } = await setUp();
+    await output(ada, 'retract', id);
+    git(bob, 'switch', '-q', '-c', 'fix');
+    edit(bob, 'DECISIONS.md', 'thirty seconds', 'a while');
+    commit(bob);
+    await output(bob, 'sync');
+    await output(bob, 'share', '--id', id, '--replace');
+    await output(bob, 'sync');
+    const { drafts } = await json<{ drafts: { reworded: boolean }[] }>(bob, 'status');
+    assert.deepEqual(
+      drafts.map(({ reworded }) => reworded),
+      [false],
+    );
+  });
+
   it('is shared again from another folder only with --replace, as the error and the status say', async () => {
     const { ada, bob, id } = await setUp();
     await output(ada, 'retract', id);
