@@ -35,6 +35,7 @@ export class HiddenEntries {
   /** The hidden entries that a restore has lost, and that have no mark of their own yet. See `lost-entries.ts`. */
   private readonly awaitedEntries = new Map<string, VersionName>();
   private readonly arrivedEntries = new Map<string, Pick<LogLine, 'origin' | 'type' | 'id'>>();
+  private readonly markedProjects = new Set<string>();
   /** Redaction times in milliseconds, by entry key. */
   private readonly redactedAt = new Map<string, number>();
   /** The times of the hides that are in effect, in milliseconds, by entry key. */
@@ -75,8 +76,7 @@ export class HiddenEntries {
    */
   checkVersion({ id, origin, supersedes, timestamp }: Omit<StampedEntry, 'content'>): void {
     // Allow an entry that is already redacted or hidden. No reader gets it, so resending it can't restore the text.
-    if (supersedes === undefined || this.isRedacted({ origin, id }) || this.hiddenAt.has(entryKey({ origin, id })))
-      return;
+    if (supersedes === undefined || this.isWithheld({ origin, id })) return;
     const previousKey = entryKey({ origin, id: supersedes });
     const markedAtMs =
       this.redactedAt.get(previousKey) ?? this.hiddenAt.get(previousKey) ?? this.rejectedVersions.get(previousKey);
@@ -92,6 +92,16 @@ export class HiddenEntries {
 
   isRedacted(entry: Pick<StampedEntry, 'origin' | 'id'>): boolean {
     return this.redactedAt.has(entryKey(entry));
+  }
+
+  /** Whether an entry is redacted or hidden, even if it is still awaited. */
+  isWithheld(entry: Pick<StampedEntry, 'origin' | 'id'>): boolean {
+    return this.isRedacted(entry) || this.hiddenAt.has(entryKey(entry));
+  }
+
+  /** Whether any of a project's entries has ever been redacted or hidden. */
+  hasWithheld(project: string): boolean {
+    return this.markedProjects.has(project);
   }
 
   /** Lists the IDs of a project's awaited entries that haven't arrived. */
@@ -185,6 +195,7 @@ export class HiddenEntries {
 
     // Withhold or show the entries, and then their lines and those of their notes. A redaction is never undone.
     const withholds = kind === 'hidden' || kind === 'redacted';
+    if (withholds && notes === undefined) this.markedProjects.add(origin);
     for (const key of keys) {
       this.awaitedEntries.delete(key);
       this.arrivedEntries.delete(key);

@@ -17,7 +17,7 @@ import type { ClientIdentity } from './authenticator';
 import type { HubContext } from './hub-context';
 
 interface PublishOptions {
-  /** The rejections of the entries that must wait for an operator. */
+  /** The rejections of the entries that would bring withheld text back. */
   readonly holds?: ReadonlyMap<PublishedEntry, HubError> | undefined;
   /** The epoch of the mirror that sends the entries, if another node could take that mirror over. */
   readonly epoch?: string | undefined;

@@ -6,6 +6,7 @@
 import { type ErrorCode, HubError, toWireCode } from '../../core/base/errors';
 import type { Clock } from '../../core/base/program-io';
 import { SerialQueue } from '../../core/base/serial-queue';
+import type { PublishedEntry } from '../../core/model/entry/entry';
 import type { HeldFiles } from '../../core/model/entry/held-files';
 import type { Cursor } from '../../core/model/protocol/log-line';
 import { accessKey } from '../../core/model/protocol/read-access';
@@ -26,6 +27,7 @@ import { getRequestCost, requirePermission } from './permissions';
 import { handlePublish } from './publish';
 import type { RateLimiter } from './rate-limiter';
 import { listReadableArchivedProjects, findReadableHeldFiles } from './readable-mirrors';
+import { findRepeatedVersions } from './repeated-versions';
 import type { RequestGate } from './request-gate';
 import { encodeEntriesFrame, encodePageFrame, type SessionSocket, encodeTextFrame } from './session-socket';
 import type { WebUiSignIn } from './web-ui-sign-in';
@@ -83,6 +85,7 @@ export class Session {
   private listener: FeedListener | undefined;
   /** Serializes page reads, to limit memory use. */
   private readonly pageQueue = new SerialQueue();
+  private readonly holdQueue = new SerialQueue();
   private idleWaiters: (() => void)[] = [];
   /**
    * Whether a request to revoke permissions is in progress. Tracking this state lets operators who revoke their own
@@ -341,8 +344,8 @@ export class Session {
       const requestBytes = this.pendingRequests.get(requestNumber) ?? 0;
       await quota?.assertAvailable(quotaOwner, requestBytes);
 
-      const jobEntries = entries.filter((entry) => isFromJob(identity, entry));
-      const holds = jobEntries.length > 0 ? await findJobHolds(this.context, identity.project, jobEntries) : undefined;
+      // The queue keeps a request that needs no lookups from overtaking one that does.
+      const holds = await this.holdQueue.run(() => this.findHolds(identity, entries));
       const results = await handlePublish(this.context, identity, entries, { holds });
       for (const result of results) {
         if ('error' in result) countEvent('refused entry', result.error.code);
@@ -352,6 +355,18 @@ export class Session {
       if (error instanceof HubError) entries.forEach(() => countEvent('refused entry', error.code));
       throw error;
     }
+  }
+
+  private async findHolds(
+    identity: ClientIdentity,
+    entries: readonly PublishedEntry[],
+  ): Promise<ReadonlyMap<PublishedEntry, HubError>> {
+    const { context } = this;
+    const jobEntries = entries.filter((entry) => isFromJob(identity, entry));
+    const otherEntries = entries.filter((entry) => !isFromJob(identity, entry));
+    const repeats = await findRepeatedVersions(context, identity.project, otherEntries);
+    if (jobEntries.length === 0) return repeats;
+    return new Map([...repeats, ...(await findJobHolds(context, identity.project, jobEntries))]);
   }
 
   private spend(cost: number): void {

@@ -9,6 +9,7 @@
  * more entries.
  */
 
+import { onHubError } from '../../base/errors';
 import { DAY_MS, pluralize } from '../../base/units';
 import {
   hasMirrorLabels,
@@ -37,7 +38,7 @@ import type { Outbox } from '../outbox/outbox';
 import type { Connection } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
 import type { HubSession, FeedFilter } from '../transport/hub-session';
-import { selectOnlyMarks } from '../transport/mark-pages';
+import { readRetractedIds, selectOnlyMarks } from '../transport/mark-pages';
 import { readSyncPages } from '../transport/sync-pages';
 import { readAuthorizedSequence, saveAuthorizedSequence } from './authorized-position';
 import { freezeCache, releaseCache, unfreezeCache } from './cache-lifecycle';
@@ -327,6 +328,11 @@ export class CacheWriter {
   async rewind(session: Pick<HubSession, 'syncPage'>): Promise<void> {
     const { outbox, journal, log } = this.options;
     const lostNotes = await describeLostNotes(session, this.cache);
+    // A client that awaits approval again can't read.
+    await readRetractedIds(session, this.connection.project).then(
+      (ids) => this.ledger.applyMissedRetractions(ids),
+      onHubError(() => undefined, 'forbidden'),
+    );
     const requeuedCount = await outbox.refillFromLedger();
     await journal?.reset(journal.access);
     await this.cache.entries.reset(this.progress?.epoch);

@@ -8,7 +8,7 @@ import type { SequencedMark } from '../../model/sync/validate-incoming';
 import { applyRetraction } from '../outbox/apply-retraction';
 import { deriveVersionId } from '../outbox/build-version';
 import type { Outbox } from '../outbox/outbox';
-import { createWithheldRecord } from '../outbox/share-ledger';
+import { createWithheldRecord, isRetracted, readLedger } from '../outbox/share-ledger';
 
 export class LedgerUpdater {
   /** The IDs of the entries that are already in the ledger. */
@@ -21,7 +21,7 @@ export class LedgerUpdater {
     for (const record of (await this.outbox.compact()).values()) {
       // The entry that a placeholder stands for may still arrive.
       if (!isPlaceholder(record)) this.recordedIds.add(record.id);
-      if (record.redacted === true) this.erasedIds.add(record.id);
+      if (isRetracted(record)) this.erasedIds.add(record.id);
     }
   }
 
@@ -68,11 +68,19 @@ export class LedgerUpdater {
 
   /** Applies the cached retractions of the project's entries, which another process may have received. */
   async applyRetractions(projectRetractions: readonly Retraction[]): Promise<void> {
-    const newRetractions = projectRetractions.filter(({ ids }) => !ids.every((id) => this.erasedIds.has(id)));
-    for (const { ids } of newRetractions) {
-      await this.erase(ids);
-      for (const id of ids) this.erasedIds.add(id);
-    }
+    const ids = projectRetractions.flatMap((retraction) => retraction.ids).filter((id) => !this.erasedIds.has(id));
+    if (ids.length > 0) await this.erase(ids);
+    for (const id of ids) this.erasedIds.add(id);
+  }
+
+  /**
+   * Applies a restored hub's retractions that this folder has missed. That has to come before the ledger is cleared,
+   * because only the ledger has the hashes of those texts.
+   */
+  async applyMissedRetractions(retractedIds: ReadonlySet<string>): Promise<void> {
+    const ledger = await readLedger(this.outbox.folder);
+    const ids = [...retractedIds].filter((id) => ledger.has(id) && !isRetracted(ledger.get(id)));
+    if (ids.length > 0) await this.erase(ids);
   }
 
   private async erase(ids: readonly string[]): Promise<void> {

@@ -11,7 +11,7 @@ import { isUnknownRequest } from '../../model/protocol/unknown-request';
 import type { Outbox } from '../outbox/outbox';
 import { getErasure, type Ledger, type SharedRecord } from '../outbox/share-ledger';
 import type { HubSession } from '../transport/hub-session';
-import { readAllMarks } from '../transport/mark-pages';
+import { readRetractedIds } from '../transport/mark-pages';
 
 interface HandBackOptions {
   readonly project: string;
@@ -24,14 +24,6 @@ interface HandBackOptions {
 /** Another project on the machine may have noticed the restore first, and refilled the shared cache. */
 const mayBeLost = (record: SharedRecord, confirmedSequence: number): boolean =>
   record.unconfirmed === true || (getErasure(record)?.is_own === true && record.sequence > confirmedSequence);
-
-async function readRetractedIds(session: HubSession, project: string): Promise<ReadonlySet<string>> {
-  const retractedIds = new Set<string>();
-  for await (const { kind, origin, ids } of readAllMarks(session, project)) {
-    if (kind === 'redacted' && origin === project) for (const id of ids) retractedIds.add(id);
-  }
-  return retractedIds;
-}
 
 function describeRefusal(id: string, error: HubError): string {
   const reason = isUnknownRequest(error) ? 'The hub is too old to take it back.' : error.message;

@@ -58,7 +58,7 @@ export async function applyRetraction(outbox: Outbox, ids: readonly string[]): P
 
   await outbox.unqueue(editsOfUnseen);
   const edits = await outbox.eraseText(ids, { keepsCorrections: true });
-  await outbox.recordWithheld([{ ids }]);
+  await outbox.recordWithheld([{ kind: 'redacted', ids }]);
   if (queuedVersions === undefined) return [];
 
   const versions = await readVersions(outbox.folder);

@@ -37,6 +37,7 @@ import {
   type Ledger,
   buildLedger,
   getErasure,
+  isRetracted,
   readLedger,
   createSeenRecord,
   type SharedRecord,
@@ -160,13 +161,14 @@ function mayTakePlaceOf(old: PublishedEntry, edit: PublishedEntry): boolean {
 }
 
 /** Returns a ledger record without its text, and marks it as retracted. */
-function eraseRecord({ entry, received_at, ...record }: SharedRecord): SharedRecord {
+function eraseRecord({ entry, received_at, ...rest }: SharedRecord): SharedRecord {
+  const record = { ...rest, redacted: true, retracted: true };
   // A record without text is taken for this folder's own version if it has no `received_at`. So only a version that
   // this folder wrote may lose that field.
-  if (entry === undefined) return { ...record, received_at, redacted: true };
-  if (!isMergeTool(entry.meta?.tool)) return { ...record, redacted: true };
+  if (entry === undefined) return { ...record, received_at };
+  if (!isMergeTool(entry.meta?.tool)) return record;
   // A version that only promotes a draft may have a teammate's text, so it gets a time of receipt.
-  return { ...record, received_at: received_at ?? entry.timestamp, redacted: true };
+  return { ...record, received_at: received_at ?? entry.timestamp };
 }
 
 export class Outbox {
@@ -406,7 +408,7 @@ export class Outbox {
     if (duplicateIds.length === 0) return;
 
     const ledger = await readLedger(this.folder);
-    const redactedIds = duplicateIds.filter((id) => ledger.get(id)?.redacted === true);
+    const redactedIds = duplicateIds.filter((id) => isRetracted(ledger.get(id)));
     await this.eraseIds(new Set(redactedIds));
   }
 
@@ -419,12 +421,15 @@ export class Outbox {
   /**
    * Records which of this project's entries the hub is withholding. This machine may never have received those entries.
    */
-  async recordWithheld(marks: readonly Pick<Mark, 'ids'>[]): Promise<void> {
+  async recordWithheld(marks: readonly Pick<Mark, 'kind' | 'ids'>[]): Promise<void> {
     if (marks.length === 0) return;
     await this.withOutboxLock(async () => {
       const ledger = await readLedger(this.folder);
-      const unrecordedIds = marks.flatMap(({ ids }) => ids.filter((id) => !ledger.has(id)));
-      await this.folder.ledger.append(unrecordedIds.map(createWithheldRecord));
+      const records = marks.flatMap(({ kind, ids }) => {
+        const placeholders = ids.filter((id) => !ledger.has(id)).map(createWithheldRecord);
+        return kind === 'redacted' ? placeholders.map(eraseRecord) : placeholders;
+      });
+      await this.folder.ledger.append(records);
     });
   }
 
@@ -476,8 +481,8 @@ export class Outbox {
       return [...remainingLines, ...tombstones];
     });
 
-    const needsErasing = ({ id, entry, redacted }: SharedRecord): boolean =>
-      idsToErase.has(id) && (entry !== undefined || redacted !== true);
+    const needsErasing = (record: SharedRecord): boolean =>
+      idsToErase.has(record.id) && (record.entry !== undefined || !isRetracted(record));
     await this.rewriteFile<SharedRecord>(this.folder.ledger, (lines) => {
       const records = [...buildLedger(lines).values()];
       if (!records.some(needsErasing)) return undefined;
@@ -510,7 +515,7 @@ export class Outbox {
       const baseIds = new Set(queuedEntries.map(({ supersedes }) => supersedes));
       const remainingRecords = records.filter(({ dropped }) => dropped === true);
       for (const record of records) {
-        const placeholder = createWithheldRecord(record.id);
+        const placeholder = { ...createWithheldRecord(record.id), retracted: record.retracted };
         const erased = getErasure(record);
         if (erased !== undefined) remainingRecords.push({ ...placeholder, erased, unconfirmed: erased.is_own });
         else if (record.redacted === true && baseIds.has(record.id)) remainingRecords.push(placeholder);

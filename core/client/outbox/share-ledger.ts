@@ -23,6 +23,8 @@ export interface SharedRecord {
   readonly entry?: PublishedEntry | undefined;
   /** Whether the hub withholds the text from all readers. Reset to false when the text is available again. */
   readonly redacted?: boolean | undefined;
+  /** Whether it is known to be retracted. A version that is only `redacted` may be hidden, and come back. */
+  readonly retracted?: boolean | undefined;
   /** Whether a repair has dropped this version from the hub. It is resent only if the user asks. */
   readonly dropped?: boolean | undefined;
   /** Set once a restore has voided the record of a retracted version, even if the hub then has the version again. */
@@ -31,15 +33,19 @@ export interface SharedRecord {
   readonly unconfirmed?: boolean | undefined;
 }
 
+export const isRetracted = (record: SharedRecord | undefined): boolean =>
+  record?.redacted === true && record.retracted === true;
+
 /** What a folder knows about a retracted version that it has had. */
 export interface Erasure extends Pick<SharedRecord, 'type' | 'sha256'> {
-  /** Whether this folder shared it. */
+  /** Whether this folder shared it, and so may retract it again. */
   readonly is_own: boolean;
 }
 
-export function getErasure({ erased, redacted, type, sha256, received_at }: SharedRecord): Erasure | undefined {
+export function getErasure(record: SharedRecord): Erasure | undefined {
+  const { erased, redacted, retracted, type, sha256, received_at } = record;
   if (redacted !== true || sha256 === '') return erased;
-  return { type, sha256, is_own: erased?.is_own ?? received_at === undefined };
+  return { type, sha256, is_own: erased?.is_own ?? (retracted === true && received_at === undefined) };
 }
 
 export type Ledger = ReadonlyMap<string, SharedRecord>;
@@ -71,10 +77,14 @@ export const createWithheldRecord = (id: string): SharedRecord => ({
 export function buildLedger(lines: readonly object[]): Ledger {
   const ledger = new Map<string, SharedRecord>();
   for (const record of lines as readonly SharedRecord[]) {
+    let earlier = ledger.get(record.id);
+    // The hub may report a hide before it acknowledges the version, which must not turn that into a retraction.
+    if (earlier?.sha256 === '' && earlier.retracted !== true) earlier = { ...earlier, redacted: undefined };
     // Take these fields from the earlier line, unless the new line has them.
-    const { entry, redacted, erased, unconfirmed } = { ...ledger.get(record.id), ...record };
+    const { entry, redacted, retracted, erased, unconfirmed } = { ...earlier, ...record };
     let merged = record;
-    if (entry !== record.entry || redacted !== record.redacted) merged = { ...merged, entry, redacted };
+    if (entry !== record.entry || redacted !== record.redacted || retracted !== record.retracted)
+      merged = { ...merged, entry, redacted, retracted };
     if (erased !== record.erased || unconfirmed !== record.unconfirmed) merged = { ...merged, erased, unconfirmed };
     ledger.set(record.id, merged);
   }

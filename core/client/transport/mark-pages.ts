@@ -20,3 +20,14 @@ export async function* readAllMarks(
     for (const { id, mark } of entries) if (isMark(mark)) yield { ...mark, id };
   }
 }
+
+export async function readRetractedIds(
+  session: Pick<HubSession, 'syncPage'>,
+  project: string,
+): Promise<ReadonlySet<string>> {
+  const retractedIds = new Set<string>();
+  for await (const { kind, origin, ids } of readAllMarks(session, project)) {
+    if (kind === 'redacted' && origin === project) for (const id of ids) retractedIds.add(id);
+  }
+  return retractedIds;
+}

@@ -17,7 +17,7 @@ import {
   rewindsDatabase,
 } from '../../support/restorable-hub';
 import { fullScale } from '../../support/scale';
-import { type Folder, joinTeam, startProject } from '../../support/team';
+import { type Folder, joinTeam, openFolder, startProject } from '../../support/team';
 
 const LEAK = 'walrus-seven';
 
@@ -154,6 +154,93 @@ function defineTests(deployment: Deployment): void {
     });
   }
 
+  for (const backupHasIt of [true, false])
+    test(
+      `never take a hide for the author's retraction, if the backup ${backupHasIt ? 'has' : 'lacks'} the entry`,
+      false,
+      async () => {
+        await share(bob);
+        if (backupHasIt) await backUp();
+        await mark('hide');
+        await sync(bob);
+        await restore('audit log');
+        for (let count = 0; count < 2; count++) await sync(bob);
+        await mark('unhide');
+        assert.doesNotMatch(await sync(bob), /Retracted/);
+        assert.ok((await readServed()).includes(LEAK));
+        assert.doesNotMatch(await bob.print('show', 'door'), /Retracted/);
+
+        await restore('nothing');
+        assert.doesNotMatch(await sync(bob), /Retracted/);
+        assert.ok((await readServed()).includes(LEAK));
+      },
+    );
+
+  test('repeat a retraction that 0.12.0 has recorded, but not a hide that it has taken for one', false, async () => {
+    const oldBob = openFolder(bob.cwd, bob.env, unpackReleasedProgram('f6ba083'));
+    for (const id of ['door', 'gate']) await share(oldBob, id);
+    await backUp();
+    await mark('hide');
+    await sync(oldBob);
+    await restore('audit log');
+    for (let count = 0; count < 2; count++) await sync(oldBob);
+    await oldBob.print('retract', 'gate');
+    await sync(oldBob);
+
+    await restore('nothing');
+    const output = await sync(bob);
+    assert.match(output, /Retracted entry gate again/);
+    assert.doesNotMatch(output, /Retracted entry door/);
+    assert.match(await readServed(), /About the door/);
+    assert.doesNotMatch(await readServed(), /About the gate/);
+  });
+
+  test('reject a new version that has all of a hidden text, and take a correction', false, async () => {
+    await share(bob);
+    await bob.print('add', 'task', `Change ${LEAK}`, '--id', 'change', '--share');
+    await bob.print('add', 'decision', 'Use a keypad', '-m', `It takes ${LEAK}.`, '--adr', '--share');
+    await operate(hub.first, 'hide', '--project', 'shop');
+    await restore('audit log');
+    await sync(bob);
+
+    const assertRejected = async (...args: string[]): Promise<void> => {
+      const { stdout, stderr } = await bob.run(...args);
+      assert.ok(!(await readServed()).includes(LEAK), args.join(' '));
+      assert.match(stdout + stderr, /An operator has hidden/);
+    };
+    await bob.run('task', 'done', 'Change');
+    await assertRejected('share', '--changed');
+    await assertRejected('review', 'retire', 'ADR-1', 'Too costly');
+    await assertRejected('review', 'confirm', 'door');
+    rewrite(bob, `${LEAK}.`, `${LEAK}. Knock.`);
+    await assertRejected('share', '--id', 'door');
+
+    rewrite(bob, LEAK, 'in the vault');
+    await bob.print('share', '--id', 'door');
+    assert.match(await readServed(), /in the vault/);
+    rewrite(bob, 'in the vault', LEAK);
+    await assertRejected('share', '--id', 'door', '--replace');
+    await mark('unhide');
+    await bob.print('share', '--id', 'door', '--replace');
+    assert.match(await readServed(), new RegExp(`${LEAK}. Knock`));
+  });
+
+  for (const missed of ['the entry', 'its retraction, which a restore has repeated'] as const)
+    test(`reject the erased text from a clone that has missed ${missed}`, false, async () => {
+      await share(ada);
+      fs.copyFileSync(getFile(ada), getFile(bob));
+      if (missed !== 'the entry') await sync(bob);
+      await ada.print('retract', 'door');
+      rewrite(ada, LEAK, 'in the vault');
+      await ada.print('share', '--id', 'door');
+      if (missed !== 'the entry') await restore('audit log');
+
+      for (const folder of [ada, bob]) await sync(folder);
+      assert.match((await bob.run('share', '--id', 'door', '--replace')).stderr, /was retracted/);
+      assert.ok(!(await hub.readLog()).includes(LEAK));
+      assert.match(await readServed(), /in the vault/);
+    });
+
   for (const loss of ['no restore', 'a backup that has it', 'a backup that lacks it'] as const)
     test(`reject an edit that was queued before a hide, and take one from after it, with ${loss}`, false, async () => {
       for (const id of ['door', 'gate']) await share(ada, id);
@@ -277,13 +364,14 @@ function defineTests(deployment: Deployment): void {
         await restore(source);
         for (const folder of [bob, ada, bob]) await sync(folder);
 
-        // This text has all that the correction added to the last version in the backup.
+        // This text has all that the correction added to the last version in the backup, and no retracted line whole.
         rewrite(bob, 'Shut it.', 'Lock it.');
+        rewrite(bob, leak, `${leak} Knock.`);
         assert.doesNotMatch((await bob.run('status')).stdout, /Changed since/);
         for (const args of [['--changed'], ['--id', 'door']]) await bob.run('share', ...args);
         assert.ok(!(await hub.readLog()).includes(LEAK));
 
-        rewrite(bob, leak, '');
+        rewrite(bob, `${leak} Knock.`, '');
         await bob.print('share', '--changed');
         assert.match(await readServed(), /Lock it/);
       },

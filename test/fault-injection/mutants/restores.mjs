@@ -21,6 +21,36 @@ const MUTANTS = [
     edits: [['VersionHistory.addUnseenVersions', '!chain.some(({ redacted }) => redacted === true)', 'true']],
   },
   {
+    name: 'withheld versions: a hide that arrives before the acknowledgment counts as a retraction',
+    tests: RESTORES,
+    grep: 'single hub.*never take a hide',
+    edits: [['buildLedger', 'earlier.retracted !== true', 'false']],
+  },
+  {
+    name: 'withheld versions: a hide that 0.12.0 took for a retraction is repeated as one',
+    tests: RESTORES,
+    grep: 'single hub.*that 0.12.0 has recorded',
+    edits: [['getErasure', 'retracted === true && ', '']],
+  },
+  {
+    name: "withheld versions: a folder forgets the text of a retraction that it hasn't seen",
+    tests: RESTORES,
+    grep: 'single hub.*has missed its retraction',
+    edits: [['LedgerUpdater.applyMissedRetractions', 'ids.length > 0', 'false']],
+  },
+  {
+    name: 'withheld versions: a user can send the erased text',
+    tests: RESTORES,
+    grep: 'single hub.*has missed the entry',
+    edits: [['findRepeat', 'content_sha256 === hash', "content_sha256 === ''"]],
+  },
+  {
+    name: 'withheld versions: a new version ends a hide',
+    tests: RESTORES,
+    grep: 'single hub.*all of a hidden text',
+    edits: [['findUncorrected', 'hiddenLines.length > 0', 'false']],
+  },
+  {
     name: "the replaced log's marks are ignored",
     tests: RESTORES,
     grep: 'resending a redacted entry that only the replaced log',

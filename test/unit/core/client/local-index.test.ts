@@ -87,7 +87,7 @@ describe('the index of local entries', () => {
         if (kind === 'edit' || kind === 'check out') variants.set(number, variant);
         if (kind === 'check out') fs.rmSync(paths.files.decision);
         if (['edit', 'delete', 'check out'].includes(kind)) save();
-        if (kind === 'retract') await outbox.recordWithheld([{ ids: [id] }]);
+        if (kind === 'retract') await outbox.recordWithheld([{ kind: 'redacted', ids: [id] }]);
         if (kind === 'truncate')
           for (const name of fs.readdirSync(indexDir)) fs.truncateSync(path.join(indexDir, name), 900 * variant);
         const content = formatContent(number, variants.get(number) ?? variant);
@@ -156,7 +156,7 @@ describe('the index of local entries', () => {
     assert.match(readIndexes(indexDir), /Item14 [^]*item14|item14[^]*Item14 /);
     if (process.platform !== 'win32') assert.equal(fs.statSync(indexDir).mode & 0o077, 0);
     await createHubFolder(folder);
-    await new Outbox(folder).recordWithheld([{ ids: ['e14'] }]);
+    await new Outbox(folder).recordWithheld([{ kind: 'redacted', ids: ['e14'] }]);
     for (const isNewProcess of [false, true]) {
       const [hit] = await openCatalog(isNewProcess).search(parseQuery('item14'));
       assert.deepEqual([hit?.entry.id, hit?.entry.share_state], ['e14', 'retracted']);

@@ -19,7 +19,11 @@ import { removeTempDirs, tempDir, until } from '../../../support/processes';
 import type { SimulatedDisk } from '../../../support/simulated-disk';
 
 const repair = (engine: LogEngine, dataDir: string, options?: Partial<TurnOptions>) =>
-  repairDatabaseLoss(engine, dataDir, { signal: new AbortController().signal, warn: assert.fail, ...options });
+  repairDatabaseLoss(engine, dataDir, {
+    signal: new AbortController().signal,
+    warn: (message) => assert.fail(message),
+    ...options,
+  });
 
 describe('repairing an older database', () => {
   let disk: SimulatedDisk;
@@ -160,7 +164,8 @@ describe('repairing an older database', () => {
       // The slow hub has found the loss, but writes only once the other has finished.
       let quickRepair: ReturnType<typeof repair> | undefined;
       const propose: LogEngine['propose'] = async (command) => {
-        await (quickRepair ??= repair(engine, quick));
+        quickRepair ??= repair(engine, quick);
+        await quickRepair;
         return engine.propose(command);
       };
       const loss = await repair({ ...engine, propose }, slow);
