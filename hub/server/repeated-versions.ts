@@ -1,94 +1,134 @@
 /**
- * Keeps a person's new version from bringing back a withheld version of the same entry. The sender may not know of it: an
- * author isn't told of a hide, and a stale clone may have erased text only from Git. What a repository sends passes the
+ * Keeps a user's new version from bringing back a withheld version that came before it. The sender may not know of that:
+ * an author isn't told of a hide, and a stale clone may have erased text only from Git. What a repository sends passes the
  * gate instead (`hub/withholding/gate.ts`), which is stricter, but lets an operator release it.
  */
 
 import { HubError } from '../../core/base/errors';
 import { sha256 } from '../../core/machine/files/sha256';
-import { entryKey, isEntryId, type PublishedEntry } from '../../core/model/entry/entry';
-import { isBookkeepingField } from '../../core/model/fields/field-table';
+import { isEntryId, type PublishedEntry } from '../../core/model/entry/entry';
 import { readLabelKey } from '../../core/model/fields/labels';
 import { parseRecordContent } from '../../core/model/fields/record-content';
 import { encodeJsonString, hashContent } from '../../core/model/protocol/log-line';
-import { type LogLine, parseLineTail, parseStoredEntry } from '../store/log-reader';
-import { reduceLine } from '../withholding/comparable-lines';
+import { parseLineTail, parseStoredEntry } from '../store/log-reader';
 import type { HubContext } from './hub-context';
 
 type Hub = Pick<HubContext, 'engine' | 'hiddenEntries'>;
 
-/** Each takes a lookup. */
+/** Limits the lookups in the log for one new version. */
 const MAX_EARLIER_VERSIONS = 100;
 
-/** Lists the stored versions before an entry, newest first. Those in its own batch aren't stored yet. */
-async function listEarlierVersions(
-  { engine }: Hub,
-  origin: string,
-  entry: PublishedEntry,
-  batch: ReadonlyMap<string, PublishedEntry>,
-): Promise<LogLine[]> {
-  const lines: LogLine[] = [];
-  let id = entry.supersedes;
-  for (let count = 0; id !== undefined && isEntryId(id) && count < MAX_EARLIER_VERSIONS; count++) {
-    const line = await engine.find({ origin, id });
-    if (line !== undefined) lines.push(line);
-    id = line === undefined ? batch.get(id)?.supersedes : parseLineTail(line).supersedes;
-  }
-  return lines;
-}
+/** The fields that ctx's commands change, without anyone reading the rest of the entry. */
+const STATE_FIELDS: ReadonlySet<string> = new Set(['status', 'confirmed', 'date']);
 
-/** Lists the lines that its author wrote. A status, a date or a ticked box changes without anyone reading the rest. */
-function listOwnLines(content: string): string[] {
+/** Lists a text's lines, without what says only which state the entry is in. */
+function listLines(content: string): string[] {
   const record = parseRecordContent(content);
-  const status = reduceLine(record?.fields.get('Status') ?? '');
+  const status = record?.fields.get('Status')?.toLowerCase();
   return (record === undefined ? content : `${record.title}\n${record.document}`)
     .split('\n')
-    .filter((line) => !isBookkeepingField(readLabelKey(line)))
-    .map(reduceLine)
-    .filter((line) => line !== '' && line !== status);
+    .map((line) => line.trim().replace(/\[[xX]\]/, '[ ]'))
+    .filter((line) => line !== '' && line.toLowerCase() !== status && !STATE_FIELDS.has(readLabelKey(line)));
 }
 
-function hasAllInOrder(text: string, lines: readonly string[]): boolean {
-  let offset = 0;
-  for (const line of lines) {
-    const start = text.indexOf(line, offset);
-    if (start === -1) return false;
-    offset = start + line.length;
+/** Whether a text has only added to another one. Any other change counts as a correction. */
+export function keepsAllLines(text: string, earlierText: string): boolean {
+  const earlierLines = listLines(earlierText);
+  let keptCount = 0;
+  for (const line of listLines(text)) {
+    const next = earlierLines[keptCount];
+    if (next !== undefined && line.startsWith(next)) keptCount++;
   }
-  return true;
+  return keptCount === earlierLines.length;
 }
 
-/** Finds a hidden version from which a text has removed nothing that readers lack. Any other text is a correction. */
-function findUncorrected(
-  content: string,
-  hidden: readonly LogLine[],
-  readable: readonly LogLine[],
-): LogLine | undefined {
-  const readLines = (version: LogLine): string[] => listOwnLines(parseStoredEntry(version).content);
-  const readableLines = new Set(readable.flatMap(readLines));
-  const text = listOwnLines(content).join('');
-  return hidden.find((version) => {
-    const hiddenLines = readLines(version).filter((line) => !readableLines.has(line));
-    return hiddenLines.length > 0 && hasAllInOrder(text, hiddenLines);
-  });
+interface Version {
+  readonly id: string;
+  readonly supersedes?: string | undefined;
+  /** Missing if the version is only in the batch. */
+  readonly hash?: string | undefined;
 }
 
-function findRepeat(
-  { hiddenEntries }: Hub,
-  { content }: PublishedEntry,
-  versions: readonly LogLine[],
-): HubError | undefined {
-  const id = versions.at(-1)?.id ?? '';
-  const readable = versions.filter((version) => !hiddenEntries.keys.has(entryKey(version)));
-  const erased = versions.filter((version) => hiddenEntries.isRedacted(version));
-  const hidden = versions.filter((version) => !readable.includes(version) && !erased.includes(version));
+/** Checks one batch, and looks each version up only once. */
+class RepeatFinder {
+  private readonly batch: ReadonlyMap<string, PublishedEntry>;
+  private readonly versions = new Map<string, Version | undefined>();
 
-  const hash = hashContent(sha256, encodeJsonString(content));
-  if (erased.some((version) => parseLineTail(version).content_sha256 === hash))
-    return new HubError('invalid', `This text of entry ${id} was retracted. Correct it, then share it again.`);
-  if (hidden.length === 0 || findUncorrected(content, hidden, readable) === undefined) return undefined;
-  const advice = 'Correct the text and share it again, or ask the operator to unhide it.';
-  return new HubError('invalid', `An operator has hidden entry ${id}, and this version repeats its text. ${advice}`);
+  constructor(
+    private readonly hub: Hub,
+    private readonly origin: string,
+    entries: readonly PublishedEntry[],
+  ) {
+    this.batch = new Map(entries.map((entry) => [entry.id, entry]));
+  }
+
+  async findRejection({ id, supersedes, content }: PublishedEntry): Promise<HubError | undefined> {
+    if (supersedes === undefined || this.isWithheld(id)) return undefined;
+    // After a restore, a client also resends the versions that the hub still has.
+    if ((await this.findVersion(id))?.hash !== undefined) return undefined;
+
+    const versions = await this.listVersions(supersedes);
+    const firstId = versions.at(-1)?.id ?? supersedes;
+    const hash = hashContent(sha256, encodeJsonString(content));
+    if (versions.some((version) => version.hash === hash && this.isErased(version.id)))
+      return new HubError('invalid', `This text of entry ${firstId} was retracted. Correct it, then share it again.`);
+    if (!(await this.repeatsHidden(content, versions))) return undefined;
+
+    const advice = `Correct the text, ask the operator to unhide it, or erase it with "ctx retract ${firstId}".`;
+    return new HubError(
+      'invalid',
+      `An operator has hidden entry ${firstId}, and this version has all of its text. ${advice}`,
+    );
+  }
+
+  private async repeatsHidden(content: string, versions: readonly Version[]): Promise<boolean> {
+    // A hide covers every version, so a correction may well go back to an earlier one. Only the newest counts.
+    const hidden = versions.find(({ id }) => this.isWithheld(id) && !this.isErased(id));
+    if (hidden === undefined) return false;
+    const hiddenText = await this.readText(hidden);
+    if (!keepsAllLines(content, hiddenText)) return false;
+
+    // The text hides nothing if readers have all of it in another version.
+    for (const version of versions) {
+      const isReadable = version.hash !== undefined && !this.isWithheld(version.id);
+      if (isReadable && keepsAllLines(await this.readText(version), hiddenText)) return false;
+    }
+    return true;
+  }
+
+  /** Lists a version and those before it, newest first. */
+  private async listVersions(id: string): Promise<Version[]> {
+    const versions: Version[] = [];
+    let version = await this.findVersion(id);
+    while (version !== undefined && versions.length < MAX_EARLIER_VERSIONS) {
+      versions.push(version);
+      version = version.supersedes === undefined ? undefined : await this.findVersion(version.supersedes);
+    }
+    return versions;
+  }
+
+  private async findVersion(id: string): Promise<Version | undefined> {
+    // The batch hasn't been validated yet.
+    if (this.versions.has(id) || !isEntryId(id)) return this.versions.get(id);
+    const line = await this.hub.engine.find({ origin: this.origin, id });
+    const tail = line && parseLineTail(line);
+    const version = tail ? { id, supersedes: tail.supersedes, hash: tail.content_sha256 } : this.batch.get(id);
+    this.versions.set(id, version);
+    return version;
+  }
+
+  private async readText({ id }: Version): Promise<string> {
+    const line = await this.hub.engine.find({ origin: this.origin, id });
+    return (line === undefined ? this.batch.get(id) : parseStoredEntry(line))?.content ?? '';
+  }
+
+  private isWithheld(id: string): boolean {
+    return this.hub.hiddenEntries.isWithheld({ origin: this.origin, id });
+  }
+
+  private isErased(id: string): boolean {
+    return this.hub.hiddenEntries.isRedacted({ origin: this.origin, id });
+  }
 }
 
 /** Returns the rejections of the new versions that have an erased version's exact text, or all of a hidden one's. */
@@ -97,17 +137,13 @@ export async function findRepeatedVersions(
   origin: string,
   entries: readonly PublishedEntry[],
 ): Promise<ReadonlyMap<PublishedEntry, HubError>> {
-  const { engine, hiddenEntries } = hub;
   const rejections = new Map<PublishedEntry, HubError>();
-  if (!hiddenEntries.hasWithheld(origin)) return rejections;
+  if (!hub.hiddenEntries.hasWithheld(origin)) return rejections;
 
-  const batch = new Map(entries.map((entry) => [entry.id, entry]));
+  const finder = new RepeatFinder(hub, origin, entries);
   for (const entry of entries) {
-    const name = { origin, id: entry.id };
-    if (entry.supersedes === undefined || !isEntryId(entry.id) || hiddenEntries.isWithheld(name)) continue;
-    const rejection = findRepeat(hub, entry, await listEarlierVersions(hub, origin, entry, batch));
-    // A client resends the versions that the hub already has after a restore.
-    if (rejection !== undefined && (await engine.find(name)) === undefined) rejections.set(entry, rejection);
+    const rejection = await finder.findRejection(entry);
+    if (rejection !== undefined) rejections.set(entry, rejection);
   }
   return rejections;
 }

@@ -433,7 +433,7 @@ export class Outbox {
     });
   }
 
-  /** Records retracted versions that this folder never received, such as those under the project's previous name. */
+  /** Records withheld versions that this folder never received, such as those under the project's previous name. */
   async recordRetracted(records: readonly SharedRecord[]): Promise<void> {
     if (records.length > 0) await this.withOutboxLock(() => this.folder.ledger.append(records));
   }
@@ -451,7 +451,7 @@ export class Outbox {
       const rejectedEntries = rejections.map(({ entry }) => entry);
       const versionIds = collectVersionIds(baseIds, [...rejectedEntries, ...pendingById.values()]);
 
-      await this.eraseIds(new Set([...ids, ...versionIds]));
+      await this.eraseIds(new Set(ids), versionIds);
       return [...pendingById.values()].filter(({ id }) => versionIds.has(id) && !ids.includes(id));
     });
   }
@@ -469,8 +469,10 @@ export class Outbox {
     return true;
   }
 
-  private async eraseIds(idsToErase: ReadonlySet<string>): Promise<void> {
-    if (idsToErase.size === 0) return;
+  /** @param laterIds are only unqueued. If the ledger has one of them too, the hub still serves it. */
+  private async eraseIds(retractedIds: ReadonlySet<string>, laterIds: Iterable<string> = []): Promise<void> {
+    if (retractedIds.size === 0) return;
+    const idsToErase = new Set([...retractedIds, ...laterIds]);
     // The outbox comes first: what is queued once the ledger knows of a retraction is taken for a deliberate
     // correction.
     await this.rewriteFile<OutboxLine>(this.folder.outbox, (lines) => {
@@ -482,7 +484,7 @@ export class Outbox {
     });
 
     const needsErasing = (record: SharedRecord): boolean =>
-      idsToErase.has(record.id) && (record.entry !== undefined || !isRetracted(record));
+      retractedIds.has(record.id) && (record.entry !== undefined || !isRetracted(record));
     await this.rewriteFile<SharedRecord>(this.folder.ledger, (lines) => {
       const records = [...buildLedger(lines).values()];
       if (!records.some(needsErasing)) return undefined;

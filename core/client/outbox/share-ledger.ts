@@ -23,7 +23,10 @@ export interface SharedRecord {
   readonly entry?: PublishedEntry | undefined;
   /** Whether the hub withholds the text from all readers. Reset to false when the text is available again. */
   readonly redacted?: boolean | undefined;
-  /** Whether it is known to be retracted. A version that is only `redacted` may be hidden, and come back. */
+  /**
+   * Whether its author or an operator is known to have erased it. A version that is only `redacted` may just be hidden,
+   * and come back.
+   */
   readonly retracted?: boolean | undefined;
   /** Whether a repair has dropped this version from the hub. It is resent only if the user asks. */
   readonly dropped?: boolean | undefined;

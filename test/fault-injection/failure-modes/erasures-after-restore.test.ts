@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { commit } from '../../support/git';
-import { hubCommand } from '../../support/hub-log';
+import { hubCommand, published } from '../../support/hub-log';
 import { operate, projectSession } from '../../support/people';
 import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
 import { hasGit, removeTempDirs, until } from '../../support/processes';
@@ -223,6 +223,51 @@ function defineTests(deployment: Deployment): void {
     await mark('unhide');
     await bob.print('share', '--id', 'door', '--replace');
     assert.match(await readServed(), new RegExp(`${LEAK}. Knock`));
+  });
+
+  test('take a correction that goes back to an earlier version of a hidden entry', false, async () => {
+    await bob.print('add', 'learning', 'About the door', '-m', 'Shut it.', '--id', 'door', '--share');
+    rewrite(bob, 'Shut it.', `Shut it.\n\n${LEAK}`);
+    await bob.print('share', '--changed');
+    await mark('hide');
+    await restore('audit log');
+    await sync(bob);
+
+    rewrite(bob, `\n\n${LEAK}`, '');
+    await bob.print('share', '--id', 'door', '--replace');
+    await bob.print('review', 'confirm', 'door');
+    assert.match(await readServed(), /Shut it.*Confirmed/);
+    assert.ok(!(await readServed()).includes(LEAK));
+  });
+
+  test('reject a queued version of a hidden entry that is resent with it', false, async () => {
+    await share(bob);
+    await mark('hide');
+    await restore('audit log');
+
+    const first = { ...published('door'), content: LEAK, timestamp: new Date().toISOString() };
+    const edit = { ...first, id: 'edit', supersedes: 'door', content: `${LEAK}\n\nKnock.` };
+    const session = await projectSession(bob, 'shop');
+    const results = await session.publish([first, edit]).finally(() => session.close());
+    assert.match(JSON.stringify(results[1]), /An operator has hidden/);
+    assert.ok(!(await readServed()).includes(LEAK));
+  });
+
+  test("don't repeat a retraction for a teammate's later version that was queued again", false, async () => {
+    await share(ada);
+    await pull();
+    rewrite(bob, LEAK, 'in the vault');
+    await bob.print('share', '--id', 'door', '--replace');
+    await backUp();
+    await hub.stop();
+    assert.equal((await bob.run('share', '--id', 'door')).code, 75);
+    await hub.restart();
+    await ada.run('retract', 'door');
+    await sync(bob);
+    await restore('audit log');
+
+    assert.doesNotMatch(await sync(bob), /Retracted/);
+    assert.match(await readServed(), /in the vault/);
   });
 
   for (const missed of ['the entry', 'its retraction, which a restore has repeated'] as const)

@@ -42,13 +42,25 @@ const MUTANTS = [
     name: 'withheld versions: a user can send the erased text',
     tests: RESTORES,
     grep: 'single hub.*has missed the entry',
-    edits: [['findRepeat', 'content_sha256 === hash', "content_sha256 === ''"]],
+    edits: [['RepeatFinder.findRejection', 'version.hash === hash', 'false']],
   },
   {
     name: 'withheld versions: a new version ends a hide',
     tests: RESTORES,
     grep: 'single hub.*all of a hidden text',
-    edits: [['findUncorrected', 'hiddenLines.length > 0', 'false']],
+    edits: [['RepeatFinder.repeatsHidden', 'hidden === undefined', 'true']],
+  },
+  {
+    name: "withheld versions: a hidden version in the same batch isn't compared",
+    tests: RESTORES,
+    grep: 'single hub.*queued version of a hidden',
+    edits: [['RepeatFinder.findVersion', 'this.batch.get(id)', 'undefined']],
+  },
+  {
+    name: 'withheld versions: a later version that is queued again counts as retracted',
+    tests: RESTORES,
+    grep: 'single hub.*queued again',
+    edits: [['Outbox.eraseIds', 'retractedIds.has(record.id)', 'idsToErase.has(record.id)']],
   },
   {
     name: "the replaced log's marks are ignored",
