@@ -253,6 +253,27 @@ function defineTests(deployment: Deployment): void {
     assert.ok(!(await readServed()).includes(LEAK));
   });
 
+  for (const editor of ['author', 'teammate'] as const)
+    test(`reject the ${editor}'s edit from an outage, if the backup lacks the hidden entry`, false, async () => {
+      await share(ada);
+      await pull();
+      await mark('hide');
+      const folder = editor === 'author' ? ada : bob;
+      await sync(folder);
+      await hub.stop();
+      rewrite(folder, `${LEAK}.`, `${LEAK}. Knock.`);
+      assert.equal((await folder.run('share', '--id', 'door', '--replace')).code, 75);
+      await hub.restart();
+      await restore('audit log');
+
+      assert.match(await sync(folder), /rejected.*hidden/);
+      for (const other of [ada, bob]) await sync(other);
+      assert.ok(!(await readServed()).includes(LEAK));
+      rewrite(folder, LEAK, 'in the vault');
+      await folder.print('share', '--id', 'door', '--replace');
+      assert.match(await readServed(), /in the vault/);
+    });
+
   test("don't repeat a retraction for a teammate's later version that was queued again", false, async () => {
     await share(ada);
     await pull();

@@ -57,6 +57,12 @@ const MUTANTS = [
     edits: [['RepeatFinder.findVersion', 'this.batch.get(id)', 'undefined']],
   },
   {
+    name: 'withheld versions: an edit overtakes the lost hidden entry',
+    tests: RESTORES,
+    grep: 'single hub.*from an outage',
+    edits: [['OutdatedVersions.check', 'uncheckedEdits.length > 0', 'false']],
+  },
+  {
     name: 'withheld versions: a later version that is queued again counts as retracted',
     tests: RESTORES,
     grep: 'single hub.*queued again',
