@@ -313,7 +313,8 @@ function defineTests(deployment: Deployment): void {
       await pull();
       if (loss === 'a backup that has it') await backUp();
       await hub.stop();
-      fs.writeFileSync(getFile(bob), fs.readFileSync(getFile(bob), 'utf8').replaceAll(`${LEAK}.`, `${LEAK}. Knock.`));
+      // An edit that only adds text would be rejected whenever it was written.
+      fs.writeFileSync(getFile(bob), fs.readFileSync(getFile(bob), 'utf8').replaceAll('The code is', 'The key is'));
       assert.equal((await bob.run('share', '--id', 'door')).code, 75);
       await hub.restart();
       for (const id of ['door', 'gate']) await mark('hide', id);
@@ -335,7 +336,7 @@ function defineTests(deployment: Deployment): void {
     await mark('unhide');
     await sync(bob);
     await hub.stop();
-    rewrite(bob, `${LEAK}.`, `${LEAK}. Knock.`);
+    rewrite(bob, 'The code is', 'The key is');
     assert.equal((await bob.run('share', '--id', 'door')).code, 75);
     await hub.restart();
     await mark('hide');
