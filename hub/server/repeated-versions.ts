@@ -5,6 +5,7 @@
  */
 
 import { HubError } from '../../core/base/errors';
+import { lazy } from '../../core/base/lazy';
 import { sha256 } from '../../core/machine/files/sha256';
 import { isEntryId, type PublishedEntry } from '../../core/model/entry/entry';
 import { readLabelKey } from '../../core/model/fields/labels';
@@ -49,7 +50,7 @@ interface Version {
   readonly hash?: string | undefined;
 }
 
-/** Checks one batch, and looks each version up only once. */
+/** Checks one batch. It remembers how the versions are linked, but not their texts, which may be large. */
 class RepeatFinder {
   private readonly batch: ReadonlyMap<string, PublishedEntry>;
   private readonly versions = new Map<string, Version | undefined>();
@@ -69,8 +70,8 @@ class RepeatFinder {
 
     const versions = await this.listVersions(supersedes);
     const firstId = versions.at(-1)?.id ?? supersedes;
-    const hash = hashContent(sha256, encodeJsonString(content));
-    if (versions.some((version) => version.hash === hash && this.isErased(version.id)))
+    const getHash = lazy(() => hashContent(sha256, encodeJsonString(content)));
+    if (versions.some((version) => this.isErased(version.id) && version.hash === getHash()))
       return new HubError('invalid', `This text of entry ${firstId} was retracted. Correct it, then share it again.`);
     if (!(await this.repeatsHidden(content, versions))) return undefined;
 

@@ -5,6 +5,7 @@
 
 import { sha256Hex } from '../../machine/files/sha256';
 import type { EntryType, PublishedEntry } from '../../model/entry/entry';
+import { isPlaceholder } from '../../model/entry/shared-versions';
 import type { HubFolder } from '../state/hub-folder';
 
 export interface SharedRecord {
@@ -47,7 +48,7 @@ export interface Erasure extends Pick<SharedRecord, 'type' | 'sha256'> {
 
 export function getErasure(record: SharedRecord): Erasure | undefined {
   const { erased, redacted, retracted, type, sha256, received_at } = record;
-  if (redacted !== true || sha256 === '') return erased;
+  if (redacted !== true || isPlaceholder(record)) return erased;
   return { type, sha256, is_own: erased?.is_own ?? (retracted === true && received_at === undefined) };
 }
 
@@ -82,7 +83,8 @@ export function buildLedger(lines: readonly object[]): Ledger {
   for (const record of lines as readonly SharedRecord[]) {
     let earlier = ledger.get(record.id);
     // The hub may report a hide before it acknowledges the version, which must not turn that into a retraction.
-    if (earlier?.sha256 === '' && earlier.retracted !== true) earlier = { ...earlier, redacted: undefined };
+    if (earlier !== undefined && isPlaceholder(earlier) && earlier.retracted !== true)
+      earlier = { ...earlier, redacted: undefined };
     // Take these fields from the earlier line, unless the new line has them.
     const { entry, redacted, retracted, erased, unconfirmed } = { ...earlier, ...record };
     let merged = record;

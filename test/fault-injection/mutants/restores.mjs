@@ -42,7 +42,7 @@ const MUTANTS = [
     name: 'withheld versions: a user can send the erased text',
     tests: RESTORES,
     grep: 'single hub.*has missed the entry',
-    edits: [['RepeatFinder.findRejection', 'version.hash === hash', 'false']],
+    edits: [['RepeatFinder.findRejection', 'version.hash === getHash()', 'false']],
   },
   {
     name: 'withheld versions: a new version ends a hide',
