@@ -51,6 +51,8 @@ for (const [release, checkCount] of [
   ['be4bf72', 22],
   // Flags with notes and answers, erased notes, a crashed cluster, pasted images and converted statuses.
   ['f6ba083', 39],
+  // Replies, erased replies, lost retractions after a restore, hidden entries and guides, and a redacted ADR.
+  ['bdfb97d', 43],
 ] as const)
   describe(`data of release ${release}`, () => {
     let releasePorts: (() => void) | undefined;

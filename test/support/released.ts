@@ -36,6 +36,7 @@ const RELEASES = [
   '4a09717',
   'be4bf72',
   'f6ba083',
+  'bdfb97d',
 ] as const;
 /** The full commits of the releases whose programs the tests build. The earlier programs are archived. */
 const BUILT_RELEASES: Partial<Record<Release, string>> = {
@@ -43,7 +44,7 @@ const BUILT_RELEASES: Partial<Record<Release, string>> = {
   f6ba083: 'f6ba083645a3d05bb17c662dfe58b19860349ab2',
 };
 /** The releases to run beside this version. The oldest needs a process for each command, so only the campaign runs it. */
-export const MIXED_RELEASES = RELEASES.slice(scaled(1, 0));
+export const MIXED_RELEASES = RELEASES.slice(scaled(1, 0), -1);
 export const RELEASES_BEFORE_RULES = ['21d5981', 'a40b16b'] as const;
 export type Release = (typeof RELEASES)[number];
 
