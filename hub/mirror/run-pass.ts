@@ -34,8 +34,8 @@ export const findLastCommit = ({ hub }: PassContext, project: string): string | 
   hub.engine.clients.findMirror(project)?.last_pass?.commit;
 
 /**
- * Returns a mirror's baseline (see `process/baseline.ts`). It is placed at the mirror's last pass if version 0.7.0
- * added the mirror, or if the mirror was restored while readers still had texts of that version.
+ * Returns a mirror's baseline (see `hub/stored-forms/baseline.ts`). It is placed at the mirror's last pass if the
+ * mirror was saved without one, or was restored while readers still had legacy entries.
  */
 export function findBaseline(context: PassContext, { project, baseline, paused }: StoredMirror): Baseline {
   if (baseline !== undefined && !(paused && baseline.keepsText)) return baseline;

@@ -4,7 +4,7 @@
  */
 
 import type { GuideHold } from '../state/guide-holds';
-import type { SourceText } from './scan-text';
+import type { Finding, SourceText } from './scan-text';
 import type { PageBlobs } from './withheld-images';
 
 /** Every way in which something that would be held back may go out all the same. */
@@ -23,8 +23,8 @@ export interface Exemptions {
   readonly isDuplicate?: boolean;
   /** Whether a published guide had a line already when it was withheld elsewhere. See `kept-lines.ts`. */
   readonly keepsLine?: (line: string) => boolean;
-  /** Returns a guide's text as 0.9.0 read it, which is what a release under that version covers. */
-  readonly readFormerlyReleasedText?: (() => string) | undefined;
+  /** Picks a guide's findings that a stored key of another form releases. See `hub/stored-forms/guide-releases.ts`. */
+  readonly listFormerlyReleased?: ((findings: readonly Finding[]) => readonly Finding[]) | undefined;
 }
 
 /** A version of an entry in the hub's log. */
@@ -41,13 +41,13 @@ export interface MirroredEntry {
   readonly source: SourceText;
   /** Its last version that isn't a draft, under its present ID or one from before a rename. */
   readonly previous: PastVersion | undefined;
-  /** Its text as released versions of ctx read it. */
+  /** Its text in the other forms that a hub may have stored. */
   readonly formerTexts: readonly string[];
   readonly record?:
     | {
         /** Its newest version, which may be a draft. */
         readonly newest: PastVersion | undefined;
-        /** Lists the parts into which 0.7.0 would take it apart, except those that readers have. */
+        /** Lists its parts as `createLegacyLayout` takes it apart, except those that readers have. */
         readonly listLegacyTexts: () => readonly string[];
       }
     | undefined;
@@ -87,7 +87,7 @@ export interface GuideCandidate {
   readonly source?: SourceText;
   /** Readers have its text, which may be the one that was redacted. The publisher asks whether they may keep it. */
   readonly isPublished?: boolean;
-  /** Lists its text under each redacted name and as each version of ctx reads it. */
+  /** Lists its text under each redacted name and in each stored form. */
   readonly listReadings?: () => readonly string[];
 }
 

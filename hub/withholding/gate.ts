@@ -12,14 +12,14 @@
  * - Only a line's letters and digits are compared (`comparable-lines.ts`), so that reformatting doesn't bring it back.
  * - Every secret and withheld line in a document is listed, because an operator's release covers them all.
  * - No message repeats the text of a finding, because that may be the secret.
- * - Hubs store release keys, so a key must stay as released versions computed it.
+ * - Hubs store release keys, so the way that a key is computed must not change.
  */
 
 import { sha256Hex } from '../../core/machine/files/sha256';
 import type { Candidate, Exemptions, GuideCandidate, ImageCandidate, JobEntry, MirroredEntry } from './candidate';
 import { describeFindings } from './describe-findings';
 import { listTies, type Tie } from './gate-ties';
-import { createFormerReleaseTest, toFindingKey } from './guide-releases';
+import { toFindingKey } from './guide-releases';
 import { type Finding, scanText } from './scan-text';
 import type { WithheldText } from './withheld-text';
 
@@ -93,10 +93,10 @@ function decideFile(
   const redactions = file.kind === 'guide' ? file.holds : [];
   const toKey = (finding: Finding): string => toFindingKey(file.path, redactions, finding);
   // A redaction cancels every earlier release.
-  const readFormerText = redactions.length === 0 ? exemptions.readFormerlyReleasedText : undefined;
-  const wasReleased = createFormerReleaseTest(file.path, allFindings, readFormerText, isReleased);
+  const mayBeReleased = redactions.length === 0 && allFindings.length > 0;
+  const formerlyReleased = new Set(mayBeReleased ? exemptions.listFormerlyReleased?.(allFindings) : []);
   const isExcused = (finding: Finding): boolean =>
-    isReleased(toKey(finding)) || wasReleased(finding) || isKept(finding);
+    isReleased(toKey(finding)) || formerlyReleased.has(finding) || isKept(finding);
   const findings = allFindings.filter((finding) => finding.isFinal === true || !isExcused(finding));
 
   if (ties.length === 0 && findings.length === 0)

@@ -25,29 +25,3 @@ export const toFindingKey = (
 
 /** Returns the key that releases a redacted guide's path, until it is redacted again. Its lines need separate keys. */
 export const toPathReleaseKey = ({ path, at = '' }: GuideHold): string => toReleaseKey(path, `\0redacted ${at}`);
-
-/**
- * Creates a test for the findings that an operator released under 0.9.0. That version had one key for all of a guide's
- * erased lines, and one for its whole text if that had a secret.
- * @param readFormerText returns the text as that version read it. Without it, nothing counts as released.
- */
-export function createFormerReleaseTest(
-  path: string,
-  findings: readonly Finding[],
-  readFormerText: (() => string) | undefined,
-  isReleased: (key: string) => boolean,
-): (finding: Finding) => boolean {
-  if (readFormerText === undefined || findings.length === 0) return () => false;
-
-  const formerText = readFormerText();
-  const lines = findings.filter(({ cause }) => cause !== 'secret').map(({ text }) => text);
-  const hasLineRelease = isReleased(toReleaseKey(path, lines.join('\n')));
-  const hasSecretRelease = isReleased(toReleaseKey(path, formerText));
-
-  return ({ cause, text }) => {
-    if (cause !== 'secret') return hasLineRelease;
-    // Version 0.9.0 didn't read the description, so its release doesn't cover a secret there.
-    const [firstLine = ''] = text.split('\n', 1);
-    return hasSecretRelease && formerText.includes(firstLine);
-  };
-}

@@ -159,10 +159,10 @@ const PURE_FILES = {
   'hub/guides': 'phrase-filter term-index',
   'hub/mirror': 'address',
   'hub/mirror/organization': 'address compare project-names',
-  'hub/mirror/process': `
-    doubts find-hold former-guide-paths former-readings image-format match-entries plan-pass
-    record-guard tip upgrade`,
+  'hub/mirror/process': 'doubts find-hold former-guide-paths image-format match-entries plan-pass record-guard',
+  'hub/mirror/tip': 'tip',
   'hub/store/replay': 'guide-marks',
+  'hub/stored-forms': 'guide-readings guide-releases legacy-entries',
   'hub/web-data': 'guide-rows',
   'hub/withholding': `
     candidate describe-findings erased-hashes gate gate-ties guide-releases guide-text kept-lines line-finder
@@ -375,7 +375,7 @@ describe('layers', () => {
   it('only core/model/fields and the readers of other formats know how a field is spelled', () => {
     // The procedure is Markdown for agents to read.
     const allowed =
-      /^core\/(?:model\/fields\/|documents\/records\/|integrations\/(?:import\/|agent\/draft-procedure\.ts))/;
+      /^core\/(?:model\/fields\/|stored-forms\/|documents\/records\/|integrations\/(?:import\/|agent\/draft-procedure\.ts))/;
     const found = listSourceFiles()
       .filter((file) => !allowed.test(file))
       .flatMap((file) =>

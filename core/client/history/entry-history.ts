@@ -20,7 +20,7 @@ import { isDerivedId } from '../../model/context-files/model';
 import { parseContext } from '../../model/context-files/parse';
 import { ENTRY_TYPES, type EntryType } from '../../model/entry/entry';
 import { renderField } from '../../model/fields/labels';
-import { getTextForms, type TextForms } from '../project/legacy-text';
+import { getTextForms, type TextForms } from '../../stored-forms/shares/legacy-text';
 import { getLocalId } from '../project/local-entries';
 import { type ProjectPaths, isEntryFileName } from '../project/project-directory';
 import type { HubFolder } from '../state/hub-folder';

@@ -11,8 +11,8 @@ import type { EntryType } from '../../model/entry/entry-types';
 import { getDeclaredStage } from '../../model/entry/status';
 import { REPLACES_MARKER } from '../../model/fields/markers';
 import { type FileEntry, describeRecord, type EntryView } from '../../reading/view/entry-view';
+import { getTextForms } from '../../stored-forms/shares/legacy-text';
 import { parseTopOf, readContextFile } from '../project/context-file';
-import { getTextForms } from '../project/legacy-text';
 import { describeConflict, getLocalId } from '../project/local-entries';
 
 export interface IndexedEntry extends Omit<FileEntry, 'content'>, Pick<EntryView, 'label' | 'path'> {

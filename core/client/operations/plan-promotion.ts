@@ -6,10 +6,10 @@
 import type { PublishedEntry } from '../../model/entry/entry';
 import { MERGE_TOOL } from '../../model/entry/stage';
 import { findSecret } from '../../model/protocol/secret-scanner';
+import { getTextForms } from '../../stored-forms/shares/legacy-text';
 import { VIA_NO_FILE } from '../history/provenance';
 import { buildVersion, isWithheldText } from '../outbox/build-version';
 import type { VersionIndex } from '../outbox/entry-versions';
-import { getTextForms } from '../project/legacy-text';
 import { type DraftEntry, listDrafts, MergedTexts } from '../share-states/drafts';
 import type { Plan, Step } from './change';
 import type { LoadedProject } from './loaded-project';

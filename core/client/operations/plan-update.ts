@@ -17,7 +17,7 @@ import { getDeclaredStage } from '../../model/entry/status';
 import { formatAuthor, toSingleLine } from '../../model/entry/untrusted-text';
 import { getStaleNote, getField } from '../../model/fields/parse';
 import { assertStatus, buildConfirmedFields, buildRetiredFields } from '../../model/lifecycle/verdicts';
-import { getTextForms } from '../project/legacy-text';
+import { getTextForms } from '../../stored-forms/shares/legacy-text';
 import { getLocalId } from '../project/local-entries';
 import type { ProjectItem } from '../share-states/project-item';
 import { isNewAndCurrent } from '../share-states/project-states';

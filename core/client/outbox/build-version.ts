@@ -5,8 +5,8 @@ import { deriveRevisionId } from '../../model/context-files/model';
 import type { EntryType, PublishedEntry } from '../../model/entry/entry';
 import { toEntryTimestamp } from '../../model/entry/entry-time';
 import { getRuleEntryId, isRuleEntryId, toRuleVersionId } from '../../model/entry/rule-id';
+import { getTextAsShared, listForms, type TextForms } from '../../stored-forms/shares/legacy-text';
 import { VIA_NO_FILE } from '../history/provenance';
-import { getTextAsShared, listForms, type TextForms } from '../project/legacy-text';
 import { type SharedRecord, wasRetracted } from './share-ledger';
 
 type VersionText = Pick<PublishedEntry, 'id' | 'type' | 'content'>;

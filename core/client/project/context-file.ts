@@ -28,6 +28,7 @@ import type { EntryInput } from '../../model/context-files/model';
 import { hasHeadingEntries } from '../../model/context-files/parse';
 import { getFileTemplate } from '../../model/context-files/render';
 import { ENTRY_TYPES, type EntryType } from '../../model/entry/entry';
+import { toLegacyInput } from '../../stored-forms/legacy-input';
 import { getNewEntryFile, hasMainFiles, listEntryFiles, usesOneFilePerEntry } from './entry-files';
 import { createHubDir } from './hub-directory';
 import { installMergeDriver } from './merge-driver-setup';
@@ -245,7 +246,8 @@ export async function addEntries(
   const { matchContent = false, mayReplace } = options;
   const layout = getLayout(paths, type);
   const addOutcomes = await updateContextFiles(paths, type, options, (files) => {
-    const { changes, outcomes } = addInputs(files, inputs, { type, matchContent, mayReplace, ...layout });
+    const addOptions = { type, matchContent, mayReplace, toOtherForm: toLegacyInput, ...layout };
+    const { changes, outcomes } = addInputs(files, inputs, addOptions);
     return { changes, result: outcomes };
   });
   // Install the merge driver, because a fresh clone doesn't have it configured, and an older project has no

@@ -14,7 +14,7 @@ import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { readRegularFile } from '../../machine/files/regular-file';
 import { sha256 } from '../../machine/files/sha256';
 import { compareStrings, toLf } from '../../model/context-files/fields';
-import { toHashedForm } from '../../model/context-files/hashed-form';
+import { toHashedForm } from '../../stored-forms/hashed-form';
 import type { ProjectPaths } from './project-directory';
 
 /** Version 0.1.0 writes only `sha256`, the hash of the exact content. */

@@ -6,9 +6,9 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { normalizeNewlines } from '../../base/decode';
+import { splitPage } from '../../documents/guides/read-front-matter';
 import { listDirectory, readSmallFile } from '../../machine/files/regular-file';
 import { toRelativePath } from '../../machine/files/relative-path';
-import { splitPage } from '../../model/context-files/read-front-matter';
 import {
   AGENT_BLOCK_BEGIN,
   AGENT_BLOCK_END,

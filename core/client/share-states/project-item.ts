@@ -7,8 +7,8 @@ import type { DecisionRecord } from '../../documents/records/record';
 import type { EntryType } from '../../model/entry/entry';
 import type { NewerVersion, ShareState } from '../../model/entry/share-state';
 import type { DeclaredStage } from '../../model/fields/status';
+import { getTextAsShared } from '../../stored-forms/shares/legacy-text';
 import type { EntryVersion } from '../outbox/entry-versions';
-import { getTextAsShared } from '../project/legacy-text';
 import type { LeftOutText } from './left-out-text';
 
 /** What the files and the ledger say about an entry or rule, before they are compared. */

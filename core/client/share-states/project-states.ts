@@ -9,6 +9,7 @@ import { isDerivedId } from '../../model/context-files/model';
 import { ENTRY_TYPES } from '../../model/entry/entry';
 import { getDeclaredStage } from '../../model/entry/status';
 import { findSuccessorReference, findUntitledReferences, isSupersededBy } from '../../model/lifecycle/references';
+import { findOversharedEntries, type OversharedEntry } from '../../stored-forms/shares/overshared-text';
 import { comesFromRuleFiles, readVersions, type VersionIndex } from '../outbox/entry-versions';
 import { wasRetracted } from '../outbox/share-ledger';
 import { readImportHistory } from '../project/import-history';
@@ -18,7 +19,6 @@ import type { HubFolder } from '../state/hub-folder';
 import { type ComparedEntry, readEntryStates, type StateQuery } from './entry-states';
 import { findLeftOutText, type LeftOutText } from './left-out-text';
 import { findMovedEntries } from './moved-entries';
-import { findOversharedEntries, type OversharedEntry } from './overshared-text';
 import { getComparedText, type ProjectItem } from './project-item';
 import { listVersionIds } from './version-base';
 

@@ -6,6 +6,11 @@
 
 import { onHubError } from '../../base/errors';
 import { sha256Hex } from '../../machine/files/sha256';
+import {
+  findOversharedEntries,
+  mayBeOvershared,
+  type OversharedEntry,
+} from '../../stored-forms/shares/overshared-text';
 import { type IndexedEntry, type IndexedFile, toFileEntry } from '../local-index/indexed-entry';
 import { isSettled } from '../local-index/indexed-versions';
 import { LocalIndex } from '../local-index/local-index';
@@ -16,7 +21,6 @@ import { getLocalId } from '../project/local-entries';
 import type { HubFolder } from '../state/hub-folder';
 import { IndexPart } from '../state/index-folder';
 import { findLeftOutText, type LeftOutText } from './left-out-text';
-import { findOversharedEntries, mayBeOvershared, type OversharedEntry } from './overshared-text';
 import { addRuleStates, compareEntries, type ProjectStates } from './project-states';
 
 /** Returns why entries can't be shared: a merge conflict in their file, or a duplicate ID. */

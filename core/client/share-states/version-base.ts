@@ -23,6 +23,7 @@ import { parseRecordContent } from '../../model/fields/record-content';
 import { isWithdrawal } from '../../model/lifecycle/draft-ends';
 import { isRemoval } from '../../model/lifecycle/verdicts';
 import { includesChange } from '../../model/sync/text-changes';
+import { getTextAsShared, getTextForms, listForms } from '../../stored-forms/shares/legacy-text';
 import {
   type BranchHistory,
   type CommittedText,
@@ -34,7 +35,6 @@ import { VIA_NO_FILE } from '../history/provenance';
 import { type EntryVersion, readVersions } from '../outbox/entry-versions';
 import { listUnseenIds, recognizeCommittedVersions } from '../outbox/unseen-versions';
 import { readContextFiles } from '../project/context-file';
-import { getTextAsShared, getTextForms, listForms } from '../project/legacy-text';
 import { getLocalId } from '../project/local-entries';
 import type { HubFolder } from '../state/hub-folder';
 import { containsNewestVersion } from './committed-version';

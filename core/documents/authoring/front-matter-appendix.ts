@@ -4,9 +4,9 @@
  */
 
 import { LEADING_COMMENTS, splitFrontMatter } from '../../model/context-files/front-matter';
-import { splitPage } from '../../model/context-files/read-front-matter';
 import { type EntryType, normalizeContent } from '../../model/entry/entry';
 import { renderField } from '../../model/fields/labels';
+import { splitPage } from '../guides/read-front-matter';
 import type { LabeledPart } from '../records/formats/labels';
 import { writeCode } from '../records/formats/markdown-writer';
 import { splitSettings } from '../records/read-file';

@@ -6,9 +6,9 @@
  */
 
 import { lazy } from '../../base/lazy';
-import { splitPage } from '../../model/context-files/read-front-matter';
 import { renderLabel } from '../../model/fields/labels';
 import { writeImage, writeLink, writeQuote } from '../records/formats/markdown-writer';
+import { splitPage } from './read-front-matter';
 import type { TagPrinter } from './site-code';
 
 /** An argument's text, or undefined if it is anything other than strings. */

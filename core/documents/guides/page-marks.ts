@@ -12,10 +12,10 @@ import { groupBy } from '../../base/group-by';
 import { looksEnglish } from '../../base/looks-english';
 import { getParent } from '../../base/parent-folder';
 import { toLf } from '../../model/context-files/fields';
-import { splitPageByLines } from '../../model/context-files/front-matter-lines';
-import { splitPage } from '../../model/context-files/read-front-matter';
+import { splitPageByLines } from '../../stored-forms/front-matter-lines';
 import { getName } from '../records/paths';
 import { hasDraftName, hasUnpublishedField, hasUnpublishedLine, isDraftTitle } from './draft-marks';
+import { splitPage } from './read-front-matter';
 
 type FolderReason = 'generated' | 'data';
 

@@ -10,10 +10,9 @@ import { removeDocumentComments } from '../../model/context-files/comments';
 import { findConflicts } from '../../model/context-files/conflict-markers';
 import { toLf } from '../../model/context-files/fields';
 import { removeFrontMatterComments } from '../../model/context-files/front-matter-comments';
-import type { PageParts } from '../../model/context-files/front-matter-lines';
-import { splitPage } from '../../model/context-files/read-front-matter';
 import { omitImageData } from '../../model/entry/embedded-images';
 import type { GuideFacts } from '../../model/protocol/guide-search';
+import type { PageParts } from '../../stored-forms/front-matter-lines';
 import { convertToMarkdown } from '../records/formats/markup-to-markdown';
 import { decodeSource, isOnlyPointer, normalizeText } from '../records/formats/source-text';
 import { convertFileNameToTitle } from '../records/formats/titles';
@@ -26,6 +25,7 @@ import { isTemplatedPage } from './page-names';
 import { MAX_TITLE_LENGTH, toTitle } from './page-title';
 import { sparePercentSigns } from './percent-signs';
 import { readFacts } from './read-facts';
+import { splitPage } from './read-front-matter';
 import { removeErb, removeSiteComments } from './site-code';
 
 /** How far into a page its title is looked for. Badges and a logo may come first. */

@@ -2,9 +2,8 @@
  * Parses one file into its decision records: their text as Markdown, and "facts" such as the title, status and date.
  * Start at `readRecordFile`.
  *
- * A file is usually one record, but a "log" such as `DECISIONS.md` has many. Some facts are also read as earlier
- * releases of ctx read them, so that a mirror can recognize the texts that those published (see
- * `DecisionRecord.formerReadings`).
+ * A file is usually one record, but a "log" such as `DECISIONS.md` has many. Some facts are also read in the
+ * forms that hubs may have stored (see `FormerFacts`).
  */
 
 import { blankLooseFence } from '../../base/code-fence';
@@ -17,6 +16,7 @@ import { splitFrontMatter } from '../../model/context-files/front-matter';
 import { removeFrontMatterComments } from '../../model/context-files/front-matter-comments';
 import { markReplacementLimits } from '../../model/fields/replacement-limits';
 import { classifyStatusText } from '../../model/fields/status';
+import { addCommentedFacts, type FormerFacts, undoMenuRemoval } from '../../stored-forms/record-readings';
 import type { Candidate } from './candidates';
 import { explainsRecords } from './explanation';
 import { readContextEntries } from './formats/context-entries';
@@ -48,22 +48,13 @@ type StatusFacts = Pick<ClaimingRecord, 'status' | 'stage' | 'claims'>;
 
 /** What a record says by itself, before it is linked to others. */
 export interface RecordFacts
-  extends ClaimingRecord, Pick<DecisionRecord, 'key' | 'authors' | 'about' | 'links' | 'summary' | 'document'> {
+  extends
+    ClaimingRecord,
+    FormerFacts<StatusFacts, DecisionRecord>,
+    Pick<DecisionRecord, 'key' | 'authors' | 'about' | 'links' | 'summary' | 'document'> {
   readonly date: FoundDate | undefined;
   /** What its other dates say about an ambiguous one. */
   readonly dateOrder?: DateOrder;
-  /** This and the next three are how earlier releases read the file. See `DecisionRecord.formerReadings`. */
-  readonly withComments?: Partial<DecisionRecord>;
-  readonly formerStatus?: StatusFacts;
-  readonly statusWithoutLimits?: StatusFacts;
-  readonly statusWithMenus?: StatusFacts;
-}
-
-/** Returns the facts as 0.12.0 read them, which took some of a template's choices for a status. */
-export function undoMenuRemoval<T extends RecordFacts>(facts: T): T {
-  const { statusWithMenus: former } = facts;
-  // The cache drops keys whose value is undefined, so spreading `former` alone could leave today's status in place.
-  return former === undefined ? facts : { ...facts, ...former, status: former.status };
 }
 
 export interface FileFacts {
@@ -115,7 +106,7 @@ function listProperties({ parts, body }: RecordParts): readonly LabeledPart[] {
 
 /**
  * Reads the status after correcting its wording and adding any notice from the top of the document. Where that changes
- * the text, it also returns the readings of released versions: `formerStatus` and `statusWithMenus`.
+ * the text, it also returns two of the `FormerFacts`: `formerStatus` and `statusWithMenus`.
  */
 function readCorrectedStatus(
   read: (parts: RecordParts, correct: (text: string) => string) => StatusFacts,
@@ -258,16 +249,6 @@ function readText(location: Location, text: string, exists: Exists): FileFacts {
   const explicitRecords = explicitText === markdown ? [] : readMarkdown(location, explicitText, exists).records;
   if (explicitRecords.length !== file.records.length) return file;
   return { ...file, records: file.records.map((facts, index) => applyLimits(facts, explicitRecords[index] ?? facts)) };
-}
-
-/** The facts that a comment in the front matter could get into, when 0.8.0 still kept those comments. */
-const COMMENTED_FACTS = ['title', 'status', 'authors', 'about', 'links', 'summary', 'document'] as const;
-
-function addCommentedFacts(facts: RecordFacts, commented: RecordFacts): RecordFacts {
-  const released = undoMenuRemoval(facts);
-  const former = undoMenuRemoval(commented);
-  const names = COMMENTED_FACTS.filter((name) => String(released[name]) !== String(former[name]));
-  return { ...facts, withComments: Object.fromEntries(names.map((name) => [name, former[name]])) };
 }
 
 /**

@@ -10,6 +10,7 @@ import { getParent } from '../../base/parent-folder';
 import { compareStrings } from '../../model/context-files/fields';
 import { capitalize } from '../../model/fields/labels';
 import { classifyStatusText } from '../../model/fields/status';
+import { addFormerReadings } from '../../stored-forms/record-readings';
 import { type Candidate, listAncestors, listCandidates } from './candidates';
 import { createFileJudge, isAboutFolder, judgeFolder, type ReadCandidate } from './discover';
 import { type FactsCache, FileReader } from './file-reader';
@@ -17,7 +18,7 @@ import { isUnsupportedFormat } from './formats/source-locations';
 import { listNamedFolders, type NamedFolder } from './named-folders';
 import { formatLabel, getFolderSeries } from './number';
 import { isHistoricFolder, isUnreadableDocument } from './paths';
-import { type RecordFacts, undoMenuRemoval } from './read-file';
+import type { RecordFacts } from './read-file';
 import type {
   DecisionRecord,
   FileOrigin,
@@ -229,74 +230,6 @@ function toRecord(
   };
 }
 
-/** Returns the facts as 0.9.0 read them, which took some partial replacements for whole ones. */
-function undoLimits(facts: StyledFacts): StyledFacts {
-  const { statusWithoutLimits: former } = facts;
-  // The cache drops keys whose value is undefined, so spreading `former` alone could leave today's status in place.
-  return former === undefined ? facts : { ...facts, ...former, status: former.status };
-}
-
-/** Turns the facts of 0.9.0 into those of 0.8.0, which put a label's series first, and read dates as day first. */
-function undoCorrections(facts: StyledFacts): StyledFacts {
-  const { number, date, formerStatus, folderDateOrder = 'day' } = facts;
-  if (number?.seriesIndex === undefined && date?.alternativeDay === undefined && formerStatus === undefined)
-    return facts;
-  return {
-    ...facts,
-    ...(formerStatus && { ...formerStatus, status: formerStatus.status }),
-    number: number && { ...number, seriesIndex: 0 },
-    dateOrder: folderDateOrder,
-  };
-}
-
-const CORRECTED_FACTS = ['label', 'date', 'status', 'replaces', 'replacedBy'] as const;
-
-/**
- * Adds to each record what earlier releases of ctx read differently. That is needed to recognize the texts that those
- * releases published or erased (see `DecisionRecord.formerReadings`).
- *
- * One record's status can change what others replace, so each release's facts are linked as a whole before they are
- * compared.
- * @param facts before `archiveIfHistoric`
- * @param hasChanged whether that, or a successor in another folder, has changed a record. 0.11.0 lacked both.
- */
-function addFormerReadings(
-  records: readonly DecisionRecord[],
-  facts: readonly StyledFacts[],
-  hasChanged: boolean,
-  origins: ReadonlyMap<string, FileOrigin> | undefined,
-): readonly DecisionRecord[] {
-  const listDifferences = (formerFacts: readonly StyledFacts[], mayCrossFolders = false): Partial<DecisionRecord>[] => {
-    if (!hasChanged && formerFacts.every((former, index) => former === facts[index])) return [];
-    return linkRecords(formerFacts, { mayCrossFolders }).records.map((linked, index) => {
-      const former = toRecord(linked, origins?.get(linked.source), []);
-      const names = CORRECTED_FACTS.filter(
-        (name) => JSON.stringify(former[name]) !== JSON.stringify(records[index]?.[name]),
-      );
-      return Object.fromEntries(names.map((name) => [name, former[name]]));
-    });
-  };
-
-  const withMenus = facts.map(undoMenuRemoval);
-  const withoutLimits = withMenus.map(undoLimits);
-  const hasMenus = facts.some(({ statusWithMenus }) => statusWithMenus !== undefined);
-  const inVersion12 = hasMenus ? listDifferences(withMenus.map(archiveIfHistoric), true) : [];
-  const inVersion11 = listDifferences(withMenus);
-  const inVersion9 = listDifferences(withoutLimits);
-  const inVersion8 = listDifferences(withoutLimits.map(undoCorrections));
-
-  return records.map((record, index) => {
-    const readings = [
-      inVersion12[index] ?? {},
-      inVersion11[index] ?? {},
-      inVersion9[index] ?? {},
-      { ...inVersion8[index], ...facts[index]?.withComments },
-    ];
-    const formerReadings = readings.filter((reading) => Object.keys(reading).length > 0);
-    return formerReadings.length === 0 ? record : { ...record, formerReadings };
-  });
-}
-
 /** Reports the folders that settings or `--records` name, but that have no candidates. */
 function listEmptyFolders(named: readonly NamedFolder[], candidates: readonly Candidate[]): readonly SkippedFile[] {
   const pathsWithCandidates = new Set(candidates.flatMap(({ path }) => listAncestors(path.normalize('NFC'))));
@@ -369,9 +302,13 @@ export async function readRecords(
   const origins = incompleteFiles.length === 0 ? undefined : await tree.findOrigins?.(incompleteFiles);
   const records = linked.records.map((record) => toRecord(record, origins?.get(record.source), notes));
   const hasChanged = linked.hasCrossedFolders || facts.some((record, index) => record !== statedFacts[index]);
+  const toRecords = (formerFacts: readonly StyledFacts[], mayCrossFolders: boolean): DecisionRecord[] =>
+    linkRecords(formerFacts, { mayCrossFolders }).records.map((record) =>
+      toRecord(record, origins?.get(record.source), []),
+    );
 
   return {
-    records: addFormerReadings(records, statedFacts, hasChanged, origins),
+    records: addFormerReadings(records, statedFacts, { hasChanged, archiveIfHistoric, toRecords }),
     folders: [...homes].sort(compareStrings),
     doubtful: doubted.map(([first]) => ({
       path: (first?.home ?? '') || '.',

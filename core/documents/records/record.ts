@@ -54,11 +54,8 @@ export interface DecisionRecord extends RecordLocation {
   /** The whole file as Markdown with LF line ends, including its front matter, but without its title and comments. */
   readonly document: string;
   /**
-   * What released versions read differently. 0.12.0 took some of a template's choices for a status, and missed a
-   * successor in a script other than Latin. 0.11.0 also ignored historic folders, and successors in other folders.
-   * 0.9.0 also took some partial replacements for whole ones. 0.8.0 also kept the comments in front matter, and misread
-   * some labels, dates and statuses. These only serve to recognize what those versions published or erased, and must
-   * never be shared.
+   * The facts that differ in the texts which a hub may have stored or erased for this record (see `addFormerReadings`).
+   * They only serve to recognize those texts, and must never be shared.
    */
   readonly formerReadings?: readonly Partial<DecisionRecord>[];
 }

@@ -183,7 +183,7 @@ interface LinkedRecords<R> {
   readonly hasCrossedFolders: boolean;
 }
 
-/** @param options `mayCrossFolders: false` links the records as 0.11.0 did */
+/** @param options `mayCrossFolders: false` links only the records that share a folder */
 export function linkRecords<R extends ClaimingRecord>(
   claimingRecords: readonly R[],
   { mayCrossFolders = true } = {},

@@ -2,8 +2,8 @@
  * Corrects the text of a record's status before `readStatus` reads it. `correctStatus` removes misleading words, and
  * `findHeadNotice` finds a notice outside the status, such as "This ADR is superseded by ADR 12."
  *
- * These steps are separate because `read-file.ts` also needs the status as released versions read it (see
- * `DecisionRecord.formerReadings`). Version 0.8.0 lacked them, and up to 0.12.0 there was only `correctAsReleased`.
+ * These steps are separate because `read-file.ts` also needs the status without them, and with only
+ * `correctAsReleased` (see `FormerFacts`).
  */
 
 import { isPlaceholder } from '../../model/context-files/fields';
@@ -11,6 +11,7 @@ import { getRecordHead } from '../../model/fields/record-head';
 import { classifyStatusText } from '../../model/fields/status';
 import { BLANK, removeStatusMenus } from '../../model/fields/status-menu';
 import { REPLACED_WORDS_CJK } from '../../model/fields/status-words';
+import { removeMenusAsReleased } from '../../stored-forms/status-menus';
 import type { RecordParts } from './formats/decision-record';
 
 /** Matches "Extended by ADR 92, which adds notes. Superseded by ADR 93", whose second sentence is about ADR 92. */
@@ -70,28 +71,7 @@ export function removeTemplateText(record: RecordParts): RecordParts {
   return parts.length === record.parts.length && body === record.body ? record : { ...record, parts, body };
 }
 
-/** Matches a sign that a status was chosen, such as `[x]`, or that a line tells a history, such as a date or "then". */
-const CHOICE_OR_HISTORY = /[1-9→]|\[x\]|~~|\*\*|\b(?:then|now|later|but|was)\b/i;
-
-/** Whether released versions took a line for a template's choices. This must not change. */
-function wasTakenForMenu(line: string): boolean {
-  const menu = line.replace(/^[^:]{0,40}:\**/, '');
-  const choices = menu.split(/[|/,·]| or /);
-  if (choices.length < 3 || CHOICE_OR_HISTORY.test(menu)) return false;
-
-  const stages = choices.map(classifyStatusText);
-  // With only commas, "Proposed, Accepted, Deprecated" may be a history. Two obsolete statuses suggest a menu.
-  const isList = /[|/·]| or /.test(menu) || stages.filter((stage) => stage === 'obsolete').length > 1;
-  return isList && stages.includes('proposed') && stages.includes('obsolete');
-}
-
-export const correctAsReleased = (statusText: string): string =>
-  clarify(statusText, (text) =>
-    text
-      .split('\n')
-      .filter((line) => !wasTakenForMenu(line))
-      .join('\n'),
-  );
+export const correctAsReleased = (statusText: string): string => clarify(statusText, removeMenusAsReleased);
 
 /** Returns a notice at the top of a record, in the words of a status. */
 export function findHeadNotice(document: string): string | undefined {

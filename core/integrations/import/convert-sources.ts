@@ -15,12 +15,13 @@ import { findClaims, type ReplacementClaim } from '../../documents/records/repla
 import { checkInputStructure, cleanInput } from '../../model/context-files/entry-input';
 import { toLf } from '../../model/context-files/fields';
 import { removeFrontMatterComments } from '../../model/context-files/front-matter-comments';
-import { toLegacyInput } from '../../model/context-files/legacy-input';
 import { deriveId, type EntryInput } from '../../model/context-files/model';
 import type { EntryType } from '../../model/entry/entry';
 import { toSingleLine } from '../../model/entry/untrusted-text';
 import { classifyStatusText } from '../../model/fields/status';
 import type { Sha256 } from '../../model/protocol/log-line';
+import type { ImportedForms } from '../../stored-forms/imported-forms';
+import { toLegacyInput } from '../../stored-forms/legacy-input';
 import { addHeadingContext } from './guideline-headings';
 import { parseImportFile } from './parse-file';
 import { copyRecord } from './record-copies';
@@ -40,19 +41,13 @@ export interface ImportNotice {
   readonly needsReview: boolean;
 }
 
-export interface InputFromSource {
+export interface InputFromSource extends ImportedForms<InputFromSource> {
   readonly source: string;
   /** The whole file. */
   readonly sourceText: string;
   /** Identifies the entry within its file. */
   readonly key: string;
   readonly input: EntryInput;
-  /** What 0.4.0 and earlier imported from the same text. */
-  readonly legacyInput?: EntryInput | undefined;
-  /** What 0.5.0 imported. It gave every current record the status "Accepted", and dropped the number in a heading. */
-  readonly previousInput?: EntryInput | undefined;
-  /** What 0.7.0 imported from the whole file, if that may differ. See `keepUnchangedCopies`. */
-  readonly earlierCopies?: readonly InputFromSource[] | undefined;
   /** The ID and heading that the entry had before it was moved to a theme folder. */
   readonly former?: ParsedEntry['former'];
   /** The number by which other records refer to this one. */
@@ -68,7 +63,7 @@ export interface ParsedSources {
 }
 
 export interface SourceText {
-  /** Reads front matter as earlier versions did, which could take a comment for a part of a value. */
+  /** Leaves the comments in front matter, where one may pass for a part of a value. See `createLegacyLayout`. */
   readonly keepsComments?: boolean;
   /** The path in the project, with `/` separators. */
   readonly source: string;
@@ -81,11 +76,11 @@ interface SourceEntry {
   readonly source: string;
   readonly sourceText: string;
   readonly entry: ParsedEntry;
-  /** The body with its links rewritten, which 0.4.0 and earlier also did in theme files. */
+  /** The body with its links rewritten, even in a theme file, for `legacyInput`. */
   readonly legacyBody: string | undefined;
   readonly claims: readonly ReplacementClaim[];
   readonly number: RecordNumber | undefined;
-  /** The file's entries as 0.7.0 read them, if they differ from this one. */
+  /** The file's entries by its text alone, if they differ from this one, for `earlierCopies`. */
   readonly earlierEntries?: readonly SourceEntry[];
 }
 
@@ -169,7 +164,7 @@ function parseEntries(sourceText: SourceText, exists: (file: string) => boolean,
       const facts = adrFile?.facts;
       if (facts === undefined) return converted;
 
-      // Version 0.7.0 imported an ADR by its text alone. Keep that reading too, to recognize what it imported.
+      // A project may have a copy that was made from the text alone. Keep that reading too, to recognize the copy.
       const isSame = JSON.stringify([entry]) === JSON.stringify(plainFile.entries);
       const plainEntries = isSame ? [] : plainFile.entries.map(convert);
       const earlierEntries = plainEntries.map((plain) =>
@@ -229,7 +224,7 @@ const deriveImportId = (type: EntryType, source: string, key: string, sha256: Sh
     ? deriveRecordId({ path: source, key }, sha256)
     : deriveId('import', type, `${source}\n${key}`, sha256);
 
-/** Adds an ADR's own status and number, which 0.5.0 didn't import. Returns `input` itself if there are none. */
+/** Adds an ADR's own status and number, which `previousInput` lacks. Returns `input` itself if there are none. */
 function addStatusAndNumber(input: EntryInput, { currentStatus, number }: ParsedEntry, source: string): EntryInput {
   // Search reads the number from the file's name, if it is there.
   const needsNumber = number !== undefined && Number(/\d+/.exec(number)?.[0]) !== getFileNumber(source)?.value;
@@ -242,9 +237,8 @@ function addStatusAndNumber(input: EntryInput, { currentStatus, number }: Parsed
 }
 
 /**
- * Builds an input, and the inputs that earlier releases made of the same text. Importing compares with those to
- * recognize the entries that those releases wrote. Decisions record their source path, because other files refer to
- * ADRs by path.
+ * Builds an input, and its `ImportedForms`. Decisions record their source path, because other files refer to ADRs by
+ * path.
  */
 function buildInput(
   { source, sourceText, entry, legacyBody, claims, number, earlierEntries = [] }: SourceEntry,
@@ -264,7 +258,7 @@ function buildInput(
       ? { ...otherFields, ...(writtenSource !== undefined && { 'original source': writtenSource }), source }
       : fields;
 
-  // The other two inputs build on this one. Changing it stops imports by earlier releases from being recognized.
+  // The other two inputs build on this one. Changing it stops existing imports from being recognized.
   const previousInput = cleanInput({ type, id, title, date, fields: fieldsWithSource, body, isWholeText, section });
   const input = addStatusAndNumber(previousInput, entry, source);
   const legacyInput = cleanInput({ ...previousInput, body: addHeadingContext({ ...entry, body: legacyBody }).body });

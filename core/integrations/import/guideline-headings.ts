@@ -35,9 +35,5 @@ export function addHeadingContext({
   };
 }
 
-/** Removes the paragraph that {@link addHeadingContext} adds. Version 0.1.0 didn't write it. */
+/** Removes the paragraph that {@link addHeadingContext} adds. An imported entry may lack it. */
 export const removeHeadingContext = (content: string): string => content.replace(/\n\nSection: (?:.|\n(?!\n))*$/, '');
-
-/** Returns a guideline's content as version 0.2.0 wrote it, which repeated every heading. */
-export const addLegacyHeading = (content: string, section: string | undefined): string =>
-  section === undefined ? content : `${content}\n\nSection: ${section}`;

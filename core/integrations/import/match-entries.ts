@@ -11,17 +11,18 @@ import type { EntryInput } from '../../model/context-files/model';
 import { parseContext } from '../../model/context-files/parse';
 import { renderInput } from '../../model/context-files/render';
 import { computeSimilarity } from '../../reading/search/query';
+import { addLegacyHeading } from '../../stored-forms/imported-forms';
 import type { InputFromSource } from './convert-sources';
-import { removeHeadingContext, addLegacyHeading } from './guideline-headings';
+import { removeHeadingContext } from './guideline-headings';
 
 export interface SourceInput {
   readonly source: string;
   readonly input: EntryInput;
   /** The content that the parser will read back once the input has been written. */
   readonly content: string;
-  /** The content that 0.5.0 wrote for the same text. */
+  /** The content of `previousInput`. See `ImportedForms`. */
   readonly previousContent?: string | undefined;
-  /** The content that 0.4.0 and earlier wrote for the same text. */
+  /** The content of `legacyInput`. */
   readonly legacyContent: string;
 }
 
@@ -29,7 +30,7 @@ export interface SourceInput {
 export const predictContent = (input: EntryInput): string =>
   parseContext(input.type, renderInput(input)).entries[0]?.content ?? '';
 
-/** Lists the contents that this version and earlier ones write for the same text. */
+/** Lists the contents that a project may have from an import of the same text. */
 export function listContentVariants({
   input,
   previousInput = input,

@@ -11,7 +11,6 @@ import { groupBy } from '../../base/group-by';
 import { checkContent, type EntryType } from '../entry/entry';
 import { getParsedTitle } from './entry-input';
 import { applySplices, closeEntry, insertEntries, detectLineEnding } from './insert';
-import { toLegacyInput } from './legacy-input';
 import type { ContextDocument, ContextEntry, EntryInput, Splice } from './model';
 import { type Outline, buildOutline } from './outline';
 import { buildDocument, hasContent } from './parse';
@@ -58,6 +57,8 @@ interface TargetFile {
    * never replaced.
    */
   readonly mayReplace?: ((id: string, content: string) => boolean) | undefined;
+  /** Returns another form in which a file may have the same input. An entry with its ID and that text is unchanged. */
+  readonly toOtherForm?: (input: EntryInput) => EntryInput;
 }
 
 /**
@@ -209,6 +210,12 @@ function createIdConflictError(file: string, line: number, id: string): HubError
   );
 }
 
+function hasOtherForm(entry: ContextEntry, input: EntryInput, target: TargetFile): boolean {
+  const { toOtherForm } = target;
+  if (toOtherForm === undefined) return false;
+  return catchHubError(() => hasContent(entry, predictContent(toOtherForm(input), target))) === true;
+}
+
 /**
  * Adds inputs to one file.
  * @returns the file if it changed, and one outcome per input
@@ -238,8 +245,7 @@ function addToFile(originalFile: ParsedText, checkedInputs: readonly CheckedInpu
     if (content instanceof HubError) return content;
     const sameIdMatch = entriesById.get(input.id);
     const isSame = ({ entry }: { readonly entry: ContextEntry }): boolean =>
-      hasContent(entry, content) ||
-      catchHubError(() => hasContent(entry, predictContent(toLegacyInput(input), target))) === true;
+      hasContent(entry, content) || hasOtherForm(entry, input, target);
     const match = sameIdMatch && isSame(sameIdMatch) ? sameIdMatch : (entriesByContent.get(content) ?? sameIdMatch);
     if (match === undefined) return insertResult as HubError;
     const id = match.entry.id ?? input.id;

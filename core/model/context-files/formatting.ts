@@ -6,8 +6,8 @@ import { isTableRule } from '../../base/table-row';
 import { parseRecordContent, splitDocument } from '../fields/record-content';
 import { removeReferenceTitles } from '../fields/reference-titles';
 import { toLf } from './fields';
-import { normalizeCode, YAML_LANGUAGE } from './hashed-form';
 import { findLinkDefinitions, findLinkReferences } from './link-definitions';
+import { normalizeCode, YAML_LANGUAGE } from './normalize-code';
 import { toYamlForm } from './yaml-form';
 
 /** Matches an escape, or a code span. It captures the escaped character, the span's backticks, and its code. */
@@ -145,7 +145,7 @@ function normalizeDocument(document: string, isExample = false): string {
  * only for comparing. It may change between releases, so it must never be stored.
  */
 export function removeFormatting(markdown: string): string {
-  // Version 0.6.0 and earlier shared references to other entries with their titles, and later ones without.
+  // A shared text may have its references to other entries with their titles, or without.
   const text = removeReferenceTitles(toLf(markdown));
   // An entry's title is a heading in its file.
   const removeTitleEnd = (entry: string): string => entry.replace(/^.*?(?=\n\n|\n?$)/s, removeEndPunctuation);

@@ -23,10 +23,10 @@ import { readBlobSizes } from '../../../core/machine/git/committed-tree';
 import { toSingleLine } from '../../../core/model/entry/untrusted-text';
 import { hasFormerGuides } from '../../data-dir/mirror-list';
 import type { GuideRequest, PlanRequest } from '../messages';
+import { TipFiles } from '../tip/tip-files';
 import { listFormerGuides } from './former-guide-paths';
 import type { PassFacts } from './guide-sources';
 import { RecordGuard } from './record-guard';
-import { TipFiles } from './tip-files';
 
 export interface ChosenGuides extends FoundGuides {
   /** How many more pages a repeated `--guides` would add. */

@@ -27,9 +27,9 @@ import type { HistoryReader, VersionLister } from '../../../core/machine/git/doc
 import { splitDocument } from '../../../core/model/fields/record-content';
 import { isRemoval } from '../../../core/model/lifecycle/verdicts';
 import type { PlanRequest } from '../messages';
+import type { Chain, ProjectChains, TipItem } from '../tip/tip';
 import type { Tip } from './doubts';
 import { listRecordsWithChapters, listRecordFiles } from './record-guard';
-import type { Chain, ProjectChains, TipItem } from './tip';
 
 /** A minimal record. It is read in place of a deleted one, so that discovery runs as if that were still there. */
 const PLACEHOLDER_RECORD = Buffer.from(

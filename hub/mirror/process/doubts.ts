@@ -13,12 +13,12 @@ import { parseMirrorMeta } from '../../../core/model/entry/mirror-meta';
 import { findRecordPath } from '../../../core/model/entry/record-source';
 import { isReviewedVersion } from '../../../core/rules/following/hub-rules';
 import type { MirrorSettings } from '../../data-dir/mirror-list';
+import type { LoggedVersion } from '../tip/tip';
+import { LINK_MESSAGE, type TipFiles } from '../tip/tip-files';
 import type { Doubt, PassInput } from './plan-pass';
 import type { TipEntries } from './read-entries';
 import { findRecordFolder, type TipRecords } from './read-records';
 import type { TipRules } from './read-rules';
-import type { LoggedVersion } from './tip';
-import { LINK_MESSAGE, type TipFiles } from './tip-files';
 
 /** All that a pass has read from the branch's newest commit. */
 export interface Tip {

@@ -7,7 +7,7 @@ import type { Candidate } from '../../withholding/candidate';
 import { askGate } from '../../withholding/gate';
 import type { WithheldText } from '../../withholding/withheld-text';
 import { type HeldEntry, toHoldReason } from '../messages';
-import type { Chain, LoggedVersion, ProjectChains, TipItem } from './tip';
+import type { Chain, LoggedVersion, ProjectChains, TipItem } from '../tip/tip';
 
 export interface HoldInput {
   readonly chains: ProjectChains;

@@ -13,8 +13,8 @@ import { parseGuide } from '../../../core/documents/guides/parse-guide';
 import { readGitBlobs } from '../../../core/machine/git/changes';
 import { listFileBlobs } from '../../../core/machine/git/committed-tree';
 import { listComparableLines } from '../../withholding/comparable-lines';
+import { tryRead } from '../tip/tip-files';
 import type { PassFacts } from './guide-sources';
-import { tryRead } from './tip-files';
 
 /** A guide with a longer history gets no kept lines, so it is held back until an operator releases it. */
 const MAX_VERSIONS = 200;

@@ -16,9 +16,9 @@ import type { Chapter } from '../../guides/guide-file';
 import type { GuideHold } from '../../state/guide-holds';
 import type { WithheldText } from '../../withholding/withheld-text';
 import type { GuideRequest, PlanRequest } from '../messages';
+import type { ProjectChains, TipItem } from '../tip/tip';
 import type { Tip } from './doubts';
 import type { RecordGuard } from './record-guard';
-import type { ProjectChains, TipItem } from './tip';
 
 /** What a pass has read and decided for its entries, which the planning of guides and images builds on. */
 export interface PassFacts {

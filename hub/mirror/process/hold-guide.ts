@@ -4,14 +4,16 @@ import { type Guide, toSearchableText } from '../../../core/documents/guides/gui
 import { parseGuide, type Reading } from '../../../core/documents/guides/parse-guide';
 import { decodeSource } from '../../../core/documents/records/formats/source-text';
 import type { GuideHold } from '../../state/guide-holds';
+import { ERASED_READING, readReleasedText } from '../../stored-forms/guide-readings';
+import { listFormerlyReleased } from '../../stored-forms/guide-releases';
 import type { Candidate } from '../../withholding/candidate';
 import { askGate } from '../../withholding/gate';
 import { toCheckedText } from '../../withholding/guide-text';
+import type { Finding } from '../../withholding/scan-text';
 import { type HeldGuide, toHeldFile } from '../messages';
-import { READING_0_9, READING_0_10 } from './former-readings';
+import { tryRead } from '../tip/tip-files';
 import type { PassFacts } from './guide-sources';
 import type { KeptLineTracker } from './kept-line-tracker';
-import { tryRead } from './tip-files';
 
 export interface ChangedGuide {
   readonly guide: Guide;
@@ -28,13 +30,13 @@ const tryParse = (path: string, bytes: Buffer, reading?: Reading): Guide | undef
 /** A page without a heading gets its title from its name, so a renamed one is also read under the redacted name. */
 function listReadings({ guide, bytes, holds }: ChangedGuide): readonly string[] {
   const paths = [...new Set([guide.path, ...holds.map(({ path }) => path)])];
-  const pages = paths.flatMap((path) => [tryParse(path, bytes), tryParse(path, bytes, READING_0_10)]);
+  const pages = paths.flatMap((path) => [tryParse(path, bytes), tryParse(path, bytes, ERASED_READING)]);
   return pages.filter((page) => page !== undefined).map(toCheckedText);
 }
 
-/** Returns a guide's text as 0.10.0 read it, if that differs. A hub may have hashed a line in that form. */
+/** Returns a guide's text in the other form in which a hub may have hashed its lines, if that differs. */
 function readFormerText({ guide, bytes }: ChangedGuide): string | undefined {
-  const former = tryParse(guide.path, bytes, READING_0_10);
+  const former = tryParse(guide.path, bytes, ERASED_READING);
   return former === undefined || getText(former) === getText(guide) ? undefined : getText(former);
 }
 
@@ -63,6 +65,9 @@ export function findGuideHold(
   const { guide, bytes, holds } = changed;
   const { path } = guide;
   const allowed = new Set(request.allowed);
+  const isReleased = (key: string): boolean => allowed.has(key);
+  const listReleased = (findings: readonly Finding[]): readonly Finding[] =>
+    listFormerlyReleased(path, findings, readReleasedText(path, bytes), isReleased);
   const candidate: Candidate = {
     kind: 'guide',
     path,
@@ -74,9 +79,9 @@ export function findGuideHold(
     },
     listReadings: () => listReadings(changed),
     exemptions: {
-      isReleased: (key) => allowed.has(key),
+      isReleased,
       keepsLine: (line) => keptLineTracker.has(path, line),
-      readFormerlyReleasedText: allowed.size === 0 ? undefined : () => getText(parseGuide(path, bytes, READING_0_9)),
+      listFormerlyReleased: allowed.size === 0 ? undefined : listReleased,
     },
   };
 

@@ -15,9 +15,9 @@ import { hasFormerImages } from '../../data-dir/mirror-list';
 import type { GuideHold } from '../../state/guide-holds';
 import { isActiveHold } from '../../withholding/published-pages';
 import { hasStoredImages, type PageKey } from '../../withholding/withheld-images';
+import type { TipItem } from '../tip/tip';
+import { tryRead } from '../tip/tip-files';
 import type { PassFacts } from './guide-sources';
-import type { TipItem } from './tip';
-import { tryRead } from './tip-files';
 
 export interface IllustratedPage {
   readonly key: PageKey;

@@ -13,9 +13,9 @@ import { toFindingKey } from '../../withholding/guide-releases';
 import { toCheckedText } from '../../withholding/guide-text';
 import { formatKeptHashes, hashKeptLine, type KeptLines, readKeptHashes } from '../../withholding/kept-lines';
 import type { GuideRequest, ProjectLog } from '../messages';
+import { TipFiles } from '../tip/tip-files';
 import { listFormerKeptLines } from './former-kept-lines';
 import type { PassFacts } from './guide-sources';
-import { TipFiles } from './tip-files';
 
 /** Hashes all that is withheld, to notice a change. Erased lines are only ever added, so their number is enough. */
 function hashWithheld({ erasedLines, withheldIds, guideHolds = [] }: ProjectLog): string {

@@ -8,8 +8,8 @@
  *
  * 1. A pass only plans. It reads the clone and a copy of the project's log, and the hub stores what it returns.
  *    It writes only a disposable cache, `ctx-origins.json`, into the clone (`origins.ts`).
- * 2. The tip's text replaces the hub's, even if the hub's is newer. The exception is a text that version 0.7.0
- *    published: readers keep it until its file changes, or an operator asks for a reread (`upgrade.ts`).
+ * 2. The tip's text replaces the hub's, even if the hub's is newer. The exception is a record that the hub has
+ *    as fields: readers keep it until its file changes, or an operator asks for a reread (`legacy-entries.ts`).
  * 3. Git still has what the hub has retracted, redacted or hidden, so a pass would publish it again unless it is held
  *    back. The gate (`hub/withholding/gate.ts`) decides that. `find-hold.ts` asks it about entries, records and rules,
  *    `hold-guide.ts` about guides, and `plan-images.ts` about images.
@@ -19,7 +19,7 @@
  *    key. For an entry, a record or a rule, the key covers the whole text, so any edit needs a new release. For a guide
  *    or an image, it covers only what was found, such as a suspected secret.
  * 6. The hub has only hashes of erased text, and a hash matches only if the text is laid out as it was then. So the
- *    `former-*.ts` files and `legacy-layout.ts` must keep laying out texts exactly as the released versions did.
+ *    output of the readers in `hub/stored-forms` and `core/stored-forms` must never change.
  * 7. An entry is retired only if it was really deleted. If the pass may just have failed to find or read its file, the
  *    entry stays (`doubts.ts`).
  * 8. A repository is untrusted. Nothing is checked out, no link is followed, and files have size limits (`clone.ts`,

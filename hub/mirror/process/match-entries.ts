@@ -16,7 +16,7 @@ import { parseMirrorMeta } from '../../../core/model/entry/mirror-meta';
 import { findRecordPath } from '../../../core/model/entry/record-source';
 import { parseRecordContent } from '../../../core/model/fields/record-content';
 import { isRemoval } from '../../../core/model/lifecycle/verdicts';
-import { type Chain, type ProjectChains, type TipItem } from './tip';
+import { type Chain, type ProjectChains, type TipItem } from '../tip/tip';
 
 /** Describes a chain, which is all versions of one entry, in the form that `matchRecords` compares with a record. */
 function describeChain({ id, versions, shown, lastFinal }: Chain): KnownEntry & { readonly id: string } {

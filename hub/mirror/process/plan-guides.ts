@@ -31,13 +31,13 @@ import {
   type HeldGuide,
   type PlanRequest,
 } from '../messages';
+import { tryRead } from '../tip/tip-files';
 import { chooseGuides, type ChosenGuides, createRecordGuard, listMirroredPages } from './choose-guides';
 import { listChapters, type PassFacts, traceGuides } from './guide-sources';
 import { findGuideHold, listHeldPaths } from './hold-guide';
 import { KeptLineTracker } from './kept-line-tracker';
 import { type GuideChoice, planImages } from './plan-images';
 import type { RecordGuard } from './record-guard';
-import { tryRead } from './tip-files';
 
 /** Increase this when the parser or the secret scanner changes, so that mirrors read their guides again. */
 const PARSER_VERSION = 5;

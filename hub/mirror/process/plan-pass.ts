@@ -26,11 +26,11 @@ import { findSecret } from '../../../core/model/protocol/secret-scanner';
 import { formatEndedAdoptionEntry } from '../../../core/rules/adoption/adoption-entry';
 import { isReviewedVersion } from '../../../core/rules/following/hub-rules';
 import { formatDeletedRuleEntry } from '../../../core/rules/formats/rule-entry';
+import type { Upgrade } from '../../stored-forms/legacy-entries';
 import { MAX_READER_NOTES } from '../limits';
 import type { FileProblem, HeldEntry, PassPlan } from '../messages';
+import type { Chain, LoggedVersion, ProjectChains, TipItem } from '../tip/tip';
 import { findItemHold, type HoldInput } from './find-hold';
-import type { Chain, LoggedVersion, ProjectChains, TipItem } from './tip';
-import type { Upgrade } from './upgrade';
 
 /** A problem that may be why the tip lacks an entry. That entry isn't retired. */
 export interface Doubt extends FileProblem {
@@ -250,7 +250,7 @@ function planRetirements(input: PassInput, plan: PlanInProgress): void {
     const removal = formatRemoval(chain, shown, project);
     if (removal === undefined) continue;
 
-    // A legacy entry, from before an upgrade of ctx, may lack an item although its file is there. See `upgrade.ts`.
+    // A legacy entry, from before an upgrade of ctx, may lack an item although its file is there. See `Upgrade`.
     const { file = '', waits = false, wasNeverRecord = false } = upgrade.findLeftover(chain) ?? {};
     if (waits) {
       keepLegacyText(file, chain, input, plan);

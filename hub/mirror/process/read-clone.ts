@@ -38,12 +38,15 @@ import { isReread } from '../../../core/model/entry/mirror-meta';
 import { findRecordPath } from '../../../core/model/entry/record-source';
 import { isRemoval } from '../../../core/model/lifecycle/verdicts';
 import { findLogLines } from '../../../core/model/protocol/log-line';
+import { readBaseline } from '../../stored-forms/baseline';
+import { Upgrade } from '../../stored-forms/legacy-entries';
+import { createLegacyLayout } from '../../stored-forms/legacy-layout';
 import type { CallRequest, FileProblem, PassPlan, PlanRequest, ProjectInfo, ProjectLog } from '../messages';
-import { readBaseline } from './baseline';
+import { formatLocation, type LoggedVersion, ProjectChains, requireItemCount, type TipItem } from '../tip/tip';
+import { TipFiles, tryRead } from '../tip/tip-files';
 import { findWithheldRecords, listDeleted, listUnpublishedRecords, markFormerChapters } from './deleted-records';
 import { createDoubtFinder, type FormerPaths, type Tip } from './doubts';
 import type { PassFacts } from './guide-sources';
-import { createLegacyLayout } from './legacy-layout';
 import { matchEntries } from './match-entries';
 import { findOrigins } from './origins';
 import { planGuides } from './plan-guides';
@@ -54,9 +57,6 @@ import { readTipRules } from './read-rules';
 import { readWithheldText } from './read-withheld';
 import { readFormerIds } from './renames';
 import { requireRelatedHistory, requireSameFolders } from './same-source';
-import { formatLocation, type LoggedVersion, ProjectChains, requireItemCount, type TipItem } from './tip';
-import { TipFiles, tryRead } from './tip-files';
-import { Upgrade } from './upgrade';
 
 /** Turns a project's folder into the start of its files' paths: `api/` for `api`, and nothing for the root. */
 const toPrefix = (folder: string): string => (folder === '' ? '' : `${folder}/`);

@@ -25,8 +25,8 @@ import { getTypeInfo } from '../../../core/model/entry/entry-types';
 import { findRecordPath } from '../../../core/model/entry/record-source';
 import { MAX_TIP_BYTES } from '../limits';
 import type { FileProblem } from '../messages';
-import { type TipItem } from './tip';
-import { LINK_MESSAGE, type TipFiles, tryRead } from './tip-files';
+import { type TipItem } from '../tip/tip';
+import { LINK_MESSAGE, type TipFiles, tryRead } from '../tip/tip-files';
 
 const ENTRIES_DIR = `${CONTEXT_DIR}/entries`;
 

@@ -14,8 +14,8 @@ import { isInFolder, listParents } from '../../../core/documents/records/paths';
 import { readRecords } from '../../../core/documents/records/read-records';
 import type { DecisionRecord, FileTree, RecordFiles, RecordNote } from '../../../core/documents/records/record';
 import type { FileProblem } from '../messages';
-import { requireItemCount } from './tip';
-import { LINK_MESSAGE, type TipFiles } from './tip-files';
+import { requireItemCount } from '../tip/tip';
+import { LINK_MESSAGE, type TipFiles } from '../tip/tip-files';
 
 /** Matches the names `0007-queue`, `adr-7-queue` and `7`. */
 const NUMBERED_FOLDER = /^(?:[a-z]{2,4}[-_])?\d+(?:[-_]|$)/i;

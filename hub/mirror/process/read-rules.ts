@@ -15,8 +15,8 @@ import { formatRuleEntry } from '../../../core/rules/formats/rule-entry';
 import { getRuleNameFromPath } from '../../../core/rules/formats/rule-file';
 import { parseRuleFolders, type RuleFolderFile } from '../../../core/rules/formats/rule-folder';
 import type { FileProblem } from '../messages';
-import type { TipItem } from './tip';
-import { LINK_MESSAGE, type TipFiles, tryRead } from './tip-files';
+import type { TipItem } from '../tip/tip';
+import { LINK_MESSAGE, type TipFiles, tryRead } from '../tip/tip-files';
 
 /** Matches a path with a part that starts with a dot, such as `.drafts/a.md`, or one below `node_modules`. */
 const HIDDEN_PATH = /(?:^|\/)(?:\.|node_modules\/)/;

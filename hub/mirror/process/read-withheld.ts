@@ -14,9 +14,9 @@ import { sha256Hex } from '../../../core/machine/files/sha256';
 import { listComparableLines } from '../../withholding/comparable-lines';
 import { WithheldText, type WithheldVersion } from '../../withholding/withheld-text';
 import type { PlanRequest } from '../messages';
+import type { LoggedVersion, ProjectChains, TipItem } from '../tip/tip';
+import { tryRead } from '../tip/tip-files';
 import type { Tip } from './doubts';
-import type { LoggedVersion, ProjectChains, TipItem } from './tip';
-import { tryRead } from './tip-files';
 
 const MAX_TEMPLATES = 10;
 const MAX_TEMPLATE_BYTES = 32 * 1024;

@@ -16,9 +16,9 @@ import { getParent } from '../../../core/base/parent-folder';
 import { sha256Hex } from '../../../core/machine/files/sha256';
 import { ImageHistory } from '../../../core/machine/git/image-history';
 import { ImageFinder } from '../../../core/reading/page/image-finder';
+import type { TipFiles } from '../tip/tip-files';
 import type { PassFacts } from './guide-sources';
 import type { IllustratedPage } from './image-pages';
-import type { TipFiles } from './tip-files';
 
 /** An image on a page. */
 export interface ImageLink {

@@ -14,11 +14,11 @@ import { isRecordSetting } from '../../../core/documents/records/paths';
 import { readRecords } from '../../../core/documents/records/read-records';
 import type { FileTree } from '../../../core/documents/records/record';
 import type { CallRequest, Survey } from '../messages';
+import { TipFiles } from '../tip/tip-files';
 import { withPublishing } from './choose-guides';
 import { listFormerGuides } from './former-guide-paths';
 import { isMoreThanReadme } from './plan-guides';
 import { RecordGuard } from './record-guard';
-import { TipFiles } from './tip-files';
 
 /** Lists the files whose content decides. With a setting, that is every document, since it can name any folder. */
 function listNeededFiles(paths: readonly string[]): ReadonlySet<string> {

@@ -5,6 +5,7 @@ import { sha256 } from '../../../../core/machine/files/sha256';
 import { encodeJsonString, hashContent } from '../../../../core/model/protocol/log-line';
 import { formatToken } from '../../../../core/model/protocol/token';
 import type { GuideHold } from '../../../../hub/state/guide-holds';
+import { listFormerlyReleased } from '../../../../hub/stored-forms/guide-releases';
 import type { Candidate, Exemptions, MirroredEntry } from '../../../../hub/withholding/candidate';
 import { listErasedLines } from '../../../../hub/withholding/comparable-lines';
 import { hashAll, type Remembered } from '../../../../hub/withholding/erased-hashes';
@@ -152,9 +153,9 @@ describe('the gate', () => {
   it('lets a redaction cancel kept lines, and a release of 0.9.0', () => {
     assert.match(findHold(guide(LINE, REDACTION), { keepsLine: () => true })?.message ?? '', /Line 1 was/);
 
+    const isReleased = (key: string): boolean => key === toReleaseKey(PATH, SECRET);
     const former: Exemptions = {
-      isReleased: (key) => key === toReleaseKey(PATH, SECRET),
-      readFormerlyReleasedText: () => SECRET,
+      listFormerlyReleased: (findings) => listFormerlyReleased(PATH, findings, SECRET, isReleased),
     };
     assert.equal(findHold(guide(SECRET), former), undefined);
     assert.match(findHold(guide(SECRET, REDACTION), former)?.message ?? '', /secret/);

@@ -5,13 +5,13 @@
  * this result, so that it doesn't publish the same record again in today's layout.
  */
 
-import { convertSources, parseSource } from '../../../core/integrations/import/convert-sources';
-import { linkReplacements } from '../../../core/integrations/import/link-replacements';
-import { sha256 } from '../../../core/machine/files/sha256';
-import { formatLocalDate } from '../../../core/model/context-files/entry-input';
-import { parseContext } from '../../../core/model/context-files/parse';
-import { renderInput } from '../../../core/model/context-files/render';
-import { formatLocation, type TipItem } from './tip';
+import { convertSources, parseSource } from '../../core/integrations/import/convert-sources';
+import { linkReplacements } from '../../core/integrations/import/link-replacements';
+import { sha256 } from '../../core/machine/files/sha256';
+import { formatLocalDate } from '../../core/model/context-files/entry-input';
+import { parseContext } from '../../core/model/context-files/parse';
+import { renderInput } from '../../core/model/context-files/render';
+import { formatLocation, type TipItem } from '../mirror/tip/tip';
 
 /** Creates a function that lists the contents of the entries that 0.7.0 made of a record. */
 export function createLegacyLayout(

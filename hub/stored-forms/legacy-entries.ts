@@ -17,18 +17,18 @@
  * A file that was split into several entries leaves chains without an item. `findLeftover` decides about those.
  */
 
-import { groupBy } from '../../../core/base/group-by';
-import { isRealNumber, parseLabel } from '../../../core/documents/records/number';
-import { listParents } from '../../../core/documents/records/paths';
-import { isDerivedId } from '../../../core/model/context-files/model';
-import { parseMirrorMeta } from '../../../core/model/entry/mirror-meta';
-import { findRecordPath } from '../../../core/model/entry/record-source';
-import { setStatusField } from '../../../core/model/fields/edit';
-import { parseRecordContent } from '../../../core/model/fields/record-content';
-import { findSuccessorReference } from '../../../core/model/lifecycle/references';
-import { isRemoval } from '../../../core/model/lifecycle/verdicts';
+import { groupBy } from '../../core/base/group-by';
+import { isRealNumber, parseLabel } from '../../core/documents/records/number';
+import { listParents } from '../../core/documents/records/paths';
+import { isDerivedId } from '../../core/model/context-files/model';
+import { parseMirrorMeta } from '../../core/model/entry/mirror-meta';
+import { findRecordPath } from '../../core/model/entry/record-source';
+import { setStatusField } from '../../core/model/fields/edit';
+import { parseRecordContent } from '../../core/model/fields/record-content';
+import { findSuccessorReference } from '../../core/model/lifecycle/references';
+import { isRemoval } from '../../core/model/lifecycle/verdicts';
+import { type Chain, findLegacyPath, type ProjectChains, type TipItem } from '../mirror/tip/tip';
 import type { BaselineFacts } from './baseline';
-import { type Chain, findLegacyPath, type ProjectChains, type TipItem } from './tip';
 
 interface UpgradeInput extends BaselineFacts {
   readonly items: readonly TipItem[];

@@ -1,9 +1,15 @@
 /** Reads a page's front matter as its site generator would: as YAML, TOML or JSON, and else line by line. */
 
 import { tryParseJson } from '../../base/try-parse-json';
-import { LEADING_COMMENTS, splitFrontMatter } from './front-matter';
-import { MAX_VALUE_LENGTH, type PageParts, splitPageByLines } from './front-matter-lines';
-import { type FrontMatterValues, isMapping, isTooDeep, parseTomlValues, parseYamlValues } from './front-matter-values';
+import { LEADING_COMMENTS, splitFrontMatter } from '../../model/context-files/front-matter';
+import {
+  type FrontMatterValues,
+  isMapping,
+  isTooDeep,
+  parseTomlValues,
+  parseYamlValues,
+} from '../../model/context-files/front-matter-values';
+import { MAX_VALUE_LENGTH, type PageParts, splitPageByLines } from '../../stored-forms/front-matter-lines';
 
 export interface ParsedPage extends PageParts {
   /** The text that may be meant as front matter, if no parser has read it. */

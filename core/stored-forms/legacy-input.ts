@@ -1,9 +1,9 @@
 /** Recognizes an entry that 0.4.0 or earlier wrote from the same input, so that adding it again changes nothing. */
 
-import { toFieldKey } from '../fields/labels';
-import { readBodyFields } from './body-fields';
-import { parseContent } from './entry-input';
-import type { EntryInput } from './model';
+import { readBodyFields } from '../model/context-files/body-fields';
+import { parseContent } from '../model/context-files/entry-input';
+import type { EntryInput } from '../model/context-files/model';
+import { toFieldKey } from '../model/fields/labels';
 
 /**
  * Those versions sorted a text's fields, and copied a decision's title to `**Decision**`. They also merged repeated

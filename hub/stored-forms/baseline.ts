@@ -4,21 +4,21 @@
  * Version 0.7.0 took each record (an ADR) apart into fields, and later versions publish it as a whole document. The
  * baseline is the point at which a mirror switched: a commit, and a sequence number in the hub's log. While its
  * `keepsText` is set, readers keep the old text of every file that hasn't changed since then. An operator ends that
- * with `ctx hub mirror --reread`. `upgrade.ts` decides this for each entry, from the facts that are gathered here.
+ * with `ctx hub mirror --reread`. `legacy-entries.ts` decides this for each entry, from the facts that are gathered here.
  *
  * A "chain" is all versions of one entry in the hub's log. A "decision log" is a Markdown file with several records.
  */
 
-import type { RecordName } from '../../../core/documents/records/identity';
-import { readRecords } from '../../../core/documents/records/read-records';
-import type { DecisionRecord } from '../../../core/documents/records/record';
-import { hasCommittedPath } from '../../../core/machine/git/committed-files';
-import { findCommitBefore, requireHead } from '../../../core/machine/git/revisions';
-import { parseMirrorMeta } from '../../../core/model/entry/mirror-meta';
-import type { Baseline } from '../../data-dir/mirror-list';
-import type { PlanRequest } from '../messages';
-import { type Chain, findLegacyPath, formatLocation, type ProjectChains } from './tip';
-import { TipFiles } from './tip-files';
+import type { RecordName } from '../../core/documents/records/identity';
+import { readRecords } from '../../core/documents/records/read-records';
+import type { DecisionRecord } from '../../core/documents/records/record';
+import { hasCommittedPath } from '../../core/machine/git/committed-files';
+import { findCommitBefore, requireHead } from '../../core/machine/git/revisions';
+import { parseMirrorMeta } from '../../core/model/entry/mirror-meta';
+import type { Baseline } from '../data-dir/mirror-list';
+import type { PlanRequest } from '../mirror/messages';
+import { type Chain, findLegacyPath, formatLocation, type ProjectChains } from '../mirror/tip/tip';
+import { TipFiles } from '../mirror/tip/tip-files';
 
 export interface BaselineFacts {
   readonly baseline: Baseline;

@@ -42,14 +42,14 @@ export interface TipItem {
   /** An imported guideline stays in its project, unless a user has shared it. */
   readonly isGuideline?: boolean | undefined;
   readonly record?: DecisionRecord & RecordName;
-  /** A record's contents as released versions laid them out, if those differ. See `DecisionRecord.formerReadings`. */
+  /** A record's contents as a hub may have stored them, if those differ. See `DecisionRecord.formerReadings`. */
   readonly formerContents?: readonly string[];
-  /** Set if only the upgrade has changed it. It then waits until an operator asks for a reread. See `upgrade.ts`. */
+  /** Set if only the upgrade has changed it. It then waits until an operator asks for a reread. See `Upgrade`. */
   readonly waits?: boolean;
   /** Set if readers have the same record already, in an earlier layout. */
   readonly isReread?: boolean;
   /**
-   * Set for an old record that the first import, or an earlier version of ctx, missed. Readers don't see it as news.
+   * Set for an old record that an earlier pass missed. Readers don't see it as news.
    */
   readonly isOverdue?: boolean;
   /** The IDs of the withheld versions that may have been parts of its file. */
@@ -82,7 +82,7 @@ export interface Chain {
 }
 
 /**
- * Returns the source file of a "legacy entry": a record that an import or a mirror of 0.7.0 took apart into fields.
+ * Returns the source file of a "legacy entry": a record that the hub has as fields, not as a whole document.
  * @returns undefined for any other entry, and for one that was retired because its file was deleted
  */
 export function findLegacyPath({ shown }: Chain): string | undefined {

@@ -1,6 +1,6 @@
 /**
- * Version 0.4.0 and earlier share all text up to the next heading, including commented-out entries and the file's
- * footer, but not the link definitions elsewhere in the file. Version 0.6.0 and earlier also share the titles in
+ * Version 0.4.0 and earlier shared all text up to the next heading, including commented-out entries and the file's
+ * footer, but not the link definitions elsewhere in the file. Version 0.6.0 and earlier also shared the titles in
  * references. An entry that was shared in either form is unchanged.
  */
 
@@ -10,7 +10,7 @@ import { getSharedContent } from '../../model/context-files/parse';
 
 export interface TextForms {
   readonly content: string;
-  /** What an earlier version would share instead, if that differs. */
+  /** What those versions shared instead, if that differs. */
   readonly legacyContent?: string | undefined;
 }
 

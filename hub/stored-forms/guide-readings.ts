@@ -6,14 +6,15 @@
  * producing it again, so the results here must not change.
  */
 
-import { isTemplatedPage } from '../../../core/documents/guides/page-names';
-import { MAX_TITLE_LENGTH } from '../../../core/documents/guides/page-title';
-import type { Reading } from '../../../core/documents/guides/parse-guide';
-import { removeErb, removeSiteComments } from '../../../core/documents/guides/site-code';
-import { convertToMarkdown } from '../../../core/documents/records/formats/markup-to-markdown';
-import { toPlainText } from '../../../core/documents/records/plain-text';
-import { removeDocumentComments } from '../../../core/model/context-files/comments';
-import { splitPageByLines } from '../../../core/model/context-files/front-matter-lines';
+import { toSearchableText } from '../../core/documents/guides/guide';
+import { isTemplatedPage } from '../../core/documents/guides/page-names';
+import { MAX_TITLE_LENGTH } from '../../core/documents/guides/page-title';
+import { parseGuide, type Reading } from '../../core/documents/guides/parse-guide';
+import { removeErb, removeSiteComments } from '../../core/documents/guides/site-code';
+import { convertToMarkdown } from '../../core/documents/records/formats/markup-to-markdown';
+import { toPlainText } from '../../core/documents/records/plain-text';
+import { removeDocumentComments } from '../../core/model/context-files/comments';
+import { splitPageByLines } from '../../core/stored-forms/front-matter-lines';
 
 /** Matches the code of the ERB tag `<%= link_to "Label", "url" %>`. */
 const LINK_HELPER = /^=\s*link_to[ (]\s*(["'])([^"'\n]*)\1,\s*(["'])([^"'\s]*)\3/;
@@ -39,7 +40,8 @@ const toTitle = (markdown: string): string =>
     .slice(0, MAX_TITLE_LENGTH)
     .toWellFormed();
 
-export const READING_0_10: Reading = {
+/** The reading of 0.10.0, in which a hub may have hashed the lines that it erased. */
+export const ERASED_READING: Reading = {
   toMarkdown: (path, text) => removeSiteComments(toMarkdownWithSiteComments(path, text)),
   splitPage: splitPageByLines,
   toTitle,
@@ -47,11 +49,17 @@ export const READING_0_10: Reading = {
 };
 
 /** Of the front matter, 0.9.0 read only the title. */
-export const READING_0_9: Reading = {
-  ...READING_0_10,
+const READING_0_9: Reading = {
+  ...ERASED_READING,
   toMarkdown: toMarkdownWithSiteComments,
   splitPage(markdown) {
     const { fields, body } = splitPageByLines(markdown);
     return { fields: new Map([...fields].filter(([name]) => name === 'title')), body };
   },
 };
+
+/** Returns a guide's text as 0.9.0 read it, which is what a release under that version covers. */
+export function readReleasedText(path: string, bytes: Buffer): string {
+  const guide = parseGuide(path, bytes, READING_0_9);
+  return guide === undefined ? '' : toSearchableText(guide).content;
+}

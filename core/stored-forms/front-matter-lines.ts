@@ -3,8 +3,8 @@
  * store hashes of what it read, so the result must not change.
  */
 
-import { tryParseJson } from '../../base/try-parse-json';
-import { LEADING_COMMENTS, splitFrontMatter } from './front-matter';
+import { tryParseJson } from '../base/try-parse-json';
+import { LEADING_COMMENTS, splitFrontMatter } from '../model/context-files/front-matter';
 
 export interface PageParts {
   /** The top-level fields, by their names in lowercase. A list's items are separated by commas. */
