@@ -5,7 +5,7 @@ import { formatUtcTime, pluralize } from '../../core/base/units';
 import { formatOmissions } from '../../core/documents/guides/page-summary';
 import { toSingleLine } from '../../core/model/entry/untrusted-text';
 import type { Wording } from '../../core/model/entry/wording';
-import { hasFormerGuides } from '../data-dir/mirror-list';
+import { hasLimitedGuides } from '../data-dir/mirror-list';
 import type { Organization } from '../data-dir/organization-list';
 import type { MirrorStatus } from '../mirror/mirror-service';
 import type { ChangeKind, MemberChange } from '../mirror/organization/compare';
@@ -212,7 +212,7 @@ function formatAwaitingGuides(
   members: readonly MirrorStatus[],
 ): string[] {
   const pageCount = members.reduce((sum, { lastPass }) => sum + (lastPass?.guides?.awaitingCount ?? 0), 0);
-  const repositoryCount = hasFormerGuides(organization) ? (outcome?.guideOnlyCount ?? 0) : 0;
+  const repositoryCount = hasLimitedGuides(organization) ? (outcome?.guideOnlyCount ?? 0) : 0;
 
   const counts: string[] = [];
   if (pageCount > 0) counts.push(`${pluralize(pageCount, 'more page')} of these mirrors`);

@@ -1,7 +1,6 @@
 /**
  * `mirrors.json`: the repositories that this hub process mirrors. A pass is one run of a mirror, which reads the
- * repository and publishes what has changed. Where a comment says that an older version drops a field, a rollback to
- * that version loses it.
+ * repository and publishes what has changed.
  */
 
 import * as z from 'zod';
@@ -47,18 +46,20 @@ export const mirrorSettingsSchema = z.object({
   records: z.array(z.string()).readonly(),
   /** The identifier that the repository's clones register with. */
   repository: z.string().optional(),
-  /** Missing for a mirror that version 0.7.0 added. */
+  /** If this is missing, `findBaseline` places it at the mirror's last pass. */
   baseline: baselineSchema.optional(),
   member: membershipSchema.optional(),
   /** Whether it publishes guides. Undefined means no, and that an operator hasn't been asked. */
   guides: z.boolean().optional(),
-  /** Whether the operator agreed to all guides, not only to those that 0.9.0 recognized. Version 0.9.0 drops it. */
+  /** Whether the operator agreed to all guides, including future ones, and not only to `agreedGuides`. */
   allGuides: z.boolean().optional(),
-  /** The paths and globs from `--add-guides`. Version 0.11.0 drops it. */
+  /** The only pages that may be published without `allGuides`. Missing until a pass has listed them. */
+  agreedGuides: z.array(z.string()).readonly().optional(),
+  /** The paths and globs from `--add-guides`. */
   addedGuides: z.array(z.string()).readonly().optional(),
-  /** Like `guides`, for images. Version 0.10.0 drops it. */
+  /** Like `guides`, for images. */
   images: z.boolean().optional(),
-  /** Whether the operator agreed to the images of all entries, not only of ADRs. Version 0.12.0 drops it. */
+  /** Whether the operator agreed to the images of all entries, not only of ADRs. */
   allImages: z.boolean().optional(),
   /** The commit in which a pass last checked `excludeGuides`. */
   guideCommit: commitSchema.optional(),
@@ -67,21 +68,21 @@ export const mirrorSettingsSchema = z.object({
    * published. The list is stored here because the guide index can be deleted at any time.
    */
   pinnedPaths: z.array(z.string()).readonly().optional(),
-  /** The records with chapters that readers didn't get, also once they are deleted. Version 0.11.0 drops it. */
+  /** The records with chapters that readers didn't get, also once they are deleted. */
   unpublishedRecords: z.array(z.string()).readonly().optional(),
-  /** The files that must not take the place of a deleted image. Version 0.11.0 drops it. */
+  /** The files that must not take the place of a deleted image. */
   shadowedImages: z.array(z.string()).readonly().optional(),
   /** Hashes of the ADR template's lines that weren't withheld when a pass first saw them. */
   templateLines: z.array(z.string()).readonly().optional(),
 });
 export type MirrorSettings = Readonly<z.infer<typeof mirrorSettingsSchema>>;
 
-/** Whether a mirror or an organization publishes only the pages that 0.9.0 took as guides. */
-export const hasFormerGuides = ({ guides, allGuides }: Pick<MirrorSettings, 'guides' | 'allGuides'>): boolean =>
+/** Whether the consent to guides was stored without `allGuides`. A mirror then publishes only its `agreedGuides`. */
+export const hasLimitedGuides = ({ guides, allGuides }: Pick<MirrorSettings, 'guides' | 'allGuides'>): boolean =>
   guides === true && allGuides !== true;
 
-/** Whether a mirror publishes only the images of guides and ADRs, as 0.12.0 did. */
-export const hasFormerImages = ({ images, allImages }: Pick<MirrorSettings, 'images' | 'allImages'>): boolean =>
+/** Whether the consent to images was stored without `allImages`. It then covers only those of guides and ADRs. */
+export const hasLimitedImages = ({ images, allImages }: Pick<MirrorSettings, 'images' | 'allImages'>): boolean =>
   images === true && allImages !== true;
 
 const storedMirrorSchema = mirrorSettingsSchema.extend({
@@ -91,7 +92,7 @@ const storedMirrorSchema = mirrorSettingsSchema.extend({
   position: z.object({ sequence: z.number(), digest: z.string() }),
   /** The keys of the held-back texts that an operator has released. */
   allowed: z.array(z.string()).readonly(),
-  /** Missing until a pass has read the guides. Version 0.10.0 drops it. */
+  /** Missing until a pass has read the guides. */
   keptLines: keptLinesSchema.optional(),
   paused: z.boolean(),
   /** The node that runs it, while the nodes share their mirrors. */

@@ -15,11 +15,11 @@ const organizationSchema = z.object({
   includesPrivate: z.boolean(),
   /** Whether new mirrors publish guides. Undefined means no, and that an operator hasn't been asked. */
   guides: z.boolean().optional(),
-  /** Whether the operator's yes covers every guide. Version 0.9.0 stores none, and drops it. */
+  /** Whether the operator's yes covers every guide. */
   allGuides: z.boolean().optional(),
-  /** Like `guides`, for images. Version 0.10.0 stores none, and drops it. */
+  /** Like `guides`, for images. */
   images: z.boolean().optional(),
-  /** See the mirror's setting. Version 0.12.0 drops it. */
+  /** See the mirror's setting. */
   allImages: z.boolean().optional(),
   /** The repositories that it has mirrored. If one has no mirror, an operator has removed that. */
   mirroredIds: z.array(z.number()).readonly(),

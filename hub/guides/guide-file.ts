@@ -10,7 +10,7 @@ import type { TermTable } from '../../core/reading/search/term-table';
 
 /**
  * Increase this when the layout changes. Other formats then fail the checksum, and are rebuilt. For new search terms,
- * increase `PARSER_VERSION` instead, because an upgrade from 0.10.0 reads the kept lines from this file.
+ * increase `PARSER_VERSION` instead, because a mirror without stored kept lines recovers them from this file.
  */
 const FORMAT = 1;
 const CHECKSUM_BYTES = 32;
@@ -36,7 +36,7 @@ export interface GuideFile {
 
 interface Header extends Omit<TermTable, 'cells'> {
   readonly guides: readonly (readonly [info: GuideInfo, byteLength: number])[];
-  /** Missing in files that version 0.10.0 wrote. */
+  /** Missing in a file that was saved without chapters. */
   readonly chapters?: readonly Chapter[];
 }
 

@@ -134,7 +134,7 @@ export interface ImagePlan extends Pick<ImageRequest, 'withheld'> {
   }[];
 }
 
-export type GuideCheck = Pick<MirrorSettings, 'guideCommit' | 'pinnedPaths' | 'shadowedImages'>;
+export type GuideCheck = Pick<MirrorSettings, 'guideCommit' | 'pinnedPaths' | 'agreedGuides' | 'shadowedImages'>;
 
 export interface GuideReport {
   /** How many guides readers get. For a mirror without `--guides`, how many files would be read. */
@@ -244,8 +244,6 @@ export interface Survey {
   readonly isProject: boolean;
   /** Whether it has more guides than a README, if it has nothing else. */
   readonly hasGuides?: boolean;
-  /** The same, for the pages that 0.9.0 took. */
-  readonly hasFormerGuides?: boolean;
   /** Why an operator may still want to mirror it. */
   readonly hint?: string | undefined;
   /** The blobs that decide it. If there are any, the survey must be repeated with them. */

@@ -12,8 +12,8 @@ import { HubError, onHubError } from '../../core/base/errors';
 import { hideLogins } from '../../core/machine/git/remote-url';
 import type { MirrorInfo } from '../../core/model/protocol/mirror';
 import {
-  hasFormerGuides,
-  hasFormerImages,
+  hasLimitedGuides,
+  hasLimitedImages,
   type Membership,
   type MirrorSettings,
   pauseMirror,
@@ -284,7 +284,7 @@ export class MirrorService {
 
     let previous: StoredMirror | undefined;
     await context.mirrors.update(async (mirrors) => {
-      const { allowed = [], keptLines } = this.findExisting(settings, project) ?? {};
+      const { allowed = [], keptLines, agreedGuides } = this.findExisting(settings, project) ?? {};
       const others = mirrors.filter((mirror) => mirror.project !== project);
       if (others.length >= MAX_MIRRORS)
         throw new HubError('too_large', `A hub can run at most ${MAX_MIRRORS} mirrors.`);
@@ -293,7 +293,7 @@ export class MirrorService {
       if (previous !== undefined) await context.guides.copyHolds(previous, settings);
       const position = context.hub.engine.head();
       const runner = context.sharing.nodeId;
-      const inherited = { ...inheritWithheld(previous, settings), allowed, keptLines };
+      const inherited = { ...inheritWithheld(previous, settings), allowed, keptLines, agreedGuides };
       const mirror = await setPublisher(context, { ...inherited, position, paused: false, runner });
       this.passes.start(project);
       return [...others, mirror];
@@ -459,14 +459,14 @@ export class MirrorService {
   /** Writes changes to the settings for guides and images to the audit log. */
   private auditGuideChange(previous: MirrorSettings | undefined, settings: MirrorSettings): void {
     const { project, guides = false } = settings;
-    // Under the rules of 0.9.0, a mirror publishes fewer pages, so leaving those rules is logged as turning guides on.
-    const isWidened = previous !== undefined && hasFormerGuides(previous) && !hasFormerGuides(settings);
+    // With a limited consent, a mirror publishes fewer pages, so widening it is logged as turning guides on.
+    const isWidened = previous !== undefined && hasLimitedGuides(previous) && !hasLimitedGuides(settings);
     const hadGuides = previous?.guides === true;
     if (guides !== hadGuides || isWidened)
       this.context.hub.audit.note('mirror_guides', { by: 'control', project, guides: guides ? 'on' : 'off' });
     this.auditAddedGuides(project, previous, settings.addedGuides ?? []);
     const hadImages = previous?.images === true;
-    const gainsImages = previous !== undefined && hasFormerImages(previous) && !hasFormerImages(settings);
+    const gainsImages = previous !== undefined && hasLimitedImages(previous) && !hasLimitedImages(settings);
     if ((settings.images === true) !== hadImages || gainsImages) this.applyImageChange(project, settings.images);
   }
 

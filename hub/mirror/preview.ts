@@ -8,8 +8,8 @@ import { HubError } from '../../core/base/errors';
 import { isRepositoryClient } from '../../core/model/protocol/roles';
 import { projectSchema } from '../../core/model/protocol/schemas';
 import {
-  hasFormerGuides,
-  hasFormerImages,
+  hasLimitedGuides,
+  hasLimitedImages,
   type Membership,
   type MirrorSettings,
   type StoredMirror,
@@ -33,12 +33,12 @@ export const previewRequestSchema = z.object({
   branch: z.string().optional(),
   records: z.array(z.string()).readonly().optional(),
   guides: z.boolean().optional(),
-  /** False if `guides` only passes on what an operator told 0.9.0 about an organization. */
+  /** False if `guides` only passes on an organization's limited consent. See `hasLimitedGuides`. */
   allGuides: z.boolean().optional(),
   addGuides: z.array(z.string()).readonly().optional(),
   dropGuides: z.array(z.string()).readonly().optional(),
   images: z.boolean().optional(),
-  /** False if `images` only passes on what an operator told 0.12.0 about an organization. */
+  /** False if `images` only passes on an organization's limited consent. See `hasLimitedImages`. */
   allImages: z.boolean().optional(),
   reread: z.boolean().optional(),
   /**
@@ -184,15 +184,15 @@ export async function previewMirror(
     throw new HubError('usage', 'Nothing was changed, because --images needs --guides.');
   const guideOptions = guides === true ? relatedMirror : undefined;
   const images = request.images ?? guideOptions?.images;
-  // A mirror that got `--images` under 0.12.0 leaves out the images of entries until the option is repeated.
-  const keepsFormerImages = request.images === undefined && guideOptions !== undefined && hasFormerImages(guideOptions);
+  // A limited consent to images or guides stays limited until its option is repeated.
+  const keepsLimitedImages =
+    request.images === undefined && guideOptions !== undefined && hasLimitedImages(guideOptions);
 
   const repository = repositories.at(-1);
-  // A mirror that got `--guides` under 0.9.0 chooses guides by that version's rules until the option is repeated.
-  const keepsFormerGuides =
-    request.guides === undefined && relatedMirror !== undefined && hasFormerGuides(relatedMirror);
-  // Those rules would let a broad path publish pages about people, which now have to be named.
-  if (request.addGuides !== undefined && (guides !== true || keepsFormerGuides))
+  const keepsLimitedGuides =
+    request.guides === undefined && relatedMirror !== undefined && hasLimitedGuides(relatedMirror);
+  // Added paths would have no effect while the consent is limited.
+  if (request.addGuides !== undefined && (guides !== true || keepsLimitedGuides))
     throw new HubError('usage', 'Nothing was changed, because --add-guides needs --guides.');
   const keptPaths = guideOptions?.addedGuides;
   const addedGuides = changesGuidePaths(request) ? changeGuidePaths(keptPaths ?? [], request) : keptPaths;
@@ -206,12 +206,13 @@ export async function previewMirror(
     repository,
     baseline,
     guides,
-    allGuides: request.allGuides ?? !keepsFormerGuides,
+    allGuides: request.allGuides ?? !keepsLimitedGuides,
     addedGuides,
     images,
-    allImages: request.allImages ?? !keepsFormerImages,
+    allImages: request.allImages ?? !keepsLimitedImages,
     guideCommit: relatedMirror?.guideCommit,
     pinnedPaths: relatedMirror?.pinnedPaths,
+    agreedGuides: relatedMirror?.agreedGuides,
     templateLines: existing?.templateLines,
   };
   if (isUnrelated && request.continues === true) throw createUnrelatedHistoryError(settings);
@@ -237,8 +238,14 @@ export async function previewMirror(
   const keepsGuides = existing?.guides === true && guideUpdate !== undefined;
   return {
     ...report,
-    // The first pass finds the shadowed images again, and they may be too many for the request that adds the mirror.
-    settings: { ...settings, baseline: report.baseline, ...report.guideCheck, shadowedImages: undefined },
+    // These two lists may be too long for the request that adds the mirror, which keeps the stored ones.
+    settings: {
+      ...settings,
+      baseline: report.baseline,
+      ...report.guideCheck,
+      agreedGuides: undefined,
+      shadowedImages: undefined,
+    },
     commit,
     replaces: hub.mirrorAdmin.findPublisherKind(project),
     isUnrelated,

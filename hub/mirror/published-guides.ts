@@ -64,7 +64,7 @@ export class PublishedGuides {
     });
     this.hub.withheldRecorder.recordHolds(this.holds.all);
     // Drop the indexes, because another node may have published later commits meanwhile. One without `keptLines` stays,
-    // since after a pass of 0.10.0, only the index has those lines.
+    // because the mirror's next pass recovers those lines from it (see `recoverKeptLines`).
     const rebuilt = this.holds.isCopy ? this.listMirrors().filter(({ keptLines }) => keptLines !== undefined) : [];
     for (const { project } of rebuilt) await this.discard(project).catch(this.onError);
     this.hasLoadedHolds = true;

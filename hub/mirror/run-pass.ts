@@ -168,8 +168,8 @@ async function saveGuideDecisions(
   { project, publisher }: StoredMirror,
   decisions: GuideCheck & Pick<GuideUpdate, 'keptLines'>,
 ): Promise<void> {
-  const { guideCommit, pinnedPaths, shadowedImages, keptLines } = findMirror(context, project) ?? {};
-  if (isDeepStrictEqual({ guideCommit, pinnedPaths, shadowedImages, keptLines }, decisions)) return;
+  const { guideCommit, pinnedPaths, agreedGuides, shadowedImages, keptLines } = findMirror(context, project) ?? {};
+  if (isDeepStrictEqual({ guideCommit, pinnedPaths, agreedGuides, shadowedImages, keptLines }, decisions)) return;
   await changeMirror(context, project, (stored) =>
     stored.publisher === publisher ? { ...stored, ...decisions } : stored,
   );
@@ -194,10 +194,10 @@ async function saveUnpublishedRecords(
 
 /**
  * Whether the runner's stored decisions are about another commit, as they are until it reports a new one. They may no
- * longer name a chapter or an image that this commit still has. A runner with 0.10.0 shares no decisions or kept lines.
+ * longer name a chapter or an image that this commit still has.
  */
-export const isDecidedForOtherCommit = ({ guideCommit, keptLines }: StoredMirror, commit: string): boolean =>
-  keptLines !== undefined && guideCommit !== commit;
+export const isDecidedForOtherCommit = ({ guideCommit }: StoredMirror, commit: string): boolean =>
+  guideCommit !== commit;
 
 /** Reduces an update to what it takes away from readers. */
 const keepRemovals = (update: GuideUpdate): GuideUpdate => ({
@@ -230,7 +230,7 @@ export async function planClone(
 
   const guideRevision = context.guides.getRevision(project);
   const current = findMirror(context, project) ?? mirror;
-  const { keptLines, unpublishedRecords, shadowedImages } = current;
+  const { keptLines, agreedGuides, unpublishedRecords, shadowedImages } = current;
   const isPartial = !isRunner && mirror.guides === true && isDecidedForOtherCommit(current, commit);
   const guides =
     mirror.guides === true ? await context.guides.prepare(project, keptLines, mirror.images === true) : undefined;
@@ -238,7 +238,7 @@ export async function planClone(
   const counts = await hub.lines.count(project);
   const log = await readProjectLog(hub, project, counts);
   const clone = context.clones.getPath(mirror);
-  const settings = { ...mirror, unpublishedRecords, shadowedImages };
+  const settings = { ...mirror, agreedGuides, unpublishedRecords, shadowedImages };
   const request = { clone, settings, log, allowed, guides, lastCommit: findLastCommit(context, project) };
   const { versions, guideUpdate, ...plan } = await process.call('plan', request, signal).catch(
     onHubError(async (error): Promise<never> => {

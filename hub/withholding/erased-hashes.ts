@@ -15,7 +15,7 @@ import type { GuideHold } from '../state/guide-holds';
  * A text whose hash is stored. Its first word says what it is:
  * - `line` is an erased line, paragraph or list item, and `page` all of a redacted guide.
  * - `release` is a text from the share job in CI that was held back, and that an operator has released.
- * - `kept` is a line that a guide had when it was erased or hidden. Only version 0.10.0 adds those to a group.
+ * - `kept` is a line that a guide had when it was erased or hidden. Only `recoverKeptLines` reads it, and nothing adds it.
  * - `image` is a withheld page, a blob that it showed, or both. See `withheld-images.ts`.
  * - `start` and `end` have an erasure's ID, and enclose the hashes that it added.
  */
@@ -43,7 +43,7 @@ export const toGuideErasureId = ({ path, at = '' }: Pick<GuideHold, 'path' | 'at
 export const listHashGroups = ({ erasedLines = [] }: ClientTable, project: string): readonly HashGroup[] =>
   erasedLines.filter((group) => group.project === project);
 
-/** Maps each hash to the name of the erasure that added it, such as `entry #40`. Those that 0.9.0 added have none. */
+/** Maps each hash to the name of the erasure that added it, such as `entry #40`. One outside `start` and `end` has none. */
 function nameHashes({ key, hashes }: HashGroup, erasures: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
   const list = splitHashes(hashes);
   const positions = new Map(list.map((hash, position) => [hash, position]));

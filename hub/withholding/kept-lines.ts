@@ -22,6 +22,13 @@ export type KeptLines = Readonly<z.infer<typeof keptLinesSchema>>;
 /** The hashes of the kept lines, by path. */
 export type KeptHashes = ReadonlyMap<string, ReadonlySet<string>>;
 
+/** The kept lines with which a pass starts. */
+export interface KeptLineState extends Pick<KeptLines, 'basis'> {
+  readonly hashesByPath: KeptHashes;
+  /** The paths for which the index has what readers got at the last pass. */
+  readonly currentPaths: ReadonlySet<string>;
+}
+
 /**
  * Hashes a kept line. The hashing key is just the path and isn't secret, because readers can see these lines anyway.
  */

@@ -77,7 +77,7 @@ describe('mirrored guides and 0.9.0', () => {
     assert.match(report, /reads 1 more page of these mirrors, and the pages of 1 more repository.*--org \S+ --guides/);
 
     // Neither other options nor a later repository count as consent.
-    acme.create('late', toPages('docs/a.md', 'alerts/c.md'));
+    acme.create('late', { ...toPages('docs/a.md', 'alerts/c.md'), 'docs/adr/0001-late.md': formatAdr('Late') });
     await mirror(shop.dir, '--yes');
     await mirror('--org', acme.url, '--yes');
     assert.equal(await listServed(), `late/docs/a ${former.replace(' shop/docs/draft', '')}`);

@@ -34,6 +34,7 @@ export class Mirror {
       folder?: string;
       records?: string[];
       guides?: boolean;
+      allGuides?: boolean;
       addedGuides?: string[];
       images?: boolean;
     } = {},
@@ -107,7 +108,7 @@ export class Mirror {
       settings: {
         ...settings,
         baseline: this.baseline,
-        allGuides: true,
+        allGuides: settings.allGuides ?? true,
         ...this.guideCheck,
         templateLines: this.templateLines,
         unpublishedRecords: this.unpublishedRecords,

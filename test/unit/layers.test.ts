@@ -159,10 +159,11 @@ const PURE_FILES = {
   'hub/guides': 'phrase-filter term-index',
   'hub/mirror': 'address',
   'hub/mirror/organization': 'address compare project-names',
-  'hub/mirror/process': 'doubts find-hold former-guide-paths image-format match-entries plan-pass record-guard',
+  'hub/mirror/process': 'doubts find-hold image-format match-entries plan-pass record-guard',
   'hub/mirror/tip': 'tip',
   'hub/store/replay': 'guide-marks',
   'hub/stored-forms': 'guide-readings guide-releases legacy-entries',
+  'hub/upgrade/mirror': 'agreed-guides',
   'hub/web-data': 'guide-rows',
   'hub/withholding': `
     candidate describe-findings erased-hashes gate gate-ties guide-releases guide-text kept-lines line-finder

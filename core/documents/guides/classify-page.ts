@@ -21,8 +21,8 @@ export type HoldReason = 'possible_record' | 'chapter' | 'new_page';
 export interface Publishing {
   /** Says why a page might give readers a text that they must not get. */
   readonly findHoldReason: (page: string) => HoldReason | undefined;
-  /** The pages that 0.9.0 chose, if the operator has agreed only to those. They replace the rules about paths. */
-  readonly formerPaths?: ReadonlySet<string> | undefined;
+  /** Set if the operator has agreed only to these pages. They replace the rules about paths. */
+  readonly agreedPaths?: ReadonlySet<string> | undefined;
 }
 
 export interface PageSettings extends Omit<GuideSettings, 'problems'> {
@@ -107,7 +107,7 @@ function findDefaultOmission(
 
 /** Finds a mirror's reason to leave a page out. No glob in the repository overrides these. */
 function findPublishingReason(page: string, publishing: Publishing, marks: PageMarks | undefined): Reason | undefined {
-  if (publishing.formerPaths !== undefined && !publishing.formerPaths.has(page)) return 'new_kind';
+  if (publishing.agreedPaths !== undefined && !publishing.agreedPaths.has(page)) return 'new_kind';
   const holdReason = publishing.findHoldReason(page);
   if (holdReason !== undefined) return holdReason;
   return marks?.isUnpublished() === true ? 'unpublished' : undefined;
@@ -124,7 +124,7 @@ export function classifyPage(page: string, tree: PageTree, settings: PageSetting
   const exclusion = excluded.find(({ matches }) => matches(page));
   if (exclusion !== undefined) return { leftOut: 'excluded', place: exclusion.text };
 
-  const wasChosen = publishing?.formerPaths?.has(page) === true;
+  const wasChosen = publishing?.agreedPaths?.has(page) === true;
   const omission = wasChosen ? undefined : findDefaultOmission(page, tree, settings, marks);
   if (omission !== undefined) return omission;
 

@@ -36,7 +36,7 @@ const REASONS = {
   unpublished: ['marked as draft or private', 'Its front matter, title or name marks it as a draft, or as private.'],
   possible_record: ['may be a record', 'It may be a decision record, which is never published as a guide.'],
   chapter: ['part of an unpublished record', "It belongs to a decision record that isn't published."],
-  new_kind: ['waits for --guides', "Version 0.9.0 didn't publish such pages."],
+  new_kind: ['waits for --guides', "The hub's operator hasn't agreed to publish it yet."],
   new_page: ['waits for excludeGuides', 'An item of "excludeGuides" has stopped matching.'],
 } as const satisfies Readonly<Record<string, readonly [label: string, explanation: string]>>;
 

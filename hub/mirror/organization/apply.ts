@@ -3,7 +3,7 @@
  * repository that fails doesn't stop the others.
  */
 
-import { hasFormerGuides, hasFormerImages, type StoredMirror } from '../../data-dir/mirror-list';
+import { hasLimitedGuides, hasLimitedImages, type StoredMirror } from '../../data-dir/mirror-list';
 import type { MirrorService } from '../mirror-service';
 import { changeMirror, findMirror, isArchived } from '../pass-context';
 import type { MemberChange } from './compare';
@@ -111,10 +111,10 @@ export async function applyPlan(
       .filter((mirror) => starting.includes(mirror.project) && lacks(mirror))
       .map(({ project }) => project);
 
-  const withoutGuides = listLacking((mirror) => mirror.guides !== true || hasFormerGuides(mirror));
+  const withoutGuides = listLacking((mirror) => mirror.guides !== true || hasLimitedGuides(mirror));
   if (withoutGuides.length > 0) await mirrors.setGuides(withoutGuides, true, organization.allGuides);
   const lacksImages = (mirror: StoredMirror): boolean =>
-    mirror.images === undefined || (organization.allImages === true && hasFormerImages(mirror));
+    mirror.images === undefined || (organization.allImages === true && hasLimitedImages(mirror));
   const withoutImages = organization.images === true ? listLacking(lacksImages) : [];
   if (withoutImages.length > 0) await mirrors.setImages(withoutImages, true, organization.allImages);
 

@@ -6,7 +6,7 @@
 import { type ErrorCode, HubError } from '../../../core/base/errors';
 import { shellCommand } from '../../../core/base/shell-quote';
 import { pluralize } from '../../../core/base/units';
-import { hasFormerGuides, hasFormerImages, type StoredMirror } from '../../data-dir/mirror-list';
+import { hasLimitedGuides, hasLimitedImages, type StoredMirror } from '../../data-dir/mirror-list';
 import type { Organization } from '../../data-dir/organization-list';
 import { ProjectTakenError } from '../choose-project';
 import type { MirrorService } from '../mirror-service';
@@ -225,10 +225,10 @@ class Planner {
     const allImages = organization.allImages === true;
     const gainsImages = (mirror: StoredMirror): boolean => {
       if (organization.images !== true || mirror.guides === false) return false;
-      return mirror.images === undefined || (allImages && hasFormerImages(mirror));
+      return mirror.images === undefined || (allImages && hasLimitedImages(mirror));
     };
     const gainsGuides = (mirror: StoredMirror): boolean =>
-      mirror.guides === undefined || (allGuides && hasFormerGuides(mirror));
+      mirror.guides === undefined || (allGuides && hasLimitedGuides(mirror));
     const undecided = members
       .filter(({ mirror }) => gainsGuides(mirror) || gainsImages(mirror))
       .filter(({ mirror }) => !isArchived(mirrors.context, mirror.project));
@@ -241,7 +241,7 @@ class Planner {
         project,
         continues: true,
         guides: true,
-        allGuides: allGuides || (mirror.guides === true && !hasFormerGuides(mirror)),
+        allGuides: allGuides || (mirror.guides === true && !hasLimitedGuides(mirror)),
         ...(gainsImages(mirror) && { images: true, allImages }),
       };
       const member = { organization: organization.url, id: repository.id };
@@ -316,9 +316,9 @@ class Planner {
     // Pass `--guides` on, but never `--no-guides`. That would become the mirror's own setting, and stay in effect if
     // the operator later turned guides on for the organization.
     const guides = organization.guides === true ? true : undefined;
-    const allGuides = !hasFormerGuides(organization);
-    const hasGuides = allGuides ? survey.hasGuides : survey.hasFormerGuides;
-    const publishesGuides = guides === true && hasGuides === true;
+    const allGuides = !hasLimitedGuides(organization);
+    // A limited consent doesn't make a project of a repository that has only guides.
+    const publishesGuides = guides === true && allGuides && survey.hasGuides === true;
     if (!survey.isProject && !publishesGuides) {
       if (survey.hasGuides === true) this.guideOnlyCount++;
       return survey.hint === undefined ? undefined : { name, message: survey.hint };

@@ -62,7 +62,7 @@ export async function resolveSettings(
     exclude: request.exclude?.map(toRelative) ?? existing?.exclude ?? [],
     includesPrivate,
     guides,
-    // An explicit `--guides` agrees to all guides. A stored `guides` may cover only those that 0.9.0 recognized.
+    // An explicit `--guides` agrees to all guides. A stored `guides` may be limited (see `hasLimitedGuides`).
     allGuides: request.guides ?? existing?.allGuides,
     images: request.images ?? (guides === true ? existing?.images : undefined),
     allImages: request.images ?? existing?.allImages,

@@ -5,10 +5,9 @@
  * The choice is that of `findGuides`, with three limits that only a mirror has:
  * - A record (an ADR) that readers don't get can't be a guide (`record-guard.ts`).
  * - While a glob in `excludeGuides` has stopped matching, no new page is added. The paths are then "pinned".
- * - If the operator agreed to guides under version 0.9.0, only the pages that it chose are published.
+ * - If the operator's consent doesn't cover all guides, only the pages in `agreedGuides` are published.
  */
 
-import { fitToLimits } from '../../../core/documents/guides/budget';
 import type { Publishing } from '../../../core/documents/guides/classify-page';
 import {
   findGuides,
@@ -21,10 +20,10 @@ import { type GuideGlob, parseAddedGuides } from '../../../core/documents/guides
 import { hasCommittedPath } from '../../../core/machine/git/committed-files';
 import { readBlobSizes } from '../../../core/machine/git/committed-tree';
 import { toSingleLine } from '../../../core/model/entry/untrusted-text';
-import { hasFormerGuides } from '../../data-dir/mirror-list';
+import { hasLimitedGuides } from '../../data-dir/mirror-list';
+import { listAgreedGuides } from '../../upgrade/mirror/agreed-guides';
 import type { GuideRequest, PlanRequest } from '../messages';
 import { TipFiles } from '../tip/tip-files';
-import { listFormerGuides } from './former-guide-paths';
 import type { PassFacts } from './guide-sources';
 import { RecordGuard } from './record-guard';
 
@@ -33,6 +32,8 @@ export interface ChosenGuides extends FoundGuides {
   readonly awaitingCount: number;
   /** Set while an item of `excludeGuides` has stopped matching. */
   readonly pinnedPaths: readonly string[] | undefined;
+  /** Set unless the operator has agreed to all guides. */
+  readonly agreedGuides: readonly string[] | undefined;
 }
 
 export const withPublishing = (pages: Pages, publishing: Publishing): Pages => ({
@@ -116,15 +117,15 @@ export async function chooseGuides(
 
   const all = await findGuides(withPublishing(pages, publishing), reader);
   const pinNotes = pinnedPaths === undefined ? [] : [describePin(pages)];
-  if (!hasFormerGuides(request.settings))
-    return { ...all, notes: [...pinNotes, ...all.notes], awaitingCount: 0, pinnedPaths };
+  const notes = [...pinNotes, ...all.notes];
+  if (!hasLimitedGuides(request.settings))
+    return { ...all, notes, awaitingCount: 0, pinnedPaths, agreedGuides: undefined };
 
-  // The operator agreed to guides under 0.9.0, so only the pages that that version chose are published.
-  const formerPaths = listFormerGuides(pages, tip.records.files.doubtful);
-  const fitting = new Set(fitToLimits(formerPaths, await reader.readSizes(formerPaths)).paths);
-  const former = await findGuides(withPublishing(pages, { ...publishing, formerPaths: fitting }), reader);
+  const agreedGuides =
+    request.settings.agreedGuides ?? (await listAgreedGuides(pages, tip.records.files.doubtful, reader));
+  const agreed = await findGuides(withPublishing(pages, { ...publishing, agreedPaths: new Set(agreedGuides) }), reader);
   // If a page would be left out even after a repeated `--guides`, report that reason instead.
-  const leftOut = new Map([...former.leftOut].map(([page, omission]) => [page, all.leftOut.get(page) ?? omission]));
+  const leftOut = new Map([...agreed.leftOut].map(([page, omission]) => [page, all.leftOut.get(page) ?? omission]));
   const awaitingCount = all.paths.filter((page) => leftOut.has(page)).length;
-  return { paths: former.paths, leftOut, notes: [...pinNotes, ...all.notes], awaitingCount, pinnedPaths };
+  return { paths: agreed.paths, leftOut, notes, awaitingCount, pinnedPaths, agreedGuides };
 }

@@ -11,7 +11,7 @@ import type { EntryType, PublishedEntry } from '../../../core/model/entry/entry'
 import { parseFileVia } from '../../../core/model/entry/file-via';
 import { parseRecordContent } from '../../../core/model/fields/record-content';
 import { listImages } from '../../../core/reading/page/list-images';
-import { hasFormerImages } from '../../data-dir/mirror-list';
+import { hasLimitedImages } from '../../data-dir/mirror-list';
 import type { GuideHold } from '../../state/guide-holds';
 import { isActiveHold } from '../../withholding/published-pages';
 import { hasStoredImages, type PageKey } from '../../withholding/withheld-images';
@@ -83,7 +83,7 @@ export async function listPublishedPages(
   parsedGuides: readonly Guide[],
 ): Promise<readonly IllustratedPage[]> {
   const guides = (await readGuides(facts, guidePaths, parsedGuides)).filter(({ sources }) => sources.length > 0);
-  const entries = hasFormerImages(facts.request.settings) ? [] : listPublishedEntries(facts, 'entry');
+  const entries = hasLimitedImages(facts.request.settings) ? [] : listPublishedEntries(facts, 'entry');
   return [...guides, ...listPublishedEntries(facts, 'record'), ...entries];
 }
 
@@ -103,7 +103,7 @@ export async function listWithheldPages(
   const needsReading = (page: PageKey): boolean => !hasUnstoredImages(page) && !hasStoredImages(withheld.erased, page);
   const itemsByChain = new Map(items.map((item) => [chains.find(item.id), item]));
   const hasImages = (content: string): boolean =>
-    !hasFormerImages(facts.request.settings) || parseRecordContent(content) !== undefined;
+    !hasLimitedImages(facts.request.settings) || parseRecordContent(content) !== undefined;
 
   // Drafts are ignored. Any writer can share one and retract it, which must not hold back an image.
   const versions = chains.versions.filter(({ isWithheld, meta }) => isWithheld && meta?.draft === undefined);

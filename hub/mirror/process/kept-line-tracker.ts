@@ -8,13 +8,19 @@ import { sha256Hex } from '../../../core/machine/files/sha256';
 import { hasCommittedPath } from '../../../core/machine/git/committed-files';
 import { decodeGuide, readGuideFile } from '../../guides/guide-file';
 import type { GuideHold } from '../../state/guide-holds';
+import { recoverKeptLines } from '../../upgrade/mirror/kept-lines';
 import { listComparableLines } from '../../withholding/comparable-lines';
 import { toFindingKey } from '../../withholding/guide-releases';
 import { toCheckedText } from '../../withholding/guide-text';
-import { formatKeptHashes, hashKeptLine, type KeptLines, readKeptHashes } from '../../withholding/kept-lines';
+import {
+  formatKeptHashes,
+  hashKeptLine,
+  type KeptLines,
+  type KeptLineState,
+  readKeptHashes,
+} from '../../withholding/kept-lines';
 import type { GuideRequest, ProjectLog } from '../messages';
 import { TipFiles } from '../tip/tip-files';
-import { listFormerKeptLines } from './former-kept-lines';
 import type { PassFacts } from './guide-sources';
 
 /** Hashes all that is withheld, to notice a change. Erased lines are only ever added, so their number is enough. */
@@ -27,12 +33,11 @@ function hashWithheld({ erasedLines, withheldIds, guideHolds = [] }: ProjectLog)
 /** Lists the paths whose indexed guide is what readers last got. An index may have missed another node's commit. */
 async function listCurrentPaths(
   { request, withheld }: PassFacts,
-  guideRequest: GuideRequest,
+  { hashes }: GuideRequest,
+  keptLines: KeptLines,
 ): Promise<ReadonlySet<string>> {
   const { clone, settings } = request;
-  const { hashes, keptLines } = guideRequest;
-  // After a pass of 0.10.0, only the index knows what readers have.
-  if (keptLines === undefined || withheld.isEmpty || hashes.size === 0) return new Set(hashes.keys());
+  if (withheld.isEmpty || hashes.size === 0) return new Set(hashes.keys());
 
   const { guideCommit, folder } = settings;
   if (guideCommit === undefined || !(await hasCommittedPath(clone, guideCommit, folder))) return new Set();
@@ -43,6 +48,25 @@ async function listCurrentPaths(
   const getIndexedBlob = (path: string): string | undefined => hashes.get(path)?.split(' ')[1];
   const isCurrent = (path: string): boolean => getIndexedBlob(path) === published.getBlob(path);
   return new Set([...hashes.keys()].filter((path) => !heldPaths.has(path) && isCurrent(path)));
+}
+
+async function readState(
+  facts: PassFacts,
+  guideRequest: GuideRequest,
+  paths: readonly string[],
+): Promise<KeptLineState> {
+  const { hashes, keptLines } = guideRequest;
+  if (keptLines === undefined) {
+    const source = {
+      clone: facts.request.clone,
+      prefix: facts.prefix,
+      files: facts.tip.files,
+      withheld: facts.withheld,
+    };
+    return recoverKeptLines(source, [...hashes.keys()], paths);
+  }
+  const currentPaths = await listCurrentPaths(facts, guideRequest, keptLines);
+  return { basis: keptLines.basis, hashesByPath: readKeptHashes(keptLines), currentPaths };
 }
 
 /** @returns undefined if the hub is just replacing the file, or it is lost */
@@ -60,39 +84,32 @@ export class KeptLineTracker {
   private readonly allowed: ReadonlySet<string>;
   /** What `hashWithheld` returned when the kept lines were last brought up to date. */
   private basis: string;
-  /** Whether only Git's history can say which lines the guides keep, because neither the settings nor an index do. */
-  private readonly isHistoryOnlySource: boolean;
+  readonly currentPaths: KeptLineState['currentPaths'];
 
   private constructor(
     private readonly facts: PassFacts,
     private readonly holds: ReadonlyMap<string, readonly GuideHold[]>,
-    /** The paths for which the index has what readers got at the last pass. */
-    readonly currentPaths: ReadonlySet<string>,
-    previous: KeptLines | undefined,
+    state: KeptLineState,
   ) {
-    this.isHistoryOnlySource = previous === undefined && currentPaths.size === 0;
-    this.hashesByPath = new Map(readKeptHashes(previous));
+    this.hashesByPath = new Map(state.hashesByPath);
     this.allowed = new Set(facts.request.allowed);
-    this.basis = previous?.basis ?? '';
+    this.basis = state.basis;
+    this.currentPaths = state.currentPaths;
   }
 
-  /** @param holds the reasons to keep each guide from readers, such as a redaction, by path */
+  /**
+   * @param holds the reasons to keep each guide from readers, such as a redaction, by path
+   * @param paths the guides that the pass may publish
+   */
   static async open(
     facts: PassFacts,
     guideRequest: GuideRequest,
     holds: ReadonlyMap<string, readonly GuideHold[]>,
+    paths: readonly string[],
   ): Promise<KeptLineTracker> {
-    const currentPaths = await listCurrentPaths(facts, guideRequest);
-    const tracker = new KeptLineTracker(facts, holds, currentPaths, guideRequest.keptLines);
+    const tracker = new KeptLineTracker(facts, holds, await readState(facts, guideRequest, paths));
     tracker.addMissedErasures(guideRequest);
     return tracker;
-  }
-
-  /** Finds a guide's kept lines in Git's history, if they are stored nowhere else. Call this before `findGuideHold`. */
-  async addFormerLines(guide: Guide): Promise<void> {
-    if (!this.isHistoryOnlySource || this.facts.withheld.isEmpty) return;
-    const lines = await listFormerKeptLines(guide, this.facts);
-    this.hashesByPath.set(guide.path, new Set(lines.map((line) => hashKeptLine(guide.path, line))));
   }
 
   has(path: string, line: string): boolean {
@@ -115,8 +132,8 @@ export class KeptLineTracker {
   }
 
   /**
-   * Adds the lines that were withheld since the last pass, since the erasing node may have had no index, or an
-   * older version. They come from the stored documents, since a newer parser may find text that readers never had.
+   * Adds the lines that were withheld since the last pass, since the erasing node may have had no index. They
+   * come from the stored documents, since a newer parser may find text that readers never had.
    */
   private addMissedErasures(guideRequest: GuideRequest): void {
     const basis = hashWithheld(this.facts.request.log);

@@ -19,7 +19,7 @@ import { readLastChanges } from '../../../core/machine/git/change-days';
 import { buildFilesUrl, HOST_FILES } from '../../../core/machine/git/code-host';
 import { listTreeEntries } from '../../../core/machine/git/committed-tree';
 import { requireHead } from '../../../core/machine/git/revisions';
-import { hasFormerGuides } from '../../data-dir/mirror-list';
+import { hasLimitedGuides } from '../../data-dir/mirror-list';
 import type { GuideHold } from '../../state/guide-holds';
 import { MAX_LISTING_BYTES } from '../limits';
 import {
@@ -95,7 +95,6 @@ async function readChanged(
       continue;
     }
 
-    await keptLineTracker.addFormerLines(guide);
     const hold = findGuideHold({ guide, bytes: read(), holds: holds.get(file) ?? [] }, facts, keptLineTracker);
     if (hold === undefined) guides.push(guide);
     else held.push(hold);
@@ -131,8 +130,8 @@ function listRefusals(
  * path. The address depends only on the settings and the commit, so every node has the same one.
  */
 async function findGuideFilesUrl({ clone, settings }: PlanRequest): Promise<string | undefined> {
-  // Version 0.9.0 kept the address from readers, so an operator's consent from then doesn't cover it.
-  if (hasFormerGuides(settings)) return undefined;
+  // A limited consent doesn't cover showing the repository's address to readers.
+  if (hasLimitedGuides(settings)) return undefined;
   const entries = await listTreeEntries(clone, 'HEAD', HOST_FILES, MAX_LISTING_BYTES);
   return buildFilesUrl({
     remoteUrl: settings.url,
@@ -180,11 +179,11 @@ async function plan(facts: PassFacts, guideRequest: GuideRequest): Promise<Guide
   const withheld = listHeldPaths(active, facts);
   const withheldFiles = new Set(withheld.map(({ file }) => file));
 
-  const keptLineTracker = await KeptLineTracker.open(facts, guideRequest, active);
+  const publishablePaths = paths.filter((file) => !withheldFiles.has(file));
+  const keptLineTracker = await KeptLineTracker.open(facts, guideRequest, active, publishablePaths);
   // A redacted guide may have been cleaned and released, which every pass checks.
   const needsReading = (file: string): boolean =>
     !isIndexed(file) || !keptLineTracker.currentPaths.has(file) || active.has(file);
-  const publishablePaths = paths.filter((file) => !withheldFiles.has(file));
   const { guides, held, skipped } = await readChanged(
     facts,
     publishablePaths.filter(needsReading),
@@ -227,6 +226,7 @@ async function plan(facts: PassFacts, guideRequest: GuideRequest): Promise<Guide
     guideCheck: {
       guideCommit: await requireHead(request.clone),
       pinnedPaths: chosen.pinnedPaths,
+      agreedGuides: chosen.agreedGuides,
       shadowedImages: (images ?? request.settings).shadowedImages,
     },
   };

@@ -12,7 +12,7 @@ import { readGitBlobs } from '../../../core/machine/git/changes';
 import { toSingleLine } from '../../../core/model/entry/untrusted-text';
 import { type ImageFile, type ListedImage, MAX_IMAGE_BYTES } from '../../../core/model/protocol/images';
 import { ImageFinder } from '../../../core/reading/page/image-finder';
-import { hasFormerImages } from '../../data-dir/mirror-list';
+import { hasLimitedImages } from '../../data-dir/mirror-list';
 import type { GuideHold } from '../../state/guide-holds';
 import { askGate } from '../../withholding/gate';
 import type { SourceText } from '../../withholding/scan-text';
@@ -203,6 +203,6 @@ export async function planImages(
   }));
   const count = new Set(decided.filter(({ listed }) => listed.file !== undefined).map(({ path }) => path)).size;
   const shadowedImages = shadowed.listKeys();
-  const awaitingCount = hasFormerImages(settings) ? listPublishedEntries(facts, 'entry').length : 0;
+  const awaitingCount = hasLimitedImages(settings) ? listPublishedEntries(facts, 'entry').length : 0;
   return { report: { count, awaitingCount, held, skipped }, plan: { pages, withheld }, shadowedImages };
 }

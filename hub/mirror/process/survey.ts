@@ -16,7 +16,6 @@ import type { FileTree } from '../../../core/documents/records/record';
 import type { CallRequest, Survey } from '../messages';
 import { TipFiles } from '../tip/tip-files';
 import { withPublishing } from './choose-guides';
-import { listFormerGuides } from './former-guide-paths';
 import { isMoreThanReadme } from './plan-guides';
 import { RecordGuard } from './record-guard';
 
@@ -55,12 +54,7 @@ export async function surveyTip({ clone, hasBlobs }: CallRequest<'survey'>): Pro
 
   const pages = await listPages(tree, recordFiles.taken);
   const { findReason } = new RecordGuard([recordFiles], new Set());
-  const hasEnough = (paths: readonly string[]): boolean =>
-    isMoreThanReadme(paths.filter((file) => !files.isLink(file) && findReason(file) === undefined));
-  return {
-    isProject: false,
-    hasGuides: hasEnough(findCandidates(withPublishing(pages, { findHoldReason: findReason })).paths),
-    hasFormerGuides: hasEnough(listFormerGuides(pages, recordFiles.doubtful)),
-    hint,
-  };
+  const candidates = findCandidates(withPublishing(pages, { findHoldReason: findReason })).paths;
+  const guides = candidates.filter((file) => !files.isLink(file) && findReason(file) === undefined);
+  return { isProject: false, hasGuides: isMoreThanReadme(guides), hint };
 }

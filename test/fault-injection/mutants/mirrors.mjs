@@ -97,7 +97,7 @@ export const mirrorPassMutants = [
   {
     name: 'entry images: an upgrade publishes them unasked',
     tests: ['test/compat/images-with-0.12.0.test.ts'],
-    edits: [['listPublishedPages', 'hasFormerImages(facts.request.settings)', 'false']],
+    edits: [['listPublishedPages', 'hasLimitedImages(facts.request.settings)', 'false']],
   },
   {
     name: 'images: renaming a hidden page publishes its image on another',
@@ -193,7 +193,13 @@ export const mirrorPassMutants = [
   {
     name: 'mirrored guides: an upgrade publishes new kinds of page',
     tests: ['test/compat/guides-with-0.9.0.test.ts'],
-    edits: [['chooseGuides', '!hasFormerGuides(request.settings)', 'true']],
+    edits: [['chooseGuides', '!hasLimitedGuides(request.settings)', 'true']],
+  },
+  {
+    name: 'mirrored guides: every pass lists the pages of a limited consent again',
+    tests: ['test/unit/hub/mirror/guides.test.ts'],
+    grep: 'listed once',
+    edits: [['chooseGuides', 'request.settings.agreedGuides ??', '']],
   },
   {
     name: 'withholding: a release covers a secret that was added later',

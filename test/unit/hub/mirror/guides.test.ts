@@ -44,6 +44,21 @@ describe("a mirror's guides", () => {
     );
   });
 
+  it('are listed once under a limited consent, and later pages wait for the operator', async () => {
+    const page = formatGuide('Apples');
+    const files = { 'docs/a.md': page, 'docs/b.md': page, 'alerts/c.md': page, 'hr/pay.md': page };
+    const mirror = new Mirror(files, { guides: true, allGuides: false });
+    const { guideCheck } = await mirror.pass();
+    assert.deepEqual(guideCheck?.agreedGuides, ['README.md', 'docs/a.md', 'docs/b.md']);
+    assert.deepEqual(listGuides(mirror), ['README.md', 'docs/a.md', 'docs/b.md']);
+
+    const { guides } = await mirror.pass({ 'docs/b.md': undefined, 'docs/new.md': page });
+    assert.deepEqual([listGuides(mirror), guides?.awaitingCount], [['README.md', 'docs/a.md'], 2]);
+
+    await mirror.pass({ 'docs/b.md': page });
+    assert.deepEqual(listGuides(mirror), ['README.md', 'docs/a.md', 'docs/b.md']);
+  });
+
   it('have no secrets, comments, links or unreadable files, and the report says why', async () => {
     const secret = secretSamples(1)[0]?.text ?? '';
     const mirror = new Mirror({ 'docs/key.md': formatGuide('Keys') }, { guides: true });
@@ -327,8 +342,8 @@ describe("a mirror's guides", () => {
 
   it("don't count a page that explains records, when an organization is scanned", async () => {
     const { dir } = newUpstream('shop', { 'docs/decision-records.md': EXPLANATION });
-    const { isProject, hasGuides, hasFormerGuides } = await surveyTip({ clone: dir, hasBlobs: true });
-    assert.deepEqual([isProject, hasGuides, hasFormerGuides], [false, false, false]);
+    const { isProject, hasGuides } = await surveyTip({ clone: dir, hasBlobs: true });
+    assert.deepEqual([isProject, hasGuides], [false, false]);
   });
 
   it('include a page that no longer passes for a decision log only if an operator names it, and not while a part is withheld', async () => {

@@ -1,10 +1,12 @@
 /**
- * Chooses guides as version 0.9.0 did. A mirror that got `--guides` under that version publishes only these pages until
- * its operator repeats the option. Any change to the result could publish a page that nobody agreed to.
+ * Lists the pages that an operator's `--guides` under version 0.9.0 covers, by that version's rules. The first pass of
+ * a mirror with such a consent calls this, and stores the result as `agreedGuides`. Any change to the result could
+ * publish a page that nobody agreed to.
  */
 
 import { getParent } from '../../../core/base/parent-folder';
-import type { Pages } from '../../../core/documents/guides/find-guides';
+import { fitToLimits } from '../../../core/documents/guides/budget';
+import type { PageReader, Pages } from '../../../core/documents/guides/find-guides';
 import {
   isAgentInstructions,
   isImportable,
@@ -163,7 +165,7 @@ function createTranslationTest(files: readonly string[]): (file: string) => bool
 }
 
 /** @returns the most important first. If there were too many, 0.9.0 dropped those at the end. */
-export function listFormerGuides({ paths, settings }: Pages, doubtfulFiles: readonly string[]): readonly string[] {
+function listCandidates({ paths, settings }: Pages, doubtfulFiles: readonly string[]): readonly string[] {
   const { isEnabled, added, excluded, records } = settings;
   const documents = paths.filter(isImportable);
   const doubtful = new Set(doubtfulFiles);
@@ -186,4 +188,14 @@ export function listFormerGuides({ paths, settings }: Pages, doubtfulFiles: read
   }
   guides.sort((a, b) => a.priority - b.priority || a.depth - b.depth || compareStrings(a.path, b.path));
   return guides.map(({ path }) => path);
+}
+
+/** @param doubtfulFiles the files that may be decision records */
+export async function listAgreedGuides(
+  pages: Pages,
+  doubtfulFiles: readonly string[],
+  reader: PageReader,
+): Promise<readonly string[]> {
+  const candidates = listCandidates(pages, doubtfulFiles);
+  return fitToLimits(candidates, await reader.readSizes(candidates)).paths.toSorted();
 }
