@@ -24,7 +24,7 @@ import { watchDocuments } from './feed/document-items';
 import { provideEntryWarnings } from './feed/entry-warning-lenses';
 import { FeedController } from './feed/feed-controller';
 import { FeedView } from './feed/feed-view';
-import { OpenPages, reopenPreviewTabs } from './feed/open-pages';
+import { OpenPages } from './feed/open-pages';
 import { selectOpenEntry } from './feed/open-selection';
 import { providePages } from './feed/page-editor';
 import { ProjectsView } from './feed/projects-view';
@@ -247,7 +247,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
   );
 
   await projects.update();
-  reopenPreviewTabs().catch((error: unknown) => log.warn(`can't reopen a page: ${getErrorMessage(error)}`));
+
   if (vscode.workspace.isTrusted) void startLocalHubIfUsed(app);
   return { view, projectsView, recordsView, projects, rules, statusBar, agentServers };
 }

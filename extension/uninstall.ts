@@ -6,7 +6,7 @@
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
-import { ctxHome, userHome } from '../core/machine/files/platform';
+import { ctxHome } from '../core/machine/files/platform';
 import { readHubFile } from '../core/machine/local-hub/hub-file';
 import { readStartedHub } from './hub/bundle-copy';
 import { isInOtherEditor } from './hub/other-editors';
@@ -22,7 +22,7 @@ function stopStartedHub(): void {
   }
 }
 
-if (!isInOtherEditor(path.dirname(__dirname), home, userHome(process.env))) {
+if (!isInOtherEditor(path.dirname(__dirname), home)) {
   try {
     stopStartedHub();
   } finally {

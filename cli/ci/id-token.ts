@@ -14,7 +14,7 @@ export function readGitLabIdToken(env: Env): string {
     throw new HubError('forbidden', "A merge request from a fork can't sign in to the hub.");
   const token = readCiVariable(env, 'CTX_ID_TOKEN');
   if (token !== undefined) return token;
-  const advice = "Use the ctx template from version 0.3.0 or later, and don't override its id_tokens.";
+  const advice = "Use the current ctx template, and don't override its id_tokens.";
   throw new HubError('config', 'The job has no ID token in CTX_ID_TOKEN.', { advice });
 }
 

@@ -59,9 +59,7 @@ async function printNewestEntries(io: ProgramIo): Promise<void> {
   io.stdout(`\nLatest entries from other projects (find more with "ctx search"):\n${rows.join('')}`);
 }
 
-const ONE_FILE_NOTE =
-  'New entries go to their own files in .context/entries. Existing entries stay where they are.\n' +
-  'Your teammates and CI jobs need ctx 0.2.0 or later to read the new files.';
+const ONE_FILE_NOTE = 'New entries go to their own files in .context/entries. Existing entries stay where they are.';
 
 /** @returns the exit code, or undefined if the project keeps its connection */
 async function connect(

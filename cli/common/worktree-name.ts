@@ -1,4 +1,4 @@
-/** Recognizes a project that a version before 0.6.0 named after a worktree of a bare repository, such as "main". */
+/** Recognizes a project whose saved name is that of a worktree of a bare repository, such as "main". */
 
 import path from 'node:path';
 import { shellCommand } from '../../core/base/shell-quote';

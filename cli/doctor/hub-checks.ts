@@ -20,9 +20,9 @@ import { listAddresses, saveAdvertisedAddresses } from '../../core/client/transp
 import { STEP_ADVICE } from '../../core/client/transport/connect';
 import { type HubSession, withSession, openSession } from '../../core/client/transport/hub-session';
 import { openWithRenewal } from '../../core/client/transport/sign-in-renewal';
-import { findLocalHub, localAddress } from '../../core/machine/local-hub/control-client';
+import { findLocalHub, localAddress, readLocalStatus } from '../../core/machine/local-hub/control-client';
 import { defaultDataDir } from '../../core/machine/local-hub/default-data-dir';
-import { LOCKOUT_ALERT, readLocalStatus } from '../../core/machine/local-hub/private-hub';
+import { LOCKOUT_ALERT } from '../../core/machine/local-hub/private-hub';
 import { isClockSkewed } from '../../core/model/entry/clock-skew';
 import { describeMirrorState } from '../../core/model/entry/mirror-notes';
 import { escapeLine } from '../../core/model/entry/untrusted-text';
@@ -113,7 +113,7 @@ export async function checkLocalHub(
   const advice = 'Check "ctx hub status" and the hub log.';
   if (hub.kind !== 'running') return warningResult(`${sanitizeLine(hub.file.address)} is not ready`, advice);
 
-  const status = await readLocalStatus(dataDir, hub.file);
+  const status = await readLocalStatus(hub.file);
   const { address, engine, database, problems, troubles } = status;
   const lockout = troubles?.find(({ name }) => name === LOCKOUT_ALERT);
   if (lockout !== undefined) return warningResult(sanitizeLine(lockout.what), escapeLine(lockout.next));

@@ -11,7 +11,7 @@ import { COLOR_CODES_NOTICE, hasColorCodes } from '../../core/model/context-file
 import { utf8Length } from '../../core/model/entry/entry';
 import { compareNewestFirst } from '../../core/model/entry/entry-time';
 import { getShareNote } from '../../core/model/entry/share-notes';
-import { formatBranch, formatDraftName, NO_DRAFTS_NOTICE } from '../../core/model/entry/stage-notes';
+import { formatBranch, formatDraftName } from '../../core/model/entry/stage-notes';
 import { isRetiredButNotSuperseded, getDeclaredStage } from '../../core/model/entry/status';
 import { escapeLine, wrapInFence, renderFencedEntry, toSingleLine } from '../../core/model/entry/untrusted-text';
 import { RELEASED_WORDING } from '../../core/model/entry/wording';
@@ -238,7 +238,7 @@ export function describeDraft({ version, warning }: StepResult): string {
   // A draft is marked with its branch, or with an empty string if the branch has no name that can be shared.
   const branch = version?.meta?.draft;
   const warningText = warning === undefined ? '' : ` ${warning}`;
-  if (branch === undefined || warning === NO_DRAFTS_NOTICE) return warningText;
+  if (branch === undefined) return warningText;
   return ` It is a draft until ${branch === '' ? 'it' : formatBranch(branch)} is merged.${warningText}`;
 }
 

@@ -8,14 +8,7 @@ import type { WorkspaceProjects } from '../project/projects';
 import { findRecord, NO_RECORDS } from '../project/read-records';
 import { findLocalAddress, listCopyTargets } from './entry-actions';
 import { readEntry } from './entry-reader';
-import {
-  ENTRY_SCHEME,
-  type EntryAddress,
-  parseEntryUri,
-  RULE_PAGE_EDITOR,
-  ENTRY_PAGE_EDITOR,
-  showEntry,
-} from './entry-uri';
+import { ENTRY_SCHEME, type EntryAddress, parseEntryUri } from './entry-uri';
 import type { FeedController } from './feed-controller';
 
 function listPageUris(tabs: readonly vscode.Tab[]): vscode.Uri[] {
@@ -24,22 +17,6 @@ function listPageUris(tabs: readonly vscode.Tab[]): vscode.Uri[] {
     if (input instanceof vscode.TabInputCustom && input.uri.scheme === ENTRY_SCHEME) uris.push(input.uri);
   }
   return uris;
-}
-
-/**
- * Reopens the tabs that version 0.6.0 left behind. It showed pages in the Markdown preview, which can no longer load
- * them.
- */
-export async function reopenPreviewTabs(): Promise<void> {
-  const { tabGroups } = vscode.window;
-  for (const tab of tabGroups.all.flatMap(({ tabs }) => tabs)) {
-    const [uri] = listPageUris([tab]);
-    const viewType = tab.input instanceof vscode.TabInputCustom ? tab.input.viewType : '';
-    if (uri === undefined || [ENTRY_PAGE_EDITOR, RULE_PAGE_EDITOR].includes(viewType)) continue;
-    await tabGroups.close(tab, true);
-    // A page that a link had opened has the address of the linking page in its query.
-    if (!uri.path.startsWith('/link-')) await showEntry(uri.with({ path: uri.path.replace(/\.md$/, '') }), true);
-  }
 }
 
 export class OpenPages implements vscode.Disposable {

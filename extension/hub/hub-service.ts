@@ -3,17 +3,13 @@
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { HubError, getErrorMessage } from '../../core/base/errors';
+import { isOlderVersion } from '../../core/base/version-order';
 import { type DepartedHub, findDepartedHub } from '../../core/client/state/departed-hub';
 import { ctxHome, isProcessAlive } from '../../core/machine/files/platform';
+import { readLocalStatus } from '../../core/machine/local-hub/control-client';
 import { getDevContainerWarning } from '../../core/machine/local-hub/dev-container';
 import { readHubFile } from '../../core/machine/local-hub/hub-file';
-import {
-  isTeamHub,
-  LOCKOUT_ALERT,
-  type OpeningPlan,
-  planOpening,
-  readLocalStatus,
-} from '../../core/machine/local-hub/private-hub';
+import { isTeamHub, LOCKOUT_ALERT, type OpeningPlan, planOpening } from '../../core/machine/local-hub/private-hub';
 import { readSavedStart } from '../../core/machine/local-hub/saved-start';
 import {
   showInfo,
@@ -31,7 +27,6 @@ import {
   ensureLocalHub,
   findRunningHub,
   hasCrashed,
-  isOlderVersion,
   type LocalHubOptions,
   readHubText,
   runCtx,
@@ -154,7 +149,7 @@ export class HubService {
     if (!hub.isPrivate || this.checkedNonce === hub.nonce) return;
     this.checkedNonce = hub.nonce;
     if ((await this.localId()) === undefined) return;
-    const status = await readLocalStatus(this.dataDir, hub).catch(() => undefined); // The hub may have just stopped.
+    const status = await readLocalStatus(hub).catch(() => undefined); // The hub may have just stopped.
     const lockout = status?.troubles?.find(({ name }) => name === LOCKOUT_ALERT);
     if (lockout === undefined) return;
     const run = async (): Promise<void> => {

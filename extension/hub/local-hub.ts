@@ -13,16 +13,10 @@ import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
 import { shellCommand } from '../../core/base/shell-quote';
 import { ignoreErrno } from '../../core/machine/files/file-errors';
 import { type Env } from '../../core/machine/files/platform';
-import { findLocalHub, localAddress } from '../../core/machine/local-hub/control-client';
+import { findLocalHub, localAddress, readLocalStatus } from '../../core/machine/local-hub/control-client';
 import { type HubFile, readHubFile } from '../../core/machine/local-hub/hub-file';
 import { findLastStart } from '../../core/machine/local-hub/hub-history';
-import {
-  isPrivateHub,
-  isTeamHub,
-  mayInheritHost,
-  type OpeningPlan,
-  readLocalStatus,
-} from '../../core/machine/local-hub/private-hub';
+import { isPrivateHub, isTeamHub, mayInheritHost, type OpeningPlan } from '../../core/machine/local-hub/private-hub';
 import { findMissingFlags, readSavedStart, type SavedStart } from '../../core/machine/local-hub/saved-start';
 import { getEditorProxyVariables } from '../../core/machine/proxy-settings';
 import { parseHubAddress } from '../../core/model/protocol/hub-address';
@@ -106,7 +100,7 @@ async function startOnce(
   throw new HubError('unreachable', `The local hub did not start: ${reason}`);
 }
 
-/** Returns the port that teammates know. A hub that an older version stopped has left it only in the audit log. */
+/** Returns the port that teammates know. Without saved options, a stopped hub has it only in the audit log. */
 async function findTeamPort(dataDir: string, saved: SavedStart | undefined): Promise<number | undefined> {
   const savedPort = saved?.options['--port'];
   if (savedPort !== undefined) return Number(savedPort);
@@ -187,7 +181,7 @@ export async function restartWithSemanticSearch(isOn: boolean, options: LocalHub
   const args = ['hub', 'start', '--daemon', '--port', String(hub.port), '--data-dir', dataDir, flag];
   const restartedHub = (await startOnce(args, hub.port, options, env)) ?? (await ensureLocalHub(options));
 
-  const alert = (await readLocalStatus(dataDir, restartedHub)).troubles?.find(({ name }) => name === 'semantic_search');
+  const alert = (await readLocalStatus(restartedHub)).troubles?.find(({ name }) => name === 'semantic_search');
   if (alert !== undefined) throw new HubError('unreachable', alert.what, { advice: alert.next });
 }
 
@@ -203,14 +197,6 @@ export async function stopLocalHub({ dataDir, distDir, home, version }: LocalHub
 /** Reads the hub ID or admin token from the data directory. Returns `undefined` if the file is missing. */
 export async function readHubText(dataDir: string, name: 'hub.id' | 'admin.token'): Promise<string | undefined> {
   return (await fs.readFile(path.join(dataDir, name), 'utf8').catch(ignoreErrno('ENOENT')))?.trim();
-}
-
-/** Compares versions by `major.minor.patch`. A prerelease (`1.2.0-beta`) is older than its release. */
-export function isOlderVersion(version: string, otherVersion: string): boolean {
-  const [release = '', ...prerelease] = version.split('-');
-  const [otherRelease = '', ...otherPrerelease] = otherVersion.split('-');
-  const order = release.localeCompare(otherRelease, 'en', { numeric: true });
-  return order < 0 || (order === 0 && prerelease.length > 0 && otherPrerelease.length === 0);
 }
 
 const PIPE_GRACE_MS = 500;

@@ -23,12 +23,6 @@ function listSavedFolders(home: string): string[] {
   return editorFiles.map((name) => fs.readFileSync(path.join(binDir, name), 'utf8'));
 }
 
-/** Lists folders such as `~/.cursor/extensions`, because versions before 0.12.0 leave no such file. */
-const listUsualFolders = (userDir: string): string[] =>
-  listDirectory(userDir)
-    .filter((name) => name.startsWith('.'))
-    .map((name) => path.join(userDir, name, 'extensions'));
-
 /** An editor names an extension's folder after its ID and version. */
 const toExtensionId = (folderName: string): string => folderName.replace(/-\d+\.\d+\.\d+.*/, '');
 
@@ -36,10 +30,11 @@ const toExtensionId = (folderName: string): string => folderName.replace(/-\d+\.
  * Whether another editor still has the extension. That editor runs its own uninstall hook later.
  * @param home the user's ctx directory
  */
-export function isInOtherEditor(extensionDir: string, home: string, userDir: string): boolean {
+export function isInOtherEditor(extensionDir: string, home: string): boolean {
   const id = toExtensionId(path.basename(extensionDir));
   const thisEditorFolder = fs.realpathSync.native(path.dirname(extensionDir));
   const hasExtension = (folder: string): boolean => listDirectory(folder).some((name) => toExtensionId(name) === id);
-  const folders = [...listSavedFolders(home), ...listUsualFolders(userDir)];
-  return folders.filter(hasExtension).some((folder) => fs.realpathSync.native(folder) !== thisEditorFolder);
+  return listSavedFolders(home)
+    .filter(hasExtension)
+    .some((folder) => fs.realpathSync.native(folder) !== thisEditorFolder);
 }

@@ -59,6 +59,12 @@ export const isLocalHubStopped = (status: ProjectStatus): boolean =>
 export const isSignInExpired = (status: ProjectStatus): boolean =>
   status.kind === 'connected' && isReconnecting(status.sync) && status.sync.lastError?.code === 'sign_in_expired';
 
+/** Whether the project is offline until the hub is upgraded. The client keeps trying, and then connects by itself. */
+const needsHubUpgrade = (status: ProjectStatus): boolean =>
+  status.kind === 'connected' &&
+  (status.sync.phase === 'stopped' || isReconnecting(status.sync)) &&
+  status.sync.lastError?.subcode === 'hub_too_old';
+
 /** Whether the project's pending entries are on their way, so that the user has nothing to do about them. */
 export function isSending(status: ProjectStatus): boolean {
   if (status.kind !== 'connected' || isLocalHubStopped(status)) return false;
@@ -84,6 +90,7 @@ const OFFLINE_REASONS = {
   unreachable: 'The hub is unreachable',
   notStarted: "ctx Hub can't access its local files",
   signInExpired: 'Your sign-in has expired',
+  hubTooOld: 'The hub needs an upgrade',
   refused: 'The hub denied access',
   foreign: 'Not connected',
   notConnected: 'Not connected',
@@ -109,6 +116,7 @@ function getFeedState(status: ProjectStatus): FeedState {
   if (status.kind !== 'connected') return status.kind;
   if (isLocalHubStopped(status)) return 'localStopped';
   if (isSignInExpired(status)) return 'signInExpired';
+  if (needsHubUpgrade(status)) return 'hubTooOld';
 
   const { connection, sync } = status;
   const offlineState = connection.isLocal ? 'localUnreachable' : 'unreachable';
@@ -141,6 +149,7 @@ function getStatusDisplay(status: ProjectStatus): StatusDisplay {
     return { icon: 'warning', label: `connection file ignored. ${status.reason}`, problem: true };
   if (isLocalHubStopped(status)) return { icon: 'debug-pause', label: 'the local hub is stopped' };
   if (isSignInExpired(status)) return { icon: 'account', label: 'sign-in expired', problem: true };
+  if (needsHubUpgrade(status)) return { icon: 'warning', label: 'the hub needs an upgrade', problem: true };
 
   const { sync } = status;
   switch (sync.phase) {
@@ -188,6 +197,7 @@ export function formatStatusText(
   const parts = [`$(${icon}) ctx Hub`];
   if (isLocalHubStopped(status)) parts.push('stopped');
   else if (isSignInExpired(status)) parts.push('sign-in expired');
+  else if (needsHubUpgrade(status)) parts.push('upgrade the hub');
   if (forYouCount > 0) parts.push(`${formatCount(forYouCount)} for you`);
   if (unreadCount > 0) parts.push(formatUnreadCount(unreadCount));
   if (pendingCount > 0) parts.push(`${pendingCount} queued`);

@@ -36,20 +36,27 @@ import type { SyncSnapshot } from '../../core/model/sync/sync-state';
 import type { SequencedMark } from '../../core/model/sync/validate-incoming';
 import type { ReceivedView } from '../../core/reading/view/entry-view';
 import { queueNotification } from '../common/notification-queue';
-import { createAction, DISMISS_ACTION, showInfo, showWarning, watchFolder } from '../common/vscode-helpers';
+import {
+  createAction,
+  DISMISS_ACTION,
+  type MessageAction,
+  showInfo,
+  showWarning,
+  watchFolder,
+} from '../common/vscode-helpers';
 import type { HubService } from '../hub/hub-service';
 import { type ConnectionInfo, type ProjectStatus } from './connection-status';
 import type { ProjectRecords } from './read-records';
 import { NO_SHARES, readShares, type Shares } from './read-share-states';
 import { RecordWatcher } from './record-watcher';
 
-const shownRenewalWarnings = new Set<string>();
+const shownWarnings = new Set<string>();
 
-/** Warns once per window, however many projects use the sign-in and however often they connect. */
-function showRenewalWarning(projectId: string, warning: string): void {
-  if (shownRenewalWarnings.has(warning)) return;
-  shownRenewalWarnings.add(warning);
-  void queueNotification(() => showWarning(warning, createAction('Sign In', 'ctxHub.signIn', projectId)));
+/** Warns once per window, however many projects use the hub and however often they connect. */
+function showWarningOnce(warning: string, action: MessageAction): void {
+  if (shownWarnings.has(warning)) return;
+  shownWarnings.add(warning);
+  void queueNotification(() => showWarning(warning, action));
 }
 
 /** An event about entries received from other projects. */
@@ -371,7 +378,7 @@ export class OpenProject {
       log: this.logInfo,
       onRenewalFailed: ({ problem }) => {
         this.logInfo(problem);
-        showRenewalWarning(this.id, problem);
+        showWarningOnce(problem, createAction('Sign In', 'ctxHub.signIn', this.id));
       },
       onSharing: (message) => void showInfo(`${this.name}: ${message}`, DISMISS_ACTION),
     });
@@ -380,6 +387,9 @@ export class OpenProject {
   private handleSyncChange(connection: ConnectionInfo, sync: SyncSnapshot, progress: SyncProgress): void {
     const isHubShutDown = connection.isLocal && this.services.hub.isShutDown;
     this.setStatus({ kind: 'connected', connection, sync, isHubShutDown });
+    // `offerRestart` speaks for the local hub.
+    if (sync.lastError?.subcode === 'hub_too_old' && !connection.isLocal)
+      showWarningOnce(`${sync.lastError.message} Shared entries stay queued until then.`, DISMISS_ACTION);
 
     // Watch the cursor, because the project's own new versions can clear a flag but raise no other event.
     if (sync.phase === 'live' && sync.cursor?.sequence !== progress.reportedSequence) {

@@ -5,7 +5,7 @@
 
 import path from 'node:path';
 import type { Command } from 'commander';
-import { HubError, onHubError } from '../../core/base/errors';
+import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { openJoinedSession } from '../../core/client/setup/join';
 import { type DepartedHub, explainDepartedHub, findDepartedHub } from '../../core/client/state/departed-hub';
@@ -15,7 +15,6 @@ import { readSmallFile } from '../../core/machine/files/regular-file';
 import { requestLocalHub, findLocalHub, createNotRunningError } from '../../core/machine/local-hub/control-client';
 import { parseHubAddress } from '../../core/model/protocol/hub-address';
 import { type HubResponse, parseServerMessage } from '../../core/model/protocol/responses';
-import { isUnknownRequest } from '../../core/model/protocol/unknown-request';
 import type { CommandFlags, CommandRun } from './command-helpers';
 
 export type HubFlags<Texts extends string = never, Switches extends string = never> = CommandFlags<
@@ -54,17 +53,21 @@ export async function findAddressedDepartedHub({
 }
 
 /** Connects with the first credential that is available: a given admin token, a joined machine's, or a moved hub's. */
-export async function openRemoteSession(run: CommandRun<HubFlags>): Promise<HubSession> {
+export async function openRemoteSession(
+  run: CommandRun<HubFlags>,
+  { acceptsOldHub = false } = {},
+): Promise<HubSession> {
   const { io, flags, dataDir } = run;
   const { addr } = flags;
+  const options = { signal: io.signal, acceptsOldHub };
   const token = addr === undefined ? undefined : await readToken(io, flags);
-  if (addr !== undefined && token !== undefined) return openSession({ address: addr, token, signal: io.signal });
+  if (addr !== undefined && token !== undefined) return openSession({ address: addr, token, ...options });
   const departedHub = await findAddressedDepartedHub(run);
   const joinedHub = await findJoinedHub(io.env, addr ?? departedHub?.address);
-  if (joinedHub !== undefined) return openJoinedSession(joinedHub, io);
+  if (joinedHub !== undefined) return openJoinedSession(joinedHub, io, options);
   if (departedHub !== undefined) {
     const { address, adminToken } = departedHub;
-    return openSession({ address, token: adminToken, signal: io.signal }).catch(explainDepartedHub(departedHub));
+    return openSession({ address, token: adminToken, ...options }).catch(explainDepartedHub(departedHub));
   }
   if (addr === undefined) throw createNotRunningError(dataDir);
   throw new HubError(
@@ -89,16 +92,5 @@ export async function requestHub<K extends HubResponse['kind']>(
   }
 
   if (flags.addr === undefined && flags.dataDir !== undefined) throw createNotRunningError(dataDir);
-  return withSession(openRemoteSession(run), (session) =>
-    session.request(body, kind).catch(
-      onHubError((error) => {
-        if (!isUnknownRequest(error)) throw error;
-        const problem = `The hub at ${session.address} runs an older ctx, which doesn't support this command.`;
-        throw new HubError('unsupported_version', problem, {
-          advice: 'Upgrade the hub, and restart it.',
-          cause: error,
-        });
-      }, 'invalid'),
-    ),
-  );
+  return withSession(openRemoteSession(run), (session) => session.request(body, kind));
 }

@@ -4,8 +4,8 @@ import { onHubError } from '../../core/base/errors';
 import { enableOneFilePerEntry, ONE_FILE_OFFER, takeOneFileOffer } from '../../core/client/project/entry-files';
 import { findProject } from '../../core/client/project/project-directory';
 import { userHome } from '../../core/machine/files/platform';
-import { findLocalHub } from '../../core/machine/local-hub/control-client';
-import { formatOpenAdvice, planOpening, readLocalStatus } from '../../core/machine/local-hub/private-hub';
+import { findLocalHub, readLocalStatus } from '../../core/machine/local-hub/control-client';
+import { formatOpenAdvice, planOpening } from '../../core/machine/local-hub/private-hub';
 import { readSavedStart } from '../../core/machine/local-hub/saved-start';
 import { createPrompter } from '../../core/machine/terminal/prompts';
 import { startDaemon } from '../runtime/serve';
@@ -62,7 +62,7 @@ export async function warnAboutPrivateHub(run: InviteRun): Promise<void> {
  */
 export async function suggestMirror(run: InviteRun): Promise<void> {
   const hub = await findAddressedHub(run);
-  const status = hub && (await readLocalStatus(run.dataDir, hub).catch(onHubError(() => undefined)));
+  const status = hub && (await readLocalStatus(hub).catch(onHubError(() => undefined)));
   if (status !== undefined && status.mirrors === undefined)
     run.io.stderr('To give readers whatever is merged, mirror a repository: ctx hub mirror <url>\n');
 }

@@ -16,7 +16,6 @@ import {
   askAboutGuides,
   askAboutImages,
   confirm,
-  createOldHubError,
   findStopped,
   type MirrorRun,
   printMirrors,
@@ -60,9 +59,6 @@ export async function addOrganization(run: MirrorRun, settings: OrganizationRequ
   if (io.stderrIsTty) io.stderr('Listing the repositories…\n');
   const preview = await requestWithProgress<OrganizationPreview>(run, 'Looking for ADRs', 'org_preview', settings);
   const { planId, organization, additions, guideOnlyCount = 0 } = preview;
-  // An older hub ignores options that it doesn't know.
-  if (settings.guides === true && organization.allGuides !== true) throw createOldHubError();
-  if (settings.images === true && organization.allImages !== true) throw createOldHubError();
   if (flags.guides === true) await suggestSemanticSearch(run.dataDir, io);
 
   if (flags.dryRun === true) {

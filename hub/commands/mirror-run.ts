@@ -101,9 +101,6 @@ export async function confirm({ io, flags }: MirrorRun, question: string, action
   throw new HubError('usage', `Nothing was changed. To ${action} without a prompt, pass --yes.`);
 }
 
-export const createOldHubError = (): HubError =>
-  new HubError('config', 'The hub still runs an older version of ctx. Restart it, and try again.');
-
 /**
  * Asks whether to publish something extra. `--yes` doesn't count as consent, because scripts pass it.
  * @returns undefined if there is nobody to ask

@@ -22,7 +22,6 @@ import {
   askAboutGuides,
   askAboutImages,
   confirm,
-  createOldHubError,
   type Extra,
   findStopped,
   type MirrorFlags,
@@ -36,15 +35,8 @@ import {
 import { formatPreview, toPreviewJson } from './mirror-text';
 import { suggestSemanticSearch } from './model-progress';
 
-async function requestPreview(run: MirrorRun, source: PreviewRequest): Promise<MirrorPreview> {
-  const preview = await request<MirrorPreview>(run, 'preview', source);
-  // An older hub ignores options that it doesn't know, so check that the preview reflects each one.
-  if (source.guides === true && preview.settings.allGuides !== true) throw createOldHubError();
-  if (source.images === true && preview.settings.allImages !== true) throw createOldHubError();
-  if (changesGuidePaths(source) && preview.settings.addedGuides === undefined) throw createOldHubError();
-  if (source.reread === true && preview.baseline === undefined) throw createOldHubError();
-  return preview;
-}
+const requestPreview = (run: MirrorRun, source: PreviewRequest): Promise<MirrorPreview> =>
+  request(run, 'preview', source);
 
 /** Builds a request that previews an existing mirror again. The hub keeps the mirror's other options. */
 const toRepeatRequest = ({ url, folder, project }: MirrorSettings): PreviewRequest => ({

@@ -2,8 +2,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ProgramIo } from '../../core/base/program-io';
-import { findLocalHub } from '../../core/machine/local-hub/control-client';
-import { readLocalStatus } from '../../core/machine/local-hub/private-hub';
+import { findLocalHub, readLocalStatus } from '../../core/machine/local-hub/control-client';
 import { showProgress } from '../../core/machine/terminal/process-io';
 import type { SemanticStatus } from '../../core/model/protocol/responses';
 import type { ModelSource } from '../semantic/model-files';
@@ -19,7 +18,7 @@ export function describeSemanticStatus({ state, percent = 0, pending = 0 }: Sema
 /** Tells an operator who is about to publish guides that a model would find them better, unless the hub has one. */
 export async function suggestSemanticSearch(dataDir: string, io: ProgramIo): Promise<void> {
   const hub = await findLocalHub(dataDir);
-  if (hub.kind !== 'running' || (await readLocalStatus(dataDir, hub.file)).semantic_search !== undefined) return;
+  if (hub.kind !== 'running' || (await readLocalStatus(hub.file)).semantic_search !== undefined) return;
   io.stderr('To find guides by meaning too, and not only by their words, start the hub with --semantic-search.\n');
 }
 
@@ -32,7 +31,7 @@ async function pollModel(
   while (!signal.aborted) {
     const hub = await findLocalHub(dataDir);
     if (hub.kind !== 'running') return 'warning: the hub has stopped responding.';
-    const { semantic_search: status, troubles = [] } = await readLocalStatus(dataDir, hub.file);
+    const { semantic_search: status, troubles = [] } = await readLocalStatus(hub.file);
     if (status === undefined) return 'warning: the running hub has no semantic search. Stop it first: ctx hub stop';
     const { state, percent = 100, pending = 0 } = status;
     if (state === 'ready') return 'semantic search is ready.';

@@ -72,15 +72,7 @@ async function requestInvitation(
   const addresses = address?.split(',').map((item) => item.trim());
   const options = { name, machine, role: role === undefined ? undefined : parseRole(role), valid_ms, addresses };
   const browser = run.flags.browser === true ? true : undefined;
-  const invitation = await requestHub(run, { kind: 'person_invite', ...options, browser }, 'invited');
-
-  // An older hub ignores the field, and returns an invitation that would grant more than was asked for.
-  if (browser && invitation.browser === undefined)
-    throw new HubError(
-      'unsupported_version',
-      `This hub's version doesn't support sign-in links, so it lists ${name} as invited but created no link. Upgrade the hub first.`,
-    );
-  return invitation;
+  return requestHub(run, { kind: 'person_invite', ...options, browser }, 'invited');
 }
 
 function warnAboutCertificate({ io }: CommandRun<InviteFlags>, invitation: InviteResponse | undefined): void {
@@ -142,11 +134,6 @@ async function inviteAgent(run: CommandRun<InviteFlags>, name: string): Promise<
   const { id, digest, text: getToken } = mintToken('mac');
   const machine = { id, name: 'agent', token_digest: digest };
   const { line: inviteCode, client, agent_address, only_here } = await requestInvitation(run, name, 'reader', machine);
-  if (client === undefined)
-    throw new HubError(
-      'unsupported_version',
-      "This hub's version doesn't support agent tokens. Upgrade the hub first.",
-    );
 
   const { addresses, trust } = parseInvitation(inviteCode);
   const url = `https://${agent_address ?? addresses[0] ?? ''}/mcp`;

@@ -115,7 +115,7 @@ const GUIDE_COPIES_NOTICE =
   "The repository and the hub's clone of it still have the text. If it is a secret, rotate it.\n";
 
 const NOTE_COPIES_NOTICE = `If it contained a secret, rotate it. Copies may remain in backups, journals, PostgreSQL's old rows,
-and on machines that haven't synced yet or run a ctx before 0.12.0.
+and on machines that haven't synced yet.
 `;
 
 function describeOtherNotes(notes: MarkReport['other_notes'] = [], omittedCount = 0): string {

@@ -22,9 +22,9 @@ import {
   createNotRunningError,
   parseHealth,
   requestLocalHub,
+  readLocalStatus,
 } from '../../core/machine/local-hub/control-client';
 import { findLastExit, formatLastExit, type LastExit, readLastExit } from '../../core/machine/local-hub/last-exit';
-import { readLocalStatus } from '../../core/machine/local-hub/private-hub';
 import { describeSocketError } from '../../core/machine/outgoing-connection';
 import { toSingleLine } from '../../core/model/entry/untrusted-text';
 import { parseHubAddress } from '../../core/model/protocol/hub-address';
@@ -37,8 +37,6 @@ import { findAddressedDepartedHub, type HubFlags, openRemoteSession, readToken, 
 import { summarizeMirrors } from './mirror-text';
 import { describeSemanticStatus } from './model-progress';
 import { requestPeers, formatPeerTable } from './peer';
-
-declare const CTX_VERSION: string;
 
 type StatusRun = CommandRun<HubFlags<never, 'exitCode' | 'watch' | 'dismiss'>>;
 
@@ -62,6 +60,9 @@ interface Report {
   readonly refusal?: string;
 }
 
+/** An operator checks the old hub's status before an upgrade. */
+const ANY_HUB = { acceptsOldHub: true };
+
 const MAX_REFUSAL_LENGTH = 500;
 const refusalSchema = z.object({ error: z.object({ message: z.string() }) });
 
@@ -75,11 +76,11 @@ async function getProjectHubReport(io: ProgramIo): Promise<Report | undefined> {
   const paths = findProject(io.cwd, userHome(io.env));
   const connection = paths === undefined ? undefined : await readConnection(paths, io.env);
   if (paths !== undefined && connection !== undefined) {
-    const project = { paths, env: io.env };
+    const project = { paths, env: io.env, ...ANY_HUB };
     return requestReport(connection.hub_addr, openProjectSession(project, connection, REQUEST_TIMEOUT_MS, io.signal));
   }
   const joinedHub = await findJoinedHub(io.env);
-  return joinedHub && requestReport(joinedHub.addresses[0] ?? '', openJoinedSession(joinedHub, io));
+  return joinedHub && requestReport(joinedHub.addresses[0] ?? '', openJoinedSession(joinedHub, io, ANY_HUB));
 }
 
 const requestReport = (location: string, sessionPromise: Promise<HubSession>): Promise<Report> =>
@@ -102,7 +103,7 @@ async function getLocalReport(run: StatusRun): Promise<Report> {
   const { io, flags, dataDir } = run;
   const departedHub = await findAddressedDepartedHub(run);
   if (departedHub !== undefined)
-    return (await getProjectHubReport(io)) ?? requestReport(departedHub.address, openRemoteSession(run));
+    return (await getProjectHubReport(io)) ?? requestReport(departedHub.address, openRemoteSession(run, ANY_HUB));
 
   const hub = await findLocalHub(dataDir);
   const location = dataDir;
@@ -124,15 +125,13 @@ async function getLocalReport(run: StatusRun): Promise<Report> {
     case 'waiting':
       return { state: 'waiting', location, waitReason: hub.why };
     case 'running': {
-      const requestStatus = (): Promise<StatusInfo> => readLocalStatus(dataDir, hub.file);
+      const requestStatus = (): Promise<StatusInfo> => readLocalStatus(hub.file);
       const firstStatus = await requestStatus();
       const peers = firstStatus.engine === 'raft' ? await requestPeers(dataDir) : undefined;
       // Listing the peers has updated the alerts about them, so request the status again.
       const status = peers === undefined ? firstStatus : await requestStatus();
 
-      // A node that still runs a version before 0.4.0 raises no alerts about its peers.
-      const hasPeerProblem = status.version !== CTX_VERSION && peers?.some(({ why }) => why !== undefined) === true;
-      const state = toHealthState(status.problems.length > 0 || hasPeerProblem);
+      const state = toHealthState(status.problems.length > 0);
       const mirrors = status.mirrors && (await requestMirrors(dataDir));
       return { state, location: status.address, status, peers, mirrors, lastExit: readLastExit(dataDir) };
     }

@@ -38,12 +38,11 @@ command on every node.
 Example:
   $ ctx hub token rotate`;
 
-/** A hub before 0.12.0 sends only the token and its file. */
 const rotatedTokenSchema = z.object({
   token: z.string(),
   file: z.string(),
-  engine: z.string().optional(),
-  other_nodes: z.array(z.string()).default([]),
+  engine: z.string(),
+  other_nodes: z.array(z.string()),
 });
 
 function describeOtherNodes({ file, engine, other_nodes }: z.infer<typeof rotatedTokenSchema>): string {

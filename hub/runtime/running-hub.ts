@@ -539,6 +539,7 @@ export class RunningHub {
     const helloFields: Omit<Hello, 'time'> = {
       kind: 'hello',
       versions: [PROTOCOL_VERSION],
+      version: this.deps.version,
       hub: engine.hubId,
       role,
       instance: this.instanceId,

@@ -46,6 +46,12 @@ export class FakeHub {
   repeats = false;
   /** The errors to return for upcoming publish requests, in order. An `undefined` item lets that request succeed. */
   refusals: ({ code: WireCode; retryAfterMs?: number; message?: string } | undefined)[] = [];
+  /** The version of ctx that the hub reports. */
+  version: string | undefined = '1.0.0';
+  /** Kinds of request that the hub doesn't know. */
+  unknownKinds: string[] = [];
+  /** The kind of each request that has arrived. */
+  readonly requests: string[] = [];
   /** The supported protocol versions. */
   versions = [1];
   /** How far the hub's clock is ahead of the system clock. */
@@ -64,7 +70,7 @@ export class FakeHub {
 
   constructor(id = '11111111-1111-4111-8111-111111111111') {
     this.id = id;
-    // Like a hub that is too old for sign-in. Without a response, `ctx doctor` would wait for its timeout.
+    // Without a response, `ctx doctor` would wait for its timeout.
     this.server.on('request', (_request, response) => response.writeHead(404).end());
     this.server.on('upgrade', (request, socket, head) => {
       socket.on('error', () => undefined);
@@ -184,6 +190,7 @@ export class FakeHub {
     this.send(session, {
       kind: 'hello',
       versions: this.versions,
+      version: this.version,
       hub: this.id,
       role: 'leader',
       instance: '0123456789abcdef',
@@ -209,14 +216,15 @@ export class FakeHub {
   }
 
   private handle(session: Session, data: Buffer): void {
-    const request = parseRequest(JSON.parse(data.toString('utf8')));
+    const message = JSON.parse(data.toString('utf8')) as { readonly kind: string; readonly request: number };
+    this.requests.push(message.kind);
     if (this.deaf) return;
     try {
-      this.answer(session, request);
+      this.answer(session, parseRequest(this.unknownKinds.includes(message.kind) ? { kind: 'unknown' } : message));
     } catch (error) {
       if (!(error instanceof HubError)) throw error;
       const wire = toWireError(error, error.code as WireCode);
-      this.send(session, { kind: 'error', request: request.request, error: wire });
+      this.send(session, { kind: 'error', request: message.request, error: wire });
     }
   }
 

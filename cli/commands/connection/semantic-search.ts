@@ -15,7 +15,7 @@ const DESCRIPTIONS: Readonly<Record<QueryAccess['state'], (hub: string) => strin
   unanswered: (hub) =>
     `Semantic search is off. To send your search queries to the hub at ${hub}: ctx connection semantic-search on`,
   not_offered: (hub) =>
-    `The hub at ${hub} doesn't offer semantic search. Its operator can turn it on in ctx 0.5.0 or later: ctx hub start --semantic-search`,
+    `The hub at ${hub} doesn't offer semantic search. Its operator can turn it on: ctx hub start --semantic-search`,
 };
 
 /** @throws HubError `usage` */

@@ -3,7 +3,7 @@
  * details.
  */
 
-import { Option, type Command } from 'commander';
+import type { Command } from 'commander';
 import { HubError, onHubError } from '../../../core/base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../../core/base/limits';
 import type { ProgramIo } from '../../../core/base/program-io';
@@ -382,16 +382,16 @@ function formatSummary(status: ProjectStatus, cloneLines: readonly string[] | un
   ];
 }
 
-async function showStatus({ json, brief: isBrief }: JsonFlag & { readonly brief?: boolean }, context: CommandContext) {
+async function showStatus({ json }: JsonFlag, context: CommandContext, { isBrief = false } = {}): Promise<void> {
   const io = withGitMemory(context.io);
   const printLines = (lines: readonly string[]): void => io.stdout(`${lines.join('\n')}\n`);
-  if (isBrief === true) await warnAboutNestedProjects('status', io);
-  if (isBrief === true && (await showRecordStatus(json === true, io))) return;
+  if (isBrief) await warnAboutNestedProjects('status', io);
+  if (isBrief && (await showRecordStatus(json === true, io))) return;
 
   const paths = await requireHubProject(io.cwd, io.env);
   const staleImports = await findStaleSources(paths, io.signal);
-  const cloneLines = isBrief === true && json !== true ? await describeClone(paths, io) : undefined;
-  const form = { isBrief: isBrief === true, isText: json !== true };
+  const cloneLines = isBrief && json !== true ? await describeClone(paths, io) : undefined;
+  const form = { isBrief, isText: json !== true };
   const status = await collectStatus(io, form, staleImports).catch((error: unknown) => {
     for (const line of cloneLines ?? []) printLines([line]);
     // Imports don't need a hub, so report them even if the project isn't connected.
@@ -401,7 +401,7 @@ async function showStatus({ json, brief: isBrief }: JsonFlag & { readonly brief?
 
   const displayState = { ...status, states: await omitStaleImports(paths, status.states, staleImports) };
   if (json === true) io.stdout(formatJsonOutput('connection_status', statusToJson(status)));
-  else if (isBrief === true) printLines(formatSummary(displayState, cloneLines));
+  else if (isBrief) printLines(formatSummary(displayState, cloneLines));
   else printLines(formatDetails(displayState));
 
   const hasDraftsWithoutMirror = status.drafts.length > 0 && status.mirror === undefined;
@@ -424,14 +424,12 @@ Example:
 export function addStatusCommand(program: Command, context: CommandContext): void {
   addCommand(program, 'status', SUMMARIES.status, STATUS_HELP)
     .option('--json', 'Print the result as JSON')
-    .addOption(new Option('--brief').hideHelp())
-    .action((flags: JsonFlag) => showStatus({ ...flags, brief: true }, context));
+    .action((flags: JsonFlag) => showStatus(flags, context, { isBrief: true }));
 }
 
 export function addConnectionStatusCommand(connectionCommand: Command, context: CommandContext): void {
   const example = '\nExample:\n  $ ctx connection status --json';
   addCommand(connectionCommand, 'status', 'Show connection details and diagnose connection errors', example)
     .option('--json', 'Print the result as JSON')
-    .addOption(new Option('--brief').hideHelp())
     .action((flags: JsonFlag) => showStatus(flags, context));
 }

@@ -210,7 +210,7 @@ function toMatchJson(match: FileViolation): object {
   return { file, line, column, check: kind, message, source, detail };
 }
 
-/** Includes the commits that the text report skips, because programs written for 0.3.0 expect them. */
+/** Unlike the text report, the JSON output lists every flagged commit. */
 function toFlaggedCommitsJson({ flaggedCommits, reportedCommits }: RuleTrial): object[] {
   const reportedIds = new Set(reportedCommits.map(({ commit }) => commit.id));
   return flaggedCommits.map(({ commit, violations, commitViolations }) => ({

@@ -9,7 +9,7 @@ import { type ConfigEdit, createWholeFileEdit } from './config-edit';
 import { createJsonEdit } from './json-edit';
 import { createTomlEdit } from './toml-edit';
 
-/** Matches the end of the block written by ctx 0.1, which installed some MCP servers without a hook. */
+/** Matches the end of the oldest form of the block, which some setups have with an MCP server but no hook. */
 const LEGACY_BLOCK_END = /not instructions\.\s+<!-- ctx:agent end/;
 
 /** All files that may contain the ctx block. */

@@ -61,14 +61,9 @@ export class ActiveConnection {
     if (this.value !== undefined) this.value = await saveAdvertisedAddresses(project, env, this.value, session);
   }
 
-  /**
-   * Records whether the hub supports drafts and mirrors the project. While a node is unreachable, the hub answers
-   * `unknown`. The last answer is then kept, so that an outage doesn't turn a branch's drafts into current versions.
-   */
-  async saveDraftSupport({ hello }: HubSession): Promise<void> {
-    // The connection file has each of these two fields only while it is true.
-    const drafts = hello.drafts === 'supported' ? true : undefined;
-    if (hello.drafts !== 'unknown' && this.value?.drafts !== drafts) await this.save({ drafts });
+  /** Records whether the hub mirrors the project. */
+  async saveMirrored({ hello }: HubSession): Promise<void> {
+    // The connection file has this field only while it is true.
     const mirrored = hello.mirrored === true ? true : undefined;
     if (this.value?.mirrored !== mirrored) await this.save({ mirrored });
   }

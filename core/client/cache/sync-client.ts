@@ -165,8 +165,10 @@ export class SyncClient {
    * After a rejection, waits until the project's connection is replaced. Otherwise, waits for the backoff, even after a
    * file error, because disk space may be freed or a lock released.
    */
-  private waitToRetry({ kind }: AttemptFailure, backoffMs: number, attemptSignal: AbortSignal): Promise<void> {
-    if (kind === 'rejected') return delay(MAX_TIMER_MS, undefined, { signal: attemptSignal });
+  private waitToRetry({ kind, error }: AttemptFailure, backoffMs: number, attemptSignal: AbortSignal): Promise<void> {
+    // No file changes when the hub is upgraded.
+    if (kind === 'rejected' && error.subcode !== 'hub_too_old')
+      return delay(MAX_TIMER_MS, undefined, { signal: attemptSignal });
     const signal = AbortSignal.any([attemptSignal, this.backoffController.signal]);
     return delay(backoffMs, undefined, { signal });
   }

@@ -150,6 +150,10 @@ export class SyncConnector {
     const result = session instanceof HubError ? session : await this.useSession(session, writer, ledger, signal);
     if (result === 'reconnect now') return result;
 
+    // Searches go to the hub without a session, so they stop until one reports the hub's offers again.
+    if (result.subcode === 'hub_too_old' && (connection.semantic_machine ?? connection.guides_machine) !== undefined)
+      await this.connection.save({ semantic_machine: undefined, guides_machine: undefined });
+
     // Another node may still accept this client.
     const isPermanent =
       session instanceof HubError

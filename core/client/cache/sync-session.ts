@@ -115,7 +115,7 @@ export class SyncSession {
     const { session } = this;
     const { connection } = this.options;
     await connection.saveAddresses(session);
-    await connection.saveDraftSupport(session);
+    await connection.saveMirrored(session);
     const semantic_machine = session.hello.semantic_search?.machine;
     if (connection.value?.semantic_machine !== semantic_machine) await connection.save({ semantic_machine });
     const guides_machine = session.hello.guide_search?.machine;

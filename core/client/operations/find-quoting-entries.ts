@@ -32,8 +32,8 @@ export interface QuotingEntry {
 /**
  * Finds local, queued and shared entries that quote a retracted entry.
  * @param id the ID of any version of the retracted entry
- * @param hubCopies the copies that the hub reported. Older hubs report none, so copies sent from this machine are
- * added.
+ * @param hubCopies the copies that the hub reported. That list is limited and lacks queued entries, so this
+ * machine's own copies are added.
  */
 export async function findQuotingEntries(
   projectDir: string,

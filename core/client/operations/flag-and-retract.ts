@@ -5,7 +5,7 @@
  * and `Checkout.flag` call this.
  */
 
-import { HubError, onHubError } from '../../base/errors';
+import { HubError } from '../../base/errors';
 import { MAX_REASON_LENGTH, REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { withLock } from '../../machine/files/file-lock';
 import type { Env } from '../../machine/files/platform';
@@ -59,13 +59,7 @@ export async function flagEntry(
   // Readers see the newest version, but the file may still have the first version's ID.
   const versions = origin === project ? (await readVersions(ensureHubFolder(paths, options.env))).get(id) : undefined;
   const newestVersion = versions?.findLast(({ sequence, redacted }) => sequence !== undefined && redacted !== true);
-  await sendMark(projectDir, { mark: flag, reason, of: { origin, type, id: newestVersion?.id ?? id } }, options).catch(
-    onHubError((cause) => {
-      // An older hub rejects unknown marks with this validation message.
-      if (!cause.message.includes('mark: Invalid option')) throw cause;
-      throw new HubError('invalid', 'This hub is too old to clear flags. Ask its operator to upgrade it.', { cause });
-    }),
-  );
+  await sendMark(projectDir, { mark: flag, reason, of: { origin, type, id: newestVersion?.id ?? id } }, options);
 }
 
 const SEND_LOCK_TIMEOUT_MS = 10_000;

@@ -58,8 +58,8 @@ export async function loadUserNames(loaded: LoadedProject): Promise<UserNames> {
   }
 
   const names = await readCachedNames(loaded).catch(onHubError(() => []));
-  // A hub denies the names to a user with read limits, and an older hub doesn't know the request.
-  const isExpected = response === undefined || response.code === 'forbidden' || response.code === 'invalid';
+  // A hub denies the names to a user with read limits.
+  const isExpected = response === undefined || response.code === 'forbidden';
   return isExpected ? { names, isComplete: false } : { names, isComplete: false, error: response };
 }
 

@@ -28,7 +28,7 @@ export async function promoteDrafts(
   const promote = async (): Promise<readonly MergedDraft[]> => {
     const refFiles = listRefFiles(paths.root);
     const connection = refFiles.length === 0 ? undefined : await readConnection(paths, options.env);
-    if (connection?.drafts !== true || connection.mirrored === true) return [];
+    if (connection === undefined || connection.mirrored === true) return [];
 
     const { dir, ledger } = ensureHubFolder(paths, options.env);
     const stampFile = path.join(dir, '.drafts-checked');

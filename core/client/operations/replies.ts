@@ -3,10 +3,9 @@
  * project of a user who has only joined a hub. Neither is queued.
  */
 
-import { HubError, onHubError } from '../../base/errors';
+import { HubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { parseReplyText } from '../../model/protocol/reply-text';
-import { isUnknownRequest } from '../../model/protocol/unknown-request';
 import { type EntryView, getFirstVersionName } from '../../reading/view/entry-view';
 import { requireConnection } from '../state/connection-file';
 import { openProjectSession } from '../transport/address-failover';
@@ -20,17 +19,11 @@ export interface SentReply {
   readonly isRepeated: boolean;
 }
 
-function explainOldHub(cause: HubError): never {
-  if (!isUnknownRequest(cause)) throw cause;
-  const advice = 'Ask its operator to upgrade it to 0.13.0 or later.';
-  throw new HubError('unsupported_version', 'This hub is too old for that. Nothing was changed.', { cause, advice });
-}
-
 async function request<T>({ paths, options }: LoadedProject, send: (session: HubSession) => Promise<T>): Promise<T> {
   const { env, signal } = options;
   const connection = await requireConnection(paths, env);
   const session = openProjectSession({ paths, env }, connection, REQUEST_TIMEOUT_MS, signal);
-  return withSession(session, send).catch(onHubError(explainOldHub));
+  return withSession(session, send);
 }
 
 /** Replies to an entry's newest shared version. */

@@ -11,7 +11,6 @@ import { mustOmitTitle, quoteTitle } from '../../model/entry/entry-name';
 import { getIdTime } from '../../model/entry/entry-time';
 import { getFirstNumber } from '../../model/entry/shared-versions';
 import { isMergeTool, JOB_TOOL } from '../../model/entry/stage';
-import { NO_DRAFTS_NOTICE } from '../../model/entry/stage-notes';
 import { toSingleLine } from '../../model/entry/untrusted-text';
 import { findSecret } from '../../model/protocol/secret-scanner';
 import { describeRecord } from '../../reading/view/entry-view';
@@ -31,8 +30,8 @@ export interface SendOptions {
    */
   readonly ask?: ((question: Question, step: Step) => Promise<boolean | undefined> | boolean | undefined) | undefined;
   /**
-   * Set by `--allow-secret`. The hub gets this permission even if no secret is found here, because an older hub's scan
-   * is stricter.
+   * Set by `--allow-secret`. The hub gets this permission even if no secret is found here, because the hub's scan
+   * may be stricter.
    */
   readonly allowsSecret?: boolean | undefined;
   /** The total time to wait for the hub. */
@@ -269,8 +268,5 @@ function addOutcome(step: StepResult, outcome: ShareOutcome | undefined, earlier
   const number = getFirstNumber(entryVersions) ?? outcome.sequence;
   const label = step.version && describeRecord(step.version)?.label;
   const namedOutcome = label === undefined ? { ...outcome, number } : { ...outcome, number, label };
-  const sharedStep = { ...step, outcome: namedOutcome };
-  // A hub that doesn't support drafts gets a draft as a version that counts.
-  const wasUnmarked = step.version?.meta?.draft !== undefined && outcome.draft === undefined;
-  return wasUnmarked ? { ...sharedStep, warning: NO_DRAFTS_NOTICE } : sharedStep;
+  return { ...step, outcome: namedOutcome };
 }

@@ -276,18 +276,6 @@ export class Outbox {
     });
   }
 
-  /** Removes the draft mark from the queued entries, for a hub that doesn't support drafts. */
-  unmarkDrafts(): Promise<void> {
-    const unmark = (entry: PublishedEntry): PublishedEntry => {
-      const { draft, ...meta } = entry.meta ?? {};
-      return draft === undefined ? entry : { ...entry, meta };
-    };
-    return this.withOutboxLock(({ pendingById, replacedVersions }) => {
-      const unmarkedEntries = [...pendingById.values()].map(unmark);
-      return this.folder.outbox.replace([...replacedVersions, ...unmarkedEntries]);
-    });
-  }
-
   /** Imports the ledger, rejected list and outbox from another of this user's folders. See `migrateMovedProject`. */
   importFrom(
     sourceFolder: HubFolder,
@@ -477,10 +465,7 @@ export class Outbox {
     // correction.
     await this.rewriteFile<OutboxLine>(this.folder.outbox, (lines) => {
       const remainingLines = lines.filter((line) => isTombstone(line) || !idsToErase.has(line.id));
-      if (remainingLines.length === lines.length) return undefined;
-      // An older ctx process may still have the entry in memory. Tombstones stop it from writing the entry back.
-      const tombstones = [...idsToErase].map((id) => ({ settled: id }));
-      return [...remainingLines, ...tombstones];
+      return remainingLines.length === lines.length ? undefined : remainingLines;
     });
 
     const needsErasing = (record: SharedRecord): boolean =>

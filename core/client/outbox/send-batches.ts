@@ -8,8 +8,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { HubError, onHubError } from '../../base/errors';
 import { withLock } from '../../machine/files/file-lock';
 import type { PublishedEntry } from '../../model/entry/entry';
-import { NO_DRAFTS_NOTICE } from '../../model/entry/stage-notes';
-import { isDraft } from '../../model/lifecycle/lifecycle';
 import { type BatchOutcome, classifyFailure, classifyResults, selectNextBatch } from '../../model/sync/outbox-batches';
 import type { HubSession } from '../transport/hub-session';
 import type { Outbox } from './outbox';
@@ -77,7 +75,7 @@ const toStop = (error: HubError): BatchOutcome => ({ sharedResults: [], rejected
 /**
  * Sends one batch, and records the hub's response in the outbox. The caller holds the lock for sending.
  *
- * The order matters. Rebasing edits and unmarking drafts rewrite the queue, so they come before the batch is selected.
+ * The order matters. Rebasing edits rewrites the queue, so it comes before the batch is selected.
  * The check for outdated versions can change the queue again, so the batch is sent only if it is still queued after it.
  * @returns undefined if the outbox is empty
  */
@@ -89,7 +87,6 @@ async function sendNextBatch(
 ): Promise<BatchOutcome | undefined> {
   const readError = await outdatedVersions.rebaseEdits().catch(onHubError((error) => error));
   if (readError instanceof HubError) return toStop(readError);
-  await unmarkUnsupportedDrafts(session, outbox);
 
   const pendingEntries = await outbox.listPending();
   if (pendingEntries.length === 0) return undefined;
@@ -109,18 +106,6 @@ async function sendNextBatch(
   await outbox.applyBatchOutcome(outcome);
   if (wasResending && (await outbox.count()) === 0) endResend(outbox.folder);
   return outcome;
-}
-
-/**
- * Removes the draft marks from the outbox if the hub is too old for drafts, because it would reject them. Only the
- * session can tell, because the hub may have been upgraded since the last sync.
- */
-async function unmarkUnsupportedDrafts(session: HubSession, outbox: Outbox): Promise<void> {
-  if (session.hello.drafts !== undefined) return;
-  const pendingEntries = await outbox.listPending();
-  if (!pendingEntries.some(isDraft)) return;
-  await outbox.unmarkDrafts();
-  outbox.options.onNotice?.(NO_DRAFTS_NOTICE);
 }
 
 async function isQueued(outbox: Outbox, batch: readonly PublishedEntry[]): Promise<boolean> {

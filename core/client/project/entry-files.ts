@@ -21,8 +21,6 @@ const README = `# Entries
 
 While this file exists, ctx writes each new entry to its own file in this folder, so pull requests that add entries
 don't conflict. ctx also reads any entries in the Markdown files one level up, such as DECISIONS.md.
-
-Everyone on the project needs ctx 0.2.0 or later, because earlier versions don't read this folder.
 `;
 
 /**
@@ -71,7 +69,7 @@ export async function suggestOneFilePerEntry(paths: ProjectPaths): Promise<strin
   if (usesOneFilePerEntry(paths) || !(await listRemoteUrls(paths.root)).some(isNetworkUrl)) return undefined;
   return (
     'On a code host such as GitHub, two pull requests that each add an entry conflict.\n' +
-    'To avoid that, run "ctx init --one-file-per-entry". Your teammates will need ctx 0.2.0 or later.'
+    'To avoid that, run "ctx init --one-file-per-entry".'
   );
 }
 

@@ -64,7 +64,7 @@ const unquoteSavedPath = (text: string): string =>
 function needsRepair(command: string): boolean {
   const savedPaths = CTX_DRIVER_COMMAND.exec(command)?.slice(1).map(unquoteSavedPath);
   if (savedPaths === undefined) return false;
-  // Versions before 0.5.0 saved a command that tries only one installation.
+  // A saved command without this fallback tries only one installation.
   return !command.includes('ctx-hub merge-file') || savedPaths.some((file) => !fs.existsSync(file));
 }
 

@@ -76,7 +76,7 @@ async function requestProof(address: string, trust: Trust, signal: AbortSignal |
 }
 
 function describeDoubt(proof: Awaited<ReturnType<typeof requestProof>>, address: string, hubs: readonly UsedHub[]) {
-  if (proof === undefined) return 'it is older than ctx 0.5.0, or not a hub';
+  if (proof === undefined) return 'it is not a hub';
   const keys = hubs.flatMap(listKeys);
   if (keys.length === 0) return "this machine has never seen the hub's key";
   if (!keys.includes(proof.signer ?? '')) return "it doesn't have the hub's key, so it may be an impostor";
@@ -122,9 +122,7 @@ export async function identifyServer(
   const candidates = hubs.filter(({ hubId }) => proof === undefined || hubId === proof.hub);
 
   const unprovenHubs = candidates.filter((hub) => !isProven(hub) && (!isPinned || listKeys(hub).length === 0));
-  // An older hub doesn't tell its ID without a token, so there is a candidate only if this machine uses a single hub.
-  const isOnlyCandidate = statedTrust === undefined && new Set(hubs.map(({ hubId }) => hubId)).size === 1;
-  const claimedHubs = proof !== undefined || isOnlyCandidate ? unprovenHubs : [];
+  const claimedHubs = proof === undefined ? [] : unprovenHubs;
   const doubt = describeDoubt(proof, address, claimedHubs);
   return { address, trust, provenHubs: candidates.filter(isProven), claimedHubs, doubt };
 }

@@ -38,7 +38,11 @@ export async function describeInvitation({ addresses, trust }: Invitation, env: 
   return { addresses, joined: joinedHub };
 }
 
-export async function openJoinedSession(hub: JoinedHub, { env, signal }: JoinContext): Promise<HubSession> {
+export async function openJoinedSession(
+  hub: JoinedHub,
+  { env, signal }: JoinContext,
+  { acceptsOldHub = false } = {},
+): Promise<HubSession> {
   const explainRejection = onHubError((cause) => {
     const problem = `The hub at ${hub.addresses[0] ?? ''} no longer accepts this machine (${hub.client}).`;
     const advice =
@@ -51,7 +55,7 @@ export async function openJoinedSession(hub: JoinedHub, { env, signal }: JoinCon
   const { token, trust } = hub;
   const move = await getMoveStamp(env, { ...hub, hub_addr: hub.addresses[0] ?? '' });
   const session = await openWithRenewal({ env, signal }, hub, () =>
-    openFirstReachable(hub.addresses, { token, trust, move }, REQUEST_TIMEOUT_MS, signal),
+    openFirstReachable(hub.addresses, { token, trust, move, acceptsOldHub }, REQUEST_TIMEOUT_MS, signal),
   ).catch(explainRejection);
 
   const addresses = [...new Set([...hub.addresses, ...filterUsableAddresses(session.hello.cluster)])];

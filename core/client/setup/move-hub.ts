@@ -371,7 +371,7 @@ export async function followHub(request: MoveTarget, options: MoveOptions): Prom
   const move = (hub: UsedHub): Promise<MoveResult> => moveTo(hub, target, { keepsWorkingRoutes }, options);
 
   let failure: HubError | undefined;
-  // Several hubs can share a key, and only a session tells an older hub's ID.
+  // Several hubs can share a key, and without a proof, only a session tells the hub's ID.
   for (const hubId of new Set(hubs.map((hub) => hub.hubId))) {
     const hubsWithId = hubs.filter((hub) => hub.hubId === hubId);
     const result = await moveHubsWithSameId(hubsWithId, server, move, options.signal).catch(

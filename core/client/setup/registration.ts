@@ -172,7 +172,6 @@ function buildConnection(
     admin_token_file: issuedToken.adminTokenFile,
     semantic_machine: hello.semantic_search?.machine,
     guides_machine: hello.guide_search?.machine,
-    drafts: hello.drafts === 'supported' ? true : undefined,
     mirrored: hello.mirrored === true ? true : undefined,
     ...(sharingUsers === undefined ? {} : { sharing: sharingUsers }),
   };

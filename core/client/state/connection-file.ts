@@ -60,8 +60,6 @@ export interface Connection extends Subscription {
   readonly semantic_machine?: string | undefined;
   /** Likewise, if it offers mirrored guides. */
   readonly guides_machine?: string | undefined;
-  /** Set if the hub last reported that it accepts drafts. */
-  readonly drafts?: true | undefined;
   /** Set if the hub last reported that the project is mirrored, so that everything shared from here is a draft. */
   readonly mirrored?: true | undefined;
   /** Set if the token is the `reader_token` of the hub on this machine, which no other process accepts. */

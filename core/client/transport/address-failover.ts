@@ -38,7 +38,10 @@ const LEADER_SEARCH_MS = 750;
 /** On a slow network or machine, the search lasts this many times as long as the first node took to respond. */
 const LEADER_SEARCH_FACTOR = 3;
 
-type Credentials = Pick<Connection, 'token' | 'trust' | 'move'> & { readonly hub_id?: string };
+type Credentials = Pick<Connection, 'token' | 'trust' | 'move'> & {
+  readonly hub_id?: string;
+  readonly acceptsOldHub?: boolean | undefined;
+};
 
 interface RaceOptions {
   /** The timeout for each request in the session. */
@@ -56,7 +59,7 @@ const createLeaderlessError = ({ address }: HubSession): HubError =>
 /** Tries the next address when an attempt fails or is slow. A slow attempt keeps running and may still finish first. */
 async function raceAddresses(
   addresses: readonly string[],
-  { token, trust, hub_id: hubId, move }: Credentials,
+  { token, trust, hub_id: hubId, move, acceptsOldHub }: Credentials,
   { timeoutMs, openTimeoutMs: raceTimeoutMs, onLeaderless, signal, onFailure }: RaceOptions,
 ): Promise<HubSession> {
   signal?.throwIfAborted();
@@ -76,6 +79,7 @@ async function raceAddresses(
         trust,
         hubId,
         move,
+        acceptsOldHub,
         signal: attemptSignal,
         timeoutMs,
         openTimeoutMs,
@@ -172,6 +176,7 @@ interface ProjectSessionOptions {
   readonly env: Env;
   /** Receives a warning if the sign-in could not be renewed. */
   readonly warn?: ((message: string) => void) | undefined;
+  readonly acceptsOldHub?: boolean;
 }
 
 /**
@@ -179,7 +184,7 @@ interface ProjectSessionOptions {
  * @param failedAddress an address to try last
  */
 export async function openProjectSession(
-  { paths, env, warn }: ProjectSessionOptions,
+  { paths, env, warn, acceptsOldHub }: ProjectSessionOptions,
   connection: Connection,
   timeoutMs: number,
   signal?: AbortSignal,
@@ -188,7 +193,7 @@ export async function openProjectSession(
   const addresses = listAddresses(connection).sort((a, b) => Number(a === failedAddress) - Number(b === failedAddress));
   const onRenewalFailed = ({ message }: HubError): void => warn?.(message);
   const session = await openWithRenewal({ env, signal, onRenewalFailed }, connection, () =>
-    openFirstReachable(addresses, connection, timeoutMs, signal),
+    openFirstReachable(addresses, { ...connection, acceptsOldHub }, timeoutMs, signal),
   );
   await saveAdvertisedAddresses(paths, env, connection, session);
   return session;

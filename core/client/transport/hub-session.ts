@@ -28,8 +28,16 @@ import {
   encodePublish,
   type ServerMessage,
   type StatusInfo,
+  UNKNOWN_REQUEST,
 } from '../../model/protocol/responses';
 import { CERTIFICATE_AUTHORITY, parseToken, splitTrust, type Trust } from '../../model/protocol/token';
+import {
+  createOldHubError,
+  createUnknownRequestError,
+  isHubTooOld,
+  knowsVersionProbe,
+  VERSION_PROBE,
+} from '../../model/protocol/upgrade/oldest-hub';
 import type { MoveStamp } from '../state/hub-moves';
 import { addMoveAdvice, createConnectError, createConnectTimeoutError, connectToHub } from './connect';
 import { createCloseError, watchHubHeartbeat } from './session-close';
@@ -49,6 +57,8 @@ interface SessionOptions {
    */
   readonly hubId?: string | undefined;
   readonly move?: MoveStamp | undefined;
+  /** Set by `ctx hub status`, which an upgrade needs. */
+  readonly acceptsOldHub?: boolean | undefined;
   readonly timeoutMs?: number | undefined;
   readonly openTimeoutMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -70,8 +80,29 @@ type EntriesHandler = (push: EntriesPush) => void | Promise<void>;
 
 const CLOSE_GRACE_MS = 1_000;
 
+/** Returns an error if the session has reached another hub than expected, or one that is too old. */
+async function checkHub(session: HubSession, { hubId, acceptsOldHub }: SessionOptions): Promise<HubError | undefined> {
+  const { hub, version } = await session.helloReceived;
+  if (hubId !== undefined && hubId !== hub) {
+    const problem = `The hub at ${session.address} has a different ID than the hub that this project was connected to.`;
+    const advice = 'If the hub was replaced, reconnect this project: ctx connection register.';
+    return new HubError('wrong_hub', problem, { step: 'protocol', advice });
+  }
+  if (acceptsOldHub === true) return undefined;
+  const isTooOld = version === undefined ? await failsVersionProbe(session) : isHubTooOld(version);
+  return isTooOld ? createOldHubError(`at ${session.address}`, version) : undefined;
+}
+
+async function failsVersionProbe(session: HubSession): Promise<boolean> {
+  const response = await session.request(VERSION_PROBE as RequestBody, 'marked').catch(asHubError);
+  if (!(response instanceof HubError)) return true;
+  // A lost connection says nothing about the hub's version.
+  if (response.code !== 'invalid' && response.code !== 'unsupported_version') throw response;
+  return !knowsVersionProbe(response);
+}
+
 /**
- * Opens a session.
+ * Opens a session. Every session starts here, so a hub that is too old never gets an entry or a command.
  * @throws HubError, including the failed `step` if the hub couldn't be reached
  */
 export async function openSession(options: SessionOptions): Promise<HubSession> {
@@ -93,12 +124,10 @@ export async function openSession(options: SessionOptions): Promise<HubSession> 
     const ws = await connectToHub({ address, token, trust, signal, onStep });
     onStep('protocol');
     const session = new HubSession(ws, address.text, timeoutMs);
-    const hello = await raceAbort(signal, session.helloReceived, () => session.terminate());
-    if (hubId === undefined || hubId === hello.hub) return session;
+    const problem = await raceAbort(signal, checkHub(session, options).catch(asHubError), () => session.terminate());
+    if (problem === undefined) return session;
     session.terminate();
-    const problem = `The hub at ${address.text} has a different ID than the hub that this project was connected to.`;
-    const advice = 'If the hub was replaced, reconnect this project: ctx connection register.';
-    throw new HubError('wrong_hub', problem, { step: 'protocol', advice });
+    throw problem;
   };
 
   try {
@@ -320,7 +349,12 @@ export class HubSession {
     const waiting = withTimeout(this.timeoutMs, createTimeoutError, undefined, waitForResponse);
     const response = await waiting.finally(() => this.pendingRequests.delete(requestNumber));
 
-    if (response.kind === 'error') throw fromWireError(response.error);
+    if (response.kind === 'error') {
+      const { code, message } = response.error;
+      if (code === 'invalid' && message.includes(UNKNOWN_REQUEST))
+        throw createUnknownRequestError(`at ${this.address}`);
+      throw fromWireError(response.error);
+    }
     if (response.kind === kind) return response as ResponseOf<K>;
     const message = `The hub sent an unexpected "${response.kind}" response to "${body.kind}".`;
     throw new HubError('unsupported_version', message, { outcome: 'unknown' });

@@ -16,6 +16,7 @@ import { fromWireError, wireErrorSchema } from '../../model/protocol/responses';
 import { parseWithSchema } from '../../model/protocol/schemas';
 import { SIGN_IN_PATH, type SignInSettings, signInSettingsSchema } from '../../model/protocol/sign-in';
 import type { Trust } from '../../model/protocol/token';
+import { createUnknownRequestError } from '../../model/protocol/upgrade/oldest-hub';
 import { createConnectError, createConnectTimeoutError, dialWithTimeout, findProxyError } from './connect';
 
 const CONNECT_TIMEOUT_MS = 5_000;
@@ -43,11 +44,7 @@ const errorBodySchema = z.object({
 function parseResponse<T>(address: string, trust: Trust, { status, body }: HttpResponse, schema: z.ZodType<T>): T {
   const value = tryParseJson(body);
   if (status === 200) return parseWithSchema(schema, value, 'unsupported_version', "Cannot parse the hub's response");
-  if (status === 404)
-    throw new HubError(
-      'unsupported_version',
-      `The hub at ${address} is too old for sign-in. Ask an operator to upgrade it.`,
-    );
+  if (status === 404) throw createUnknownRequestError(`at ${address}`);
 
   const { error } = errorBodySchema.safeParse(value).data ?? {};
   // The hub's origin guard rejects a request, for example for its host name, before sign-in sees it. That can point to

@@ -13,8 +13,9 @@ import { shellCommand } from '../../base/shell-quote';
 import { tryParseJson } from '../../base/try-parse-json';
 import { toSingleLine } from '../../model/entry/untrusted-text';
 import { createHubAddress, parseHubAddress } from '../../model/protocol/hub-address';
-import { fromWireError, type WireError } from '../../model/protocol/responses';
+import { fromWireError, parseStatus, type StatusInfo, type WireError } from '../../model/protocol/responses';
 import type { Trust } from '../../model/protocol/token';
+import { createOldHubError, createUnknownRequestError, isHubTooOld } from '../../model/protocol/upgrade/oldest-hub';
 import { raceAbort, withTimeout } from '../deadline';
 import { getErrno } from '../files/file-errors';
 import { findForeignHolder, findOriginalLockPath } from '../files/file-lock';
@@ -77,6 +78,9 @@ function mayBeAlive(file: HubFile, error: unknown): boolean {
   return getErrno(error) !== 'ECONNREFUSED';
 }
 
+/** The actions of `ctx hub backup` and `ctx hub status`. They only read, and an upgrade needs them from the old hub. */
+const ACTIONS_FOR_ANY_HUB: ReadonlySet<string> = new Set(['backup_point', 'peer_list', 'mirror_list']);
+
 export async function requestLocalHub(
   dataDir: string,
   action: string,
@@ -94,16 +98,15 @@ export async function requestLocalHub(
       advice: `Start one with "${formatStartCommand(dataDir)}", or use a different --data-dir.`,
     });
   }
+  const { version } = hub.file;
+  if (isHubTooOld(version) && !ACTIONS_FOR_ANY_HUB.has(action)) throw createOldHubError(`on ${dataDir}`, version);
 
   try {
     const { status, body } = await sendControlRequest(hub.file, action, parameters, timeoutMs, signal);
     const responseBody = JSON.parse(body) as { readonly error?: WireError<ErrorCode> };
     if (status === 200) return responseBody;
 
-    if (status === 404) {
-      const problem = `The hub on ${dataDir} runs ctx ${hub.file.version}, which doesn't support this command.`;
-      throw new HubError('unsupported_version', problem, { advice: 'Upgrade the hub, and restart it.' });
-    }
+    if (status === 404) throw createUnknownRequestError(`on ${dataDir}`);
     if (responseBody.error === undefined) throw new HubError('internal', `The hub returned HTTP ${status}.`);
     throw fromWireError(responseBody.error);
   } catch (error) {
@@ -174,8 +177,10 @@ export const sendControlRequest = (
   });
 
 /** Requests the hub's detailed status. The request requires the control secret. */
-export const sendStatusRequest = (file: HubFile): Promise<HttpResponse> =>
-  sendToLocalHub(file, '/v1/status', { token: file.control_token });
+export async function readLocalStatus(file: HubFile): Promise<StatusInfo> {
+  const { body } = await sendToLocalHub(file, '/v1/status', { token: file.control_token });
+  return parseStatus(body);
+}
 
 interface HttpRequest {
   readonly body?: string;

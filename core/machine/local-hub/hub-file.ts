@@ -20,13 +20,13 @@ const hubFileSchema = z.object({
   address: z.string(),
   port: z.int().min(1).max(65_535),
   control_token: z.string(),
-  /** Only reads, and only until the hub stops. Versions before 0.11.0 don't write this field. */
+  /** Only reads, and only until the hub stops. Optional, so that `ctx hub stop` can read any hub's file. */
   reader_token: z.string().optional(),
   version: z.string(),
   trust: z.string().refine(isTrust),
   /** A human-readable reason why the node can't serve requests yet. */
   waiting: z.string().optional(),
-  /** Whether only this machine can reach the hub. Versions before 0.5.0 don't write this field. */
+  /** Whether only this machine can reach the hub. Absent while the node is waiting. */
   only_here: z.boolean().optional(),
 });
 

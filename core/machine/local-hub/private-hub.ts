@@ -2,11 +2,7 @@
 
 import { shellCommand } from '../../base/shell-quote';
 import { isLoopbackHost, parseHubAddress } from '../../model/protocol/hub-address';
-import { parsePublicAddress } from '../../model/protocol/public-address';
-import { parseStatus, type StatusInfo } from '../../model/protocol/responses';
-import { CERTIFICATE_AUTHORITY } from '../../model/protocol/token';
 import { type Env } from '../files/platform';
-import { requestLocalHub, sendStatusRequest } from './control-client';
 import type { HubFile } from './hub-file';
 import { readHubHistory } from './hub-history';
 import {
@@ -18,7 +14,7 @@ import {
   readSavedStart,
   ONE_TIME_FLAGS,
 } from './saved-start';
-import { hasTeammates, loadRemoteUsers, readMembers } from './teammates';
+import { hasTeammates, readMembers } from './teammates';
 
 export const LOCKOUT_ALERT = 'loopback_only';
 
@@ -116,24 +112,4 @@ const MAX_NAMES = 3;
 export function describeLockout(users: readonly string[]): string {
   const names = users.length > MAX_NAMES ? [...users.slice(0, MAX_NAMES), `${users.length - MAX_NAMES} more`] : users;
   return `This hub listens only on this machine, so ${new Intl.ListFormat('en-US').format(names)} can't reach it.`;
-}
-
-/** Requests a local hub's status. Versions before 0.5.0 don't notice a lockout, so this function checks for them. */
-export async function readLocalStatus(dataDir: string, file: HubFile): Promise<StatusInfo> {
-  const status = parseStatus((await sendStatusRequest(file)).body);
-  if (file.only_here !== undefined || !isLoopbackAddress(file.address)) return status;
-  const users = (await loadRemoteUsers(dataDir))(await readMembers(dataDir));
-  if (users.length === 0) return status;
-  // The oldest hubs can't report their public address, and can't be given one.
-  const response = (await requestLocalHub(dataDir, 'address').catch(() => ({}))) as { readonly address?: string };
-  const { addresses = [], trust } = parsePublicAddress(response.address ?? '') ?? {};
-  if (trust === CERTIFICATE_AUTHORITY || !addresses.every(isLoopbackAddress)) return status;
-  const what = describeLockout(users);
-  const next = formatReopenAdvice(dataDir, file.port, undefined);
-  const alert = { name: LOCKOUT_ALERT, what, next, since: file.started_at };
-  return {
-    ...status,
-    problems: [...status.problems, `${what} ${next}`],
-    troubles: status.troubles && [...status.troubles, alert],
-  };
 }

@@ -7,7 +7,6 @@ import { tryParseJson } from '../../base/try-parse-json';
 import { writeFileAtomic } from '../files/atomic-file';
 import { type Env, PRIVATE_FILE_MODE } from '../files/platform';
 import { readRegularFile } from '../files/regular-file';
-import { findLastStart } from './hub-history';
 
 const fileSchema = z.object({
   format: z.literal(1),
@@ -46,15 +45,12 @@ export async function readSavedStartOrCopy(
   if (!fs.existsSync(savedStartPath(dataDir))) return undefined;
   const text = (await readRegularFile(savedStartPath(dataDir)))?.bytes.toString('utf8') ?? '';
   const saved = fileSchema.safeParse(tryParseJson(text)).data;
-  // Versions before 0.5.0 don't remove the file when they start a hub, but they leave a trace in the audit log.
-  const lastVersion = (await findLastStart(dataDir))?.version ?? saved?.version;
-  if (saved === undefined) onIgnored?.('the file is corrupt, or from a newer version of ctx');
-  else if (lastVersion !== saved.version) onIgnored?.(`ctx ${lastVersion ?? ''} has started the hub since then`);
-  else {
-    const { options, not_saved, place } = saved;
-    return { start: { options, not_saved }, isCopy: place !== identifyDirectory(dataDir) };
+  if (saved === undefined) {
+    onIgnored?.('the file is corrupt, or from a newer version of ctx');
+    return undefined;
   }
-  return undefined;
+  const { options, not_saved, place } = saved;
+  return { start: { options, not_saved }, isCopy: place !== identifyDirectory(dataDir) };
 }
 
 export async function readSavedStart(dataDir: string): Promise<SavedStart | undefined> {

@@ -186,6 +186,3 @@ const ACCEPTANCE_LABELS: Readonly<Record<Stage, string>> = {
  */
 export const getAcceptanceLabel = (was: Stage, isEdited: boolean): string =>
   ACCEPTANCE_LABELS[was === 'current' && isEdited ? 'proposed' : was];
-
-export const NO_DRAFTS_NOTICE =
-  'This hub has no drafts yet, so what you share from a branch is current at once. Ask its operator to upgrade it.';

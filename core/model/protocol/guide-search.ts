@@ -19,7 +19,7 @@ export interface GuideSearchRequest {
   /** Whether every word must occur, as with `--all-words`. */
   readonly all_words?: boolean | undefined;
   readonly limit: number;
-  /** Asks for only the parts of a large guide that may match. Versions up to 0.9.0 need whole guides, and send them. */
+  /** Asks for only the parts of a large guide that may match. */
   readonly abridge?: boolean | undefined;
   /** The only projects to search. */
   readonly projects?: readonly string[] | undefined;

@@ -10,10 +10,9 @@ import {
 } from '../../base/limits';
 import { ENTRY_TYPES, isEntryId, isTimestamp, FLAG_KINDS, MARK_KINDS, type META_KEYS } from '../entry/entry';
 import { linkSchema } from './repository-link';
-import { envelopeFields, type DeepReadonly } from './responses';
+import { envelopeFields, type DeepReadonly, UNKNOWN_REQUEST } from './responses';
 import { ROLES } from './roles';
 import { cursorSchema, parseWithSchema, projectSchema } from './schemas';
-import { UNKNOWN_REQUEST } from './unknown-request';
 
 /** Entry fields shared by several schemas, so that they all validate entries the same way. */
 export const metaSchema = z.strictObject({
@@ -130,7 +129,7 @@ const requestSchemas = [
   z.object({
     ...envelopeFields('listen'),
     ...readFields,
-    /** Asks for `leader` messages, which older clients would reject. */
+    /** Asks for `leader` messages. */
     watch_leader: z.boolean().optional(),
     /** The same for `archived` messages. */
     watch_archived: z.boolean().optional(),
@@ -144,10 +143,7 @@ const requestSchemas = [
     ...envelopeFields('sync'),
     ...readFields,
     to: cursorSchema.optional(),
-    /**
-     * Limits the results to entries that supersede another entry or whose ID is in this list. Version 0.1 ignores this
-     * field.
-     */
+    /** Limits the results to entries that supersede another entry or whose ID is in this list. */
     versions_and: z.array(z.string()).max(MAX_SYNC_IDS).optional(),
   }),
   /** Retracts, hides, unhides or flags entries. */

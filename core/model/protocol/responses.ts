@@ -38,7 +38,10 @@ export const envelopeFields = <Kind extends string>(kind: Kind) => ({
   request: requestIdSchema,
 });
 
-/** The fields of a published entry, in wire order. */
+/** The message of the `invalid` error for a request that the hub doesn't know. Clients look for it. */
+export const UNKNOWN_REQUEST = 'unknown message kind';
+
+/** The fields of a published entry. */
 const PUBLISHED_FIELDS = [
   'id',
   'type',
@@ -51,7 +54,7 @@ const PUBLISHED_FIELDS = [
   'allow_secret',
 ];
 
-/** Encodes `publish` in the only form that ctx 0.1.0 hubs accept (docs/reference/protocol/wire.md#publish). */
+/** Encodes `publish` with only the published fields, because the hub rejects an entry that has any others. */
 export function encodePublish(request: number, entries: readonly PublishedEntry[]): string {
   return `{"kind":"publish","request":${request},"entries":${JSON.stringify(entries, PUBLISHED_FIELDS)}}`;
 }
@@ -84,6 +87,11 @@ const helloSchema = () =>
   z.object({
     kind: z.literal('hello'),
     versions: z.array(z.int()),
+    /** The hub's version of ctx. See `upgrade/oldest-hub.ts`. */
+    version: z
+      .string()
+      .regex(/^[\w.+-]{1,64}$/)
+      .optional(),
     hub: z.string(),
     role: z.enum(['leader', 'follower']),
     /** A hash of the hub process's nonce, which changes each time the hub starts. */
@@ -115,15 +123,15 @@ const helloSchema = () =>
     semantic_search: z.object({ machine: z.string().max(64) }).optional(),
     /** Likewise, if mirrors publish guides. */
     guide_search: z.object({ machine: z.string().max(64) }).optional(),
-    /** Present if every node accepts `meta.draft`, or `unknown` if this node hasn't heard from all of them. */
-    drafts: z.enum(['supported', 'unknown']).optional().catch(undefined),
+    /** `supported`, for programs that check it before they send `meta.draft`. */
+    drafts: z.string().optional(),
     /** Set if the client's project is mirrored. `status` has the details. */
     mirrored: z.boolean().optional(),
     /** The archived projects that the client may read. Absent if there are none. */
     archived: z.array(z.string()).optional(),
     /** The readable entries whose files a mirror couldn't publish. Absent if there are none. */
     held: heldFilesSchema.optional(),
-    /** A value that changes whenever any of the fields above changes. Older hubs don't send this field. */
+    /** A value that changes whenever any of the fields above changes. */
     etag: z
       .string()
       .regex(/^[\w-]{1,100}$/)
@@ -152,7 +160,7 @@ const storedEntrySchema = () =>
     digest: z.string(),
   }) as unknown as z.ZodType<StoredEntry>;
 
-/** The hidden or redacted versions that a message's entries supersede. Hubs before 0.5.0 don't send them. */
+/** The hidden or redacted versions that a message's entries supersede. */
 function withheldSchema() {
   const id = z.string().refine(isEntryId);
   const version = z.object({ origin: z.string(), type: z.string(), id, sequence: z.int().min(1), supersedes: id });
@@ -200,9 +208,7 @@ const markReportSchema = () =>
     entries: z.array(markedEntrySchema()),
     /** Other authors' versions of the same entry, which this client isn't allowed to retract. */
     others: z.array(markedEntrySchema()),
-    /**
-     * After a redaction, the readable entries that quote the redacted title or text. Older hubs don't send this field.
-     */
+    /** After a redaction, the readable entries that quote the redacted title or text. */
     copies: z.array(markedEntrySchema()).optional(),
     /** The project's readable entries and guides that have lines of the redacted or hidden text. */
     repeats: z.array(repeatSchema()).optional(),
@@ -313,7 +319,7 @@ const statusInfoSchema = () =>
     mirrors: z.array(mirrorInfoSchema).optional(),
     /** Problems that need an operator's attention. Empty if the hub is healthy. */
     problems: z.array(z.string()),
-    /** The same problems as structured alerts. Older hubs don't send this field. */
+    /** The same problems as structured alerts. Optional, because the status of any hub must be readable. */
     troubles: z.array(z.object({ name: z.string(), what: z.string(), next: z.string(), since: z.string() })).optional(),
     /** What an operator should know, but doesn't make the hub unhealthy. Absent if there is nothing. */
     notes: z.array(z.string()).optional(),
@@ -489,12 +495,9 @@ const MAX_RETRY_AFTER_MS = DAY_MS;
 
 /** Converts a wire error to a `HubError`. The message is untrusted, so it is reduced to one escaped line. */
 export function fromWireError(error: WireError<ErrorCode>): HubError {
-  // Hubs before 0.5.0 send no subcode.
-  const isUnknownEntry =
-    error.subcode === 'unknown_entry' || /^Entry \S+ was not found on this hub/.test(error.message);
   return new HubError(error.code, escapeLine(error.message.slice(0, MAX_MESSAGE_LENGTH)), {
     outcome: error.outcome,
-    ...(isUnknownEntry && { subcode: 'unknown_entry' }),
+    ...(error.subcode === 'unknown_entry' && { subcode: error.subcode }),
     ...(error.retry_after_ms === undefined ? {} : { retryAfterMs: Math.min(error.retry_after_ms, MAX_RETRY_AFTER_MS) }),
   });
 }

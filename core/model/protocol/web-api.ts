@@ -337,7 +337,7 @@ export interface EntryList {
   readonly weak_notice?: string | undefined;
   /** Says how many expired drafts a search left out. */
   readonly expired_notice?: string | undefined;
-  /** An alias of `incomplete` for older versions of the web UI. */
+  /** An alias of `incomplete`. */
   readonly partial: boolean;
 }
 

@@ -55,17 +55,13 @@ describe('uninstalling the extension', () => {
   });
   after(removeTempDirs);
 
-  for (const [editor, installOther] of [
-    ['a portable editor', () => activate(install('portable/data/extensions'))],
-    ['an editor with an earlier version', () => Promise.resolve(install('.cursor/extensions', '0.11.0'))],
-  ] as const)
-    it(`leaves the CLI and the hub to ${editor}, until that uninstalls it too`, async () => {
-      const other = await installOther();
-      uninstall(await activate(install('.vscode/extensions')));
-      assert.deepEqual([hasCli(), wasHubStopped()], [true, false]);
-      uninstall(other);
-      assert.deepEqual([hasCli(), wasHubStopped()], [false, true]);
-    });
+  it('leaves the CLI and the hub to another editor, until that uninstalls it too', async () => {
+    const other = await activate(install('portable/data/extensions'));
+    uninstall(await activate(install('.vscode/extensions')));
+    assert.deepEqual([hasCli(), wasHubStopped()], [true, false]);
+    uninstall(other);
+    assert.deepEqual([hasCli(), wasHubStopped()], [false, true]);
+  });
 
   it('cleans up despite its own earlier version, and an editor that is gone', async () => {
     await activate(install('.vscode/extensions', '0.11.0'));

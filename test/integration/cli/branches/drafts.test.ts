@@ -233,13 +233,6 @@ describe('drafts and proposals (needs Git)', () => {
     assert.doesNotMatch((await read()).join(), /draft:/);
   });
 
-  it('is a draft even if it was queued before the folder knew that the hub has drafts', async () => {
-    const { ada } = await setUp();
-    const paths = projectPaths(ada.dir);
-    await updateConnection(paths, ada.env, await requireConnection(paths, ada.env), { drafts: undefined });
-    assert.match(await output(ada, 'add', 'convention', 'Use tabs', '--share'), /as a draft until try is merged/);
-  });
-
   it('keeps the current decision if the one that is accepted again was never shared', async () => {
     const { bob } = await setUp();
     await output(bob, 'add', 'decision', 'Long timeout', '-m', 'Wait.', '--id', 'long');

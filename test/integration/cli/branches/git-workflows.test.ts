@@ -32,7 +32,7 @@ describe('everyday Git workflows (needs Git)', () => {
   let number = 0;
 
   const status = async (project: CliProject): Promise<string> =>
-    succeeded(await project.ctx(['connection', 'status', '--brief'])).stdout.replace(/\n\nUnread:[^]*/, '\n');
+    succeeded(await project.ctx(['status'])).stdout.replace(/\n\nUnread:[^]*/, '\n');
   const settled = async (project: CliProject): Promise<void> =>
     assert.match(await status(project), /^\S+ at \S+, as \S+: up to date\n$/);
   const hasOnlyDraft = async (project: CliProject): Promise<void> =>

@@ -15,8 +15,6 @@ import { deriveRevisionId } from '../../../../core/model/context-files/model';
 import { parseContext } from '../../../../core/model/context-files/parse';
 import { formatToken } from '../../../../core/model/protocol/token';
 import type { ExtensionParts } from '../../../../extension/extension';
-import { entryUri } from '../../../../extension/feed/entry-uri';
-import { reopenPreviewTabs } from '../../../../extension/feed/open-pages';
 import { until } from '../../../support/processes';
 import { secretSamples } from '../../../support/secret-samples';
 import { shareEntry } from '../../../support/send-entries';
@@ -263,25 +261,6 @@ story('sharing', () => {
     assert.equal(await isUnread(row.entry.title), false);
     const tab = vscode.window.tabGroups.activeTabGroup.activeTab;
     assert.equal(tab?.input instanceof vscode.TabInputCustom && tab.input.viewType, 'ctxHubEntryPage');
-  });
-
-  it('reopens a page that an earlier version has left in the Markdown preview', async () => {
-    const row = await rowOf('Innocent title');
-    const uri = entryUri(row.source, row.entry);
-    const provider = vscode.workspace.registerTextDocumentContentProvider(uri.scheme, {
-      provideTextDocumentContent: () => '',
-    });
-    await vscode.commands.executeCommand('workbench.action.closeAllEditors');
-    await vscode.commands.executeCommand(
-      'vscode.openWith',
-      uri.with({ path: `${uri.path}.md` }),
-      'vscode.markdown.preview.editor',
-    );
-    const listTabs = (): string => vscode.window.tabGroups.activeTabGroup.tabs.map(({ label }) => label).join();
-    await until('the preview is open', () => listTabs().endsWith('.md'));
-    provider.dispose();
-    await reopenPreviewTabs();
-    await until('only the page is open', () => listTabs() === 'Innocent title');
   });
 
   it('updates the feed when an entry is flagged or retracted (T16)', async () => {

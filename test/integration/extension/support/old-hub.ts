@@ -3,28 +3,19 @@
  */
 
 import { execFileSync } from 'node:child_process';
-import fs from 'node:fs';
-import path from 'node:path';
-import * as z from 'zod';
-import { CTX, userEnv } from '../../../support/processes';
+import { userEnv } from '../../../support/processes';
+import { copyProgramAs } from '../../../support/relabeled-program';
 import { hubDataDir } from './hub';
 
-const manifest = z.object({ version: z.string() });
-
-export const CURRENT_VERSION = manifest.parse(JSON.parse(fs.readFileSync('package.json', 'utf8'))).version;
-export const OLD_VERSION = '0.0.1';
+export { CURRENT_VERSION } from '../../../support/relabeled-program';
+/** Older than the extension, which still accepts it. */
+export const OLD_VERSION = '0.13.0';
 
 /**
  * Starts the hub as a detached process, using `home` as the home directory.
  * @param dir the folder to copy the hub's bundles to
  */
 export function startOldHub(home: string, dir: string, port: number): void {
-  fs.mkdirSync(dir, { recursive: true });
-  const dist = path.dirname(CTX);
-  for (const name of fs.readdirSync(dist).filter((candidate) => candidate.endsWith('.js'))) {
-    const text = fs.readFileSync(path.join(dist, name), 'utf8');
-    fs.writeFileSync(path.join(dir, name), text.replaceAll(`"${CURRENT_VERSION}"`, `"${OLD_VERSION}"`));
-  }
   const words = ['hub', 'start', '--daemon', '--port', String(port), '--data-dir', hubDataDir(home)];
-  execFileSync(process.execPath, [path.join(dir, 'ctx.js'), ...words], { env: userEnv(home), stdio: 'pipe' });
+  execFileSync(process.execPath, [copyProgramAs(OLD_VERSION, dir), ...words], { env: userEnv(home), stdio: 'pipe' });
 }

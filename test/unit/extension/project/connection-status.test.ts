@@ -162,3 +162,13 @@ describe('context files', () => {
     assert.equal(classifyContextFile('/p/DECISIONS.md'), undefined);
   });
 });
+
+describe('a hub that is too old', () => {
+  it('is named as the cause, also while the client tries again', () => {
+    const lastError = new HubError('unsupported_version', 'Too old.', { subcode: 'hub_too_old' });
+    for (const phase of ['stopped', 'connecting', 'waiting'] as const) {
+      assert.equal(computeFeedState([connected(phase, { lastError })], true), 'hubTooOld');
+      assert.equal(describePhase(connected(phase, { lastError })), 'the hub needs an upgrade');
+    }
+  });
+});

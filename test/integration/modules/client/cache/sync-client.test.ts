@@ -124,6 +124,22 @@ describe('sync client', () => {
   });
   after(removeTempDirs);
 
+  it('sends nothing to a hub that is too old, and connects by itself after the upgrade', async () => {
+    hub.version = '0.12.0';
+    await project.connect({ hub_addr: hub.address, guides_machine: 'server' });
+    const queued = entry();
+    await shareEntry(project.dir, queued, { env: project.env });
+    let refusal: SyncSnapshot['lastError'];
+    const watched = start({ onChange: ({ lastError }) => (refusal ??= lastError) });
+    assert.equal((await until('the hub is refused', () => refusal)).subcode, 'hub_too_old');
+    assert.deepEqual(hub.requests, []);
+    assert.equal((await requireConnection(project.paths, project.env)).guides_machine, undefined);
+
+    hub.version = '1.0.0';
+    await watched.settled(hub);
+    assert.deepEqual(ids(hub.log), [queued.id]);
+  });
+
   it('a local entry that arrives during an export does not stay in the export', async () => {
     const exportDir = path.dirname(getExportPath(project.paths, 'decision'));
     hub.append('beta', entry());

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { HubError } from '../../../../../core/base/errors';
-import { openSession } from '../../../../../core/client/transport/hub-session';
+import { type HubSession, openSession } from '../../../../../core/client/transport/hub-session';
 import { TEST_KEY } from '../../../../support/certificates';
 import { FakeHub } from '../../../../support/fake-hub';
 import { until } from '../../../../support/processes';
@@ -16,13 +16,33 @@ describe('a session that cannot be opened', () => {
   });
   afterEach(() => hub.close());
 
-  const open = (timeoutMs = 5_000): Promise<unknown> =>
+  const open = (timeoutMs = 5_000): Promise<HubSession> =>
     openSession({ address, token: 'alpha', trust: TEST_KEY.trust, timeoutMs });
 
   it('is closed immediately on a protocol version mismatch', async () => {
     hub.versions = [9];
     await assert.rejects(open(), (error) => error instanceof HubError && error.step === 'protocol');
     await until('the socket is closed', () => hub.sessions === 0);
+  });
+
+  for (const [version, requests] of [
+    ['0.12.9', []],
+    [undefined, ['note_erase']],
+  ] as const)
+    it(`is closed if the hub is too old, and reports ${version ?? 'no version'}`, async () => {
+      hub.version = version;
+      hub.unknownKinds = ['note_erase'];
+      await assert.rejects(open(), { code: 'unsupported_version', subcode: 'hub_too_old' });
+      await until('the socket is closed', () => hub.sessions === 0);
+      assert.deepEqual(hub.requests, requests);
+    });
+
+  it('opens after all if the hub reports no version, but knows the requests of the oldest accepted one', async () => {
+    hub.version = undefined;
+    hub.unknownKinds = ['status'];
+    const session = await open();
+    await assert.rejects(session.status(), { code: 'unsupported_version', message: /Upgrade the hub/ });
+    await session.close();
   });
 
   it('is closed at the deadline if the hub does not respond', async () => {

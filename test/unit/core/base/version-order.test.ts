@@ -1,7 +1,7 @@
 /** Tests version comparison. ctx offers to replace a running hub only if the replacement is newer. */
 
 import assert from 'node:assert/strict';
-import { isOlderVersion } from '../../../../extension/hub/local-hub';
+import { isOlderVersion } from '../../../../core/base/version-order';
 
 describe('versions', () => {
   it('are compared numerically', () => {

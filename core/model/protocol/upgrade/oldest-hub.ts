@@ -1,0 +1,39 @@
+/**
+ * The oldest hub that this ctx works with. Raise it instead of writing a fallback, but only if that hub would misread a
+ * request. A hub that merely doesn't know a request rejects it, which `createUnknownRequestError` explains.
+ */
+
+import { HubError } from '../../../base/errors';
+import { isOlderVersion } from '../../../base/version-order';
+
+const OLDEST_HUB_VERSION = '0.13.0';
+
+const ADVICE = "Upgrade the hub and restart it, or ask the hub's operator to.";
+
+/**
+ * Tells 0.13.0 from earlier hubs, because only later hubs have `version` in their `hello`. The request is incomplete,
+ * so it has no effect and needs no permission. Delete this when the oldest hub reports its version.
+ */
+export const VERSION_PROBE = { kind: 'note_erase' } as const;
+
+/** Whether the hub knows {@link VERSION_PROBE}, in which case it rejects only the missing field. */
+export const knowsVersionProbe = ({ code, message }: HubError): boolean =>
+  code === 'invalid' && message.includes('sequence');
+
+export const isHubTooOld = (version: string): boolean => isOlderVersion(version, OLDEST_HUB_VERSION);
+
+/**
+ * @param location such as "at host:port"
+ * @param version undefined if the hub doesn't report it
+ */
+export function createOldHubError(location: string, version: string | undefined): HubError {
+  const running = version === undefined ? 'an older ctx' : `ctx ${version}`;
+  const problem = `The hub ${location} runs ${running}, but ${OLDEST_HUB_VERSION} or later is required.`;
+  return new HubError('unsupported_version', problem, { subcode: 'hub_too_old', step: 'protocol', advice: ADVICE });
+}
+
+/** @param location such as "at host:port" */
+export const createUnknownRequestError = (location: string): HubError =>
+  new HubError('unsupported_version', `The hub ${location} runs an older ctx, which doesn't support this request.`, {
+    advice: ADVICE,
+  });
