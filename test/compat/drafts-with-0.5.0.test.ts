@@ -41,7 +41,7 @@ story('drafts during a rolling upgrade from 0.5.0', () => {
   const publishDraft = () => withSession(connect(), (session) => session.publish([DRAFT]));
   async function syncSupport(): Promise<true | undefined> {
     await web.print('sync');
-    return (await readConnection(projectPaths(web.cwd), web.env))?.drafts;
+    return ((await readConnection(projectPaths(web.cwd), web.env)) as { drafts?: true }).drafts;
   }
 
   before(async () => {

@@ -81,7 +81,7 @@ describe('hubs of mixed versions over PostgreSQL (not run where there is none: i
     const reader = await startProject(await joinTeam(await start(urlFile), 'bob'), 'web');
     await until('drafts are announced', async () => {
       await shop.print('sync');
-      return (await readConnection(projectPaths(shop.cwd), shop.env))?.drafts;
+      return ((await readConnection(projectPaths(shop.cwd), shop.env)) as { drafts?: true }).drafts;
     });
     await shop.print('add', 'decision', 'Rail', '-m', 'Use trains.', '--replaces', 'road', '--share');
     assert.deepEqual(await readDecisions(reader, 'shop'), ['current: Use trucks.', 'draft: Use trains.']);
